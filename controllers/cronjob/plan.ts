@@ -23,58 +23,45 @@ const UNSCHEDULABLE_MESSAGE = "time difference between two schedules is less tha
 /** Thrown for a schedule that is well-formed but matches no date, such as the 31st of February. */
 export class UnschedulableError extends Error {}
 
-interface MissedSchedules {
-  /** The most recent scheduled time that is due, if any. */
-  readonly at?: number;
-  /** The estimated number of scheduled times that have passed, or 0 if at most one has. */
-  readonly count: number;
-}
-
 /** The time of the last run, or of the CronJob's creation if it has never run. */
 const lastScheduledAt = (cronJob: CronJob, status: CronJobStatus): number =>
   parseTime(status.lastScheduleTime) ?? parseTime(cronJob.metadata.creationTimestamp) ?? 0;
 
-/** Finds the last scheduled time that is after `from` and not after `to`. */
-function lastRunBetween(schedule: Schedule, from: number, to: number): number | undefined {
-  let last: number | undefined;
-  for (let next = schedule.next(from); next !== undefined && next <= to; next = schedule.next(next)) last = next;
-  return last;
+/** Yields the scheduled times after `after`, up to and including `until`. */
+function* runsBetween(schedule: Schedule, after: number, until: number): Generator<number, undefined> {
+  for (let run = schedule.next(after); run !== undefined && run <= until; run = schedule.next(run)) yield run;
 }
 
-/** Finds the scheduled times between `since` and now. */
-function findMissedSchedules(schedule: Schedule, since: number, now: number): MissedSchedules {
-  const firstRun = schedule.next(since);
-  if (firstRun === undefined) throw new UnschedulableError(UNSCHEDULABLE_MESSAGE);
-  if (now < firstRun) return { count: 0 };
+/** The runs that a CronJob has yet to start. Only the latest is ever started. */
+interface RunBacklog {
+  readonly estimatedSize: number;
+  readonly latest?: number;
+}
 
-  const secondRun = schedule.next(firstRun);
-  if (secondRun === undefined) throw new UnschedulableError(UNSCHEDULABLE_MESSAGE);
-  if (now < secondRun) return { at: firstRun, count: 0 };
-
-  const intervalSeconds = Math.round((secondRun - firstRun) / 1000);
-  if (intervalSeconds < 1) throw new UnschedulableError(UNSCHEDULABLE_MESSAGE);
-
-  // Estimate the count by assuming that every interval is as long as the first.
-  const elapsedSeconds = Math.trunc((now - firstRun) / 1000);
-  const elapsedIntervals = Math.trunc(elapsedSeconds / intervalSeconds);
-  // Find the most recent scheduled time. Intervals can vary, so begin the search one interval before the estimated
-  // time.
-  const searchFrom = firstRun + (elapsedIntervals - 1) * intervalSeconds * 1000;
-  return { count: elapsedIntervals + 1, at: lastRunBetween(schedule, searchFrom, now) };
+/**
+ * Returns undefined if the schedule does not recur. A backlog can span years, so it is extrapolated from its first two
+ * runs, and only its end is searched. As in Kubernetes, that can miss the latest run of an irregular schedule.
+ */
+function backlogSince(schedule: Schedule, since: number, now: number): RunBacklog | undefined {
+  const [first, second] = runsBetween(schedule, since, now);
+  if (second === undefined) {
+    const recurs = schedule.next(first ?? since) !== undefined;
+    return recurs ? { estimatedSize: first === undefined ? 0 : 1, latest: first } : undefined;
+  }
+  const periodMs = Math.round((second - first) / 1000) * 1000;
+  if (periodMs === 0) return undefined;
+  const periods = Math.floor((now - first) / periodMs);
+  const recentRuns = [...runsBetween(schedule, first + (periods - 1) * periodMs, now)];
+  return { estimatedSize: periods + 1, latest: recentRuns.at(-1) };
 }
 
 /** Milliseconds until the CronJob must be reconciled for its next start, or Infinity if it never starts. */
 export function msUntilNextStart(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): number {
-  let from = now;
-  try {
-    const since = lastScheduledAt(cronJob, status);
-    const { at: scheduledAt, count } = findMissedSchedules(schedule, since, now);
-    from = scheduledAt ?? (count === 0 ? since : now);
-  } catch (error) {
-    if (!(error instanceof UnschedulableError)) throw error;
-  }
-  // A schedule that never fires is not requeued until the CronJob changes.
-  return (schedule.next(from) ?? Number.POSITIVE_INFINITY) + REQUEUE_MARGIN_MS - now;
+  const since = lastScheduledAt(cronJob, status);
+  const backlog = backlogSince(schedule, since, now);
+  // An `@every` schedule keeps its phase only if it continues from one of its own runs.
+  const previousRun = backlog?.estimatedSize === 0 ? since : backlog?.latest;
+  return (schedule.next(previousRun ?? now) ?? Number.POSITIVE_INFINITY) - now + REQUEUE_MARGIN_MS;
 }
 
 interface CronJobDecision {
@@ -94,17 +81,15 @@ interface CronJobDecision {
 
 /** Decides whether to start a Job, given the CronJob's latest `status`. Throws if the schedule has no valid date. */
 export function planCronJob(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): CronJobDecision {
-  // Ignore scheduled times that are older than the starting deadline.
   const deadline = cronJob.spec.startingDeadlineSeconds;
-  let since = lastScheduledAt(cronJob, status);
-  if (deadline !== undefined) since = Math.max(since, now - secondsToMs(deadline));
-
-  const { at: scheduledAt, count } = findMissedSchedules(schedule, since, now);
-  if (scheduledAt === undefined) return { action: "none", hasTooManyMissedStarts: false };
+  const maxDelayMs = deadline === undefined ? Number.POSITIVE_INFINITY : secondsToMs(deadline);
+  const backlog = backlogSince(schedule, Math.max(lastScheduledAt(cronJob, status), now - maxDelayMs), now);
+  if (!backlog) throw new UnschedulableError(UNSCHEDULABLE_MESSAGE);
+  if (backlog.latest === undefined) return { action: "none", hasTooManyMissedStarts: false };
   return {
-    scheduledAt,
-    action: chooseAction(cronJob, status, scheduledAt, now),
-    hasTooManyMissedStarts: count > MAX_MISSED_SCHEDULES,
+    scheduledAt: backlog.latest,
+    action: chooseAction(cronJob, status, backlog.latest, now),
+    hasTooManyMissedStarts: backlog.estimatedSize > MAX_MISSED_SCHEDULES,
   };
 }
 
