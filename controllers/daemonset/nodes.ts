@@ -56,15 +56,15 @@ export function nodeEligibility(
   set: DaemonSet,
   node: Node,
 ): { readonly shouldRun: boolean; readonly shouldContinueRunning: boolean } {
-  const spec: PodSpec = set.spec.template.spec ?? { containers: [] };
-  const name = node.metadata.name ?? "";
-  if (spec.nodeName && spec.nodeName !== name) return { shouldRun: false, shouldContinueRunning: false };
-  if (!fitsNodeAffinity(spec, { name, labels: node.metadata.labels ?? {} }))
-    return { shouldRun: false, shouldContinueRunning: false };
-  const tolerations = daemonTolerations(spec);
-  const toleratesAll = (...effects: string[]): boolean => !untoleratedTaint(tolerations, node.spec?.taints, effects);
-  if (toleratesAll("NoSchedule", "NoExecute")) return { shouldRun: true, shouldContinueRunning: true };
-  return { shouldRun: false, shouldContinueRunning: toleratesAll("NoExecute") };
+  const spec = set.spec.template.spec ?? { containers: [] };
+  const { name = "", labels = {} } = node.metadata;
+  const taints = node.spec?.taints;
+  const tolerations = taints?.length ? daemonTolerations(spec) : undefined;
+  const tolerates = (effect: string): boolean => !untoleratedTaint(tolerations, taints, [effect]);
+
+  const matches = (!spec.nodeName || spec.nodeName === name) && fitsNodeAffinity(spec, { name, labels });
+  const shouldContinueRunning = matches && tolerates("NoExecute");
+  return { shouldRun: shouldContinueRunning && tolerates("NoSchedule"), shouldContinueRunning };
 }
 
 const templateGeneration = (set: DaemonSet): string | undefined =>

@@ -1,10 +1,18 @@
 /**
- * Decides which pods of a DaemonSet to create and delete next, without side effects. A pod is "fresh" if it has the
- * current template, and "stale" otherwise. Source: pkg/controller/daemon podsShouldBeOnNode, rollingUpdate.
+ * Decides which pods of a DaemonSet to create and delete next, without side effects. A pod is "current" if it has the
+ * DaemonSet's template, and "outdated" otherwise. Source: pkg/controller/daemon.
  */
+
 import type { DaemonSet, Node, Pod } from "../../client/api.js";
-import { isPodAvailable, isPodReady, isTerminating } from "../../client/helpers/pod-util.js";
+import {
+  isPodActive,
+  isPodAvailable,
+  isPodReady,
+  isPodTerminal,
+  isTerminating,
+} from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
+import { take } from "../runtime/collections.js";
 import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
 import { isUpdated, nodeEligibility, REVISION_HASH_LABEL } from "./nodes.js";
 
@@ -42,86 +50,37 @@ export const byNodeAndAge = (a: Pod, b: Pod): number =>
   (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) ||
   (nameOf(a) < nameOf(b) ? -1 : 1);
 
-/** Converts maxSurge and maxUnavailable to numbers of pods. */
-function rollingUpdateLimits(set: DaemonSet, desired: number): { surge: number; unavailable: number } {
-  const { type, rollingUpdate } = set.spec.updateStrategy ?? {};
-  if (type !== "RollingUpdate") return { surge: 0, unavailable: 0 };
-  const surge = scaledValueFromIntOrPercent(rollingUpdate?.maxSurge, desired, true);
-  const unavailable = scaledValueFromIntOrPercent(rollingUpdate?.maxUnavailable, desired, true);
-  // If both limits are 0, allow one unavailable pod, or the update could never start.
-  return { surge, unavailable: desired > 0 && surge === 0 && unavailable === 0 ? 1 : unavailable };
+const isAvailable = ({ set, now }: DaemonSetState, pod: Pod): boolean =>
+  isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
+
+function resolveLimit(set: DaemonSet, limit: "maxSurge" | "maxUnavailable", nodeCount: number): number {
+  const strategy = set.spec.updateStrategy;
+  if (strategy?.type !== "RollingUpdate") return 0;
+  return scaledValueFromIntOrPercent(strategy.rollingUpdate?.[limit], nodeCount, true);
 }
 
-class DaemonSetUpkeepPlanner {
-  private readonly nodesNeedingPods: string[] = [];
-  private readonly podsToDelete: string[] = [];
-  private readonly ended: { pod: Pod; node: string }[] = [];
-  private retryMs: number | undefined;
+/**
+ * Selects the active pods that one node does not need. The oldest pod stays. With surge, the oldest current and the
+ * oldest outdated pod both stay, for as long as the outdated one has to cover for the other.
+ */
+function redundantPods(state: DaemonSetState, pods: readonly Pod[], surges: boolean): Pod[] {
+  if (pods.length < 2) return [];
+  const ranked = pods.filter(isPodActive).sort(byNodeAndAge);
+  const hasCurrentHash = (pod: Pod): boolean => pod.metadata.labels?.[REVISION_HASH_LABEL] === state.hash;
+  const current = ranked.find(hasCurrentHash);
+  const outdated = ranked.find((pod) => !hasCurrentHash(pod));
+  if (!surges || !current || !outdated) return ranked.slice(1);
+  const duplicates = ranked.filter((pod) => pod !== current && pod !== outdated);
+  const isCovering = isPodReady(outdated) && !isAvailable(state, current);
+  return isCovering ? duplicates : [...duplicates, outdated];
+}
 
-  constructor(
-    private readonly state: DaemonSetState,
-    private readonly checkBackoff: (node: string) => number,
-  ) {}
-
-  plan(): DaemonSetUpkeep {
-    const { nodes, podsByNode } = this.state;
-    for (const node of nodes) this.planNode(node);
-
-    // A pod that was created for a removed node is never scheduled, and no other controller deletes it.
-    const existingNodes = new Set(nodes.map(nameOf));
-    for (const [node, nodePods] of podsByNode) {
-      if (!existingNodes.has(node)) this.planDeletion(nodePods.filter((pod) => !pod.spec.nodeName));
-    }
-    return {
-      nodesNeedingPods: this.nodesNeedingPods,
-      podsToDelete: this.podsToDelete,
-      terminatedPods: this.ended,
-      retryMs: this.retryMs,
-    };
-  }
-
-  private planNode(node: Node): void {
-    const name = nameOf(node);
-    const { shouldRun: needsPod, shouldContinueRunning: mayKeepPods } = nodeEligibility(this.state.set, node);
-    const nodePods = this.state.podsByNode.get(name);
-    if (needsPod && !nodePods) this.nodesNeedingPods.push(name);
-    else if (mayKeepPods) this.keepOnePod(name, nodePods ?? [], needsPod);
-    else if (nodePods) this.planDeletion(nodePods.filter((pod) => !isTerminating(pod)));
-  }
-
-  private keepOnePod(node: string, nodePods: readonly Pod[], needsPod: boolean): void {
-    const { set, hash, now } = this.state;
-    const running: Pod[] = [];
-    for (const pod of nodePods) {
-      if (isTerminating(pod)) continue;
-      const phase = pod.status?.phase;
-      if (phase === "Failed" || phase === "Succeeded") this.planReplacement(node, pod);
-      else running.push(pod);
-    }
-
-    // Percentages round up, so a count of 1 is enough to tell whether maxSurge is nonzero.
-    const allowsSurge = rollingUpdateLimits(set, 1).surge > 0;
-    if (allowsSurge && needsPod && running.length === 0) this.nodesNeedingPods.push(node);
-    if (running.length > 1) {
-      const surplus = allowsSurge ? surplusPods(running, set, hash, now) : running.sort(byNodeAndAge).slice(1);
-      this.planDeletion(surplus);
-    }
-  }
-
-  /** A terminated pod is deleted so that it can be replaced. A failed pod must first wait for the node's backoff. */
-  private planReplacement(node: string, pod: Pod): void {
-    const backoffMs = pod.status?.phase === "Failed" ? this.checkBackoff(node) : 0;
-    if (backoffMs > 0) {
-      this.retryMs = Math.min(this.retryMs ?? backoffMs, backoffMs);
-      return;
-    }
-    this.ended.push({ pod, node });
-    this.planDeletion([pod]);
-  }
-
-  private planDeletion(pods: readonly Pod[]): void {
-    for (const pod of pods) this.podsToDelete.push(nameOf(pod));
-  }
+/** The unscheduled pods whose node is gone. The pod garbage collector only deletes the scheduled ones. */
+function strandedPods({ nodes, podsByNode }: DaemonSetState): Pod[] {
+  const existing = new Set(nodes.map(nameOf));
+  return [...podsByNode]
+    .filter(([node]) => !existing.has(node))
+    .flatMap(([, pods]) => pods.filter((pod) => !pod.spec.nodeName));
 }
 
 /**
@@ -129,133 +88,117 @@ class DaemonSetUpkeepPlanner {
  * returns the milliseconds to wait before a node's failed pod is replaced.
  */
 export function planDaemonSetUpkeep(state: DaemonSetState, checkBackoff: (node: string) => number): DaemonSetUpkeep {
-  return new DaemonSetUpkeepPlanner(state, checkBackoff).plan();
+  const { set, podsByNode } = state;
+  const surges = resolveLimit(set, "maxSurge", 1) > 0;
+  const nodes = state.nodes.map((node) => ({
+    name: nameOf(node),
+    eligibility: nodeEligibility(set, node),
+    pods: podsByNode.get(nameOf(node))?.filter((pod) => !isTerminating(pod)) ?? [],
+  }));
+
+  const finished = nodes
+    .filter(({ eligibility, pods }) => eligibility.shouldContinueRunning && pods.some(isPodTerminal))
+    .flatMap(({ name, pods }) => pods.filter(isPodTerminal).map((pod) => ({ pod, node: name })));
+  const backoffs = finished.map(({ pod, node }) => (pod.status?.phase === "Failed" ? checkBackoff(node) : 0));
+  const terminatedPods = finished.filter((_, index) => backoffs[index] <= 0);
+  const replaceable = new Set(terminatedPods.map(({ pod }) => pod));
+
+  const unwanted = nodes.flatMap(({ eligibility, pods }) =>
+    eligibility.shouldContinueRunning
+      ? pods.filter((pod) => replaceable.has(pod)).concat(redundantPods(state, pods, surges))
+      : pods,
+  );
+  // Without surge, a replacement waits until its predecessor is gone.
+  const vacant = nodes.filter(({ name, pods }) => (surges ? !pods.some(isPodActive) : !podsByNode.has(name)));
+  return {
+    nodesNeedingPods: vacant.filter(({ eligibility }) => eligibility.shouldRun).map(({ name }) => name),
+    podsToDelete: [...unwanted, ...strandedPods(state)].map(nameOf),
+    terminatedPods,
+    retryMs: backoffs
+      .filter((ms) => ms > 0)
+      .sort((a, b) => a - b)
+      .at(0),
+  };
 }
 
 /**
- * Selects the pods to delete on a node that has several. During a surge update, the oldest outdated pod is kept until
- * the new pod is available.
+ * How far the update of a node has come.
+ * - `broken`, `waiting`: it has only an outdated pod, which is unavailable or available, respectively.
+ * - `starting`, `replaced`: it also has a current pod, which is unavailable or available, respectively.
+ * - `done`: it has no outdated pod.
+ * - `crowded`: it has duplicate pods, which are left to the upkeep.
  */
-function surplusPods(running: Pod[], set: DaemonSet, hash: string, now: number): Pod[] {
-  const surplus: Pod[] = [];
-  let fresh: Pod | undefined;
-  let stale: Pod | undefined;
-  for (const pod of running.sort(byNodeAndAge)) {
-    const isFresh = pod.metadata.labels?.[REVISION_HASH_LABEL] === hash;
-    if (isFresh && !fresh) fresh = pod;
-    else if (!isFresh && !stale) stale = pod;
-    else surplus.push(pod);
-  }
-  if (fresh && stale && (!isPodReady(stale) || isPodAvailable(fresh, set.spec.minReadySeconds ?? 0, now)))
-    surplus.push(stale);
-  return surplus;
+type NodeUpdateStage = "broken" | "waiting" | "starting" | "replaced" | "done" | "crowded";
+
+interface NodeUpdate {
+  readonly name: string;
+  readonly isSelected: boolean;
+  readonly stage: NodeUpdateStage;
+  /** Whether the outdated pod, or without one the current pod, is available. */
+  readonly isServing: boolean;
+  readonly outdated: readonly Pod[];
 }
 
-/**
- * Finds a node's up-to-date pod and its outdated pod. Returns undefined if the node has two of either kind;
- * `planDaemonSetUpkeep` deletes such duplicates.
- */
-function findFreshAndStalePod(
-  set: DaemonSet,
-  pods: readonly Pod[],
-  hash: string,
-): { fresh?: Pod; stale?: Pod } | undefined {
-  const result: { fresh?: Pod; stale?: Pod } = {};
-  for (const pod of pods) {
-    if (isTerminating(pod)) continue;
-    const age = isUpdated(set, pod, hash) ? "fresh" : "stale";
-    if (result[age]) return undefined;
-    result[age] = pod;
+function classifyNode(state: DaemonSetState, name: string, isSelected: boolean): NodeUpdate {
+  const current: Pod[] = [];
+  const outdated: Pod[] = [];
+  for (const pod of state.podsByNode.get(name) ?? []) {
+    if (!isTerminating(pod)) (isUpdated(state.set, pod, state.hash) ? current : outdated).push(pod);
   }
-  return result;
+  const atStage = (stage: NodeUpdateStage, isServing: boolean): NodeUpdate => ({
+    name,
+    isSelected,
+    stage,
+    isServing,
+    outdated,
+  });
+  if (current.length > 1 || outdated.length > 1) return atStage("crowded", false);
+
+  const isCurrentUp = current.some((pod) => isAvailable(state, pod));
+  const isOutdatedUp = outdated.some((pod) => isAvailable(state, pod));
+  if (outdated.length === 0) return atStage("done", isCurrentUp);
+  if (current.length === 0) return atStage(isOutdatedUp ? "waiting" : "broken", isOutdatedUp);
+  return atStage(isCurrentUp ? "replaced" : "starting", isOutdatedUp);
+}
+
+const inStage = (nodes: readonly NodeUpdate[], ...stages: NodeUpdateStage[]): NodeUpdate[] =>
+  nodes.filter(({ stage }) => stages.includes(stage));
+const outdatedPodNames = (nodes: readonly NodeUpdate[]): string[] =>
+  nodes.flatMap(({ outdated }) => outdated).map(nameOf);
+
+/** Deletes outdated pods, which a later upkeep replaces. */
+function planDeleteFirst(nodes: readonly NodeUpdate[], maxUnavailable: number): DaemonSetPlan {
+  const downCount = nodes.length - inStage(nodes, "waiting", "done").filter((node) => node.isServing).length;
+  const next = [...inStage(nodes, "broken"), ...take(inStage(nodes, "waiting"), maxUnavailable - downCount)];
+  return { nodesNeedingPods: [], podsToDelete: outdatedPodNames(next) };
+}
+
+/** Starts current pods beside the outdated ones, and deletes those once they are no longer needed. */
+function planCreateFirst(nodes: readonly NodeUpdate[], maxSurge: number): DaemonSetPlan {
+  const selected = nodes.filter((node) => node.isSelected);
+  const room = maxSurge - inStage(nodes, "starting", "crowded").length;
+  const next = [...inStage(selected, "broken"), ...take(inStage(selected, "waiting"), room)];
+
+  const obsolete = nodes.filter(({ stage, isSelected }) => stage === "replaced" || (stage === "broken" && !isSelected));
+  // A working pod on an unselected node gets no replacement there, so it stays until enough other nodes serve.
+  const leaving = inStage(nodes, "waiting").filter((node) => !node.isSelected);
+  const spare = nodes.filter((node) => node.isServing).length - selected.length;
+  return {
+    nodesNeedingPods: next.map(({ name }) => name),
+    podsToDelete: outdatedPodNames([...obsolete, ...take(leaving, spare)]),
+  };
 }
 
 /** Plans the next step of a rolling update. */
 export function planRollingUpdate(state: DaemonSetState): DaemonSetPlan {
-  const { set, nodes } = state;
-  const selectedNodes = nodes.filter((node) => nodeEligibility(set, node).shouldRun).map(nameOf);
-  const { surge, unavailable } = rollingUpdateLimits(set, selectedNodes.length);
-  // Include selected nodes that have no pod yet, because they count as unavailable.
-  const nodeNames = [...new Set([...state.podsByNode.keys(), ...selectedNodes])].sort();
-  return surge === 0
-    ? replaceInPlace(state, nodeNames, unavailable)
-    : replaceBySurge(state, nodeNames, surge, new Set(selectedNodes));
-}
+  const { set } = state;
+  const selected = new Set(state.nodes.filter((node) => nodeEligibility(set, node).shouldRun).map(nameOf));
+  const names = [...new Set([...selected, ...state.podsByNode.keys()])].sort();
+  const nodes = names.map((name) => classifyNode(state, name, selected.has(name)));
 
-/** Deletes old pods within the maxUnavailable limit. `planDaemonSetUpkeep` creates the replacements. */
-function replaceInPlace(
-  { set, podsByNode, hash, now }: DaemonSetState,
-  nodeNames: readonly string[],
-  limit: number,
-): DaemonSetPlan {
-  const isAvailable = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
-  const unavailableOldPods: string[] = [];
-  const availableOldPods: string[] = [];
-  let unavailableCount = 0;
-  for (const nodeName of nodeNames) {
-    const { fresh, stale } = findFreshAndStalePod(set, podsByNode.get(nodeName) ?? [], hash) ?? {};
-    // A node counts as unavailable unless it has exactly one pod, and that pod is available.
-    const onlyPod = fresh && stale ? undefined : (fresh ?? stale);
-    const isNodeAvailable = onlyPod !== undefined && isAvailable(onlyPod);
-    if (!isNodeAvailable) unavailableCount++;
-
-    if (fresh || !stale) continue;
-    if (isNodeAvailable) availableOldPods.push(nameOf(stale));
-    else unavailableOldPods.push(nameOf(stale));
-  }
-
-  return {
-    nodesNeedingPods: [],
-    podsToDelete: [...unavailableOldPods, ...availableOldPods.slice(0, Math.max(0, limit - unavailableCount))],
-  };
-}
-
-/** Creates new pods within the maxSurge limit, and deletes each old pod once its replacement is available. */
-function replaceBySurge(
-  { set, podsByNode, hash, now }: DaemonSetState,
-  nodeNames: readonly string[],
-  limit: number,
-  selectedNodes: ReadonlySet<string>,
-): DaemonSetPlan {
-  const isAvailable = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
-  const podsToDelete: string[] = [];
-  const podsOnUnselectedNodes: string[] = [];
-  // These nodes have an unavailable old pod, and get a new pod regardless of the limit.
-  const immediateNodes: string[] = [];
-  // These nodes have an available old pod, and get a new pod if the limit allows.
-  const candidateNodes: string[] = [];
-  let surgeCount = 0;
-  let availableCount = 0;
-
-  const planUnreplacedPod = (nodeName: string, stale: Pod): void => {
-    const isSelected = selectedNodes.has(nodeName);
-    const isServing = isAvailable(stale);
-    if (isSelected && isServing) candidateNodes.push(nodeName);
-    else if (isSelected) immediateNodes.push(nodeName);
-    else if (isServing) podsOnUnselectedNodes.push(nameOf(stale));
-    else podsToDelete.push(nameOf(stale));
-  };
-
-  for (const nodeName of nodeNames) {
-    const pair = findFreshAndStalePod(set, podsByNode.get(nodeName) ?? [], hash);
-    if (!pair) {
-      surgeCount++;
-      continue;
-    }
-    const { fresh, stale } = pair;
-    const servingPod = stale ?? fresh;
-    if (servingPod && isAvailable(servingPod)) availableCount++;
-
-    if (!stale) continue;
-    if (!fresh) planUnreplacedPod(nodeName, stale);
-    else if (isAvailable(fresh)) podsToDelete.push(nameOf(stale));
-    else surgeCount++;
-  }
-
-  // An available pod on a node that is no longer selected is deleted only while enough other pods are available.
-  const spareCount = Math.max(0, availableCount - selectedNodes.size);
-  return {
-    nodesNeedingPods: [...immediateNodes, ...candidateNodes.slice(0, Math.max(0, limit - surgeCount))],
-    podsToDelete: [...podsToDelete, ...podsOnUnselectedNodes.slice(0, spareCount)],
-  };
+  const maxSurge = resolveLimit(set, "maxSurge", selected.size);
+  if (maxSurge !== 0) return planCreateFirst(nodes, maxSurge);
+  // With both limits at 0, the update could never advance.
+  const fallback = set.spec.updateStrategy?.type === "RollingUpdate" && selected.size > 0 ? 1 : 0;
+  return planDeleteFirst(nodes, resolveLimit(set, "maxUnavailable", selected.size) || fallback);
 }
