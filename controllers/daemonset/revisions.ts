@@ -1,7 +1,4 @@
-/**
- * The revisions of a DaemonSet's template, as ControllerRevisions. Source: pkg/controller/daemon/update.go
- * constructHistory, snapshot, cleanupHistory.
- */
+/** The revisions of a DaemonSet's template, as ControllerRevisions. Source: pkg/controller/daemon/update.go. */
 
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type { Release } from "../../api/kinds/releases/types.js";
@@ -43,22 +40,49 @@ export class DaemonRevisions {
    */
   async sync(set: DaemonSet, claimPods: () => Promise<Pod[]>): Promise<DaemonSetHistory> {
     const claimed = await this.claimRevisions(set);
-    const labelled = await Promise.all(claimed.map((revision) => this.ensureHashLabel(revision)));
-    const templateText = serializeTemplatePatch(set.spec.template);
-    const oldRevisions = labelled.filter((revision) => serializeRevisionData(revision) !== templateText);
-    const matching = sortRevisions(labelled.filter((revision) => serializeRevisionData(revision) === templateText));
+    const revisions = await Promise.all(claimed.map((revision) => this.ensureHashLabel(revision)));
+    const { current, duplicates, oldRevisions, number } = classifyRevisions(set, revisions);
+    if (!current) return { hash: hashOf(await this.create(set, number)), oldRevisions };
 
-    const revisionNumber = nextRevision(sortRevisions(oldRevisions));
-    const current = matching.at(-1);
-    if (!current) return { hash: hashOf(await this.createRevision(set, revisionNumber)), oldRevisions };
+    const hash = hashOf(current);
+    if (duplicates.length > 0) await this.labelPods(await claimPods(), hash);
+    await this.deleteAll(duplicates);
+    await this.raiseNumber(current, number);
+    return { hash, oldRevisions };
+  }
 
-    const duplicates = matching.slice(0, -1);
-    if (duplicates.length > 0) await this.mergeDuplicates(current, duplicates, await claimPods());
-    if (current.revision < revisionNumber)
-      await this.deps.revisions.modify(set.metadata.namespace ?? "", current.metadata.name ?? "", (latest) =>
-        latest.revision < revisionNumber ? { ...latest, revision: revisionNumber as number } : undefined,
-      );
-    return { hash: hashOf(current), oldRevisions };
+  private async create(set: DaemonSet, number: Int64): Promise<ControllerRevision> {
+    const revision = buildRevision(set, number, this.deps.release);
+    const { namespace = "", name = "" } = revision.metadata;
+    try {
+      return await this.deps.revisions.create(namespace, revision);
+    } catch (error) {
+      if (!isAlreadyExists(error)) throw error;
+      // Either the informer lags, or another template has the same hash, and the retry needs another name.
+      const holder = await this.deps.revisions.get(namespace, name);
+      if (recordsTemplate(holder, set)) return holder;
+      await this.incrementCollisionCount(set);
+      throw error;
+    }
+  }
+
+  private async labelPods(pods: readonly Pod[], hash: string): Promise<void> {
+    const patch = { metadata: { labels: { [REVISION_HASH_LABEL]: hash } } };
+    const mislabeled = pods.filter((pod) => pod.metadata.labels?.[REVISION_HASH_LABEL] !== hash);
+    for (const { metadata } of mislabeled)
+      await this.deps.pods.patch(metadata.namespace ?? "", metadata.name ?? "", "application/merge-patch+json", patch);
+  }
+
+  private async deleteAll(revisions: readonly ControllerRevision[]): Promise<void> {
+    for (const { metadata } of revisions)
+      await this.deps.revisions.delete(metadata.namespace ?? "", metadata.name ?? "");
+  }
+
+  private async raiseNumber({ metadata, revision }: ControllerRevision, number: Int64): Promise<void> {
+    if (revision >= number) return;
+    await this.deps.revisions.modify(metadata.namespace ?? "", metadata.name ?? "", (latest) =>
+      latest.revision >= number ? undefined : { ...latest, revision: number as number },
+    );
   }
 
   /** Returns the DaemonSet's revisions, after adopting matching orphans and releasing those that no longer match. */
@@ -89,38 +113,6 @@ export class DaemonRevisions {
     }));
   }
 
-  private async createRevision(set: DaemonSet, revisionNumber: Int64): Promise<ControllerRevision> {
-    const { namespace = "", name: setName = "", annotations } = set.metadata;
-    const hash = computeHash(set.spec.template, set.status?.collisionCount, this.deps.release);
-    const name = `${setName}-${hash}`;
-    const labels = {
-      ...set.spec.template.metadata?.labels,
-      [REVISION_HASH_LABEL]: hash,
-    };
-    try {
-      return await this.deps.revisions.create(namespace, {
-        apiVersion: "apps/v1",
-        kind: "ControllerRevision",
-        metadata: {
-          name,
-          namespace,
-          labels,
-          ...(annotations ? { annotations: { ...annotations } } : {}),
-          ownerReferences: [controllerRef(set, DAEMON_SET)],
-        },
-        data: templatePatch(set.spec.template),
-        revision: revisionNumber as number,
-      });
-    } catch (error) {
-      if (!isAlreadyExists(error)) throw error;
-      const existing = await this.deps.revisions.get(namespace, name);
-      if (serializeRevisionData(existing) === serializeTemplatePatch(set.spec.template)) return existing;
-      // Hash collision: increment the collision count, so that the retry gets a different name.
-      await this.incrementCollisionCount(set);
-      throw error;
-    }
-  }
-
   /** Does nothing if the count has changed since `set` was read. */
   private incrementCollisionCount(set: DaemonSet): Promise<DaemonSet> {
     const count = set.status?.collisionCount;
@@ -134,22 +126,6 @@ export class DaemonRevisions {
     return modifyIfSameUid(this.deps.sets, set, increment, "status");
   }
 
-  /** Deletes duplicate revisions of a template, after relabelling pods with the hash of the revision that is kept. */
-  private async mergeDuplicates(
-    kept: ControllerRevision,
-    duplicates: readonly ControllerRevision[],
-    pods: readonly Pod[],
-  ): Promise<void> {
-    const hash = hashOf(kept);
-    for (const { metadata } of pods) {
-      if (metadata.labels?.[REVISION_HASH_LABEL] === hash) continue;
-      const patch = { metadata: { labels: { [REVISION_HASH_LABEL]: hash } } };
-      await this.deps.pods.patch(metadata.namespace ?? "", metadata.name ?? "", "application/merge-patch+json", patch);
-    }
-    for (const { metadata } of duplicates)
-      await this.deps.revisions.delete(metadata.namespace ?? "", metadata.name ?? "");
-  }
-
   /**
    * Deletes the oldest revisions until at most `limit` old ones remain. A revision that a pod still uses is never
    * deleted.
@@ -157,9 +133,50 @@ export class DaemonRevisions {
   async cleanUp(old: readonly ControllerRevision[], pods: readonly Pod[], limit: number): Promise<void> {
     const hashesInUse = new Set(pods.map((pod) => pod.metadata.labels?.[REVISION_HASH_LABEL]));
     const unusedRevisions = sortRevisions(old).filter((revision) => !hashesInUse.has(hashOf(revision)));
-    for (const { metadata } of unusedRevisions.slice(0, Math.max(0, old.length - limit)))
-      await this.deps.revisions.delete(metadata.namespace ?? "", metadata.name ?? "");
+    await this.deleteAll(unusedRevisions.slice(0, Math.max(0, old.length - limit)));
   }
 }
 
 const hashOf = (revision: ControllerRevision): string => revision.metadata.labels?.[REVISION_HASH_LABEL] ?? "";
+
+const recordsTemplate = (revision: ControllerRevision, set: DaemonSet): boolean =>
+  serializeRevisionData(revision) === serializeTemplatePatch(set.spec.template);
+
+interface DaemonRevisionRoles {
+  /** The newest revision of the DaemonSet's template. */
+  readonly current: ControllerRevision | undefined;
+  readonly duplicates: readonly ControllerRevision[];
+  readonly oldRevisions: readonly ControllerRevision[];
+  /** The lowest number that puts the current revision after all old ones. */
+  readonly number: Int64;
+}
+
+function classifyRevisions(set: DaemonSet, revisions: readonly ControllerRevision[]): DaemonRevisionRoles {
+  const matches = sortRevisions(revisions.filter((revision) => recordsTemplate(revision, set)));
+  const oldRevisions = revisions.filter((revision) => !recordsTemplate(revision, set));
+  return {
+    current: matches.at(-1),
+    duplicates: matches.slice(0, -1),
+    oldRevisions,
+    number: nextRevision(sortRevisions(oldRevisions)),
+  };
+}
+
+function buildRevision(set: DaemonSet, number: Int64, release: Release): ControllerRevision {
+  const { name, namespace, annotations } = set.metadata;
+  const { template } = set.spec;
+  const hash = computeHash(template, set.status?.collisionCount, release);
+  return {
+    apiVersion: "apps/v1",
+    kind: "ControllerRevision",
+    metadata: {
+      name: `${name}-${hash}`,
+      namespace,
+      labels: { ...template.metadata?.labels, [REVISION_HASH_LABEL]: hash },
+      ...(annotations && { annotations: { ...annotations } }),
+      ownerReferences: [controllerRef(set, DAEMON_SET)],
+    },
+    data: templatePatch(template),
+    revision: number as number,
+  };
+}
