@@ -71,6 +71,15 @@ export function withReplicaAnnotations(
   return { ...annotations, ...counts };
 }
 
+/** Appends to a comma-separated revision history, and drops the oldest entries that no longer fit. */
+function extendHistory(history: string | undefined, entry: string): string {
+  if (!history || history.startsWith(",")) return entry;
+  // With a comma before every entry, the result starts after the first comma that is near enough to the end.
+  const text = `,${history},${entry}`;
+  const cut = text.indexOf(",", text.length - MAX_HISTORY - 1);
+  return cut < 0 ? history : text.slice(cut + 1);
+}
+
 /**
  * Builds the new ReplicaSet's annotations from the Deployment's annotations and the next revision. Returns undefined if
  * they are up to date, or if the current revision is not a number.
@@ -81,43 +90,18 @@ export function newSetAnnotations(
   newRevision: Int64,
   features: Features,
 ): DeploymentAnnotations | undefined {
-  const next: Record<string, string> = { ...current };
-  let changed = false;
-  for (const [key, value] of Object.entries(deployment.metadata.annotations ?? {})) {
-    if (isUncopied(key, features) || next[key] === value) continue;
-    next[key] = value;
-    changed = true;
-  }
-
   const revisionText = current?.[REVISION_ANNOTATION];
-  const currentRevision = revisionText ? parseInt64(revisionText) : 0;
-  if (currentRevision === undefined) return undefined;
-  if (currentRevision < newRevision) {
-    next[REVISION_ANNOTATION] = String(newRevision);
-    changed = true;
-    // The ReplicaSet is being reused, so its previous revision goes into its history.
-    if (revisionText !== undefined) {
-      const history = appendRevision(current?.[REVISION_HISTORY] ?? "", revisionText);
-      if (history !== undefined) next[REVISION_HISTORY] = history;
-    }
-  }
-  return changed ? next : undefined;
-}
+  const revision = parseInt64(revisionText || "0");
+  if (revision === undefined) return undefined;
 
-/**
- * Appends a revision to the comma-separated history, and drops the oldest entries to stay within MAX_HISTORY. Returns
- * undefined if the new revision alone is too long.
- */
-function appendRevision(history: string, revision: string): string | undefined {
-  const revisions = history.split(",");
-  if (revisions[0] === "") return revision;
-  revisions.push(revision);
-  let length = history.length + ",".length + revision.length;
-  for (const [i, oldest] of revisions.entries()) {
-    if (length <= MAX_HISTORY) return revisions.slice(i).join(",");
-    length -= oldest.length + ",".length;
+  const wanted = Object.entries(deployment.metadata.annotations ?? {}).filter(([key]) => !isUncopied(key, features));
+  if (newRevision > revision) {
+    wanted.push([REVISION_ANNOTATION, String(newRevision)]);
+    if (revisionText !== undefined)
+      wanted.push([REVISION_HISTORY, extendHistory(current?.[REVISION_HISTORY], revisionText)]);
   }
-  return undefined;
+  const isUpToDate = wanted.every(([key, value]) => current?.[key] === value);
+  return isUpToDate ? undefined : { ...current, ...Object.fromEntries(wanted) };
 }
 
 /**

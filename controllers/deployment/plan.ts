@@ -5,16 +5,16 @@
 
 import { compareValues } from "../../api/machinery/compare.js";
 import type { Deployment, PodTemplateSpec, ReplicaSet } from "../../client/api.js";
+import { ration } from "../runtime/collections.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { DESIRED_REPLICAS_ANNOTATION, getIntAnnotation, revisionOf } from "./annotations.js";
+import { DESIRED_REPLICAS_ANNOTATION, getIntAnnotation, MAX_REPLICAS_ANNOTATION, revisionOf } from "./annotations.js";
 import {
   byAge,
   desiredReplicas,
   isRollingUpdate,
-  isSaturated,
+  maxSurge,
   maxUnavailable,
   newSetSize,
-  proportionalSizes,
   replicasOf,
   totalAvailable,
   totalSpecReplicas,
@@ -71,22 +71,55 @@ export const isScalingEvent = (deployment: Deployment, sets: DeploymentReplicaSe
     return annotatedReplicas !== undefined && annotatedReplicas !== desiredReplicas(deployment);
   });
 
+const availableOf = (set: ReplicaSet): number => set.status?.availableReplicas ?? 0;
+
+/** The size that gives a ReplicaSet the same share of `goal` as it had of the total when it was last scaled. */
+function proportionalSize(deployment: Deployment, set: ReplicaSet, goal: number): number {
+  if (goal === 0) return 0;
+  const formerTotal = getIntAnnotation(set, MAX_REPLICAS_ANNOTATION) || (deployment.status?.replicas ?? 0);
+  return formerTotal > 0 ? Math.trunc((replicasOf(set) * goal) / formerTotal + 0.5) : replicasOf(set);
+}
+
+/** Resizes the ReplicaSets of an unfinished rollout so that they add up to `goal`. Larger ones have priority. */
+function planProportional(deployment: Deployment, sets: readonly ReplicaSet[], goal: number): ScaleStep[] {
+  const total = totalSpecReplicas(sets);
+  const direction = Math.sign(goal - total);
+  const steps = sets.map((set) => ({ set, replicas: replicasOf(set), force: true }));
+  if (direction === 0) return steps;
+
+  // Among equals, the newest grows first and the oldest shrinks first.
+  steps.sort((a, b) => b.replicas - a.replicas || direction * byAge(b.set, a.set));
+  let distance = Math.abs(goal - total);
+  for (const step of steps) {
+    const advance = Math.min(distance, direction * (proportionalSize(deployment, step.set, goal) - step.replicas));
+    step.replicas += direction * advance;
+    distance -= advance;
+    if (distance === 0) return steps;
+  }
+  const [largest] = steps;
+  return steps.with(0, { ...largest, replicas: Math.max(0, largest.replicas + direction * distance) });
+}
+
 /**
  * Plans scaling without advancing a rollout. If only one ReplicaSet has replicas, it is scaled to the desired count. If
  * the new ReplicaSet is at full size and available, the old ReplicaSets are scaled to 0. Otherwise, with the
  * RollingUpdate strategy, the ReplicaSets are scaled in proportion to their sizes.
  */
 export function planScaling(deployment: Deployment, sets: DeploymentReplicaSets): ScaleStep[] {
-  const replicaSets = allSets(sets);
-  if (replicaSets.length === 0) return [];
-  const active = activeSets(replicaSets);
+  const { newSet, oldSets } = sets;
+  const desired = desiredReplicas(deployment);
+  const active = activeSets(allSets(sets));
   if (active.length <= 1) {
-    const set = active[0] ?? sets.newSet ?? [...sets.oldSets].sort(byAge).at(-1)!;
-    return replicasOf(set) === desiredReplicas(deployment) ? [] : [{ set, replicas: desiredReplicas(deployment) }];
+    const set = active.at(0) ?? newSet ?? oldSets.toSorted(byAge).at(-1);
+    return set && replicasOf(set) !== desired ? [{ set, replicas: desired }] : [];
   }
-  if (isSaturated(deployment, sets.newSet)) return activeSets(sets.oldSets).map((set) => ({ set, replicas: 0 }));
-  if (!isRollingUpdate(deployment)) return [];
-  return proportionalSizes(deployment, active).map(({ set, size }) => ({ set, replicas: size, force: true }));
+  const hasTakenOver =
+    newSet?.metadata.annotations?.[DESIRED_REPLICAS_ANNOTATION] === String(desired) &&
+    replicasOf(newSet) === desired &&
+    availableOf(newSet) === desired;
+  if (hasTakenOver) return planRecreate(sets);
+  const goal = desired === 0 ? 0 : desired + maxSurge(deployment);
+  return isRollingUpdate(deployment) ? planProportional(deployment, active, goal) : [];
 }
 
 /** Plans the scale-up half of a rolling update, adding as many new pods as maxSurge allows. */
@@ -102,45 +135,26 @@ export function planNewSet(deployment: Deployment, newSet: ReplicaSet, sets: Dep
  * maxUnavailable allows. A ReplicaSet can appear in the result once for each step.
  */
 export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: DeploymentReplicaSets): ScaleStep[] {
-  const activeOldSets = activeSets(sets.oldSets).sort(byAge);
-  if (activeOldSets.length === 0) return [];
-  const minAvailable = desiredReplicas(deployment) - maxUnavailable(deployment);
-  const newUnavailable = replicasOf(newSet) - (newSet.status?.availableReplicas ?? 0);
-  // Unavailable new pods limit the scale-down; otherwise a broken rollout would delete all old pods.
-  const maxScaleDown = totalSpecReplicas(allSets(sets)) - minAvailable - newUnavailable;
-  if (maxScaleDown <= 0) return [];
+  const oldSets = activeSets(sets.oldSets).sort(byAge);
+  /** The pods that the old ReplicaSets must still provide. */
+  const needed = desiredReplicas(deployment) - maxUnavailable(deployment) - availableOf(newSet);
+  const budget = totalSpecReplicas(oldSets) - needed;
+  if (budget <= 0) return [];
 
-  const sizes = new Map(activeOldSets.map((set) => [set, replicasOf(set)]));
-  const steps: ScaleStep[] = [];
-  const shrink = (set: ReplicaSet, amount: number): void => {
-    const replicas = sizes.get(set)! - amount;
-    sizes.set(set, replicas);
-    steps.push({ set, replicas });
-  };
+  const stepsFor = (sizes: readonly number[], cuts: readonly number[]): ScaleStep[] =>
+    cuts.flatMap((cut, index) => (cut > 0 ? { set: oldSets[index], replicas: sizes[index] - cut } : []));
+  const sizes = oldSets.map(replicasOf);
+  const unavailable = oldSets.map((set) => replicasOf(set) - availableOf(set));
+  const freeCuts = ration(budget, unavailable);
 
-  // Remove unhealthy pods.
-  let unhealthyRemoved = 0;
-  for (const set of activeOldSets) {
-    if (unhealthyRemoved >= maxScaleDown) break;
-    const unhealthy = sizes.get(set)! - (set.status?.availableReplicas ?? 0);
-    if (unhealthy === 0) continue;
-    // More available pods than replicas means that the ReplicaSet was just scaled down. Wait for its status to catch
-    // up.
-    if (unhealthy < 0) return steps;
-    const amount = Math.min(maxScaleDown - unhealthyRemoved, unhealthy);
-    shrink(set, amount);
-    unhealthyRemoved += amount;
+  // More available pods than replicas mean that a status is stale. The plan ends where it would depend on one.
+  const staleIndex = unavailable.findIndex((count) => count < 0);
+  if (staleIndex >= 0) {
+    const safeCuts = freeCuts.slice(0, staleIndex);
+    if (safeCuts.reduce((sum, cut) => sum + cut, 0) < budget) return stepsFor(sizes, safeCuts);
   }
-
-  // Remove healthy pods, as long as the minimum stays available.
-  let removableCount = totalAvailable([...activeOldSets, newSet]) - minAvailable;
-  for (const [set, size] of sizes) {
-    const amount = Math.min(size, removableCount);
-    if (amount <= 0) continue;
-    shrink(set, amount);
-    removableCount -= amount;
-  }
-  return steps;
+  const remaining = sizes.map((size, index) => size - freeCuts[index]);
+  return [...stepsFor(sizes, freeCuts), ...stepsFor(remaining, ration(totalAvailable(oldSets) - needed, remaining))];
 }
 
 /** Plans the first step of the Recreate strategy, which scales all old ReplicaSets to 0. */
