@@ -42,7 +42,13 @@ const withoutCondition = (conditions: DeploymentConditions, type: string): Deplo
 /** Appends or replaces a condition, unless it is unchanged. The transition time changes only with the status. */
 export function withCondition(conditions: DeploymentConditions, next: DeploymentCondition): DeploymentConditions {
   const current = findCondition(conditions, next.type);
-  if (current?.status === next.status && current.reason === next.reason) return conditions;
+  const isUnchanged = current?.status === next.status && current.reason === next.reason;
+  return isUnchanged ? conditions : renewCondition(conditions, next);
+}
+
+/** Like `withCondition`, but also replaces an unchanged condition. */
+function renewCondition(conditions: DeploymentConditions, next: DeploymentCondition): DeploymentConditions {
+  const current = findCondition(conditions, next.type);
   const lastTransitionTime = current?.status === next.status ? current.lastTransitionTime : next.lastTransitionTime;
   return [...withoutCondition(conditions, next.type), { ...next, lastTransitionTime }];
 }
@@ -116,64 +122,76 @@ export function isComplete(deployment: Deployment, status: DeploymentStatus | un
   );
 }
 
-/** Whether the rollout has more updated, ready or available pods, or fewer old ones, than in the last status. */
-function isProgressing(deployment: Deployment, next: DeploymentStatus): boolean {
-  const old = deployment.status ?? {};
-  const countOutdated = (status: DeploymentStatus): number => (status.replicas ?? 0) - (status.updatedReplicas ?? 0);
-  return (
-    (next.updatedReplicas ?? 0) > (old.updatedReplicas ?? 0) ||
-    countOutdated(next) < countOutdated(old) ||
-    (next.readyReplicas ?? 0) > (old.readyReplicas ?? 0) ||
-    (next.availableReplicas ?? 0) > (old.availableReplicas ?? 0)
-  );
+/** The Progressing conditions of a rollout, by reason. */
+const PROGRESS_REPORTS = {
+  NewReplicaSetAvailable: { status: "True", text: "has successfully progressed" },
+  ReplicaSetUpdated: { status: "True", text: "is progressing" },
+  ProgressDeadlineExceeded: { status: "False", text: "has timed out progressing" },
+} as const;
+
+const outdatedReplicas = (status: DeploymentStatus): number => (status.replicas ?? 0) - (status.updatedReplicas ?? 0);
+
+/** A rollout advances when one of these rises. */
+const PROGRESS_MEASURES: readonly ((status: DeploymentStatus) => number)[] = [
+  (status) => status.updatedReplicas ?? 0,
+  (status) => status.readyReplicas ?? 0,
+  (status) => status.availableReplicas ?? 0,
+  (status) => -outdatedReplicas(status),
+];
+
+/** When the rollout times out unless it advances. Undefined if it has no deadline, has finished or has timed out. */
+function progressDeadlineAt(deployment: Deployment): number | undefined {
+  const progress = findCondition(deployment.status?.conditions, "Progressing");
+  const hasEnded = progress?.reason === "NewReplicaSetAvailable" || progress?.reason === "ProgressDeadlineExceeded";
+  if (!progress || hasEnded || !hasProgressDeadline(deployment)) return undefined;
+  return (parseTime(progress.lastUpdateTime) ?? 0) + (deployment.spec.progressDeadlineSeconds ?? 0) * 1000;
 }
 
-/** The time at which the rollout times out, counted from the last update of its Progressing condition. */
-const progressDeadline = (deployment: Deployment, progress: DeploymentCondition): number =>
-  (parseTime(progress.lastUpdateTime) ?? 0) + (deployment.spec.progressDeadlineSeconds ?? 0) * 1000;
-
-/** Whether the progress deadline has been exceeded. */
-function isTimedOut(deployment: Deployment, conditions: DeploymentConditions, now: number): boolean {
-  const progress = findCondition(conditions, "Progressing");
-  if (!progress || progress.reason === "NewReplicaSetAvailable") return false;
-  if (progress.reason === "ProgressDeadlineExceeded") return true;
-  return progressDeadline(deployment, progress) < now;
-}
-
-/** Returns the conditions of the new `status`, with the Progressing condition brought up to date. */
-function withProgressCondition(
+/** Compares `status` with the stored one. Returns undefined if there is nothing to report. */
+function progressReason(
   deployment: Deployment,
   status: DeploymentStatus,
-  newSet: ReplicaSet | undefined,
+  now: number,
+): keyof typeof PROGRESS_REPORTS | undefined {
+  const stored = deployment.status ?? {};
+  const reason = findCondition(stored.conditions, "Progressing")?.reason;
+  // Pods that come and go after a rollout do not reopen it.
+  if (reason === "NewReplicaSetAvailable" && outdatedReplicas(status) === 0) return undefined;
+  if (isComplete(deployment, status)) return "NewReplicaSetAvailable";
+  if (PROGRESS_MEASURES.some((measure) => measure(status) > measure(stored))) return "ReplicaSetUpdated";
+  const isOverdue = now > (progressDeadlineAt(deployment) ?? Number.POSITIVE_INFINITY);
+  return isOverdue || reason === "ProgressDeadlineExceeded" ? "ProgressDeadlineExceeded" : undefined;
+}
+
+function conditionsWithProgress(
+  deployment: Deployment,
+  status: DeploymentStatus,
+  subject: string,
   now: number,
 ): DeploymentConditions {
-  const conditions = status.conditions ?? [];
+  const { conditions = [] } = status;
   if (!hasProgressDeadline(deployment)) return withoutCondition(conditions, "Progressing");
-  const current = findCondition(deployment.status?.conditions, "Progressing");
-  const wasAlreadyComplete =
-    (status.replicas ?? 0) === (status.updatedReplicas ?? 0) && current?.reason === "NewReplicaSetAvailable";
-  if (wasAlreadyComplete) return conditions;
+  const reason = progressReason(deployment, status, now);
+  if (!reason) return conditions;
+  const report = PROGRESS_REPORTS[reason];
+  const next = condition("Progressing", report.status, reason, `${subject} ${report.text}.`, now);
+  // The deadline runs from lastUpdateTime, so every advance is written.
+  return reason === "ReplicaSetUpdated" ? renewCondition(conditions, next) : withCondition(conditions, next);
+}
 
-  const subject = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
-  if (isComplete(deployment, status)) {
-    return withCondition(
-      conditions,
-      condition("Progressing", "True", "NewReplicaSetAvailable", `${subject} has successfully progressed.`, now),
-    );
-  }
-  if (isProgressing(deployment, status)) {
-    // Replace the condition even if it is unchanged, because the progress deadline runs from its timestamp.
-    const next = condition("Progressing", "True", "ReplicaSetUpdated", `${subject} is progressing.`, now);
-    if (current?.status === "True") next.lastTransitionTime = current.lastTransitionTime;
-    return [...withoutCondition(conditions, "Progressing"), next];
-  }
-  if (isTimedOut(deployment, conditions, now)) {
-    return withCondition(
-      conditions,
-      condition("Progressing", "False", "ProgressDeadlineExceeded", `${subject} has timed out progressing.`, now),
-    );
-  }
-  return conditions;
+/** Mirrors the ReplicaFailure condition of the first ReplicaSet that has one. */
+function withReplicaFailure(conditions: DeploymentConditions, sets: readonly ReplicaSet[]): DeploymentConditions {
+  const failure = sets.flatMap((set) => set.status?.conditions ?? []).find(({ type }) => type === "ReplicaFailure");
+  if (!failure) return withoutCondition(conditions, "ReplicaFailure");
+  const { type, status, lastTransitionTime, reason, message } = failure;
+  return withCondition(conditions, {
+    type,
+    status,
+    lastUpdateTime: lastTransitionTime,
+    lastTransitionTime,
+    reason,
+    message,
+  });
 }
 
 /** Computes the status during a rollout, including the Progressing and ReplicaFailure conditions. */
@@ -184,35 +202,18 @@ export function calculateRolloutStatus(
   now: number,
 ): DeploymentStatus {
   const status = calculateStatus(deployment, sets, newSet, now);
-  let conditions = withProgressCondition(deployment, status, newSet, now);
-  const failure = replicaFailure(newSet) ?? sets.map(replicaFailure).find((condition) => condition !== undefined);
-  conditions = failure ? withCondition(conditions, failure) : withoutCondition(conditions, "ReplicaFailure");
-  return omitZeroValues({ ...status, conditions: [...conditions] });
-}
-
-function replicaFailure(set: ReplicaSet | undefined): DeploymentCondition | undefined {
-  const found = set?.status?.conditions?.find((condition) => condition.type === "ReplicaFailure");
-  if (!found) return undefined;
-  const { type, status, lastTransitionTime, reason, message } = found;
-  return { type, status, lastUpdateTime: lastTransitionTime, lastTransitionTime, reason, message };
+  const subject = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
+  const conditions = conditionsWithProgress(deployment, status, subject, now);
+  return { ...status, conditions: [...withReplicaFailure(conditions, newSet ? [newSet, ...sets] : sets)] };
 }
 
 /** Returns the milliseconds until the progress deadline must be checked again, or undefined if no check is needed. */
 export function nextProgressCheck(deployment: Deployment, status: DeploymentStatus, now: number): number | undefined {
-  const current = findCondition(deployment.status?.conditions, "Progressing");
-  if (
-    !hasProgressDeadline(deployment) ||
-    !current ||
-    isComplete(deployment, status) ||
-    current.reason === "ProgressDeadlineExceeded"
-  )
-    return undefined;
-  // A completed rollout cannot time out, even if it later loses pods. See upstream's DeploymentTimedOut.
-  if (current.reason === "NewReplicaSetAvailable") return undefined;
-  const remainingMs = progressDeadline(deployment, current) - now;
-  // Schedule the check just after the deadline. The margin is one second, as upstream, or 1 ms if the deadline is less
-  // than a second away.
-  return remainingMs < 1000 ? Math.max(remainingMs, 0) + 1 : remainingMs + 1000;
+  const deadline = progressDeadlineAt(deployment);
+  if (deadline === undefined || isComplete(deployment, status)) return undefined;
+  const remainingMs = Math.max(0, deadline - now);
+  // The check must come strictly after the deadline.
+  return remainingMs + (remainingMs < 1000 ? 1 : 1000);
 }
 
 /**
