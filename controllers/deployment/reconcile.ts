@@ -114,6 +114,32 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   };
 }
 
+type DeploymentSyncMode = "observe" | "scale" | "rollback" | "recreate" | "roll";
+
+function chooseMode(deployment: Deployment, sets: DeploymentReplicaSets): DeploymentSyncMode {
+  if (deployment.metadata.deletionTimestamp) return "observe";
+  if (deployment.spec.paused) return "scale";
+  if (requestedRollbackRevision(deployment) !== undefined) return "rollback";
+  if (isScalingEvent(deployment, sets)) return "scale";
+  return deployment.spec.strategy?.type === "Recreate" ? "recreate" : "roll";
+}
+
+/** What one sync contributes to a rollout. */
+interface RolloutMove {
+  readonly steps: readonly ScaleStep[];
+  /** When old revisions may be deleted, provided that the rollout is complete. */
+  readonly prune: "never" | "unlessResized" | "always";
+  /** Whether a failed step is ignored in releases without DeploymentStatusAfterScaleError. */
+  readonly isBestEffort?: boolean;
+}
+
+function planRollingMove(deployment: Deployment, sets: DeploymentReplicaSets): RolloutMove {
+  if (!sets.newSet) return { steps: [], prune: "never" };
+  const steps = planNewSet(deployment, sets.newSet, sets);
+  if (steps.length > 0) return { steps, prune: "unlessResized" };
+  return { steps: planOldSets(deployment, sets.newSet, sets), prune: "unlessResized", isBestEffort: true };
+}
+
 /**
  * One sync of one Deployment. Its fields are updated after each write, so that later steps see the result. The "new
  * set" is the ReplicaSet with the Deployment's current template; the others are "old sets".
@@ -126,22 +152,54 @@ class DeploymentSync {
   ) {}
 
   async run(): Promise<ReconcileResult> {
-    if (this.deployment.metadata.deletionTimestamp) {
-      await this.syncNewSet({ createIfMissing: false });
-      return this.writeStatusIfChanged(
-        calculateStatus(this.deployment, allSets(this.sets()), this.sets().newSet, this.context.clock.now()),
-      );
-    }
-    const pauseChange = pauseCondition(this.deployment, this.context.clock.now());
+    const mode = chooseMode(this.deployment, this.sets());
+    const pauseChange = mode !== "observe" && pauseCondition(this.deployment, this.context.clock.now());
     if (pauseChange) await this.writeCondition(pauseChange);
-    if (this.deployment.spec.paused) {
-      await this.syncNewSet({ createIfMissing: false });
-      return this.scaleOnly();
-    }
-    if (requestedRollbackRevision(this.deployment) !== undefined) return this.rollback();
+    if (mode === "rollback") return this.rollback();
+
     await this.syncNewSet({ createIfMissing: false });
-    if (isScalingEvent(this.deployment, this.sets())) return this.scaleOnly();
-    return this.deployment.spec.strategy?.type === "Recreate" ? this.recreate() : this.rollingUpdate();
+    if (mode === "recreate") return this.advance(await this.prepareRecreateMove());
+    if (mode === "roll") {
+      await this.syncNewSet({ createIfMissing: true });
+      return this.advance(planRollingMove(this.deployment, this.sets()));
+    }
+
+    const sets = this.sets();
+    if (mode === "scale") {
+      await this.scaleAll(planScaling(this.deployment, sets));
+      // A pending rollback may need an old revision.
+      const mayPrune = this.deployment.spec.paused && requestedRollbackRevision(this.deployment) === undefined;
+      if (mayPrune) await this.deleteOldRevisions(sets);
+    }
+    return this.writeStatusIfChanged(
+      calculateStatus(this.deployment, allSets(sets), sets.newSet, this.context.clock.now()),
+    );
+  }
+
+  /** Plans a move of the Recreate strategy. Creates the new ReplicaSet once the old pods are gone. */
+  private async prepareRecreateMove(): Promise<RolloutMove> {
+    const sets = this.sets();
+    const steps = planRecreate(sets);
+    if (steps.length > 0 || this.hasOldPods(sets)) return { steps, prune: "never" };
+    if (!sets.newSet) await this.syncNewSet({ createIfMissing: true });
+    const set = this.sets().newSet;
+    return { steps: set ? [{ set, replicas: desiredReplicas(this.deployment) }] : [], prune: "always" };
+  }
+
+  /** Carries out a move. The status describes the ReplicaSets before it; resizing them triggers another sync. */
+  private async advance({ steps, prune, isBestEffort }: RolloutMove): Promise<ReconcileResult> {
+    const sets = this.sets();
+    let resizedCount = 0;
+    try {
+      resizedCount = await this.scaleAll(steps);
+    } catch (error) {
+      const reportsFailure = this.context.release.features.DeploymentStatusAfterScaleError;
+      if (reportsFailure) await this.updateRolloutStatus(sets);
+      if (reportsFailure || !isBestEffort) throw error;
+    }
+    const mayPrune = prune === "always" || (prune === "unlessResized" && resizedCount === 0);
+    if (mayPrune && isComplete(this.deployment, this.deployment.status)) await this.deleteOldRevisions(sets);
+    return this.updateRolloutStatus(sets);
   }
 
   /** Explains what the rollout is still waiting for. */
@@ -156,60 +214,6 @@ class DeploymentSync {
 
   private sets(): DeploymentReplicaSets {
     return splitNewAndOld(this.deployment, this.ownedSets);
-  }
-
-  /** Scales the ReplicaSets and updates the status, without advancing the rollout. */
-  private async scaleOnly(): Promise<ReconcileResult> {
-    const sets = this.sets();
-    await this.scaleAll(planScaling(this.deployment, sets));
-    if (this.deployment.spec.paused && requestedRollbackRevision(this.deployment) === undefined)
-      await this.deleteOldRevisions(sets);
-    return this.writeStatusIfChanged(
-      calculateStatus(this.deployment, allSets(sets), sets.newSet, this.context.clock.now()),
-    );
-  }
-
-  private async rollingUpdate(): Promise<ReconcileResult> {
-    await this.syncNewSet({ createIfMissing: true });
-    const sets = this.sets();
-    const newSet = sets.newSet!;
-    const resizedCount = await this.scaleForRollout(planNewSet(this.deployment, newSet, sets), sets);
-    if (resizedCount > 0) return this.updateRolloutStatus(sets);
-    const scaledDownCount = await this.scaleForRollout(planOldSets(this.deployment, newSet, sets), sets).catch(
-      (error) => {
-        // Older versions ignore the error: the next sync retries.
-        if (this.context.release.features.DeploymentStatusAfterScaleError) throw error;
-        return 0;
-      },
-    );
-    if (scaledDownCount > 0) return this.updateRolloutStatus(sets);
-    if (isComplete(this.deployment, this.deployment.status)) await this.deleteOldRevisions(sets);
-    return this.updateRolloutStatus(sets);
-  }
-
-  private async recreate(): Promise<ReconcileResult> {
-    let sets = this.sets();
-    const scaledDownCount = await this.scaleForRollout(planRecreate(sets), sets);
-    if (scaledDownCount > 0 || this.hasOldPods(sets)) return this.updateRolloutStatus(sets);
-    if (!sets.newSet) {
-      await this.syncNewSet({ createIfMissing: true });
-      sets = this.sets();
-    }
-    const newSet = sets.newSet!;
-    if (replicasOf(newSet) !== desiredReplicas(this.deployment))
-      await this.scaleForRollout([{ set: newSet, replicas: desiredReplicas(this.deployment) }], sets);
-    if (isComplete(this.deployment, this.deployment.status)) await this.deleteOldRevisions(sets);
-    return this.updateRolloutStatus(sets);
-  }
-
-  /** Like `scaleAll`, but a failure does not keep the status from being written. Source: syncRolloutStatusAfter. */
-  private async scaleForRollout(steps: readonly ScaleStep[], sets: DeploymentReplicaSets): Promise<number> {
-    try {
-      return await this.scaleAll(steps);
-    } catch (error) {
-      if (this.context.release.features.DeploymentStatusAfterScaleError) await this.updateRolloutStatus(sets);
-      throw error;
-    }
   }
 
   /** Whether an old ReplicaSet still has or reports pods. Terminating pods count, but finished ones do not. */
