@@ -3,9 +3,11 @@
  * value, so a ratio above 1 calls for more replicas. Sources: pkg/controller/podautoscaler/replica_calculator.go,
  * metrics/utilization.go.
  */
+
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { Pod } from "../../client/api.js";
 import { isPodReady, isPodTerminal, podCondition } from "../../client/helpers/pod-util.js";
+import { groupBy, sumBy } from "../runtime/collections.js";
 import type { AutoscalerSample, PodAmounts, Samples } from "./samples.js";
 
 /**
@@ -47,113 +49,91 @@ export interface ReplicaProposal {
   readonly utilization?: number;
 }
 
-interface GroupedPods {
-  readonly readyCount: number;
-  /** The names of the pods that are pending, or whose CPU usage does not count yet. */
-  readonly unready: readonly string[];
-  /** The names of the pods without metrics. */
-  readonly missing: readonly string[];
-  /** The samples that remain after those of terminating, failed and unready pods are removed. */
-  readonly samples: Samples;
-}
-
 const parseTimestamp = (text: string | null | undefined): number => Date.parse(text ?? "");
-
-/** Whether a pod's cpu usage does not count yet: the pod is starting, or was never ready. */
-function isWarmingUp(pod: Pod, sample: AutoscalerSample, now: number): boolean {
-  const condition = podCondition(pod, "Ready");
-  const startedAt = parseTimestamp(pod.status?.startTime);
-  if (!condition || Number.isNaN(startedAt)) return true;
-  const readinessChangedAt = parseTimestamp(condition.lastTransitionTime);
-  const isUnready = condition.status === "False";
-  // During initialization, the pod must have been ready for the sample's whole window.
-  const isInitializing = startedAt + INITIALIZATION_MS > now;
-  if (isInitializing) return isUnready || sample.timestampMs < readinessChangedAt + sample.windowMs;
-  // Later, an unready pod is ignored only if its readiness last changed within the initial delay.
-  return isUnready && startedAt + READINESS_DELAY_MS > readinessChangedAt;
-}
-
-function groupPods({ features, pods, samples, resource, now }: CalculatorInput): GroupedPods {
-  const counted = new Map(samples);
-  const unready: string[] = [];
-  const missing: string[] = [];
-  let readyCount = 0;
-  for (const pod of pods) {
-    const { name = "", deletionTimestamp } = pod.metadata;
-    const sample = samples.get(name);
-    const hasEnded = features.HPARevisedMetrics ? isPodTerminal(pod) : pod.status?.phase === "Failed";
-    if (deletionTimestamp || hasEnded) counted.delete(name);
-    else if (pod.status?.phase === "Pending" || (sample && resource === "cpu" && isWarmingUp(pod, sample, now))) {
-      unready.push(name);
-      counted.delete(name);
-    } else if (sample) readyCount++;
-    else missing.push(name);
-  }
-  return { readyCount, unready, missing, samples: counted };
-}
-
-interface UsageRatio {
-  readonly usageRatio: number;
-  readonly averageMilliValue: number;
-  readonly utilization?: number;
-}
-
-/** The target value that the metric is compared with. */
-interface UsageTarget {
-  ratio(samples: Samples): UsageRatio;
-  /** Returns the usage to assume for a pod without metrics, if the other pods' metrics call for a scale-down. */
-  fallbackUsage(pod: string): number;
-}
-
-/**
- * Adds samples that dampen the change. A scale-up assumes that unready pods and pods without metrics use nothing. A
- * scale-down assumes `fallbackUsage` for pods without metrics.
- */
-function withAssumedUsage(
-  { unready, missing, samples }: GroupedPods,
-  target: UsageTarget,
-  usageRatio: number,
-): Samples {
-  const adjustedSamples = new Map(samples);
-  const assumeUsage = (pods: readonly string[], value: (pod: string) => number): void => {
-    for (const pod of pods) adjustedSamples.set(pod, { value: value(pod), timestampMs: 0, windowMs: 0 });
-  };
-  if (usageRatio !== 1) assumeUsage(missing, usageRatio < 1 ? target.fallbackUsage : () => 0);
-  if (usageRatio > 1) assumeUsage(unready, () => 0);
-  return adjustedSamples;
-}
-
-/** Multiplies the number of measured pods by the usage ratio. If some pods are not measured, the change is dampened. */
-function propose(input: CalculatorInput, groups: GroupedPods, target: UsageTarget): ReplicaProposal {
-  const { replicas, tolerances } = input;
-  const { usageRatio, ...measuredUsage } = target.ratio(groups.samples);
-  const unchanged: ReplicaProposal = { replicas, ...measuredUsage };
-  const countsUnreadyPods = groups.unready.length > 0 && usageRatio > 1;
-  if (!countsUnreadyPods && groups.missing.length === 0) {
-    if (isWithinTolerance(tolerances, usageRatio)) return unchanged;
-    return { replicas: Math.ceil(usageRatio * groups.readyCount), ...measuredUsage };
-  }
-
-  const adjustedSamples = withAssumedUsage(groups, target, usageRatio);
-  const adjustedRatio = target.ratio(adjustedSamples).usageRatio;
-  // The usage assumed for missing and unready pods must not reverse the scaling direction.
-  const reversesDirection = (usageRatio < 1 && adjustedRatio > 1) || (usageRatio > 1 && adjustedRatio < 1);
-  if (isWithinTolerance(tolerances, adjustedRatio) || reversesDirection) return unchanged;
-
-  const proposedReplicas = Math.ceil(adjustedRatio * adjustedSamples.size);
-  const contradictsRatio =
-    (adjustedRatio < 1 && proposedReplicas > replicas) || (adjustedRatio > 1 && proposedReplicas < replicas);
-  return contradictsRatio ? unchanged : { replicas: proposedReplicas, ...measuredUsage };
-}
 
 const NO_PODS = "no pods returned by selector while calculating replica count";
 
-function groupMeasuredPods(input: CalculatorInput): GroupedPods {
-  if (input.pods.length === 0) throw new Error(NO_PODS);
-  const groups = groupPods(input);
-  if (groups.samples.size === 0) throw new Error("did not receive metrics for targeted pods (pods might be unready)");
-  return groups;
+/** Whether a CPU sample may show the cost of the pod's start rather than its load. */
+function isPremature(pod: Pod, sample: AutoscalerSample, now: number): boolean {
+  const ready = podCondition(pod, "Ready");
+  const startedAt = parseTimestamp(pod.status?.startTime);
+  if (!ready || Number.isNaN(startedAt)) return true;
+  const changedAt = parseTimestamp(ready.lastTransitionTime);
+  const isYoung = now - startedAt < INITIALIZATION_MS;
+  if (ready.status === "False") return isYoung || changedAt - startedAt < READINESS_DELAY_MS;
+  return isYoung && sample.timestampMs - sample.windowMs < changedAt;
 }
+
+/** What is known about a pod's usage. A `silent` pod should have a sample, but has none. */
+type PodMetricState = "gone" | "starting" | "silent" | "measured";
+
+function metricStateOf(pod: Pod, { features, resource, samples, now }: CalculatorInput): PodMetricState {
+  const hasEnded = features.HPARevisedMetrics ? isPodTerminal(pod) : pod.status?.phase === "Failed";
+  if (hasEnded || pod.metadata.deletionTimestamp) return "gone";
+  if (pod.status?.phase === "Pending") return "starting";
+  const sample = samples.get(pod.metadata.name ?? "");
+  if (!sample) return "silent";
+  return resource === "cpu" && isPremature(pod, sample, now) ? "starting" : "measured";
+}
+
+/** The measured or assumed usage of a pod. */
+interface UsageReading {
+  readonly pod: string;
+  readonly value: number;
+}
+
+interface UsageSurvey {
+  readonly measurements: readonly UsageReading[];
+  /** The names of the pods in a state. */
+  podsIn(state: PodMetricState): string[];
+}
+
+/** Throws if there is no usable sample. */
+function surveyUsage(input: CalculatorInput): UsageSurvey {
+  if (input.pods.length === 0) throw new Error(NO_PODS);
+  const byState = groupBy(input.pods, (pod) => metricStateOf(pod, input));
+  const podsIn = (state: PodMetricState): string[] => byState.get(state)?.map((pod) => pod.metadata.name ?? "") ?? [];
+  const unusable = new Set([...podsIn("gone"), ...podsIn("starting")]);
+  const measurements = [...input.samples]
+    .filter(([pod]) => !unusable.has(pod))
+    .map(([pod, { value }]) => ({ pod, value }));
+  if (measurements.length === 0) throw new Error("did not receive metrics for targeted pods (pods might be unready)");
+  return { measurements, podsIn };
+}
+
+/** A target that applies to each pod. */
+interface UsageTarget {
+  usageRatio(readings: readonly UsageReading[]): number;
+  /** The usage of a fully loaded pod. */
+  fullUse(pod: string): number;
+}
+
+/** For the pods without a measurement, assumes the usage that argues against the change that `ratio` calls for. */
+function cautiousReadings({ podsIn }: UsageSurvey, target: UsageTarget, ratio: number): UsageReading[] {
+  if (ratio === 1) return [];
+  if (ratio < 1) return podsIn("silent").map((pod) => ({ pod, value: target.fullUse(pod) }));
+  // The ratio is NaN if both usage and target are 0.
+  const idle = Number.isNaN(ratio) ? podsIn("silent") : [...podsIn("silent"), ...podsIn("starting")];
+  return idle.map((pod) => ({ pod, value: 0 }));
+}
+
+function replicasFor({ replicas, tolerances }: CalculatorInput, survey: UsageSurvey, target: UsageTarget): number {
+  const measuredRatio = target.usageRatio(survey.measurements);
+  const assumptions = cautiousReadings(survey, target, measuredRatio);
+  const isCertain = assumptions.length === 0 && survey.podsIn("silent").length === 0;
+  const readings = [...survey.measurements, ...assumptions];
+  const ratio = isCertain ? measuredRatio : target.usageRatio(readings);
+  if (isWithinTolerance(tolerances, ratio)) return replicas;
+  if (isCertain) return Math.ceil(ratio * survey.podsIn("measured").length);
+
+  // Assumptions may dampen a change, but not reverse it.
+  const proposal = Math.ceil(ratio * readings.length);
+  const opposesRatio = (change: number): boolean => change * (ratio - 1) < 0;
+  return opposesRatio(measuredRatio - 1) || opposesRatio(proposal - replicas) ? replicas : proposal;
+}
+
+const totalUsage = (readings: readonly UsageReading[]): number => sumBy(readings, ({ value }) => value);
+const averageUsage = (readings: readonly UsageReading[]): number => Math.trunc(totalUsage(readings) / readings.length);
 
 /** Proposes replicas for a Utilization target. `getRequests` throws if a pod has no resource request. */
 export function proposeForUtilization(
@@ -161,39 +141,34 @@ export function proposeForUtilization(
   targetPercent: number,
   getRequests: () => PodAmounts,
 ): ReplicaProposal {
-  const groups = groupMeasuredPods(input);
+  const survey = surveyUsage(input);
   const requests = getRequests();
-  return propose(input, groups, {
-    ratio(samples) {
-      let used = 0;
-      let requested = 0;
-      let count = 0;
-      for (const [pod, { value }] of samples) {
-        const request = requests.get(pod);
-        if (request === undefined) continue;
-        used += value;
-        requested += request;
-        count++;
-      }
-      if (requested === 0) throw new Error("no metrics returned matched known pods");
-      const utilization = Math.trunc((used * 100) / requested);
-      return { usageRatio: utilization / targetPercent, utilization, averageMilliValue: Math.trunc(used / count) };
-    },
-    fallbackUsage: (pod) => Math.trunc(((requests.get(pod) ?? 0) * Math.max(100, targetPercent)) / 100),
-  });
+  const hasRequest = ({ pod }: UsageReading): boolean => requests.has(pod);
+  const totalRequest = (readings: readonly UsageReading[]): number =>
+    sumBy(readings, ({ pod }) => requests.get(pod) ?? 0);
+  const utilizationOf = (readings: readonly UsageReading[]): number =>
+    Math.trunc((totalUsage(readings.filter(hasRequest)) * 100) / totalRequest(readings));
+  if (totalRequest(survey.measurements) === 0) throw new Error("no metrics returned matched known pods");
+
+  const target: UsageTarget = {
+    usageRatio: (readings) => utilizationOf(readings) / targetPercent,
+    fullUse: (pod) => Math.trunc(((requests.get(pod) ?? 0) * Math.max(100, targetPercent)) / 100),
+  };
+  return {
+    replicas: replicasFor(input, survey, target),
+    averageMilliValue: averageUsage(survey.measurements.filter(hasRequest)),
+    utilization: utilizationOf(survey.measurements),
+  };
 }
 
 /** Proposes replicas for an AverageValue target, given in milli-units. */
 export function proposeForAverageValue(input: CalculatorInput, targetAverage: number): ReplicaProposal {
-  return propose(input, groupMeasuredPods(input), {
-    ratio(samples) {
-      let used = 0;
-      for (const { value } of samples.values()) used += value;
-      const averageMilliValue = Math.trunc(used / samples.size);
-      return { usageRatio: averageMilliValue / targetAverage, averageMilliValue };
-    },
-    fallbackUsage: () => targetAverage,
-  });
+  const survey = surveyUsage(input);
+  const target: UsageTarget = {
+    usageRatio: (readings) => averageUsage(readings) / targetAverage,
+    fullUse: () => targetAverage,
+  };
+  return { replicas: replicasFor(input, survey, target), averageMilliValue: averageUsage(survey.measurements) };
 }
 
 /**
@@ -205,12 +180,12 @@ export function proposeForValue(
   value: number,
   targetValue: number,
 ): number {
-  const usageRatio = value / targetValue;
-  if (replicas === 0) return Math.ceil(usageRatio);
-  if (isWithinTolerance(tolerances, usageRatio)) return replicas;
+  const ratio = value / targetValue;
+  if (replicas === 0) return Math.ceil(ratio);
+  if (isWithinTolerance(tolerances, ratio)) return replicas;
   if (pods.length === 0) throw new Error(`unable to calculate ready pods: ${NO_PODS}`);
-  const readyPods = pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod));
-  return Math.ceil(usageRatio * readyPods.length);
+  const serving = pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod));
+  return Math.ceil(ratio * serving.length);
 }
 
 /**
