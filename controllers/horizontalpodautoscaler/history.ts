@@ -1,22 +1,20 @@
 /**
  * Applies stabilization windows and scaling policies, based on an autoscaler's recent recommendations and scale events.
- * Source: pkg/controller/podautoscaler/horizontal.go normalizeDesiredReplicas, normalizeDesiredReplicasWithBehaviors.
+ * Source: pkg/controller/podautoscaler/horizontal.go.
  */
-import type { HorizontalPodAutoscalerBehavior, HPAScalingRules } from "../../api/kinds/schema/api/autoscaling.v2.js";
 
-interface ScaleRecord {
-  /** For a recommendation, the replica count. For a scale event, the number of replicas added or removed. */
-  readonly replicas: number;
-  /** Milliseconds since the epoch. */
-  readonly at: number;
-}
+import type { HorizontalPodAutoscalerBehavior } from "../../api/kinds/schema/api/autoscaling.v2.js";
+import { sumBy } from "../runtime/collections.js";
+
+/** Replica counts with their times in milliseconds, in no particular order. */
+type ReplicaLog = readonly { readonly at: number; readonly replicas: number }[];
 
 export interface ScaleHistory {
-  /** The recommended replica counts, before limits. */
-  readonly recommendations: readonly ScaleRecord[];
-  /** Recent scale-up and scale-down events, which only `spec.behavior` uses. */
-  readonly scaleUpEvents: readonly ScaleRecord[];
-  readonly scaleDownEvents: readonly ScaleRecord[];
+  readonly recommendations: ReplicaLog;
+  /** The changes in size, which are positive. */
+  readonly scaleUp: ReplicaLog;
+  /** The changes in size, which are negative. */
+  readonly scaleDown: ReplicaLog;
 }
 
 /** `now` is in milliseconds. The other numbers are replica counts. */
@@ -81,172 +79,120 @@ const SCALE_DOWN_LIMIT: ScalingReason = {
   message: "the desired replica count is decreasing faster than the maximum scale rate",
 };
 
+/** Everything in which scaling up and scaling down differ. `sign` turns "further in this direction" into "greater". */
+const DIRECTIONS = {
+  scaleUp: { sign: 1, round: Math.ceil, defaultWindow: 0, end: "max", atEnd: TOO_MANY, tooFast: SCALE_UP_LIMIT },
+  scaleDown: {
+    sign: -1,
+    round: Math.trunc,
+    defaultWindow: STABILIZATION_SECONDS,
+    end: "min",
+    atEnd: TOO_FEW,
+    tooFast: SCALE_DOWN_LIMIT,
+  },
+} as const;
+type ScaleDirection = keyof typeof DIRECTIONS;
+
+const directionOf = (from: number, to: number): ScaleDirection => (to > from ? "scaleUp" : "scaleDown");
+
+const windowSeconds = ({ behavior }: ScalingRequest, direction: ScaleDirection): number =>
+  behavior?.[direction]?.stabilizationWindowSeconds ?? DIRECTIONS[direction].defaultWindow;
+
+const youngerThan = (log: ReplicaLog, seconds: number, now: number): ReplicaLog =>
+  log.filter(({ at }) => now - at < seconds * 1000);
+
+/** Adds an entry in place of at most one expired entry. As in Kubernetes, the others count again if a window grows. */
+function remember(log: ReplicaLog, entry: ReplicaLog[number], keepSeconds: number): ReplicaLog {
+  const slot = log.findLastIndex(({ at }) => entry.at - at > keepSeconds * 1000);
+  return slot < 0 ? [...log, entry] : log.with(slot, entry);
+}
+
+/** Moves toward the desired count only as far as all recent recommendations agree. */
+function stabilize({ recommendations }: ScaleHistory, request: ScalingRequest): number {
+  const { now, current, desired } = request;
+  if (!request.behavior) {
+    const recent = recommendations.filter(({ at }) => now - at <= STABILIZATION_SECONDS * 1000);
+    return recent.reduce((highest, { replicas }) => Math.max(highest, replicas), desired);
+  }
+  const direction = directionOf(current, desired);
+  const { sign } = DIRECTIONS[direction];
+  const recent = youngerThan(recommendations, windowSeconds(request, direction), now);
+  const mostCautious = recent.reduce(
+    (count, { replicas }) => (sign * replicas < sign * count ? replicas : count),
+    desired,
+  );
+  return sign * mostCautious < sign * current ? current : mostCautious;
+}
+
+/** The number of replicas that the scaling policies allow to be added or removed now. */
+function permittedDistance(
+  history: ScaleHistory,
+  { now, current, behavior }: ScalingRequest,
+  direction: ScaleDirection,
+): number {
+  const rules = behavior?.[direction];
+  if (rules?.selectPolicy === "Disabled") return 0;
+  const { sign, round } = DIRECTIONS[direction];
+  const changes = [...history.scaleUp, ...history.scaleDown];
+  const distances = (rules?.policies ?? []).map(({ type, value, periodSeconds }) => {
+    const base = current - sumBy(youngerThan(changes, periodSeconds, now), ({ replicas }) => replicas);
+    const furthest = type === "Pods" ? base + sign * value : round(base * (1 + (sign * value) / 100));
+    return sign * (furthest - current);
+  });
+  const select = rules?.selectPolicy === "Min" ? Math.min : Math.max;
+  return Math.max(0, select(...distances));
+}
+
+interface ReplicaBound {
+  readonly replicas: number;
+  readonly cause: ScalingReason;
+  /** Whether the bound loosens over time. */
+  readonly isTemporary?: boolean;
+}
+
+/** Finds the tightest bound that `wanted` violates. */
+function violatedBound(history: ScaleHistory, request: ScalingRequest, wanted: number): ReplicaBound | undefined {
+  const { current, min, behavior } = request;
+  if (!behavior && wanted < min) return { replicas: min, cause: TOO_FEW };
+  if (behavior && wanted === current) return undefined;
+
+  // Without a behavior, only scaling up has a rate.
+  const direction = behavior ? directionOf(current, wanted) : "scaleUp";
+  const { sign, end, atEnd, tooFast } = DIRECTIONS[direction];
+  const reachable = behavior
+    ? current + sign * permittedDistance(history, request, direction)
+    : Math.max(current * DEFAULT_SCALE_UP.factor, DEFAULT_SCALE_UP.minReplicas);
+  const bounds: ReplicaBound[] = [
+    { replicas: request[end], cause: atEnd },
+    { replicas: reachable, cause: tooFast, isTemporary: behavior?.[direction]?.selectPolicy !== "Disabled" },
+  ];
+  return bounds
+    .sort((a, b) => sign * (a.replicas - b.replicas))
+    .find(({ replicas }) => sign * wanted > sign * replicas);
+}
+
 /** Creates the history of a new autoscaler, with the current replica count as its first recommendation. */
 export const beginHistory = (replicas: number, now: number): ScaleHistory => ({
-  recommendations: [{ replicas, at: now }],
-  scaleUpEvents: [],
-  scaleDownEvents: [],
+  recommendations: [{ at: now, replicas }],
+  scaleUp: [],
+  scaleDown: [],
 });
-
-/**
- * Returns a copy of `records` with `record` added. It replaces the last record older than `since`, if there is one. As
- * upstream, other expired records are kept, so they count again if a longer period is used.
- */
-function withRecord(records: readonly ScaleRecord[], since: number, record: ScaleRecord): readonly ScaleRecord[] {
-  const expiredIndex = records.findLastIndex(({ at }) => at < since);
-  return expiredIndex < 0 ? [...records, record] : records.with(expiredIndex, record);
-}
-
-const replicasOf = ({ replicas }: ScaleRecord): number => replicas;
-
-interface StabilizedRecommendation {
-  readonly replicas: number;
-  readonly recommendations: readonly ScaleRecord[];
-  /** Set if stabilization overrode the desired replica count. */
-  readonly held?: ScalingReason;
-}
-
-/**
- * Raises the desired replica count to the highest recommendation in the default stabilization window, and records the
- * new recommendation.
- */
-function stabilize({ recommendations }: ScaleHistory, { now, desired }: ScalingRequest): StabilizedRecommendation {
-  const since = now - STABILIZATION_SECONDS * 1000;
-  const replicas = Math.max(desired, ...recommendations.filter(({ at }) => at >= since).map(replicasOf));
-  return {
-    replicas,
-    recommendations: withRecord(recommendations, since, { replicas: desired, at: now }),
-    held: replicas === desired ? undefined : SCALE_DOWN_STABILIZED,
-  };
-}
-
-/**
- * Applies the separate scale-up and scale-down windows of `spec.behavior`. The replica count moves in a direction only
- * as far as every recommendation in that direction's window allows.
- */
-function stabilizeWithBehavior(
-  { recommendations }: ScaleHistory,
-  { now, current, desired }: ScalingRequest,
-  up: HPAScalingRules,
-  down: HPAScalingRules,
-): StabilizedRecommendation {
-  const windowStart = ({ stabilizationWindowSeconds = 0 }: HPAScalingRules): number =>
-    now - stabilizationWindowSeconds * 1000;
-  const recommendedSince = (cutoff: number): number[] =>
-    recommendations.filter(({ at }) => at > cutoff).map(replicasOf);
-  const upWindowStart = windowStart(up);
-  const downWindowStart = windowStart(down);
-
-  const lowestInUpWindow = Math.min(desired, ...recommendedSince(upWindowStart));
-  const highestInDownWindow = Math.max(desired, ...recommendedSince(downWindowStart));
-  const replicas = Math.min(Math.max(current, lowestInUpWindow), highestInDownWindow);
-
-  const held = desired >= current ? SCALE_UP_STABILIZED : SCALE_DOWN_STABILIZED;
-  const updatedRecommendations = withRecord(recommendations, Math.min(upWindowStart, downWindowStart), {
-    replicas: desired,
-    at: now,
-  });
-  return { replicas, recommendations: updatedRecommendations, held: replicas === desired ? undefined : held };
-}
-
-const replicaChangeInPeriod = (changes: readonly ScaleRecord[], seconds: number, now: number): number =>
-  changes.filter(({ at }) => at > now - seconds * 1000).reduce((sum, { replicas }) => sum + replicas, 0);
-
-/** Returns the replica limit that the scaling policies allow. */
-function policyLimit(
-  { scaleUpEvents, scaleDownEvents }: ScaleHistory,
-  { current, now }: ScalingRequest,
-  { selectPolicy, policies = [] }: HPAScalingRules,
-  direction: "up" | "down",
-): number {
-  if (selectPolicy === "Disabled") return current;
-
-  const isUp = direction === "up";
-  const limits = policies.map(({ type, value, periodSeconds }) => {
-    const replicasAtPeriodStart =
-      current -
-      replicaChangeInPeriod(scaleUpEvents, periodSeconds, now) +
-      replicaChangeInPeriod(scaleDownEvents, periodSeconds, now);
-    const allowedChange = isUp ? value : -value;
-    if (type === "Pods") return replicasAtPeriodStart + allowedChange;
-    const percentLimit = replicasAtPeriodStart * (1 + allowedChange / 100);
-    return isUp ? Math.ceil(percentLimit) : Math.trunc(percentLimit);
-  });
-
-  // Choose the limit that allows the largest change, or the smallest change if the policy is "Min".
-  const lowest = Math.min(...limits);
-  const highest = Math.max(...limits);
-  if (isUp) return Math.max(selectPolicy === "Min" ? lowest : highest, current);
-  return Math.min(selectPolicy === "Min" ? highest : lowest, current);
-}
-
-type LimitedReplicaCount = Pick<NormalizedReplicas, "replicas" | "scalingLimited">;
-
-const limited = (replicas: number, reason: ScalingReason): LimitedReplicaCount => ({
-  replicas,
-  scalingLimited: { ...reason, isLimited: true },
-});
-const unlimited = (replicas: number): LimitedReplicaCount => ({
-  replicas,
-  scalingLimited: { ...WITHIN_RANGE, isLimited: false },
-});
-
-function limitScaleUp(desired: number, max: number, rateLimit: number): LimitedReplicaCount {
-  if (desired > Math.min(max, rateLimit))
-    return max > rateLimit ? limited(rateLimit, SCALE_UP_LIMIT) : limited(max, TOO_MANY);
-  return unlimited(desired);
-}
-
-function limitScaleDown(desired: number, min: number, rateLimit: number): LimitedReplicaCount {
-  if (desired < Math.max(min, rateLimit))
-    return min < rateLimit ? limited(rateLimit, SCALE_DOWN_LIMIT) : limited(min, TOO_FEW);
-  return unlimited(desired);
-}
-
-function applyDefaultLimits(desired: number, { current, min, max }: ScalingRequest): LimitedReplicaCount {
-  if (desired < min) return limited(min, TOO_FEW);
-  const rateLimit = Math.max(DEFAULT_SCALE_UP.factor * current, DEFAULT_SCALE_UP.minReplicas);
-  return limitScaleUp(desired, max, rateLimit);
-}
-
-function applyBehaviorLimits(
-  history: ScaleHistory,
-  desired: number,
-  request: ScalingRequest,
-  up: HPAScalingRules,
-  down: HPAScalingRules,
-): LimitedReplicaCount {
-  const { current, min, max } = request;
-  if (desired > current) return limitScaleUp(desired, max, policyLimit(history, request, up, "up"));
-  if (desired < current) return limitScaleDown(desired, min, policyLimit(history, request, down, "down"));
-  return unlimited(desired);
-}
 
 /** Applies stabilization and scaling limits to the replica count that the metrics propose. */
 export function normalizeDesiredReplicas(history: ScaleHistory, request: ScalingRequest): NormalizedReplicas {
-  const { behavior } = request;
-  const up = behavior?.scaleUp ?? {};
-  const down = { stabilizationWindowSeconds: STABILIZATION_SECONDS, ...behavior?.scaleDown };
-
-  const {
-    replicas: stabilized,
-    recommendations,
-    held,
-  } = behavior ? stabilizeWithBehavior(history, request, up, down) : stabilize(history, request);
-  const { replicas, scalingLimited } = behavior
-    ? applyBehaviorLimits(history, stabilized, request, up, down)
-    : applyDefaultLimits(stabilized, request);
-
-  const { selectPolicy } = stabilized > request.current ? up : down;
-  const isRateLimited =
-    (scalingLimited.reason === SCALE_UP_LIMIT.reason || scalingLimited.reason === SCALE_DOWN_LIMIT.reason) &&
-    selectPolicy !== "Disabled";
+  const { now, current, desired, behavior } = request;
+  const stabilized = stabilize(history, request);
+  const bound = violatedBound(history, request, stabilized);
+  const isHeldBack = stabilized !== desired;
+  const heldBackReason = behavior && desired >= current ? SCALE_UP_STABILIZED : SCALE_DOWN_STABILIZED;
+  const keepSeconds = Math.max(windowSeconds(request, "scaleUp"), windowSeconds(request, "scaleDown"));
+  const recommendations = remember(history.recommendations, { at: now, replicas: desired }, keepSeconds);
   return {
-    replicas,
+    replicas: bound?.replicas ?? stabilized,
     history: { ...history, recommendations },
-    ableToScale: held ?? READY,
-    scalingLimited,
-    mayScaleLater: held !== undefined || isRateLimited,
+    ableToScale: isHeldBack ? heldBackReason : READY,
+    scalingLimited: { ...(bound?.cause ?? WITHIN_RANGE), isLimited: bound !== undefined },
+    mayScaleLater: isHeldBack || bound?.isTemporary === true,
   };
 }
 
@@ -262,11 +208,8 @@ export function recordScaleEvent(
   now: number,
 ): ScaleHistory {
   if (!behavior) return history;
-  const addEvent = (changes: readonly ScaleRecord[], rules: HPAScalingRules | undefined): readonly ScaleRecord[] => {
-    const longestPeriodSeconds = Math.max(0, ...(rules?.policies ?? []).map(({ periodSeconds }) => periodSeconds));
-    return withRecord(changes, now - longestPeriodSeconds * 1000, { replicas: Math.abs(to - from), at: now });
-  };
-  return to > from
-    ? { ...history, scaleUpEvents: addEvent(history.scaleUpEvents, behavior.scaleUp) }
-    : { ...history, scaleDownEvents: addEvent(history.scaleDownEvents, behavior.scaleDown) };
+  const direction = directionOf(from, to);
+  const periods = behavior[direction]?.policies?.map((policy) => policy.periodSeconds) ?? [];
+  const log = remember(history[direction], { at: now, replicas: to - from }, Math.max(0, ...periods));
+  return { ...history, [direction]: log };
 }
