@@ -4,7 +4,12 @@
  */
 
 import type { Features } from "../../api/kinds/releases/types.js";
-import type { MetricSpec, MetricStatus, ResourceMetricSource } from "../../api/kinds/schema/api/autoscaling.v2.js";
+import type {
+  MetricSpec,
+  MetricStatus,
+  MetricValueStatus,
+  ResourceMetricSource,
+} from "../../api/kinds/schema/api/autoscaling.v2.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
@@ -69,105 +74,84 @@ function buildCalculatorInput(
 const formatResourceAmount = (resource: string, milli: number): string =>
   formatQuantity({ unscaled: BigInt(milli), scale: -3, format: resource === "memory" ? "BinarySI" : "DecimalSI" });
 
-/**
- * Proposes replicas from a container's resource usage, or the pod's if `container` is empty. Throws if the metric is
- * unavailable.
- */
-function computeResourceReplicas(
+/** How the target of a resource metric is evaluated, and named in messages. */
+interface ResourceTargetRule {
+  readonly measure: "usage" | "utilization";
+  readonly description: string;
+  propose(input: CalculatorInput): ReplicaProposal;
+}
+
+function parseResourceTarget(
   { name, target }: ResourceMetricSource,
   container: string,
-  context: MetricsContext,
-): { readonly proposal: ReplicaProposal; readonly description: string } {
+): ResourceTargetRule | undefined {
   const { averageValue, averageUtilization } = target;
-  const withErrorContext = (measure: string, propose: () => ReplicaProposal): ReplicaProposal => {
-    try {
-      return propose();
-    } catch (error) {
-      throw new Error(`failed to get ${name} ${measure}: ${errorMessage(error)}`);
-    }
-  };
-
-  if (averageValue !== undefined)
+  if (averageValue !== undefined) {
     return {
-      proposal: withErrorContext("usage", () =>
-        proposeForAverageValue(buildCalculatorInput(name, container, context), quantityMilliValue(averageValue)),
-      ),
+      measure: "usage",
       description: `${name} resource`,
+      propose: (input) => proposeForAverageValue(input, quantityMilliValue(averageValue)),
     };
-  if (averageUtilization === undefined)
-    throw new Error(
-      "invalid resource metric source: neither an average utilization target nor an average value (usage) target was set",
-    );
+  }
+  if (averageUtilization === undefined) return undefined;
   return {
-    proposal: withErrorContext("utilization", () =>
-      proposeForUtilization(buildCalculatorInput(name, container, context), averageUtilization, () =>
-        computePodRequests(context.pods, name, container, context.features),
-      ),
-    ),
+    measure: "utilization",
     description: `${name} ${container ? "container " : ""}resource utilization (percentage of request)`,
+    propose: (input) =>
+      proposeForUtilization(input, averageUtilization, () =>
+        computePodRequests(input.pods, name, container, input.features),
+      ),
   };
 }
 
-/** Builds the proposal for a Resource or ContainerResource metric, including its `status.currentMetrics` entry. */
+const NO_TARGET =
+  "invalid resource metric source: neither an average utilization target nor an average value (usage) target was set";
+
+/** Evaluates a ContainerResource metric, or without `container` a Resource metric. */
 function proposeForResource(
   source: ResourceMetricSource,
-  container: string,
   context: MetricsContext,
-  buildStatus: (current: object) => MetricStatus,
-): MetricProposal {
-  const { proposal, description } = computeResourceReplicas(source, container, context);
-  const { replicas, averageMilliValue, utilization } = proposal;
-  const current = {
-    averageValue: formatResourceAmount(source.name, averageMilliValue),
-    ...(utilization === undefined ? {} : { averageUtilization: utilization }),
-  };
-  return { replicas, description, status: buildStatus(current) };
-}
-
-/** `subject` names the metric in the summary message, such as `cpu resource`. */
-function toMetricFailure(reason: string, subject: string, error: unknown): MetricFailure {
-  const message = errorMessage(error);
-  return { reason, message, error: `failed to get ${subject} metric value: ${message}` };
-}
-
-function proposeForPodResource(source: ResourceMetricSource, context: MetricsContext): MetricProposal | MetricFailure {
-  const { name } = source;
-  const allContainers = "";
-  try {
-    return proposeForResource(source, allContainers, context, (current) => ({
-      type: "Resource",
-      resource: { name, current },
-    }));
-  } catch (error) {
-    return toMetricFailure("FailedGetResourceMetric", `${name} resource`, error);
-  }
-}
-
-function proposeForContainerResource(
-  source: NonNullable<MetricSpec["containerResource"]>,
-  context: MetricsContext,
+  container?: string,
 ): MetricProposal | MetricFailure {
-  const { name, container } = source;
+  const { name } = source;
+  const isWholePod = container === undefined;
+  const type = isWholePod ? "Resource" : "ContainerResource";
+  const subject = isWholePod ? `${name} resource` : `${container} container`;
+  const failure = (message: string): MetricFailure => ({
+    reason: `FailedGet${type}Metric`,
+    message,
+    error: `failed to get ${subject} metric value: ${message}`,
+  });
+
+  const rule = parseResourceTarget(source, container ?? "");
+  if (!rule) return failure(NO_TARGET);
   try {
-    return proposeForResource(source, container, context, (current) => ({
-      type: "ContainerResource",
-      containerResource: { name, container, current },
-    }));
+    const { replicas, averageMilliValue, utilization } = rule.propose(
+      buildCalculatorInput(name, container ?? "", context),
+    );
+    const current: MetricValueStatus = {
+      averageValue: formatResourceAmount(name, averageMilliValue),
+      ...(utilization !== undefined && { averageUtilization: utilization }),
+    };
+    const details = isWholePod ? { resource: { name, current } } : { containerResource: { name, container, current } };
+    return { replicas, description: rule.description, status: { type, ...details } };
   } catch (error) {
-    return toMetricFailure("FailedGetContainerResourceMetric", `${container} container`, error);
+    return failure(`failed to get ${name} ${rule.measure}: ${errorMessage(error)}`);
   }
 }
 
 /** Computes the replica count for a metric of any type. Returns a failure if the metric is unavailable. */
 export function proposeForMetric(spec: MetricSpec, context: MetricsContext): MetricProposal | MetricFailure {
-  const response = context.adapterResponses?.get(spec);
-  if (spec.type === "Object" && spec.object) return proposeForObject(spec.object, response, context);
-  if (spec.type === "Pods" && spec.pods) return proposeForPods(spec.pods, response, context);
-  if (spec.type === "External" && spec.external) return proposeForExternal(spec.external, response, context);
-  if (spec.type === "Resource" && spec.resource) return proposeForPodResource(spec.resource, context);
-  if (spec.type === "ContainerResource" && spec.containerResource)
-    return proposeForContainerResource(spec.containerResource, context);
+  const { type, resource, containerResource, object, pods, external } = spec;
+  if (type === "Resource" && resource) return proposeForResource(resource, context);
+  if (type === "ContainerResource" && containerResource)
+    return proposeForResource(containerResource, context, containerResource.container);
 
-  const message = `unknown metric source type ${JSON.stringify(spec.type)}`;
+  const response = context.adapterResponses?.get(spec);
+  if (type === "Object" && object) return proposeForObject(object, response, context);
+  if (type === "Pods" && pods) return proposeForPods(pods, response, context);
+  if (type === "External" && external) return proposeForExternal(external, response, context);
+
+  const message = `unknown metric source type ${JSON.stringify(type)}`;
   return { reason: "InvalidMetricSourceType", message, error: message };
 }

@@ -270,11 +270,9 @@ function evaluateMetrics(hpa: Autoscaler, target: ScaleTarget, now: number): (Me
 
 /** Finds the first proposal with the most replicas, or the last one if all propose zero. */
 function findHighestProposal(proposals: readonly MetricProposal[]): MetricProposal | undefined {
-  let highest: MetricProposal | undefined;
-  for (const proposal of proposals) {
-    if (!highest || highest.replicas === 0 || proposal.replicas > highest.replicas) highest = proposal;
-  }
-  return highest;
+  const start = proposals.findIndex(({ replicas }) => replicas !== 0);
+  if (start < 0) return proposals.at(-1);
+  return proposals.slice(start).reduce((highest, next) => (next.replicas > highest.replicas ? next : highest));
 }
 
 /** Sets the conditions that report which metric decided the replica count, and what limited the count. */
