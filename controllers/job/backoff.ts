@@ -25,17 +25,11 @@ export function updateBackoffRecord(
   succeeded: readonly Pod[],
   failed: readonly Pod[],
 ): BackoffRecord {
-  const failureTimes = failed.map(finishTime).sort((a, b) => a - b);
-  const lastFailure = failureTimes.at(-1);
-  if (succeeded.length === 0) {
-    if (failureTimes.length === 0) return record;
-    return { failures: record.failures + failureTimes.length, lastFailure };
-  }
-
-  const lastSuccess = Math.max(...succeeded.map(finishTime));
-  const sinceSuccess = failureTimes.filter((time) => time > lastSuccess);
-  if (sinceSuccess.length === 0) return NO_FAILURES;
-  return { failures: sinceSuccess.length, lastFailure: sinceSuccess.at(-1) };
+  const lastSuccess = succeeded.reduce((latest, pod) => Math.max(latest, finishTime(pod)), Number.NEGATIVE_INFINITY);
+  const failureTimes = failed.map(finishTime).filter((time) => time > lastSuccess);
+  const base = succeeded.length > 0 ? NO_FAILURES : record;
+  if (failureTimes.length === 0) return base;
+  return { failures: base.failures + failureTimes.length, lastFailure: failureTimes.reduce((a, b) => Math.max(a, b)) };
 }
 
 /** The remaining backoff. It starts at 10 s and doubles with each failure, up to 10 min. */

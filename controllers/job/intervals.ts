@@ -1,10 +1,12 @@
+/** Sets of completion indexes. A Job can have 2^31 - 1 of them, so no operation enumerates a set. */
 import type { IndexInterval } from "../../api/kinds/batch/job/indexes.js";
+
+/** Matches `N` or `N-M`. Kubernetes ignores anything from a second dash on. */
+const INTERVAL = /^(\+?\d+)(?:-(\+?\d+)(?:-.*)?)?$/s;
 
 /** Both ends of an interval are inclusive. */
 const firstOf = (interval: IndexInterval): number => interval[0];
 const lastOf = (interval: IndexInterval): number => interval[1];
-
-const parseIntegerOrNaN = (text: string): number => (/^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN);
 
 /**
  * A set of completion indexes, stored as sorted intervals and formatted like `0,2-5`. Source:
@@ -24,20 +26,14 @@ export class CompletionIndexSet {
 
   /** Parses a list such as `0,2-5`, skipping malformed parts and indexes of `completions` or above. */
   static parse(text: string | undefined, completions: number): CompletionIndexSet {
-    const intervals: IndexInterval[] = [];
-    for (const part of text ? text.split(",") : []) {
-      const [first = Number.NaN, last = first] = part.split("-").map(parseIntegerOrNaN);
-      if (Number.isNaN(first)) continue;
-      if (first >= completions) break;
-      if (Number.isNaN(last)) continue;
-
-      const end = Math.min(last, completions - 1);
-      const previous = intervals.at(-1);
-      // Merge with the previous interval if the two are adjacent.
-      if (previous && lastOf(previous) === first - 1) intervals[intervals.length - 1] = [firstOf(previous), end];
-      else intervals.push([first, end]);
-    }
-    return new CompletionIndexSet(intervals);
+    const intervals = (text ?? "")
+      .split(",")
+      .map((part) => INTERVAL.exec(part))
+      .filter((match) => match !== null)
+      .map(([, first, last = first]): IndexInterval => [Number(first), Math.min(Number(last), completions - 1)])
+      .filter(([first]) => first < completions);
+    // A union merges adjacent intervals.
+    return CompletionIndexSet.NONE.union(new CompletionIndexSet(intervals));
   }
 
   get total(): number {
@@ -71,34 +67,20 @@ export class CompletionIndexSet {
 
   /** How many indexes are in both sets. */
   countOverlap(other: CompletionIndexSet): number {
-    let i = 0;
-    let j = 0;
-    let count = 0;
-    while (i < this.intervals.length && j < other.intervals.length) {
-      const [first, last] = this.intervals[i];
-      const [otherFirst, otherLast] = other.intervals[j];
-      count += Math.max(0, Math.min(last, otherLast) - Math.max(first, otherFirst) + 1);
-      // Move past whichever interval ends first.
-      if (last <= otherLast) i++;
-      if (otherLast <= last) j++;
-    }
-    return count;
+    return this.total + other.total - this.union(other).total;
   }
 
   /** The first `count` indexes below `completions` that are not in the set. */
   firstMissing(count: number, completions: number): number[] {
-    const result: number[] = [];
-    let candidate = 0;
-    // Collect the gap before each interval. A sentinel interval at `completions` closes the last gap.
-    for (const [first, last] of [...this.intervals, [completions, completions] as IndexInterval]) {
-      const gapEnd = Math.min(first, completions);
-      while (candidate < gapEnd && result.length < count) {
-        result.push(candidate);
-        candidate++;
-      }
-      candidate = Math.max(candidate, last + 1);
+    const missing: number[] = [];
+    // Gap N lies before interval N, and one more follows the last interval.
+    for (let gap = 0; gap <= this.intervals.length && missing.length < count; gap++) {
+      const start = gap === 0 ? 0 : lastOf(this.intervals[gap - 1]) + 1;
+      const end = gap === this.intervals.length ? completions : firstOf(this.intervals[gap]);
+      const stop = Math.min(end, completions, start + count - missing.length);
+      for (let index = start; index < stop; index++) missing.push(index);
     }
-    return result;
+    return missing;
   }
 
   /** Formats two consecutive indexes as `1,2`, and three or more as `1-3`. */

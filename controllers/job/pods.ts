@@ -8,6 +8,7 @@ import { secondsToMs } from "../../api/machinery/int64.js";
 import type { Job, Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
+import { groupBy } from "../runtime/collections.js";
 
 export const JOB_TRACKING_FINALIZER = "batch.kubernetes.io/job-tracking";
 /** Used as both an annotation and a label. */
@@ -30,6 +31,11 @@ export function completionIndex(pod: Pod): number | undefined {
 /** Whether the completion index is set, and is less than the Job's `completions`. */
 export function isValidIndex(index: number | undefined, job: Job): index is number {
   return index !== undefined && index < (job.spec.completions ?? 0);
+}
+
+/** Groups pods by their completion index, leaving out those without a valid one. */
+export function podsByIndex(pods: readonly Pod[], job: Job): [index: number, pods: Pod[]][] {
+  return [...groupBy(pods, completionIndex)].filter((group): group is [number, Pod[]] => isValidIndex(group[0], job));
 }
 
 function readCountAnnotation(pod: Pod, annotation: string): number {
@@ -56,27 +62,10 @@ export function isPodFailed(pod: Pod, job: Job): boolean {
 
 export const isPodSucceeded = (pod: Pod): boolean => pod.status?.phase === "Succeeded";
 
-/** The latest of `initial` and the containers' finish times. Undefined if a container has not terminated. */
-function latestFinishTime(initial: number | undefined, statuses: readonly ContainerStatus[]): number | undefined {
-  let latest = initial;
-  for (const status of statuses) {
-    const finishedAt = parseTime(status.state?.terminated?.finishedAt);
-    if (finishedAt === undefined) return undefined;
-    latest = Math.max(latest ?? finishedAt, finishedAt);
-  }
-  return latest;
-}
-
-/** Returns when the last of the pod's containers and sidecars exited, if that is known. */
-function lastContainerExit(pod: Pod): number | undefined {
-  const sidecars = new Set(
-    (pod.spec.initContainers ?? [])
-      .filter((container) => container.restartPolicy === "Always")
-      .map((container) => container.name),
-  );
-  const sidecarStatuses = (pod.status?.initContainerStatuses ?? []).filter((status) => sidecars.has(status.name));
-  const containersFinishedAt = latestFinishTime(undefined, pod.status?.containerStatuses ?? []);
-  return latestFinishTime(containersFinishedAt, sidecarStatuses);
+/** When each of the containers exited; undefined unless that is known for all of them. */
+function exitTimes(statuses: readonly ContainerStatus[] = []): number[] | undefined {
+  const times = statuses.map(({ state }) => parseTime(state?.terminated?.finishedAt));
+  return times.every((time) => time !== undefined) ? times : undefined;
 }
 
 /**
@@ -84,15 +73,18 @@ function lastContainerExit(pod: Pod): number | undefined {
  * exited, the pod became unready, its deletion was requested, or it was created.
  */
 export function finishTime(pod: Pod): number {
-  const lastExit = lastContainerExit(pod);
-  if (lastExit !== undefined) return lastExit;
+  const { metadata, spec, status } = pod;
+  const isSidecar = ({ name }: ContainerStatus): boolean =>
+    spec.initContainers?.some((container) => container.name === name && container.restartPolicy === "Always") ?? false;
+  // Sidecars stop last, so their times suffice without those of the other containers, but not the reverse.
+  const sidecarExits = exitTimes(status?.initContainerStatuses?.filter(isSidecar));
+  const exits = sidecarExits?.concat(exitTimes(status?.containerStatuses) ?? []);
+  if (exits?.length) return Math.max(...exits);
 
   const ready = podCondition(pod, "Ready");
-  const unreadySince = ready?.status === "False" ? parseTime(ready.lastTransitionTime) : undefined;
-  if (unreadySince !== undefined) return unreadySince;
-
-  const deletionDeadline = parseTime(pod.metadata.deletionTimestamp);
-  if (deletionDeadline !== undefined)
-    return deletionDeadline - secondsToMs(pod.metadata.deletionGracePeriodSeconds ?? 0);
-  return parseTime(pod.metadata.creationTimestamp) ?? 0;
+  const unreadyAt = ready?.status === "False" ? parseTime(ready.lastTransitionTime) : undefined;
+  const graceEndsAt = parseTime(metadata.deletionTimestamp);
+  const deletedAt =
+    graceEndsAt === undefined ? undefined : graceEndsAt - secondsToMs(metadata.deletionGracePeriodSeconds ?? 0);
+  return unreadyAt ?? deletedAt ?? parseTime(metadata.creationTimestamp) ?? 0;
 }

@@ -4,12 +4,10 @@
  */
 import type {
   PodFailurePolicy,
-  PodFailurePolicyOnExitCodesRequirement,
   PodFailurePolicyRule,
   SuccessPolicy,
   SuccessPolicyRule,
 } from "../../api/kinds/schema/api/batch.v1.js";
-import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { CompletionIndexSet } from "./intervals.js";
 
@@ -24,64 +22,58 @@ interface FailureVerdict {
 
 const COUNTED: FailureVerdict = { countsTowardLimit: true, failsIndex: false };
 
-/** The first terminated container whose exit code matches the rule. */
-function matchExitCodes(pod: Pod, rule: PodFailurePolicyOnExitCodesRequirement): ContainerStatus | undefined {
-  const matches = (status: ContainerStatus): boolean => {
-    const code = status.state?.terminated?.exitCode;
-    // Containers that are still running, or that exited with code 0, never match.
-    if (!code) return false;
-    if (rule.containerName !== undefined && rule.containerName !== status.name) return false;
-    const isListed = rule.values?.includes(code) ?? false;
-    if (rule.operator === "In") return isListed;
-    return rule.operator === "NotIn" && !isListed;
-  };
-  return pod.status?.containerStatuses?.find(matches) ?? pod.status?.initContainerStatuses?.find(matches);
+const VERDICTS_BY_ACTION = new Map<string, FailureVerdict>([
+  ["Ignore", { countsTowardLimit: false, failsIndex: false }],
+  ["FailIndex", { countsTowardLimit: true, failsIndex: true }],
+]);
+
+/** Something about a failed pod that a rule can match. */
+interface PodFailureFact {
+  readonly description: string;
+  matches(rule: PodFailurePolicyRule): boolean;
 }
 
-/**
- * Describes how a failed pod matches a rule, for the message of a FailJob action. Returns undefined if the pod does not
- * match.
- */
-function describeMatch(rule: PodFailurePolicyRule, pod: Pod): string | undefined {
-  const name = `${pod.metadata.namespace}/${pod.metadata.name}`;
-  if (rule.onExitCodes) {
-    const container = matchExitCodes(pod, rule.onExitCodes);
-    return (
-      container &&
-      `Container ${container.name} for pod ${name} failed with exit code ${container.state?.terminated?.exitCode}`
+/** Lists the pod's non-zero exit codes and its conditions. */
+function failureFacts({ metadata, status }: Pod): PodFailureFact[] {
+  const pod = `${metadata.namespace}/${metadata.name}`;
+  const exits = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])]
+    .map(({ name, state }) => ({ name, code: state?.terminated?.exitCode ?? 0 }))
+    .filter(({ code }) => code !== 0)
+    .map(
+      ({ name, code }): PodFailureFact => ({
+        description: `Container ${name} for pod ${pod} failed with exit code ${code}`,
+        matches: ({ onExitCodes }) =>
+          onExitCodes !== undefined &&
+          (onExitCodes.containerName ?? name) === name &&
+          onExitCodes.operator === (onExitCodes.values?.includes(code) ? "In" : "NotIn"),
+      }),
     );
-  }
-  const condition = pod.status?.conditions?.find((condition) =>
-    rule.onPodConditions?.some((pattern) => pattern.type === condition.type && pattern.status === condition.status),
+  const conditions = (status?.conditions ?? []).map(
+    (condition): PodFailureFact => ({
+      description: `Pod ${pod} has condition ${condition.type}`,
+      matches: ({ onExitCodes, onPodConditions }) =>
+        !onExitCodes &&
+        (onPodConditions ?? []).some(
+          (pattern) => pattern.type === condition.type && pattern.status === condition.status,
+        ),
+    }),
   );
-  return condition && `Pod ${name} has condition ${condition.type}`;
+  return [...exits, ...conditions];
 }
 
 /**
  * Applies the first rule that matches a failed pod. If no rule matches, the failure counts toward the backoff limit.
  */
 export function matchPodFailurePolicy(policy: PodFailurePolicy | undefined, pod: Pod): FailureVerdict {
-  for (const [i, rule] of (policy?.rules ?? []).entries()) {
-    const description = describeMatch(rule, pod);
-    if (description === undefined) continue;
-    if (rule.action === "Ignore") return { countsTowardLimit: false, failsIndex: false };
-    if (rule.action === "FailIndex") return { countsTowardLimit: true, failsIndex: true };
-    if (rule.action === "FailJob")
-      return { ...COUNTED, jobFailureMessage: `${description} matching FailJob rule at index ${i}` };
-    return COUNTED;
+  if (!policy?.rules) return COUNTED;
+  const facts = failureFacts(pod);
+  for (const [index, rule] of policy.rules.entries()) {
+    const fact = facts.find(({ matches }) => matches(rule));
+    if (!fact) continue;
+    if (rule.action !== "FailJob") return VERDICTS_BY_ACTION.get(rule.action) ?? COUNTED;
+    return { ...COUNTED, jobFailureMessage: `${fact.description} matching FailJob rule at index ${index}` };
   }
   return COUNTED;
-}
-
-function isSuccessRuleMet(rule: SuccessPolicyRule, completions: number, succeeded: CompletionIndexSet): boolean {
-  const reachesRequiredCount = (count: number): boolean =>
-    rule.succeededCount !== undefined && count >= rule.succeededCount;
-  if (rule.succeededIndexes === undefined) return reachesRequiredCount(succeeded.total);
-
-  const wanted = CompletionIndexSet.parse(rule.succeededIndexes, completions);
-  if (wanted.total === 0) return false;
-  const matchedCount = wanted.countOverlap(succeeded);
-  return matchedCount === wanted.total || reachesRequiredCount(matchedCount);
 }
 
 /** The message of the first success rule that is met. */
@@ -90,9 +82,12 @@ export function matchSuccessPolicy(
   completions: number,
   succeeded: CompletionIndexSet,
 ): string | undefined {
-  if (succeeded.total === 0) return undefined;
-  for (const [i, rule] of (policy?.rules ?? []).entries()) {
-    if (isSuccessRuleMet(rule, completions, succeeded)) return `Matched rules at index ${i}`;
-  }
-  return undefined;
+  if (!policy?.rules || succeeded.total === 0) return undefined;
+  const isMet = ({ succeededIndexes, succeededCount = Number.POSITIVE_INFINITY }: SuccessPolicyRule): boolean => {
+    if (succeededIndexes === undefined) return succeeded.total >= succeededCount;
+    const scope = CompletionIndexSet.parse(succeededIndexes, completions);
+    return scope.total > 0 && succeeded.countOverlap(scope) >= Math.min(scope.total, succeededCount);
+  };
+  const index = policy.rules.findIndex(isMet);
+  return index < 0 ? undefined : `Matched rules at index ${index}`;
 }

@@ -15,6 +15,7 @@ import {
   isPodFailed,
   isPodSucceeded,
   isValidIndex,
+  podsByIndex,
 } from "./pods.js";
 import { matchPodFailurePolicy } from "./policies.js";
 
@@ -34,8 +35,6 @@ export interface JobPodSurvey {
 }
 
 interface JobIndexSurvey {
-  /** The completed indexes in the current status. */
-  readonly previouslySucceeded: CompletionIndexSet;
   readonly succeeded: CompletionIndexSet;
   /** Set only with `backoffLimitPerIndex`. */
   readonly failed?: CompletionIndexSet;
@@ -48,96 +47,76 @@ interface JobIndexSurvey {
 
 export const isIndexed = (job: Job): boolean => job.spec.completionMode === "Indexed";
 
-/**
- * The finished pods that still have the tracking finalizer, and are not yet listed in `status.uncountedTerminatedPods`.
- */
-function newlyFinishedPods(
-  job: Job,
+/** Whether the pod's outcome matters to the Job. In an Indexed Job, that takes a valid index. */
+export const isAccountable = (pod: Pod, job: Job): boolean =>
+  !isIndexed(job) || isValidIndex(completionIndex(pod), job);
+
+export const failureCounts = (pod: Pod, job: Job): boolean =>
+  matchPodFailurePolicy(job.spec.podFailurePolicy, pod).countsTowardLimit;
+
+/** The valid completion indexes of the pods. */
+export const indexesOf = (pods: readonly Pod[], job: Job): CompletionIndexSet =>
+  CompletionIndexSet.of(pods.map(completionIndex).filter((index) => isValidIndex(index, job)));
+
+/** The finished pods are only those that are accountable and still tracked. */
+interface JobPodClasses {
+  readonly active: readonly Pod[];
+  readonly successes: readonly Pod[];
+  readonly failures: readonly Pod[];
+}
+
+const laterAttempt = (a: Pod, b: Pod): Pod =>
+  allIndexFailures(b) < allIndexFailures(a) || finishTime(b) < finishTime(a) ? a : b;
+
+function surveyIndexes(job: Job, { active, successes, failures }: JobPodClasses): JobIndexSurvey {
+  const { completions = 0, backoffLimitPerIndex, podFailurePolicy } = job.spec;
+  const extend = (recorded: string | undefined, pods: readonly Pod[]): CompletionIndexSet =>
+    CompletionIndexSet.parse(recorded, completions).union(indexesOf(pods, job));
+  const succeeded = extend(job.status?.completedIndexes, successes);
+  if (backoffLimitPerIndex === undefined) return { succeeded, awaitingReplacement: new Map() };
+
+  const wasLastAttempt = (pod: Pod): boolean => {
+    const { failsIndex, countsTowardLimit } = matchPodFailurePolicy(podFailurePolicy, pod);
+    return failsIndex || (countsTowardLimit && indexFailures(pod) >= backoffLimitPerIndex);
+  };
+  const failed = extend(job.status?.failedIndexes, failures.filter(wasLastAttempt));
+  const covered = succeeded.union(failed).union(indexesOf(active, job));
+  const toRetry = podsByIndex(failures, job).filter(([index]) => !covered.has(index));
+  const awaitingReplacement = new Map(toRetry.map(([index, attempts]) => [index, attempts.reduce(laterAttempt)]));
+  return { succeeded, failed, awaitingReplacement };
+}
+
+/** How many pods with an outcome the status knows of, and which of `pods` are not among them. */
+function compareWithStatus(
+  { status }: Job,
+  outcome: "succeeded" | "failed",
   pods: readonly Pod[],
-  listedUids: readonly string[] | undefined,
-  isFinished: (pod: Pod) => boolean,
-): Pod[] {
-  const listed = new Set(listedUids ?? []);
-  return pods.filter(
-    (pod) =>
-      hasTrackingFinalizer(pod) &&
-      !listed.has(pod.metadata.uid ?? "") &&
-      (!isIndexed(job) || isValidIndex(completionIndex(pod), job)) &&
-      isFinished(pod),
-  );
-}
-
-/** The valid completion indexes of the pods that match `filter` and still have the tracking finalizer. */
-const validIndexes = (job: Job, pods: readonly Pod[], filter: (pod: Pod) => boolean): number[] =>
-  pods.flatMap((pod) => {
-    const index = completionIndex(pod);
-    return isValidIndex(index, job) && hasTrackingFinalizer(pod) && filter(pod) ? [index] : [];
-  });
-
-function failsIndex(job: Job, pod: Pod): boolean {
-  if (!isPodFailed(pod, job)) return false;
-  const verdict = matchPodFailurePolicy(job.spec.podFailurePolicy, pod);
-  return (
-    verdict.failsIndex || (verdict.countsTowardLimit && indexFailures(pod) >= (job.spec.backoffLimitPerIndex ?? 0))
-  );
-}
-
-const isLaterFailure = (pod: Pod, other: Pod): boolean =>
-  allIndexFailures(pod) >= allIndexFailures(other) && finishTime(pod) >= finishTime(other);
-
-/** Finds the last failed pod of each index that still needs a replacement pod. */
-function podsAwaitingReplacement(
-  job: Job,
-  pods: readonly Pod[],
-  active: readonly Pod[],
-  finishedIndexes: CompletionIndexSet,
-): Map<number, Pod> {
-  const runningIndexes = new Set(active.map(completionIndex));
-  const result = new Map<number, Pod>();
-  for (const pod of pods) {
-    const index = completionIndex(pod);
-    if (!hasTrackingFinalizer(pod) || !isValidIndex(index, job) || !isPodFailed(pod, job)) continue;
-    // If the index has a running pod, that pod's annotations already carry the failure count.
-    if (finishedIndexes.has(index) || runningIndexes.has(index)) continue;
-    const latest = result.get(index);
-    if (!latest || isLaterFailure(pod, latest)) result.set(index, pod);
-  }
-  return result;
-}
-
-function surveyIndexes(job: Job, pods: readonly Pod[], active: readonly Pod[]): JobIndexSurvey {
-  const status = job.status ?? {};
-  const completions = job.spec.completions ?? 0;
-  const previouslySucceeded = CompletionIndexSet.parse(status.completedIndexes, completions);
-  const succeeded = previouslySucceeded.union(CompletionIndexSet.of(validIndexes(job, pods, isPodSucceeded)));
-  if (job.spec.backoffLimitPerIndex === undefined)
-    return { previouslySucceeded, succeeded, awaitingReplacement: new Map() };
-
-  const previouslyFailed = CompletionIndexSet.parse(status.failedIndexes, completions);
-  const failed = previouslyFailed.union(CompletionIndexSet.of(validIndexes(job, pods, (pod) => failsIndex(job, pod))));
-  const awaitingReplacement = podsAwaitingReplacement(job, pods, active, succeeded.union(failed));
-  return { previouslySucceeded, succeeded, failed, awaitingReplacement };
+): { known: number; added: Pod[] } {
+  const listed = new Set(status?.uncountedTerminatedPods?.[outcome]);
+  return {
+    known: (status?.[outcome] ?? 0) + listed.size,
+    added: pods.filter((pod) => !listed.has(pod.metadata.uid ?? "")),
+  };
 }
 
 export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord): JobPodSurvey {
-  const status = job.status ?? {};
-  const { succeeded: listedSucceeded, failed: listedFailed } = status.uncountedTerminatedPods ?? {};
-  const active = pods.filter(isPodActive);
-  const newlySucceeded = newlyFinishedPods(job, pods, listedSucceeded, isPodSucceeded);
-  const newlyFailed = newlyFinishedPods(job, pods, listedFailed, (pod) => isPodFailed(pod, job));
-  const policy = job.spec.podFailurePolicy;
-  const countedFailures = newlyFailed.filter((pod) => matchPodFailurePolicy(policy, pod).countsTowardLimit);
-  const base = {
-    pods,
-    active,
-    ready: active.filter(isPodReady).length,
-    terminating: pods.filter(isPodTerminating).length,
-    succeeded: (status.succeeded ?? 0) + newlySucceeded.length + (listedSucceeded?.length ?? 0),
-    failed: (status.failed ?? 0) + countedFailures.length + (listedFailed?.length ?? 0),
-    backoffRecord: updateBackoffRecord(record, newlySucceeded, newlyFailed),
+  const tracked = pods.filter((pod) => hasTrackingFinalizer(pod) && isAccountable(pod, job));
+  const classes: JobPodClasses = {
+    active: pods.filter(isPodActive),
+    successes: tracked.filter(isPodSucceeded),
+    failures: tracked.filter((pod) => isPodFailed(pod, job)),
   };
-  if (!isIndexed(job)) return base;
-
-  const indexes = surveyIndexes(job, pods, active);
-  return { ...base, succeeded: indexes.succeeded.total, indexes };
+  const successes = compareWithStatus(job, "succeeded", classes.successes);
+  const failures = compareWithStatus(job, "failed", classes.failures);
+  const indexes = isIndexed(job) ? surveyIndexes(job, classes) : undefined;
+  return {
+    pods,
+    active: classes.active,
+    ready: classes.active.filter(isPodReady).length,
+    terminating: pods.filter(isPodTerminating).length,
+    succeeded: indexes ? indexes.succeeded.total : successes.known + successes.added.length,
+    failed: failures.known + failures.added.filter((pod) => failureCounts(pod, job)).length,
+    backoffRecord: updateBackoffRecord(record, successes.added, failures.added),
+    ...(indexes && { indexes }),
+  };
 }

@@ -8,14 +8,18 @@ import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v
 import type { Job, Pod } from "../../client/api.js";
 import { CompletionIndexSet } from "./intervals.js";
 import { condition } from "./plan.js";
-import { completionIndex, hasTrackingFinalizer, isPodFailed, isPodSucceeded, isValidIndex } from "./pods.js";
-import { matchPodFailurePolicy } from "./policies.js";
-import { isIndexed, type JobPodSurvey } from "./survey.js";
+import { completionIndex, hasTrackingFinalizer, isPodFailed, isPodSucceeded } from "./pods.js";
+import { failureCounts, isAccountable, isIndexed, type JobPodSurvey } from "./survey.js";
 
 /** The maximum number of pod UIDs and indexes that one status write records. */
 const MAX_UNCOUNTED = 500;
 
 const uidOf = (pod: Pod): string => pod.metadata.uid ?? "";
+
+const uncountedLists = (succeeded: string[], failed: string[]): JobStatus["uncountedTerminatedPods"] => ({
+  ...(succeeded.length > 0 && { succeeded }),
+  ...(failed.length > 0 && { failed }),
+});
 
 /**
  * Counts the pods whose finalizer has been removed: drops their UIDs from `uncountedTerminatedPods`, and increments
@@ -34,10 +38,7 @@ export function countReleasedPods(status: JobStatus, tracked: ReadonlySet<string
     ...status,
     succeeded: (status.succeeded ?? 0) + newlySucceeded,
     failed: (status.failed ?? 0) + newlyFailed,
-    uncountedTerminatedPods: {
-      ...(stillTracked.succeeded.length > 0 ? { succeeded: stillTracked.succeeded } : {}),
-      ...(stillTracked.failed.length > 0 ? { failed: stillTracked.failed } : {}),
-    },
+    uncountedTerminatedPods: uncountedLists(stillTracked.succeeded, stillTracked.failed),
   };
 }
 
@@ -58,81 +59,96 @@ export interface TrackingPlan {
   readonly mayHaveMorePods: boolean;
 }
 
-function canRemoveFinalizer(
+const indexOf = (pod: Pod): number => completionIndex(pod) ?? -1;
+
+/** The tracked pods that no longer need their finalizer, in the order of their release. */
+function releasablePods(job: Job, { pods, indexes }: JobPodSurvey, isEnding: boolean): Pod[] {
+  const awaiting = new Set(indexes?.awaitingReplacement.values());
+  const isFinished = (pod: Pod): boolean => isPodSucceeded(pod) || (isPodFailed(pod, job) && !awaiting.has(pod));
+  const releasable = pods.filter((pod) => hasTrackingFinalizer(pod) && (isEnding || isFinished(pod)));
+  return isIndexed(job) ? releasable.sort((a, b) => indexOf(a) - indexOf(b)) : releasable;
+}
+
+/** What the status must record before a pod is released: its UID in one of the two lists, or its index. */
+type JobStatusEntry = "succeeded" | "failed" | "index";
+
+/** Returns the entry of each pod, if it needs one. If the Job `isFailing`, its unfinished pods fail with it. */
+function entriesFor(
   job: Job,
-  pod: Pod,
-  survey: JobPodSurvey,
-  finishCondition: JobCondition | undefined,
-  failed: boolean,
-): boolean {
-  if (job.metadata.deletionTimestamp || finishCondition || isPodSucceeded(pod)) return true;
-  if (!failed) return false;
-  // The last failed pod of an index keeps its finalizer until it has a replacement.
-  const index = completionIndex(pod);
-  return index === undefined || survey.indexes?.awaitingReplacement.get(index)?.metadata.uid !== pod.metadata.uid;
+  status: JobStatus,
+  pods: readonly Pod[],
+  isFailing: boolean,
+): (JobStatusEntry | undefined)[] {
+  const listedSuccesses = new Set(status.uncountedTerminatedPods?.succeeded);
+  const listedFailures = new Set(status.uncountedTerminatedPods?.failed);
+  const recordedIndexes = CompletionIndexSet.parse(job.status?.completedIndexes, job.spec.completions ?? 0);
+  const successEntry = (pod: Pod): JobStatusEntry | undefined => {
+    if (isIndexed(job)) return recordedIndexes.has(indexOf(pod)) ? undefined : "index";
+    return listedSuccesses.has(uidOf(pod)) ? undefined : "succeeded";
+  };
+  return pods.map((pod) => {
+    if (!isAccountable(pod, job) || listedFailures.has(uidOf(pod))) return undefined;
+    if (isPodSucceeded(pod)) return successEntry(pod);
+    return (isFailing || isPodFailed(pod, job)) && failureCounts(pod, job) ? "failed" : undefined;
+  });
 }
 
-/** Collects the successes and failures that the next status write records. */
-class FinishedPodBatch {
-  readonly succeededUids: string[];
-  readonly failedUids: string[];
-  readonly succeededIndexes: number[] = [];
-  hasNewEntries = false;
+/** Records as many pods as one status write has room for, and at least one. `entries` is parallel to `pods`. */
+function recordBatch(
+  status: JobStatus,
+  pods: readonly Pod[],
+  entries: readonly (JobStatusEntry | undefined)[],
+): TrackingPlan {
+  const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
+  const room = MAX_UNCOUNTED - succeeded.length - failed.length;
+  const entryPositions = [...entries.keys()].filter((position) => entries[position]);
+  const fullAt = room > 0 ? (entryPositions.at(room - 1) ?? pods.length) : 0;
+  const podsToRelease = pods.slice(0, fullAt + 1);
 
-  /** Starts with the UIDs that `status` already lists as uncounted. */
-  constructor(
-    private readonly job: Job,
-    private readonly survey: JobPodSurvey,
-    status: JobStatus,
-  ) {
-    this.succeededUids = [...(status.uncountedTerminatedPods?.succeeded ?? [])];
-    this.failedUids = [...(status.uncountedTerminatedPods?.failed ?? [])];
-  }
-
-  get isFull(): boolean {
-    return this.succeededIndexes.length + this.succeededUids.length + this.failedUids.length >= MAX_UNCOUNTED;
-  }
-
-  /** Records a success unless it is already known. `listedUids` are the uncounted successes in the stored status. */
-  addSuccess(pod: Pod, listedUids: ReadonlySet<string>): void {
-    if (isIndexed(this.job)) {
-      // An Indexed Job records the pod's index instead of its UID. An index is stored only once, so the success cannot
-      // be counted twice.
-      const index = completionIndex(pod);
-      if (!isValidIndex(index, this.job) || this.survey.indexes?.previouslySucceeded.has(index)) return;
-      this.succeededIndexes.push(index);
-    } else {
-      if (listedUids.has(uidOf(pod))) return;
-      this.succeededUids.push(uidOf(pod));
-    }
-    this.hasNewEntries = true;
-  }
-
-  /** Records a failure, unless the pod's index is invalid or the pod failure policy ignores the failure. */
-  addFailure(pod: Pod): void {
-    if (isIndexed(this.job) && !isValidIndex(completionIndex(pod), this.job)) return;
-    if (!matchPodFailurePolicy(this.job.spec.podFailurePolicy, pod).countsTowardLimit) return;
-    this.failedUids.push(uidOf(pod));
-    this.hasNewEntries = true;
-  }
-}
-
-/** Lists the UIDs of a batch in `uncountedTerminatedPods`. Returns `status` itself if the batch has nothing new. */
-function withUncountedPods(status: JobStatus, batch: FinishedPodBatch): JobStatus {
-  if (!batch.hasNewEntries) return status;
-  const { succeededUids: succeeded, failedUids: failed } = batch;
+  const uidsOf = (entry: JobStatusEntry): string[] =>
+    podsToRelease.filter((_, position) => entries[position] === entry).map(uidOf);
+  const uncountedTerminatedPods = uncountedLists(
+    [...succeeded, ...uidsOf("succeeded")],
+    [...failed, ...uidsOf("failed")],
+  );
+  const hasEntries = entryPositions.some((position) => position <= fullAt);
   return {
-    ...status,
-    uncountedTerminatedPods: {
-      ...(succeeded.length > 0 ? { succeeded } : {}),
-      ...(failed.length > 0 ? { failed } : {}),
-    },
+    status: hasEntries ? { ...status, uncountedTerminatedPods } : status,
+    podsToRelease,
+    mayHaveMorePods: fullAt < pods.length,
   };
 }
 
-/** Pods without an index come first. */
-const sortByCompletionIndex = (pods: readonly Pod[]): Pod[] =>
-  [...pods].sort((a, b) => (completionIndex(a) ?? -1) - (completionIndex(b) ?? -1));
+function withIndexes(status: JobStatus, { indexes, succeeded }: JobPodSurvey): JobStatus {
+  if (!indexes) return status;
+  const { completedIndexes = "", failedIndexes, ...rest } = status;
+  const completed = indexes.succeeded.toString();
+  const failed = indexes.failed?.toString();
+  if ((status.succeeded ?? 0) === succeeded && completedIndexes === completed && failedIndexes === failed)
+    return status;
+  return {
+    ...rest,
+    succeeded,
+    ...(completed !== "" && { completedIndexes: completed }),
+    ...(failed !== undefined && { failedIndexes: failed }),
+  };
+}
+
+/** Announces an interim condition in the status, and derives the terminal condition that will follow it. */
+function planEnding(
+  status: JobStatus,
+  finish: JobCondition,
+  now: number,
+): Pick<TrackingPlan, "status" | "terminalCondition"> {
+  const { type, reason = "", message = "" } = finish;
+  if (type === "Failed") return { status, terminalCondition: finish };
+  const conditions = status.conditions ?? [];
+  const isAnnounced = conditions.some((existing) => existing.type === type && existing.status === "True");
+  return {
+    status: isAnnounced ? status : { ...status, conditions: [...conditions, finish] },
+    terminalCondition: condition(type === "FailureTarget" ? "Failed" : "Complete", "True", reason, message, now),
+  };
+}
 
 /** Plans the status update and finalizer removals. `finishCondition` is the condition that ends the Job, if any. */
 export function planTracking(
@@ -142,79 +158,13 @@ export function planTracking(
   finishCondition: JobCondition | undefined,
   now: number,
 ): TrackingPlan {
-  const pods = isIndexed(job) ? sortByCompletionIndex(survey.pods) : survey.pods;
-  const countedStatus = countReleasedPods(initialStatus, trackedUids(pods));
-  const alreadyListed = {
-    succeeded: new Set(initialStatus.uncountedTerminatedPods?.succeeded),
-    failed: new Set(initialStatus.uncountedTerminatedPods?.failed),
-  };
-  const hasJobFailed = finishCondition !== undefined && finishCondition.type !== "SuccessCriteriaMet";
-
-  const batch = new FinishedPodBatch(job, survey, countedStatus);
-  const recordOutcome = (pod: Pod, isFailed: boolean): void => {
-    if (alreadyListed.failed.has(uidOf(pod))) return;
-    if (isPodSucceeded(pod)) batch.addSuccess(pod, alreadyListed.succeeded);
-    // If the Job itself has failed, the pods that are still running also count as failures.
-    else if (isFailed || hasJobFailed) batch.addFailure(pod);
-  };
-
-  const podsToRelease: Pod[] = [];
-  for (const pod of pods) {
-    if (!hasTrackingFinalizer(pod)) continue;
-    const isFailed = isPodFailed(pod, job);
-    if (!canRemoveFinalizer(job, pod, survey, finishCondition, isFailed)) continue;
-    podsToRelease.push(pod);
-    recordOutcome(pod, isFailed);
-    if (batch.isFull) break;
-  }
-  const mayHaveMorePods = podsToRelease.length > 0 && batch.isFull;
-
-  let status = withUncountedPods(countedStatus, batch);
-  if (isIndexed(job) && survey.indexes) status = withIndexes(status, survey.indexes, batch.succeededIndexes);
-  const [statusWithCondition, final] = addInterimCondition(status, finishCondition, now);
-  return {
-    status: statusWithCondition,
-    podsToRelease,
-    ...(final ? { terminalCondition: final } : {}),
-    mayHaveMorePods,
-  };
-}
-
-/** Records the succeeded and failed indexes of an Indexed Job. Returns `status` itself if nothing changes. */
-function withIndexes(
-  status: JobStatus,
-  { succeeded, failed }: NonNullable<JobPodSurvey["indexes"]>,
-  newlySucceededIndexes: readonly number[],
-): JobStatus {
-  const allSucceeded = succeeded.union(CompletionIndexSet.of(newlySucceededIndexes));
-  const { completedIndexes, failedIndexes, ...rest } = status;
-  const next = { completed: allSucceeded.toString(), failed: failed?.toString() };
-  if (
-    next.completed === (completedIndexes ?? "") &&
-    next.failed === failedIndexes &&
-    (status.succeeded ?? 0) === allSucceeded.total
-  )
-    return status;
-  return {
-    ...rest,
-    succeeded: allSucceeded.total,
-    ...(next.completed ? { completedIndexes: next.completed } : {}),
-    ...(next.failed === undefined ? {} : { failedIndexes: next.failed }),
-  };
-}
-
-/** Adds the interim condition (FailureTarget or SuccessCriteriaMet), and returns the terminal one to add later. */
-function addInterimCondition(
-  status: JobStatus,
-  finishCondition: JobCondition | undefined,
-  now: number,
-): [JobStatus, JobCondition | undefined] {
-  if (!finishCondition) return [status, undefined];
-  const { type, reason = "", message = "" } = finishCondition;
-  if (type === "Failed") return [status, finishCondition];
-  const hasCondition = status.conditions?.some((condition) => condition.type === type && condition.status === "True");
-  const next = hasCondition ? status : { ...status, conditions: [...(status.conditions ?? []), finishCondition] };
-  return [next, condition(type === "FailureTarget" ? "Failed" : "Complete", "True", reason, message, now)];
+  const isEnding = finishCondition !== undefined || job.metadata.deletionTimestamp !== undefined;
+  const isFailing = finishCondition !== undefined && finishCondition.type !== "SuccessCriteriaMet";
+  const pods = releasablePods(job, survey, isEnding);
+  const entries = entriesFor(job, initialStatus, pods, isFailing);
+  const batch = recordBatch(countReleasedPods(initialStatus, trackedUids(survey.pods)), pods, entries);
+  const status = withIndexes(batch.status, survey);
+  return { ...batch, ...(finishCondition ? planEnding(status, finishCondition, now) : { status }) };
 }
 
 /**
