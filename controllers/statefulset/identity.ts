@@ -108,27 +108,22 @@ export function buildClaims(set: StatefulSet, ordinal: number): PersistentVolume
 
 /** Whether the pod has the right name and pod-name label. As upstream, the index label is not checked. */
 export function identityMatches(set: StatefulSet, pod: Pod): boolean {
-  const { parent, ordinal } = parentAndOrdinal(pod.metadata.name ?? "");
-  return (
-    ordinal >= 0 &&
-    parent === set.metadata.name &&
-    pod.metadata.name === podName(set, ordinal) &&
-    pod.metadata.namespace === set.metadata.namespace &&
-    pod.metadata.labels?.[POD_NAME_LABEL] === pod.metadata.name
-  );
+  const { name, namespace, labels } = pod.metadata;
+  if (namespace !== set.metadata.namespace || labels?.[POD_NAME_LABEL] !== name) return false;
+  const ordinal = ordinalOf(pod);
+  return ordinal >= 0 && name === podName(set, ordinal);
 }
 
 /** Whether the pod mounts its own claim for every claim template. */
 export function storageMatches(set: StatefulSet, pod: Pod): boolean {
-  const templates = set.spec.volumeClaimTemplates;
   const ordinal = ordinalOf(pod);
-  if (ordinal < 0) return false;
-  if (!templates?.length) return true;
-  return templates.every((template) => {
-    const name = template.metadata?.name ?? "";
-    const volume = pod.spec.volumes?.findLast((volume) => volume.name === name);
-    return volume?.persistentVolumeClaim?.claimName === claimName(set, name, ordinal);
-  });
+  const mountsOwnClaim = (template: string): boolean => {
+    const volume = pod.spec.volumes?.findLast(({ name }) => name === template);
+    return volume?.persistentVolumeClaim?.claimName === claimName(set, template, ordinal);
+  };
+  return (
+    ordinal >= 0 && (set.spec.volumeClaimTemplates ?? []).every(({ metadata }) => mountsOwnClaim(metadata?.name ?? ""))
+  );
 }
 
 /** Sets the identity labels of a pod, in place. */

@@ -146,15 +146,12 @@ function listReplicas(input: PlanInput, podsByOrdinal: ReadonlyMap<number, Pod>)
 
 /** Separates the pods in the desired range from the condemned pods, which are sorted with the highest ordinal first. */
 function splitByOrdinalRange({ set, pods }: PlanInput): { podsByOrdinal: Map<number, Pod>; condemned: Pod[] } {
-  const podsByOrdinal = new Map<number, Pod>();
-  const condemned: Pod[] = [];
-  for (const pod of pods) {
-    const ordinal = ordinalOf(pod);
-    if (isOrdinalInRange(set, ordinal)) podsByOrdinal.set(ordinal, pod);
-    else if (ordinal >= 0) condemned.push(pod);
-  }
-  condemned.sort((a, b) => ordinalOf(b) - ordinalOf(a));
-  return { podsByOrdinal, condemned };
+  const numbered = pods.map((pod) => [ordinalOf(pod), pod] as const);
+  const outside = numbered.filter(([ordinal]) => ordinal >= 0 && !isOrdinalInRange(set, ordinal));
+  return {
+    podsByOrdinal: new Map(numbered.filter(([ordinal]) => isOrdinalInRange(set, ordinal))),
+    condemned: outside.sort(([a], [b]) => b - a).map(([, pod]) => pod),
+  };
 }
 
 /** Deletes all outdated pods, whatever the pod management policy. Returns undefined once they are gone. */
@@ -267,53 +264,37 @@ function planReplicas(
   const work: StatefulSetStep[][] = [];
   let staleClaimOrdinal: number | undefined;
   for (const replica of replicas) {
-    const { steps, mustWait } = planReplica(input, replica, isAvailable);
+    const isSettled =
+      !isMissing(replica) && isRunningAndReady(replica) && isAvailable(replica) && !isTerminating(replica);
+    const mustWait = ordered && !isSettled;
+    const needsNewPod = isMissing(replica) || isPodTerminal(replica);
+    const steps = needsNewPod ? replacementSteps(input, replica) : repairSteps(input, replica, mustWait);
     work.push(steps);
     const waitsForStaleClaim = isMissing(replica) && steps.length === 0;
     if (waitsForStaleClaim) staleClaimOrdinal ??= replica.missing;
-    if (mustWait && ordered) return { work, waitsFor: replica, staleClaimOrdinal };
+    if (mustWait) return { work, waitsFor: replica, staleClaimOrdinal };
   }
   return { work, staleClaimOrdinal };
 }
 
-interface StatefulSetReplicaPlan {
-  readonly steps: StatefulSetStep[];
-  /** Whether an OrderedReady set must not proceed past this replica. */
-  readonly mustWait: boolean;
-}
-
-function planReplica(
-  input: PlanInput,
-  replica: StatefulSetReplica,
-  isAvailable: (pod: Pod) => boolean,
-): StatefulSetReplicaPlan {
+/** The next step toward a new pod for a missing or finished replica. A finished pod must first give up its name. */
+function replacementSteps(input: PlanInput, replica: StatefulSetReplica): StatefulSetStep[] {
   if (isMissing(replica)) {
-    const step: StatefulSetStep = { do: "create", ordinal: replica.missing, revision: replica.revision };
-    return { steps: hasStaleClaim(input, replica.missing) ? [] : [step], mustWait: true };
+    const { missing: ordinal, revision } = replica;
+    return hasStaleClaim(input, ordinal) ? [] : [{ do: "create", ordinal, revision }];
   }
-  // Replace a terminated pod regardless of its exit code. The replacement is created after the deletion completes.
-  if (isPodTerminal(replica)) {
-    const skipsDeletion = isTerminating(replica) || (replaceableAt(replica) ?? 0) > input.now;
-    return { steps: skipsDeletion ? [] : [{ do: "delete", pod: replica, reason: "finished" }], mustWait: true };
-  }
-  return planExistingPod(input, replica, isAvailable);
+  const isDue = (replaceableAt(replica) ?? input.now) <= input.now;
+  return isDue && !isTerminating(replica) ? [{ do: "delete", pod: replica, reason: "finished" }] : [];
 }
 
-/** Plans the repairs of a pod that has not terminated. */
-function planExistingPod(input: PlanInput, pod: Pod, isAvailable: (pod: Pod) => boolean): StatefulSetReplicaPlan {
-  const { set } = input;
-  const steps: StatefulSetStep[] = [];
+/** Repairs an unfinished pod. While an OrderedReady set waits for it, it only gets the claims that it needs. */
+function repairSteps(input: PlanInput, pod: Pod, isAwaited: boolean): StatefulSetStep[] {
   const syncsClaims = pod.status?.phase === "Pending" && needsClaimSync(input, pod);
-  if (syncsClaims) steps.push({ do: "claims", pod });
-
-  const mustWait = isTerminating(pod) || !isRunningAndReady(pod) || !isAvailable(pod);
-  // A pod that is not ready yet is corrected only under the Parallel policy, not under OrderedReady.
-  if (mustWait && set.spec.podManagementPolicy !== "Parallel") return { steps, mustWait };
-
-  const matchesSet =
-    identityMatches(set, pod) && storageMatches(set, pod) && (syncsClaims || claimsUpToDate(input, pod));
-  if (!matchesSet) steps.push({ do: "correct", pod });
-  return { steps, mustWait };
+  const steps: StatefulSetStep[] = syncsClaims ? [{ do: "claims", pod }] : [];
+  if (isAwaited) return steps;
+  const isCorrect =
+    identityMatches(input.set, pod) && storageMatches(input.set, pod) && (syncsClaims || claimsUpToDate(input, pod));
+  return isCorrect ? steps : [...steps, { do: "correct", pod }];
 }
 
 /**

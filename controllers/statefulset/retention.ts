@@ -2,30 +2,36 @@
  * Implements persistentVolumeClaimRetentionPolicy, by deciding which owner references a StatefulSet's claims must have.
  * Source: pkg/controller/statefulset/stateful_set_utils.go.
  */
-import type { ApiObject, Gvk, OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
+import type { Gvk, OwnerReference, PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
 import { controllerRef } from "../../client/helpers/pod-template.js";
 import { isOrdinalInRange, ordinalOf, STATEFUL_SET } from "./identity.js";
 
 const POD: Gvk = { apiVersion: "v1", kind: "Pod" };
 
-const refersTo = (ref: OwnerReference, object: ApiObject, gvk: Gvk): boolean =>
-  ref.apiVersion === gvk.apiVersion && ref.kind === gvk.kind && ref.name === object.metadata.name;
-const uidOf = (object: ApiObject): string => object.metadata.uid ?? "";
-const refsOf = (claim: PersistentVolumeClaim): readonly OwnerReference[] => claim.metadata.ownerReferences ?? [];
-const isOwnedBy = (claim: PersistentVolumeClaim, owner: ApiObject): boolean =>
-  refsOf(claim).some((ref) => ref.uid === uidOf(owner));
+const referencesOf = (claim: PersistentVolumeClaim): readonly OwnerReference[] => claim.metadata.ownerReferences ?? [];
 
-/** Whether the claim refers to an earlier owner with the same name. */
-function hasStaleOwner(claim: PersistentVolumeClaim, owner: ApiObject, gvk: Gvk): boolean {
-  const ref = refsOf(claim).find((r) => refersTo(r, owner, gvk));
-  return ref !== undefined && ref.uid !== uidOf(owner);
+/** The two objects that the policy can make the owner of a claim, as the references that they would get. */
+const candidatesFor = (set: StatefulSet, pod: Pod): readonly [set: OwnerReference, pod: OwnerReference] => [
+  controllerRef(set, STATEFUL_SET),
+  controllerRef(pod, POD),
+];
+
+const sameName = (a: OwnerReference, b: OwnerReference): boolean =>
+  a.name === b.name && a.kind === b.kind && a.apiVersion === b.apiVersion;
+const sameUid = (a: OwnerReference, b: OwnerReference): boolean => (a.uid ?? "") === (b.uid ?? "");
+
+/** Whether the claim belongs to an earlier object with the candidate's name. */
+function belongsToPredecessor(claim: PersistentVolumeClaim, candidate: OwnerReference): boolean {
+  const namesake = referencesOf(claim).find((reference) => sameName(reference, candidate));
+  return namesake !== undefined && !sameUid(namesake, candidate);
 }
 
 /**
  * Whether the claim is owned by an earlier pod with the same name. Such a claim is about to be deleted, so the new pod
  * must wait.
  */
-export const isClaimStale = (claim: PersistentVolumeClaim, pod: Pod): boolean => hasStaleOwner(claim, pod, POD);
+export const isClaimStale = (claim: PersistentVolumeClaim, pod: Pod): boolean =>
+  belongsToPredecessor(claim, controllerRef(pod, POD));
 
 const deletesWhenDeleted = (set: StatefulSet): boolean =>
   set.spec.persistentVolumeClaimRetentionPolicy?.whenDeleted === "Delete";
@@ -38,33 +44,35 @@ export const deletesWhenScaled = (set: StatefulSet): boolean =>
  */
 export function hasUnexpectedController(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): boolean {
   if (!deletesWhenDeleted(set) && !deletesWhenScaled(set)) return false;
-  return refsOf(claim).some((ref) => {
-    if (refersTo(ref, set, STATEFUL_SET)) return ref.uid !== uidOf(set);
-    if (refersTo(ref, pod, POD)) return ref.uid !== uidOf(pod);
-    return ref.controller;
+  const candidates = candidatesFor(set, pod);
+  return referencesOf(claim).some((reference) => {
+    const named = candidates.find((candidate) => sameName(reference, candidate));
+    return named ? !sameUid(reference, named) : reference.controller;
   });
 }
 
-/**
- * Decides whether the StatefulSet, the pod or neither should own the pod's claims. The pod becomes the owner only when
- * a scale-down removes it.
- */
-function desiredOwners(set: StatefulSet, pod: Pod): { set: boolean; pod: boolean } {
-  const isScaledAway = !isOrdinalInRange(set, ordinalOf(pod));
-  const isOwnedByPod = deletesWhenScaled(set) && isScaledAway;
-  return { set: deletesWhenDeleted(set) && !isOwnedByPod, pod: isOwnedByPod };
+/** The object with which the claim should be deleted, if any. */
+function rightfulOwner(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): OwnerReference | undefined {
+  if (hasUnexpectedController(claim, set, pod)) return undefined;
+  if (deletesWhenScaled(set) && !isOrdinalInRange(set, ordinalOf(pod))) return controllerRef(pod, POD);
+  return deletesWhenDeleted(set) ? controllerRef(set, STATEFUL_SET) : undefined;
 }
 
 /** Returns false if the claim's owner references must be updated to match the retention policy. */
 export function isOwnerUpToDate(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): boolean {
-  // A claim of an earlier StatefulSet or pod with the same name is left alone.
-  if (hasStaleOwner(claim, set, STATEFUL_SET) || hasStaleOwner(claim, pod, POD)) return true;
-  // A claim with another controller must not also be owned by this StatefulSet or pod.
-  if (hasUnexpectedController(claim, set, pod)) return !isOwnedBy(claim, set) && !isOwnedBy(claim, pod);
-  // A reference to the StatefulSet or pod must be marked as the controller.
-  if (refsOf(claim).some((ref) => (ref.uid === uidOf(set) || ref.uid === uidOf(pod)) && !ref.controller)) return false;
-  const desired = desiredOwners(set, pod);
-  return desired.set === isOwnedBy(claim, set) && desired.pod === isOwnedBy(claim, pod);
+  const owner = rightfulOwner(claim, set, pod);
+  const references = referencesOf(claim);
+  if (references.length === 0) return owner === undefined;
+
+  const hasRightRole = (candidate: OwnerReference): boolean => {
+    const links = references.filter((reference) => sameUid(reference, candidate));
+    return candidate.kind === owner?.kind
+      ? links.length > 0 && links.every((link) => link.controller)
+      : links.length === 0;
+  };
+  const candidates = candidatesFor(set, pod);
+  // A predecessor's claim is left to the garbage collector.
+  return candidates.every(hasRightRole) || candidates.some((candidate) => belongsToPredecessor(claim, candidate));
 }
 
 /**
@@ -75,14 +83,11 @@ export function desiredClaimOwners(
   set: StatefulSet,
   pod: Pod,
 ): OwnerReference[] | undefined {
-  const refs = refsOf(claim).filter((ref) => !refersTo(ref, set, STATEFUL_SET) && !refersTo(ref, pod, POD));
-  if (!hasUnexpectedController(claim, set, pod)) {
-    const desired = desiredOwners(set, pod);
-    const add = (owner: ApiObject, gvk: Gvk): void => {
-      if (!refs.some((ref) => ref.uid === uidOf(owner))) refs.push(controllerRef(owner, gvk));
-    };
-    if (desired.set) add(set, STATEFUL_SET);
-    if (desired.pod) add(pod, POD);
-  }
-  return refs.length > 0 ? refs : undefined;
+  const candidates = candidatesFor(set, pod);
+  const others = referencesOf(claim).filter(
+    (reference) => !candidates.some((candidate) => sameName(reference, candidate)),
+  );
+  const owner = rightfulOwner(claim, set, pod);
+  if (owner && !others.some((reference) => sameUid(reference, owner))) return [...others, owner];
+  return others.length > 0 ? others : undefined;
 }
