@@ -66,9 +66,6 @@ export const sortRevisions = (revisions: readonly ControllerRevision[]): Control
 export const nextRevision = (sorted: readonly ControllerRevision[]): Int64 =>
   incrementInt64(sorted.at(-1)?.revision ?? 0);
 
-export const equalRevisions = (a: ControllerRevision, b: ControllerRevision): boolean =>
-  serializeRevisionData(a) === serializeRevisionData(b);
-
 /** Reads and writes the revisions of one controller. */
 export class RevisionHistory {
   constructor(

@@ -34,148 +34,134 @@ export class StatefulSetStepRunner {
 
   /** Performs one step. If a write fails, this throws the error, and usually records a Warning Event first. */
   async run(set: StatefulSet, step: StatefulSetStep): Promise<void> {
-    switch (step.do) {
-      case "create":
-        return this.createPod(set, newPod(set, step.ordinal, step.revision));
-      case "delete":
-        return this.deletePod(set, step.pod);
-      case "claims":
-        await this.createClaims(set, step.pod);
-        return this.withFailureEvent("Update", set, step.pod, () => this.setClaimOwners(set, step.pod));
-      case "correct":
-        return this.correctPod(set, step.pod);
-      case "retain":
-        return this.setClaimOwners(set, step.pod);
-    }
+    const pod = step.do === "create" ? newPod(set, step.ordinal, step.revision) : step.pod;
+    await new ReplicaWriter(this.deps, set, pod)[step.do]();
+  }
+}
+
+/** Writes one pod and its claims. It has a public method for each kind of step. */
+class ReplicaWriter {
+  private readonly namespace: string;
+  private readonly podName: string;
+  /** How Events refer to the pod. */
+  private readonly subject: string;
+
+  constructor(
+    private readonly deps: EffectsDeps,
+    private readonly set: StatefulSet,
+    private readonly pod: Pod,
+  ) {
+    this.namespace = set.metadata.namespace ?? "";
+    this.podName = pod.metadata.name ?? "";
+    this.subject = `Pod ${this.podName} in StatefulSet ${set.metadata.name}`;
   }
 
-  private async createPod(set: StatefulSet, pod: Pod): Promise<void> {
-    await this.withFailureEvent("Create", set, pod, () => this.createClaims(set, pod));
-
-    let failure: unknown;
-    try {
-      await this.deps.pods.create(set.metadata.namespace ?? "", pod);
-    } catch (error) {
-      // A pod of another owner has this name. Retry without recording an Event.
+  async create(): Promise<void> {
+    await this.reportFailure("Create", this.provideClaims());
+    const creation = this.deps.pods.create(this.namespace, this.pod);
+    // The claims get their owners even if the pod is refused. AlreadyExists only means that the informer lags.
+    await creation.catch((error: unknown) => {
       if (isAlreadyExists(error)) throw error;
-      failure = error;
-    }
-
-    // The claims' owners are set even if the pod could not be created.
-    await this.withFailureEvent("Update", set, pod, () => this.setClaimOwners(set, pod));
-    this.recordPodEvent("Create", set, pod, failure);
-    if (failure) throw failure;
+    });
+    await this.reportFailure("Update", this.retain());
+    await this.reportOutcome("Create", creation);
   }
 
-  private async deletePod(set: StatefulSet, pod: Pod): Promise<void> {
-    // As upstream, deleting a pod that no longer exists is an error.
-    await this.withFailureEvent("Delete", set, pod, () =>
-      this.deps.pods.delete(set.metadata.namespace ?? "", pod.metadata.name ?? ""),
-    );
-    this.recordPodEvent("Delete", set, pod);
+  delete(): Promise<void> {
+    return this.reportOutcome("Delete", this.deps.pods.delete(this.namespace, this.podName));
   }
 
-  private async correctPod(set: StatefulSet, pod: Pod): Promise<void> {
-    if (!storageMatches(set, pod)) await this.withFailureEvent("Update", set, pod, () => this.createClaims(set, pod));
-    await this.withFailureEvent("Update", set, pod, () => this.setClaimOwners(set, pod));
-    // Update the pod and record an Event even if only its claims needed a correction.
-    await this.withFailureEvent("Update", set, pod, () =>
-      this.deps.pods.modify(set.metadata.namespace ?? "", pod.metadata.name ?? "", (current) => {
-        const next: Pod = { ...current, metadata: { ...current.metadata }, spec: { ...current.spec } };
-        if (!identityMatches(set, current)) setIdentity(set, next);
-        if (!storageMatches(set, current)) setStorage(set, next);
-        return next;
-      }),
-    );
-    this.recordPodEvent("Update", set, pod);
+  async claims(): Promise<void> {
+    await this.provideClaims();
+    await this.reportFailure("Update", this.retain());
   }
 
-  /** Creates the pod's missing claims. Throws when a claim is being deleted, because a new pod must not use it. */
-  private async createClaims(set: StatefulSet, pod: Pod): Promise<void> {
-    const errors: unknown[] = [];
-    for (const claim of buildClaims(set, ordinalOf(pod))) {
-      const { namespace = "", name = "" } = claim.metadata;
-      const existing = this.deps.claimInformer.get(namespace, name);
-      if (existing) {
-        if (existing.metadata.deletionTimestamp) errors.push(new Error(`pvc ${name} is being deleted`));
-        continue;
-      }
-
-      let failure: unknown;
-      try {
-        await this.deps.claims.create(namespace, claim);
-      } catch (error) {
-        failure = error;
-        errors.push(new Error(`failed to create PVC ${name}: ${errorMessage(error)}`));
-      }
-      if (!failure || !isAlreadyExists(failure)) this.recordClaimEvent(set, pod, name, failure);
-    }
-
-    const failure = aggregateErrors(errors);
-    if (failure) throw failure;
+  async correct(): Promise<void> {
+    if (!storageMatches(this.set, this.pod)) await this.reportFailure("Update", this.provideClaims());
+    await this.reportFailure("Update", this.retain());
+    const update = this.deps.pods.modify(this.namespace, this.podName, (stored) => correctedPod(this.set, stored));
+    await this.reportOutcome("Update", update);
   }
 
-  /** Sets the claims' owner references for the retention policy. */
-  private async setClaimOwners(set: StatefulSet, pod: Pod): Promise<void> {
-    const namespace = set.metadata.namespace ?? "";
-    for (const name of claimNames(set, ordinalOf(pod))) {
-      const claim = this.deps.claimInformer.get(namespace, name);
-      if (!claim) continue;
-      if (hasUnexpectedController(claim, set, pod)) {
-        const message = `PersistentVolumeClaim ${name} has a conflicting OwnerReference that acts as a manging controller, the retention policy is ignored for this claim`;
-        this.deps.recorder.event(withGvk(set, STATEFUL_SET), "Warning", "ConflictingController", message);
-      }
-      if (isOwnerUpToDate(claim, set, pod)) continue;
-      try {
-        await this.deps.claims.modify(namespace, name, (current) => {
-          const { ownerReferences: _, ...metadata } = current.metadata;
-          const owners = desiredClaimOwners(current, set, pod);
-          return { ...current, metadata: owners ? { ...metadata, ownerReferences: owners } : metadata };
-        });
-      } catch (error) {
-        throw new Error(`could not update claim ${name} for delete policy ownerRefs: ${errorMessage(error)}`);
-      }
+  /** Gives the existing claims the owners that the retention policy requires. */
+  async retain(): Promise<void> {
+    for (const name of claimNames(this.set, ordinalOf(this.pod))) {
+      const claim = this.deps.claimInformer.get(this.namespace, name);
+      if (claim) await this.setOwners(name, claim);
     }
   }
 
-  private async withFailureEvent(
-    verb: WriteVerb,
-    set: StatefulSet,
-    pod: Pod,
-    run: () => Promise<unknown>,
-  ): Promise<void> {
+  private async setOwners(name: string, claim: PersistentVolumeClaim): Promise<void> {
+    const { set, pod } = this;
+    if (hasUnexpectedController(claim, set, pod)) {
+      // The typo is upstream's.
+      const message = `PersistentVolumeClaim ${name} has a conflicting OwnerReference that acts as a manging controller, the retention policy is ignored for this claim`;
+      this.record("Warning", "ConflictingController", message);
+    }
+    if (isOwnerUpToDate(claim, set, pod)) return;
     try {
-      await run();
+      await this.deps.claims.modify(this.namespace, name, (stored) => withDesiredOwners(stored, set, pod));
     } catch (error) {
-      this.recordPodEvent(verb, set, pod, error);
+      throw new Error(`could not update claim ${name} for delete policy ownerRefs: ${errorMessage(error)}`);
+    }
+  }
+
+  /** Tries every claim, and then throws all problems together. */
+  private async provideClaims(): Promise<void> {
+    const problems: unknown[] = [];
+    for (const claim of buildClaims(this.set, ordinalOf(this.pod)))
+      await this.provideClaim(claim).catch((problem: unknown) => problems.push(problem));
+    if (problems.length > 0) throw aggregateErrors(problems);
+  }
+
+  private async provideClaim(claim: PersistentVolumeClaim): Promise<void> {
+    const { name = "" } = claim.metadata;
+    const existing = this.deps.claimInformer.get(this.namespace, name);
+    if (existing?.metadata.deletionTimestamp) throw new Error(`pvc ${name} is being deleted`);
+    if (existing) return;
+    try {
+      await this.deps.claims.create(this.namespace, claim);
+    } catch (error) {
+      if (!isAlreadyExists(error)) this.recordFailure("Create", `Claim ${name} for ${this.subject}`, error);
+      throw new Error(`failed to create PVC ${name}: ${errorMessage(error)}`);
+    }
+    this.record("Normal", "SuccessfulCreate", `Create Claim ${name} ${this.subject} success`);
+  }
+
+  /** Awaits an action, and records an Event about the pod if it fails. */
+  private async reportFailure(verb: WriteVerb, action: Promise<unknown>): Promise<void> {
+    try {
+      await action;
+    } catch (error) {
+      this.recordFailure(verb, this.subject, error);
       throw error;
     }
   }
 
-  private recordPodEvent(verb: WriteVerb, set: StatefulSet, pod: Pod, error?: unknown): void {
-    const text = `${verb} Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
-    this.recordWriteEvent(
-      verb,
-      set,
-      error,
-      error ? `${text} failed error: ${errorMessage(error)}` : `${text} successful`,
-    );
+  /** Like `reportFailure`, but also records a success. */
+  private async reportOutcome(verb: WriteVerb, action: Promise<unknown>): Promise<void> {
+    await this.reportFailure(verb, action);
+    this.record("Normal", `Successful${verb}`, `${verb} ${this.subject} successful`);
   }
 
-  private recordClaimEvent(set: StatefulSet, pod: Pod, claim: string, error?: unknown): void {
-    const podDescription = `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
-    const message = error
-      ? `Create Claim ${claim} for ${podDescription} failed error: ${errorMessage(error)}`
-      : `Create Claim ${claim} ${podDescription} success`;
-    this.recordWriteEvent("Create", set, error, message);
+  private recordFailure(verb: WriteVerb, subject: string, error: unknown): void {
+    this.record("Warning", `Failed${verb}`, `${verb} ${subject} failed error: ${errorMessage(error)}`);
   }
 
-  private recordWriteEvent(verb: WriteVerb, set: StatefulSet, error: unknown, message: string): void {
-    this.deps.recorder.event(
-      withGvk(set, STATEFUL_SET),
-      error ? "Warning" : "Normal",
-      `${error ? "Failed" : "Successful"}${verb}`,
-      message,
-    );
+  private record(type: "Normal" | "Warning", reason: string, message: string): void {
+    this.deps.recorder.event(withGvk(this.set, STATEFUL_SET), type, reason, message);
   }
+}
+
+function correctedPod(set: StatefulSet, stored: Pod): Pod {
+  const pod = { ...stored, metadata: { ...stored.metadata }, spec: { ...stored.spec } };
+  if (!identityMatches(set, pod)) setIdentity(set, pod);
+  if (!storageMatches(set, pod)) setStorage(set, pod);
+  return pod;
+}
+
+function withDesiredOwners(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): PersistentVolumeClaim {
+  const { ownerReferences: _, ...metadata } = claim.metadata;
+  const ownerReferences = desiredClaimOwners(claim, set, pod);
+  return { ...claim, metadata: ownerReferences ? { ...metadata, ownerReferences } : metadata };
 }

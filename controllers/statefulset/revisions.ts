@@ -4,7 +4,7 @@
  */
 
 import type { ControllerRevision, PodTemplateSpec, StatefulSet } from "../../client/api.js";
-import { equalRevisions, newRevision, nextRevision, type RevisionHistory, sortRevisions } from "../history/history.js";
+import { newRevision, nextRevision, type RevisionHistory, sortRevisions } from "../history/history.js";
 import { extractTemplate, serializeRevisionData, serializeTemplatePatch } from "../history/patch.js";
 import { restoresTemplate } from "../history/semantic.js";
 import { type Revision, STATEFUL_SET } from "./identity.js";
@@ -23,6 +23,25 @@ export interface StatefulSetRevisions {
   readonly sorted: readonly ControllerRevision[];
 }
 
+const summarize = (revision: ControllerRevision, set: StatefulSet): Revision => ({
+  name: revision.metadata.name ?? "",
+  template: templateOf(revision, set),
+});
+
+/** Makes an existing revision the update revision, if one has the StatefulSet's template. */
+async function reuseRevision(
+  history: RevisionHistory,
+  set: StatefulSet,
+  sorted: readonly ControllerRevision[],
+): Promise<Revision | undefined> {
+  const { template } = set.spec;
+  const newest = sorted.at(-1);
+  const exact = sorted.findLast((revision) => serializeRevisionData(revision) === serializeTemplatePatch(template));
+  if (exact) return summarize(exact === newest ? exact : await history.renumber(exact, nextRevision(sorted)), set);
+  // An equivalent template must not start a rollout. This comparison is costly, so it comes last.
+  return newest && restoresTemplate(newest, template) ? { name: newest.metadata.name ?? "", template } : undefined;
+}
+
 /**
  * Finds or creates the update revision. Reuses the latest revision if it has the same template, or renumbers an older
  * one that does.
@@ -33,28 +52,18 @@ export async function syncRevisions(
   revisions: readonly ControllerRevision[],
 ): Promise<StatefulSetRevisions> {
   const sorted = sortRevisions(revisions);
-  let collisionCount = set.status?.collisionCount ?? 0;
-  const text = serializeTemplatePatch(set.spec.template);
-  const exactMatch = sorted.findLast((revision) => serializeRevisionData(revision) === text);
-  const latest = sorted.at(-1);
-  // The latest revision may hold the same template in a different serialization.
-  const semanticMatch = !exactMatch && latest && restoresTemplate(latest, set.spec.template) ? latest : undefined;
-
-  let update: ControllerRevision;
-  if (exactMatch && latest && equalRevisions(latest, exactMatch)) update = latest;
-  else if (exactMatch) update = await history.renumber(exactMatch, nextRevision(sorted));
-  else if (semanticMatch) update = semanticMatch;
-  else {
-    const wanted = newRevision(set, STATEFUL_SET, set.spec.template, nextRevision(sorted), collisionCount);
-    const created = await history.create(set, wanted, collisionCount);
-    update = created.revision;
-    collisionCount = created.collisionCount;
-  }
-
-  const current = sorted.find((revision) => revision.metadata.name === set.status?.currentRevision) ?? update;
-  const toRevision = (revision: ControllerRevision): Revision => ({
-    name: revision.metadata.name ?? "",
-    template: revision === semanticMatch ? set.spec.template : templateOf(revision, set),
+  const named = sorted.find(({ metadata }) => metadata.name === set.status?.currentRevision);
+  const resultFor = (update: Revision, collisionCount: number): StatefulSetRevisions => ({
+    current: named && named.metadata.name !== update.name ? summarize(named, set) : update,
+    update,
+    collisionCount,
+    sorted,
   });
-  return { current: toRevision(current), update: toRevision(update), collisionCount, sorted };
+
+  const collisionCount = set.status?.collisionCount ?? 0;
+  const reused = await reuseRevision(history, set, sorted);
+  if (reused) return resultFor(reused, collisionCount);
+  const draft = newRevision(set, STATEFUL_SET, set.spec.template, nextRevision(sorted), collisionCount);
+  const created = await history.create(set, draft, collisionCount);
+  return resultFor(summarize(created.revision, set), created.collisionCount);
 }
