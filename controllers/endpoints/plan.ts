@@ -1,3 +1,5 @@
+/** Builds the Endpoints object of a Service from its pods. Source: pkg/controller/endpoint. */
+
 import type {
   EndpointAddress,
   EndpointPort,
@@ -6,6 +8,7 @@ import type {
   Pod,
   Service,
 } from "../../api/kinds/schema/api/core.v1.js";
+import { ration } from "../runtime/collections.js";
 import {
   endpointHostname,
   findPort,
@@ -16,7 +19,7 @@ import {
   podIPs,
   shouldPodBeInEndpoints,
 } from "../runtime/endpoints/pods.js";
-import { repackSubsets } from "../runtime/endpoints/repack.js";
+import { buildSubset, repackSubsets } from "../runtime/endpoints/repack.js";
 
 const MANAGED_BY = "endpoints.kubernetes.io/managed-by";
 const CONTROLLER_NAME = "endpoint-controller";
@@ -83,35 +86,29 @@ export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubs
 const countAddresses = (subsets: readonly EndpointSubset[], field: "addresses" | "notReadyAddresses"): number =>
   subsets.reduce((n, subset) => n + (subset[field]?.length ?? 0), 0);
 
+/** Shortens one address list of every subset in proportion, so that together they fit in `places`. */
+function fitAddresses(
+  subsets: readonly EndpointSubset[],
+  field: "addresses" | "notReadyAddresses",
+  places: number,
+): EndpointAddress[][] {
+  const lists = subsets.map((subset) => subset[field] ?? []);
+  const total = countAddresses(subsets, field);
+  if (total <= places) return lists;
+  const shares = lists.map((list) => Math.ceil((list.length / total) * places));
+  return ration(places, shares).map((count, index) => lists[index].slice(0, count));
+}
+
 /**
  * Reduces the subsets to `max` addresses in total, shrinking each in proportion to its size. Addresses that are not
  * ready are dropped first. Returns `subsets` itself if it is within the limit. Source: truncateEndpoints.
  */
 export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): EndpointSubset[] {
-  const readyCount = countAddresses(subsets, "addresses");
-  const notReadyCount = countAddresses(subsets, "notReadyAddresses");
-  if (readyCount + notReadyCount <= max) return subsets;
-
-  // If the ready addresses alone exceed the limit, truncate them and drop the others. Otherwise truncate only the
-  // addresses that are not ready.
-  const truncatesReady = readyCount > max;
-  const field = truncatesReady ? "addresses" : "notReadyAddresses";
-  const capacity = truncatesReady ? max : max - readyCount;
-  let remainingCapacity = capacity;
-  return subsets.map((subset) => {
-    const fractionOfTotal = (subset[field]?.length ?? 0) / (truncatesReady ? readyCount : notReadyCount);
-    const share = Math.min(Math.ceil(fractionOfTotal * capacity), remainingCapacity);
-    const kept = (subset[field] ?? []).slice(0, share);
-    remainingCapacity -= kept.length;
-    const { addresses, notReadyAddresses: _, ...rest } = subset;
-    const keptReady = truncatesReady ? kept : (addresses ?? []);
-    const keptNotReady = truncatesReady ? [] : kept;
-    return {
-      ...(keptReady.length > 0 ? { addresses: keptReady } : {}),
-      ...(keptNotReady.length > 0 ? { notReadyAddresses: keptNotReady } : {}),
-      ...rest,
-    };
-  });
+  const placesForUnready = max - countAddresses(subsets, "addresses");
+  if (countAddresses(subsets, "notReadyAddresses") <= placesForUnready) return subsets;
+  const ready = fitAddresses(subsets, "addresses", max);
+  const unready = fitAddresses(subsets, "notReadyAddresses", Math.max(0, placesForUnready));
+  return subsets.map(({ ports }, index) => buildSubset(ready[index], unready[index], ports));
 }
 
 /** Whether the Endpoints have the managed-by label and exactly the Service's labels, ignoring the headless label. */

@@ -1,74 +1,66 @@
+/** The canonical form of the subsets of an Endpoints object. */
+
 import type { EndpointAddress, EndpointPort, EndpointSubset } from "../../../api/kinds/schema/api/core.v1.js";
 import { compareValues } from "../../../api/machinery/compare.js";
+import { groupBy } from "../collections.js";
 import { dumpSubset, dumpSubsetPort, sortByHash } from "./hash.js";
-
-interface AddressesOfPort {
-  /** Undefined for the addresses of subsets without ports. */
-  readonly port: EndpointPort | undefined;
-  /** Maps each address to whether it is ready. */
-  readonly addresses: Map<EndpointAddress, boolean>;
-}
-
-interface SubsetGroup {
-  readonly ports: EndpointPort[];
-  /** Maps each address to whether it is ready. */
-  readonly addresses: ReadonlyMap<EndpointAddress, boolean>;
-}
 
 const byAddress = (a: EndpointAddress, b: EndpointAddress): number =>
   compareValues(a.ip, b.ip) || compareValues(a.targetRef?.uid ?? "", b.targetRef?.uid ?? "");
 
-function collectAddressesByPort(subsets: readonly EndpointSubset[]): Iterable<AddressesOfPort> {
-  // Equal addresses share one object, so that they can be map keys.
-  const canonicalById = new Map<string, EndpointAddress>();
-  const addressesByPort = new Map<string, AddressesOfPort>();
-  const addAddress = (address: EndpointAddress, port: EndpointPort | undefined, ready: boolean): void => {
-    const id = `${address.ip}|${address.targetRef?.uid ?? ""}`;
-    const canonical = canonicalById.get(id) ?? address;
-    canonicalById.set(id, canonical);
+/** Builds a subset, omitting empty address lists. */
+export const buildSubset = (
+  addresses: EndpointAddress[],
+  notReadyAddresses: EndpointAddress[],
+  ports: EndpointPort[] | undefined,
+): EndpointSubset => ({
+  ...(addresses.length > 0 && { addresses }),
+  ...(notReadyAddresses.length > 0 && { notReadyAddresses }),
+  ...(ports && { ports }),
+});
 
-    const key = port ? dumpSubsetPort(port) : "";
-    let entry = addressesByPort.get(key);
-    if (!entry) {
-      entry = { port, addresses: new Map() };
-      addressesByPort.set(key, entry);
+/** The statement that an address serves a port. `port` is undefined for a subset without ports. */
+interface PortOffer {
+  /** The position of the address among the distinct addresses. */
+  readonly id: number;
+  readonly port: EndpointPort | undefined;
+  readonly portKey: string;
+  readonly isReady: boolean;
+}
+
+/** Flattens subsets into their distinct addresses, and what those offer. */
+function listOffers(subsets: readonly EndpointSubset[]): { addresses: EndpointAddress[]; offers: PortOffer[] } {
+  const addresses: EndpointAddress[] = [];
+  const ids = new Map<string, number>();
+  const idOf = (address: EndpointAddress): number => {
+    const key = `${address.ip}/${address.targetRef?.uid ?? ""}`;
+    const id = ids.get(key) ?? addresses.length;
+    if (id === addresses.length) {
+      ids.set(key, id);
+      addresses.push(address);
     }
-    const isListedAsNotReady = entry.addresses.get(canonical) === false;
-    if (!isListedAsNotReady) entry.addresses.set(canonical, ready);
+    return id;
   };
-
+  const offers: PortOffer[] = [];
   for (const subset of subsets) {
-    const ports = subset.ports?.length ? subset.ports : [undefined];
-    for (const port of ports) {
-      for (const address of subset.addresses ?? []) addAddress(address, port, true);
-      for (const address of subset.notReadyAddresses ?? []) addAddress(address, port, false);
+    for (const port of subset.ports?.length ? subset.ports : [undefined]) {
+      const portKey = port ? dumpSubsetPort(port) : "";
+      for (const address of subset.addresses ?? []) offers.push({ id: idOf(address), port, portKey, isReady: true });
+      for (const address of subset.notReadyAddresses ?? [])
+        offers.push({ id: idOf(address), port, portKey, isReady: false });
     }
   }
-  return addressesByPort.values();
+  return { addresses, offers };
 }
 
-/** Merges the ports that have the same addresses with the same readiness. */
-function mergePorts(entries: Iterable<AddressesOfPort>): SubsetGroup[] {
-  const groups = new Map<string, SubsetGroup>();
-  for (const { port, addresses } of entries) {
-    const key = [...addresses]
-      .sort(([a], [b]) => byAddress(a, b))
-      .map(([a, ready]) => `${JSON.stringify(a)}${ready}`)
-      .join();
-    const group = groups.get(key) ?? { ports: [], addresses };
-    if (port) group.ports.push(port);
-    groups.set(key, group);
-  }
-  return [...groups.values()];
-}
-
-function toSubset({ ports, addresses }: SubsetGroup): EndpointSubset {
-  const ready = [...addresses].filter(([, isReady]) => isReady).map(([address]) => address);
-  const notReady = [...addresses].filter(([, isReady]) => !isReady).map(([address]) => address);
+/** Summarizes the offers for one port as two ascending lists of address IDs. */
+function backendsOf(offers: readonly PortOffer[]): { port?: EndpointPort; ready: number[]; unready: number[] } {
+  const ids = [...new Set(offers.map(({ id }) => id))].sort((a, b) => a - b);
+  const unready = new Set(offers.filter(({ isReady }) => !isReady).map(({ id }) => id));
   return {
-    ...(ready.length > 0 ? { addresses: ready.sort(byAddress) } : {}),
-    ...(notReady.length > 0 ? { notReadyAddresses: notReady.sort(byAddress) } : {}),
-    ...(ports.length > 0 ? { ports: sortByHash(ports, dumpSubsetPort) } : {}),
+    port: offers[0].port,
+    ready: ids.filter((id) => !unready.has(id)),
+    unready: ids.filter((id) => unready.has(id)),
   };
 }
 
@@ -77,6 +69,18 @@ function toSubset({ ports, addresses }: SubsetGroup): EndpointSubset {
  * listed as both ready and not ready counts as not ready. Source: pkg/api/v1/endpoints RepackSubsets.
  */
 export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubset[] {
-  const groups = mergePorts(collectAddressesByPort(subsets));
-  return sortByHash(groups.map(toSubset), dumpSubset);
+  const { addresses, offers } = listOffers(subsets);
+  const resolve = (ids: readonly number[]): EndpointAddress[] => ids.map((id) => addresses[id]).sort(byAddress);
+  const backends = [...groupBy(offers, ({ portKey }) => portKey).values()].map(backendsOf);
+  const groups = groupBy(backends, ({ ready, unready }) => `${ready}/${unready}`);
+  const repacked = [...groups.values()].map((group) => {
+    const [{ ready, unready }] = group;
+    const ports = group.flatMap(({ port }) => port ?? []);
+    return buildSubset(
+      resolve(ready),
+      resolve(unready),
+      ports.length > 0 ? sortByHash(ports, dumpSubsetPort) : undefined,
+    );
+  });
+  return sortByHash(repacked, dumpSubset);
 }
