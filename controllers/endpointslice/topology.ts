@@ -8,8 +8,10 @@ import { ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Node } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
+import { compareValues } from "../../api/machinery/compare.js";
 import { quantityMilliValue } from "../../api/machinery/quantity.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
+import { sumBy } from "../runtime/collections.js";
 import { type AddressType, endpointsOf } from "./slices.js";
 
 /** Each zone's fraction of the cluster's CPUs. There are at least two zones. */
@@ -30,6 +32,9 @@ const CONTROL_PLANE_LABELS = ["node-role.kubernetes.io/control-plane", "node-rol
 const addToZone = (counts: CountsByZone, zone: string, amount: number): void => {
   counts.set(zone, (counts.get(zone) ?? 0) + amount);
 };
+
+const mapZones = (values: ReadonlyMap<string, number>, change: (value: number, zone: string) => number): CountsByZone =>
+  new Map([...values].map(([zone, value]) => [zone, change(value, zone)]));
 
 const sumOverZones = (counts: ReadonlyMap<string, number>): number => [...counts.values()].reduce((a, b) => a + b, 0);
 
@@ -99,96 +104,8 @@ export function zoneShares(nodes: readonly Node[]): ZoneShares | undefined {
   return new Map([...perZone].map(([zone, cpu]) => [zone, cpu / total]));
 }
 
-interface ZoneAllocation {
-  /** The zone's ideal number of endpoints, which can be fractional. */
-  readonly desired: number;
-  /** The most endpoints that the zone can have while all other zones keep their minimum. */
-  readonly maximum: number;
-}
-
-/**
- * Divides `count` endpoints among the zones, or returns a message that says why that is impossible. Source:
- * getAllocations.
- */
-function allocate(count: number, shares: ZoneShares | undefined): ReadonlyMap<string, ZoneAllocation> | string {
-  if (!shares) return "Insufficient Node information: allocatable CPU or zone not specified on one or more nodes";
-  const countsText = `(${count} endpoints, ${shares.size} zones)`;
-  if (shares.size > count) return `Insufficient number of endpoints ${countsText}`;
-
-  const minimums = new Map([...shares].map(([zone, share]) => [zone, minEndpointsFor(share * count)]));
-  const spare = count - sumOverZones(minimums);
-  if (spare < 0)
-    return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${countsText}`;
-
-  const allocations = new Map<string, ZoneAllocation>();
-  for (const [zone, share] of shares) {
-    const minimum = minimums.get(zone) ?? 0;
-    allocations.set(zone, { desired: Math.max(share * count, minimum), maximum: minimum + spare });
-  }
-  return allocations;
-}
-
 const readyEndpoints = (slice: EndpointSlice): readonly Endpoint[] =>
   endpointsOf(slice).filter(({ conditions }) => conditions?.ready);
-
-/**
- * Counts a slice's hints by zone. Returns undefined if a ready endpoint has no hint, or a hinted zone is unknown or
- * would exceed its maximum. Source: getHintsByZone.
- */
-function countValidHints(
-  slice: EndpointSlice,
-  allocatedByZone: ReadonlyMap<string, number>,
-  allocations: ReadonlyMap<string, ZoneAllocation>,
-): CountsByZone | undefined {
-  const counts: CountsByZone = new Map();
-  for (const { hints } of readyEndpoints(slice)) {
-    if (!hints?.forZones?.length) return undefined;
-    for (const { name } of hints.forZones) addToZone(counts, name, 1);
-  }
-  for (const [zone, count] of counts) {
-    const allocation = allocations.get(zone);
-    const total = count + (allocatedByZone.get(zone) ?? 0);
-    if (!allocation || total > allocation.maximum) return undefined;
-  }
-  return counts;
-}
-
-/** Finds the first zone with the largest count. The result's count is 0 if no zone has a positive one. */
-function findLargest(zones: readonly string[], countOf: (zone: string) => number): { zone: string; count: number } {
-  let largest = { zone: "", count: 0 };
-  for (const zone of zones) {
-    const count = countOf(zone);
-    if (count > largest.count) largest = { zone, count };
-  }
-  return largest;
-}
-
-/** Computes how many endpoints each zone must give away or receive. Source: getGivingAndReceivingZones. */
-function planTransfers(
-  allocations: ReadonlyMap<string, ZoneAllocation>,
-  allocatedByZone: ReadonlyMap<string, number>,
-): { readonly toGive: CountsByZone; readonly toReceive: CountsByZone } {
-  const surplus = new Map(
-    [...allocations].map(([zone, { desired }]) => [zone, (allocatedByZone.get(zone) ?? 0) - desired]),
-  );
-  const surplusOf = (zone: string): number => surplus.get(zone) ?? 0;
-  const deficitOf = (zone: string): number => -surplusOf(zone);
-  const givers = [...surplus.keys()].filter((zone) => surplusOf(zone) > 0).sort();
-  const receivers = [...surplus.keys()].filter((zone) => deficitOf(zone) > 0).sort();
-
-  const toGive: CountsByZone = new Map();
-  const toReceive: CountsByZone = new Map();
-  for (;;) {
-    const from = findLargest(givers, surplusOf);
-    const to = findLargest(receivers, deficitOf);
-    // Transfer an endpoint only if the surplus and the deficit are both at least 0.5, and one of them is at least 1.
-    if ((from.count < 1 && to.count < 1) || from.count < 0.5 || to.count < 0.5) return { toGive, toReceive };
-    addToZone(toGive, from.zone, 1);
-    addToZone(toReceive, to.zone, 1);
-    addToZone(surplus, from.zone, -1);
-    addToZone(surplus, to.zone, 1);
-  }
-}
 
 interface TopologyHints {
   /**
@@ -200,53 +117,118 @@ interface TopologyHints {
   readonly endpointsPerZone: ReadonlyMap<string, number>;
 }
 
+function tally(zones: readonly string[]): CountsByZone {
+  const counts: CountsByZone = new Map();
+  for (const zone of zones) addToZone(counts, zone, 1);
+  return counts;
+}
+
+/**
+ * Separates the slices that need new hints from those whose hints are complete and fit under the zones' `ceilings`.
+ * `kept` counts the hints of the latter.
+ */
+function reviewHints(
+  slices: readonly EndpointSlice[],
+  ceilings: CountsByZone,
+): { outdated: EndpointSlice[]; kept: CountsByZone } {
+  const outdated: EndpointSlice[] = [];
+  const kept: CountsByZone = new Map();
+  const fits = ([zone, count]: [string, number]): boolean => (kept.get(zone) ?? 0) + count <= (ceilings.get(zone) ?? 0);
+  for (const slice of slices) {
+    const hints = readyEndpoints(slice).map((endpoint) => endpoint.hints?.forZones ?? []);
+    const counts = [...tally(hints.flat().map(({ name }) => name))];
+    if (hints.every((zones) => zones.length > 0) && counts.every(fits)) {
+      for (const [zone, count] of counts) addToZone(kept, zone, count);
+    } else {
+      outdated.push(slice);
+    }
+  }
+  return { outdated, kept };
+}
+
+/** One endpoint that a zone could lend or borrow, and how far the zone is from its target just before that. */
+interface ZoneBid {
+  readonly zone: string;
+  readonly gap: number;
+}
+
+/** Lists the bids of the zones with a surplus (`sign` 1) or a deficit (-1), most urgent first. */
+function rankBids(balances: CountsByZone, sign: 1 | -1): ZoneBid[] {
+  const bids: ZoneBid[] = [];
+  for (const [zone, balance] of balances) {
+    // Below half an endpoint, a loan would take the zone further from its target.
+    for (let gap = sign * balance; gap >= 0.5; gap--) bids.push({ zone, gap });
+  }
+  return bids.sort((a, b) => b.gap - a.gap || compareValues(a.zone, b.zone));
+}
+
+/**
+ * Matches supply with demand, as long as one side is a whole endpoint from its target. Returns how many endpoints each
+ * zone lends, and the borrower of each lent endpoint.
+ */
+function planLoans(balances: CountsByZone): { toLend: CountsByZone; borrowers: string[] } {
+  const demand = rankBids(balances, -1);
+  const supply = rankBids(balances, 1)
+    .slice(0, demand.length)
+    .filter(({ gap }, rank) => gap >= 1 || demand[rank].gap >= 1);
+  const borrowed = tally(demand.slice(0, supply.length).map(({ zone }) => zone));
+  return {
+    toLend: tally(supply.map(({ zone }) => zone)),
+    borrowers: [...borrowed].flatMap(([zone, count]) => new Array<string>(count).fill(zone)),
+  };
+}
+
+/** Hints every ready endpoint of `slices`, so that with the `kept` hints each zone comes close to its target. */
+function assignHints(slices: readonly EndpointSlice[], kept: CountsByZone, targets: CountsByZone): TopologyHints {
+  const endpointsPerZone = new Map(kept);
+  for (const { zone = "" } of slices.flatMap(readyEndpoints)) addToZone(endpointsPerZone, zone, 1);
+  const { toLend, borrowers } = planLoans(
+    mapZones(targets, (target, zone) => (endpointsPerZone.get(zone) ?? 0) - target),
+  );
+
+  let lentCount = 0;
+  const destinationOf = (home: string): string => {
+    if (!toLend.get(home)) return home;
+    const borrower = borrowers[lentCount++];
+    addToZone(toLend, home, -1);
+    addToZone(endpointsPerZone, home, -1);
+    addToZone(endpointsPerZone, borrower, 1);
+    return borrower;
+  };
+  const withHint = (endpoint: Endpoint): Endpoint =>
+    endpoint.conditions?.ready
+      ? { ...endpoint, hints: { forZones: [{ name: destinationOf(endpoint.zone ?? "") }] } }
+      : endpoint;
+  return {
+    slices: slices.map((slice) => (slice.endpoints ? { ...slice, endpoints: slice.endpoints.map(withHint) } : slice)),
+    endpointsPerZone,
+  };
+}
+
 /** Assigns zone hints to all ready endpoints, or returns the reason why that is impossible. Source: AddHints. */
 export function hintsByTopology(
   slicesToWrite: readonly EndpointSlice[],
   unchanged: readonly EndpointSlice[],
   shares: ZoneShares | undefined,
 ): TopologyHints | { readonly message: string } {
-  const readyCount = [...slicesToWrite, ...unchanged].reduce((sum, slice) => sum + readyEndpoints(slice).length, 0);
-  const allocations = allocate(readyCount, shares);
-  if (typeof allocations === "string") return { message: allocations };
+  if (!shares)
+    return { message: "Insufficient Node information: allocatable CPU or zone not specified on one or more nodes" };
+  const total = sumBy([...slicesToWrite, ...unchanged], (slice) => readyEndpoints(slice).length);
+  const figures = `(${total} endpoints, ${shares.size} zones)`;
+  if (shares.size > total) return { message: `Insufficient number of endpoints ${figures}` };
 
-  // An unchanged slice keeps its hints if they are still valid. Otherwise, it must be written too.
-  const endpointsPerZone: CountsByZone = new Map();
-  const slices = [...slicesToWrite];
-  for (const slice of unchanged) {
-    const hints = countValidHints(slice, endpointsPerZone, allocations);
-    if (hints) {
-      for (const [zone, count] of hints) addToZone(endpointsPerZone, zone, count);
-    } else {
-      slices.push(slice);
-    }
-  }
+  const minimums = mapZones(shares, (share) => minEndpointsFor(share * total));
+  const spare = total - sumOverZones(minimums);
+  if (spare < 0)
+    return {
+      message: `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${figures}`,
+    };
 
-  // In the slices to write, each endpoint first counts for its own zone.
-  for (const endpoint of slices.flatMap(readyEndpoints)) {
-    if (!endpoint.zone) return { message: "One or more endpoints do not have a zone specified" };
-    addToZone(endpointsPerZone, endpoint.zone, 1);
-  }
-
-  const { toGive, toReceive } = planTransfers(allocations, endpointsPerZone);
-  /**
-   * Sets the zone hint of a ready endpoint. The hint normally names the endpoint's own zone. If that zone must still
-   * give endpoints away, the hint names a receiving zone instead, and the counts are updated.
-   */
-  const assignHint = (endpoint: Endpoint): Endpoint => {
-    const from = endpoint.zone;
-    if (!endpoint.conditions?.ready || !from) return endpoint;
-    const to = toGive.get(from) ? [...toReceive.keys()].find((zone) => toReceive.get(zone)) : undefined;
-    if (to !== undefined) {
-      addToZone(toGive, from, -1);
-      addToZone(endpointsPerZone, from, -1);
-      addToZone(toReceive, to, -1);
-      addToZone(endpointsPerZone, to, 1);
-    }
-    return { ...endpoint, hints: { forZones: [{ name: to ?? from }] } };
-  };
-  return {
-    slices: slices.map((slice) => (slice.endpoints ? { ...slice, endpoints: slice.endpoints.map(assignHint) } : slice)),
-    endpointsPerZone,
-  };
+  const ceilings = mapZones(minimums, (minimum) => minimum + spare);
+  const { outdated, kept } = reviewHints(unchanged, ceilings);
+  const slices = [...slicesToWrite, ...outdated];
+  if (slices.some((slice) => readyEndpoints(slice).some(({ zone }) => !zone)))
+    return { message: "One or more endpoints do not have a zone specified" };
+  const targets = mapZones(shares, (share, zone) => Math.max(share * total, minimums.get(zone) ?? 0));
+  return assignHints(slices, kept, targets);
 }
