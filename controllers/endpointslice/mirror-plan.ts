@@ -1,5 +1,8 @@
-import type { EndpointAddress, EndpointPort, Endpoints } from "../../api/kinds/schema/api/core.v1.js";
+/** Plans the EndpointSlices that mirror an Endpoints object. Source: pkg/controller/endpointslicemirroring. */
+
+import type { EndpointAddress, EndpointPort, EndpointSubset, Endpoints } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
+import { groupBy, sumBy } from "../runtime/collections.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
 import { LAST_CHANGE_TRIGGER_TIME } from "../runtime/endpoints/pods.js";
 import { repackSubsets } from "../runtime/endpoints/repack.js";
@@ -7,6 +10,7 @@ import {
   type AddressType,
   endpointKey,
   endpointsOf,
+  joinChanges,
   MANAGED_BY,
   nullIfEmpty,
   portsKey,
@@ -62,86 +66,85 @@ interface EndpointGroup {
   readonly endpoints: Map<string, Endpoint>;
 }
 
+interface MirroredSubset {
+  /** One group for each IP family, possibly empty. */
+  readonly groups: readonly EndpointGroup[];
+  /** The number of invalid addresses before the limit was reached. */
+  readonly invalid: number;
+  /** The number of addresses after that, valid or not. */
+  readonly excess: number;
+}
+
+function mirrorSubset(subset: EndpointSubset): MirroredSubset {
+  const ready = subset.addresses ?? [];
+  const addresses = [...ready, ...(subset.notReadyAddresses ?? [])];
+  const accepted = addresses
+    .map((address, position) => ({ address, position, family: familyOf(address.ip) }))
+    .filter(({ family }) => family)
+    .slice(0, MAX_PER_SUBSET);
+  const examined = accepted.length < MAX_PER_SUBSET ? addresses.length : accepted[MAX_PER_SUBSET - 1].position + 1;
+
+  const ports = sortPorts((subset.ports ?? []).map(toSlicePort));
+  const groupOf = (type: AddressType): EndpointGroup => {
+    const endpoints = accepted
+      .filter(({ family }) => family === type)
+      .map(({ address, position }) => toEndpoint(address, position < ready.length));
+    return { type, ports, endpoints: new Map(endpoints.map((endpoint) => [endpointKey(endpoint), endpoint])) };
+  };
+  return {
+    groups: [groupOf("IPv4"), groupOf("IPv6")],
+    invalid: examined - accepted.length,
+    excess: addresses.length - examined,
+  };
+}
+
+function warningsFor(subsets: readonly MirroredSubset[]): MirrorWarning[] {
+  const invalid = sumBy(subsets, (subset) => subset.invalid);
+  const excess = sumBy(subsets, (subset) => subset.excess);
+  const warnings: MirrorWarning[] = [];
+  if (invalid > 0)
+    warnings.push(["InvalidIPAddress", `Skipped ${invalid} invalid IP addresses when mirroring to EndpointSlices`]);
+  if (excess > 0) {
+    const limit = `A max of ${MAX_PER_SUBSET} addresses can be mirrored to EndpointSlices per Endpoints subset`;
+    warnings.push(["TooManyAddressesToMirror", `${limit}. ${excess + invalid} addresses were skipped`]);
+  }
+  return warnings;
+}
+
+const mergeGroups = (a: EndpointGroup, b: EndpointGroup): EndpointGroup => ({
+  ...a,
+  endpoints: new Map([...a.endpoints, ...b.endpoints]),
+});
+
+/** Leaves a group with exactly one slice, or with none if it has no endpoints. */
+function planGroup(
+  endpoints: Endpoints,
+  group: EndpointGroup | undefined,
+  slices: EndpointSlice[],
+): Partial<SliceChanges> {
+  if (!group?.endpoints.size) return { delete: slices };
+  if (slices.length === 0) return { create: [buildMirrorSlice(endpoints, group)] };
+  const [kept, ...surplus] = slices;
+  return {
+    update: isUpToDate(kept, endpoints, group) ? [] : [buildMirrorSlice(endpoints, group, kept)],
+    delete: surplus,
+  };
+}
+
 /**
  * Plans the writes that make the slices mirror an Endpoints object. If `endpoints` is undefined, all slices are
  * deleted. Source: endpointslicemirroring/reconciler.go.
  */
 export function planMirror(endpoints: Endpoints | undefined, existing: readonly EndpointSlice[]): MirrorPlan {
   if (!endpoints) return { create: [], update: [], delete: [...existing], warnings: [] };
-  const { groups, warnings } = desiredGroups(endpoints);
-  const changes: SliceChanges = { create: [], update: [], delete: [] };
-  const existingByGroup = new Map<string, EndpointSlice[]>();
-  for (const slice of existing) {
-    const key = `${slice.addressType}-${portsKey(slice.ports)}`;
-    existingByGroup.set(key, [...(existingByGroup.get(key) ?? []), slice]);
-  }
-
-  for (const [key, group] of groups) {
-    const slices = existingByGroup.get(key) ?? [];
-    if (group.endpoints.size === 0) {
-      changes.delete.push(...slices);
-      continue;
-    }
-    const [current, ...duplicates] = slices;
-    changes.delete.push(...duplicates);
-    if (!current) changes.create.push(buildMirrorSlice(endpoints, group));
-    else if (!isUpToDate(current, endpoints, group)) changes.update.push(buildMirrorSlice(endpoints, group, current));
-  }
-  for (const [key, slices] of existingByGroup) {
-    if (!groups.has(key)) changes.delete.push(...slices);
-  }
-  return { ...reuseDeletedSlices(changes, () => true), warnings };
-}
-
-/** Groups the addresses by address type and ports. The warnings report the addresses that cannot be mirrored. */
-function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGroup>; warnings: MirrorWarning[] } {
-  const groups = new Map<string, EndpointGroup>();
-  let invalidCount = 0;
-  let skippedCount = 0;
-  for (const subset of repackSubsets(endpoints.subsets ?? [])) {
-    const ports = sortPorts((subset.ports ?? []).map(toSlicePort));
-    for (const type of ["IPv4", "IPv6"] as const) {
-      const key = `${type}-${portsKey(ports)}`;
-      if (!groups.has(key)) groups.set(key, { type, ports, endpoints: new Map() });
-    }
-
-    const addresses = [
-      ...(subset.addresses ?? []).map((address) => ({ address, ready: true })),
-      ...(subset.notReadyAddresses ?? []).map((address) => ({ address, ready: false })),
-    ];
-    let addedCount = 0;
-    for (const { address, ready } of addresses) {
-      if (addedCount >= MAX_PER_SUBSET) break;
-      const type = familyOf(address.ip);
-      if (!type) {
-        invalidCount++;
-        continue;
-      }
-      const endpoint = toEndpoint(address, ready);
-      groups.get(`${type}-${portsKey(ports)}`)?.endpoints.set(endpointKey(endpoint), endpoint);
-      addedCount++;
-    }
-    skippedCount += addresses.length - addedCount;
-  }
-  return { groups, warnings: skippedAddressWarnings(skippedCount, invalidCount) };
-}
-
-function skippedAddressWarnings(skippedCount: number, invalidCount: number): MirrorWarning[] {
-  const warnings: MirrorWarning[] = [];
-  if (invalidCount > 0) {
-    warnings.push([
-      "InvalidIPAddress",
-      `Skipped ${invalidCount} invalid IP addresses when mirroring to EndpointSlices`,
-    ]);
-  }
-  // `skippedCount` includes the invalid addresses. Any further skipped addresses exceeded MAX_PER_SUBSET.
-  if (skippedCount > invalidCount) {
-    warnings.push([
-      "TooManyAddressesToMirror",
-      `A max of ${MAX_PER_SUBSET} addresses can be mirrored to EndpointSlices per Endpoints subset. ${skippedCount} addresses were skipped`,
-    ]);
-  }
-  return warnings;
+  const subsets = repackSubsets(endpoints.subsets ?? []).map(mirrorSubset);
+  const groups = subsets.flatMap((subset) => subset.groups);
+  const wanted = groupBy(groups, ({ type, ports }) => type + portsKey(ports));
+  const present = groupBy(existing, ({ addressType, ports }) => addressType + portsKey(ports));
+  const changes = [...new Set([...wanted.keys(), ...present.keys()])].map((key) =>
+    planGroup(endpoints, wanted.get(key)?.reduce(mergeGroups), present.get(key) ?? []),
+  );
+  return { ...reuseDeletedSlices(joinChanges(changes), () => true), warnings: warningsFor(subsets) };
 }
 
 function isUpToDate(slice: EndpointSlice, endpoints: Endpoints, group: EndpointGroup): boolean {

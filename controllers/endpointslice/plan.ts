@@ -2,21 +2,23 @@
  * Plans the EndpointSlices of a Service. For each IP family, the pods are grouped by their resolved ports, because all
  * endpoints of a slice share one port list. Each group is then distributed over existing and new slices.
  */
+
 import type { Node, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
+import { groupBy } from "../runtime/collections.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
 import { endpointHostname, findPort, isReady, podIPs, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 import { withHints } from "./hints.js";
+import { placeEndpoints } from "./placement.js";
 import {
   type AddressType,
-  endpointKey,
   endpointsOf,
   isOwnedBy,
+  joinChanges,
   newSlice,
   portsKey,
   reuseDeletedSlices,
   type SliceChanges,
-  sameEndpoint,
   sliceLabels,
   sortPorts,
 } from "./slices.js";
@@ -45,13 +47,6 @@ export interface SlicePlan extends SliceChanges {
   readonly errors: readonly string[];
   readonly hints: HintState;
   readonly events: readonly HintEvent[];
-}
-
-/** The endpoints that share a port list, and can therefore share a slice. */
-interface SlicePortGroup {
-  readonly ports: SlicePort[];
-  /** Keyed by `endpointKey`. */
-  readonly endpoints: Map<string, Endpoint>;
 }
 
 /**
@@ -104,191 +99,97 @@ function addressTypes(service: Service): AddressType[] {
   return ["IPv4", "IPv6"];
 }
 
+/** A pod that belongs in the Service's slices, whatever their IP family. */
+interface SliceMember {
+  readonly pod: Pod;
+  readonly node: Node | undefined;
+  readonly ports: readonly SlicePort[];
+  /** Why the pod gets no endpoint for now. */
+  readonly error?: string;
+}
+
+function toMember(input: SlicePlanInput, pod: Pod): SliceMember {
+  const { service } = input;
+  const nodeName = pod.spec?.nodeName ?? "";
+  const member = { pod, node: nodeName ? input.node(nodeName) : undefined, ports: podPorts(service, pod) };
+  if (member.node || service.spec?.publishNotReadyAddresses) return member;
+  const { namespace, name } = service.metadata;
+  return {
+    ...member,
+    error: `skipping Pod ${pod.metadata.name} for Service ${namespace}/${name}: Node ${nodeName} Not Found`,
+  };
+}
+
+/** Plans the slices of one IP family, without hints. `groups` holds the pods by `portsKey`. */
+function planFamily(
+  { service, maxEndpoints = MAX_ENDPOINTS }: SlicePlanInput,
+  type: AddressType,
+  groups: ReadonlyMap<string, readonly SliceMember[]>,
+  existing: readonly EndpointSlice[],
+): SliceChanges {
+  const foreign = existing.filter((slice) => !isOwnedBy(slice, service));
+  const owned = existing.filter((slice) => isOwnedBy(slice, service));
+  const ownedByPorts = groupBy(owned, (slice) => portsKey(slice.ports));
+  const obsolete = [...ownedByPorts].flatMap(([key, slices]) => (groups.has(key) ? [] : slices));
+  const placements = [...groups].map(([key, members]) => {
+    const endpoints = members
+      .filter(({ error }) => !error)
+      .map(({ pod, node }) => podEndpoint(pod, node, service, type))
+      .filter(({ addresses }) => addresses?.length);
+    return placeEndpoints(endpoints, ownedByPorts.get(key) ?? [], {
+      capacity: maxEndpoints,
+      blank: newSlice(service, members[0].ports, type, CONTROLLER_NAME),
+      hasOutdatedLabels: (slice) => sliceLabels(slice, service, CONTROLLER_NAME).isOutdated,
+    });
+  });
+  const changes = joinChanges([{ delete: foreign }, ...placements, { delete: obsolete }]);
+  const slicesLeft = existing.length + changes.create.length - changes.delete.length;
+  if (slicesLeft > 0) return changes;
+
+  // An empty slice tells consumers that the Service has been processed, and has no endpoints.
+  const placeholder = newSlice(service, [], type, CONTROLLER_NAME);
+  const isInPlace = existing.length === 1 && servesAsPlaceholder(existing[0], placeholder);
+  return isInPlace ? { ...changes, delete: [] } : { ...changes, create: [placeholder] };
+}
+
+function servesAsPlaceholder(slice: EndpointSlice, placeholder: EndpointSlice): boolean {
+  const labels = slice.metadata.labels ?? {};
+  const wanted = placeholder.metadata.labels ?? {};
+  const hasLabels = Object.keys({ ...labels, ...wanted }).every((key) => (labels[key] ?? "") === (wanted[key] ?? ""));
+  return hasLabels && endpointsOf(slice).length === 0 && !slice.ports?.length;
+}
+
 /**
  * Plans the writes that make the slices match the Service's pods, using as few writes as possible. Source:
  * k8s.io/endpointslice Reconciler.Reconcile.
  */
 export function planSlices(input: SlicePlanInput): SlicePlan {
-  const types = addressTypes(input.service);
-  const errors: string[] = [];
-  const events: HintEvent[] = [];
+  const { service, zoneShares } = input;
+  const types = addressTypes(service);
+  const members = input.pods.filter((pod) => shouldPodBeInEndpoints(pod, true)).map((pod) => toMember(input, pod));
+  const groups = groupBy(members, ({ ports }) => portsKey(ports));
+  const errors = members.map(({ error }) => error).filter((error) => error !== undefined);
+
   const hints = input.hints?.copy() ?? new HintState();
-  const allChanges: SliceChanges = { create: [], update: [], delete: [] };
-  const unsupportedSlices = input.existing.filter((slice) => !(types as string[]).includes(slice.addressType));
-  for (const { addressType } of unsupportedSlices) hints.clearAllocation(addressType as AddressType);
-  for (const type of types) {
-    const { changes, event } = planAddressType(input, type, errors, hints);
-    if (event) events.push({ ...event, message: `${event.message}, addressType: ${type}` });
-    allChanges.create.push(...changes.create);
-    allChanges.update.push(...changes.update);
-    allChanges.delete.push(...changes.delete);
-  }
-  allChanges.delete.push(...unsupportedSlices);
-  return { ...allChanges, errors, hints, events };
-}
+  const ofOtherTypes = input.existing.filter((slice) => !types.some((type) => type === slice.addressType));
+  for (const slice of ofOtherTypes) hints.clearAllocation(slice.addressType as AddressType);
 
-/** Plans the slices of one IP family. Appends to `errors` and updates `hints` in place. */
-function planAddressType(
-  input: SlicePlanInput,
-  type: AddressType,
-  errors: string[],
-  hints: HintState,
-): ReturnType<typeof withHints> {
-  const { service } = input;
-  const max = input.maxEndpoints ?? MAX_ENDPOINTS;
-  const existing = input.existing.filter((slice) => slice.addressType === type);
-  const changes: SliceChanges = { create: [], update: [], delete: [] };
-  const existingByPorts = new Map<string, EndpointSlice[]>();
-  for (const slice of existing) {
-    if (!isOwnedBy(slice, service)) changes.delete.push(slice);
-    else existingByPorts.set(portsKey(slice.ports), [...(existingByPorts.get(portsKey(slice.ports)) ?? []), slice]);
-  }
-
-  const desiredByPorts = groupEndpointsByPorts(input, type, errors);
-  for (const [key, group] of desiredByPorts) {
-    distributeEndpoints({ service, type, max }, existingByPorts.get(key) ?? [], group, changes);
-  }
-  for (const [key, slices] of existingByPorts) {
-    if (!desiredByPorts.has(key)) changes.delete.push(...slices);
-  }
-  const leavesNoSlice = existing.length === changes.delete.length && changes.create.length === 0;
-  if (leavesNoSlice) ensureEmptySlice(service, type, changes);
-
-  const changedNames = new Set([...changes.update, ...changes.delete].map((slice) => slice.metadata.name));
-  const unchanged = existing.filter((slice) => !changedNames.has(slice.metadata.name));
-  const hinted = withHints({ service, type, changes, unchanged, zoneShares: input.zoneShares }, hints);
-  return { ...hinted, changes: reuseDeletedSlices(hinted.changes, (slice) => isOwnedBy(slice, service)) };
-}
-
-/**
- * Builds the pods' endpoints, grouped by `portsKey`. Appends to `errors` for each pod that is skipped because its node
- * is missing.
- */
-function groupEndpointsByPorts(
-  input: SlicePlanInput,
-  type: AddressType,
-  errors: string[],
-): Map<string, SlicePortGroup> {
-  const { service } = input;
-  const includeTerminating = true;
-  const groups = new Map<string, SlicePortGroup>();
-  for (const pod of input.pods) {
-    if (!shouldPodBeInEndpoints(pod, includeTerminating)) continue;
-    const ports = podPorts(service, pod);
-    const key = portsKey(ports);
-    let group = groups.get(key);
-    if (!group) {
-      group = { ports, endpoints: new Map() };
-      groups.set(key, group);
-    }
-
-    const node = pod.spec?.nodeName ? input.node(pod.spec.nodeName) : undefined;
-    if (!node && !service.spec?.publishNotReadyAddresses) {
-      const { namespace, name } = service.metadata;
-      errors.push(
-        `skipping Pod ${pod.metadata.name} for Service ${namespace}/${name}: Node ${pod.spec?.nodeName ?? ""} Not Found`,
-      );
-      continue;
-    }
-    const endpoint = podEndpoint(pod, node, service, type);
-    if (endpoint.addresses?.length) group.endpoints.set(endpointKey(endpoint), endpoint);
-  }
-  return groups;
-}
-
-/** Amends changes that would leave no slice. A Service always has a slice, even if the slice is empty. */
-function ensureEmptySlice(service: Service, type: AddressType, changes: SliceChanges): void {
-  const emptySlice = newSlice(service, [], type, CONTROLLER_NAME);
-  // If the only slice is already empty, cancel its deletion instead of creating an identical one.
-  if (changes.delete.length === 1 && matchesEmptySlice(changes.delete[0], emptySlice)) changes.delete.length = 0;
-  else changes.create.push(emptySlice);
-}
-
-/**
- * Removes the endpoints that the slice already holds from `unplacedByKey`, and returns them in their wanted state.
- * `hasChanged` tells whether they differ from the slice's current endpoints.
- */
-function takeEndpointsOf(
-  slice: EndpointSlice,
-  unplacedByKey: Map<string, Endpoint>,
-): { kept: Endpoint[]; hasChanged: boolean } {
-  const kept: Endpoint[] = [];
-  let hasChangedEndpoint = false;
-  for (const endpoint of endpointsOf(slice)) {
-    const key = endpointKey(endpoint);
-    const wanted = unplacedByKey.get(key);
-    if (!wanted) continue;
-    if (!sameEndpoint(wanted, endpoint)) hasChangedEndpoint = true;
-    kept.push(wanted);
-    unplacedByKey.delete(key);
-  }
-  return { kept, hasChanged: hasChangedEndpoint || kept.length !== endpointsOf(slice).length };
-}
-
-/** Distributes the endpoints of one set of ports over its slices. Source: reconcileByPortMapping. */
-function distributeEndpoints(
-  { service, type, max }: { readonly service: Service; readonly type: AddressType; readonly max: number },
-  existing: readonly EndpointSlice[],
-  group: SlicePortGroup,
-  changes: SliceChanges,
-): void {
-  // First keep the wanted endpoints in the slices that already hold them.
-  const unplacedByKey = new Map(group.endpoints);
-  const updated: EndpointSlice[] = [];
-  let unchanged: EndpointSlice[] = [];
-  for (const slice of existing) {
-    const { kept, hasChanged } = takeEndpointsOf(slice, unplacedByKey);
-    const { labels, isOutdated: hasOutdatedLabels } = sliceLabels(slice, service, CONTROLLER_NAME);
-    if (hasChanged && kept.length === 0) changes.delete.push(slice);
-    else if (hasChanged) updated.push({ ...slice, metadata: { ...slice.metadata, labels }, endpoints: kept });
-    else if (hasOutdatedLabels) updated.push({ ...slice, metadata: { ...slice.metadata, labels } });
-    else unchanged.push(slice);
-  }
-
-  const unplaced = [...unplacedByKey.values()];
-  /** Moves as many endpoints as fit from `unplaced` into a copy of the slice. */
-  const fillSlice = (slice: EndpointSlice): EndpointSlice => {
-    const capacity = max - endpointsOf(slice).length;
-    if (capacity <= 0 || unplaced.length === 0) return slice;
-    const added = unplaced.splice(0, capacity);
-    return { ...slice, endpoints: [...endpointsOf(slice), ...added] };
+  const families = types.map((type) => {
+    const existing = input.existing.filter((slice) => slice.addressType === type);
+    const planned = planFamily(input, type, groups, existing);
+    const written = new Set([...planned.update, ...planned.delete].map((slice) => slice.metadata.name));
+    const unchanged = existing.filter((slice) => !written.has(slice.metadata.name));
+    const { changes, event } = withHints({ service, type, changes: planned, unchanged, zoneShares }, hints);
+    return {
+      ...reuseDeletedSlices(changes, (slice) => isOwnedBy(slice, service)),
+      events: event ? [{ ...event, message: `${event.message}, addressType: ${type}` }] : [],
+    };
+  });
+  return {
+    ...joinChanges([...families, { delete: ofOtherTypes }]),
+    // Kubernetes reports a skipped pod once for each family.
+    errors: types.flatMap(() => errors),
+    hints,
+    events: families.flatMap(({ events }) => events),
   };
-
-  // Put the remaining endpoints into the slices that need an update anyway, starting with the fullest.
-  updated.sort((a, b) => endpointsOf(b).length - endpointsOf(a).length);
-  changes.update.push(...updated.map(fillSlice));
-
-  // Put the rest into an unchanged slice if they all fit in it, and into new slices otherwise.
-  while (unplaced.length > 0) {
-    const target = unplaced.length < max ? bestFit(unchanged, unplaced.length, max) : undefined;
-    if (target) {
-      unchanged = unchanged.filter((slice) => slice !== target);
-      changes.update.push(fillSlice(target));
-    } else changes.create.push(fillSlice(newSlice(service, group.ports, type, CONTROLLER_NAME)));
-  }
-}
-
-/**
- * Finds the slice that would have the least room left after adding `addedCount` endpoints. Returns undefined if they
- * fit in no slice. Source: getSliceToFill.
- */
-function bestFit(slices: readonly EndpointSlice[], addedCount: number, max: number): EndpointSlice | undefined {
-  let best: EndpointSlice | undefined;
-  let minSpareCapacity = max;
-  for (const slice of slices) {
-    const spareCapacity = max - (addedCount + endpointsOf(slice).length);
-    if (spareCapacity >= 0 && spareCapacity < minSpareCapacity) {
-      best = slice;
-      minSpareCapacity = spareCapacity;
-    }
-  }
-  return best;
-}
-
-/** Whether `slice` has no endpoints, no ports, and the same labels as `emptySlice`. */
-function matchesEmptySlice(slice: EndpointSlice, emptySlice: EndpointSlice): boolean {
-  const a = slice.metadata.labels ?? {};
-  const b = emptySlice.metadata.labels ?? {};
-  const sameLabels = Object.keys({ ...a, ...b }).every((k) => (a[k] ?? "") === (b[k] ?? ""));
-  return sameLabels && endpointsOf(slice).length === 0 && (slice.ports ?? []).length === 0;
 }

@@ -13,6 +13,12 @@ export interface SliceChanges {
   readonly delete: EndpointSlice[];
 }
 
+export const joinChanges = (parts: readonly Partial<SliceChanges>[]): SliceChanges => ({
+  create: parts.flatMap((part) => part.create ?? []),
+  update: parts.flatMap((part) => part.update ?? []),
+  delete: parts.flatMap((part) => part.delete ?? []),
+});
+
 export const SERVICE_NAME_LABEL = "kubernetes.io/service-name";
 export const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 const RESERVED_LABELS = new Set([SERVICE_NAME_LABEL, MANAGED_BY, HEADLESS_SERVICE_LABEL]);

@@ -252,6 +252,11 @@ describe("EndpointSlice planning", () => {
       create: [{ endpoints: [{ nodeName: "node-9" }] }],
     });
   });
+  it("looks up no node for an unscheduled pod", () => {
+    const pods = [pod("a", { spec: { nodeName: undefined } })];
+    const { errors } = planSlices({ service: service(), pods, node: () => node, existing: [] });
+    expect(errors).toEqual(["skipping Pod a for Service d/s: Node  Not Found"]);
+  });
   it("does not take over slices of an earlier service of the same name", () => {
     const old = stored(plan(service({}, { uid: "old" }), [pod("a")]).create[0], "s-old");
     expect(plan(service(), [pod("a")], [old])).toMatchObject({
