@@ -1,3 +1,4 @@
+/** Computes the conditions of a terminating namespace, and how long its content needs to disappear. */
 import type { NamespaceCondition, Pod } from "../../api/kinds/schema/api/core.v1.js";
 
 /** The content that remains in a terminating namespace after a round of deletions. */
@@ -57,9 +58,6 @@ function findProblems(content: RemainingContent): Map<string, { reason: string; 
   return problems;
 }
 
-const isSameExceptForTime = (a: NamespaceCondition, b: NamespaceCondition): boolean =>
-  a.status === b.status && a.reason === b.reason && a.message === b.message;
-
 /**
  * Computes the namespace's conditions after a round of deletions. Returns undefined if they are already up to date.
  * `now` is RFC 3339.
@@ -70,26 +68,19 @@ export function planDeletionConditions(
   now: string,
 ): NamespaceCondition[] | undefined {
   const problems = findProblems(content);
-  const next = [...old];
-  let changed = false;
-  for (const [type, reason, message] of OK_CONDITIONS) {
-    const problem = problems.get(type);
-    const wanted: NamespaceCondition = {
-      type,
-      status: problem ? "True" : "False",
-      lastTransitionTime: now,
-      ...(problem ?? { reason, message }),
-    };
-    const i = next.findIndex((condition) => condition.type === type);
-    const current = next[i];
-    if (current && isSameExceptForTime(current, wanted)) continue;
-
-    if (!current) next.push(wanted);
-    else if (current.status !== wanted.status) next[i] = wanted;
-    else next[i] = { ...wanted, lastTransitionTime: current.lastTransitionTime };
-    changed = true;
-  }
-  return changed ? next : undefined;
+  const changes = OK_CONDITIONS.flatMap(([type, okReason, okMessage]) => {
+    const status = problems.has(type) ? "True" : "False";
+    const { reason, message } = problems.get(type) ?? { reason: okReason, message: okMessage };
+    const from = old.find((condition) => condition.type === type);
+    if (from?.status === status && from.reason === reason && from.message === message) return [];
+    const lastTransitionTime = from?.status === status ? from.lastTransitionTime : now;
+    return { from, to: { type, status, lastTransitionTime, reason, message } };
+  });
+  if (changes.length === 0) return undefined;
+  return [
+    ...old.map((condition) => changes.find(({ from }) => from === condition)?.to ?? condition),
+    ...changes.filter(({ from }) => !from).map(({ to }) => to),
+  ];
 }
 
 /**
