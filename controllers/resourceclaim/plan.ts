@@ -68,14 +68,6 @@ export function buildReservation(pod: Pod, claim: ResourceClaim): Consumer | und
   return { resource: "pods", name: pod.metadata.name ?? "", uid: pod.metadata.uid ?? "" };
 }
 
-/** Returns the reservations that are still valid. Reservations for consumers other than pods are always kept. */
-const filterReservations = (claim: ResourceClaim, podOf: (name: string) => Pod | undefined): Consumer[] =>
-  (claim.status?.reservedFor ?? []).filter((consumer) => {
-    if (!isPod(consumer)) return true;
-    const pod = podOf(consumer.name);
-    return pod !== undefined && pod.metadata.uid === consumer.uid && !isDone(pod);
-  });
-
 /** The writes for a claim: a status update, the removal of its finalizer, or its deletion. */
 interface ClaimPlan {
   readonly status?: v1.ResourceClaimStatus;
@@ -85,47 +77,39 @@ interface ClaimPlan {
   readonly shouldDelete?: true;
 }
 
-/** Plans the status update and the removal of the finalizer, given the reservations that are still valid. */
-function planRelease(claim: ResourceClaim, validReservations: Consumer[]): ClaimPlan {
-  const hasFinalizer = claim.metadata.finalizers?.includes(DELETE_PROTECTION_FINALIZER) ?? false;
-  const { allocation, reservedFor = [], ...otherStatus } = claim.status ?? {};
-  const isUnused = validReservations.length === 0;
-
-  const hasStaleReservations = validReservations.length < reservedFor.length;
-  if (hasStaleReservations) {
-    // Deallocate a claim without consumers, so that its devices can be reused.
-    const keptAllocation = isUnused && hasFinalizer ? undefined : allocation;
-    const status: v1.ResourceClaimStatus = otherStatus;
-    if (keptAllocation) status.allocation = keptAllocation;
-    if (!isUnused) status.reservedFor = validReservations;
-    return hasFinalizer && !keptAllocation ? { status, shouldRemoveFinalizer: true } : { status };
-  }
-
-  if (isUnused && hasFinalizer && claim.metadata.deletionTimestamp) {
-    // Deallocate the claim and let its deletion finish.
-    return allocation ? { status: otherStatus, shouldRemoveFinalizer: true } : { shouldRemoveFinalizer: true };
-  }
-  return {};
-}
-
-/**
- * Whether the pod that owns the claim has finished or was replaced. Returns false if the pod no longer exists, because
- * the garbage collector then deletes the claim.
- */
-function isOwnerPodDone(claim: ResourceClaim, podOf: (name: string) => Pod | undefined): boolean {
+/** Whether the pod that owns the claim is done or replaced. A missing pod is left to the garbage collector. */
+function hasOutlivedOwner(claim: ResourceClaim, podOf: (name: string) => Pod | undefined): boolean {
   const owner = controllerOf(claim);
-  if (owner?.kind !== "Pod" || owner.apiVersion !== "v1") return false;
+  if (owner?.apiVersion !== "v1" || owner.kind !== "Pod") return false;
   const pod = podOf(owner.name);
-  return pod !== undefined && (pod.metadata.uid !== owner.uid || isDone(pod));
+  return pod !== undefined && !isLiveInstance(pod, owner.uid);
 }
+
+const isLiveInstance = (pod: Pod | undefined, uid: string): boolean =>
+  pod !== undefined && pod.metadata.uid === uid && !isDone(pod);
 
 /**
  * Plans the cleanup of a claim: drops stale reservations, deallocates an unused claim, and deletes a generated claim
  * that its pod no longer needs.
  */
 export function planClaim(claim: ResourceClaim, podOf: (name: string) => Pod | undefined): ClaimPlan {
-  const validReservations = filterReservations(claim, podOf);
-  const plan = planRelease(claim, validReservations);
-  const isUnneeded = validReservations.length === 0 && isOwnerPodDone(claim, podOf);
-  return isUnneeded ? { ...plan, shouldDelete: true } : plan;
+  const { allocation, reservedFor = [], ...otherStatus } = claim.status ?? {};
+  const users = reservedFor.filter((user) => !isPod(user) || isLiveInstance(podOf(user.name), user.uid));
+  const hasLostUser = users.length < reservedFor.length;
+  const isUnused = users.length === 0;
+  const isProtected = claim.metadata.finalizers?.includes(DELETE_PROTECTION_FINALIZER) ?? false;
+  const isFreed = isUnused && isProtected && (hasLostUser || claim.metadata.deletionTimestamp !== undefined);
+
+  const status = {
+    ...otherStatus,
+    ...(allocation && !isFreed && { allocation }),
+    ...(!isUnused && { reservedFor: users }),
+  };
+  const hasStatusChanged = hasLostUser || (isFreed && allocation !== undefined);
+  const protectsNothing = isFreed || (isProtected && hasLostUser && !allocation);
+  return {
+    ...(hasStatusChanged && { status }),
+    ...(protectsNothing && { shouldRemoveFinalizer: true }),
+    ...(isUnused && hasOutlivedOwner(claim, podOf) && { shouldDelete: true }),
+  };
 }
