@@ -23,7 +23,6 @@ import type { ServedResources } from "../runtime/served-resources.js";
 import { explainBudget } from "./explanations.js";
 import {
   buildStatus,
-  countHealthyPods,
   expectedCounts,
   failedStatus,
   findDisruptedPods,
@@ -87,8 +86,7 @@ class BudgetReconciler {
       );
 
     const expected = expectedCounts(budget.spec, selectedPods.length, scale);
-    const healthyCount = countHealthyPods(selectedPods, disruptions.pods, now);
-    await this.writeStatus(budget, buildStatus(budget, expected, healthyCount, disruptions.pods, now));
+    await this.writeStatus(budget, buildStatus(budget, expected, disruptions.healthy, disruptions.pods, now));
     // Add 1 ms, because a pod is overdue only after its deadline.
     return disruptions.recheckAt === undefined ? undefined : { requeueAfterMs: disruptions.recheckAt - now + 1 };
   }

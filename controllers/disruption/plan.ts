@@ -52,37 +52,28 @@ interface DisruptedPods {
   readonly overdue: readonly Pod[];
   /** When to sync again. */
   readonly recheckAt?: number;
+  /** The number of ready pods that are neither terminating nor recently evicted. */
+  readonly healthy: number;
 }
 
 export function findDisruptedPods(budget: PodDisruptionBudget, pods: readonly Pod[], now: number): DisruptedPods {
-  const awaitingDeletion: Record<string, string> = {};
-  const overdue: Pod[] = [];
-  let recheckAt: number | undefined;
-  for (const pod of pods) {
-    const evictedAt = budget.status?.disruptedPods?.[pod.metadata.name ?? ""];
-    if (evictedAt === undefined || pod.metadata.deletionTimestamp) continue;
-    const deletionDeadline = (parseTime(evictedAt) ?? 0) + DELETION_TIMEOUT_MS;
-    if (deletionDeadline < now) {
-      overdue.push(pod);
-    } else {
-      awaitingDeletion[pod.metadata.name ?? ""] = evictedAt;
-      recheckAt = Math.min(recheckAt ?? deletionDeadline, deletionDeadline);
-    }
-  }
-  return { pods: awaitingDeletion, overdue, ...(recheckAt === undefined ? {} : { recheckAt }) };
+  const evictedAt = new Map(Object.entries(budget.status?.disruptedPods ?? {}));
+  const present = pods.filter((pod) => !pod.metadata.deletionTimestamp);
+  const evictions = present
+    .filter((pod) => evictedAt.has(pod.metadata.name ?? ""))
+    .map((pod) => {
+      const time = evictedAt.get(pod.metadata.name ?? "") ?? "";
+      return { pod, time, deadline: (parseTime(time) ?? 0) + DELETION_TIMEOUT_MS };
+    });
+  const pending = evictions.filter(({ deadline }) => deadline >= now);
+  const readyButEvicted = pending.filter(({ pod, deadline }) => deadline > now && isPodReady(pod));
+  return {
+    pods: Object.fromEntries(pending.map(({ pod, time }) => [pod.metadata.name ?? "", time])),
+    overdue: evictions.filter(({ deadline }) => deadline < now).map(({ pod }) => pod),
+    ...(pending.length > 0 && { recheckAt: Math.min(...pending.map(({ deadline }) => deadline)) }),
+    healthy: present.filter(isPodReady).length - readyButEvicted.length,
+  };
 }
-
-/** Counts the ready pods that are neither terminating nor recently evicted. */
-export const countHealthyPods = (
-  pods: readonly Pod[],
-  disruptedPods: Readonly<Record<string, string>>,
-  now: number,
-): number =>
-  pods.filter((pod) => {
-    const evictedAt = disruptedPods[pod.metadata.name ?? ""];
-    const isEvicted = evictedAt !== undefined && (parseTime(evictedAt) ?? 0) + DELETION_TIMEOUT_MS > now;
-    return !pod.metadata.deletionTimestamp && !isEvicted && isPodReady(pod);
-  }).length;
 
 /** Builds the new status. If no pods are expected, no disruptions are allowed, as pods may be about to be created. */
 export function buildStatus(

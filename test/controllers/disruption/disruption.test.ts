@@ -5,7 +5,6 @@ import { formatTimestamp } from "../../../client/helpers/time.js";
 import { disruptionController } from "../../../controllers/disruption/index.js";
 import {
   buildStatus,
-  countHealthyPods,
   expectedCounts,
   findDisruptedPods,
   msUntilDisruptionExpires,
@@ -94,11 +93,10 @@ describe("PodDisruptionBudget calculation", () => {
     const of = budget({}, { disruptedPods: { a: since, b: since, gone: since } });
     const pods = [pod("a"), pod("b", { deleted: true }), pod("c"), pod("d", { ready: false })];
     const seen = findDisruptedPods(of, pods, NOW + 1000);
-    expect(seen).toEqual({ pods: { a: since }, overdue: [], recheckAt: NOW + 120_000 });
-    expect(countHealthyPods(pods, seen.pods, NOW + 1000)).toBe(1);
+    expect(seen).toEqual({ pods: { a: since }, overdue: [], recheckAt: NOW + 120_000, healthy: 1 });
     const late = findDisruptedPods(of, pods, NOW + 120_001);
     expect([late.pods, late.overdue.map((p) => p.metadata.name)]).toEqual([{}, ["a"]]);
-    expect(countHealthyPods(pods, late.pods, NOW + 120_001)).toBe(2);
+    expect(late.healthy).toBe(2);
   });
   it.each<[string, object, number | undefined]>([
     ["sets no timeout without a DisruptionTarget condition", {}, undefined],
