@@ -3,7 +3,7 @@
  * pkg/api/servicecidr.
  */
 import { FAMILY_LABEL, isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
-import { cidrsOverlap, findServiceCIDRsOf, networksOf } from "../../api/kinds/networking/servicecidr/networks.js";
+import { findServiceCIDRsOf, networksOf } from "../../api/kinds/networking/servicecidr/networks.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { IPAddress, ServiceCIDR } from "../../api/kinds/schema/api/networking.v1.js";
 
@@ -30,39 +30,6 @@ interface ServiceCIDRPlan {
 
 const nameOf = (object: ApiObject): string => object.metadata.name ?? "";
 
-/** Whether each network of this ServiceCIDR lies inside another ServiceCIDR. */
-function isCoveredByOthers(object: ServiceCIDR, serviceCidrs: readonly ServiceCIDR[]): boolean {
-  return networksOf(object).every((network) => {
-    // A ServiceCIDR is listed once for each of its networks that contains `network`. The list can include `object`
-    // itself.
-    const containing = serviceCidrs.flatMap((other) => {
-      const supernets = networksOf(other).filter(
-        (cidr) => cidr.prefixLength <= network.prefixLength && cidrsOverlap(cidr, network),
-      );
-      return supernets.map(() => nameOf(other));
-    });
-    return containing.length > 1 || containing.some((name) => name !== nameOf(object));
-  });
-}
-
-/** A ServiceCIDR can be deleted unless it is the only one that contains some allocated address. */
-function canDelete(
-  object: ServiceCIDR,
-  serviceCidrs: readonly ServiceCIDR[],
-  addresses: readonly IPAddress[],
-): boolean {
-  if (isCoveredByOthers(object, serviceCidrs)) return true;
-  const families = new Set<string>(networksOf(object).map((network) => (network.addressBits === 32 ? "IPv4" : "IPv6")));
-  const isOnlyCoveredHere = (address: IPAddress): boolean => {
-    const containing = findServiceCIDRsOf(nameOf(address), serviceCidrs);
-    return containing.length === 1 && containing[0] === nameOf(object);
-  };
-  return !addresses.some(
-    (address) =>
-      isAllocated(address) && families.has(address.metadata.labels?.[FAMILY_LABEL] ?? "") && isOnlyCoveredHere(address),
-  );
-}
-
 function readyConditionDiffers(object: ServiceCIDR, wanted: ReadyCondition): boolean {
   const conditions = object.status?.conditions ?? [];
   const current = conditions.find((condition) => condition.type === "Ready");
@@ -71,6 +38,17 @@ function readyConditionDiffers(object: ServiceCIDR, wanted: ReadyCondition): boo
     (current?.reason ?? "") !== wanted.reason ||
     current?.message !== wanted.message
   );
+}
+
+/** Whether an allocated address lies in this ServiceCIDR and in no other. */
+function isNeeded(object: ServiceCIDR, serviceCidrs: readonly ServiceCIDR[], addresses: readonly IPAddress[]): boolean {
+  const families: string[] = networksOf(object).map(({ addressBits }) => (addressBits === 32 ? "IPv4" : "IPv6"));
+  const others = serviceCidrs.filter((other) => nameOf(other) !== nameOf(object));
+  const liesIn = (address: IPAddress, ranges: readonly ServiceCIDR[]): boolean =>
+    findServiceCIDRsOf(nameOf(address), ranges).length > 0;
+  return addresses
+    .filter((address) => isAllocated(address) && families.includes(address.metadata.labels?.[FAMILY_LABEL] ?? ""))
+    .some((address) => liesIn(address, [object]) && !liesIn(address, others));
 }
 
 /**
@@ -82,15 +60,11 @@ export function planServiceCIDR(
   serviceCidrs: readonly ServiceCIDR[],
   listAddresses: () => readonly IPAddress[],
 ): ServiceCIDRPlan {
-  const hasFinalizer = object.metadata.finalizers?.includes(SERVICE_CIDR_FINALIZER) ?? false;
-  if (object.metadata.deletionTimestamp) {
-    if (canDelete(object, serviceCidrs, listAddresses())) return hasFinalizer ? { finalizer: "remove" } : {};
-    return readyConditionDiffers(object, IN_USE) ? { ready: IN_USE } : {};
-  }
-  return {
-    ...(hasFinalizer ? {} : { finalizer: "add" as const }),
-    ...(readyConditionDiffers(object, READY) ? { ready: READY } : {}),
-  };
+  const hasFinalizer = object.metadata.finalizers?.includes(SERVICE_CIDR_FINALIZER);
+  const report = (ready: ReadyCondition): ServiceCIDRPlan => (readyConditionDiffers(object, ready) ? { ready } : {});
+  if (!object.metadata.deletionTimestamp) return { ...(!hasFinalizer && { finalizer: "add" }), ...report(READY) };
+  if (isNeeded(object, serviceCidrs, listAddresses())) return report(IN_USE);
+  return hasFinalizer ? { finalizer: "remove" } : {};
 }
 
 /**

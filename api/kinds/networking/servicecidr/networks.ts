@@ -13,7 +13,7 @@ const networkIP = (network: ParsedCIDR): ParsedIP => ({ ...network.ip, bytes: ne
 const sameFamily = (a: ParsedCIDR, b: ParsedCIDR): boolean => a.addressBits === b.addressBits;
 
 /** Two networks overlap when the larger one contains the smaller one. */
-export const cidrsOverlap = (a: ParsedCIDR, b: ParsedCIDR): boolean =>
+const cidrsOverlap = (a: ParsedCIDR, b: ParsedCIDR): boolean =>
   sameFamily(a, b) &&
   (a.prefixLength <= b.prefixLength ? cidrContains(a, networkIP(b)) : cidrContains(b, networkIP(a)));
 
