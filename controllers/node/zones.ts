@@ -32,7 +32,7 @@ export function zoneOf({ metadata: { labels = {} } }: Node): string {
  * How much of a zone is down. `whole` means that no node is ready (upstream's FullDisruption). `part` means that at
  * least 3 nodes, and at least 55% of the nodes, are not ready (PartialDisruption).
  */
-type ZoneState = "initial" | "normal" | "part" | "whole";
+type ZoneState = "normal" | "part" | "whole";
 
 /** Classifies a zone by its numbers of ready and unready nodes. Source: ComputeZoneState. */
 export function zoneState(ready: number, unready: number): ZoneState {
@@ -46,11 +46,6 @@ interface Bucket {
   readonly rate: number;
   tokens: number;
   refilledAt: number;
-}
-
-interface NodeZone {
-  state: ZoneState;
-  bucket: Bucket;
 }
 
 function rateOf(state: ZoneState, size: number): number {
@@ -82,32 +77,44 @@ function countNodesByZone(nodes: readonly Node[]): Map<string, { ready: number; 
   return counts;
 }
 
+/** Changes a bucket's rate. A whole token carries over, but a fraction does not. */
+function withRate(bucket: Bucket, rate: number, now: number): Bucket {
+  if (rate === bucket.rate) return bucket;
+  return { rate, tokens: takeToken(bucket, now) === 0 ? 1 : 0, refilledAt: now };
+}
+
+interface EvictionZone {
+  /** Absent until a node of the zone has been counted. */
+  readonly state?: ZoneState;
+  readonly bucket: Bucket;
+}
+
 /** The zones of a cluster and their states. */
 export class Zones {
-  private readonly zones = new Map<string, NodeZone>();
+  private zones = new Map<string, EvictionZone>();
 
   /**
    * Updates the zone states. If no node is ready any more, the control plane is probably at fault, so evictions pause
    * and the result is `stop`. The result is `resume` when a node is ready again.
    */
   update(nodes: readonly Node[], now: number): "stop" | "resume" | undefined {
-    this.syncZones(nodes, now);
-    const zoneUpdates = [...countNodesByZone(nodes)].map(([key, { ready, unready }]) => ({
-      zone: this.zones.get(key) as NodeZone,
-      size: ready + unready,
+    const zoneAt = (key: string): EvictionZone =>
+      this.zones.get(key) ?? { bucket: { rate: RATE, tokens: 1, refilledAt: now } };
+    this.zones = new Map([...new Set(nodes.map(zoneOf))].map((key) => [key, zoneAt(key)]));
+    const observed = [...countNodesByZone(nodes)].map(([key, { ready, unready }]) => ({
+      key,
+      before: zoneAt(key),
       state: zoneState(ready, unready),
+      size: ready + unready,
     }));
-    const isFullyDisrupted = zoneUpdates.every(({ state }) => state === "whole");
-    const wasFullyDisrupted = zoneUpdates.every(({ zone }) => zone.state === "whole");
-    if (isFullyDisrupted && wasFullyDisrupted) return undefined;
+    const wasOutage = observed.every(({ before }) => before.state === "whole");
+    const isOutage = observed.every(({ state }) => state === "whole");
 
-    for (const { zone, size, state } of zoneUpdates) {
-      if (isFullyDisrupted) this.setEvictionRate(zone, 0, now);
-      else if (wasFullyDisrupted || zone.state !== state) this.setEvictionRate(zone, rateOf(state, size), now);
-      zone.state = state;
-    }
-    if (isFullyDisrupted) return "stop";
-    return wasFullyDisrupted ? "resume" : undefined;
+    const affected = observed.filter(({ before, state }) => isOutage !== wasOutage || state !== before.state);
+    for (const { key, before, state, size } of affected)
+      this.zones.set(key, { state, bucket: withRate(before.bucket, isOutage ? 0 : rateOf(state, size), now) });
+    if (isOutage === wasOutage) return undefined;
+    return isOutage ? "stop" : "resume";
   }
 
   /**
@@ -117,26 +124,5 @@ export class Zones {
   takeEvictionToken(node: Node, now: number): number {
     const zone = this.zones.get(zoneOf(node));
     return zone ? takeToken(zone.bucket, now) : Number.POSITIVE_INFINITY;
-  }
-
-  /** Adds the zones that are new, and removes those that no longer have nodes. */
-  private syncZones(nodes: readonly Node[], now: number): void {
-    const zonesWithNodes = new Set(nodes.map(zoneOf));
-    for (const key of zonesWithNodes) {
-      if (this.zones.has(key)) continue;
-      this.zones.set(key, { state: "initial", bucket: { rate: RATE, tokens: 1, refilledAt: now } });
-    }
-    for (const key of this.zones.keys()) {
-      if (!zonesWithNodes.has(key)) this.zones.delete(key);
-    }
-  }
-
-  /**
-   * Changes a zone's eviction rate. The new token bucket starts empty if the old bucket was empty. Source: SwapLimiter.
-   */
-  private setEvictionRate(zone: NodeZone, rate: number, now: number): void {
-    if (zone.bucket.rate === rate) return;
-    const hadToken = takeToken(zone.bucket, now) === 0;
-    zone.bucket = { rate, tokens: hadToken ? 1 : 0, refilledAt: now };
   }
 }
