@@ -153,10 +153,9 @@ describe("large YAML", () => {
   it.each([
     [
       "nested lists",
-      [
-        "a: &a [x,x,x,x,x,x,x,x,x]",
-        ..."bcdefghi".split("").map((c, i) => `${c}: &${c} [${`*${"abcdefgh"[i]},`.repeat(9)}]`),
-      ].join("\n"),
+      ["- &level0 [leaf]", ...Array.from({ length: 30 }, (_, i) => `- &level${i + 1} [*level${i}, *level${i}]`)].join(
+        "\n",
+      ),
     ],
     ["a long string", `a: &a ${"x".repeat(100_000)}\nb: [${"*a,".repeat(1000)}]`],
   ])("rejects excessive alias expansion of %s", async (_, yaml) =>
