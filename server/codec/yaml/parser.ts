@@ -1,344 +1,235 @@
 /**
- * Parses the first document of a YAML text into nodes, by the grammar of libyaml (parserc.go). It is a state machine in
- * which each state is a method. "Block" collections are written with indentation, and "flow" collections with `[]` or
- * `{}`. The scanner emits a "?" token before each key, even if the text has none.
+ * The grammar of YAML, as a recursive descent in which each block collection knows its column. Collections are
+ * generators that yield their nested collections instead of calling them, so depth costs no call stack. Source: the
+ * syntax and errors of go.yaml.in/yaml/v2.
  */
-
-import { YamlSyntaxError } from "./cursor.js";
+import { ROOT_COLUMN, type YamlElement, type YamlElementKind, YamlElements } from "./elements.js";
 import { YamlNodes } from "./nodes.js";
-import type { YamlScanner } from "./scanner.js";
-import type { YamlToken, YamlTokenKind } from "./token.js";
+import type { YamlSource } from "./source.js";
+import { YamlText, yamlError } from "./text.js";
 
-const CORE_TAG_PREFIX = "tag:yaml.org,2002:";
+/** What an element means to a block collection. An implicit key looks like `?`. */
+type YamlSight = YamlElementKind | "outdented" | "nested sequence" | "nested mapping";
 
-/** A parser state, which consumes roughly one node and returns the next state. */
-type YamlParserState = (this: YamlParser) => YamlParserState;
+/** Reads the entries of a collection, and yields the reading of each nested collection. */
+interface EntriesReading extends Generator<EntriesReading, void, void> {}
 
-/** The context of a node. In "beside key", a sequence may have the same indentation as its key. */
-type NodeContext = "flow" | "block" | "beside key";
+/** A place for a node in the grammar. */
+interface YamlPlace {
+  /** The block collections that can start here. */
+  readonly blocks: readonly YamlSight[];
+  /** What shows that the node was left out. */
+  readonly emptyBefore: readonly YamlSight[];
+}
 
-export class YamlParser {
+const NESTED: readonly YamlSight[] = ["nested sequence", "nested mapping"];
+const DOCUMENT_ENDS: readonly YamlSight[] = ["---", "...", "end"];
+
+const PLACES = {
+  bareRoot: { blocks: NESTED, emptyBefore: [] },
+  markedRoot: { blocks: NESTED, emptyBefore: ["directive", ...DOCUMENT_ENDS] },
+  item: { blocks: NESTED, emptyBefore: ["-", "outdented"] },
+  itemInMappingColumn: { blocks: NESTED, emptyBefore: ["-", "?", ":", "outdented"] },
+  keyOrValue: { blocks: [...NESTED, "-"], emptyBefore: ["?", ":", "outdented"] },
+  flow: { blocks: [], emptyBefore: [] },
+} satisfies Record<string, YamlPlace>;
+
+const DEFAULT_TAG_PREFIXES = new Map([
+  ["!", "!"],
+  ["!!", "tag:yaml.org,2002:"],
+]);
+
+/** Parses the first document. `trailingLine` is the line of ignored text after it, counted from 0. */
+export function parseDocument(source: YamlSource): { nodes: YamlNodes; trailingLine: number | undefined } {
+  const grammar = new YamlGrammar(new YamlElements(new YamlText(source)));
+  const { nodes } = grammar;
+  const root = grammar.document();
+  const unfinished = root ? [root] : [];
+  while (unfinished.length > 0) {
+    const step = unfinished[unfinished.length - 1].next();
+    if (step.done) {
+      unfinished.pop();
+      nodes.end();
+    } else unfinished.push(step.value);
+  }
+  return { nodes, trailingLine: grammar.trailingLine() };
+}
+
+/** In all methods, `column` is that of the innermost block collection. */
+class YamlGrammar {
   readonly nodes = new YamlNodes();
-  done = false;
-  /**
-   * The zero-based line of any text that follows the document without a `---` or `...` separator. go-yaml ignores such
-   * text.
-   */
-  trailingLine: number | undefined;
-
-  private state: YamlParserState = this.documentStart;
-  /** The stack of states to continue in after each unfinished node. */
-  private readonly states: YamlParserState[] = [];
-  /** Whether the document begins with directives. */
-  private hasDirectives = false;
-  private hasVersionDirective = false;
-  private readonly tagPrefixes = new Map<string, string>();
-  /** The index in `nodes` of the node that each anchor names. */
   private readonly anchors = new Map<string, number>();
+  private readonly tagPrefixes = new Map<string, string>();
 
-  constructor(private readonly scanner: YamlScanner) {}
+  constructor(private readonly elements: YamlElements) {}
 
-  /** Advances the parser by one state. */
-  step(): void {
-    this.state = this.state();
-  }
+  document(): EntriesReading | undefined {
+    const first = this.elements.current.kind;
+    if (first === "end") return undefined;
+    if (first !== "directive" && first !== "---") return this.node(ROOT_COLUMN, PLACES.bareRoot);
 
-  private fail(problem: string, { line }: { line: number }): never {
-    // Parser errors report a zero-based line number, and omit it if it is 0.
-    throw new YamlSyntaxError(line > 0 ? `line ${line}: ${problem}` : problem);
-  }
-
-  /** Consumes the current token, and peeks at the following one. */
-  private skipAndPeek(): YamlToken {
-    this.scanner.skip();
-    return this.scanner.peek();
-  }
-
-  private popState(): YamlParserState {
-    return this.states.pop() as YamlParserState;
-  }
-
-  private documentStart(): YamlParserState {
-    const token = this.scanner.peek();
-    if (token.type === "version" || token.type === "tag prefix") return this.directive(token);
-    if (token.type === "end" && !this.hasDirectives) {
-      return this.documentEnd();
+    const declared = new Set<string | undefined>();
+    while (this.elements.current.kind === "directive") {
+      const { handle, value } = this.elements.current.lexeme;
+      if (declared.has(handle)) this.fail(ROOT_COLUMN, `found duplicate ${handle ? "%TAG" : "%YAML"} directive`);
+      declared.add(handle);
+      if (handle) this.tagPrefixes.set(handle, value);
+      else if (value !== "1.1") this.fail(ROOT_COLUMN, "found incompatible YAML document");
+      this.elements.take();
     }
-
-    if (!this.tagPrefixes.has("!")) this.tagPrefixes.set("!", "!");
-    if (!this.tagPrefixes.has("!!")) this.tagPrefixes.set("!!", CORE_TAG_PREFIX);
-    this.states.push(this.documentEnd);
-    if (token.type !== "document start") {
-      if (this.hasDirectives) this.fail("did not find expected <document start>", token);
-      return this.blockNode;
-    }
-    const { type, line } = this.skipAndPeek();
-    if (["version", "tag prefix", "document start", "document end", "end"].includes(type))
-      return this.addEmptyNode(line);
-    return this.blockNode;
+    if (this.see(ROOT_COLUMN) !== "---") this.fail(ROOT_COLUMN, "did not find expected <document start>");
+    return this.afterIndicator(ROOT_COLUMN, PLACES.markedRoot);
   }
 
-  private directive(token: YamlToken): YamlParserState {
-    this.hasDirectives = true;
-    if (token.type === "version") {
-      if (this.hasVersionDirective) this.fail("found duplicate %YAML directive", token);
-      if (token.text !== "1.1") this.fail("found incompatible YAML document", token);
-      this.hasVersionDirective = true;
-    } else {
-      if (this.tagPrefixes.has(token.text)) this.fail("found duplicate %TAG directive", token);
-      this.tagPrefixes.set(token.text, token.tagSuffix);
-    }
-    this.scanner.skip();
-    return this.documentStart;
+  trailingLine(): number | undefined {
+    return DOCUMENT_ENDS.includes(this.see(ROOT_COLUMN)) ? undefined : this.elements.current.line;
   }
 
-  /** The text after the document is not parsed, but its first token must be valid. */
-  private documentEnd(): YamlParserState {
-    const { type, line } = this.scanner.peek();
-    if (type !== "end" && type !== "document start" && type !== "document end") this.trailingLine = line;
-    this.done = true;
-    return this.documentEnd;
+  private see(column: number): YamlSight {
+    const element = this.elements.current;
+    // A collection ends before the search for a key can find errors further on.
+    if (!element.inFlow && element.column < column) return "outdented";
+    const kind = this.elements.impliesKey() ? "?" : element.kind;
+    if (element.inFlow || element.column === column) return kind;
+    // A key that its own `:` introduces comes too late to start a mapping.
+    if (kind === "?") return element.kind === ":" ? kind : "nested mapping";
+    if (kind === ":") return "nested mapping";
+    return kind === "-" ? "nested sequence" : kind;
   }
 
-  /** Adds an empty node for an omitted value. */
-  private addEmptyNode(line: number): YamlParserState {
+  private accept(column: number, expected: YamlSight): YamlElement | undefined {
+    return this.see(column) === expected ? this.elements.take() : undefined;
+  }
+
+  private fail(column: number, problem: string): never {
+    throw yamlError(problem, this.elements.lineSeenFrom(column));
+  }
+
+  private empty(line = this.elements.current.line): undefined {
     this.nodes.add("plain", line, "");
-    return this.popState();
   }
 
-  private blockNode(): YamlParserState {
-    return this.parseNode("block");
+  /** Takes an indicator, and reads the optional node after it. */
+  private afterIndicator(column: number, place: YamlPlace): EntriesReading | undefined {
+    const { line } = this.elements.take();
+    return place.emptyBefore.includes(this.see(column)) ? this.empty(line) : this.node(column, place);
   }
 
-  private parseNode(context: NodeContext): YamlParserState {
-    let token = this.scanner.peek();
-    if (token.type === "alias") return this.parseAlias(token);
-
-    const { line } = token;
-    let anchor: string | undefined;
-    let tagToken: YamlToken | undefined;
-    // A node may have one anchor and one tag, in either order.
-    while ((token.type === "anchor" && anchor === undefined) || (token.type === "tag" && !tagToken)) {
-      if (token.type === "anchor") anchor = token.text;
-      else tagToken = token;
-      token = this.skipAndPeek();
-    }
-    const tag = tagToken && this.resolveTag(tagToken);
-
-    if (token.type === "plain" || token.type === "text") {
-      this.registerAnchor(anchor, this.addScalar(token.type, line, token.text, tag));
-      this.scanner.skip();
-      return this.popState();
+  /** Adds a node. For a collection, returns the reading of its entries, which the caller must yield. */
+  private node(column: number, place: YamlPlace): EntriesReading | undefined {
+    let sight = this.see(column);
+    if (sight === "alias") return this.alias(this.elements.take());
+    const first = this.elements.current;
+    let tag: string | undefined;
+    if (sight === "anchor" || sight === "tag") {
+      tag = this.properties(column);
+      sight = this.see(column);
     }
 
-    const collectionState = this.beginCollection(token.type, context, line, anchor);
-    if (collectionState) return collectionState;
+    const isScalar = sight === "plain" || sight === "quoted" || sight === "block";
+    const entries = isScalar ? undefined : this.collection(column, sight, place);
+    if (entries) {
+      this.nodes.begin(sight === "{" || sight === "nested mapping" ? "mapping" : "sequence", first.line);
+      return entries;
+    }
 
-    // A node with an anchor or a tag may be empty.
-    if (anchor === undefined && tag === undefined) this.fail("did not find expected node content", token);
-    this.registerAnchor(anchor, this.addScalar("plain", line, "", tag));
-    return this.popState();
-  }
-
-  private parseAlias(token: YamlToken): YamlParserState {
-    const target = this.anchors.get(token.text);
-    if (target === undefined) throw new YamlSyntaxError(`unknown anchor '${token.text}' referenced`);
-    this.nodes.add("alias", token.line, target, token.text);
-    this.scanner.skip();
-    return this.popState();
-  }
-
-  private registerAnchor(anchor: string | undefined, node: number): void {
-    if (anchor !== undefined) this.anchors.set(anchor, node);
-  }
-
-  private addScalar(type: "plain" | "text", line: number, text: string, tag: string | undefined): number {
-    return tag === undefined ? this.nodes.add(type, line, text) : this.nodes.add("tagged", line, text, tag);
-  }
-
-  /**
-   * If the next token starts a collection in this context, begins its node and returns the state for its first entry.
-   */
-  private beginCollection(
-    type: YamlTokenKind,
-    context: NodeContext,
-    line: number,
-    anchor: string | undefined,
-  ): YamlParserState | undefined {
-    const begin = (kind: "sequence" | "mapping", state: YamlParserState): YamlParserState => {
-      // A dash belongs to the first entry, so it is not consumed here.
-      if (type !== "-") this.scanner.skip();
-      this.registerAnchor(anchor, this.nodes.begin(kind, line));
-      return state;
-    };
-    if (type === "[") return begin("sequence", this.firstFlowEntry);
-    if (type === "{") return begin("mapping", this.firstFlowKey);
-    if (context === "flow") return undefined;
-    if (type === "block sequence") return begin("sequence", this.blockEntry);
-    if (type === "block mapping") return begin("mapping", this.blockKey);
-    if (type === "-" && context === "beside key") return begin("sequence", this.indentlessSequenceEntry);
-    return undefined;
-  }
-
-  /** Expands a tag token, whose `text` is the handle, such as `!!`, and whose `tagSuffix` is the suffix. */
-  private resolveTag(token: YamlToken): string {
-    if (token.text === "") return token.tagSuffix;
-    const prefix = this.tagPrefixes.get(token.text);
-    if (prefix === undefined) this.fail("found undefined tag handle", token);
-    return prefix + token.tagSuffix;
-  }
-
-  /** Parses a node, or adds an empty one if the token is one of the `terminators`. Continues in `nextState`. */
-  private parseNodeOrEmpty(
-    terminators: readonly YamlTokenKind[],
-    token: YamlToken,
-    line: number,
-    nextState: YamlParserState,
-    context: NodeContext,
-  ): YamlParserState {
-    this.states.push(nextState);
-    return terminators.includes(token.type) ? this.addEmptyNode(line) : this.parseNode(context);
-  }
-
-  private endCollection(): YamlParserState {
-    this.nodes.end();
-    return this.popState();
-  }
-
-  private blockEntry(): YamlParserState {
-    const token = this.scanner.peek();
-    if (token.type === "-")
-      return this.parseNodeOrEmpty(["-", "block end"], this.skipAndPeek(), token.line, this.blockEntry, "block");
-    if (token.type !== "block end") this.fail("did not find expected '-' indicator", token);
-    this.scanner.skip();
-    return this.endCollection();
-  }
-
-  /** Parses an entry of a sequence whose dashes have the same indentation as its parent key. */
-  private indentlessSequenceEntry(): YamlParserState {
-    const token = this.scanner.peek();
-    if (token.type !== "-") return this.endCollection();
-    return this.parseNodeOrEmpty(
-      ["-", "?", ":", "block end"],
-      this.skipAndPeek(),
-      token.line,
-      this.indentlessSequenceEntry,
-      "block",
+    if (!isScalar && this.elements.current === first) this.fail(column, "did not find expected node content");
+    const untaggedKind = isScalar && sight !== "plain" ? "text" : "plain";
+    this.nodes.add(
+      tag === undefined ? untaggedKind : "tagged",
+      first.line,
+      isScalar ? this.elements.take().lexeme.value : "",
+      tag,
     );
-  }
-
-  private blockKey(): YamlParserState {
-    const token = this.scanner.peek();
-    if (token.type === "?")
-      return this.parseNodeOrEmpty(
-        ["?", ":", "block end"],
-        this.skipAndPeek(),
-        token.line,
-        this.blockValue,
-        "beside key",
-      );
-    if (token.type !== "block end") this.fail("did not find expected key", token);
-    this.scanner.skip();
-    return this.endCollection();
-  }
-
-  private blockValue(): YamlParserState {
-    const token = this.scanner.peek();
-    if (token.type === ":")
-      return this.parseNodeOrEmpty(
-        ["?", ":", "block end"],
-        this.skipAndPeek(),
-        token.line,
-        this.blockKey,
-        "beside key",
-      );
-    this.nodes.add("plain", token.line, "");
-    return this.blockKey;
-  }
-
-  /** Returns the first token of a flow collection's next entry, or undefined at the closing bracket. */
-  private flowToken(first: boolean, end: "]" | "}"): YamlToken | undefined {
-    let token = this.scanner.peek();
-    if (!first && token.type !== end) {
-      if (token.type !== ",") this.fail(`did not find expected ',' or '${end}'`, token);
-      token = this.skipAndPeek();
-    }
-    if (token.type !== end) return token;
-    this.scanner.skip();
     return undefined;
   }
 
-  private firstFlowEntry(): YamlParserState {
-    return this.flowEntry(true);
+  private alias({ line, lexeme: { value: name } }: YamlElement): undefined {
+    const target = this.anchors.get(name);
+    if (target === undefined) throw yamlError(`unknown anchor '${name}' referenced`);
+    this.nodes.add("alias", line, target, name);
   }
 
-  private nextFlowEntry(): YamlParserState {
-    return this.flowEntry(false);
-  }
-
-  private flowEntry(first: boolean): YamlParserState {
-    const token = this.flowToken(first, "]");
-    if (!token) return this.endCollection();
-    if (token.type !== "?") return this.parseNodeOrEmpty([], token, token.line, this.nextFlowEntry, "flow");
-    // A `key: value` pair in a flow sequence is an implicit mapping: `[a: b]` means `[{a: b}]`.
-    this.nodes.begin("mapping", token.line);
-    this.scanner.skip();
-    return this.pairKey;
-  }
-
-  private pairKey(): YamlParserState {
-    const token = this.scanner.peek();
-    if (![":", ",", "]"].includes(token.type))
-      return this.parseNodeOrEmpty([], token, token.line, this.pairValue, "flow");
-    // The key is empty. As in libyaml, the `:`, `,` or `]` that follows is skipped.
-    this.scanner.skip();
-    this.nodes.add("plain", token.line, "");
-    return this.pairValue;
-  }
-
-  private pairValue(): YamlParserState {
-    let token = this.scanner.peek();
-    if (token.type === ":") {
-      token = this.skipAndPeek();
-      return this.parseNodeOrEmpty([",", "]"], token, token.line, this.pairEnd, "flow");
+  /** Registers the anchor of the next node, and returns its expanded tag. */
+  private properties(column: number): string | undefined {
+    const found: { anchor?: YamlElement; tag?: YamlElement } = {};
+    let sight = this.see(column);
+    while ((sight === "anchor" || sight === "tag") && !found[sight]) {
+      found[sight] = this.elements.take();
+      sight = this.see(column);
     }
-    this.nodes.add("plain", token.line, "");
-    return this.pairEnd;
+    if (found.anchor) this.anchors.set(found.anchor.lexeme.value, this.nodes.kinds.length);
+    if (!found.tag) return undefined;
+
+    const { handle, value } = found.tag.lexeme;
+    const prefix = handle ? (this.tagPrefixes.get(handle) ?? DEFAULT_TAG_PREFIXES.get(handle)) : "";
+    if (prefix === undefined) throw yamlError("found undefined tag handle", found.tag.line);
+    return prefix + value;
   }
 
-  private pairEnd(): YamlParserState {
-    // Peeking scans the next token, and throws if it is invalid.
-    this.scanner.peek();
-    this.nodes.end();
-    return this.nextFlowEntry;
+  private collection(column: number, sight: YamlSight, place: YamlPlace): EntriesReading | undefined {
+    if (sight === "[" || sight === "{") return this.flowEntries(column, sight === "[" ? "]" : "}");
+    if (!place.blocks.includes(sight)) return undefined;
+    if (sight === "nested mapping") return this.blockPairs(this.elements.current.column);
+    return this.blockItems(this.elements.current.column, sight === "-" ? PLACES.itemInMappingColumn : PLACES.item);
   }
 
-  private firstFlowKey(): YamlParserState {
-    return this.flowKey(true);
+  private *blockItems(column: number, place: YamlPlace): EntriesReading {
+    while (this.see(column) === "-") {
+      const item = this.afterIndicator(column, place);
+      if (item) yield item;
+    }
+    if (place === PLACES.item && this.see(column) !== "outdented")
+      this.fail(column, "did not find expected '-' indicator");
   }
 
-  private nextFlowKey(): YamlParserState {
-    return this.flowKey(false);
+  private *blockPairs(column: number): EntriesReading {
+    while (this.see(column) === "?") {
+      const key = this.afterIndicator(column, PLACES.keyOrValue);
+      if (key) yield key;
+      const value =
+        this.see(column) === ":"
+          ? this.afterIndicator(column, PLACES.keyOrValue)
+          : this.empty(this.elements.lineSeenFrom(column));
+      if (value) yield value;
+    }
+    if (this.see(column) !== "outdented") this.fail(column, "did not find expected key");
   }
 
-  private flowKey(first: boolean): YamlParserState {
-    const token = this.flowToken(first, "}");
-    if (!token) return this.endCollection();
-    // A key may have no value: `{a}` means `{a: null}`.
-    if (token.type !== "?") return this.parseNodeOrEmpty([], token, token.line, this.noFlowValue, "flow");
-    const key = this.skipAndPeek();
-    return this.parseNodeOrEmpty([":", ",", "}"], key, key.line, this.flowValue, "flow");
+  private *flowEntries(column: number, closer: "]" | "}"): EntriesReading {
+    this.elements.take();
+    for (let sight = this.see(column); sight !== closer; sight = this.see(column)) {
+      if (sight === "?") yield* this.flowPair(column, closer);
+      else {
+        const entry = this.node(column, PLACES.flow);
+        if (entry) yield entry;
+        if (closer === "}") this.empty();
+      }
+      if (!this.accept(column, ",")) break;
+    }
+    if (!this.accept(column, closer)) this.fail(column, `did not find expected ',' or '${closer}'`);
   }
 
-  private noFlowValue(): YamlParserState {
-    this.nodes.add("plain", this.scanner.peek().line, "");
-    return this.nextFlowKey;
+  /** Reads a key and its value. In a sequence they are a mapping of their own. */
+  private *flowPair(column: number, closer: "]" | "}"): EntriesReading {
+    const inSequence = closer === "]";
+    const { line } = this.elements.take();
+    if (inSequence) this.nodes.begin("mapping", line);
+
+    const hasKey = !this.endsFlowEntry(column, closer) && this.see(column) !== ":";
+    const key = hasKey ? this.node(column, PLACES.flow) : this.empty();
+    if (key) yield key;
+    // As upstream, an empty key in a sequence swallows the indicator after it.
+    if (inSequence && !hasKey) this.elements.take();
+
+    const hasValue = this.accept(column, ":") && !this.endsFlowEntry(column, closer);
+    const value = hasValue ? this.node(column, PLACES.flow) : this.empty();
+    if (value) yield value;
+    if (inSequence) this.nodes.end();
   }
 
-  private flowValue(): YamlParserState {
-    let token = this.scanner.peek();
-    if (token.type !== ":") return this.noFlowValue();
-    token = this.skipAndPeek();
-    return this.parseNodeOrEmpty([",", "}"], token, token.line, this.nextFlowKey, "flow");
+  private endsFlowEntry(column: number, closer: "]" | "}"): boolean {
+    const sight = this.see(column);
+    return sight === "," || sight === closer;
   }
 }

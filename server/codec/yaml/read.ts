@@ -1,11 +1,8 @@
 /**
- * Parses YAML as kubectl and kube-apiserver do, with the same errors. The scanner produces tokens, the parser turns
- * them into nodes, and YamlValues converts the nodes to JSON values.
+ * Parses YAML as kubectl and kube-apiserver do, with the same errors. The text is parsed into nodes, and
+ * YamlValues converts the nodes to JSON values.
  */
-import { DecodeError } from "../../../api/machinery/decode-error.js";
-import { YamlSyntaxError } from "./cursor.js";
-import { YamlParser } from "./parser.js";
-import { YamlScanner } from "./scanner.js";
+import { parseDocument } from "./parser.js";
 import type { YamlSource } from "./source.js";
 import { YamlValues } from "./values.js";
 
@@ -19,14 +16,9 @@ export interface YamlJson {
 }
 
 /** Parses the first document, and reports its duplicate keys. Throws DecodeError: `yaml: line 3: …`. */
-export function readYaml({ text, encodingError }: YamlSource): YamlJson {
-  const parser = new YamlParser(new YamlScanner(text, encodingError));
-  try {
-    while (!parser.done) parser.step();
-  } catch (error) {
-    throw error instanceof YamlSyntaxError ? new DecodeError(`yaml: ${error.message}`) : error;
-  }
-  const values = new YamlValues(parser.nodes);
+export function readYaml(source: YamlSource): YamlJson {
+  const { nodes, trailingLine } = parseDocument(source);
+  const values = new YamlValues(nodes);
   while (!values.done) values.step();
-  return { value: values.value, duplicateKeyErrors: values.duplicateKeyErrors, trailingLine: parser.trailingLine };
+  return { value: values.value, duplicateKeyErrors: values.duplicateKeyErrors, trailingLine };
 }

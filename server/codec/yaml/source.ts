@@ -4,13 +4,13 @@ import { isUtf8 } from "node:buffer";
 import { isUtf8Continuation, utf8SequenceLength } from "./chars.js";
 
 export interface YamlSource {
-  /** The decoded text, padded with NUL characters so that the scanner can look past its end. */
+  /** The decoded text, padded with NUL characters so that the parser can look past its end. */
   readonly text: string;
   /** The encoding error, if the text was truncated at an invalid character. */
   readonly encodingError?: string;
 }
 
-const NUL_PADDING = "\0\0\0\0";
+export const NUL_PADDING = "\0\0\0\0";
 
 const UTF8_BOM_BYTES = 3;
 const UTF16_BOM_BYTES = 2;
