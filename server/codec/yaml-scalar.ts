@@ -70,20 +70,24 @@ export function isTimestamp(text: string): boolean {
   return month >= 1 && month <= 12 && day >= 1 && day <= daysInMonth;
 }
 
+/** Whether a string is a base 60 number of YAML 1.1, such as `1:30:05.5`. */
+function isSexagesimal(text: string): boolean {
+  const places = /^[-+]?\d[\d_]*:([\d:]+)(?:\.[\d_]*)?$/.exec(text)?.[1];
+  return places?.split(":").every((place) => /^[0-5]?\d$/.test(place)) ?? false;
+}
+
 /** Whether a string must be quoted, because YAML would otherwise read it as a number, boolean, null or timestamp. */
 export function needsQuoting(text: string): boolean {
-  const first = text[0];
-  // Only these characters can start a number or a keyword.
-  if (first !== undefined && !/[-+0-9yYnNtTfFoO~.]/.test(first)) return false;
-  if (KEYWORDS.has(text) || NON_FINITE_PATTERN.test(text)) return true;
-  if (first === ".") return /^\.\d+([eE][-+]?\d+)?$/.test(text) && Number.isFinite(Number(text));
-  if (!/[-+0-9]/.test(first ?? "")) return false;
-  if (isTimestamp(text)) return true;
-  const digits = text.replaceAll("_", "");
-  if (parseYamlInteger(digits) !== undefined || (FLOAT_PATTERN.test(digits) && Number.isFinite(Number(digits))))
-    return true;
-  // Base-60 numbers of YAML 1.1, such as 1:30, are quoted for older parsers that still read them as numbers
-  return text.includes(":") && /^[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+(?:\.[0-9_]*)?$/.test(text);
+  if (KEYWORDS.has(text)) return true;
+  if (!/^[-+.\d]/.test(text)) return false;
+  const digits = text.startsWith(".") ? text : text.replaceAll("_", "");
+  return (
+    parseYamlInteger(digits) !== undefined ||
+    (FLOAT_PATTERN.test(digits) && Number.isFinite(Number(digits))) ||
+    NON_FINITE_PATTERN.test(text) ||
+    isTimestamp(text) ||
+    isSexagesimal(text)
+  );
 }
 
 /** Formats a float like strconv.FormatFloat(f, 'g', -1, 64). */
