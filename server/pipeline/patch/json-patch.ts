@@ -1,11 +1,12 @@
+/** Decodes and applies JSON patches. Source: RFC 6902, with the deviations and messages of evanphx/json-patch v4. */
 import { isObject, jsonKind, sameJson } from "../../../api/kinds/go-fmt.js";
 import { messageOrRethrow } from "../../../api/machinery/engine-errors.js";
-import { cloneJson, setOwnProperty } from "../../../api/machinery/exact.js";
-import { quote } from "../../../api/machinery/field.js";
+import { cloneJson } from "../../../api/machinery/exact.js";
 import { findFloatOverflow, nestsTooDeep } from "../../../api/machinery/json.js";
 import { stringify } from "../../codec/encode.js";
 import { parsePatchBody } from "../../codec/patch-body.js";
 import { badRequest, customError } from "../../errors.js";
+import { JsonDraft, type JsonSlot, type SlotUse } from "./json-draft.js";
 
 /** Upstream's maximum number of operations in one patch (handlers.maxJSONPatchOperations). */
 const MAX_OPERATIONS = 10_000;
@@ -16,7 +17,6 @@ const MAX_OPERATIONS = 10_000;
  */
 const MAX_COPIED_BYTES = 3 * 1024 * 1024;
 
-type PatchContainer = Record<string, unknown> | unknown[];
 type RawJsonPatchOperation = Readonly<Record<string, unknown>>;
 
 /**
@@ -36,7 +36,7 @@ export interface PatchDecoding {
 }
 
 /** The response to an operation that cannot be applied: NewGenericServerResponse(422). */
-const rejectedError = () =>
+export const rejectedError = () =>
   customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
 
 /** Rejects a patch with a number that is too large for Go. */
@@ -130,254 +130,153 @@ export function applyJsonPatch<T>(doc: T, patch: unknown, options: PatchDecoding
   }
 }
 
-/** Applies operations that are already validated. Throws JsonPatchError. */
-export function applyOperations<T>(doc: T, operations: readonly (RawJsonPatchOperation | null)[]): T {
-  const patcher = new JsonPatcher(doc as PatchContainer);
-  for (const op of operations) patcher.run(op ?? {});
-  if (nestsTooDeep(patcher.root)) throw new JsonPatchError("exceeded max depth");
-  return patcher.root as T;
+/** How an operation uses one of its pointers, and how it words each way in which the pointer can be wrong. */
+interface PointerRule {
+  readonly member: "path" | "from";
+  readonly use: SlotUse;
+  readonly isReadOnly?: true;
+  /** Whether "" names the whole document. */
+  readonly allowsRoot?: true;
+  readonly absent: string;
+  unreachable(pointer: string): string;
+  unusable(failure: { pointer: string; token: string; reason: string }): string;
 }
 
-/** Unescapes one segment of a JSON Pointer. */
-const decodeToken = (token: string): string => token.replaceAll("~1", "/").replaceAll("~0", "~");
-
-/** Applies operations with copy-on-write: an object or list is copied when it is first modified. */
-class JsonPatcher {
-  private readonly mutableCopies = new WeakSet<object>();
-  /** The total size of the values that `copy` operations have added. */
-  private copiedBytes = 0;
-  constructor(public root: PatchContainer) {}
-
-  run(op: RawJsonPatchOperation): void {
-    switch (op.op) {
-      case "add":
-        this.add(op);
-        break;
-      case "remove":
-        this.remove(op);
-        break;
-      case "replace":
-        this.replace(op);
-        break;
-      case "move":
-        this.move(op);
-        break;
-      case "copy":
-        this.copy(op);
-        break;
-      case "test":
-        this.test(op);
-        break;
-      default:
-        throw new JsonPatchError(`Unexpected kind: ${typeof op.op === "string" ? op.op : "unknown"}`);
-    }
-  }
-
-  private add(op: RawJsonPatchOperation): void {
-    const path = requirePointer(op.path, `add operation failed to decode path: ${MISSING}`);
-    const [container, key] =
-      this.findParent(path, { forWrite: true }) ??
-      fail(`add operation does not apply: doc is missing path: "${path}": ${MISSING}`);
-    withErrorContext(`error in add for path: '${path}'`, () => addMember(container, key, operationValue(op)));
-  }
-
-  private remove(op: RawJsonPatchOperation): void {
-    const path = requirePointer(op.path, `remove operation failed to decode path: ${MISSING}`);
-    const [container, key] =
-      this.findParent(path, { forWrite: true }) ??
-      fail(`remove operation does not apply: doc is missing path: "${path}": ${MISSING}`);
-    withErrorContext(`error in remove for path: '${path}'`, () => removeMember(container, key));
-  }
-
-  private move(op: RawJsonPatchOperation): void {
-    const source = requirePointer(op.from, `move operation failed to decode from: ${NO_FROM}`);
-    const [from, key] =
-      this.findParent(source, { forWrite: true }) ??
-      fail(`move operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
-    const moved = withErrorContext(`error in move for path: '${key}'`, () => {
-      const found = getMember(from, key);
-      removeMember(from, key);
-      return found;
-    });
-
-    const path = requirePointer(op.path, `move operation failed to decode path: ${NO_PATH}`);
-    const [to, targetKey] =
-      this.findParent(path, { forWrite: true }) ??
-      fail(`move operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
-    withErrorContext(`error in move for path: '${path}'`, () => addMember(to, targetKey, moved ?? null));
-  }
-
-  private copy(op: RawJsonPatchOperation): void {
-    const source = requirePointer(op.from, `copy operation failed to decode from: ${NO_FROM}`);
-    const [from, key] =
-      this.findParent(source, { forWrite: false }) ??
-      fail(`copy operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
-    const copied = withErrorContext(`error in copy for from: '${source}'`, () => getMember(from, key));
-
-    const path = requirePointer(op.path, `copy operation failed to decode path: ${MISSING}`);
-    const [to, targetKey] =
-      this.findParent(path, { forWrite: true }) ??
-      fail(`copy operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
-    this.copiedBytes += stringify(copied ?? null).length;
-    if (this.copiedBytes > MAX_COPIED_BYTES)
-      throw new JsonPatchError(
-        `Unable to complete the copy, the accumulated size increase of copy is ${this.copiedBytes}, exceeding the limit ${MAX_COPIED_BYTES}`,
-      );
-    withErrorContext("error while adding value during copy", () => addMember(to, targetKey, cloneJson(copied) ?? null));
-  }
-
-  private replace(op: RawJsonPatchOperation): void {
-    const path = requirePointer(op.path, `replace operation failed to decode path: ${NO_PATH}`);
-    // The empty path refers to the whole document.
-    if (path === "") {
-      const next = op.value;
-      if (typeof next !== "object" || next === null)
-        throw new JsonPatchError("replace operation value must be object or array: %!w(<nil>)");
-      this.root = next as PatchContainer;
-      return;
-    }
-
-    const [container, key] =
-      this.findParent(path, { forWrite: true }) ??
-      fail(`replace operation does not apply: doc is missing path: ${path}: ${MISSING}`);
-    // Check that a list index is valid. A missing map key is allowed.
-    try {
-      getMember(container, key);
-    } catch (error) {
-      throw error instanceof JsonPatchError
-        ? new JsonPatchError(`replace operation does not apply: doc is missing key: ${path}: ${MISSING}`)
-        : error;
-    }
-    setMember(container, key, operationValue(op));
-  }
-
-  private test(op: RawJsonPatchOperation): void {
-    const path = requirePointer(op.path, `test operation failed to decode path: ${NO_PATH}`);
-    let actual: unknown = this.root;
-    if (path !== "") {
-      const [container, key] =
-        this.findParent(path, { forWrite: false }) ??
-        fail(`test operation does not apply: is missing path: ${path}: ${MISSING}`);
-      actual = withErrorContext(`error in test for path: '${path}'`, () => getMember(container, key));
-    }
-    if (!sameJson(actual ?? null, op.value ?? null))
-      throw new JsonPatchTestError(`testing value ${path} failed: test failed`);
-  }
-
-  /**
-   * Resolves a JSON Pointer to its parent container and last token, or undefined. With `forWrite`, the containers on
-   * the path are replaced by mutable copies. As upstream, text before the first slash is ignored.
-   */
-  private findParent(path: string, { forWrite }: { forWrite: boolean }): [PatchContainer, string] | undefined {
-    const tokens = path.split("/");
-    if (tokens.length < 2) return undefined;
-    if (forWrite) this.root = this.copyOnWrite(this.root);
-    let parent = this.root;
-    for (let i = 1; i < tokens.length - 1; i++) {
-      const key = decodeToken(tokens[i]);
-      const next = tryGetMember(parent, key);
-      if (typeof next !== "object" || next === null) return undefined;
-      if (!forWrite) {
-        parent = next as PatchContainer;
-        continue;
-      }
-      const copy = this.copyOnWrite(next as PatchContainer);
-      if (copy !== next) setMember(parent, key, copy);
-      parent = copy;
-    }
-    return [parent, decodeToken(tokens[tokens.length - 1])];
-  }
-
-  private copyOnWrite(container: PatchContainer): PatchContainer {
-    if (this.mutableCopies.has(container)) return container;
-    const copy = Array.isArray(container) ? container.slice() : { ...container };
-    this.mutableCopies.add(copy);
-    return copy;
-  }
-}
-
-// Fragments of evanphx/json-patch's error messages.
 const MISSING = "missing value";
 const NO_PATH = `operation missing path field: ${MISSING}`;
 const NO_FROM = `operation, missing from field: ${MISSING}`;
-const NO_INDEX = "invalid index referenced";
 
-function fail(message: string): never {
-  throw new JsonPatchError(message);
+const POINTER_RULES = {
+  add: {
+    member: "path",
+    use: "insert",
+    absent: MISSING,
+    unreachable: (pointer) => `doc is missing path: "${pointer}"`,
+    unusable: ({ pointer, reason }) => `error in add for path: '${pointer}': ${reason}`,
+  },
+  remove: {
+    member: "path",
+    use: "remove",
+    absent: MISSING,
+    unreachable: (pointer) => `doc is missing path: "${pointer}"`,
+    unusable: ({ pointer, reason }) => `error in remove for path: '${pointer}': ${reason}`,
+  },
+  replace: {
+    member: "path",
+    use: "access",
+    allowsRoot: true,
+    absent: NO_PATH,
+    unreachable: (pointer) => `doc is missing path: ${pointer}`,
+    unusable: ({ pointer }) => `replace operation does not apply: doc is missing key: ${pointer}: ${MISSING}`,
+  },
+  test: {
+    member: "path",
+    use: "access",
+    isReadOnly: true,
+    allowsRoot: true,
+    absent: NO_PATH,
+    unreachable: (pointer) => `is missing path: ${pointer}`,
+    unusable: ({ pointer, reason }) => `error in test for path: '${pointer}': ${reason}`,
+  },
+  moveFrom: {
+    member: "from",
+    use: "remove",
+    absent: NO_FROM,
+    unreachable: (pointer) => `doc is missing from path: ${pointer}`,
+    unusable: ({ token, reason }) => `error in move for path: '${token}': ${reason}`,
+  },
+  moveTo: {
+    member: "path",
+    use: "insert",
+    absent: NO_PATH,
+    unreachable: (pointer) => `doc is missing destination path: ${pointer}`,
+    unusable: ({ pointer, reason }) => `error in move for path: '${pointer}': ${reason}`,
+  },
+  copyFrom: {
+    member: "from",
+    use: "access",
+    isReadOnly: true,
+    absent: NO_FROM,
+    unreachable: (pointer) => `doc is missing from path: ${pointer}`,
+    unusable: ({ pointer, reason }) => `error in copy for from: '${pointer}': ${reason}`,
+  },
+  copyTo: {
+    member: "path",
+    use: "insert",
+    absent: MISSING,
+    unreachable: (pointer) => `doc is missing destination path: ${pointer}`,
+    unusable: ({ reason }) => `error while adding value during copy: ${reason}`,
+  },
+} satisfies Record<string, PointerRule>;
+
+/** Resolves a pointer to a usable place, or throws. `onReached` runs before the pointer's last token is checked. */
+function resolvePointer(
+  draft: JsonDraft,
+  operation: RawJsonPatchOperation,
+  rule: PointerRule,
+  onReached?: () => void,
+): JsonSlot {
+  const { op, [rule.member]: pointer } = operation;
+  if (typeof pointer !== "string")
+    throw new JsonPatchError(`${op} operation failed to decode ${rule.member}: ${rule.absent}`);
+  if (pointer === "" && rule.allowsRoot) return draft.root;
+  const slot = draft.locate(pointer, rule.use, rule.isReadOnly === true);
+  if (!slot) throw new JsonPatchError(`${op} operation does not apply: ${rule.unreachable(pointer)}: ${MISSING}`);
+  onReached?.();
+  const reason = slot.problem();
+  if (reason !== undefined) throw new JsonPatchError(rule.unusable({ pointer, token: slot.token, reason }));
+  return slot;
 }
 
-/** Prefixes any error message with `errorContext`. */
-function withErrorContext<T>(errorContext: string, run: () => T): T {
-  try {
-    return run();
-  } catch (error) {
-    throw error instanceof JsonPatchError ? new JsonPatchError(`${errorContext}: ${error.message}`) : error;
+function perform(draft: JsonDraft, operation: RawJsonPatchOperation, chargeCopy: (value: unknown) => void): void {
+  const { op, path, value = null } = operation;
+  const at = (rule: keyof typeof POINTER_RULES, onReached?: () => void): JsonSlot =>
+    resolvePointer(draft, operation, POINTER_RULES[rule], onReached);
+  switch (op) {
+    case "add":
+      at("add").write(value);
+      break;
+    case "remove":
+      at("remove").take();
+      break;
+    case "replace":
+      if (path === "" && (value === null || typeof value !== "object"))
+        throw new JsonPatchError("replace operation value must be object or array: %!w(<nil>)");
+      at("replace").write(value);
+      break;
+    case "test":
+      if (!sameJson(at("test").read(), value))
+        throw new JsonPatchTestError(`testing value ${path} failed: test failed`);
+      break;
+    case "move": {
+      const moved = at("moveFrom").take();
+      at("moveTo").write(moved);
+      break;
+    }
+    case "copy": {
+      const original = at("copyFrom").read();
+      at("copyTo", () => chargeCopy(original)).write(cloneJson(original));
+      break;
+    }
+    default:
+      throw new JsonPatchError(`Unexpected kind: ${typeof op === "string" ? op : "unknown"}`);
   }
 }
 
-const requirePointer = (value: unknown, errorMessage: string): string =>
-  typeof value === "string" ? value : fail(errorMessage);
+/** Applies operations that are already validated. Throws JsonPatchError. */
+export function applyOperations<T>(doc: T, operations: readonly (RawJsonPatchOperation | null)[]): T {
+  let copiedBytes = 0;
+  const chargeCopy = (value: unknown): void => {
+    copiedBytes += stringify(value).length;
+    if (copiedBytes <= MAX_COPIED_BYTES) return;
+    throw new JsonPatchError(
+      `Unable to complete the copy, the accumulated size increase of copy is ${copiedBytes}, exceeding the limit ${MAX_COPIED_BYTES}`,
+    );
+  };
 
-const operationValue = (op: RawJsonPatchOperation): unknown => op.value ?? null;
-
-/** Parses an integer, with Go's errors. Source: strconv.Atoi. */
-function atoi(key: string): number {
-  if (!/^[+-]?\d+$/.test(key)) throw new JsonPatchError(`strconv.Atoi: parsing ${quote(key)}: invalid syntax`);
-  const number = Number(key);
-  return Math.abs(number) < 2 ** 63 ? number : fail(`strconv.Atoi: parsing ${quote(key)}: value out of range`);
-}
-
-/** Resolves the index of an existing item. Negative indexes count from the end. */
-function resolveIndex(list: readonly unknown[], key: string): number {
-  const input = atoi(key);
-  const i = input < 0 ? input + list.length : input;
-  return i < 0 || i >= list.length ? fail(`Unable to access invalid index: ${input}: ${NO_INDEX}`) : i;
-}
-
-function getMember(container: PatchContainer, key: string): unknown {
-  if (Array.isArray(container)) return container[resolveIndex(container, key)];
-  return Object.hasOwn(container, key) ? container[key] : undefined;
-}
-
-/** Like `getMember`, but returns undefined for an invalid index. */
-function tryGetMember(container: PatchContainer, key: string): unknown {
-  try {
-    return getMember(container, key);
-  } catch (error) {
-    if (error instanceof JsonPatchError) return undefined;
-    throw error;
-  }
-}
-
-/** Sets a map's key, or overwrites an existing list item. */
-function setMember(container: PatchContainer, key: string, value: unknown): void {
-  if (Array.isArray(container)) container[resolveIndex(container, key)] = value;
-  else setOwnProperty(container, key, value);
-}
-
-function addMember(container: PatchContainer, key: string, value: unknown): void {
-  if (!Array.isArray(container)) {
-    setOwnProperty(container, key, value);
-    return;
-  }
-  // The index "-" means the end of the list.
-  if (key === "-") {
-    container.push(value);
-    return;
-  }
-  const input = withErrorContext(`value was not a proper array index: '${key}'`, () => atoi(key));
-  const i = input < 0 ? input + container.length + 1 : input;
-  if (i < 0 || i > container.length) throw new JsonPatchError(`Unable to access invalid index: ${input}: ${NO_INDEX}`);
-  container.splice(i, 0, value);
-}
-
-function removeMember(container: PatchContainer, key: string): void {
-  if (Array.isArray(container)) {
-    container.splice(resolveIndex(container, key), 1);
-    return;
-  }
-  // A member with the value undefined counts as missing.
-  if (getMember(container, key) === undefined)
-    throw new JsonPatchError(`Unable to remove nonexistent key: ${key}: ${MISSING}`);
-  delete container[key];
+  const draft = new JsonDraft(doc);
+  for (const operation of operations) perform(draft, operation ?? {}, chargeCopy);
+  const result = draft.root.read();
+  if (nestsTooDeep(result)) throw new JsonPatchError("exceeded max depth");
+  return result as T;
 }
