@@ -40,6 +40,22 @@ describe("JSON patch messages", () => {
   });
 });
 
+describe("$setElementOrder on maps without a merge key", () => {
+  it("keeps the live order, even if the items have the empty key", () => {
+    const live = { spec: { tolerations: [{ "": 1 }, { "": 2 }] } };
+    const spec = { "$setElementOrder/tolerations": [{ "": 2 }, { "": 1 }] };
+    expect(applyStrategicMergePatch(POD, live, { spec })).toEqual(live);
+  });
+
+  it("blames an item that the directive names before the directive's other entries", () => {
+    const item = { key: "tea" };
+    const spec = { tolerations: [item], "$setElementOrder/tolerations": ["cup", item] };
+    expect(() => applyStrategicMergePatch(POD, { spec: { tolerations: [] } }, { spec })).toThrow(
+      "map: map[key:tea] does not contain declared merge key: ",
+    );
+  });
+});
+
 describe("strategic merge of scalar lists", () => {
   const run = (live: string, metadata: object) => applyStrategicMergePatch(POD, withFinalizers(live), { metadata });
 
