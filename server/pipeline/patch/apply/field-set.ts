@@ -233,20 +233,23 @@ function subtract(a: FieldSet, b: FieldSet, recursive: boolean): FieldSet {
 
 /** Adds each member's ancestor struct fields to the set. Map keys and list items are not added. */
 export function ensureNamedFields(set: FieldSet, type: MergeType | undefined): FieldSet {
-  const members = new Set(set.members);
-  const children = new Map<string, FieldSet>();
-  for (const [element, child] of set.children) {
-    let childType: MergeType | undefined;
-    if (element.startsWith("f:") && type?.map) {
-      const field = type.map.fields.get(element.slice("f:".length));
-      if (field) members.add(element);
-      childType = field?.type ?? type.map.elementType;
-    } else if (element.startsWith("k:")) {
-      childType = type?.list?.elementType;
+  if (!type || set.children.size === 0) return set;
+  const ancestors = new FieldSetBuilder();
+  const path: string[] = [];
+  const collect = ({ children }: FieldSet, { map, list }: MergeType): void => {
+    for (const [element, child] of children) {
+      path.push(element);
+      if (isFieldElement(element)) {
+        const declared = map?.fields.get(element.slice("f:".length));
+        if (declared) ancestors.insert(path);
+        const childType = declared?.type ?? map?.elementType;
+        if (childType) collect(child, childType);
+      } else if (list && element.startsWith("k:")) collect(child, list.elementType);
+      path.pop();
     }
-    children.set(element, ensureNamedFields(child, childType));
-  }
-  return { members, children };
+  };
+  collect(set, type);
+  return union(set, ancestors);
 }
 
 /**

@@ -3,72 +3,39 @@
  * a whole. Source: structured-merge-diff typed/reconcile_schema.go.
  */
 import { type FieldSet, FieldSetBuilder, isEmpty, recursiveDifference, union } from "./field-set.js";
-import { DEDUCED, type MapType, type MergeType } from "./types.js";
+import type { ListType, MapType, MergeType } from "./types.js";
+import { fieldType } from "./values.js";
 
 /** Adapts a field set to the current type. Returns the same set if nothing changes. */
 export function reconcileFieldSet(type: MergeType, set: FieldSet): FieldSet {
-  const atomicPaths: string[][] = [];
-  collectNewlyAtomic(type, set, [], false, atomicPaths);
-  if (atomicPaths.length === 0) return set;
-  const paths = new FieldSetBuilder();
-  for (const path of atomicPaths) paths.insert(path);
-  return union(recursiveDifference(set, paths), paths);
-}
+  const root = collectionOf(type);
+  if (!root || root.atomic) return set;
 
-/**
- * Collects partially owned paths that have become atomic. `isOwnedWhole` means that the path is owned without any
- * children.
- */
-function collectNewlyAtomic(
-  type: MergeType,
-  set: FieldSet | undefined,
-  path: string[],
-  isOwnedWhole: boolean,
-  atomicPaths: string[][],
-): void {
-  if (type.map) {
-    if (isUntypedMap(type.map)) return;
-    if (!isOwnedWhole && type.map.atomic) {
-      if (set && !isEmpty(set)) atomicPaths.push(path.slice());
-      return;
+  const atomicPaths = new FieldSetBuilder();
+  const path: string[] = [];
+  const search = (parent: MapType | ListType, { children }: FieldSet): void => {
+    for (const [element, child] of children) {
+      const collection = collectionOf(typeAt(parent, element));
+      path.push(element);
+      if (collection?.atomic) atomicPaths.insert(path);
+      else if (collection) search(collection, child);
+      path.pop();
     }
-    const { fields, elementType } = type.map;
-    const typeAt = (element: string): MergeType | undefined => {
-      // The path element of a field is `f:<name>`.
-      const field = element.startsWith("f:") ? fields.get(element.slice("f:".length)) : undefined;
-      return field?.type ?? elementType;
-    };
-    descend(set, typeAt, path, atomicPaths);
-  } else if (type.list && !type.scalar) {
-    if (!isOwnedWhole && type.list.atomic) {
-      atomicPaths.push(path.slice());
-      return;
-    }
-    const { elementType } = type.list;
-    descend(set, () => elementType, path, atomicPaths);
-  }
-}
-
-/** Runs `collectNewlyAtomic` on each path element directly below `set`. */
-function descend(
-  set: FieldSet | undefined,
-  typeAt: (element: string) => MergeType | undefined,
-  path: string[],
-  atomicPaths: string[][],
-): void {
-  if (!set) return;
-  const visit = (element: string, isOwned: boolean): void => {
-    const type = typeAt(element);
-    if (!type) return;
-    const child = set.children.get(element);
-    path.push(element);
-    collectNewlyAtomic(type, child, path, isOwned && !child, atomicPaths);
-    path.pop();
   };
-  for (const element of set.children.keys()) if (!set.members.has(element)) visit(element, false);
-  for (const element of set.members) visit(element, true);
+  search(root, set);
+  return isEmpty(atomicPaths) ? set : union(recursiveDifference(set, atomicPaths), atomicPaths);
 }
 
-/** Whether a map has free keys whose types are deduced from the values. */
-const isUntypedMap = (map: MapType): boolean =>
-  map.fields.size === 0 && (map.elementType === DEDUCED || map.elementType?.scalar === "untyped");
+/** Returns the collection that a type describes. Scalars and schemaless maps give undefined. */
+function collectionOf(type: MergeType | undefined): MapType | ListType | undefined {
+  if (!type) return undefined;
+  const { map, list, scalar } = type;
+  if (!map) return scalar ? undefined : list;
+  return map.fields.size === 0 && map.elementType?.scalar === "untyped" ? undefined : map;
+}
+
+function typeAt(parent: MapType | ListType, element: string): MergeType | undefined {
+  return "fields" in parent && element.startsWith("f:")
+    ? fieldType(parent, element.slice("f:".length))
+    : parent.elementType;
+}

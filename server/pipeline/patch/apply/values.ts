@@ -8,7 +8,7 @@ import { getOwnValue } from "../../../codec/specials.js";
 import { keyElement, valueElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeType, StructField } from "./types.js";
 
-export type ValueForm = "map" | "scalar" | "list";
+type ValueForm = "map" | "scalar" | "list";
 export type PatchDocument = Record<string, unknown>;
 
 /** Classifies a value as scalar, list or map. Returns undefined if it is null, absent or not allowed by the type. */
@@ -31,47 +31,48 @@ export function formOrDefault(type: MergeType, value: unknown): ValueForm {
   return type.scalar ? "scalar" : "list";
 }
 
-/** Whether a type allows more than one of scalar, list and map. */
-export const allowsSeveralForms = (type: MergeType): boolean =>
-  (type.map ? 1 : 0) + (type.scalar ? 1 : 0) + (type.list ? 1 : 0) > 1;
+/** Returns the key fields that an item has or gets by default, sorted by name. */
+function keyFieldsOf({ keys, elementType }: ListType, item: PatchDocument): [string, unknown][] {
+  const fields: [string, unknown][] = [];
+  for (const name of keys) {
+    const own = getOwnValue(item, name);
+    const value = own === undefined ? (elementType.map?.fields.get(name)?.default ?? undefined) : own;
+    if (value !== undefined) fields.push([name, value]);
+  }
+  return fields.length > 1 ? fields.sort(byEntryKey) : fields;
+}
 
-/** Thrown for a list item without a usable key. The message is sent to the client. */
-class ItemError extends Error {}
+/**
+ * Returns the path element that identifies an item of a keyed list or set, or undefined if it has none. Source:
+ * typed/helpers.go listItemToPathElement.
+ */
+export function identityOf(list: ListType, item: unknown): string | undefined {
+  if (list.keys.length === 0) {
+    const isScalar = item !== null && item !== undefined && !isObject(item) && !Array.isArray(item);
+    return isScalar ? valueElement(item) : undefined;
+  }
+  const fields = isObject(item) ? keyFieldsOf(list, item) : [];
+  return fields.length > 0 ? keyElement(fields) : undefined;
+}
 
-/** Returns the path element of an item in a keyed list or set. Source: typed/helpers.go listItemToPathElement. */
+/** Explains to the client why an item has no identity. */
+export function explainMissingIdentity({ keys }: ListType, item: unknown): string {
+  const isNull = item === null || item === undefined;
+  if (keys.length === 0) {
+    if (Array.isArray(item)) return "not supported: associative list with lists as elements";
+    return `associative list without keys has an element that's ${isNull ? "an explicit null" : "a map type"}`;
+  }
+  if (!isObject(item))
+    return `associative list with keys may not have ${isNull ? "a null element" : "non-map elements"}`;
+  const names = keys.map((name) => quote(name)).join(" ");
+  return `associative list with keys has an element that omits all key fields [${names}] (and doesn't have default values for any key fields)`;
+}
+
+/** Like `identityOf`, but throws an Error for an item without identity. */
 export function itemElement(list: ListType, item: unknown): string {
-  return list.keys.length === 0 ? setItemElement(item) : keyedItemElement(list, item);
-}
-
-function setItemElement(item: unknown): string {
-  if (isObject(item)) throw new ItemError("associative list without keys has an element that's a map type");
-  if (Array.isArray(item)) throw new ItemError("not supported: associative list with lists as elements");
-  if (item === null || item === undefined)
-    throw new ItemError("associative list without keys has an element that's an explicit null");
-  return valueElement(item);
-}
-
-function keyedItemElement(list: ListType, item: unknown): string {
-  if (item === null || item === undefined)
-    throw new ItemError("associative list with keys may not have a null element");
-  if (!isObject(item)) throw new ItemError("associative list with keys may not have non-map elements");
-
-  const fields: (readonly [string, unknown])[] = [];
-  for (const key of list.keys) {
-    const value = item[key];
-    if (value !== undefined) fields.push([key, value]);
-    else {
-      const defaultValue = list.elementType.map?.fields.get(key)?.default;
-      if (defaultValue !== undefined && defaultValue !== null) fields.push([key, defaultValue]);
-    }
-  }
-  if (fields.length === 0) {
-    throw new ItemError(
-      `associative list with keys has an element that omits all key fields [${list.keys.map(quote).join(" ")}] (and doesn't have default values for any key fields)`,
-    );
-  }
-  if (fields.length > 1) fields.sort(byEntryKey);
-  return keyElement(fields);
+  const element = identityOf(list, item);
+  if (element === undefined) throw new Error(explainMissingIdentity(list, item));
+  return element;
 }
 
 /** Returns the type of the value under a key, which is a declared field or an arbitrary map key. */
@@ -81,7 +82,7 @@ export const fieldType = (map: MapType, name: string): MergeType | undefined =>
 const NO_FIELDS: readonly StructField[] = [];
 
 /** Returns a field's value as Go would serialize it. Only the fields of Go structs are affected. */
-const normalizeField = (field: StructField | undefined, value: unknown): unknown =>
+export const normalizeField = (field: StructField | undefined, value: unknown): unknown =>
   field?.normalize ? field.normalize(value) : value;
 
 /** Whether two values are equal under a type; absent and zero fields of Go structs are equal. */
@@ -95,7 +96,11 @@ export function sameValue(type: MergeType | undefined, a: unknown, b: unknown): 
   return sameFields(map, a as PatchDocument, b as PatchDocument);
 }
 
-function sameItems(itemType: MergeType | undefined, left: readonly unknown[], right: readonly unknown[]): boolean {
+export function sameItems(
+  itemType: MergeType | undefined,
+  left: readonly unknown[],
+  right: readonly unknown[],
+): boolean {
   if (left.length !== right.length) return false;
   for (let i = 0; i < left.length; i++) {
     if (!sameValue(itemType, left[i], right[i])) return false;
