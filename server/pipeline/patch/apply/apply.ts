@@ -3,30 +3,27 @@
  * conflict.go.
  */
 
-import { isObject } from "../../../../api/kinds/go-fmt.js";
+import { isObject, sameJson } from "../../../../api/kinds/go-fmt.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import type { FieldPathSegments } from "../../../../api/kinds/releases/fields.js";
 import { findFields, valueAt } from "../../../../api/kinds/releases/fields.js";
 import { DEFAULT_RELEASE, type Release } from "../../../../api/kinds/releases/index.js";
 import { unqualifiedTypeName } from "../../../../api/kinds/schema/index.js";
 import { messageOrRethrow } from "../../../../api/machinery/engine-errors.js";
-import { quote } from "../../../../api/machinery/field.js";
-import { parseJson } from "../../../../api/machinery/json.js";
 import { stringify } from "../../../codec/encode.js";
 import { sortKeysDeep } from "../../../codec/specials.js";
-import { type ApiError, badRequest, bareInternalError, customError } from "../../../errors.js";
-import { compare } from "./compare.js";
-import { difference, type FieldSet, has } from "./field-set.js";
-import { printPath } from "./fieldsv1.js";
+import { badRequest, bareInternalError } from "../../../errors.js";
+import { assertNoConflicts, LAST_APPLIED } from "./conflicts.js";
+import { filterSet } from "./field-filter.js";
 import { getMergeType } from "./from-schema.js";
 import { decodeManaged, encodeManaged, type ManagedFields, managerIdentifier } from "./managed.js";
 import {
   createEmptyObject,
   createFieldFilter,
   createManagerConverter,
-  createVersionDiffer,
-  isManagedFields,
+  diffWrite,
   reconcileManaged,
+  releaseChangedFields,
   reuseStoredEntries,
   stripMeta,
   trackUpdate,
@@ -34,12 +31,12 @@ import {
   type WriteContext,
   withManagedFields,
 } from "./managers.js";
-import { MergeError } from "./merge.js";
+import { MergeError, merge } from "./merge.js";
+import { removeAbandonedFields } from "./prune.js";
 import { findTypeMismatches } from "./type-check.js";
 import { type MergeType, withoutGoNormalization } from "./types.js";
-import { applyConfiguration, type Conflict, FieldConflictsError } from "./updater.js";
 import { normalizeAsGo } from "./values.js";
-import { pruneAcrossVersions, VersionConversionError } from "./versions.js";
+import { VersionConversionError } from "./versions.js";
 import { formatTypeErrors, toFieldSet, validate } from "./walks.js";
 
 export interface ApplyContext extends WriteContext {
@@ -61,7 +58,6 @@ export interface ServerSideApplyResult {
   readonly isChanged: boolean;
 }
 
-const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 const BEFORE_FIRST_APPLY = "before-first-apply";
 const MAX_ANNOTATIONS_BYTES = 256 * 1024;
 
@@ -90,37 +86,53 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
     throw badRequest(`invalid object type: ${gvkText(patchObject)}`);
 
   const state = initialApplyState(context, type, kind);
-  let result: ApiObject | undefined;
+  assertWellTyped(context, type, state.live);
   try {
-    result = tryApply(context, type, state, context.force === true);
+    reconcileManaged(context, type, state.live, state.managed);
+    const object = applyAndTransferOwnership(context, type, state);
+    const isChanged = !sameJson(state.live, object);
+    finishApplierEntry(context, state.managed, isChanged);
+    return buildApplyResult(context, state, isChanged ? object : undefined);
   } catch (error) {
-    if (!(error instanceof FieldConflictsError)) throw error;
-    const remainingConflicts = withoutClientSideConflicts(context, type, state.live, error.conflicts);
-    if (remainingConflicts.length) throw conflictError(remainingConflicts);
-    const force = true;
-    result = tryApply(context, type, state, force);
+    if (error instanceof MergeError)
+      throw bareInternalError(`failed to merge config: ${formatTypeErrors(error.errors)}`);
+    throw error instanceof VersionConversionError ? bareInternalError(error.message) : error;
   }
-  return buildApplyResult(context, state, result);
 }
 
-/**
- * kubectl may take over the fields that it set with client-side apply. For kubectl, this drops the conflicts on fields
- * whose live values still match the last-applied annotation.
- */
-function withoutClientSideConflicts(
+/** Returns the final object, and leaves its managers in `managed`. */
+function applyAndTransferOwnership(
   context: ApplyContext,
-  type: MergeType,
-  live: ApiObject,
-  conflicts: readonly Conflict[],
-): readonly Conflict[] {
-  if (context.manager !== "kubectl") return conflicts;
-  const clientSideFields = ownedByLastApplied(type, live, context.apiVersion);
-  return clientSideFields ? conflicts.filter((conflict) => !has(clientSideFields, conflict.path)) : conflicts;
+  storedType: MergeType,
+  { live, managed }: ApplyState,
+): ApiObject {
+  const { patchObject, apiVersion, subresource = "" } = context;
+  const type = withoutGoNormalization(storedType);
+  const manager = applierName(context);
+  const id = managerIdentifier(manager, "Apply", apiVersion, subresource);
+  const previous = managed.get(id);
+  const fieldSet = filterSet(toFieldSet(type, patchObject), createFieldFilter(context));
+  const applier = { manager, operation: "Apply", apiVersion, subresource, fieldSet, time: previous?.time } as const;
+  managed.set(id, applier);
+
+  let object = merge(type, live, patchObject) as ApiObject;
+  if (previous) {
+    const convert = storedType.go ? undefined : createManagerConverter(context);
+    object = removeAbandonedFields({ type, object }, { previous, applier, managers: [...managed.values()] }, convert);
+  }
+
+  const diff = diffWrite(context, type, live, object);
+  if (!context.force) {
+    const others = [...managed].filter(([otherId]) => otherId !== id);
+    assertNoConflicts(context, { type, object: live }, others, diff);
+  }
+  releaseChangedFields(managed, diff, id);
+  return object;
 }
 
 interface ApplyState {
   readonly live: ApiObject;
-  managed: ManagedFields;
+  readonly managed: ManagedFields;
 }
 
 /** Normalizes the live object and decodes its managers. If it has none, one manager is created to own all fields. */
@@ -181,30 +193,6 @@ function unknownFieldPredicate({
   return (object, name) => namesByParent.get(object)?.includes(name) === true;
 }
 
-/**
- * Makes one attempt to merge the configuration into the live object. Returns the merged object, or undefined if it is
- * unchanged. `state.managed` is updated only on success.
- */
-function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, force: boolean): ApiObject | undefined {
-  assertWellTyped(context, type, state.live);
-
-  const managed: ManagedFields = new Map(state.managed);
-  let next: ApiObject | undefined;
-  try {
-    reconcileManaged(context, type, state.live, managed);
-    next = mergeConfiguration(context, type, { live: state.live, managed }, force);
-  } catch (error) {
-    if (error instanceof VersionConversionError) throw bareInternalError(error.message);
-    if (error instanceof MergeError)
-      throw bareInternalError(`failed to merge config: ${formatTypeErrors(error.errors)}`);
-    throw error;
-  }
-
-  finishApplierEntry(context, managed, next !== undefined);
-  state.managed = managed;
-  return next;
-}
-
 /** Throws if the configuration sets managedFields, or if it or the live object does not match the schema. */
 function assertWellTyped(context: ApplyContext, type: MergeType, live: ApiObject): void {
   const { patchObject } = context;
@@ -224,42 +212,6 @@ function assertWellTyped(context: ApplyContext, type: MergeType, live: ApiObject
 }
 
 const applierName = ({ manager }: ApplyContext): string => manager || "unknown";
-
-/** Returns the merged object, or undefined if it is unchanged. Updates `managed` in place. */
-function mergeConfiguration(
-  context: ApplyContext,
-  type: MergeType,
-  { live, managed }: ApplyState,
-  force: boolean,
-): ApiObject | undefined {
-  const { patchObject, apiVersion, subresource = "" } = context;
-  const baseType = withoutGoNormalization(type);
-  // If some managers use another API version, a custom object must be converted to prune its fields. Built-in kinds
-  // (which have `type.go`) skip the conversion, because their versions have nearly the same fields.
-  const needsConversion = !type.go && [...managed.values()].some((item) => item.apiVersion !== apiVersion);
-  const converter = needsConversion ? createManagerConverter(context) : undefined;
-
-  return applyConfiguration({
-    type: baseType,
-    live,
-    config: patchObject,
-    managed,
-    manager: applierName(context),
-    apiVersion,
-    subresource,
-    filter: createFieldFilter(context),
-    compareInVersion: (version, from, to) => {
-      const comparison = compare(baseType, from, to, isManagedFields);
-      const diffInVersion = createVersionDiffer(context, from as ApiObject, to as ApiObject, comparison);
-      return diffInVersion(version);
-    },
-    force,
-    pruneAcrossVersions:
-      converter &&
-      ((merged, managers, lastApplied) =>
-        pruneAcrossVersions(merged as ApiObject, managers, lastApplied, apiVersion, converter)),
-  }) as ApiObject | undefined;
-}
 
 /**
  * Removes the metadata fields that nobody owns from the applier's entry, and drops the entry if nothing is left. The
@@ -304,30 +256,6 @@ function equalIgnoringTimestamps(a: readonly object[] | undefined, b: readonly o
 }
 
 /**
- * Returns the fields whose values still match the last-applied annotation, or undefined if the annotation is missing or
- * unusable.
- */
-function ownedByLastApplied(type: MergeType, live: ApiObject, apiVersion: string): FieldSet | undefined {
-  const text = live.metadata?.annotations?.[LAST_APPLIED];
-  if (!text) return undefined;
-  let lastApplied: ApiObject;
-  try {
-    lastApplied = parseJson(text) as ApiObject;
-  } catch {
-    return undefined;
-  }
-  if (!lastApplied || typeof lastApplied.kind !== "string" || lastApplied.apiVersion !== apiVersion) return undefined;
-  const baseType = withoutGoNormalization(type);
-  if (validate(baseType, live, false).length || validate(baseType, lastApplied, false).length) return undefined;
-
-  const { modified, added, removed } = compare(baseType, lastApplied, live);
-  return [modified, added, removed].reduce(
-    (fields, changed) => difference(fields, changed),
-    toFieldSet(baseType, lastApplied),
-  );
-}
-
-/**
  * Updates kubectl's annotation with the applied configuration, or removes it if the annotations would become too large.
  */
 function withLastApplied(object: ApiObject, applied: ApiObject): ApiObject {
@@ -345,37 +273,3 @@ function withLastApplied(object: ApiObject, applied: ApiObject): ApiObject {
 
 /** Serializes a value as encoding/json does, with sorted keys and `<`, `>` and `&` escaped. */
 const goJson = (value: unknown): string => stringify(sortKeysDeep(value));
-
-function printManager(conflict: Conflict): string {
-  const { manager, subresource, operation, apiVersion } = conflict.manager;
-  let text = quote(manager);
-  if (subresource) text += ` with subresource ${quote(subresource)}`;
-  if (operation === "Update") text += ` using ${apiVersion}`;
-  return text;
-}
-
-/** Builds a 409 with one cause for each field. Source: NewConflictError. */
-function conflictError(list: readonly Conflict[]): ApiError {
-  const causes = list.map((conflict) => ({
-    reason: "FieldManagerConflict",
-    message: `conflict with ${printManager(conflict)}`,
-    field: printPath(conflict.path),
-  }));
-  return customError(409, "Conflict", conflictMessage(list), { causes });
-}
-
-function conflictMessage(list: readonly Conflict[]): string {
-  if (list.length === 1) {
-    const [conflict] = list;
-    return `Apply failed with 1 conflict: conflict with ${printManager(conflict)}: ${printPath(conflict.path)}`;
-  }
-
-  const lines: string[] = [];
-  let previousManagerId: string | undefined;
-  for (const conflict of list) {
-    if (conflict.managerId !== previousManagerId) lines.push(`conflicts with ${printManager(conflict)}:`);
-    previousManagerId = conflict.managerId;
-    lines.push(`- ${printPath(conflict.path)}`);
-  }
-  return `Apply failed with ${list.length} conflicts: ${lines.join("\n")}`;
-}

@@ -1,7 +1,7 @@
 /** The differences between two values of a type, as sets of paths. Source: structured-merge-diff typed/compare.go. */
 
 import { getOwnValue } from "../../../codec/specials.js";
-import { type FieldSet, FieldSetBuilder, isEmpty } from "./field-set.js";
+import { type FieldSet, FieldSetBuilder } from "./field-set.js";
 import { fieldElement } from "./fieldsv1.js";
 import { asGranularMap, granularItems, isWhole } from "./parts.js";
 import type { ListType, MapType, MergeType } from "./types.js";
@@ -12,9 +12,6 @@ export interface Comparison {
   readonly modified: FieldSet;
   readonly added: FieldSet;
 }
-
-export const isSame = (comparison: Comparison): boolean =>
-  isEmpty(comparison.removed) && isEmpty(comparison.modified) && isEmpty(comparison.added);
 
 /**
  * Diffs two objects, skipping subtrees that are identical by reference. `skip` selects paths to ignore, such as

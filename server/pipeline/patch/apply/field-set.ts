@@ -80,18 +80,6 @@ export function isEmpty(set: FieldSet): boolean {
   return true;
 }
 
-export function has(set: FieldSet, path: FieldSetPath): boolean {
-  let node: FieldSet | undefined = set;
-  for (let i = 0; i < path.length - 1; i++) {
-    node = node.children.get(path[i]);
-    if (!node) return false;
-  }
-  return path.length > 0 && node.members.has(path[path.length - 1]);
-}
-
-/** Returns the subtree under a path element, or EMPTY. */
-export const subtree = (set: FieldSet, element: string): FieldSet => set.children.get(element) ?? EMPTY_FIELD_SET;
-
 function sameMembers(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
   if (a.size !== b.size) return false;
   for (const member of a) if (!b.has(member)) return false;

@@ -7,7 +7,7 @@ import type { ManagedFieldsEntry } from "../../../../api/kinds/object.js";
 import { compareValues } from "../../../../api/machinery/compare.js";
 import { messageOrRethrow } from "../../../../api/machinery/engine-errors.js";
 import { quote } from "../../../../api/machinery/field.js";
-import { type FieldSet, unionOf } from "./field-set.js";
+import { type FieldSet, isEmpty, unionOf } from "./field-set.js";
 import { decodeFields, encodeFields } from "./fieldsv1.js";
 
 export interface Manager {
@@ -140,54 +140,52 @@ const ANCIENT_CHANGES_MANAGER = "ancient-changes";
  * "ancient-changes". Source: capmanagers.go.
  */
 export function capUpdateManagers(managed: ManagedFields): void {
-  let updaterCount = 0;
-  for (const manager of managed.values()) {
-    if (manager.operation === "Update") updaterCount++;
-  }
-  if (updaterCount <= MAX_UPDATE_MANAGERS) return;
+  if (managed.size <= MAX_UPDATE_MANAGERS) return;
+  const byAge = [...managed]
+    .filter(([, { operation }]) => operation === "Update")
+    .map(([id, { apiVersion, time }]) => ({ id, apiVersion, seconds: epochSeconds(time) }))
+    .sort((a, b) => a.seconds - b.seconds || compareValues(a.id, b.id));
+  const excess = Math.max(byAge.length - MAX_UPDATE_MANAGERS, 0);
 
-  const updatersOldestFirst = [...managed.entries()]
-    .filter(([, manager]) => manager.operation === "Update")
-    .sort(
-      ([leftId, left], [rightId, right]) =>
-        epochSeconds(left.time) - epochSeconds(right.time) || (leftId < rightId ? -1 : 1),
-    );
-  const oldestByVersion = new Map<string, string>();
-  const setsToMerge = new Map<string, FieldSet[]>();
-  for (const [id, manager] of updatersOldestFirst) {
-    if (updaterCount <= MAX_UPDATE_MANAGERS) break;
-    const oldestId = oldestByVersion.get(manager.apiVersion);
-    // Merging needs two entries of the same API version, so just remember the first one.
-    if (oldestId === undefined) {
-      oldestByVersion.set(manager.apiVersion, id);
-      continue;
-    }
+  // Each version needs one entry, so merging only its oldest would gain nothing.
+  const oldest = new Map(byAge.toReversed().map(({ apiVersion, id }) => [apiVersion, id]));
+  const surplus = byAge.filter(({ apiVersion, id }) => oldest.get(apiVersion) !== id).slice(0, excess);
+  const surplusByVersion = new Map<string, string[]>(surplus.map(({ apiVersion }) => [apiVersion, []]));
+  for (const { apiVersion, id } of surplus) surplusByVersion.get(apiVersion)?.push(id);
+  for (const [apiVersion, ids] of surplusByVersion)
+    absorbEntries(managed, apiVersion, oldest.get(apiVersion) as string, ids);
+}
 
-    const mergedId = managerIdentifier(ANCIENT_CHANGES_MANAGER, "Update", manager.apiVersion, "");
-    let mergedManager = managed.get(mergedId);
-    if (!mergedManager) {
-      mergedManager = managed.get(oldestId) as Manager;
-      managed.delete(oldestId);
-    }
-    const sets = setsToMerge.get(mergedId) ?? [mergedManager.fieldSet];
-    sets.push(manager.fieldSet);
-    setsToMerge.set(mergedId, sets);
-    // The merged manager takes the timestamp of its newest entry.
-    managed.set(mergedId, {
-      manager: ANCIENT_CHANGES_MANAGER,
-      operation: "Update",
-      apiVersion: manager.apiVersion,
-      subresource: "",
-      fieldSet: mergedManager.fieldSet,
-      time: manager.time,
-    });
-    managed.delete(id);
-    updaterCount--;
-  }
+/** Replaces the surplus entries of one API version, given oldest first, with its "ancient-changes" entry. */
+function absorbEntries(
+  managed: ManagedFields,
+  apiVersion: string,
+  oldestId: string,
+  surplusIds: readonly string[],
+): void {
+  const ancientId = managerIdentifier(ANCIENT_CHANGES_MANAGER, "Update", apiVersion, "");
+  const sources = [managed.has(ancientId) ? ancientId : oldestId, ...surplusIds].map(
+    (id) => managed.get(id) as Manager,
+  );
+  for (const id of surplusIds) managed.delete(id);
 
-  // Each merged manager still has only the fields of its first entry. Add the others now.
-  for (const [mergedId, sets] of setsToMerge) {
-    const manager = managed.get(mergedId);
-    if (manager) managed.set(mergedId, { ...manager, fieldSet: unionOf(sets) });
-  }
+  // As upstream, ownership is lost if "ancient-changes" is itself surplus: its own if it comes last, and otherwise that
+  // of the oldest entry.
+  if (surplusIds.at(-1) === ancientId) return;
+  if (!managed.has(ancientId)) managed.delete(oldestId);
+  managed.set(ancientId, {
+    manager: ANCIENT_CHANGES_MANAGER,
+    operation: "Update",
+    apiVersion,
+    subresource: "",
+    fieldSet: unionOf(sources.map(({ fieldSet }) => fieldSet)),
+    time: sources.at(-1)?.time,
+  });
+}
+
+/** Leaves a manager with only the `remaining` fields, and drops it if there are none. */
+export function shrinkManager(managed: ManagedFields, id: string, remaining: FieldSet): void {
+  const manager = managed.get(id) as Manager;
+  if (isEmpty(remaining)) managed.delete(id);
+  else if (remaining !== manager.fieldSet) managed.set(id, { ...manager, fieldSet: remaining });
 }

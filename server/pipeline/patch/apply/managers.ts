@@ -1,7 +1,7 @@
 /**
  * Updates metadata.managedFields on creates, updates and patches: diffs the stored (`live`) and new (`next`) object,
- * and moves the changed fields to the writer's entry. The rules run in the order of upstream's nested field managers,
- * innermost first (managedfields/internal/fieldmanager.go NewDefaultFieldManager).
+ * and moves the changed fields to the writer's entry. Source: managedfields/internal/fieldmanager.go,
+ * structured-merge-diff merge/update.go.
  */
 
 import { sameJson } from "../../../../api/kinds/go-fmt.js";
@@ -10,15 +10,22 @@ import type { Release } from "../../../../api/kinds/releases/types.js";
 import type { ObjectMeta } from "../../../../api/kinds/schema/api/meta.v1.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
 import { type Comparison, compare } from "./compare.js";
-import { difference, EMPTY_FIELD_SET, type FieldSet, isEmpty, setOfFields } from "./field-set.js";
+import { type FieldFilter, filterComparison } from "./field-filter.js";
+import { difference, EMPTY_FIELD_SET, type FieldSet, isEmpty, setOfFields, union } from "./field-set.js";
 import { cachedFieldSet, cachedUnion } from "./fieldset-cache.js";
 import { getMergeType } from "./from-schema.js";
-import { capUpdateManagers, decodeManaged, encodeManaged, type ManagedFields, managerIdentifier } from "./managed.js";
+import {
+  capUpdateManagers,
+  decodeManaged,
+  encodeManaged,
+  type ManagedFields,
+  managerIdentifier,
+  shrinkManager,
+} from "./managed.js";
 import { MergeError } from "./merge.js";
 import { reconcileFieldSet } from "./reconcile.js";
 import { findTypeMismatches } from "./type-check.js";
 import type { MergeType } from "./types.js";
-import { type FieldFilter, filterComparison, updateOwnershipAfterWrite } from "./updater.js";
 import { checkedConverter, VersionConversionError, type VersionConverter, type VersionedObject } from "./versions.js";
 
 /** The common parts of updates and applies. */
@@ -96,7 +103,7 @@ export const truncateToSeconds = (iso: string): string => (iso.includes(".") ? i
  * Returns a function that gives the write's diff in another API version, for managers that wrote in that version. Each
  * diff is computed on first use.
  */
-export function createVersionDiffer(
+function createVersionDiffer(
   context: WriteContext,
   live: ApiObject,
   next: ApiObject,
@@ -137,7 +144,7 @@ function compareInVersion(
 }
 
 /** Whether a path is metadata.managedFields, which no manager owns. */
-export const isManagedFields = (path: readonly string[]): boolean =>
+const isManagedFields = (path: readonly string[]): boolean =>
   path.length === 2 && path[1] === "f:managedFields" && path[0] === "f:metadata";
 
 /** Creates the empty object against which a new object is diffed. */
@@ -147,32 +154,28 @@ export const createEmptyObject = (apiVersion: string, kind: string | undefined):
   metadata: {},
 });
 
-/** Whether a client wants to reset managedFields: with an empty list, or a list with one empty entry. */
-function isReset(entries: readonly ManagedFieldsEntry[] | null | undefined): boolean {
-  if (!entries) return false;
-  return entries.length === 0 || (entries.length === 1 && sameJson(entries[0], {}));
+/**
+ * Returns the field managers that a write starts from. These are normally the stored ones. In a write to the main
+ * resource, a client can replace them by sending valid managedFields, or clear them.
+ */
+function startingManagers(context: UpdateContext): ManagedFields {
+  const stored = context.live?.metadata?.managedFields;
+  const sent = context.subresource ? undefined : context.next.metadata?.managedFields;
+  if (!sent) return decodeOrNone(stored);
+  if (CLEARING_VALUES.some((value) => sameJson(value, sent))) return new Map();
+  const requested = decodeOrNone(sent);
+  return requested.size > 0 ? requested : decodeOrNone(stored);
 }
 
-function decodeOrEmpty(entries: readonly ManagedFieldsEntry[] | null | undefined): ManagedFields {
+/** The values of managedFields with which a client clears them. */
+const CLEARING_VALUES = [[], [{}]];
+
+function decodeOrNone(entries: readonly ManagedFieldsEntry[] | undefined): ManagedFields {
   try {
     return decodeManaged(entries);
   } catch {
     return new Map();
   }
-}
-
-/**
- * Returns the field managers that a write starts from. These are normally the stored ones. In a write to the main
- * resource, a client can replace them by sending valid managedFields, or clear them (see `isReset`).
- */
-function startingManagers(context: UpdateContext): ManagedFields {
-  const stored = context.live?.metadata?.managedFields;
-  if (context.subresource) return decodeOrEmpty(stored);
-  const sent = context.next.metadata?.managedFields;
-  if (isReset(sent)) return new Map();
-  if (sent === stored) return decodeOrEmpty(stored);
-  const managed = decodeOrEmpty(sent);
-  return managed.size > 0 ? managed : decodeOrEmpty(stored);
 }
 
 /** Returns the object with these managedFields, without modifying the original. */
@@ -204,6 +207,40 @@ export function reconcileManaged(
   }
 }
 
+/** What a write changes. */
+export interface WriteDiff {
+  /** The diff in the request's API version. */
+  readonly own: Comparison;
+  /** Returns the diff in a manager's API version, or undefined if that version no longer exists. */
+  inVersion(apiVersion: string): Comparison | undefined;
+}
+
+export function diffWrite(context: WriteContext, type: MergeType, live: ApiObject, next: ApiObject): WriteDiff {
+  const unfiltered = compare(type, live, next, isManagedFields);
+  const own = filterComparison(unfiltered, createFieldFilter(context));
+  let inOtherVersion: WriteDiff["inVersion"] | undefined;
+  return {
+    own,
+    inVersion(apiVersion) {
+      if (apiVersion === context.apiVersion) return own;
+      inOtherVersion ??= createVersionDiffer(context, live, next, unfiltered);
+      return inOtherVersion(apiVersion);
+    },
+  };
+}
+
+/** Takes every path that a write touched away from all managers but `exemptId`. Modifies `managed`. */
+export function releaseChangedFields(managed: ManagedFields, diff: WriteDiff, exemptId?: string): void {
+  for (const [id, { apiVersion, fieldSet }] of managed) {
+    if (id === exemptId) continue;
+    const changes = diff.inVersion(apiVersion);
+    const remaining = changes
+      ? [changes.added, changes.modified, changes.removed].reduce(difference, fieldSet)
+      : EMPTY_FIELD_SET;
+    shrinkManager(managed, id, remaining);
+  }
+}
+
 /**
  * Updates ownership: moves the fields that changed between `live` and `next` to the manager's entry. Modifies
  * `managed`.
@@ -215,32 +252,31 @@ export function trackUpdate(
   next: ApiObject,
   managed: ManagedFields,
 ): void {
-  const filter = createFieldFilter(context);
-  reconcileManaged(context, type, live, managed);
-
-  /** Removes the changed fields from their current managers, and returns those fields. */
-  const takeChangedFields = (): FieldSet => {
-    const changes = compare(type, live, next, isManagedFields);
-    const diffInVersion = createVersionDiffer(context, live, next, changes);
-    return stripMeta(updateOwnershipAfterWrite(managed, changes, context.apiVersion, filter, diffInVersion));
-  };
-  const { schema, subresource = "" } = context;
-  const isNewObject = !context.live && managed.size === 0;
-  const acquired = isNewObject
-    ? cachedFieldSet(schema, type, subresource, next, takeChangedFields)
-    : takeChangedFields();
+  const { apiVersion, subresource = "" } = context;
+  const writtenFields = ({ own }: WriteDiff): FieldSet => stripMeta(union(own.added, own.modified));
+  let acquired: FieldSet;
+  if (!context.live && managed.size === 0) {
+    acquired = cachedFieldSet(context.schema, type, subresource, next, () =>
+      writtenFields(diffWrite(context, type, live, next)),
+    );
+  } else {
+    reconcileManaged(context, type, live, managed);
+    const diff = diffWrite(context, type, live, next);
+    releaseChangedFields(managed, diff);
+    acquired = writtenFields(diff);
+  }
 
   if (!isEmpty(acquired)) {
     const manager = context.manager || "unknown";
-    const id = managerIdentifier(manager, "Update", context.apiVersion, subresource);
-    const previous = managed.get(id);
-    // This is the only place that updates the manager's timestamp. A write that changes no field keeps the old one.
+    const id = managerIdentifier(manager, "Update", apiVersion, subresource);
+    const owned = managed.get(id)?.fieldSet;
+    const fieldSet = owned ? cachedUnion(owned, acquired) : acquired;
     managed.set(id, {
       manager,
       operation: "Update",
-      apiVersion: context.apiVersion,
+      apiVersion,
       subresource,
-      fieldSet: isNewObject ? acquired : cachedUnion(previous?.fieldSet ?? EMPTY_FIELD_SET, acquired),
+      fieldSet,
       time: truncateToSeconds(context.nowIso),
     });
   }

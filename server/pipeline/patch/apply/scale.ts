@@ -1,19 +1,16 @@
 /** Converts managedFields between a resource and its Scale. Source: managedfields/scalehandler.go. */
 import type { ManagedFieldsEntry } from "../../../../api/kinds/object.js";
-import { difference, EMPTY_FIELD_SET, type FieldSet, has, isEmpty, setOfFields } from "./field-set.js";
-import { decodeManaged, encodeManaged, type ManagedFields } from "./managed.js";
+import { difference, type FieldSet, intersection, isEmpty, setOfFields } from "./field-set.js";
+import { decodeManaged, encodeManaged, type ManagedFields, type Manager, shrinkManager } from "./managed.js";
 
 const SCALE_VERSION = "autoscaling/v1";
 const SCALE_REPLICAS = setOfFields([["spec", "replicas"]]);
-const SCALE_PATH = ["f:spec", "f:replicas"];
 
 /**
  * The path of the replicas field in each API version of a resource, such as `{"apps/v1": ["spec", "replicas"]}`. Each
  * path ends at a leaf field. It is null for a version without a scale subresource.
  */
 export type ReplicasPaths = Readonly<Record<string, readonly string[] | null>>;
-
-const toFieldPath = (names: readonly string[]): string[] => names.map((name) => `f:${name}`);
 
 /**
  * Builds a Scale's managedFields from the managers of the parent's replicas field. Throws an Error on malformed
@@ -23,13 +20,12 @@ export function toScaleManagedFields(
   parent: readonly ManagedFieldsEntry[] | undefined,
   paths: ReplicasPaths,
 ): ManagedFieldsEntry[] | undefined {
-  const managed: ManagedFields = new Map();
+  const holders: ManagedFields = new Map();
   for (const [id, manager] of decodeManaged(parent)) {
-    const names = paths[manager.apiVersion];
-    if (names && has(manager.fieldSet, toFieldPath(names)))
-      managed.set(id, { ...manager, apiVersion: SCALE_VERSION, fieldSet: SCALE_REPLICAS, sourceEntry: undefined });
+    if (owns(manager, replicasField(paths, manager.apiVersion)))
+      holders.set(id, { ...manager, apiVersion: SCALE_VERSION, fieldSet: SCALE_REPLICAS, sourceEntry: undefined });
   }
-  return encodeManaged(managed);
+  return encodeManaged(holders);
 }
 
 /**
@@ -41,40 +37,27 @@ export function fromScaleManagedFields(
   apiVersion: string,
   paths: ReplicasPaths,
 ): ManagedFieldsEntry[] | undefined {
-  const parentManagers = decodeManaged(parent);
+  const before = decodeManaged(parent);
   const scaleManagers = decodeManaged(scale);
-  const managed: ManagedFields = new Map();
-  for (const [id, manager] of parentManagers) {
-    const names = paths[manager.apiVersion];
-    // Drop the managers of API versions that are not in `paths`.
-    if (names === undefined) continue;
-    const ownedReplicas = names !== null && has(manager.fieldSet, toFieldPath(names));
-    if (!ownedReplicas) {
-      managed.set(id, manager);
-    } else if (scaleManagers.has(id)) {
-      // The manager still owns the replicas, so the loop below need not add it.
-      managed.set(id, manager);
-      scaleManagers.delete(id);
-    } else {
-      // The write to the Scale took the replicas field away from this manager.
-      const rest = difference(manager.fieldSet, setOfFields([names]));
-      if (!isEmpty(rest)) managed.set(id, { ...manager, fieldSet: rest });
-    }
-  }
+  const after: ManagedFields = new Map([...before].filter(([, manager]) => Object.hasOwn(paths, manager.apiVersion)));
+  const holders = new Map([...after].filter(([, manager]) => owns(manager, replicasField(paths, manager.apiVersion))));
+  const losers = [...holders].filter(([id]) => !scaleManagers.has(id));
+  const winners = [...scaleManagers].filter(([id, manager]) => !holders.has(id) && owns(manager, SCALE_REPLICAS));
 
-  const replicasPath = paths[apiVersion];
-  const replicas: FieldSet = replicasPath ? setOfFields([replicasPath]) : EMPTY_FIELD_SET;
-  for (const [id, manager] of scaleManagers) {
-    if (!has(manager.fieldSet, SCALE_PATH)) continue;
-    // As upstream, take the timestamp from the parent's managedFields. A manager that is new to the parent therefore
-    // gets no timestamp.
-    managed.set(id, {
-      ...manager,
-      apiVersion,
-      fieldSet: replicas,
-      time: parentManagers.get(id)?.time,
-      sourceEntry: undefined,
-    });
-  }
-  return encodeManaged(managed);
+  for (const [id, loser] of losers)
+    shrinkManager(after, id, difference(loser.fieldSet, replicasField(paths, loser.apiVersion)));
+  const fieldSet = replicasField(paths, apiVersion);
+  for (const [id, winner] of winners)
+    after.set(id, { ...winner, apiVersion, fieldSet, time: before.get(id)?.time, sourceEntry: undefined });
+  return encodeManaged(after);
+}
+
+/** Returns the set with the replicas field of a version, which is empty if it has none. */
+function replicasField(paths: ReplicasPaths, apiVersion: string): FieldSet {
+  const path = Object.hasOwn(paths, apiVersion) && paths[apiVersion];
+  return setOfFields(path ? [path] : []);
+}
+
+function owns({ fieldSet }: Manager, field: FieldSet): boolean {
+  return !isEmpty(intersection(fieldSet, field));
 }
