@@ -51,6 +51,14 @@ describe("formats", () => {
     expect(rule(value)).toEqual(expected);
   });
 
+  it.each([
+    ["shop.", 'Invalid value: "shop": should be a domain with at least two segments separated by dots'],
+    ["shop.test.", ""],
+    ["", "Required value"],
+  ])("validates the domain name '%s'", (text, expected) => {
+    expect(names.isFullyQualifiedDomainName("f", text)[0]?.message ?? "").toBe(expected);
+  });
+
   it("allows a trailing dash only in generateName", () => {
     expect(names.nameIsDNSLabel("web-", true)).toEqual([]);
     expect(names.nameIsDNSLabel("web-", false)).toHaveLength(1);
@@ -93,6 +101,11 @@ describe("formats", () => {
     [61 * 60_000, "61m"],
     [3 * 3_600_000 + 60_000, "3h1m"],
     [50 * 3_600_000, "2d2h"],
+    [599000, "9m59s"],
+    [601000, "10m"],
+    [30600000, "8h"],
+    [734400000, "8d"],
+    [259200000000, "8y"],
     [800 * 86_400_000, "2y70d"],
   ])("formats %d ms as %s", (ms, text) => {
     expect(humanDuration(ms)).toBe(text);

@@ -54,6 +54,10 @@ describe("label selectors", () => {
       `x=${"a".repeat(64)}`,
       `unable to parse requirement: values[0][x]: Invalid value: "${"a".repeat(64)}": must be no more than 63 bytes`,
     ],
+    ["tier in (=", "unable to parse requirement: found '=', expected: ',', ')' or identifier"],
+    ["tier in (web,=", "unable to parse requirement: found '=', expected: ',', or identifier"],
+    ["!tier=web", "found '=', expected: ',' or 'end of string'"],
+    ["/tier=(", 'unable to parse requirement: <nil>: Invalid value: "/tier": prefix part must be non-empty'],
     ["x in a", "unable to parse requirement: found 'a' expected: '('"],
   ])("rejects '%s'", (text, message) => {
     expect(failure(() => parseLabelSelector(text))).toBe(message);
@@ -95,6 +99,8 @@ describe("field selectors", () => {
   });
 
   it.each([
+    ["zone,app", "invalid selector: 'zone,app'; can't understand 'app'"],
+    ["app=web\\", "invalid field selector: invalid escape sequence: \\"],
     ["plain", "invalid selector: 'plain'; can't understand 'plain'"],
     ["a=b\\x", "invalid field selector: invalid escape sequence: \\x"],
     ["a=b=c", "invalid field selector: unescaped character in value: 61"],

@@ -33,6 +33,12 @@ describe("Go regular expressions", () => {
   });
 
   it.each([
+    ["(?s-)w", "invalid or unsupported Perl syntax: `(?s-)`"],
+    ["w+?{4}", "invalid nested repetition operator: `+?{4}`"],
+    ["\\x{4g}", "invalid escape sequence: `\\x{4g`"],
+    ["[w-\\d]", "invalid escape sequence: `\\d`"],
+    ["w{5,4}?", "invalid repeat count: `{5,4}`"],
+    ["\\p{Lu", "invalid character class range: `\\p{Lu`"],
     ["a(b", "missing closing ): `a(b`"],
     ["a)b", "unexpected ): `a)b`"],
     ["[a", "missing closing ]: `[a`"],
