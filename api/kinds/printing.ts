@@ -37,35 +37,30 @@ export const column = (name: string, type: TableColumn["type"], description: str
   ...(wide ? { priority: 1 } : {}),
 });
 
-const MINUTE = 60;
-const HOUR = 3600;
+const SECONDS = { s: 1, m: 60, h: 3600, d: 86_400, y: 365 * 86_400 } as const;
 
-const unlessZero = (count: number, unit: string): string => (count === 0 ? "" : `${count}${unit}`);
+/** The units in which durations are shown. Longer ones are in years. */
+const DURATION_STYLES: readonly { below: number; unit: keyof typeof SECONDS; detail?: keyof typeof SECONDS }[] = [
+  { below: 2 * SECONDS.m, unit: "s" },
+  { below: 10 * SECONDS.m, unit: "m", detail: "s" },
+  { below: 3 * SECONDS.h, unit: "m" },
+  { below: 8 * SECONDS.h, unit: "h", detail: "m" },
+  { below: 2 * SECONDS.d, unit: "h" },
+  { below: 8 * SECONDS.d, unit: "d", detail: "h" },
+  { below: 2 * SECONDS.y, unit: "d" },
+  { below: 8 * SECONDS.y, unit: "y", detail: "d" },
+];
 
 /**
  * Formats a duration with two or three significant figures, such as `5m30s` or `12d`. Source: duration.HumanDuration.
  */
 export function humanDuration(ms: number): string {
-  const seconds = Math.trunc(ms / 1000);
-  if (seconds < -1) return "<invalid>";
-  if (seconds < 0) return "0s";
-  if (seconds < 120) return `${seconds}s`;
-
-  const minutes = Math.trunc(seconds / MINUTE);
-  if (minutes < 10) return `${minutes}m${unlessZero(seconds % 60, "s")}`;
-  if (minutes < 180) return `${minutes}m`;
-
-  const hours = Math.trunc(seconds / HOUR);
-  if (hours < 8) return `${hours}h${unlessZero(minutes % 60, "m")}`;
-  if (hours < 48) return `${hours}h`;
-
-  const days = Math.trunc(hours / 24);
-  if (days < 8) return `${days}d${unlessZero(hours % 24, "h")}`;
-  if (days < 365 * 2) return `${days}d`;
-
-  const years = Math.trunc(days / 365);
-  if (years < 8) return `${years}y${unlessZero(days % 365, "d")}`;
-  return `${years}y`;
+  if (ms <= -2000) return "<invalid>";
+  const seconds = Math.max(0, Math.trunc(ms / 1000));
+  const { unit, detail } = DURATION_STYLES.find(({ below }) => seconds < below) ?? { unit: "y" as const };
+  const text = `${Math.trunc(seconds / SECONDS[unit])}${unit}`;
+  const remainder = detail ? Math.trunc((seconds % SECONDS[unit]) / SECONDS[detail]) : 0;
+  return remainder === 0 ? text : `${text}${remainder}${detail}`;
 }
 
 /**

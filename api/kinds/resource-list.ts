@@ -56,19 +56,22 @@ export function maxResourceLists(a: ResourceListLike, b: ResourceListLike): Reso
   return result;
 }
 
+function remainder(available: string | undefined, taken: string | undefined): string {
+  if (available === undefined) return "0";
+  const left = taken === undefined ? available : subQuantity(available, taken);
+  return signQuantity(left) > 0 ? formatQuantity(left) : "0";
+}
+
 /**
  * Subtracts `b` from `a`, clamping at zero. Resources that appear only in `b` become zero. Source:
  * SubtractWithNonNegativeResult.
  */
 export function subtractResourceLists(a: ResourceListLike, b: ResourceListLike): ResourceList {
-  const result: Record<string, string> = {};
-  const subtrahends = canonicalResourceList(b);
-  for (const [name, amount] of sortedQuantities(a)) {
-    const subtrahend = quantityOf(subtrahends, name);
-    const rest = subtrahend === undefined ? canonicalQuantity(amount) : formatQuantity(subQuantity(amount, subtrahend));
-    result[name] = signQuantity(rest) > 0 ? rest : "0";
+  const taken = canonicalResourceList(b);
+  const result: WritableResourceList = {};
+  for (const name of new Set([...Object.keys(a ?? {}).sort(), ...Object.keys(taken)])) {
+    result[name] = remainder(quantityOf(a, name), quantityOf(taken, name));
   }
-  for (const name of Object.keys(subtrahends)) result[name] = quantityOf(result, name) ?? "0";
   return result;
 }
 

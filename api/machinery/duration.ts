@@ -7,14 +7,8 @@ export class TimeError extends Error {
 
 /** Quotes text like Go's time package. Escapes `"` and `\`, and writes bytes below 0x20 or above 0x7f in hex. */
 export function quoted(text: string): string {
-  let result = '"';
-  for (const byte of Buffer.from(text)) {
-    const char = String.fromCharCode(byte);
-    if (char === '"' || char === "\\") result += `\\${char}`;
-    else if (byte < 0x20 || byte >= 0x80) result += `\\x${byte.toString(16).padStart(2, "0")}`;
-    else result += char;
-  }
-  return `${result}"`;
+  const hexEscapes = (run: string): string => Buffer.from(run).toString("hex").replace(/../g, "\\x$&");
+  return `"${text.replace(/["\\]/g, "\\$&").replace(/[^ -\x7f]+/g, hexEscapes)}"`;
 }
 
 export const UNIT_NANOS: Readonly<Record<string, bigint>> = {

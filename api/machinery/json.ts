@@ -45,7 +45,6 @@ const LINE_FEED = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const SPACE = 0x20;
 const QUOTE = 0x22;
-const APOSTROPHE = 0x27;
 const DOT = 0x2e;
 const ZERO = 0x30;
 const NINE = 0x39;
@@ -129,22 +128,8 @@ export function countJsonKeys(text: string): number {
 
 /** Quotes a byte for an error message, escaping it if it is unprintable in Latin-1. Source: Go's quoteChar. */
 function quoteByte(byte: number): string {
-  if (byte === APOSTROPHE) return "'\\''";
-  if (byte === QUOTE) return "'\"'";
-  const escapes: Record<number, string> = {
-    7: "\\a",
-    8: "\\b",
-    9: "\\t",
-    10: "\\n",
-    11: "\\v",
-    12: "\\f",
-    13: "\\r",
-    92: "\\\\",
-  };
-  if (escapes[byte]) return `'${escapes[byte]}'`;
-  if (byte < 0x20 || byte === 0x7f) return `'\\x${byte.toString(16).padStart(2, "0")}'`;
-  if ((byte >= 0x80 && byte <= 0xa0) || byte === 0xad) return `'\\u${byte.toString(16).padStart(4, "0")}'`;
-  return `'${String.fromCharCode(byte)}'`;
+  const inDoubleQuotes = quote(String.fromCharCode(byte)).slice(1, -1);
+  return `'${inDoubleQuotes.replace('\\"', '"').replace("'", "\\'")}'`;
 }
 
 /** The literals by their first character. */

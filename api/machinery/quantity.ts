@@ -196,47 +196,35 @@ const ONE: Quantity = { unscaled: 1n, scale: 0, format: "DecimalSI" };
 const toQuantity = (quantity: QuantityLike): Quantity =>
   typeof quantity === "object" ? quantity : parseQuantity(String(quantity));
 
+function trailingZeros(digits: string): number {
+  let count = 0;
+  while (digits[digits.length - 1 - count] === "0") count++;
+  return count;
+}
+
+/** Prints with the largest power of 1024 that divides the value. Undefined if the binary form does not apply. */
+function binaryText(value: Quantity): string | undefined {
+  if (value.format !== "BinarySI") return undefined;
+  const isWhole = value.scale >= 0 || value.unscaled % 10n ** BigInt(-value.scale) === 0n;
+  const whole = scaledBigInt(value, 0);
+  if (!isWhole || abs(whole) < 1024n) return undefined;
+  const exponent = 10 * Math.floor(trailingZeros(whole.toString(2)) / 10);
+  return `${whole >> BigInt(exponent)}${BINARY_SUFFIX.get(exponent) ?? ""}`;
+}
+
+/** Prints with the largest power of 1000 that divides the value. As in Go, a power that has no suffix is lost. */
+function decimalText(value: Quantity): string {
+  const exponent = 3 * Math.floor((value.scale + trailingZeros(String(value.unscaled))) / 3);
+  const suffix = value.format === "DecimalExponent" && exponent !== 0 ? `e${exponent}` : DECIMAL_SUFFIX.get(exponent);
+  return `${scaledBigInt(value, exponent)}${suffix ?? ""}`;
+}
+
 /** Formats a quantity as Go does. Source: Quantity.String and CanonicalizeBytes. */
 export function formatQuantity(quantity: QuantityLike): string {
-  const parsed = toQuantity(quantity);
-  if (parsed.text !== undefined) return parsed.text;
-  if (parsed.unscaled === 0n) return "0";
-  return parsed.format === "BinarySI" ? formatBinary(parsed) : formatDecimal(parsed);
-}
-
-/**
- * Formats a nonzero quantity with a binary suffix. Small or fractional values use decimal notation, which represents
- * them exactly.
- */
-function formatBinary(quantity: Quantity): string {
-  const isInteger = quantity.scale >= 0 || quantity.unscaled % 10n ** BigInt(-quantity.scale) === 0n;
-  let mantissa = scaledBigInt(quantity, 0);
-  if (!isInteger || abs(mantissa) < 1024n) return formatDecimal(quantity);
-
-  let powerOf1024 = 0;
-  while (mantissa % 1024n === 0n) {
-    mantissa /= 1024n;
-    powerOf1024++;
-  }
-  return `${mantissa}${BINARY_SUFFIX.get(powerOf1024 * 10) ?? ""}`;
-}
-
-/** Formats a nonzero quantity with a decimal suffix or an exponent. */
-function formatDecimal({ unscaled, scale, format }: Quantity): string {
-  // Strip trailing zeros, then lower the exponent to a multiple of 3.
-  let mantissa = unscaled;
-  let exponent = scale;
-  while (mantissa % 10n === 0n) {
-    mantissa /= 10n;
-    exponent++;
-  }
-  while (exponent % 3 !== 0) {
-    mantissa *= 10n;
-    exponent--;
-  }
-  if (format === "DecimalExponent") return exponent === 0 ? `${mantissa}` : `${mantissa}e${exponent}`;
-  // Go has no suffix above E (exa), and prints none.
-  return `${mantissa}${DECIMAL_SUFFIX.get(exponent) ?? ""}`;
+  const value = toQuantity(quantity);
+  if (value.text !== undefined) return value.text;
+  if (value.unscaled === 0n) return "0";
+  return binaryText(value) ?? decimalText(value);
 }
 
 /** Canonicalizes a quantity as Go does, for example "0.5" to "500m". Throws QuantityError. */
