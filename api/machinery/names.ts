@@ -41,134 +41,160 @@ const LABEL_VALUE = `(${QUALIFIED})?`;
 const C_IDENTIFIER = "[A-Za-z_][A-Za-z0-9_]*";
 const PERCENT = "[0-9]+%";
 const HTTP_HEADER = "[-A-Za-z0-9]+";
-const ENV_VAR = "[-._a-zA-Z][-._a-zA-Z0-9]*";
 const CONFIG_MAP_KEY = "[-._a-zA-Z0-9]+";
 const HTTP_PATH = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 
 const anchored = (pattern: string, flags = ""): RegExp => new RegExp(`^${pattern}$`, flags);
 const PATTERNS = {
-  label: anchored(LABEL),
-  subdomain: anchored(SUBDOMAIN),
-  subdomainCaseless: anchored(SUBDOMAIN, "i"),
-  subdomainUnderscore: anchored(SUBDOMAIN_UNDERSCORE),
-  label1035: anchored(LABEL_1035),
-  wildcard: anchored(WILDCARD_SUBDOMAIN),
-  qualified: anchored(QUALIFIED),
-  labelValue: anchored(LABEL_VALUE),
   cIdentifier: anchored(C_IDENTIFIER),
   percent: anchored(PERCENT),
   httpHeader: anchored(HTTP_HEADER),
-  envVar: anchored(ENV_VAR),
-  configMapKey: anchored(CONFIG_MAP_KEY),
   httpPath: anchored(HTTP_PATH),
 } as const;
 
-const SUBDOMAIN_TEXT =
-  "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
-
-export function isDNS1123Label(value: string): string[] {
-  // A valid label is ASCII, so its length equals its size in bytes.
-  if (value.length <= MAX_LABEL_BYTES && PATTERNS.label.test(value)) return [];
-  const result = byteLength(value) > MAX_LABEL_BYTES ? [maxCharactersMessage(MAX_LABEL_BYTES)] : [];
-  if (PATTERNS.label.test(value)) return result;
-  if (PATTERNS.subdomain.test(value)) return [...result, "must not contain dots"];
-  const text =
-    "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character";
-  return [...result, regexError(text, LABEL, "my-name", "123-abc")];
+/** A pattern that only ASCII text matches, with a length limit. */
+interface NameFormat {
+  readonly maxBytes: number;
+  readonly regex: RegExp;
+  readonly mismatch: string;
+  /** Replaces `mismatch` for a value that would be a valid subdomain. */
+  readonly dottedMismatch?: string;
 }
 
-export function isDNS1123Subdomain(value: string): string[] {
-  const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxCharactersMessage(MAX_SUBDOMAIN_BYTES)] : [];
-  if (!PATTERNS.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
-  return result;
+function nameFormat(maxBytes: number, pattern: string, text: string, ...examples: string[]): NameFormat {
+  return { maxBytes, regex: anchored(pattern), mismatch: regexError(text, pattern, ...examples) };
 }
 
-/** Validates a subdomain by the `k8s-long-name` rule of declarative validation (validate/content). */
-export function isLongName(value: string): string[] {
-  const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxBytesMessage(MAX_SUBDOMAIN_BYTES)] : [];
-  if (!PATTERNS.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
-  return result;
+const ENDS = "must start and end with an alphanumeric character";
+const FORMATS = {
+  label: {
+    ...nameFormat(
+      MAX_LABEL_BYTES,
+      LABEL,
+      `a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and ${ENDS}`,
+      "my-name",
+      "123-abc",
+    ),
+    dottedMismatch: "must not contain dots",
+  },
+  label1035: nameFormat(
+    MAX_LABEL_BYTES,
+    LABEL_1035,
+    "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
+    "my-name",
+    "abc-123",
+  ),
+  subdomain: nameFormat(
+    MAX_SUBDOMAIN_BYTES,
+    SUBDOMAIN,
+    `a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and ${ENDS}`,
+    "example.com",
+  ),
+  subdomainCaseless: {
+    ...nameFormat(
+      MAX_SUBDOMAIN_BYTES,
+      SUBDOMAIN,
+      `an RFC 1123 subdomain must consist of alphanumeric characters, '-' or '.', and ${ENDS}`,
+      "Example.com",
+    ),
+    regex: anchored(SUBDOMAIN, "i"),
+  },
+  subdomainUnderscore: nameFormat(
+    MAX_SUBDOMAIN_BYTES,
+    SUBDOMAIN_UNDERSCORE,
+    `a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and ${ENDS}`,
+    "example.com",
+  ),
+  wildcard: nameFormat(
+    MAX_SUBDOMAIN_BYTES,
+    WILDCARD_SUBDOMAIN,
+    "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character",
+    "*.example.com",
+  ),
+  qualified: nameFormat(
+    MAX_LABEL_BYTES,
+    QUALIFIED,
+    `must consist of alphanumeric characters, '-', '_' or '.', and ${ENDS}`,
+    "MyName",
+    "my.name",
+    "123-abc",
+  ),
+  labelValue: nameFormat(
+    MAX_LABEL_BYTES,
+    LABEL_VALUE,
+    `a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and ${ENDS}`,
+    "MyValue",
+    "my_value",
+    "12345",
+  ),
+  configMapKey: nameFormat(
+    MAX_SUBDOMAIN_BYTES,
+    CONFIG_MAP_KEY,
+    "a valid config key must consist of alphanumeric characters, '-', '_' or '.'",
+    "key.name",
+    "KEY_NAME",
+    "key-name",
+  ),
+  portName: {
+    maxBytes: MAX_PORT_NAME_BYTES,
+    regex: /^[-a-z0-9]+$/,
+    mismatch: "must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)",
+  },
+} satisfies Record<string, NameFormat>;
+
+type NameValidator = (value: string) => string[];
+
+function validatorOf(format: NameFormat, lengthMessage: (max: number) => string): NameValidator {
+  const { maxBytes, regex, mismatch, dottedMismatch } = format;
+  const tooLong = lengthMessage(maxBytes);
+  return (value) => {
+    // A match is ASCII, so a valid value needs no `Buffer`, which browsers lack.
+    if (regex.test(value)) return value.length > maxBytes ? [tooLong] : [];
+    const message = dottedMismatch && FORMATS.subdomain.regex.test(value) ? dottedMismatch : mismatch;
+    return byteLength(value) > maxBytes ? [tooLong, message] : [message];
+  };
 }
 
-/** Validates a subdomain by the `k8s-long-name-caseless` rule of declarative validation. */
-export function isLongNameCaseless(value: string): string[] {
-  const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxBytesMessage(MAX_SUBDOMAIN_BYTES)] : [];
-  const text =
-    "an RFC 1123 subdomain must consist of alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
-  if (!PATTERNS.subdomainCaseless.test(value)) result.push(regexError(text, SUBDOMAIN, "Example.com"));
-  return result;
+/** Adds patterns that a value must not match. */
+function forbidding(validate: NameValidator, rules: readonly (readonly [RegExp, string])[]): NameValidator {
+  return (value) => {
+    const messages = validate(value);
+    for (const [pattern, message] of rules) if (pattern.test(value)) messages.push(message);
+    return messages;
+  };
 }
 
-/** Validates a label by the `k8s-short-name` rule of declarative validation. */
-export const isShortName = (name: string): string[] =>
-  isDNS1123Label(name).map((text) =>
-    text === maxCharactersMessage(MAX_LABEL_BYTES) ? maxBytesMessage(MAX_LABEL_BYTES) : text,
-  );
-
+export const isDNS1123Label = validatorOf(FORMATS.label, maxCharactersMessage);
+export const isDNS1035Label = validatorOf(FORMATS.label1035, maxCharactersMessage);
+export const isDNS1123Subdomain = validatorOf(FORMATS.subdomain, maxCharactersMessage);
+export const isWildcardDNS1123Subdomain = validatorOf(FORMATS.wildcard, maxCharactersMessage);
 /** Validates a DNS search path, which is a subdomain that may contain underscores (RelaxedDNSSearchValidation). */
-export function isDNS1123SubdomainWithUnderscore(value: string): string[] {
-  const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxCharactersMessage(MAX_SUBDOMAIN_BYTES)] : [];
-  const text =
-    "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character";
-  if (!PATTERNS.subdomainUnderscore.test(value)) result.push(regexError(text, SUBDOMAIN_UNDERSCORE, "example.com"));
-  return result;
-}
+export const isDNS1123SubdomainWithUnderscore = validatorOf(FORMATS.subdomainUnderscore, maxCharactersMessage);
+/** Validates a label by the `k8s-short-name` rule of declarative validation. */
+export const isShortName = validatorOf(FORMATS.label, maxBytesMessage);
+/** Validates a subdomain by the `k8s-long-name` rule of declarative validation (validate/content). */
+export const isLongName = validatorOf(FORMATS.subdomain, maxBytesMessage);
+/** Validates a subdomain by the `k8s-long-name-caseless` rule of declarative validation. */
+export const isLongNameCaseless = validatorOf(FORMATS.subdomainCaseless, maxBytesMessage);
+export const isValidLabelValue = validatorOf(FORMATS.labelValue, maxBytesMessage);
+const isUnprefixedName = validatorOf(FORMATS.qualified, maxBytesMessage);
 
-export function isDNS1035Label(value: string): string[] {
-  const result = byteLength(value) > MAX_LABEL_BYTES ? [maxCharactersMessage(MAX_LABEL_BYTES)] : [];
-  const text =
-    "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character";
-  if (!PATTERNS.label1035.test(value)) result.push(regexError(text, LABEL_1035, "my-name", "abc-123"));
-  return result;
-}
-
-export function isWildcardDNS1123Subdomain(value: string): string[] {
-  const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxCharactersMessage(MAX_SUBDOMAIN_BYTES)] : [];
-  const text =
-    "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character";
-  if (!PATTERNS.wildcard.test(value)) result.push(regexError(text, WILDCARD_SUBDOMAIN, "*.example.com"));
-  return result;
-}
-
-const QUALIFIED_TEXT = regexError(
-  "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character",
-  QUALIFIED,
-  "MyName",
-  "my.name",
-  "123-abc",
-);
-
-function qualifiedPrefixErrors(prefix: string): string[] {
-  // Upstream uses validate/content here, whose length message says "bytes" rather than "characters".
-  const messages = prefix === "" ? [MUST_BE_NON_EMPTY] : isLongName(prefix);
-  return messages.map((message) => `prefix part ${message}`);
-}
+const prefixPartErrors: NameValidator = (prefix) =>
+  (prefix === "" ? [MUST_BE_NON_EMPTY] : isLongName(prefix)).map((message) => `prefix part ${message}`);
+const namePartErrors: NameValidator = (name) =>
+  (name === "" ? [MUST_BE_NON_EMPTY, FORMATS.qualified.mismatch] : isUnprefixedName(name)).map(
+    (message) => `name part ${message}`,
+  );
 
 /** Validates a `[prefix/]name`, as used for label keys, lowercased annotation keys, finalizers and resource names. */
 export function isQualifiedName(value: string): string[] {
-  // A fast path for valid names without a prefix. It matters because one object can contain a hundred thousand names.
-  if (value.length <= MAX_LABEL_BYTES && PATTERNS.qualified.test(value)) return [];
-  const parts = value.split("/");
-  if (parts.length > 2)
-    return [
-      `a valid label key ${QUALIFIED_TEXT} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
-    ];
-
-  const result = parts.length === 2 ? qualifiedPrefixErrors(parts[0]) : [];
-  const name = parts[parts.length - 1];
-  if (name === "") result.push(`name part ${MUST_BE_NON_EMPTY}`);
-  else if (byteLength(name) > MAX_LABEL_BYTES) result.push(`name part ${maxBytesMessage(MAX_LABEL_BYTES)}`);
-  if (!PATTERNS.qualified.test(name)) result.push(`name part ${QUALIFIED_TEXT}`);
-  return result;
-}
-
-export function isValidLabelValue(value: string): string[] {
-  if (value.length <= MAX_LABEL_BYTES && PATTERNS.labelValue.test(value)) return [];
-  const result = byteLength(value) > MAX_LABEL_BYTES ? [maxBytesMessage(MAX_LABEL_BYTES)] : [];
-  const text =
-    "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character";
-  if (!PATTERNS.labelValue.test(value)) result.push(regexError(text, LABEL_VALUE, "MyValue", "my_value", "12345"));
-  return result;
+  const slash = value.indexOf("/");
+  if (slash < 0) return namePartErrors(value);
+  const name = value.slice(slash + 1);
+  if (!name.includes("/")) return [...prefixPartErrors(value.slice(0, slash)), ...namePartErrors(name)];
+  return [
+    `a valid label key ${FORMATS.qualified.mismatch} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
+  ];
 }
 
 export function isCIdentifier(value: string): string[] {
@@ -185,16 +211,11 @@ export const isValidPortNum = (n: number): string[] => isInRange(n, 1, 65535);
 export const isValidUserID = (n: number): string[] => isInRange(n, 0, 2147483647);
 export const isValidGroupID = isValidUserID;
 
-export function isValidPortName(value: string): string[] {
-  const result: string[] = [];
-  if (byteLength(value) > MAX_PORT_NAME_BYTES) result.push(maxCharactersMessage(MAX_PORT_NAME_BYTES));
-  if (!/^[-a-z0-9]+$/.test(value))
-    result.push("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
-  if (!/[a-z]/.test(value)) result.push("must contain at least one letter (a-z)");
-  if (value.includes("--")) result.push("must not contain consecutive hyphens");
-  if (value.startsWith("-") || value.endsWith("-")) result.push("must not begin or end with a hyphen");
-  return result;
-}
+export const isValidPortName = forbidding(validatorOf(FORMATS.portName, maxCharactersMessage), [
+  [/^[^a-z]*$/, "must contain at least one letter (a-z)"],
+  [/--/, "must not contain consecutive hyphens"],
+  [/^-|-$/, "must not begin or end with a hyphen"],
+]);
 
 export const isValidPercent = (value: string): string[] =>
   PATTERNS.percent.test(value)
@@ -205,12 +226,6 @@ export const isHTTPHeaderName = (value: string): string[] =>
   PATTERNS.httpHeader.test(value)
     ? []
     : [regexError("a valid HTTP header must consist of alphanumeric characters or '-'", HTTP_HEADER, "X-Header-Name")];
-
-function dotErrors(value: string): string[] {
-  if (value === ".") return ["must not be '.'"];
-  if (value === "..") return ["must not be '..'"];
-  return value.startsWith("..") ? ["must not start with '..'"] : [];
-}
 
 /**
  * Validates an environment variable name, which may contain any printable ASCII except "="
@@ -223,65 +238,64 @@ export function isRelaxedEnvVarName(value: string): string[] {
     : ["a valid environment variable name must consist only of printable ASCII characters other than '='"];
 }
 
-export function isConfigMapKey(value: string): string[] {
-  // A fast path for valid keys.
-  if (value.length <= MAX_SUBDOMAIN_BYTES && value[0] !== "." && PATTERNS.configMapKey.test(value)) return [];
-  const result: string[] = [];
-  if (byteLength(value) > MAX_SUBDOMAIN_BYTES) result.push(maxCharactersMessage(MAX_SUBDOMAIN_BYTES));
-  const text = "a valid config key must consist of alphanumeric characters, '-', '_' or '.'";
-  if (!PATTERNS.configMapKey.test(value))
-    result.push(regexError(text, CONFIG_MAP_KEY, "key.name", "KEY_NAME", "key-name"));
-  return [...result, ...dotErrors(value)];
+export const isConfigMapKey = forbidding(validatorOf(FORMATS.configMapKey, maxCharactersMessage), [
+  [/^\.$/, "must not be '.'"],
+  [/^\.\.$/, "must not be '..'"],
+  [/^\.\../s, "must not start with '..'"],
+]);
+
+/** A value and its error messages, of which there may be none. */
+type NameFinding = readonly [value: string, messages: readonly string[]];
+
+function firstInvalid(field: string, findings: readonly NameFinding[]): FieldError[] {
+  const found = findings.find(([, messages]) => messages.length > 0);
+  return found ? [invalid(field, found[0], found[1].join(","))] : [];
+}
+
+const SEGMENT_COUNTS = { two: 2, three: 3 } as const;
+
+function domainFindings(domain: string, minimum: keyof typeof SEGMENT_COUNTS): NameFinding[] {
+  const isShort = domain.split(".").length < SEGMENT_COUNTS[minimum];
+  return [
+    [domain, isDNS1123Subdomain(domain)],
+    [domain, isShort ? [`should be a domain with at least ${minimum} segments separated by dots`] : []],
+  ];
 }
 
 export function isFullyQualifiedName(field: string, value: string): FieldError[] {
-  if (value === "") return [required(field)];
-  const errs = isDNS1123Subdomain(value);
-  if (errs.length > 0) return [invalid(field, value, errs.join(","))];
-  return value.split(".").length < 3
-    ? [invalid(field, value, "should be a domain with at least three segments separated by dots")]
-    : [];
+  return value === "" ? [required(field)] : firstInvalid(field, domainFindings(value, "three"));
 }
 
 export function isFullyQualifiedDomainName(field: string, value: string): FieldError[] {
   if (value === "") return [required(field)];
-  const domain = value.endsWith(".") ? value.slice(0, -1) : value;
-  const errs = isDNS1123Subdomain(domain);
-  if (errs.length > 0) return [invalid(field, domain, errs.join(","))];
-  const labels = domain.split(".");
-  if (labels.length < 2)
-    return [invalid(field, domain, "should be a domain with at least two segments separated by dots")];
-  for (const label of labels) {
-    const messages = isDNS1123Label(label);
-    if (messages.length > 0) return [invalid(field, label, messages.join(","))];
-  }
-  return [];
+  const domain = value.replace(/\.$/, "");
+  // Labels matter only in a valid subdomain, which has fewer of them than bytes.
+  const labels = domain.split(".", MAX_SUBDOMAIN_BYTES).map((label): NameFinding => [label, isDNS1123Label(label)]);
+  return firstInvalid(field, [...domainFindings(domain, "two"), ...labels]);
 }
 
 export function isDomainPrefixedPath(field: string, value: string): FieldError[] {
   if (value === "") return [required(field)];
-  const slash = value.indexOf("/");
-  const host = slash < 0 ? value : value.slice(0, slash);
-  const path = slash < 0 ? "" : value.slice(slash + 1);
-  if (host === "" || path === "")
-    return [invalid(field, value, 'must be a domain-prefixed path (such as "acme.io/foo")')];
-  const errors = isDNS1123Subdomain(host).map((text) => invalid(field, host, text));
-  if (!PATTERNS.httpPath.test(path)) errors.push(invalid(field, path, regexError("Invalid path", HTTP_PATH)));
-  return errors;
+  const [, host, path] = /^([^/]+)\/(.+)$/s.exec(value) ?? [];
+  if (!host) return [invalid(field, value, 'must be a domain-prefixed path (such as "acme.io/foo")')];
+  const findings: NameFinding[] = [
+    [host, isDNS1123Subdomain(host)],
+    [path, PATTERNS.httpPath.test(path) ? [] : [regexError("Invalid path", HTTP_PATH)]],
+  ];
+  return findings.flatMap(([part, messages]) => messages.map((message) => invalid(field, part, message)));
 }
 
 /** Validates an object's name and returns error messages. `prefix` is true for a generateName. */
 export type NameRule = (name: string, prefix: boolean) => string[];
 
-// Replaces the trailing dash of a generateName with "a" before validation. As upstream, it also drops the character
-// before the dash.
-const maskTrailingDash = (name: string): string =>
-  name.length > 1 && name.endsWith("-") ? `${name.slice(0, -2)}a` : name;
+/** A prefix may end in a dash. As upstream, the character before that dash goes unchecked too. */
+function nameRuleOf(validate: NameValidator): NameRule {
+  return (name, prefix) => validate(prefix ? name.replace(/.-$/s, "a") : name);
+}
 
-export const nameIsDNSSubdomain: NameRule = (name, prefix) =>
-  isDNS1123Subdomain(prefix ? maskTrailingDash(name) : name);
-export const nameIsDNSLabel: NameRule = (name, prefix) => isDNS1123Label(prefix ? maskTrailingDash(name) : name);
-export const nameIsDNS1035Label: NameRule = (name, prefix) => isDNS1035Label(prefix ? maskTrailingDash(name) : name);
+export const nameIsDNSSubdomain = nameRuleOf(isDNS1123Subdomain);
+export const nameIsDNSLabel = nameRuleOf(isDNS1123Label);
+export const nameIsDNS1035Label = nameRuleOf(isDNS1035Label);
 
 /** Requires a name to be a valid URL path segment. Used for RBAC objects and for names in request paths. */
 export const nameIsPathSegment: NameRule = (name, prefix) => {
