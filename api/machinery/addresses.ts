@@ -1,170 +1,138 @@
 /** Addresses and prefixes as Go's net/netip reads them, with its errors. Source: net/netip ParseAddr, ParsePrefix. */
 import { quote } from "./field.js";
 
-/** An address parse error. It does not extend `Error`, because capturing a stack trace costs more than parsing. */
-class BadAddress {
-  constructor(readonly message: string) {}
-}
-
 /** 4 or 16 bytes. */
 export type AddressBytes = readonly number[];
 
 /** An address with its zone, or the error. */
 type ParsedAddress = { readonly bytes: AddressBytes; readonly zone: string } | { readonly error: string };
 
-const DIGIT_0 = 0x30;
 const IPV4_BYTES = 4;
 const IPV6_BYTES = 16;
 /** Where an IPv4 address starts inside an IPv6 address. */
 const EMBEDDED_IPV4_OFFSET = IPV6_BYTES - IPV4_BYTES;
 
-const addressError = (message: string, at = ""): BadAddress =>
-  new BadAddress(at === "" ? message : `${message} (at ${quote(at)})`);
+const IPV6_GROUPS = 8;
+const MAX_IPV6_LENGTH = "ffff:ffff:ffff:ffff:ffff:ffff:255.255.255.255".length;
 
-function appendOctetDigit(octet: number | undefined, digit: number): number {
-  if (octet === 0) throw addressError("IPv4 field has octet with leading zero");
-  const extended = (octet ?? 0) * 10 + digit;
-  if (extended > 255) throw addressError("IPv4 field has value >255");
-  return extended;
+const OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
+const IPV4 = new RegExp(`^${OCTET}\\.${OCTET}\\.${OCTET}\\.${OCTET}$`);
+const HEX_GROUP = /^[\da-f]{1,4}$/i;
+const STARTS_AS_IPV6 = /^[^.:%]*:/;
+
+function ipv4Bytes(text: string): number[] | undefined {
+  const match = IPV4.exec(text);
+  return match ? [Number(match[1]), Number(match[2]), Number(match[3]), Number(match[4])] : undefined;
 }
 
-function parseIPv4(text: string): number[] {
+/** Reads the groups on one side of `::`, or all groups if there is no `::`. */
+function groupBytes(text: string): number[] | undefined {
   const bytes: number[] = [];
-  let octet: number | undefined;
-  // Scan character codes for speed, because every Service endpoint is parsed repeatedly.
-  for (let i = 0; i < text.length; i++) {
-    const digit = text.charCodeAt(i) - DIGIT_0;
-    if (digit >= 0 && digit <= 9) {
-      octet = appendOctetDigit(octet, digit);
-      continue;
-    }
-    if (text[i] !== ".") throw addressError("unexpected character", text.slice(i));
-    if (octet === undefined || i === text.length - 1)
-      throw addressError("IPv4 field must have at least one digit", text.slice(i));
-    if (bytes.length === 3) throw addressError("IPv4 address too long");
-    bytes.push(octet);
-    octet = undefined;
+  if (text === "") return bytes;
+  for (const group of text.split(":")) {
+    const word = Number.parseInt(group, 16);
+    const more = HEX_GROUP.test(group) ? [word >> 8, word & 0xff] : ipv4Bytes(group);
+    if (!more) return undefined;
+    bytes.push(...more);
   }
-  if (octet === undefined || bytes.length < 3) throw addressError("IPv4 address too short");
-  bytes.push(octet);
   return bytes;
 }
 
-/** Returns the hexadecimal digits of the IPv6 group at the start of `rest`. */
-function readGroupDigits(rest: string): string {
-  const digits = /^[0-9a-fA-F]*/.exec(rest.slice(0, 5))?.[0] ?? "";
-  if (digits.length > 4) throw addressError("each group must have 4 or less digits", rest);
-  if (digits === "") throw addressError("each colon-separated field must have at least one digit", rest);
-  return digits;
+function ipv6Bytes(text: string): AddressBytes | undefined {
+  // Only the last group may be an IPv4 address.
+  if (text.length > MAX_IPV6_LENGTH || /\..*:/.test(text)) return undefined;
+  const sides = text.split("::").map(groupBytes);
+  const [head, tail] = sides;
+  if (sides.length === 1) return head?.length === IPV6_BYTES ? head : undefined;
+  if (sides.length > 2 || !head || !tail) return undefined;
+  const zeros = IPV6_BYTES - head.length - tail.length;
+  return zeros > 0 ? head.concat(new Array(zeros).fill(0), tail) : undefined;
 }
 
-/** Parses the IPv4 address that ends an IPv6 address, of which `byteCount` bytes have been read. */
-function parseEmbeddedIPv4(rest: string, byteCount: number, hasGap: boolean): number[] {
-  if (!hasGap && byteCount !== EMBEDDED_IPV4_OFFSET)
-    throw addressError("embedded IPv4 address must replace the final 2 fields of the address", rest);
-  if (byteCount > EMBEDDED_IPV4_OFFSET)
-    throw addressError("too many hex fields to fit an embedded IPv4 at the end of the address", rest);
-  return parseIPv4(rest);
+const at = (reason: string, rest: string): string => `${reason} (at ${quote(rest)})`;
+
+/** The leftmost fault is reported, and at one position the first row. */
+const IPV4_FAULTS: readonly { readonly pattern: RegExp; readonly reason: string; readonly showsRest?: true }[] = [
+  { pattern: /\b0\d/, reason: "IPv4 field has octet with leading zero" },
+  { pattern: /25[6-9]|2[6-9]\d|[3-9]\d\d|\d{4}/, reason: "IPv4 field has value >255" },
+  { pattern: /[^\d.]/, reason: "unexpected character", showsRest: true },
+  { pattern: /(?<!\d)\.|\.$/, reason: "IPv4 field must have at least one digit", showsRest: true },
+  { pattern: /(?<=(?:\.\d{1,3}){3})\./, reason: "IPv4 address too long" },
+  { pattern: /$/, reason: "IPv4 address too short" },
+];
+const ANY_IPV4_FAULT = new RegExp(IPV4_FAULTS.map(({ pattern }) => `(${pattern.source})`).join("|"));
+
+function explainIPv4(text: string): string {
+  const match = ANY_IPV4_FAULT.exec(text) as RegExpExecArray;
+  const { reason, showsRest } = IPV4_FAULTS[match.slice(1).findIndex((group) => group !== undefined)];
+  return showsRest ? at(reason, text.slice(match.index)) : reason;
 }
 
-/** Skips the colon after a group, unless the address ends there. */
-function skipColon(rest: string): string {
-  if (rest === "") return rest;
-  if (rest[0] !== ":") throw addressError("unexpected character, want colon", rest);
-  if (rest.length === 1) throw addressError("colon must be followed by more characters", rest);
-  return rest.slice(1);
+/** Judges the text that follows `groups` well-formed groups and their colons. */
+function lastGroupFault(rest: string, groups: number, hasGap: boolean): string | undefined {
+  const digits = rest.search(/[^\da-f]|$/i);
+  const isIPv4 = rest[digits] === ".";
+  const faults: [applies: boolean, reason: string][] = [
+    [groups === IPV6_GROUPS, "trailing garbage after address"],
+    [digits > 4, "each group must have 4 or less digits"],
+    [digits === 0, "each colon-separated field must have at least one digit"],
+    [isIPv4 && !hasGap && groups !== 6, "embedded IPv4 address must replace the final 2 fields of the address"],
+    [isIPv4 && groups === 7, "too many hex fields to fit an embedded IPv4 at the end of the address"],
+  ];
+  const fault = faults.find(([applies]) => applies);
+  if (fault) return at(fault[1], rest);
+  if (isIPv4) return IPV4.test(rest) ? undefined : explainIPv4(rest);
+  return digits < rest.length ? at("unexpected character, want colon", rest.slice(digits)) : undefined;
 }
 
-/** Completes an IPv6 address with the zeros that `::` stands for. */
-function fillGap(bytes: number[], gapOffset: number | undefined): number[] {
-  const missingCount = IPV6_BYTES - bytes.length;
-  if (gapOffset === undefined) {
-    if (missingCount > 0) throw addressError("address string too short");
-    return bytes;
-  }
-  if (missingCount === 0) throw addressError("the :: must expand to at least one field of zeros");
-  return bytes.toSpliced(gapOffset, 0, ...new Array<number>(missingCount).fill(0));
+function explainIPv6(text: string): string {
+  const [, head, rest] = /^((?:::)?(?:[\da-f]{1,4}::?){0,8})(.*)/is.exec(text) as RegExpExecArray;
+  const [gap, secondGap] = head.matchAll(/::/g);
+  if (secondGap) return at("multiple :: in address", text.slice(secondGap.index + 1));
+  if (rest === "" && !head.endsWith("::")) return at("colon must be followed by more characters", ":");
+  const groups = head.match(/[^:]+/g)?.length ?? 0;
+  const fault = rest === "" ? undefined : lastGroupFault(rest, groups, gap !== undefined);
+  // If every part is well formed, their number must be wrong.
+  return fault ?? (gap ? "the :: must expand to at least one field of zeros" : "address string too short");
 }
 
-function parseIPv6(text: string): number[] {
-  let rest = text;
-  const bytes: number[] = [];
-  /** The byte offset of `::`, if there is one. */
-  let gapOffset: number | undefined;
-  if (rest.startsWith("::")) {
-    gapOffset = 0;
-    rest = rest.slice(2);
-  }
-
-  while (rest !== "" && bytes.length < IPV6_BYTES) {
-    const digits = readGroupDigits(rest);
-    if (rest[digits.length] === ".") {
-      bytes.push(...parseEmbeddedIPv4(rest, bytes.length, gapOffset !== undefined));
-      return fillGap(bytes, gapOffset);
-    }
-    const group = Number.parseInt(digits, 16);
-    bytes.push(group >> 8, group & 255);
-
-    rest = skipColon(rest.slice(digits.length));
-    if (rest.startsWith(":")) {
-      if (gapOffset !== undefined) throw addressError("multiple :: in address", rest);
-      gapOffset = bytes.length;
-      rest = rest.slice(1);
-    }
-  }
-  if (rest !== "") throw addressError("trailing garbage after address", rest);
-  return fillGap(bytes, gapOffset);
+/** Says what is wrong with a text that is known not to be an address. */
+function explain(text: string): string {
+  if (STARTS_AS_IPV6.test(text)) return explainIPv6(text);
+  if (/^[^.%]*\./.test(text)) return explainIPv4(text);
+  return text.includes("%") ? "missing IPv6 address" : "unable to parse IP";
 }
 
 export function parseAddress(text: string): ParsedAddress {
-  try {
-    const firstSeparator = /[.:%]/.exec(text)?.[0];
-    if (firstSeparator === undefined) throw addressError("unable to parse IP");
-    if (firstSeparator === ".") return { bytes: parseIPv4(text), zone: "" };
-    if (firstSeparator === "%") throw addressError("missing IPv6 address");
-    const zoneSeparator = text.indexOf("%");
-    if (zoneSeparator === text.length - 1) throw addressError("zone must be a non-empty string");
-    return {
-      bytes: parseIPv6(zoneSeparator < 0 ? text : text.slice(0, zoneSeparator)),
-      zone: zoneSeparator < 0 ? "" : text.slice(zoneSeparator + 1),
-    };
-  } catch (error) {
-    if (error instanceof BadAddress) return { error: `ParseAddr(${quote(text)}): ${error.message}` };
-    throw error;
-  }
+  const zoneStart = STARTS_AS_IPV6.test(text) ? text.indexOf("%") : -1;
+  const address = zoneStart < 0 ? text : text.slice(0, zoneStart);
+  const zone = text.slice(address.length + 1);
+  const hasEmptyZone = zoneStart >= 0 && zone === "";
+  const bytes = tryParseAddress(address);
+  if (bytes && !hasEmptyZone) return { bytes, zone };
+  return { error: `ParseAddr(${quote(text)}): ${hasEmptyZone ? "zone must be a non-empty string" : explain(address)}` };
 }
 
 /** Parses an address without a zone, for callers that need no error message. */
 export function tryParseAddress(text: string): AddressBytes | undefined {
-  try {
-    if (text.includes(":")) return parseIPv6(text);
-    // Many callers pass host names, so reject those without the cost of throwing.
-    return /^\d+\.\d+\.\d+\.\d+$/.test(text) ? parseIPv4(text) : undefined;
-  } catch (error) {
-    if (error instanceof BadAddress) return undefined;
-    throw error;
-  }
+  return text.includes(":") ? ipv6Bytes(text) : ipv4Bytes(text);
 }
 
 /** Parses an address with a prefix length, or returns an error. */
 export function parsePrefix(
   text: string,
 ): { readonly bytes: AddressBytes; readonly prefixLength: number } | { readonly error: string } {
-  const failure = (reason: string): { readonly error: string } => ({
-    error: `netip.ParsePrefix(${quote(text)}): ${reason}`,
-  });
-  const slash = text.lastIndexOf("/");
-  if (slash < 0) return failure("no '/'");
-  const address = parseAddress(text.slice(0, slash));
-  if ("error" in address) return failure(address.error);
-  if (address.zone !== "") return failure("IPv6 zones cannot be present in a prefix");
-
-  const length = text.slice(slash + 1);
-  // The length must be a decimal number of at most 18 digits, without leading zeros.
-  if (!/^(?:\d|[1-9]\d{1,17})$/.test(length)) return failure(`bad bits after slash: ${quote(length)}`);
-  return Number(length) > address.bytes.length * 8
-    ? failure("prefix length out of range")
-    : { bytes: address.bytes, prefixLength: Number(length) };
+  const failure = (reason: string): { error: string } => ({ error: `netip.ParsePrefix(${quote(text)}): ${reason}` });
+  const [, address, length] = /^(.*)\/(.*)$/s.exec(text) ?? [];
+  if (address === undefined) return failure("no '/'");
+  const bytes = tryParseAddress(address);
+  if (!bytes) {
+    const zoned = parseAddress(address);
+    return failure("error" in zoned ? zoned.error : "IPv6 zones cannot be present in a prefix");
+  }
+  if (!/^(?:0|[1-9]\d{0,17})$/.test(length)) return failure(`bad bits after slash: ${quote(length)}`);
+  const prefixLength = Number(length);
+  return prefixLength <= 8 * bytes.length ? { bytes, prefixLength } : failure("prefix length out of range");
 }
 
 /** Whether the address is an IPv4-mapped IPv6 address: ten zero bytes, two 0xff bytes and the IPv4 address. */

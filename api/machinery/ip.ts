@@ -3,6 +3,7 @@
  * k8s.io/utils/net keeps it for old fields. Strict parsing follows Go's netip. Sources: apimachinery
  * pkg/util/validation/ip.go, k8s.io/utils/net.
  */
+
 import { isIPv4Mapped, tryParseAddress } from "./addresses.js";
 import { type FieldError, invalid, quote } from "./field.js";
 import { contains } from "./lists.js";
@@ -117,12 +118,59 @@ export function cidrContains(cidr: ParsedCIDR, ip: ParsedIP): boolean {
 export const isIPv4String = (s: string): boolean => parseIPSloppy(s)?.is4 === true;
 export const isIPv6String = (s: string): boolean => parseIPSloppy(s)?.is4 === false;
 
-function strictIPErrors(value: string): string[] {
-  const ip = parseIPSloppy(value);
-  if (!ip) return ["must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"];
-  if (ip.hasLeadingZeros) return ["must not have leading 0s"];
-  return ip.is4In6 ? ["must not be an IPv4-mapped IPv6 address"] : [];
+/** The rules for writing an IP address or a CIDR. */
+interface AddressNotation<T> {
+  readonly parse: (text: string) => T | undefined;
+  readonly format: (parsed: T) => string;
+  readonly syntaxError: string;
+  /** The spellings that programs disagree about, in the order of their errors. */
+  readonly ambiguities: readonly (readonly [applies: (parsed: T) => boolean, error: string])[];
 }
+
+const IP_NOTATION: AddressNotation<ParsedIP> = {
+  parse: parseIPSloppy,
+  format: ipText,
+  syntaxError: "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)",
+  ambiguities: [
+    [(ip) => ip.hasLeadingZeros, "must not have leading 0s"],
+    [(ip) => ip.is4In6, "must not be an IPv4-mapped IPv6 address"],
+  ],
+};
+
+const CIDR_NOTATION: AddressNotation<ParsedCIDR> = {
+  parse: parseCIDRSloppy,
+  format: cidrText,
+  syntaxError: "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)",
+  ambiguities: [
+    [(cidr) => cidr.leadingZeros, "must not have leading 0s in IP or prefix length"],
+    [(cidr) => cidr.ip.is4In6, "must not have an IPv4-mapped IPv6 address"],
+    [hasHostBits, "must not have bits set beyond the prefix length"],
+  ],
+};
+
+/** Returns the first error, if any. Each demand includes those before it. */
+function notationErrors<T>(
+  notation: AddressNotation<T>,
+  value: string,
+  demand: "parsable" | "unambiguous" | "canonical",
+): string[] {
+  const parsed = notation.parse(value);
+  if (!parsed) return [notation.syntaxError];
+  if (demand === "parsable") return [];
+  const ambiguity = notation.ambiguities.find(([applies]) => applies(parsed));
+  if (ambiguity) return [ambiguity[1]];
+  if (demand === "unambiguous") return [];
+  const canonical = notation.format(parsed);
+  return value === canonical ? [] : [`must be in canonical form (${quote(canonical)})`];
+}
+
+const legacyErrors = <T>(
+  notation: AddressNotation<T>,
+  value: string,
+  strict: boolean,
+  storedValues: readonly string[],
+): string[] =>
+  contains(storedValues, value) ? [] : notationErrors(notation, value, strict ? "unambiguous" : "parsable");
 
 /**
  * Validates an IP in a legacy field. `strict` (StrictIPCIDRValidation) also rejects leading zeros and IPv4-mapped
@@ -134,19 +182,12 @@ export function isValidIPForLegacyField(
   strict: boolean,
   storedValues: readonly string[] = [],
 ): FieldError[] {
-  if (contains(storedValues, value)) return [];
-  if (strict) return strictIPErrors(value).map((text) => invalid(field, value, text));
-  return parseIPSloppy(value)
-    ? []
-    : [invalid(field, value, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")];
+  return legacyErrors(IP_NOTATION, value, strict, storedValues).map((text) => invalid(field, value, text));
 }
 
 /** Returns error messages unless an address is valid and canonical. */
 export function canonicalIPErrors(value: string): string[] {
-  const result = strictIPErrors(value);
-  if (result.length > 0) return result;
-  const canonical = ipText(parseIPSloppy(value) as ParsedIP);
-  return value === canonical ? [] : [`must be in canonical form (${quote(canonical)})`];
+  return notationErrors(IP_NOTATION, value, "canonical");
 }
 
 /** Checks that an IP address is valid and canonical. */
@@ -159,51 +200,34 @@ export function isValidCIDRForLegacyField(
   strict: boolean,
   storedValues: readonly string[] = [],
 ): FieldError[] {
-  if (contains(storedValues, value)) return [];
-  const cidr = parseCIDRSloppy(value);
-  if (!cidr) return [invalid(field, value, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")];
-  if (!strict) return [];
-  if (cidr.leadingZeros) return [invalid(field, value, "must not have leading 0s in IP or prefix length")];
-  if (cidr.ip.is4In6) return [invalid(field, value, "must not have an IPv4-mapped IPv6 address")];
-  return hasHostBits(cidr) ? [invalid(field, value, "must not have bits set beyond the prefix length")] : [];
+  return legacyErrors(CIDR_NOTATION, value, strict, storedValues).map((text) => invalid(field, value, text));
 }
 
 /** Checks that a CIDR is valid and canonical. */
 export function isValidCIDR(field: string, value: string): FieldError[] {
-  const errors = isValidCIDRForLegacyField(field, value, true);
-  if (errors.length > 0) return errors;
-  const canonical = cidrText(parseCIDRSloppy(value) as ParsedCIDR);
-  return value === canonical ? [] : [invalid(field, value, `must be in canonical form (${quote(canonical)})`)];
+  return notationErrors(CIDR_NOTATION, value, "canonical").map((text) => invalid(field, value, text));
 }
 
 /** Warns about a valid but unusual notation; [] for invalid addresses. */
 export function warningsForIP(field: string, value: string): string[] {
   const ip = parseIPSloppy(value);
-  if (!ip) return [];
-  if (ip.hasLeadingZeros || ip.is4In6)
-    return [`${field}: non-standard IP address ${quote(value)} is invalid: use ${quote(ipText(ip))}`];
-  const canonical = ipText(ip);
-  if (!ip.is4 && canonical !== value)
-    return [`${field}: IPv6 address ${quote(value)} should be in RFC 5952 canonical format (${quote(canonical)})`];
-  return [];
+  if (!ip || value === ipText(ip)) return [];
+  const [given, canonical] = [value, ipText(ip)].map(quote);
+  return ip.hasLeadingZeros || ip.is4In6
+    ? [`${field}: non-standard IP address ${given} is invalid: use ${canonical}`]
+    : [`${field}: IPv6 address ${given} should be in RFC 5952 canonical format (${canonical})`];
 }
 
 export function warningsForCIDR(field: string, value: string): string[] {
   const cidr = parseCIDRSloppy(value);
-  if (!cidr) return [];
-  const result: string[] = [];
-  if (hasHostBits(cidr)) {
-    const singleAddressCidr = `${ipText(cidr.ip)}/${cidr.addressBits}`;
-    result.push(
-      `${field}: CIDR value ${quote(value)} is ambiguous in this context (should be ${quote(cidrText(cidr))} or ${quote(singleAddressCidr)}?)`,
-    );
-  }
-  if (cidr.leadingZeros || cidr.ip.is4In6)
-    result.push(`${field}: non-standard CIDR value ${quote(value)} is invalid: use ${quote(cidrText(cidr))}`);
-  const canonical = cidrText(cidr);
-  if (result.length === 0 && cidr.addressBits === 128 && canonical !== value)
-    result.push(
-      `${field}: IPv6 CIDR value ${quote(value)} should be in RFC 5952 canonical format (${quote(canonical)})`,
-    );
-  return result;
+  if (!cidr || value === cidrText(cidr)) return [];
+  const [given, canonical, host] = [value, cidrText(cidr), `${ipText(cidr.ip)}/${cidr.addressBits}`].map(quote);
+  const isAmbiguous = hasHostBits(cidr);
+  const isNonStandard = cidr.leadingZeros || cidr.ip.is4In6;
+  const warnings: [applies: boolean, text: string][] = [
+    [isAmbiguous, `CIDR value ${given} is ambiguous in this context (should be ${canonical} or ${host}?)`],
+    [isNonStandard, `non-standard CIDR value ${given} is invalid: use ${canonical}`],
+    [!isAmbiguous && !isNonStandard, `IPv6 CIDR value ${given} should be in RFC 5952 canonical format (${canonical})`],
+  ];
+  return warnings.filter(([applies]) => applies).map(([, text]) => `${field}: ${text}`);
 }
