@@ -1,5 +1,4 @@
 /** URLs as Go parses them, with its errors. Source: net/url Parse. */
-
 import { parseAddress } from "./addresses.js";
 import { quote } from "./field.js";
 
@@ -15,143 +14,118 @@ export interface GoURL {
   readonly fragment: string;
 }
 
-/** A URL parse error. It does not extend `Error`, because capturing a stack trace costs more than parsing. */
-class BadURL {
-  constructor(readonly message: string) {}
-}
-
-/**
- * Matches a malformed percent escape. The host pattern also matches escaped ASCII and most symbols. Source: net/url
- * unescape.
- */
-const INVALID_ESCAPE = /%(?![0-9a-fA-F]{2})/;
-const INVALID_IN_HOST = /%(?![0-9a-fA-F]{2})|%(?!25)[0-7]|[^A-Za-z0-9\-._~!$&'()*+,;=:[\]<>"%\u0080-\uffff]/;
-
-/** Decodes the percent escapes in a URL component. Throws BadURL if an escape, or a character of a host, is invalid. */
-function decode(text: string, invalidPattern = INVALID_ESCAPE): string {
-  const invalidOffset = invalidPattern.exec(text)?.index;
-  if (invalidOffset !== undefined && text[invalidOffset] === "%")
-    throw new BadURL(`invalid URL escape ${quote(text.slice(invalidOffset, invalidOffset + 3))}`);
-  if (invalidOffset !== undefined) throw new BadURL(`invalid character ${quote(text[invalidOffset])} in host name`);
-  if (!text.includes("%")) return text;
-  // The capture group puts the hex digits of each escape at the odd indexes.
-  const parts = text.split(/%([0-9a-fA-F]{2})/);
-  return Buffer.concat(parts.map((part, i) => Buffer.from(part, i % 2 === 1 ? "hex" : "utf8"))).toString("utf8");
-}
-
-/** Throws BadURL unless `port` is empty, or a colon followed by digits. */
-function checkPort(port: string): void {
-  if (port !== "" && !/^:[0-9]*$/.test(port)) throw new BadURL(`invalid port ${quote(port)} after host`);
-}
-
-/** Parses a host of the form `[IPv6 address]`, with an optional port. */
-function parseBracketedHost(host: string): string {
-  const close = host.lastIndexOf("]");
-  if (close < 0) throw new BadURL("missing ']' in host");
-  checkPort(host.slice(close + 1));
-
-  const literal = host.slice(1, close);
-  // The text after an escaped percent sign is a zone, which may contain any escapes.
-  const zoneStart = literal.includes("%25") ? literal.indexOf("%25") : literal.length;
-  const address = decode(literal.slice(0, zoneStart), INVALID_IN_HOST) + decode(literal.slice(zoneStart));
-  const ip = parseAddress(address);
-  if ("error" in ip) throw new BadURL(`invalid host: ${ip.error}`);
-  if (ip.bytes.length === 4) throw new BadURL("invalid IP-literal");
-  return `[${address}]${host.slice(close + 1)}`;
-}
-
-function parseHost(scheme: string, host: string): string {
-  const open = host.lastIndexOf("[");
-  if (open > 0) throw new BadURL("invalid IP-literal");
-  if (open === 0) return parseBracketedHost(host);
-
-  // Schemes other than HTTP(S) may list several host:port pairs, so they use the last colon.
-  const colon = scheme === "http" || scheme === "https" ? host.indexOf(":") : host.lastIndexOf(":");
-  if (colon >= 0) checkPort(host.slice(colon));
-  return decode(host, INVALID_IN_HOST);
-}
-
-/** Splits off the scheme, which is empty if the text has none. */
-function splitScheme(text: string): [scheme: string, rest: string] {
-  if (text.startsWith(":")) throw new BadURL("missing protocol scheme");
-  const [scheme, rest] = cut(text, ":");
-  const hasScheme = rest !== undefined && /^[A-Za-z][A-Za-z0-9+.-]*$/.test(scheme);
-  return hasScheme ? [scheme.toLowerCase(), rest] : ["", text];
-}
-
-/** Splits a text at the first occurrence of a character. */
-function cut(text: string, separator: string): [before: string, after: string | undefined] {
-  const i = text.indexOf(separator);
-  return i < 0 ? [text, undefined] : [text.slice(0, i), text.slice(i + 1)];
-}
-
-/** Parses `user@host:port`, in which the user and the port are optional. */
-function parseAuthority(scheme: string, authority: string): Pick<GoURL, "host" | "user"> {
-  const atSign = authority.lastIndexOf("@");
-  if (atSign < 0) return { host: parseHost(scheme, authority), user: undefined };
-
-  const host = parseHost(scheme, authority.slice(atSign + 1));
-  const userInfo = authority.slice(0, atSign);
-  if (!/^[A-Za-z0-9\-._:~!$&'()*+,;=%@]*$/.test(userInfo)) throw new BadURL("net/url: invalid userinfo");
-  // Decode only to reject invalid escapes.
-  decode(userInfo);
-  return { host, user: userInfo };
-}
-
-/**
- * Whether the text after the scheme starts with an authority (user and host). Without a scheme, `//` instead belongs to
- * the path in two cases: in a request URI, and if a third slash follows.
- */
-function startsWithAuthority(rest: string, scheme: string, forRequest: boolean): boolean {
-  if (!rest.startsWith("//")) return false;
-  if (scheme) return true;
-  return !forRequest && !rest.startsWith("///");
-}
-
-function parse(text: string, { forRequest }: { forRequest: boolean }): GoURL {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern detects control characters
-  if (/[\x00-\x1f\x7f]/.test(text)) throw new BadURL("net/url: invalid control character in URL");
-  if (forRequest && text === "") throw new BadURL("empty url");
-
-  const [scheme, afterScheme] = splitScheme(text);
-  const [rest, query = ""] = cut(afterScheme, "?");
-  const url: GoURL = { scheme, host: "", user: undefined, path: "", rawPath: "", query, fragment: "" };
-  if (!rest.startsWith("/") && text !== "*") {
-    // An opaque URL, such as `mailto:user@host`, has no host or path.
-    if (scheme) return url;
-    if (forRequest) throw new BadURL("invalid URI for request");
-    if (rest.split("/")[0].includes(":")) throw new BadURL("first path segment in URL cannot contain colon");
-  }
-  if (!startsWithAuthority(rest, scheme, forRequest)) return { ...url, path: decode(rest), rawPath: rest };
-
-  const [authority, afterSlash] = cut(rest.slice("//".length), "/");
-  const rawPath = afterSlash === undefined ? "" : `/${afterSlash}`;
-  return { ...url, ...parseAuthority(scheme, authority), path: decode(rawPath), rawPath };
-}
-
 type GoURLOrError = GoURL | { readonly error: string };
 
-/** Runs `read`, and turns a BadURL that it throws into an error result that quotes the URL. */
-function withURLInErrors(text: string, read: () => GoURL): GoURLOrError {
-  try {
-    return read();
-  } catch (error) {
-    if (!(error instanceof BadURL)) throw error;
-    return { error: `parse ${quote(text)}: ${error.message}` };
-  }
+/** A URL without its fragment, split but neither checked nor decoded. */
+interface RawURLParts extends Omit<GoURL, "path" | "fragment"> {
+  readonly text: string;
+  readonly isRequest: boolean;
 }
+
+const SCHEME_BODY_QUERY = /^(?:([A-Za-z][A-Za-z0-9+.-]*):)?([^?]*)\??(.*)/s;
+const USER_HOST_PATH = /^\/\/(?:([^/]*)@)?([^/]*)(.*)/s;
+
+function splitURL(text: string, isRequest: boolean): RawURLParts {
+  const [, scheme = "", body, query] = SCHEME_BODY_QUERY.exec(text) as RegExpExecArray;
+  const allowsAuthority = scheme !== "" || !(isRequest || body.startsWith("///"));
+  const isOpaque = scheme !== "" && !body.startsWith("/");
+  const authority = allowsAuthority ? USER_HOST_PATH.exec(body) : null;
+  const [, user, host = "", path = body] = authority ?? [];
+  return { text, isRequest, scheme: scheme.toLowerCase(), user, host, rawPath: isOpaque ? "" : path, query };
+}
+
+/** Decodes well-formed escapes. */
+function percentDecode(text: string): string {
+  if (!text.includes("%")) return text;
+  // The capture group puts the hex digits of each escape at the odd indexes.
+  return Buffer.concat(
+    text.split(/%(..)/).map((part, i) => Buffer.from(part, i % 2 === 1 ? "hex" : "utf8")),
+  ).toString();
+}
+
+function decodeURL({ scheme, host, user, rawPath, query }: RawURLParts, fragment: string): GoURL {
+  return {
+    scheme,
+    host: percentDecode(host),
+    user,
+    path: percentDecode(rawPath),
+    rawPath,
+    query,
+    fragment: percentDecode(fragment),
+  };
+}
+
+const BAD_ESCAPE = /%(?![\da-fA-F]{2}).{0,2}/s;
+/** In a host, the only ASCII character that may be escaped is the percent sign. */
+const BAD_HOST_TEXT = /%(?!25|[89a-fA-F][\da-fA-F]).{0,2}|[^\w\-.~!$&'()*+,;=:[\]<>"%\x80-\uffff]/s;
+
+function escapeFault(component: string, forbidden = BAD_ESCAPE): string | undefined {
+  const found = forbidden.exec(component)?.[0];
+  if (found === undefined) return undefined;
+  return found.startsWith("%")
+    ? `invalid URL escape ${quote(found)}`
+    : `invalid character ${quote(found)} in host name`;
+}
+
+const isRelative = ({ scheme, text }: RawURLParts): boolean => scheme === "" && !text.startsWith("/") && text !== "*";
+
+/** The faults in a URL's outline, by priority. */
+const OUTLINE_FAULTS: readonly (readonly [applies: (url: RawURLParts) => boolean, reason: string])[] = [
+  [({ text }) => /[^ -~\x80-\uffff]/.test(text), "net/url: invalid control character in URL"],
+  [({ text, isRequest }) => isRequest && text === "", "empty url"],
+  [({ text }) => text.startsWith(":"), "missing protocol scheme"],
+  [(url) => isRelative(url) && url.isRequest, "invalid URI for request"],
+  [(url) => isRelative(url) && /^[^/]*:/.test(url.rawPath), "first path segment in URL cannot contain colon"],
+  [({ host }) => host.includes("[", 1), "invalid IP-literal"],
+  [({ host }) => host.startsWith("[") && !host.includes("]"), "missing ']' in host"],
+];
+
+function portFault({ scheme, host }: RawURLParts): string | undefined {
+  const colon = scheme === "http" || scheme === "https" ? host.indexOf(":") : host.lastIndexOf(":");
+  const start = host.startsWith("[") ? host.lastIndexOf("]") + 1 : colon;
+  const port = start < 0 ? "" : host.slice(start);
+  return /^(?::\d*)?$/.test(port) ? undefined : `invalid port ${quote(port)} after host`;
+}
+
+function ipv6Fault(text: string): string | undefined {
+  const address = parseAddress(text);
+  if ("error" in address) return `invalid host: ${address.error}`;
+  return address.bytes.length === 4 ? "invalid IP-literal" : undefined;
+}
+
+function hostFault({ host }: RawURLParts): string | undefined {
+  if (!host.startsWith("[")) return escapeFault(host, BAD_HOST_TEXT);
+  const literal = host.slice(1, host.lastIndexOf("]"));
+  const [withoutZone] = literal.split("%25", 1);
+  return escapeFault(withoutZone, BAD_HOST_TEXT) ?? escapeFault(literal) ?? ipv6Fault(percentDecode(literal));
+}
+
+const userFault = ({ user = "" }: RawURLParts): string | undefined =>
+  /[^\w\-.:~!$&'()*+,;=%@]/.test(user) ? "net/url: invalid userinfo" : escapeFault(user);
+
+const urlFault = (url: RawURLParts): string | undefined =>
+  OUTLINE_FAULTS.find(([applies]) => applies(url))?.[1] ??
+  portFault(url) ??
+  hostFault(url) ??
+  userFault(url) ??
+  escapeFault(url.rawPath);
+
+const failure = (text: string, reason: string | undefined): GoURLOrError | undefined =>
+  reason === undefined ? undefined : { error: `parse ${quote(text)}: ${reason}` };
 
 /** Parses a URL, or returns Go's error. */
 export function parseURL(text: string): GoURLOrError {
-  const [url, fragment = ""] = cut(text, "#");
-  const parsed = withURLInErrors(url, () => parse(url, { forRequest: false }));
-  if ("error" in parsed || fragment === "") return parsed;
-  return withURLInErrors(text, () => ({ ...parsed, fragment: decode(fragment) }));
+  const [reference] = text.split("#", 1);
+  const fragment = text.slice(reference.length + 1);
+  const parts = splitURL(reference, /* isRequest */ false);
+  return failure(reference, urlFault(parts)) ?? failure(text, escapeFault(fragment)) ?? decodeURL(parts, fragment);
 }
 
 /** Parses a request's URL, which must be absolute and has no fragment. Source: net/url ParseRequestURI. */
-export const parseRequestURI = (text: string): GoURLOrError =>
-  withURLInErrors(text, () => parse(text, { forRequest: true }));
+export const parseRequestURI = (text: string): GoURLOrError => {
+  const parts = splitURL(text, /* isRequest */ true);
+  return failure(text, urlFault(parts)) ?? decodeURL(parts, "");
+};
 
 /** Characters that a path may contain without escapes. */
 const PATH_CHARACTERS = "A-Za-z0-9\\-._~$&+,/:;=@";
