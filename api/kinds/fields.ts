@@ -21,55 +21,7 @@ export interface FieldSelector {
 /** A field selector that cannot be parsed; the message is upstream's. */
 export class FieldSelectorError extends Error {}
 
-/** Splits a selector at unescaped commas, keeping the escape sequences. */
-function splitTerms(text: string): string[] {
-  const result: string[] = [];
-  let start = 0;
-  let escaped = false;
-  for (let i = 0; i < text.length; i++) {
-    if (escaped) escaped = false;
-    else if (text[i] === "\\") escaped = true;
-    else if (text[i] === ",") {
-      result.push(text.slice(start, i));
-      start = i + 1;
-    }
-  }
-  result.push(text.slice(start));
-  return result;
-}
-
-function unescapeValue(text: string): string {
-  let result = "";
-  let escaped = false;
-  for (const char of text) {
-    if (escaped) {
-      if (char !== "\\" && char !== "," && char !== "=")
-        throw new FieldSelectorError(`invalid field selector: invalid escape sequence: \\${char}`);
-      result += char;
-      escaped = false;
-    } else if (char === "\\") {
-      escaped = true;
-    } else if (char === "," || char === "=") {
-      // The message shows the character's code point, as upstream's does (it formats the character with %v).
-      throw new FieldSelectorError(`invalid field selector: unescaped character in value: ${char.codePointAt(0)}`);
-    } else {
-      result += char;
-    }
-  }
-  if (escaped) throw new FieldSelectorError("invalid field selector: invalid escape sequence: \\");
-  return result;
-}
-
 const escapeValue = (s: string): string => s.replace(/[\\,=]/g, "\\$&");
-
-function parseTerm(selector: string, term: string): FieldTerm {
-  for (let i = 0; i < term.length; i++) {
-    // Try longer operators first, so that "==" is not parsed as "=".
-    const op = ["!=", "==", "="].find((candidate) => term.startsWith(candidate, i));
-    if (op) return { field: term.slice(0, i), value: unescapeValue(term.slice(i + op.length)), not: op === "!=" };
-  }
-  throw new FieldSelectorError(`invalid selector: '${selector}'; can't understand '${term}'`);
-}
 
 function createFieldSelector(terms: readonly FieldTerm[]): FieldSelector {
   return {
@@ -82,17 +34,36 @@ function createFieldSelector(terms: readonly FieldTerm[]): FieldSelector {
   };
 }
 
+/** Returns the non-empty terms. They are located in a copy whose escapes are blanked out. */
+function rawTerms(selector: string): string[] {
+  const masked = selector.replace(/\\./gs, "__");
+  return Array.from(masked.matchAll(/[^,]+/g), (term) => selector.slice(term.index, term.index + term[0].length));
+}
+
+/** Decodes an escape sequence in a value, or rejects a character that needed one. */
+function decodeSpecial(written: string): string {
+  if (/^\\[\\,=]/.test(written)) return written[1];
+  const reason = written.startsWith("\\")
+    ? `invalid escape sequence: ${written}`
+    : `unescaped character in value: ${written.charCodeAt(0)}`;
+  throw new FieldSelectorError(`invalid field selector: ${reason}`);
+}
+
+function readTerm(term: string, selector: string): FieldTerm {
+  const operator = /[!=]?=/.exec(term);
+  if (!operator) throw new FieldSelectorError(`invalid selector: '${selector}'; can't understand '${term}'`);
+  const value = term.slice(operator.index + operator[0].length).replace(/\\.?|[,=]/gsu, decodeSpecial);
+  return { field: term.slice(0, operator.index), value, not: operator[0] === "!=" };
+}
+
 /**
  * Parses the `fieldSelector` parameter. It does not check whether the kind supports the fields. Throws
  * FieldSelectorError.
  */
-export const parseFieldSelector = (text: string): FieldSelector =>
-  createFieldSelector(
-    splitTerms(text)
-      .sort()
-      .filter((term) => term !== "")
-      .map((term) => parseTerm(text, term))
-      // Drop a term whose field and value are both empty, because upstream treats it as matching everything
-      // (hasTerm.Transform).
-      .filter(({ field, value }) => field !== "" || value !== ""),
-  );
+export const parseFieldSelector = (text: string): FieldSelector => {
+  const terms = rawTerms(text)
+    .sort()
+    .map((term) => readTerm(term, text));
+  // Upstream treats a term with neither field nor value as matching everything.
+  return createFieldSelector(terms.filter(({ field, value }) => field !== "" || value !== ""));
+};

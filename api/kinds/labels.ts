@@ -4,8 +4,8 @@
  */
 
 import { compareValues } from "../machinery/compare.js";
-import { type FieldError, invalid, notSupported, quote } from "../machinery/field.js";
-import { parseBoundedBigInt } from "../machinery/int64.js";
+import { type FieldError, invalid, quote } from "../machinery/field.js";
+import { parseInt64 } from "../machinery/int64.js";
 import { contains } from "../machinery/lists.js";
 import { isQualifiedName, isValidLabelValue } from "../machinery/names.js";
 import { aggregateFieldErrors } from "./go-fmt.js";
@@ -15,8 +15,6 @@ type OptionalLabels = Readonly<Record<string, string>> | undefined;
 
 /** Operators, spelled as in selection.Operator. */
 type SelectorOperator = "in" | "notin" | "=" | "==" | "!=" | "gt" | "lt" | "exists" | "!";
-
-const BINARY_OPERATORS: readonly SelectorOperator[] = ["in", "notin", "=", "==", "!=", "gt", "lt"];
 
 /** One term of a selector. Values are in the client's order; the printed form sorts them. */
 interface LabelRequirement {
@@ -39,35 +37,20 @@ export interface Selector {
 /** A selector that cannot be parsed; the message is upstream's. */
 export class SelectorError extends Error {}
 
-const INT64 = /^[+-]?[0-9]+$/;
-const parseInt64 = (text: string): bigint | undefined => {
-  if (!INT64.test(text)) return undefined;
-  const n = parseBoundedBigInt(text);
-  return n >= -(2n ** 63n) && n < 2n ** 63n ? n : undefined;
-};
+const testsPresence = (operator: SelectorOperator): boolean => operator === "exists" || operator === "!";
+const takesList = (operator: string): boolean => operator === "in" || operator === "notin";
 
-function matchesRequirement(requirement: LabelRequirement, labels: OptionalLabels): boolean {
-  const value = labels && Object.hasOwn(labels, requirement.key) ? labels[requirement.key] : undefined;
-  switch (requirement.operator) {
-    case "in":
-    case "=":
-    case "==":
-      return value !== undefined && contains(requirement.values, value);
-    case "notin":
-    case "!=":
-      return value === undefined || !contains(requirement.values, value);
-    case "exists":
-      return value !== undefined;
-    case "!":
-      return value === undefined;
-    default: {
-      // The remaining operators, "gt" and "lt", compare integers.
-      const left = value === undefined ? undefined : parseInt64(value);
-      const right = requirement.values.length === 1 ? parseInt64(requirement.values[0]) : undefined;
-      if (left === undefined || right === undefined) return false;
-      return requirement.operator === "gt" ? left > right : left < right;
-    }
-  }
+/** Compares two texts as int64 values. False unless both are such. */
+const isLess = (a: string, b: string): boolean => (parseInt64(a) ?? Number.NaN) < (parseInt64(b) ?? Number.NaN);
+
+function matchesRequirement({ key, operator, values }: LabelRequirement, labels: OptionalLabels): boolean {
+  const label = labels && Object.hasOwn(labels, key) ? labels[key] : undefined;
+  const isNegative = operator === "!" || operator === "!=" || operator === "notin";
+  if (label === undefined) return isNegative;
+  if (testsPresence(operator)) return !isNegative;
+  if (operator === "=" || operator === "==" || operator === "!=" || takesList(operator))
+    return contains(values, label) !== isNegative;
+  return values.length === 1 && (operator === "gt" ? isLess(values[0], label) : isLess(label, values[0]));
 }
 
 function requirementText(requirement: LabelRequirement): string {
@@ -97,230 +80,135 @@ function createSelector(requirements: readonly LabelRequirement[], matchesNothin
 const EVERYTHING = createSelector([]);
 const NOTHING = createSelector([], /* matchesNothing */ true);
 
-const keyError = (path: string, key: string): FieldError | undefined => {
-  const errors = isQualifiedName(key);
-  return errors.length > 0 ? invalid(path, key, errors.join("; ")) : undefined;
+function valueCountFault({ operator, values }: LabelRequirement): string {
+  if (values.length > 0) return testsPresence(operator) ? "values set must be empty for exists and does not exist" : "";
+  return takesList(operator) ? "for 'in', 'notin' operators, values set can't be empty" : "";
+}
+
+const boundFault = ({ operator, values }: LabelRequirement): string =>
+  (operator === "gt" || operator === "lt") && parseInt64(values[0]) === undefined
+    ? "for 'Gt', 'Lt' operators, the value must be an integer"
+    : "";
+
+/** Returns the requirement, or throws all its errors. */
+function validated(requirement: LabelRequirement, errorPrefix = ""): LabelRequirement {
+  const { key, values } = requirement;
+  const errors: FieldError[] = [];
+  const check = (field: string, value: unknown, fault: string): void => {
+    if (fault) errors.push(invalid(field, value, fault));
+  };
+  check("key", key, isQualifiedName(key).join("; "));
+  check("values", values, valueCountFault(requirement));
+  check("values[0]", values[0], boundFault(requirement));
+  for (const [i, value] of values.entries()) check(`values[${i}][${key}]`, value, isValidLabelValue(value).join("; "));
+  if (errors.length > 0) throw new SelectorError(errorPrefix + aggregateFieldErrors(errors));
+  return requirement;
+}
+
+/** Matches a symbol, a word, or the end of the text. */
+const TOKEN = /[=!]=?|[(),<>]|[^=!(),<> \t\r\n]+|$/g;
+const COMPARISONS = new Map<string, SelectorOperator>([
+  ["=", "="],
+  ["==", "=="],
+  ["!=", "!="],
+  [">", "gt"],
+  ["<", "lt"],
+]);
+const IN_TERM = "unable to parse requirement: ";
+
+/** What was read last. */
+type SelectorState =
+  | "start"
+  | "comma"
+  | "not"
+  | "negatedKey"
+  | "key"
+  | "comparison"
+  | "in"
+  | "list"
+  | "listWord"
+  | "listComma"
+  | "term"
+  | "end";
+
+interface SelectorTransitions {
+  /** The next state by class of token. */
+  readonly next: Readonly<Record<string, SelectorState | undefined>>;
+  /** What the error for any other token asks for. */
+  readonly expected: string;
+  readonly isOutsideTerm?: true;
+}
+
+const TERM_START = { word: "key", "!": "not" } as const;
+const TERM_END = { ",": "comma", "": "end" } as const;
+const VALUE_END = { ",": "listComma", ")": "term" } as const;
+const AFTER_TERM: SelectorTransitions = { next: TERM_END, expected: "',' or 'end of string'", isOutsideTerm: true };
+
+/** Selectors do not nest, so their syntax is a finite automaton. */
+const SYNTAX: Readonly<Record<Exclude<SelectorState, "end">, SelectorTransitions>> = {
+  start: { next: { ...TERM_START, "": "end" }, expected: "!, identifier, or 'end of string'", isOutsideTerm: true },
+  comma: { next: TERM_START, expected: "identifier after ','", isOutsideTerm: true },
+  not: { next: { word: "negatedKey" }, expected: "identifier" },
+  key: { next: { ...TERM_END, comparison: "comparison", in: "in" }, expected: "in, notin, =, ==, !=, gt, lt" },
+  comparison: { next: { ...TERM_END, word: "term" }, expected: "identifier" },
+  in: { next: { "(": "list" }, expected: "'('" },
+  list: { next: { ...VALUE_END, word: "listWord" }, expected: "',', ')' or identifier" },
+  listWord: { next: VALUE_END, expected: "',' or ')'" },
+  listComma: { next: { ...VALUE_END, word: "listWord" }, expected: "',', or identifier" },
+  negatedKey: AFTER_TERM,
+  term: AFTER_TERM,
 };
 
-function validateComparisonValues(values: readonly string[]): FieldError[] {
-  const errors: FieldError[] = [];
-  if (values.length !== 1)
-    errors.push(invalid("values", values, "for 'Gt', 'Lt' operators, exactly one value is required"));
-  for (const [i, value] of values.entries()) {
-    if (parseInt64(value) === undefined)
-      errors.push(invalid(`values[${i}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"));
-  }
-  return errors;
+function tokenClass(state: SelectorState, token: string): string {
+  if (COMPARISONS.has(token)) return "comparison";
+  if (state === "key" && takesList(token)) return "in";
+  return /^[!(),]?$/.test(token) ? token : "word";
 }
 
-function validateValuesForOperator(operator: SelectorOperator, values: readonly string[]): FieldError[] {
-  switch (operator) {
-    case "in":
-    case "notin":
-      return values.length === 0
-        ? [invalid("values", values, "for 'in', 'notin' operators, values set can't be empty")]
-        : [];
-    case "exists":
-    case "!":
-      return values.length > 0
-        ? [invalid("values", values, "values set must be empty for exists and does not exist")]
-        : [];
-    case "gt":
-    case "lt":
-      return validateComparisonValues(values);
-    case "=":
-    case "==":
-    case "!=":
-      return values.length === 1
-        ? []
-        : [invalid("values", values, "exact-match compatibility requires one single value")];
-    default:
-      return [notSupported("operator", operator, [...BINARY_OPERATORS, "exists", "!"])];
-  }
+function stateAfter(state: keyof typeof SYNTAX, token: string): SelectorState {
+  const { next, expected, isOutsideTerm } = SYNTAX[state];
+  const following = next[tokenClass(state, token)];
+  if (following) return following;
+  const message = `found '${token}'${state === "in" ? "" : ","} expected: ${expected}`;
+  throw new SelectorError(isOutsideTerm ? message : IN_TERM + message);
 }
 
-/** Validates a requirement as labels.NewRequirement does; throws the aggregated errors. */
-function newRequirement(key: string, operator: SelectorOperator, values: readonly string[]): LabelRequirement {
-  const errors = validateValuesForOperator(operator, values);
-  const keyProblem = keyError("key", key);
-  if (keyProblem) errors.unshift(keyProblem);
-  for (const [i, value] of values.entries()) {
-    const messages = isValidLabelValue(value);
-    if (messages.length > 0) errors.push(invalid(`values[${i}][${key}]`, value, messages.join("; ")));
-  }
-  if (errors.length > 0) throw new SelectorError(aggregateFieldErrors(errors));
-  return { key, operator, values };
+function checkKey(key: string): void {
+  const fault = isQualifiedName(key).join("; ");
+  if (fault) throw new SelectorError(`${IN_TERM}<nil>: ${invalid("key", key, fault).message}`);
 }
 
-type SelectorToken = "end" | "identifier" | ")" | "(" | "," | "!" | "==" | "=" | ">" | "<" | "!=" | "in" | "notin";
-interface ScannedItem {
-  readonly token: SelectorToken;
-  readonly literal: string;
-}
-
-const SYMBOLS = new Set(["=", "!", "(", ")", ",", ">", "<"]);
-const FIXED_TOKENS = new Set<string>([")", ",", "!", "==", "=", ">", "in", "<", "!=", "notin", "("]);
-const isSpace = (char: string | undefined): boolean => char === " " || char === "\t" || char === "\r" || char === "\n";
-
-/** Reads the longest operator at `start`. Every symbol is also a token on its own. */
-function readOperator(text: string, start: number): string {
-  const twoSymbols = text.slice(start, start + 2);
-  return FIXED_TOKENS.has(twoSymbols) ? twoSymbols : text[start];
-}
-
-/** Reads up to the next symbol or space. */
-function readWord(text: string, start: number): string {
-  let end = start;
-  while (end < text.length && !SYMBOLS.has(text[end]) && !isSpace(text[end])) end++;
-  return text.slice(start, end);
-}
-
-function scan(text: string): ScannedItem[] {
-  const items: ScannedItem[] = [];
-  let index = 0;
-  for (;;) {
-    while (isSpace(text[index])) index++;
-    const char = text[index];
-    if (char === undefined || char === "\0") {
-      items.push({ token: "end", literal: "" });
-      return items;
-    }
-    const literal = SYMBOLS.has(char) ? readOperator(text, index) : readWord(text, index);
-    items.push({ token: FIXED_TOKENS.has(literal) ? (literal as SelectorToken) : "identifier", literal });
-    index += literal.length;
-  }
-}
-
-const startsRequirement = ({ token }: ScannedItem): boolean => token === "identifier" || token === "!";
-
-class SelectorParser {
-  private position = 0;
-  private readonly items: readonly ScannedItem[];
-
-  constructor(text: string) {
-    this.items = scan(text);
-  }
-
-  parse(): LabelRequirement[] {
-    const first = this.lookahead();
-    if (first.token === "end") return [];
-    if (!startsRequirement(first))
-      throw new SelectorError(`found '${first.literal}', expected: !, identifier, or 'end of string'`);
-
-    const requirements: LabelRequirement[] = [];
-    for (;;) {
-      try {
-        requirements.push(this.parseRequirement());
-      } catch (err) {
-        throw err instanceof SelectorError ? new SelectorError(`unable to parse requirement: ${err.message}`) : err;
-      }
-
-      const separator = this.consume();
-      if (separator.token === "end") return requirements;
-      if (separator.token !== ",")
-        throw new SelectorError(`found '${separator.literal}', expected: ',' or 'end of string'`);
-      const next = this.lookahead();
-      if (!startsRequirement(next)) throw new SelectorError(`found '${next.literal}', expected: identifier after ','`);
-    }
-  }
-
-  /**
-   * Returns the next token without consuming it. "in" and "notin" count as identifiers unless `expectsOperator` is set.
-   */
-  private lookahead(expectsOperator = false): ScannedItem {
-    const item = this.items[Math.min(this.position, this.items.length - 1)];
-    return !expectsOperator && (item.token === "in" || item.token === "notin")
-      ? { token: "identifier", literal: item.literal }
-      : item;
-  }
-
-  private consume(expectsOperator = false): ScannedItem {
-    const item = this.lookahead(expectsOperator);
-    this.position++;
-    return item;
-  }
-
-  private parseRequirement(): LabelRequirement {
-    let item = this.consume();
-    const negated = item.token === "!";
-    if (negated) item = this.consume();
-    if (item.token !== "identifier") throw new SelectorError(`found '${item.literal}', expected: identifier`);
-    const key = item.literal;
-    const keyProblem = keyError("<nil>", key);
-    if (keyProblem) throw new SelectorError(`${keyProblem.field}: ${keyProblem.message}`);
-
-    const next = this.lookahead().token;
-    if (negated) return newRequirement(key, "!", []);
-    if (next === "end" || next === ",") return newRequirement(key, "exists", []);
-    const operator = this.parseOperator();
-    const values = operator === "in" || operator === "notin" ? this.parseValueList() : this.parseExactValue();
-    return newRequirement(key, operator, [...new Set(values)].sort());
-  }
-
-  private parseOperator(): SelectorOperator {
-    const item = this.consume(/* expectsOperator */ true);
-    switch (item.token) {
-      case "in":
-      case "notin":
-      case "=":
-      case "==":
-      case "!=":
-        return item.token;
-      case ">":
-        return "gt";
-      case "<":
-        return "lt";
-      default:
-        throw new SelectorError(`found '${item.literal}', expected: ${BINARY_OPERATORS.join(", ")}`);
-    }
-  }
-
-  private parseValueList(): string[] {
-    const open = this.consume();
-    if (open.token !== "(") throw new SelectorError(`found '${open.literal}' expected: '('`);
-    const first = this.lookahead();
-    if (first.token === ")") {
-      this.consume();
-      return [""];
-    }
-    if (first.token !== "identifier" && first.token !== ",")
-      throw new SelectorError(`found '${first.literal}', expected: ',', ')' or identifier`);
-    const result = this.parseIdentifiers();
-    if (this.consume().token !== ")") throw new SelectorError(`found '${first.literal}', expected: ')'`);
-    return result;
-  }
-
-  /**
-   * Parses comma-separated values up to the closing parenthesis. An omitted value, as in `(a,,b)`, is the empty string.
-   */
-  private parseIdentifiers(): string[] {
-    const result: string[] = [];
-    for (;;) {
-      // Each round reads one value, which may be omitted, and the comma after it.
-      const item = this.lookahead();
-      if (item.token === "identifier") result.push(this.consume().literal);
-      else if (item.token === "," || item.token === ")") result.push("");
-      else throw new SelectorError(`found '${item.literal}', expected: ',', or identifier`);
-
-      const next = this.lookahead();
-      if (next.token === ")") return result;
-      if (next.token !== ",") throw new SelectorError(`found '${next.literal}', expected: ',' or ')'`);
-      this.consume();
-    }
-  }
-
-  private parseExactValue(): string[] {
-    const next = this.lookahead();
-    if (next.token === "end" || next.token === ",") return [""];
-    const item = this.consume();
-    if (item.token !== "identifier") throw new SelectorError(`found '${item.literal}', expected: identifier`);
-    return [item.literal];
-  }
+/** Interprets the tokens of a well-formed term. An omitted value is "". */
+function requirementOf([first, second, ...rest]: readonly string[]): LabelRequirement {
+  if (first === "!") return { key: second, operator: "!", values: [] };
+  if (second === undefined) return { key: first, operator: "exists", values: [] };
+  const comparison = COMPARISONS.get(second);
+  if (comparison) return { key: first, operator: comparison, values: [rest[0] ?? ""] };
+  const values = new Set(rest.slice(1, -1).join("").split(","));
+  return { key: first, operator: second === "in" ? "in" : "notin", values: [...values].sort() };
 }
 
 /** Parses the `labelSelector` parameter. "" selects everything. Throws SelectorError with upstream's text. */
-export const parseLabelSelector = (text: string): Selector =>
-  text === "" ? EVERYTHING : createSelector(new SelectorParser(text).parse());
+export const parseLabelSelector = (text: string): Selector => {
+  const requirements: LabelRequirement[] = [];
+  let state: SelectorState = "start";
+  let term: string[] = [];
+  for (const [token] of text.matchAll(TOKEN)) {
+    // NUL ends the text, if a token would start with it.
+    state = stateAfter(state, token.startsWith("\0") ? "" : token);
+    const isBetweenTerms = state === "comma" || state === "end";
+    if (!isBetweenTerms) term.push(token);
+    if (state === "key" || state === "negatedKey") checkKey(token);
+
+    const isComplete = isBetweenTerms || state === "term" || state === "negatedKey";
+    if (isComplete && term.length > 0) {
+      requirements.push(validated(requirementOf(term), IN_TERM));
+      term = [];
+    }
+    if (state === "end") break;
+  }
+  return createSelector(requirements);
+};
 
 /**
  * Returns a selector for exact matches, without validation: the `spec.selector` of a Service or a
@@ -336,21 +224,25 @@ const OBJECT_OPERATORS: Readonly<Record<string, SelectorOperator>> = {
   DoesNotExist: "!",
 };
 
+function objectOperator(name: string): SelectorOperator {
+  if (Object.hasOwn(OBJECT_OPERATORS, name)) return OBJECT_OPERATORS[name];
+  throw new SelectorError(`${quote(name)} is not a valid label selector operator`);
+}
+
 /**
  * Compiles a LabelSelector. A missing one selects nothing, and an empty one everything. Throws SelectorError for a
  * malformed requirement. Source: metav1.LabelSelectorAsSelector.
  */
 export function labelSelectorAsSelector(selector: LabelSelector | null | undefined): Selector {
   if (!selector) return NOTHING;
-  const requirements: LabelRequirement[] = [];
-  for (const [key, value] of Object.entries(selector.matchLabels ?? {}))
-    requirements.push(newRequirement(key, "=", [value]));
-  for (const requirement of selector.matchExpressions ?? []) {
-    if (!Object.hasOwn(OBJECT_OPERATORS, requirement.operator))
-      throw new SelectorError(`${quote(requirement.operator)} is not a valid label selector operator`);
-    const operator = OBJECT_OPERATORS[requirement.operator];
-    requirements.push(newRequirement(requirement.key, operator, requirement.values ?? []));
-  }
+  const requirements = [
+    ...Object.entries(selector.matchLabels ?? {}).map(([key, value]) =>
+      validated({ key, operator: "=", values: [value] }),
+    ),
+    ...(selector.matchExpressions ?? []).map(({ key, operator, values }) =>
+      validated({ key, operator: objectOperator(operator), values: values ?? [] }),
+    ),
+  ];
   return requirements.length === 0 ? EVERYTHING : createSelector(requirements);
 }
 
