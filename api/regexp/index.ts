@@ -3,11 +3,13 @@
  * differs, and its backtracking would let a user's pattern block the process. Here, the lengths of text and pattern
  * bound the time.
  */
+
+import { RegExpError } from "./error.js";
 import { RegExpMachine } from "./machine.js";
 import { compileProgram } from "./program.js";
-import { parseRegExp, RegExpError } from "./syntax.js";
+import { parseRegExp } from "./syntax.js";
 
-export { RegExpError } from "./syntax.js";
+export { RegExpError } from "./error.js";
 
 /** Compiled patterns. The cache is bounded, and cleared when full. */
 const cache = new Map<string, RegExpMachine>();

@@ -3,10 +3,11 @@
  * ("steps"), and its transitions are cached by character class. `find` simulates the NFA with prioritized threads,
  * because it needs the position of the match. A "rune" is a code point.
  */
+import { RegExpError } from "./error.js";
 import { countMatchSteps } from "./limit.js";
 import type { RegExpProgram } from "./program.js";
 import { containsRune, MAX_RUNE, WORD_RANGES } from "./ranges.js";
-import { type RegExpAssertion, RegExpError } from "./syntax.js";
+import type { RegExpAssertion } from "./syntax.js";
 
 /** The category of the character next to a position, as needed to evaluate assertions. */
 type Side = "none" | "newline" | "word" | "other";

@@ -9,29 +9,21 @@ export const MAX_RUNE = 0x10ffff;
 
 /** Sorts the ranges and merges overlaps. */
 export function normalizeRanges(ranges: RuneRanges): RuneRanges {
-  if (ranges.length <= 2) return ranges;
-  const pairs: [number, number][] = [];
-  for (let i = 0; i < ranges.length; i += 2) pairs.push([ranges[i], ranges[i + 1]]);
-  pairs.sort((a, b) => a[0] - b[0]);
-  const result: number[] = [];
-  for (const [low, high] of pairs) {
-    const last = result[result.length - 1];
-    if (last === undefined || low > last + 1) result.push(low, high);
-    else if (high > last) result[result.length - 1] = high;
+  // With the starts and the ends sorted separately, the set has a gap wherever an end falls short of the next start.
+  const lows = ranges.filter((_, i) => i % 2 === 0).sort((a, b) => a - b);
+  const highs = ranges.filter((_, i) => i % 2 === 1).sort((a, b) => a - b);
+  const bounds = lows.slice(0, 1);
+  for (let i = 1; i < lows.length; i++) {
+    if (highs[i - 1] + 1 < lows[i]) bounds.push(highs[i - 1], lows[i]);
   }
-  return result;
+  return bounds.concat(highs.slice(-1));
 }
 
 /** Returns the complement of a set. */
 export function negateRanges(ranges: RuneRanges): RuneRanges {
-  const result: number[] = [];
-  let next = 0;
-  for (let i = 0; i < ranges.length; i += 2) {
-    if (next < ranges[i]) result.push(next, ranges[i] - 1);
-    next = ranges[i + 1] + 1;
-  }
-  if (next <= MAX_RUNE) result.push(next, MAX_RUNE);
-  return result;
+  // Each bound moves outward by one, and becomes the bound of a gap. Only the first and the last gap can be empty.
+  const gaps = [0, ...ranges.map((bound, i) => (i % 2 === 0 ? bound - 1 : bound + 1)), MAX_RUNE];
+  return gaps.slice(ranges[0] === 0 ? 2 : 0, ranges.at(-1) === MAX_RUNE ? -2 : undefined);
 }
 
 /**
@@ -54,14 +46,11 @@ const DIGIT = [0x30, 0x39];
 const SPACE = [0x9, 0xa, 0xc, 0xd, 0x20, 0x20];
 export const WORD_RANGES = [0x30, 0x39, 0x41, 0x5a, 0x5f, 0x5f, 0x61, 0x7a];
 
-/** Perl character classes, such as `\d`. An uppercase letter negates the class. */
+/** Perl character classes, such as `\d`. */
 export const PERL_CLASSES: Readonly<Record<string, RuneRanges>> = {
   d: DIGIT,
-  D: negateRanges(DIGIT),
   s: SPACE,
-  S: negateRanges(SPACE),
   w: WORD_RANGES,
-  W: negateRanges(WORD_RANGES),
 };
 
 /** Classes with names such as `[:alpha:]`. */
@@ -81,10 +70,6 @@ export const POSIX_CLASSES: Readonly<Record<string, RuneRanges>> = {
   word: WORD_RANGES,
   xdigit: [0x30, 0x39, 0x41, 0x46, 0x61, 0x66],
 };
-
-// The first and last code points that have another case.
-const FIRST_FOLDED = 0x41;
-const LAST_FOLDED = 0x1e943;
 
 /** Maps a code point to all of its case variants. The table is built when a non-ASCII character first needs it. */
 let caseFoldTable: ReadonlyMap<number, readonly number[]> | undefined;
@@ -135,19 +120,29 @@ function caseVariants(rune: number): readonly number[] {
   return nonAsciiVariant === undefined ? [lower, lower - 0x20] : [lower, lower - 0x20, nonAsciiVariant];
 }
 
+/** About the number of characters that have case variants. */
+const CASED_CHARACTERS = 3000;
+
+/** Goes through the set or through the case-folding table, whichever is shorter. */
+function possiblyCasedMembers(set: RuneRanges): Iterable<number> {
+  const size = set.reduce((sum, bound, i) => (i % 2 === 0 ? sum - bound : sum + bound + 1), 0);
+  if (size <= CASED_CHARACTERS) return codePointsIn(set);
+  // A set of all characters has nothing to gain.
+  if (size > MAX_RUNE) return [];
+  caseFoldTable ??= buildCaseFoldTable();
+  return [...caseFoldTable.keys()].filter((rune) => containsRune(set, rune));
+}
+
 /** Adds every case variant of a set's characters. */
 export function withCaseVariants(ranges: RuneRanges): RuneRanges {
-  const result = [...ranges];
-  for (let i = 0; i < ranges.length; i += 2) {
-    const low = Math.max(ranges[i], FIRST_FOLDED);
-    const high = Math.min(ranges[i + 1], LAST_FOLDED);
-    // A range that covers all cased characters already contains their variants.
-    if (low === FIRST_FOLDED && high === LAST_FOLDED) continue;
-    for (let rune = low; rune <= high; rune++) {
-      for (const variant of caseVariants(rune)) result.push(variant, variant);
+  const set = normalizeRanges(ranges);
+  const added: number[] = [];
+  for (const rune of possiblyCasedMembers(set)) {
+    for (const variant of caseVariants(rune)) {
+      if (!containsRune(set, variant)) added.push(variant, variant);
     }
   }
-  return normalizeRanges(result);
+  return added.length === 0 ? set : normalizeRanges(set.concat(added));
 }
 
 /** Unicode's general categories, as `abbreviation:name` pairs. */
