@@ -2,6 +2,7 @@
  * Checks the arguments of functions. Source: cel-go common/types/types.go IsAssignableRuntimeType,
  * common/decls/decls.go.
  */
+
 import type { Callee } from "../checker.js";
 import type { CelType } from "../types.js";
 import { isMap, mapEntries } from "./maps.js";
@@ -17,26 +18,25 @@ const isAny = (type: CelType): boolean =>
 export const isConcreteType = (type: CelType): boolean =>
   !isAny(type) && type.kind !== "timestamp" && type.params.every(isConcreteType);
 
-/** Whether a value has a type. Only the first element of a list or map is checked. */
-function matchesType(type: CelType, value: CelValue): boolean {
-  if (isAny(type)) return true;
-  if (type.kind === "list")
-    return Array.isArray(value) && (value.length === 0 || matchesType(type.params[0], value[0] as CelValue));
-  if (type.kind === "map") {
-    if (!isMap(value)) return false;
-    for (const [key, item] of mapEntries(value))
-      return matchesType(type.params[0], key) && matchesType(type.params[1], item);
-    return true;
-  }
-  if (type.kind === "struct" && !(value instanceof SpecialValue)) return isMap(value);
-  return typeName(value) === type.name;
+/** Returns values that stand for a collection's type parameters. As upstream, only the first member is judged. */
+function sampleOf(value: CelValue): readonly CelValue[] {
+  if (Array.isArray(value)) return value;
+  const [firstEntry = []] = isMap(value) ? mapEntries(value) : [];
+  return firstEntry;
 }
+
+function accepts(type: CelType, value: CelValue): boolean {
+  if (isAny(type)) return true;
+  const name = type.kind === "struct" && !(value instanceof SpecialValue) ? "map" : type.name;
+  return typeName(value) === name && (type.params.every(isAny) || acceptsAll(type.params, sampleOf(value)));
+}
+
+const acceptsAll = (types: readonly CelType[], values: readonly CelValue[]): boolean =>
+  types.every((type, i) => i >= values.length || accepts(type, values[i]));
 
 /** Returns an error if no overload accepts the arguments. */
 export function checkOverload({ name, overloads }: Callee, args: readonly CelValue[]): CelError | undefined {
-  const isAccepted = overloads.some(
-    (overload) => overload.args.length === args.length && overload.args.every((type, i) => matchesType(type, args[i])),
-  );
-  if (isAccepted) return undefined;
+  if (overloads.some((overload) => overload.args.length === args.length && acceptsAll(overload.args, args)))
+    return undefined;
   return new CelError(`no such overload: ${name}(${args.map(typeName).join(", ")})`);
 }

@@ -23,37 +23,29 @@ export class UnorderedList extends Array<CelValue> {
     return list;
   }
 
-  /** Returns the indexes of the elements by identity. */
-  private indexByIdentity(): Map<unknown, number> {
-    return new Map(this.map((element, i) => [this.identity(element), i]));
+  private lastByIdentity(list: CelList): Map<unknown, CelValue> {
+    return new Map(list.map((element) => [this.identity(element), element]));
   }
 
-  /**
-   * Returns this list with the new elements of `other` appended. An element of `other` replaces an existing element
-   * with the same identity.
-   */
+  /** Implements `+`: an element of `other` replaces the one with its identity, or else is appended. */
   merge(other: CelList): UnorderedList {
-    const merged = UnorderedList.make(this, this.identity);
-    const indexes = this.indexByIdentity();
-    for (const element of other) {
-      const key = this.identity(element);
-      const index = indexes.get(key);
-      if (index !== undefined) merged[index] = element;
-      else {
-        indexes.set(key, merged.length);
-        merged.push(element);
-      }
-    }
-    return merged;
+    const incoming = this.lastByIdentity(other);
+    // Going backwards, the last of several elements with one identity claims the replacement.
+    const updated = this.toReversed().map((element) => {
+      const identity = this.identity(element);
+      const replacement = incoming.get(identity);
+      incoming.delete(identity);
+      return replacement === undefined ? element : replacement;
+    });
+    return UnorderedList.make([...updated.reverse(), ...incoming.values()], this.identity);
   }
 
-  /** Whether the other list has the same elements in any order. */
   hasSameElements(other: CelList, equals: (a: CelValue, b: CelValue) => boolean): boolean {
     if (this.length !== other.length) return false;
-    const indexes = this.indexByIdentity();
+    const own = this.lastByIdentity(this);
     return other.every((element) => {
-      const index = indexes.get(this.identity(element));
-      return index !== undefined && equals(this[index], element);
+      const counterpart = own.get(this.identity(element));
+      return counterpart !== undefined && equals(counterpart, element);
     });
   }
 }
