@@ -103,16 +103,13 @@ function zoneOffset(zone: string, millis: number): number {
   }
 }
 
-/** Parses an integer like strconv.Atoi. */
-const atoi = (text: string): number =>
-  /^[+-]?\d+$/.test(text) ? Number(text) : fail(`strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`);
-
 /** Returns the UTC offset in seconds of a zone name, or of an offset string such as `-08:00`. */
 function resolveUtcOffset(zone: string, millis: number): number {
-  const colon = zone.indexOf(":");
-  if (colon < 0) return zoneOffset(zone, millis);
-  const hours = atoi(zone.slice(0, colon));
-  const minutes = atoi(zone.slice(colon + 1));
+  const parts = /^([^:]*):(.*)$/s.exec(zone)?.slice(1);
+  if (!parts) return zoneOffset(zone, millis);
+  const malformed = parts.find((part) => !/^[+-]?\d+$/.test(part));
+  if (malformed !== undefined) fail(`strconv.Atoi: parsing ${JSON.stringify(malformed)}: invalid syntax`);
+  const [hours, minutes] = parts.map(Number);
   return (hours * 60 + (zone.startsWith("-") ? -minutes : minutes)) * 60;
 }
 

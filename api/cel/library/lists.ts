@@ -66,7 +66,7 @@ const COMPARABLE = new Set([
   "bytes",
 ]);
 
-function compareSortKeys(a: CelValue, b: CelValue): number {
+function ascending(a: CelValue, b: CelValue): number {
   if (isGreater(a, b)) return 1;
   return isGreater(b, a) ? -1 : 0;
 }
@@ -77,12 +77,13 @@ function sortBy(list: CelList, keys: CelList): CelList {
       `@sortByAssociatedKeys() expected a list of the same size as the associated keys list, but got ${list.length} and ${keys.length} elements respectively`,
     );
   if (list.length === 0) return list;
-  const type = typeName(keys[0]);
+  const [type, otherType] = new Set(keys.map(typeName));
   if (!COMPARABLE.has(type)) fail("list elements must be comparable");
-  if (keys.some((key) => typeName(key) !== type)) fail("list elements must have the same type");
-
-  const sortedIndexes = keys.map((_, i) => i).sort((a, b) => compareSortKeys(keys[a], keys[b]));
-  return sortedIndexes.map((i) => list[i]);
+  if (otherType) fail("list elements must have the same type");
+  return list
+    .map((item, i) => ({ item, key: keys[i] }))
+    .sort((a, b) => ascending(a.key, b.key))
+    .map(({ item }) => item);
 }
 
 /**

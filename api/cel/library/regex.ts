@@ -18,26 +18,32 @@ const find = (text: string, pattern: string): string =>
     return found ? text.slice(...found) : "";
   });
 
+type RegExpSpan = readonly [start: number, end: number];
+
+/** Returns the next match that ends later than this one. */
+function matchAfter(regex: RegExpMachine, text: string, [start, end]: RegExpSpan): RegExpSpan | undefined {
+  // At an empty match, a search would only find that match again.
+  if (start < end) {
+    const next = regex.find(text, end);
+    if (!next || next[1] > end) return next;
+  }
+  const [skipped] = text.slice(end, end + 2);
+  return skipped === undefined ? undefined : regex.find(text, end + skipped.length);
+}
+
 /**
  * Finds up to `limit` matches, or all if `limit` is negative. Skips any empty match that directly follows another
  * match. Source: regexp.Regexp.allMatches.
  */
 function allMatches(regex: RegExpMachine, text: string, limit: number): CelList {
-  const result: string[] = [];
-  let previousEnd = -1;
-  let index = 0;
-  while (index <= text.length && (limit < 0 || result.length < limit)) {
-    const found = regex.find(text, index);
-    if (!found) break;
-    const [start, end] = found;
-    const isEmpty = end === start;
-    if (!isEmpty || start !== previousEnd) result.push(text.slice(start, end));
-    previousEnd = end;
-    index = end;
-    // After an empty match, advance by one code point, which may be two UTF-16 units.
-    if (isEmpty) index += (text.codePointAt(end) ?? 0) > 0xffff ? 2 : 1;
+  const texts: string[] = [];
+  let match: RegExpSpan | undefined;
+  while (limit < 0 || texts.length < limit) {
+    match = match ? matchAfter(regex, text, match) : regex.find(text, 0);
+    if (!match) break;
+    texts.push(text.slice(...match));
   }
-  return result;
+  return texts;
 }
 
 export const REGEX: CelLibrary = {

@@ -40,20 +40,19 @@ function unescapeQuery(text: string): string | undefined {
   return Buffer.concat(parts.map((part, i) => Buffer.from(part, i % 2 === 1 ? "hex" : "utf8"))).toString("utf8");
 }
 
+/** Matches a whole `key=value` or `key` between ampersands, unless it is empty or has a semicolon. */
+const QUERY_PAIR = /(?:^|&)(?=[^&])([^&;=]*)(?:=([^&;]*))?(?=&|$)/g;
+
 function parseQuery({ parts }: URLValue): PlainMap {
-  const result = new Map<string, string[]>();
-  for (const pair of parts.query.split("&")) {
-    // Like Go's ParseQuery, skip pairs that contain a semicolon.
-    if (pair === "" || pair.includes(";")) continue;
-    const equalsIndex = pair.indexOf("=");
-    const key = unescapeQuery(equalsIndex < 0 ? pair : pair.slice(0, equalsIndex));
-    const value = unescapeQuery(equalsIndex < 0 ? "" : pair.slice(equalsIndex + 1));
+  const valuesByKey = new Map<string, string[]>();
+  for (const pair of parts.query.matchAll(QUERY_PAIR)) {
+    const [key, value] = [pair[1], pair[2] ?? ""].map(unescapeQuery);
     if (key === undefined || value === undefined) continue;
-    const existing = result.get(key);
-    if (existing) existing.push(value);
-    else result.set(key, [value]);
+    const values = valuesByKey.get(key) ?? [];
+    values.push(value);
+    valuesByKey.set(key, values);
   }
-  return Object.fromEntries(result);
+  return Object.fromEntries(valuesByKey);
 }
 
 const PORT = /:(\d*)$/;
