@@ -24,6 +24,14 @@ const FULL_WIDTH_CARET = "\uff3e";
  */
 const isWide = (char: string | undefined): boolean => char !== undefined && (char.codePointAt(0) ?? 0) >= 0x80;
 
+/** Returns a source line and a line that points at one of its columns, or nothing if it is too long to show. */
+function pointAt(line: string, column: number): string[] {
+  if (Buffer.byteLength(line) > MAX_SNIPPET_BYTES) return [];
+  const chars = Array.from(line);
+  const dots = chars.slice(0, column).map((char) => (isWide(char) ? FULL_WIDTH_DOT : "."));
+  return [line.replaceAll("\t", " "), dots.join("") + (isWide(chars[column]) ? FULL_WIDTH_CARET : "^")];
+}
+
 export class CelSource {
   /** One string for each code point. */
   readonly chars: readonly string[];
@@ -85,23 +93,10 @@ export class CelSource {
     return this.count > 0;
   }
 
-  private snippet(line: number): string | undefined {
-    const start = this.lineStarts[line - 1];
-    if (start === undefined || this.chars.length === 0) return undefined;
-    const next = this.lineStarts[line];
-    return this.slice(start, next === undefined ? this.chars.length : next - 1);
-  }
-
-  private formatIssue(issue: Issue): string {
-    const head = `ERROR: <input>:${issue.line}:${issue.column + 1}: ${issue.message}`;
-    const snippet = this.snippet(issue.line);
-    if (snippet === undefined || Buffer.byteLength(snippet) > MAX_SNIPPET_BYTES) return head;
-
-    const chars = Array.from(snippet);
-    let dots = "";
-    for (let i = 0; i < issue.column && i < chars.length; i++) dots += isWide(chars[i]) ? FULL_WIDTH_DOT : ".";
-    const caret = isWide(chars[Math.max(issue.column, 0)]) ? FULL_WIDTH_CARET : "^";
-    return `${head}\n | ${snippet.replaceAll("\t", " ")}\n | ${dots}${caret}`;
+  private formatIssue({ line, column, message }: Issue): string {
+    const heading = `ERROR: <input>:${line}:${column + 1}: ${message}`;
+    const excerpt = column < 0 ? [] : pointAt(this.text.split("\n", line)[line - 1], column);
+    return [heading, ...excerpt].join("\n | ");
   }
 
   /** Formats all errors, sorted by position. */

@@ -1,21 +1,20 @@
 /** Implements CEL's string `format` function. Source: cel-go ext/formatting.go. */
+
 import { quote } from "../../machinery/field.js";
 import { CONVERSIONS } from "../evaluate/conversions.js";
-import { isMap, mapEntries } from "../evaluate/maps.js";
+import { type AnyMap, isMap, mapEntries } from "../evaluate/maps.js";
+import { invoke, isCelError } from "../evaluate/step.js";
 import {
-  CelDuration,
-  CelError,
   type CelLibrary,
   type CelList,
   type CelValue,
   Double,
   fail,
-  Timestamp,
   TypeValue,
   typeName,
   Uint,
 } from "../evaluate/values.js";
-import { FORMAT_CLAUSES } from "../formatting.js";
+import { CLAUSE_PATTERN, clauseSyntaxError, clauseTypeError } from "../format-clauses.js";
 import { formatFixed, formatScientific } from "./numbers.js";
 
 type FormatClause = (value: CelValue, precision: number | undefined) => string;
@@ -23,67 +22,60 @@ type FormatClause = (value: CelValue, precision: number | undefined) => string;
 const DEFAULT_PRECISION = 6;
 
 /** Throws the error for an argument whose type the clause does not accept. */
-const failClause = (clause: string, value: CelValue): never =>
-  fail(`error during formatting: ${FORMAT_CLAUSES[clause]?.[0]}, was given ${typeName(value)}`);
+const failClause = (clause: string, value: CelValue): never => fail(clauseTypeError(clause, typeName(value)));
 
 function toInteger(value: CelValue): bigint | undefined {
   if (value instanceof Uint) return value.value;
   return typeof value === "number" || typeof value === "bigint" ? BigInt(value) : undefined;
 }
 
-function convertToString(value: CelValue): string {
-  if (value instanceof TypeValue) return value.name;
-  try {
-    return (CONVERSIONS.string as (value: CelValue) => string)(value);
-  } catch (error) {
-    if (error instanceof CelError)
-      fail(`error during formatting: could not convert argument ${quote(error.message)} to string`);
-    throw error;
-  }
+const failFormatting = (reason: string): never => fail(`error during formatting: ${reason}`);
+
+/** Turns a value's text into what it looks like inside a list or map. */
+type MemberNotation = (text: string, value: CelValue) => string;
+
+const unchanged: MemberNotation = (text) => text;
+const fixedPoint: MemberNotation = (text, value) =>
+  value instanceof Double && Number.isFinite(value.value)
+    ? formatFixed(value.value, DEFAULT_PRECISION, /* grouped */ false)
+    : quote(text);
+
+/** Has every type that `%s` accepts. */
+const MEMBER_NOTATIONS = new Map<string, MemberNotation>([
+  ...["null_type", "bool", "int", "uint", "type", "list", "map"].map((type) => [type, unchanged] as const),
+  ["double", fixedPoint],
+  ["string", quote],
+  ["bytes", (text) => `b${quote(text)}`],
+  ["google.protobuf.Timestamp", (text) => `timestamp("${text}")`],
+  ["google.protobuf.Duration", (text) => `duration("${text}")`],
+]);
+const KEY_TYPES = new Set(["string", "bool", "int", "uint"]);
+
+function formatMember(value: CelValue): string {
+  const type = typeName(value);
+  const notation = MEMBER_NOTATIONS.get(type) ?? failFormatting(`no formatting function for ${type}`);
+  return notation(formatValue(value), value);
+}
+
+function formatEntries(map: AnyMap): string {
+  const entries = Array.from(mapEntries(map), ([key, value]) => {
+    if (!KEY_TYPES.has(typeName(key))) failFormatting(`no formatting function for map key of type ${typeName(key)}`);
+    const keyText = formatMember(key);
+    return { order: Buffer.from(keyText), text: `${keyText}:${formatMember(value)}` };
+  });
+  entries.sort((a, b) => a.order.compare(b.order));
+  return `{${entries.map(({ text }) => text).join(", ")}}`;
 }
 
 function formatValue(value: CelValue): string {
-  if (value === null) return "null";
-  if (Array.isArray(value)) return `[${value.map(formatLiteral).join(", ")}]`;
-  if (isMap(value)) return formatMap(Array.from(mapEntries(value)));
-  const isFormattable =
-    typeof value !== "object" ||
-    [Double, Uint, Timestamp, CelDuration, TypeValue, Uint8Array].some((type) => value instanceof type);
-  return isFormattable ? convertToString(value) : failClause("s", value);
-}
-
-/** Formats a map, with its entries sorted by the UTF-8 bytes of their formatted keys. */
-function formatMap(entries: readonly (readonly [CelValue, CelValue])[]): string {
-  const pairs = entries.map(([key, value]) => {
-    const isValidKeyType = typeof key === "string" || typeof key === "boolean" || toInteger(key) !== undefined;
-    if (!isValidKeyType) fail(`error during formatting: no formatting function for map key of type ${typeName(key)}`);
-    return [formatLiteral(key), formatLiteral(value)] as const;
-  });
-  const utf8ByKey = new Map(pairs.map(([key]) => [key, Buffer.from(key)]));
-  pairs.sort(([a], [b]) => Buffer.compare(utf8ByKey.get(a) as Buffer, utf8ByKey.get(b) as Buffer));
-  return `{${pairs.map((pair) => pair.join(":")).join(", ")}}`;
-}
-
-/** Formats a list element or map entry as a CEL literal. */
-function formatLiteral(value: CelValue): string {
-  if (typeof value === "string") return quote(value);
-  if (value instanceof Uint8Array) return `b${quote(formatValue(value))}`;
-  if (value instanceof Timestamp) return `timestamp(${quote(formatValue(value))})`;
-  if (value instanceof CelDuration) return `duration(${quote(formatValue(value))})`;
-  if (value instanceof Double)
-    return Number.isFinite(value.value)
-      ? formatFixed(value.value, DEFAULT_PRECISION, /* grouped */ false)
-      : quote(convertToString(value));
-  const isFormattable =
-    typeof value !== "object" ||
-    value === null ||
-    Array.isArray(value) ||
-    isMap(value) ||
-    value instanceof Uint ||
-    value instanceof TypeValue;
-  return isFormattable
-    ? formatValue(value)
-    : fail(`error during formatting: no formatting function for ${typeName(value)}`);
+  if (!MEMBER_NOTATIONS.has(typeName(value))) failClause("s", value);
+  if (Array.isArray(value)) return `[${value.map(formatMember).join(", ")}]`;
+  if (isMap(value)) return formatEntries(value);
+  if (value instanceof TypeValue) return value.name;
+  const text = invoke(CONVERSIONS.string, value);
+  return isCelError(text)
+    ? failFormatting(`could not convert argument ${quote(text.message)} to string`)
+    : (text as string);
 }
 
 const NON_FINITE_NUMBERS: Readonly<Record<string, number>> = {
@@ -121,32 +113,6 @@ const FORMATTERS: Readonly<Record<string, FormatClause>> = {
   X: (value, precision) => formatHex(value, precision).toUpperCase(),
 };
 
-/**
- * Matches `%%`, or a clause such as `%.2f`. Group 1 is the precision, including its dot. Group 2 is the letter, which
- * is empty if the text ends before it.
- */
-const CLAUSE_PATTERN = /%(?:%|(\.\d*)?([\s\S]?))/g;
-
-const failParsing = (reason: string): never => fail(`could not parse formatting clause: ${reason}`);
-
-/** Parses the digits after the dot of a clause. `letter` is empty if the template ends after them. */
-function parsePrecision(digits: string, letter: string): number {
-  if (letter === "") failParsing("error while parsing precision: could not find end of precision specifier");
-  const failConversion = (atoiError: string): never =>
-    failParsing(
-      `error while parsing precision: error while converting precision to integer: strconv.Atoi: parsing ${quote(digits)}: ${atoiError}`,
-    );
-  if (digits === "") failConversion("invalid syntax");
-  if (Number(digits) >= 2 ** 63) failConversion("value out of range");
-  return Number(digits);
-}
-
-/** `rest` is the template from the clause's letter onward. */
-function failUnknownClause(rest: string): never {
-  // The error quotes only the first UTF-8 byte of the letter, because upstream reads the template byte by byte.
-  return failParsing(`unrecognized formatting clause "${Buffer.from(rest).toString("latin1")[0]}"`);
-}
-
 function format(template: string, args: CelList): string {
   let argIndex = 0;
   return template.replace(
@@ -156,9 +122,9 @@ function format(template: string, args: CelList): string {
       if (argIndex >= args.length) fail(`index ${argIndex} out of range`);
       if (match === "%") fail("unexpected end of string");
 
-      const precision = precisionText === undefined ? undefined : parsePrecision(precisionText.slice(1), letter);
-      const letterOffset = offset + match.length - 1;
-      if (!Object.hasOwn(FORMATTERS, letter)) failUnknownClause(template.slice(letterOffset));
+      const error = clauseSyntaxError(template, offset, precisionText, 2 ** 63);
+      if (error) fail(error);
+      const precision = precisionText === undefined ? undefined : Number(precisionText.slice(1));
       return FORMATTERS[letter](args[argIndex++], precision);
     },
   );
