@@ -3,15 +3,15 @@
  * an error about the node reports. Source: cel-go common/ast.
  */
 
-export type LiteralType = "bool" | "bytes" | "double" | "int" | "null" | "string" | "uint";
+type LiteralType = "bool" | "bytes" | "double" | "int" | "null" | "string" | "uint";
 
-export interface MapEntry {
+interface MapEntry {
   readonly key: Expr;
   readonly value: Expr;
   readonly optional: boolean;
 }
 
-export interface FieldEntry {
+interface FieldEntry {
   readonly offset: number;
   readonly name: string;
   readonly value: Expr;

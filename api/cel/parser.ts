@@ -1,289 +1,280 @@
 /**
- * A recursive descent parser for CEL. Each `parse…` method implements a part of the grammar. The numbers passed to
- * `match`, `sync` and those methods are opaque state IDs of ANTLR's generated parser. They make error recovery and
- * messages match cel-go's. `match` consumes a token, `sync` checks the next token before a choice, and `follow` holds
- * the tokens that may come after a rule (see recovery.ts). Source: cel-go parser/gen/CEL.g4, parser/parser.go.
+ * Parses CEL by working off an agenda: the stack of grammar terms that the rest of the text has to match. Nothing
+ * recurses, and after an error the agenda tells which tokens were expected and where parsing can resume.
+ * Source: cel-go parser/gen/CEL.g4; the messages are ANTLR's.
  */
-import { type Expr, OPERATORS } from "./ast.js";
-import type { CelToken, CelTokenKind } from "./lexer.js";
-import type { MacroSet } from "./macros.js";
+import type { Expr } from "./ast.js";
 import {
-  type ArgumentStates,
-  END,
-  EXPR,
-  FIELD,
-  isNumber,
-  OPT_EXPR,
-  OPT_FIELD,
-  PRIMARY,
-  PrimaryParser,
-} from "./primary.js";
-import { type TokenSet, tokenSet } from "./recovery.js";
+  alternativesByToken,
+  CEL_GRAMMAR,
+  type CelChoice,
+  type CelGrammarRule,
+  type CelTerm,
+  firstTokens,
+} from "./grammar.js";
+import { type CelToken, type CelTokenKind, TOKENS, tokenize } from "./lexer.js";
+import type { MacroSet } from "./macros.js";
+import type { CelPhrase, CelPhraseContext } from "./phrases.js";
 import type { CelSource } from "./source.js";
 
-const RELATIONS = ["<", "<=", ">=", ">", "==", "!=", "in"] as const;
-const AFTER_RELATION = tokenSet(...RELATIONS, "epsilon");
-const AFTER_CALC = tokenSet("*", "/", "%", "+", "-", "epsilon");
-const AFTER_MEMBER = tokenSet(".", "[", "epsilon");
-const METHOD_ARGUMENTS: ArgumentStates = { sync: 115, close: 117, follow: AFTER_MEMBER };
-const AFTER_CONDITION = tokenSet("?", "epsilon");
-const AFTER_TERM = { "||": tokenSet("||", "epsilon"), "&&": tokenSet("&&", "epsilon") } as const;
-/** The grammar states of the rules conditionalOr and conditionalAnd. */
-const LOGICAL_STATES = {
-  "||": { firstTerm: 45, loopEntry: 50, operator: 46, nextTerm: 47, loopBack: 52 },
-  "&&": { firstTerm: 53, loopEntry: 58, operator: 54, nextTerm: 55, loopBack: 60 },
-} as const;
-const MEMBER_START = tokenSet(".", "[");
-const PRECEDENCE: Partial<Record<CelTokenKind, number>> = { "*": 3, "/": 3, "%": 3, "+": 2, "-": 2 };
+const MAX_CODE_POINTS = 100_000;
+const MAX_NESTING = 250;
+const MAX_SKIPPED_TOKENS = 256;
+const MAX_REPAIRS = 30;
+const MAX_SYNTAX_ERRORS = 100;
 
-class CelParser extends PrimaryParser {
-  start(): Expr {
-    let result: Expr = this.errorNode();
-    const completed = this.tryParse(() => {
-      this.rule(
-        "start",
-        0,
-        tokenSet(),
-        () => {
-          result = this.parseExpr(34, tokenSet("EOF"));
-          this.match(35, "EOF", tokenSet());
-        },
-        () => undefined,
-      );
+const RULE_END: CelTerm = { kind: "ruleEnd" };
+
+/** Thrown when a limit stops the parser. */
+class CelParseLimit {
+  constructor(
+    readonly message: string,
+    readonly offset?: number,
+  ) {}
+}
+
+const escapeWhitespace = (text: string): string =>
+  text.replaceAll("\t", "\\t").replaceAll("\n", "\\n").replaceAll("\r", "\\r");
+
+const showToken = ({ type, text }: CelToken): string => (type === "EOF" ? "'<EOF>'" : `'${escapeWhitespace(text)}'`);
+
+function showKinds(kinds: readonly CelTokenKind[]): string {
+  const names = TOKENS.filter((kind) => kind !== "EOF" && kinds.includes(kind)).map((kind): string =>
+    /^[A-Z]/.test(kind) ? kind : `'${kind}'`,
+  );
+  if (kinds.includes("EOF")) names.unshift("<EOF>");
+  return names.length === 1 ? names[0] : `{${names.join(", ")}}`;
+}
+
+/** The time from a syntax error to the next accepted token. Errors in it are consequences, and go unreported. */
+interface CelQuietPeriod {
+  readonly failedTerms: Set<CelTerm>;
+  skippedFrom?: number;
+}
+
+class CelAgendaParser implements CelPhraseContext {
+  private readonly tokens: readonly CelToken[];
+  private position = 0;
+  /** The next term is the last. */
+  private readonly agenda: CelTerm[] = [CEL_GRAMMAR];
+  private readonly openPhrases: (CelPhrase & { readonly ruleName: string })[] = [];
+  private readonly nesting = new Map<string, number>();
+  private tree: Expr | undefined;
+
+  private readonly rejections: [offset: number, message: string][] = [];
+  private quiet: CelQuietPeriod | undefined;
+  private repairs = 0;
+  private syntaxErrors = 0;
+
+  constructor(
+    private readonly source: CelSource,
+    readonly macros: MacroSet,
+  ) {
+    this.tokens = tokenize(source);
+  }
+
+  run(): Expr {
+    for (let term = this.agenda.pop(); term; term = this.agenda.pop()) this.process(term);
+    for (const [offset, message] of this.rejections) this.source.reportError(offset, message);
+    return this.tree as Expr;
+  }
+
+  reject(offset: number, message: string): Expr {
+    this.rejections.push([offset, message]);
+    return { kind: "error", offset };
+  }
+
+  private get next(): CelToken {
+    return this.tokens[this.position];
+  }
+
+  private get afterNext(): CelToken {
+    return this.tokens[this.position + 1] ?? this.next;
+  }
+
+  private get phrase(): CelPhrase {
+    return this.openPhrases[this.openPhrases.length - 1];
+  }
+
+  private advance(): void {
+    if (this.next.type !== "EOF") this.position++;
+  }
+
+  private process(term: CelTerm): void {
+    switch (term.kind) {
+      case "rule":
+        this.openPhrase(term);
+        break;
+      case "ruleEnd":
+        this.closePhrase();
+        break;
+      case "choice":
+        this.choose(term);
+        break;
+      case "token":
+        this.takeToken(term);
+        break;
+      case "build":
+        this.phrase.node = term.builder(this.phrase, this) ?? this.phrase.node;
+        break;
+      default:
+        term.expected ??= this.expectedInRule(this.agenda.length);
+        if (!this.quiet) this.checkNextToken(term, term.expected);
+    }
+  }
+
+  private schedule(terms: readonly CelTerm[]): void {
+    for (let i = terms.length - 1; i >= 0; i--) this.agenda.push(terms[i]);
+  }
+
+  private openPhrase({ name, terms }: CelGrammarRule): void {
+    this.changeNesting(name, 1);
+    this.openPhrases.push({
+      ruleName: name,
+      offset: this.next.offset,
+      tokens: [],
+      parts: [],
+      node: undefined,
+      openCall: undefined,
     });
-    if (completed) {
-      for (const [offset, message] of this.errors) this.source.reportError(offset, message);
-    }
-    return result;
+    this.agenda.push(RULE_END);
+    this.schedule(terms);
   }
 
-  protected parseExpr(state: number, follow: TokenSet): Expr {
-    this.enterRule("expr", state, follow);
-    try {
-      const condition = this.parseLogical("||", 37, AFTER_CONDITION);
-      this.sync(43, AFTER_CONDITION);
-      if (this.peekType() !== "?") return condition;
-      const op = this.match(38, "?", EXPR);
-      const whenTrue = this.parseLogical("||", 39, tokenSet(":"));
-      this.match(40, ":", EXPR);
-      return this.buildCall(op.offset, "_?_:_", [condition, whenTrue, this.parseExpr(41, END)]);
-    } catch (error) {
-      this.recoverFrom(error);
-      return this.errorNode();
-    } finally {
-      this.exitRule();
-    }
+  private closePhrase(): void {
+    const finished = this.openPhrases[this.openPhrases.length - 1];
+    this.openPhrases.pop();
+    this.changeNesting(finished.ruleName, -1);
+    finished.node ??= finished.parts[0]?.node;
+    if (this.openPhrases.length > 0) this.phrase.parts.push(finished);
+    else this.tree = finished.node;
   }
 
-  /** Parses a chain of `||` or `&&` terms into a balanced tree (the rules conditionalOr and conditionalAnd). */
-  private parseLogical(op: "||" | "&&", state: number, follow: TokenSet): Expr {
-    const states = LOGICAL_STATES[op];
-    this.enterRule(op, state, follow);
-    try {
-      const afterTerm = AFTER_TERM[op];
-      const parseTerm = (termState: number): Expr =>
-        op === "||" ? this.parseLogical("&&", termState, afterTerm) : this.parseRelation(termState, 0, afterTerm);
-      const terms = [parseTerm(states.firstTerm)];
-      const operatorOffsets: number[] = [];
-      this.sync(states.loopEntry, afterTerm);
-      while (this.peekType() === op) {
-        operatorOffsets.push(this.match(states.operator, op, EXPR).offset);
-        terms.push(parseTerm(states.nextTerm));
-        this.sync(states.loopBack, afterTerm);
-      }
-      return this.buildBalancedTree(`_${op}_`, terms, operatorOffsets, 0, operatorOffsets.length - 1);
-    } catch (error) {
-      this.recoverFrom(error);
-      return this.errorNode();
-    } finally {
-      this.exitRule();
+  private changeNesting(ruleName: string, change: number): void {
+    const depth = (this.nesting.get(ruleName) ?? 0) + change;
+    if (depth > MAX_NESTING) throw new CelParseLimit(`expression recursion limit exceeded: ${MAX_NESTING}`);
+    this.nesting.set(ruleName, depth);
+  }
+
+  private choose(choice: CelChoice): void {
+    const { type } = this.next;
+    const candidates = alternativesByToken(choice).get(type);
+    if (!candidates && choice.isChecked && !this.quiet) {
+      // The choice is tried again if the rule survives the checkpoint.
+      this.agenda.push(choice);
+      this.checkNextToken(choice, firstTokens([choice]));
+    } else if (choice.pair?.first === type && !choice.pair.successors.includes(this.afterNext.type)) {
+      this.failChoice(choice, this.afterNext);
+    } else {
+      const chosen = candidates?.find(({ when }) => !when || when(this.tokens, this.position));
+      if (chosen) this.schedule(chosen.terms);
+      else if (!choice.isOptional) this.failChoice(choice, this.next);
     }
   }
 
-  /**
-   * Builds a balanced tree from the operators at the indexes `low` to `high`. `operatorOffsets[i]` is the source
-   * position of the operator after `terms[i]`.
-   */
-  private buildBalancedTree(
-    name: string,
-    terms: readonly Expr[],
-    operatorOffsets: readonly number[],
-    low: number,
-    high: number,
-  ): Expr {
-    if (high < low) return terms[low];
-    const mid = (low + high + 1) >> 1;
-    const args = [
-      this.buildBalancedTree(name, terms, operatorOffsets, low, mid - 1),
-      this.buildBalancedTree(name, terms, operatorOffsets, mid + 1, high),
-    ];
-    return { kind: "call", offset: operatorOffsets[mid], name, args };
-  }
+  private takeToken(term: CelTerm & { kind: "token" }): void {
+    const { type } = term;
+    if (this.next.type === type) {
+      this.phrase.tokens.push(this.next);
+      this.quiet = undefined;
+      this.advance();
+      return;
+    }
 
-  private buildBinary(op: CelToken, left: Expr, right: Expr): Expr {
-    return this.buildCall(op.offset, OPERATORS[op.type], [left, right]);
-  }
-
-  /**
-   * Parses a chain of comparisons. The recursive call for the right operand passes precedence 2, which stops that call
-   * before the next comparison operator. This makes comparisons left-associative.
-   */
-  private parseRelation(state: number, precedence: number, follow: TokenSet): Expr {
-    this.enterRule("relation", state, follow);
-    try {
-      let left = this.parseArithmetic(62, 0, AFTER_RELATION);
-      this.sync(69, AFTER_RELATION);
-      while (precedence <= 1 && AFTER_RELATION.has(this.peekType())) {
-        const op = this.take();
-        left = this.buildBinary(op, left, this.parseRelation(66, 2, AFTER_RELATION));
-        this.sync(71, AFTER_RELATION);
-      }
-      return left;
-    } catch (error) {
-      this.recoverFrom(error);
-      return this.errorNode();
-    } finally {
-      this.exitRule();
+    this.countRepair();
+    const isOmitted = this.afterNext.type !== type && firstTokens(this.agenda.toReversed()).includes(this.next.type);
+    if (isOmitted) {
+      this.report(`missing ${showKinds([type])} at ${showToken(this.next)}`);
+      this.phrase.tokens.push({ type, text: "", offset: this.next.offset });
+    } else {
+      this.agenda.push(term);
+      this.checkNextToken(term, [type]);
     }
   }
 
-  /** Parses arithmetic by precedence climbing, consuming operators of at least `precedence`. */
-  private parseArithmetic(state: number, precedence: number, follow: TokenSet): Expr {
-    this.enterRule("calc", state, follow);
-    try {
-      let left = this.parseUnary(73, AFTER_CALC);
-      this.sync(83, AFTER_CALC);
-      for (;;) {
-        const operatorPrecedence = PRECEDENCE[this.peekType()];
-        if (operatorPrecedence === undefined || operatorPrecedence < precedence) return left;
-        const op = this.take();
-        const operandState = operatorPrecedence === PRECEDENCE["*"] ? 77 : 80;
-        left = this.buildBinary(op, left, this.parseArithmetic(operandState, operatorPrecedence + 1, AFTER_CALC));
-        this.sync(85, AFTER_CALC);
-      }
-    } catch (error) {
-      this.recoverFrom(error);
-      return this.errorNode();
-    } finally {
-      this.exitRule();
+  /** If the next token is unexpected, gets rid of either that token or the innermost rule. */
+  private checkNextToken(term: CelTerm, expected: readonly CelTokenKind[]): void {
+    if (expected.includes(this.next.type)) return;
+    const complaint = `input ${showToken(this.next)} expecting ${showKinds(expected)}`;
+    if (term.kind === "lenientCheckpoint") {
+      this.report(`extraneous ${complaint}`);
+      this.skipTo(expected);
+    } else if (expected.includes(this.afterNext.type)) {
+      this.report(`extraneous ${complaint}`);
+      this.quiet = undefined;
+      this.advance();
+    } else {
+      this.abandonRule(term, `mismatched ${complaint}`, this.next);
     }
   }
 
-  /** Throws unless an operand can start at this position. Position 1 is the next token. */
-  private requireOperandAt(position: number): void {
-    if (!PRIMARY.has(this.peekType(position))) throw this.noViableAlternative(position);
+  private failChoice(choice: CelChoice, offender: CelToken): void {
+    const end = offender.offset + [...offender.text].length;
+    const text =
+      this.next.type === "EOF" ? "<EOF>" : escapeWhitespace(this.source.sliceWithoutDropped(this.next.offset, end));
+    const keyword = /^.(true|false|null)$/s.exec(text)?.[1];
+    const message = keyword
+      ? `mismatched input '${keyword}' expecting IDENTIFIER`
+      : `no viable alternative at input '${text}'`;
+    this.abandonRule(choice, message, offender);
   }
 
-  private matchNotOperators(): CelToken[] {
-    const ops: CelToken[] = [];
-    this.sync(88, tokenSet("!"));
-    do {
-      ops.push(this.match(87, "!", tokenSet("!", PRIMARY)));
-      this.sync(90, tokenSet("!", PRIMARY), "loopBack");
-    } while (this.peekType() === "!");
-    return ops;
+  /** Strikes the rest of the innermost rule from the agenda, and skips the tokens that no open rule can use. */
+  private abandonRule(term: CelTerm, message: string, offender: CelToken): void {
+    const quiet = this.report(message, offender);
+    this.countRepair();
+    this.agenda.length = this.agenda.lastIndexOf(RULE_END) + 1;
+
+    const isStuck = quiet.skippedFrom === this.position && quiet.failedTerms.has(term);
+    if (isStuck) this.advance();
+    quiet.failedTerms.add(term);
+    quiet.skippedFrom = this.position;
+    this.skipTo([]);
+    this.phrase.node ??= { kind: "error", offset: this.next.offset };
   }
 
-  /** Consumes a run of minus signs. A repeated minus is always an operator, even before a number. */
-  private matchMinusOperators(): CelToken[] {
-    const ops: CelToken[] = [];
-    this.sync(94, tokenSet("-"));
-    do {
-      ops.push(this.match(93, "-", PRIMARY));
-      this.sync(96, PRIMARY, "loopBack");
-      this.requireOperandAt(1);
-      if (this.peekType() === "-") this.requireOperandAt(2);
-    } while (this.peekType() === "-");
-    return ops;
+  /** Returns the tokens that can start the terms below a height of the agenda, as far as their rule goes. */
+  private expectedInRule(height: number): CelTokenKind[] {
+    const ruleEnd = this.agenda.lastIndexOf(RULE_END, height - 1);
+    return firstTokens(this.agenda.slice(ruleEnd + 1, height).reverse());
   }
 
-  /** Parses an operand that may be preceded by several `!` or several `-`. Pairs of these operators cancel out. */
-  private parseUnary(state: number, follow: TokenSet): Expr {
-    this.enterRule("unary", state, follow);
-    try {
-      this.sync(99, EXPR);
-      if (this.peekType() === "!") {
-        const ops = this.matchNotOperators();
-        const operand = this.parseMember(92, END);
-        return ops.length % 2 === 0 ? operand : this.buildCall(ops[0].offset, "!_", [operand]);
-      }
-      // A single minus before a number is the sign of the literal, and not an operator.
-      if (this.peekType() === "-" && !isNumber(this.peekType(2))) {
-        this.requireOperandAt(2);
-        const ops = this.matchMinusOperators();
-        const operand = this.parseMember(98, END);
-        return ops.length % 2 === 0 ? operand : this.buildCall(ops[0].offset, "-_", [operand]);
-      }
-      this.requireOperandAt(1);
-      return this.parseMember(86, END);
-    } catch (error) {
-      this.recoverFrom(error);
-      return this.errorNode();
-    } finally {
-      this.exitRule();
-    }
+  /** Skips to an expected token, or to one that can follow an open rule. */
+  private skipTo(expected: readonly CelTokenKind[]): void {
+    const resumeTokens = this.agenda.flatMap((term, height) => (term === RULE_END ? this.expectedInRule(height) : []));
+    const stops = new Set(["EOF", ...expected, ...resumeTokens]);
+    const start = this.position;
+    while (!stops.has(this.next.type)) this.advance();
+    if (this.position - start > MAX_SKIPPED_TOKENS)
+      throw new CelParseLimit(`error recovery token lookahead limit exceeded: ${MAX_SKIPPED_TOKENS}`);
   }
 
-  private parseMember(state: number, follow: TokenSet): Expr {
-    let result: Expr | undefined;
-    this.enterRule("member", state, follow);
-    try {
-      result = this.parsePrimary(102, AFTER_MEMBER);
-      this.sync(128, AFTER_MEMBER);
-      while (this.peekType() === "." || this.peekType() === "[") {
-        this.sync(126, MEMBER_START);
-        const target: Expr = result;
-        if (this.peekType() === "[") result = this.parseIndex(target);
-        else if (this.peekType(2) === "IDENTIFIER" && this.peekType(3) === "(") {
-          this.match(111, ".", tokenSet("IDENTIFIER"));
-          const name = this.match(112, "IDENTIFIER", tokenSet("("));
-          const open = this.match(113, "(", tokenSet(EXPR, ")"));
-          result = this.parseArguments(open, name.text, METHOD_ARGUMENTS, target);
-        } else if (OPT_FIELD.has(this.peekType(2))) result = this.parseSelect(target);
-        else throw this.noViableAlternative(2);
-        this.sync(130, AFTER_MEMBER);
-      }
-      return result;
-    } catch (error) {
-      this.recoverFrom(error);
-      return result ?? this.errorNode();
-    } finally {
-      this.exitRule();
-    }
+  private countRepair(): void {
+    if (++this.repairs > MAX_REPAIRS)
+      throw new CelParseLimit(`Syntax error: error recovery attempt limit exceeded: ${MAX_REPAIRS}`, this.next.offset);
   }
 
-  private parseSelect(operand: Expr): Expr {
-    const op = this.match(105, ".", OPT_FIELD);
-    this.sync(107, OPT_FIELD);
-    const optional = this.peekType() === "?";
-    if (optional) this.match(106, "?", FIELD);
-    const offset = this.peekToken().offset;
-    const field = this.parseFieldName(109, AFTER_MEMBER);
-    if (field === undefined) this.reportError(offset, "unsupported ident kind");
-    if (!optional) return { kind: "select", offset: op.offset, operand, field: field ?? "", testOnly: false };
-    const name: Expr = { kind: "literal", offset, type: "string", value: field ?? "" };
-    return { kind: "call", offset: op.offset, name: "_?._", args: [operand, name] };
-  }
-
-  private parseIndex(target: Expr): Expr {
-    const op = this.match(119, "[", OPT_EXPR);
-    this.sync(121, OPT_EXPR);
-    const optional = this.peekType() === "?";
-    if (optional) this.match(120, "?", EXPR);
-    const index = this.parseExpr(123, tokenSet("]"));
-    this.match(124, "]", AFTER_MEMBER);
-    return this.buildCall(op.offset, optional ? "_[?_]" : "_[_]", [target, index]);
+  /** Reports a syntax error and begins a quiet period, unless one has begun. Returns the period. */
+  private report(message: string, { offset }: CelToken = this.next): CelQuietPeriod {
+    if (this.quiet) return this.quiet;
+    if (++this.syntaxErrors > MAX_SYNTAX_ERRORS)
+      throw new CelParseLimit(`Syntax error: More than ${MAX_SYNTAX_ERRORS} syntax errors`, offset);
+    this.source.reportError(offset, `Syntax error: ${message}`);
+    this.quiet = { failedTerms: new Set() };
+    return this.quiet;
   }
 }
 
-const MAX_CODE_POINTS = 100_000;
-
 /** Parses an expression into a syntax tree, and reports errors to `source`. */
 export function parse(source: CelSource, macros: MacroSet): Expr {
-  if (source.chars.length <= MAX_CODE_POINTS) return new CelParser(source, macros).start();
-  source.reportError(
-    undefined,
-    `expression code point size exceeds limit: size: ${source.chars.length}, limit ${MAX_CODE_POINTS}`,
-  );
-  return { kind: "error", offset: 0 };
+  try {
+    const size = source.chars.length;
+    if (size > MAX_CODE_POINTS)
+      throw new CelParseLimit(`expression code point size exceeds limit: size: ${size}, limit ${MAX_CODE_POINTS}`);
+    return new CelAgendaParser(source, macros).run();
+  } catch (error) {
+    if (!(error instanceof CelParseLimit)) throw error;
+    source.reportError(error.offset, error.message);
+    return { kind: "error", offset: 0 };
+  }
 }
