@@ -1,7 +1,4 @@
-/**
- * Defines CEL types, their formatting and their assignability rules. Source: cel-go common/types/types.go,
- * checker/types.go, checker/format.go.
- */
+/** Defines CEL types and their formatting. Source: cel-go common/types/types.go, checker/format.go. */
 
 export type TypeKind =
   | "any" | "bool" | "bytes" | "double" | "duration" | "dyn" | "error" | "int" | "list" | "map" | "null" | "opaque" | "string" | "struct" | "timestamp"
@@ -66,8 +63,6 @@ export function typeText(type: CelType): string {
 }
 
 export const isDyn = (type: CelType): boolean => type.kind === "dyn" || type.kind === "any";
-export const isDynOrError = (type: CelType): boolean => isDyn(type) || type.kind === "error";
-
 /** Whether two types are the same, including the names of parameters. */
 export const isSameType = (a: CelType, b: CelType): boolean =>
   a === b ||
@@ -79,112 +74,3 @@ export const isSameType = (a: CelType, b: CelType): boolean =>
 /** Returns the type inside an optional, and whether the type was optional. */
 export const unwrapOptional = (type: CelType): [inner: CelType, wasOptional: boolean] =>
   type.kind === "opaque" && type.name === "optional_type" ? [type.params[0] ?? DYN, true] : [type, false];
-
-/** The types that type parameters are bound to so far. */
-type Bindings = ReadonlyMap<string, CelType>;
-
-/** Binds type parameters, and rolls the bindings back if an overload does not match. */
-export class Unifier {
-  readonly bindings = new Map<string, CelType>();
-  private readonly undoLog: [name: string, previous: CelType | undefined][] = [];
-
-  bind(name: string, type: CelType): void {
-    this.undoLog.push([name, this.bindings.get(name)]);
-    this.bindings.set(name, type);
-  }
-
-  /** Unifies the types in `a` and `b` pairwise, binding type parameters. Returns whether all pairs are assignable. */
-  unify(a: readonly CelType[], b: readonly CelType[]): boolean {
-    this.undoLog.length = 0;
-    if (a.length === b.length && a.every((type, i) => isAssignable(this, type, b[i]))) return true;
-    for (const [name, type] of this.undoLog.reverse()) {
-      if (type) this.bindings.set(name, type);
-      else this.bindings.delete(name);
-    }
-    return false;
-  }
-}
-
-/**
- * Replaces each type parameter in `type` with the type that it is bound to. If `toDyn` is true, unbound parameters are
- * replaced with `dyn`.
- */
-export function substitute(bindings: Bindings, type: CelType, toDyn: boolean): CelType {
-  if (type.kind === "param") {
-    const bound = bindings.get(type.name);
-    if (bound) return substitute(bindings, bound, toDyn);
-    return toDyn ? DYN : type;
-  }
-  if (type.params.length === 0) return type;
-  return { ...type, params: type.params.map((param) => substitute(bindings, param, toDyn)) };
-}
-
-/** Whether `a` is equal to `b` or less specific. */
-function isEqualOrLessSpecific(a: CelType, b: CelType): boolean {
-  if (isDyn(a) || a.kind === "param") return true;
-  if (isDyn(b) || b.kind === "param") return false;
-  if (a.kind !== b.kind) return false;
-  if (a.kind === "type") return true;
-  if (a.kind === "opaque" || a.kind === "list" || a.kind === "map")
-    return (
-      a.name === b.name &&
-      a.params.length === b.params.length &&
-      a.params.every((type, i) => isEqualOrLessSpecific(type, b.params[i]))
-    );
-  return isSameType(a, b);
-}
-
-/** Returns the more general of two compatible types. */
-export const mostGeneral = (a: CelType, b: CelType): CelType => (isEqualOrLessSpecific(a, b) ? a : b);
-
-/**
- * Whether the type parameter `type` appears nowhere in `enclosingType`. This "occurs check" prevents a binding that
- * would make a type contain itself.
- */
-function isAbsent(bindings: Bindings, type: CelType, enclosingType: CelType): boolean {
-  if (isSameType(type, enclosingType)) return false;
-  if (enclosingType.kind === "param") {
-    const bound = bindings.get(enclosingType.name);
-    return !bound || isAbsent(bindings, type, bound);
-  }
-  return enclosingType.params.every((p) => isAbsent(bindings, type, p));
-}
-
-/**
- * Binds the type parameter `param` to `type`, or widens its existing binding. In the result, `fits` says whether the
- * types are compatible, and `wasBound` whether `param` already had a binding.
- */
-function bindTo(unifier: Unifier, type: CelType, param: CelType): { fits: boolean; wasBound: boolean } {
-  if (isSameType(type, param)) return { fits: true, wasBound: true };
-  const { bindings } = unifier;
-  const bound = bindings.get(param.name);
-  if (bound) {
-    if (isSameType(type, bound)) return { fits: true, wasBound: true };
-    if (!isAssignable(unifier, type, bound)) return { fits: false, wasBound: true };
-    const general = mostGeneral(type, bound);
-    if (isAbsent(bindings, param, general)) unifier.bind(param.name, general);
-    return { fits: true, wasBound: true };
-  }
-  if (!isAbsent(bindings, param, type)) return { fits: false, wasBound: false };
-  unifier.bind(param.name, type);
-  return { fits: true, wasBound: false };
-}
-
-const isNullable = (type: CelType): boolean =>
-  ["opaque", "struct", "any", "duration", "timestamp", "null"].includes(type.kind);
-
-/** Whether two types are compatible. As a side effect, binds their type parameters in `unifier`. */
-function isAssignable(unifier: Unifier, a: CelType, b: CelType): boolean {
-  if (b.kind === "param") {
-    const { fits, wasBound } = bindTo(unifier, a, b);
-    if (fits || wasBound) return fits;
-  }
-  if (a.kind === "param") return bindTo(unifier, b, a).fits;
-  if (isDynOrError(a) || isDynOrError(b)) return true;
-  if (a.kind === "null") return isNullable(b);
-  if (b.kind === "null") return isNullable(a);
-  if (a.kind !== b.kind) return false;
-  if (a.kind === "type") return true;
-  if (a.name !== b.name || a.params.length !== b.params.length) return false;
-  return a.params.every((type, i) => isAssignable(unifier, type, b.params[i]));
-}
