@@ -1,6 +1,6 @@
 /**
  * Compiles calls of functions and operators to steps. A step is a closure that evaluates one node and adds its cost to
- * the frame. Source: cel-go interpreter/interpretable.go evalUnary, evalBinary, evalVarArgs, evalEq.
+ * the frame. Source: cel-go interpreter/interpretable.go.
  */
 import type { Callee } from "../checker.js";
 import { type Cost, callCost, sizeSurcharge } from "../cost/runtime.js";
@@ -134,35 +134,28 @@ function notStrictlyFalseStep(a: CelStep): CelStep {
   };
 }
 
-function oneArgumentStep(call: BoundCelFunction, a: CelStep, cost: Cost): CelStep {
+/** Compiles a call of one or two operands, which all run and are charged for, even if one fails. */
+function alwaysChargedStep(fn: BoundCelFunction, a: CelStep, b: CelStep | undefined, cost: Cost): CelStep {
   return (frame) => {
-    const left = a(frame);
-    return chargeCall(frame, cost, left, null, isCelError(left) ? left : call(left));
+    const first = a(frame);
+    const second = b ? b(frame) : null;
+    if (isCelError(first)) return chargeCall(frame, cost, first, second, first);
+    if (isCelError(second)) return chargeCall(frame, cost, first, second, second);
+    return chargeCall(frame, cost, first, second, b ? fn(first, second) : fn(first));
   };
 }
 
-/** Evaluates both arguments, even if the first one fails. */
-function twoArgumentStep(call: BoundCelFunction, a: CelStep, b: CelStep, cost: Cost): CelStep {
-  return (frame) => {
-    const left = a(frame);
-    const right = b(frame);
-    if (isCelError(left)) return chargeCall(frame, cost, left, right, left);
-    return chargeCall(frame, cost, left, right, isCelError(right) ? right : call(left, right));
-  };
-}
-
-function variadicStep(call: BoundCelFunction, args: readonly CelStep[], cost: Cost): CelStep {
+/** Compiles a call that ends at the first failed operand. It is charged only if every operand has run. */
+function untilErrorStep(fn: BoundCelFunction, args: readonly CelStep[], cost: Cost): CelStep {
   return (frame) => {
     const values: CelValue[] = [];
     for (const arg of args) {
       const value = arg(frame);
-      // Calls with more than two arguments or several candidates stop at the first failed argument. The call is charged
-      // only if that argument was the last.
       if (isCelError(value))
         return values.length === args.length - 1 ? chargeCall(frame, cost, values[0], values[1], value) : value;
       values.push(value);
     }
-    return chargeCall(frame, cost, values[0], values[1], call(...values));
+    return chargeCall(frame, cost, values[0], values[1], fn(...values));
   };
 }
 
@@ -173,17 +166,15 @@ export function callStep(
   types: readonly CelType[],
   hasConstantRegex: boolean,
 ): CelStep {
-  const { name } = callee;
+  const { name, overloads } = callee;
+  const [a, b] = args;
   const cost = callCost(callee);
-  const [a, b] = args as [CelStep, CelStep];
+  if (name === "@not_strictly_false") return notStrictlyFalseStep(a);
   if (name === "_==_" || name === "_!=_") return equalityStep(name === "_==_", a, b, cost);
   if (Object.hasOwn(BINARY_OPERATORS, name)) return binaryStep(name, a, b, cost);
-  if (name === "@not_strictly_false") return notStrictlyFalseStep(a);
 
-  const call = bindFunction(callee, types, hasConstantRegex);
-  if (!call) return () => new CelError(`no such overload: ${name}`);
-  if (args.length === 0) return (frame) => chargeCall(frame, cost, null, null, call());
-  if (args.length === 1) return oneArgumentStep(call, a, cost);
-  if (args.length === 2 && !hasConstantRegex && callee.overloads.length === 1) return twoArgumentStep(call, a, b, cost);
-  return variadicStep(call, args, cost);
+  const fn = bindFunction(callee, types, hasConstantRegex);
+  if (!fn) return () => new CelError(`no such overload: ${name}`);
+  const runsAllOperands = args.length === 1 || (args.length === 2 && overloads.length === 1 && !hasConstantRegex);
+  return runsAllOperands ? alwaysChargedStep(fn, a, b, cost) : untilErrorStep(fn, args, cost);
 }

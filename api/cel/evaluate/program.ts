@@ -1,6 +1,8 @@
 /** An expression that can be run. Source: cel-go cel/program.go; apiserver pkg/apis/cel/config.go. */
+
 import type { CheckedExpression } from "../index.js";
-import { Planner, ProgramError } from "./plan.js";
+import { ProgramError } from "./forms.js";
+import { Planner } from "./plan.js";
 import { type CelResult, type CelStep, chargeCost, EvaluationAborted, EvaluationFrame, isCelError } from "./step.js";
 import { CelError, type CelValue } from "./values.js";
 

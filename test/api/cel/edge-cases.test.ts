@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { compileProgram } from "../../../api/cel/evaluate/program.js";
 import { CelEnvironment } from "../../../api/cel/index.js";
 import { evaluate } from "./support.js";
 
@@ -71,5 +72,11 @@ describe("CEL edge cases", () => {
     ["timestamp(0).getMinutes('-00:20')", "40", 1],
   ])("evaluates `%s`", (text, answer, cost) => {
     expect(evaluate(env, text)).toEqual([answer, cost]);
+  });
+
+  it("compiles the element of a filtered map before its filter", () => {
+    const compiled = new CelEnvironment({ variables: { keep: "bool", item: "int" } }).compile("[1].map(x, keep, item)");
+    if ("error" in compiled) throw new Error(compiled.error);
+    expect(compileProgram(compiled)).toHaveProperty("variables", ["item", "keep"]);
   });
 });
