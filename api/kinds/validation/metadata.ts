@@ -2,6 +2,7 @@
  * Validation of every object's metadata, and of all label selectors. Sources: apimachinery
  * pkg/api/validation/objectmeta.go, pkg/apis/meta/v1/validation.
  */
+
 import {
   duplicate,
   type FieldError,
@@ -14,6 +15,7 @@ import {
   tooLong,
 } from "../../machinery/field.js";
 import type { Int64 } from "../../machinery/int64.js";
+import { flagDuplicates } from "../../machinery/lists.js";
 import {
   byteLength,
   isDNS1123Label,
@@ -29,15 +31,19 @@ import { withFeatureRevision } from "../releases/revised-errors.js";
 import type { Condition, LabelSelector, LabelSelectorRequirement } from "../schema/api/meta.v1.js";
 import { fieldsOf, OBJECT_META } from "../schema/index.js";
 import { timeOrNull } from "../time.js";
-import { validateQualifiedName, validateRequired } from "./core.js";
+import { validateQualifiedName } from "./core.js";
 import { semanticEqual } from "./equality.js";
+import { errorsAt, errorsOfItems, FieldReport } from "./field-report.js";
 
 export const FIELD_IS_IMMUTABLE = "field is immutable";
-const TOTAL_ANNOTATION_BYTES = 256 * 1024;
 const MAX_MANAGER_BYTES = 128;
-const MAX_SUBRESOURCE_BYTES = 256;
-const MAX_REASON_BYTES = 1024;
-const MAX_MESSAGE_BYTES = 32768;
+const MAX_ANNOTATION_BYTES = 256 * 1024;
+const NOT_EMPTY = "must not be empty";
+const PROPAGATION_FINALIZERS = ["orphan", "foregroundDeletion"];
+
+/** Attaches the form that an error has in releases with CorrectedValidationErrors. */
+const corrected = (error: FieldError, replace: () => FieldError | FieldError[]): FieldError =>
+  withFeatureRevision("CorrectedValidationErrors", error, replace);
 
 export function validateLabelName(name: string, path: string): FieldError[] {
   return validateQualifiedName(name, path);
@@ -55,31 +61,35 @@ function sortedKeys(map: Readonly<Record<string, string>>): string[] {
   return keys;
 }
 
-export function validateLabels(labels: Readonly<Record<string, string>> | undefined, path: string): FieldError[] {
-  if (!labels) return [];
-  const errors: FieldError[] = [];
+function checkLabels(labels: ObjectMeta["labels"], report: FieldReport, field: string): void {
+  if (!labels) return;
   for (const key of sortedKeys(labels)) {
-    const value = labels[key];
-    errors.push(...validateQualifiedName(key, path));
-    for (const text of isValidLabelValue(value)) errors.push(invalid(path, value, text));
+    report.checkFormat(field, key, isQualifiedName);
+    report.checkFormat(field, labels[key], isValidLabelValue);
   }
-  return errors;
 }
 
-/** Validates annotations. Keys follow the label key rules, ignoring case, and the total size is limited to 256 KiB. */
+export function validateLabels(labels: Readonly<Record<string, string>> | undefined, path: string): FieldError[] {
+  return errorsAt(path, (report) => checkLabels(labels, report, ""));
+}
+
+const annotationKeyFormat = (key: string): string[] => isQualifiedName(key.toLowerCase());
+
+function checkAnnotations(annotations: ObjectMeta["annotations"], report: FieldReport, field: string): void {
+  if (!annotations) return;
+  let bytes = 0;
+  for (const key of sortedKeys(annotations)) {
+    report.checkFormat(field, key, annotationKeyFormat);
+    bytes += byteLength(key) + byteLength(annotations[key] ?? "");
+  }
+  if (bytes > MAX_ANNOTATION_BYTES) report.add(tooLong(report.path(field), MAX_ANNOTATION_BYTES));
+}
+
 export function validateAnnotations(
   annotations: Readonly<Record<string, string>> | undefined,
   path: string,
 ): FieldError[] {
-  if (!annotations) return [];
-  const errors: FieldError[] = [];
-  let size = 0;
-  for (const key of sortedKeys(annotations)) {
-    for (const text of isQualifiedName(key.toLowerCase())) errors.push(invalid(path, key, text));
-    size += byteLength(key) + byteLength(annotations[key]);
-  }
-  if (size > TOTAL_ANNOTATION_BYTES) errors.push(tooLong(path, TOTAL_ANNOTATION_BYTES));
-  return errors;
+  return errorsAt(path, (report) => checkAnnotations(annotations, report, ""));
 }
 
 /** Copies an owner reference with its fields in Go's order, so that error messages print it as upstream does. */
@@ -92,79 +102,55 @@ const printReference = (ref: OwnerReference): OwnerReference => ({
   ...(ref.blockOwnerDeletion === undefined ? {} : { blockOwnerDeletion: ref.blockOwnerDeletion }),
 });
 
-/**
- * Returns an owner's group, version and kind. Group and version are empty if the apiVersion has several slashes.
- * Source: schema.FromAPIVersionAndKind.
- */
-function splitOwner(ref: OwnerReference): { group: string; version: string; kind: string } {
-  const parts = (ref.apiVersion ?? "").split("/");
-  if (parts.length > 2) return { group: "", version: "", kind: ref.kind ?? "" };
-  return parts.length === 2
-    ? { group: parts[0], version: parts[1], kind: ref.kind ?? "" }
-    : { group: "", version: parts[0], kind: ref.kind ?? "" };
-}
+/** Matches `version` and `group/version`. The group may be empty. */
+const API_VERSION = /^(?:[^/]*\/)?[^/]+$/;
+const OWNER_IDENTITY = ["kind", "name", "uid"] as const;
 
-function validateOwnerReference(ref: OwnerReference, path: string, index: number): FieldError[] {
-  const errors: FieldError[] = [];
-  const itemPath = `${path}[${index}]`;
-  /** Builds the error for one field. Newer releases add the list index to the path, and use different messages. */
-  const fieldError = (field: keyof OwnerReference, detail: string): FieldError =>
-    withFeatureRevision("CorrectedValidationErrors", invalid(`${path}.${field}`, ref[field] ?? "", detail), () =>
-      ref[field]
-        ? invalid(`${itemPath}.${field}`, ref[field], "must be <group>/<version> or <version>")
-        : required(`${itemPath}.${field}`, "must not be empty"),
-    );
-
-  const gvk = splitOwner(ref);
-  if (gvk.version === "") errors.push(fieldError("apiVersion", "version must not be empty"));
-  for (const field of ["kind", "name", "uid"] as const) {
-    if (!ref[field]) errors.push(fieldError(field, "must not be empty"));
-  }
-  if (gvk.group === "" && gvk.version === "v1" && gvk.kind === "Event") {
-    const eventOwnerError = (field: string): FieldError =>
-      invalid(field, printReference(ref), "/v1, Kind=Event is disallowed from being an owner");
-    errors.push(
-      withFeatureRevision("CorrectedValidationErrors", eventOwnerError(path), () => eventOwnerError(itemPath)),
+/** Older releases report these errors at the list, and newer ones at the item. */
+function checkOwner(owner: OwnerReference, list: FieldReport, item: FieldReport): void {
+  const apiVersion = owner.apiVersion ?? "";
+  if (!API_VERSION.test(apiVersion)) {
+    const path = item.path("apiVersion");
+    const error = invalid(list.path("apiVersion"), apiVersion, `version ${NOT_EMPTY}`);
+    list.add(
+      corrected(error, () =>
+        apiVersion ? invalid(path, apiVersion, "must be <group>/<version> or <version>") : required(path, NOT_EMPTY),
+      ),
     );
   }
-  return errors;
+  for (const field of OWNER_IDENTITY) {
+    if (!owner[field])
+      list.add(corrected(invalid(list.path(field), "", NOT_EMPTY), () => required(item.path(field), NOT_EMPTY)));
+  }
+  if (owner.kind === "Event" && (apiVersion === "v1" || apiVersion === "/v1")) {
+    const errorAt = (place: FieldReport): FieldError =>
+      invalid(place.path(), printReference(owner), "/v1, Kind=Event is disallowed from being an owner");
+    list.add(corrected(errorAt(list), () => errorAt(item)));
+  }
 }
 
-function validateOwnerReferences(refs: readonly OwnerReference[] | undefined, path: string): FieldError[] {
-  if (!refs) return [];
-  const errors: FieldError[] = [];
-  let firstController: string | undefined;
-  for (const [index, ref] of refs.entries()) {
-    errors.push(...validateOwnerReference(ref, path, index));
-    if (ref.controller !== true) continue;
-    const name = `${ref.kind ?? ""}/${ref.name ?? ""}`;
-    if (firstController === undefined) {
-      firstController = name;
-    } else {
-      const text = `Only one reference can have Controller set to true. Found "true" in references for ${firstController} and ${name}`;
-      errors.push(invalid(path, refs.map(printReference), text));
-    }
-  }
-  return errors;
+function checkOwners(owners: readonly OwnerReference[], list: FieldReport): void {
+  const controllerIndex = owners.findIndex((owner) => owner.controller);
+  list.each("", owners, (owner, item, i) => {
+    checkOwner(owner, list, item);
+    if (!owner.controller || i === controllerIndex) return;
+    const rivals = [owners[controllerIndex], owner].map(({ kind = "", name = "" }) => `${kind}/${name}`).join(" and ");
+    const detail = `Only one reference can have Controller set to true. Found "true" in references for ${rivals}`;
+    list.invalid("", owners.map(printReference), detail);
+  });
 }
 
 export function validateFinalizerName(name: string, path: string): FieldError[] {
   return validateQualifiedName(name, path);
 }
 
-function validateFinalizers(finalizers: readonly string[] | undefined, path: string): FieldError[] {
-  if (!finalizers) return [];
-  const errors = finalizers.flatMap((name) => validateFinalizerName(name, path));
-  if (finalizers.includes("orphan") && finalizers.includes("foregroundDeletion"))
-    errors.push(invalid(path, finalizers, "finalizer orphan and foregroundDeletion cannot be both set"));
-  return errors;
-}
+const PRINTABLE_ASCII = /^[ -~]*$/;
 
 /** Checks that a field manager's name is printable and not too long. */
 export function validateFieldManager(manager: string, path: string): FieldError[] {
   const errors = byteLength(manager) > MAX_MANAGER_BYTES ? [tooLong(path, MAX_MANAGER_BYTES)] : [];
   // A fast path for printable ASCII, because every write validates the names of all managers.
-  if (/^[ -~]*$/.test(manager)) return errors;
+  if (PRINTABLE_ASCII.test(manager)) return errors;
 
   let position = 0;
   for (const char of manager) {
@@ -179,154 +165,143 @@ export function validateFieldManager(manager: string, path: string): FieldError[
   return errors;
 }
 
-function unknownOperationError({ operation }: ManagedFieldsEntry, path: string): FieldError {
-  const error = invalid(path, printAsJson(operation), "must be `Apply` or `Update`");
-  return withFeatureRevision("CorrectedValidationErrors", error, () =>
-    operation ? notSupported(path, operation, ["Apply", "Update"]) : required(path, "must not be empty"),
-  );
+const MANAGER_OPERATIONS = ["Apply", "Update"];
+
+function checkManagerEntry(
+  { operation, fieldsType, manager, subresource }: ManagedFieldsEntry,
+  report: FieldReport,
+): void {
+  if (!MANAGER_OPERATIONS.includes(operation ?? "")) {
+    const path = report.path("operation");
+    const error = invalid(path, printAsJson(operation), "must be `Apply` or `Update`");
+    report.add(
+      corrected(error, () =>
+        operation ? notSupported(path, operation, MANAGER_OPERATIONS) : required(path, NOT_EMPTY),
+      ),
+    );
+  }
+  if (fieldsType && fieldsType !== "FieldsV1") report.invalid("fieldsType", fieldsType, "must be `FieldsV1`");
+  // The usual short ASCII name is valid, and needs no path.
+  if (manager && (manager.length > MAX_MANAGER_BYTES || !PRINTABLE_ASCII.test(manager)))
+    report.add(validateFieldManager(manager, report.path("manager")));
+  report.checkMaxBytes("subresource", subresource, 256);
 }
 
 export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | undefined, path: string): FieldError[] {
-  return (entries ?? []).flatMap((entry, i) => {
-    const itemPath = `${path}[${i}]`;
-    const errors: FieldError[] = [];
-    if (entry.operation !== "Apply" && entry.operation !== "Update")
-      errors.push(unknownOperationError(entry, `${itemPath}.operation`));
-    if (entry.fieldsType && entry.fieldsType !== "FieldsV1")
-      errors.push(invalid(`${itemPath}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
-    errors.push(...validateFieldManager(entry.manager ?? "", `${itemPath}.manager`));
-    if (byteLength(entry.subresource ?? "") > MAX_SUBRESOURCE_BYTES)
-      errors.push(tooLong(`${itemPath}.subresource`, MAX_SUBRESOURCE_BYTES));
-    return errors;
-  });
+  return errorsOfItems(path, entries, checkManagerEntry);
 }
 
-function validateNames(meta: ObjectMeta, nameRule: NameRule, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  // The second argument of a name rule tells whether the name is only a prefix.
-  if (meta.generateName) {
-    for (const text of nameRule(meta.generateName, true))
-      errors.push(invalid(`${path}.generateName`, meta.generateName, text));
+/** Checks the maps and lists in metadata. `finalizers` is separate, because updates do not check their names. */
+function checkCollections(meta: ObjectMeta, report: FieldReport, finalizers?: readonly string[]): void {
+  checkLabels(meta.labels, report, "labels");
+  checkAnnotations(meta.annotations, report, "annotations");
+  if (meta.ownerReferences) checkOwners(meta.ownerReferences, report.at("ownerReferences"));
+  if (finalizers) {
+    for (const name of finalizers) report.checkFormat("finalizers", name ?? "", isQualifiedName);
+    if (PROPAGATION_FINALIZERS.every((name) => finalizers.includes(name)))
+      report.invalid("finalizers", finalizers, "finalizer orphan and foregroundDeletion cannot be both set");
   }
-  if (meta.name) {
-    for (const text of nameRule(meta.name, false)) errors.push(invalid(`${path}.name`, meta.name, text));
-  } else {
-    errors.push(required(`${path}.name`, "name or generateName is required"));
-  }
-  return errors;
+  report.each("managedFields", meta.managedFields, checkManagerEntry);
 }
 
-/**
- * Validates names as path segments, for metadata that passed another name rule already. Source: rest.BeforeCreate,
- * which validates metadata a second time.
- */
+function checkNames({ name, generateName }: ObjectMeta, nameRule: NameRule, report: FieldReport): void {
+  if (generateName) report.checkFormat("generateName", generateName, (prefix) => nameRule(prefix, true));
+  if (name) report.checkFormat("name", name, (whole) => nameRule(whole, false));
+  else report.required("name", "name or generateName is required");
+}
+
+/** Checks that the names can be part of a URL, whatever the kind's own rule for names allows. */
 export const validateNamesAgain = (meta: ObjectMeta, path = "metadata"): FieldError[] =>
-  validateNames(meta, nameIsPathSegment, path);
+  errorsAt(path, (report) => checkNames(meta, nameIsPathSegment, report));
 
-/**
- * Validates an object's metadata on create, after name generation. `nameRule` validates name and generateName; `path`
- * is usually "metadata".
- * Source: ValidateObjectMetaAccessor.
- */
+/** Validates metadata by itself, without regard to a stored object. */
 export function validateObjectMeta(
   meta: ObjectMeta,
   namespaced: boolean,
   nameRule: NameRule,
   path = "metadata",
 ): FieldError[] {
-  const errors = validateNames(meta, nameRule, path);
-  if (namespaced) {
-    errors.push(...validateRequired(meta.namespace, isDNS1123Label, `${path}.namespace`));
-  } else if (meta.namespace) errors.push(forbidden(`${path}.namespace`, "not allowed on this type"));
-  return [
-    ...errors,
-    ...validateNonnegative(meta.generation ?? 0, `${path}.generation`),
-    ...validateLabels(meta.labels, `${path}.labels`),
-    ...validateAnnotations(meta.annotations, `${path}.annotations`),
-    ...validateOwnerReferences(meta.ownerReferences, `${path}.ownerReferences`),
-    ...validateFinalizers(meta.finalizers, `${path}.finalizers`),
-    ...validateManagedFields(meta.managedFields, `${path}.managedFields`),
-  ];
+  const report = new FieldReport(path);
+  checkNames(meta, nameRule, report);
+  if (namespaced) report.checkRequired("namespace", meta.namespace, isDNS1123Label);
+  else if (meta.namespace) report.forbidden("namespace", "not allowed on this type");
+  if ((meta.generation ?? 0) < 0) report.invalid("generation", meta.generation, NEGATIVE_VALUE_MESSAGE);
+  checkCollections(meta, report, meta.finalizers);
+  return report.errors;
 }
 
-function validateNoNewFinalizers(meta: ObjectMeta, old: ObjectMeta, path: string): FieldError[] {
-  const oldFinalizers = new Set(old.finalizers);
-  const addedFinalizers = [...new Set(meta.finalizers ?? [])].filter((name) => !oldFinalizers.has(name)).sort();
-  if (addedFinalizers.length === 0) return [];
-  const printed = `[]string{${addedFinalizers.map(quote).join(", ")}}`;
-  return [
-    forbidden(path, `no new finalizers can be added if the object is being deleted, found new finalizers ${printed}`),
-  ];
-}
+/** The fields that no update may change, each with the value that is compared and shown. */
+const IMMUTABLE_METADATA: readonly { field: string; read: (meta: ObjectMeta) => unknown }[] = [
+  { field: "name", read: (meta) => meta.name ?? "" },
+  { field: "namespace", read: (meta) => meta.namespace ?? "" },
+  { field: "uid", read: (meta) => meta.uid ?? "" },
+  { field: "creationTimestamp", read: (meta) => meta.creationTimestamp },
+  { field: "deletionTimestamp", read: (meta) => meta.deletionTimestamp },
+  { field: "deletionGracePeriodSeconds", read: (meta) => meta.deletionGracePeriodSeconds },
+];
 
-/**
- * Validates a metadata update, checking that immutable fields are unchanged and changed fields are well-formed. Source:
- * ValidateObjectMetaAccessorUpdate.
- */
+/** Validates the change from the stored metadata. */
 export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path = "metadata"): FieldError[] {
-  const errors = old.deletionTimestamp ? validateNoNewFinalizers(meta, old, `${path}.finalizers`) : [];
-  if (!meta.resourceVersion) errors.push(invalid(`${path}.resourceVersion`, "", "must be specified for an update"));
-  if ((meta.generation ?? 0) < (old.generation ?? 0))
-    errors.push(invalid(`${path}.generation`, meta.generation ?? 0, "must not be decremented"));
-  return [
-    ...errors,
-    ...validateImmutableField(meta.name ?? "", old.name ?? "", `${path}.name`),
-    ...validateImmutableField(meta.namespace ?? "", old.namespace ?? "", `${path}.namespace`),
-    ...validateImmutableField(meta.uid ?? "", old.uid ?? "", `${path}.uid`),
-    ...validateImmutableField(meta.creationTimestamp, old.creationTimestamp, `${path}.creationTimestamp`),
-    ...(semanticEqual(meta.deletionTimestamp, old.deletionTimestamp)
-      ? []
-      : [invalid(`${path}.deletionTimestamp`, timeOrNull(meta.deletionTimestamp), FIELD_IS_IMMUTABLE)]),
-    ...validateImmutableField(
-      meta.deletionGracePeriodSeconds,
-      old.deletionGracePeriodSeconds,
-      `${path}.deletionGracePeriodSeconds`,
-    ),
-    ...validateLabels(meta.labels, `${path}.labels`),
-    ...validateAnnotations(meta.annotations, `${path}.annotations`),
-    ...validateOwnerReferences(meta.ownerReferences, `${path}.ownerReferences`),
-    ...validateManagedFields(meta.managedFields, `${path}.managedFields`),
-  ];
+  const report = new FieldReport(path);
+  if (old.deletionTimestamp && meta.finalizers) {
+    const added = new Set(meta.finalizers);
+    for (const name of old.finalizers ?? []) added.delete(name);
+    if (added.size > 0) {
+      const names = [...added].sort().map(quote).join(", ");
+      report.forbidden(
+        "finalizers",
+        `no new finalizers can be added if the object is being deleted, found new finalizers []string{${names}}`,
+      );
+    }
+  }
+  if (!meta.resourceVersion) report.invalid("resourceVersion", "", "must be specified for an update");
+  const generation = meta.generation ?? 0;
+  if (generation < (old.generation ?? 0)) report.invalid("generation", generation, "must not be decremented");
+
+  for (const { field, read } of IMMUTABLE_METADATA) {
+    if (semanticEqual(read(meta), read(old))) continue;
+    const shown = field === "deletionTimestamp" ? timeOrNull(meta.deletionTimestamp) : read(meta);
+    report.invalid(field, shown, FIELD_IS_IMMUTABLE);
+  }
+  checkCollections(meta, report);
+  return report.errors;
 }
 
-/** The built-in finalizers, which need no domain prefix. */
-const STANDARD_FINALIZERS = ["kubernetes", "orphan", "foregroundDeletion"];
+function kubeFinalizerFormat(name: string): string[] {
+  const isAllowed = name.includes("/") || name === "kubernetes" || PROPAGATION_FINALIZERS.includes(name);
+  return isAllowed ? [] : ["name is neither a standard finalizer name nor is it fully qualified"];
+}
 
-/** Checks that a finalizer is standard or has a prefix. Source: pkg/apis/core/validation validateKubeFinalizerName. */
+/** Requires a domain prefix for all finalizers but those of Kubernetes itself. Source: pkg/apis/core/validation. */
 export function validateKubeFinalizerName(name: string, path: string): FieldError[] {
-  if (name.includes("/") || STANDARD_FINALIZERS.includes(name)) return [];
-  return [invalid(path, name, "name is neither a standard finalizer name nor is it fully qualified")];
+  return kubeFinalizerFormat(name).map((text) => invalid(path, name, text));
 }
 
-const validateKubeFinalizers = (meta: ObjectMeta, path: string): FieldError[] =>
-  meta.finalizers?.flatMap((name, i) => validateKubeFinalizerName(name, `${path}.finalizers[${i}]`)) ?? [];
+function withKubeFinalizerErrors(errors: FieldError[], { finalizers }: ObjectMeta, path: string): FieldError[] {
+  if (!finalizers) return errors;
+  const report = new FieldReport(path);
+  report.each("finalizers", finalizers, (name, item) => item.checkFormat("", name, kubeFinalizerFormat));
+  return errors.concat(report.errors);
+}
 
-/**
- * Validates metadata on create for built-in kinds: runs `validateObjectMeta`, and requires standard or qualified
- * finalizer names. Custom resources, Leases and Events use only `validateObjectMeta`. Source: pkg/apis/core/validation
- * ValidateObjectMeta.
- */
+/** Like `validateObjectMeta`, with the stricter finalizer names of built-in kinds. */
 export function validateKubeObjectMeta(
   meta: ObjectMeta,
   namespaced: boolean,
   nameRule: NameRule,
   path = "metadata",
 ): FieldError[] {
-  return [...validateObjectMeta(meta, namespaced, nameRule, path), ...validateKubeFinalizers(meta, path)];
+  return withKubeFinalizerErrors(validateObjectMeta(meta, namespaced, nameRule, path), meta, path);
 }
 
-/** Like `validateKubeObjectMeta`, for updates. Source: pkg/apis/core/validation ValidateObjectMetaUpdate. */
+/** Like `validateObjectMetaUpdate`, with the stricter finalizer names of built-in kinds. */
 export function validateKubeObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path = "metadata"): FieldError[] {
-  return [...validateObjectMetaUpdate(meta, old, path), ...validateKubeFinalizers(meta, path)];
+  return withKubeFinalizerErrors(validateObjectMetaUpdate(meta, old, path), meta, path);
 }
 
-/**
- * Validates the metadata of every update, before the kind's own rules run. Names only have to be valid path segments
- * here. A kind's rules may report the same error again. The response then lists that error repeatedly in its causes,
- * but only once in its message. Source: apiserver pkg/registry/rest validateCommonFields.
- */
+/** Runs the checks for an update of any kind. As upstream, an error that both passes find appears twice. */
 export function validateCommonFields(meta: ObjectMeta, old: ObjectMeta, namespaced: boolean): FieldError[] {
-  return [...validateObjectMeta(meta, namespaced, nameIsPathSegment), ...validateObjectMetaUpdate(meta, old)];
+  return validateObjectMeta(meta, namespaced, nameIsPathSegment).concat(validateObjectMetaUpdate(meta, old));
 }
 
 /**
@@ -373,55 +348,84 @@ export interface LabelSelectorOptions {
   readonly allowUnknownOperatorInRequirement?: boolean;
 }
 
+/** How many values an operator takes, and the error for another number. */
+export interface OperatorArity {
+  readonly min: number;
+  readonly max: number;
+  readonly error: "required" | "forbidden";
+  readonly detail: string;
+}
+
+const SOME_VALUES: OperatorArity = {
+  min: 1,
+  max: Infinity,
+  error: "required",
+  detail: "must be specified when `operator` is 'In' or 'NotIn'",
+};
+const NO_VALUES: OperatorArity = {
+  min: 0,
+  max: 0,
+  error: "forbidden",
+  detail: "may not be specified when `operator` is 'Exists' or 'DoesNotExist'",
+};
+export const LABEL_OPERATORS: ReadonlyMap<string, OperatorArity> = new Map([
+  ["In", SOME_VALUES],
+  ["NotIn", SOME_VALUES],
+  ["Exists", NO_VALUES],
+  ["DoesNotExist", NO_VALUES],
+]);
+
+/** Checks that a requirement has one of `operators`, with a fitting number of values. */
+export function checkOperator(
+  { operator, values }: LabelSelectorRequirement,
+  operators: ReadonlyMap<string, OperatorArity>,
+  report: FieldReport,
+): void {
+  const arity = operators.get(operator);
+  const count = values?.length ?? 0;
+  if (!arity) report.invalid("operator", printAsJson(operator), "not a valid selector operator");
+  else if (count < arity.min || count > arity.max) report[arity.error]("values", arity.detail);
+}
+
+/** Checks a requirement on labels. Node selectors pass their larger set of operators. */
+export function checkLabelRequirement(
+  requirement: LabelSelectorRequirement,
+  options: LabelSelectorOptions,
+  report: FieldReport,
+  operators = LABEL_OPERATORS,
+): void {
+  if (!options.allowUnknownOperatorInRequirement || operators.has(requirement.operator))
+    checkOperator(requirement, operators, report);
+  report.checkFormat("key", requirement.key ?? "", isQualifiedName);
+  if (options.allowInvalidLabelValueInSelector) return;
+  report.each("values", requirement.values, (value, item) => item.checkFormat("", value, isValidLabelValue));
+}
+
+export function checkLabelSelector(
+  selector: LabelSelector | null | undefined,
+  options: LabelSelectorOptions,
+  report: FieldReport,
+): void {
+  checkLabels(selector?.matchLabels, report, "matchLabels");
+  report.each("matchExpressions", selector?.matchExpressions, (requirement, item) =>
+    checkLabelRequirement(requirement, options, item),
+  );
+}
+
 export function validateLabelSelector(
   selector: LabelSelector | null | undefined,
   options: LabelSelectorOptions,
   path: string,
 ): FieldError[] {
-  if (!selector) return [];
-  const expressions = selector.matchExpressions ?? [];
-  return [
-    ...validateLabels(selector.matchLabels, `${path}.matchLabels`),
-    ...expressions.flatMap((requirement, i) =>
-      validateLabelSelectorRequirement(requirement, options, `${path}.matchExpressions[${i}]`),
-    ),
-  ];
+  return errorsAt(path, (report) => checkLabelSelector(selector, options, report));
 }
 
-/** Validates one expression of a label selector. */
 export function validateLabelSelectorRequirement(
   requirement: LabelSelectorRequirement,
   options: LabelSelectorOptions,
   fieldPath: string,
 ): FieldError[] {
-  const errors: FieldError[] = [];
-  const values = requirement.values ?? [];
-  switch (requirement.operator) {
-    case "In":
-    case "NotIn":
-      if (values.length === 0)
-        errors.push(required(`${fieldPath}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
-      break;
-    case "Exists":
-    case "DoesNotExist":
-      if (values.length > 0)
-        errors.push(
-          forbidden(`${fieldPath}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"),
-        );
-      break;
-    default:
-      if (!options.allowUnknownOperatorInRequirement)
-        errors.push(
-          invalid(`${fieldPath}.operator`, printAsJson(requirement.operator), "not a valid selector operator"),
-        );
-  }
-
-  errors.push(...validateLabelName(requirement.key ?? "", `${fieldPath}.key`));
-  if (options.allowInvalidLabelValueInSelector) return errors;
-  for (const [j, value] of values.entries()) {
-    for (const text of isValidLabelValue(value)) errors.push(invalid(`${fieldPath}.values[${j}]`, value, text));
-  }
-  return errors;
+  return errorsAt(fieldPath, (report) => checkLabelRequirement(requirement, options, report));
 }
 
 /** Whether a stored selector has invalid label values. Updates may keep such values. */
@@ -431,67 +435,46 @@ export function selectorHasInvalidLabelValue(selector: LabelSelector | null | un
   );
 }
 
-const CONDITION_REASON = "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?";
-const CONDITION_REASON_RE = new RegExp(`^${CONDITION_REASON}$`);
+const CONDITION_STATUSES = ["False", "True", "Unknown"];
+const REASON_PATTERN = "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?";
+const REASON = new RegExp(`^${REASON_PATTERN}$`);
 
-function validateConditionType(type: string, path: string): FieldError[] {
-  const errors = validateLabelName(type, path);
-  if (type !== "") return errors;
-  // With CorrectedValidationErrors, all errors for an empty type become a single "required" error.
-  return errors.map((error, i) =>
-    withFeatureRevision("CorrectedValidationErrors", error, () =>
-      i === 0 ? required(error.field, "is required") : [],
-    ),
+function reasonFormat(reason: string): string[] {
+  if (REASON.test(reason)) return [];
+  const rule =
+    "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', and must end with an alphanumeric character or '_'";
+  return [regexError(rule, REASON_PATTERN, "my_name", "MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB")];
+}
+
+/** Older releases treat an empty type as a malformed name. Newer ones give one error instead. */
+const emptyTypeErrors = (path: string): FieldError[] =>
+  validateQualifiedName("", path).map((error, i) =>
+    corrected(error, () => (i === 0 ? required(path, "is required") : [])),
   );
-}
 
-function validateConditionStatus(status: string, path: string): FieldError[] {
-  const supported = ["False", "True", "Unknown"];
-  if (supported.includes(status)) return [];
-  const error = notSupported(path, status, supported);
-  return [status ? error : withFeatureRevision("CorrectedValidationErrors", error, () => required(error.field))];
-}
+const emptyStatusError = (path: string): FieldError =>
+  corrected(notSupported(path, "", CONDITION_STATUSES), () => required(path));
 
-function validateConditionReason(reason: string, path: string): FieldError[] {
-  if (reason === "") return [required(path)];
-  const errors: FieldError[] = [];
-  if (!CONDITION_REASON_RE.test(reason)) {
-    const text =
-      "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', and must end with an alphanumeric character or '_'";
-    const examples = ["my_name", "MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB"];
-    errors.push(invalid(path, reason, regexError(text, CONDITION_REASON, ...examples)));
-  }
-  if (byteLength(reason) > MAX_REASON_BYTES) errors.push(tooLong(path, MAX_REASON_BYTES));
-  return errors;
-}
-
-function validateCondition(condition: Condition, path: string): FieldError[] {
-  const { type, status, observedGeneration, lastTransitionTime, reason, message } = condition;
-  const errors = [
-    ...validateConditionType(type ?? "", `${path}.type`),
-    ...validateConditionStatus(status ?? "", `${path}.status`),
-  ];
-  if ((observedGeneration ?? 0) < 0)
-    errors.push(invalid(`${path}.observedGeneration`, observedGeneration, "must be greater than or equal to zero"));
-  if (!lastTransitionTime) errors.push(required(`${path}.lastTransitionTime`));
-  errors.push(...validateConditionReason(reason ?? "", `${path}.reason`));
-  if (byteLength(message ?? "") > MAX_MESSAGE_BYTES) errors.push(tooLong(`${path}.message`, MAX_MESSAGE_BYTES));
-  return errors;
-}
-
+/** Validates a list of standard (meta/v1) conditions. */
 export function validateConditions(conditions: readonly Condition[] | undefined, path: string): FieldError[] {
-  const seen = new Set<string>();
-  return (conditions ?? []).flatMap((condition, i) => {
-    const itemPath = `${path}[${i}]`;
-    const errors: FieldError[] = [];
-    const type = condition.type ?? "";
-    if (seen.has(type))
-      errors.push(
-        withFeatureRevision("CorrectedValidationErrors", duplicate(`${itemPath}.type`, type), () =>
-          duplicate(itemPath, type),
-        ),
-      );
-    seen.add(type);
-    return [...errors, ...validateCondition(condition, itemPath)];
+  if (!conditions) return [];
+  const types = conditions.map(({ type }) => type ?? "");
+  const isRepeated = flagDuplicates(types);
+  return errorsOfItems(path, conditions, (condition, report, i) => {
+    const type = types[i];
+    if (isRepeated[i])
+      report.add(corrected(duplicate(report.path("type"), type), () => duplicate(report.path(), type)));
+    if (type) report.checkFormat("type", type, isQualifiedName);
+    else report.add(emptyTypeErrors(report.path("type")));
+
+    if (condition.status) report.checkEnum("status", condition.status, CONDITION_STATUSES);
+    else report.add(emptyStatusError(report.path("status")));
+
+    if ((condition.observedGeneration ?? 0) < 0)
+      report.invalid("observedGeneration", condition.observedGeneration, "must be greater than or equal to zero");
+    report.checkRequired("lastTransitionTime", condition.lastTransitionTime);
+    report.checkRequired("reason", condition.reason, reasonFormat);
+    report.checkMaxBytes("reason", condition.reason, 1024);
+    report.checkMaxBytes("message", condition.message, 32768);
   });
 }
