@@ -1,41 +1,34 @@
 /** Names of signers. Source: pkg/apis/core/validation/names.go ValidateSignerName. */
-import { type FieldError, invalid, quote, required, tooLong } from "../../machinery/field.js";
+
+import { type FieldError, invalid, quote, required } from "../../machinery/field.js";
 import { isDNS1123Label, isDNS1123Subdomain, type NameRule, nameIsDNSSubdomain } from "../../machinery/names.js";
+import { errorsAt } from "./field-report.js";
 
-const MAX_DOMAIN = 253;
-/** The maximum path length: a subdomain, a label and the dot between them. */
-const MAX_PATH = 253 + 63 + 1;
+/** Returns a format for dot-separated text, which describes only the first malformed part. */
+const dottedFormat =
+  (partFormat: (part: string) => string[]) =>
+  (text: string): string[] => {
+    const malformed = text.split(".").find((part) => partFormat(part).length > 0);
+    if (malformed === undefined) return [];
+    return partFormat(malformed).map((message) => `validating label ${quote(malformed)}: ${message}`);
+  };
 
-/** Reports only the first invalid part, because later parts would repeat the same errors. */
-function validateParts(
-  parts: readonly string[],
-  badValue: string,
-  rule: (part: string) => string[],
-  path: string,
-): FieldError[] {
-  for (const part of parts) {
-    const found = rule(part);
-    if (found.length) return found.map((text) => invalid(path, badValue, `validating label ${quote(part)}: ${text}`));
-  }
-  return [];
-}
-
-/** Validates a signer name, such as `example.com/signer-name`. */
+/** Validates a name of the form `example.com/signer-name`. */
 export function validateSignerName(name: string | undefined, path: string): FieldError[] {
   if (!name) return [required(path)];
-  const [domain = "", signerPath, ...extraParts] = name.split("/");
-  if (signerPath === undefined || extraParts.length)
+  const match = /^([^/]*)\/([^/]*)$/.exec(name);
+  if (!match)
     return [invalid(path, name, "must be a fully qualified domain and path of the form 'example.com/signer-name'")];
 
-  const labels = domain.split(".");
-  const errors = Buffer.byteLength(domain) > MAX_DOMAIN ? [tooLong(path, MAX_DOMAIN)] : [];
-  errors.push(...validateParts(labels, domain, isDNS1123Label, path));
-  if (labels.length < 2)
-    errors.push(invalid(path, domain, "should be a domain with at least two segments separated by dots"));
-
-  errors.push(...validateParts(signerPath.split("."), signerPath, isDNS1123Subdomain, path));
-  const max = MAX_DOMAIN + "/".length + MAX_PATH;
-  return Buffer.byteLength(name) > max ? [...errors, tooLong(path, max)] : errors;
+  const [, domain, signer] = match;
+  return errorsAt(path, (report) => {
+    report.checkMaxBytes("", domain, 253);
+    report.checkFormat("", domain, dottedFormat(isDNS1123Label));
+    if (!domain.includes("."))
+      report.invalid("", domain, "should be a domain with at least two segments separated by dots");
+    report.checkFormat("", signer, dottedFormat(isDNS1123Subdomain));
+    report.checkMaxBytes("", name, 571);
+  });
 }
 
 /** Returns the prefix of the names of a signer's ClusterTrustBundles, such as `example.com:signer-name:`. */
