@@ -1,50 +1,13 @@
 /** Validates the address of a webhook: a URL or a service. Source: apiserver pkg/util/webhook/validation.go. */
+
 import { type FieldError, invalid, required } from "../../machinery/field.js";
 import { flagDuplicates } from "../../machinery/lists.js";
 import { isDNS1035Label, isDNS1123Subdomain, isValidPortNum } from "../../machinery/names.js";
+import type { GoURL } from "../../machinery/url.js";
 import { parseURL } from "../../machinery/url.js";
 import { knownReviewVersion, REVIEW_VERSIONS } from "../reviews.js";
 import type { WebhookClientConfig } from "../schema/api/admissionregistration.v1.js";
-
-const FORMAT_HINT = "; desired format: https://host[/path]";
-
-function validateWebhookURL(path: string, text: string): FieldError[] {
-  const url = parseURL(text);
-  if ("error" in url) return [required(path, `url must be a valid URL: ${url.error}${FORMAT_HINT}`)];
-  const errors: FieldError[] = [];
-  if (url.scheme !== "https")
-    errors.push(invalid(path, url.scheme, `'https' is the only allowed URL scheme${FORMAT_HINT}`));
-  if (url.host === "") errors.push(invalid(path, url.host, `host must be specified${FORMAT_HINT}`));
-  if (url.user !== undefined) errors.push(invalid(path, url.user, "user information is not permitted in the URL"));
-  if (url.fragment !== "") errors.push(invalid(path, url.fragment, "fragments are not permitted in the URL"));
-  if (url.query !== "") errors.push(invalid(path, url.query, "query parameters are not permitted in the URL"));
-  return errors;
-}
-
-function validateServicePath(path: string, urlPath: string): FieldError[] {
-  if (urlPath === "/" || urlPath === "") return [];
-  if (urlPath === "//") return [invalid(path, urlPath, "segment[0] may not be empty")];
-  const errors = urlPath.startsWith("/") ? [] : [invalid(path, urlPath, "must start with a '/'")];
-  const segments = urlPath.slice(1).replace(/\/$/, "").split("/");
-  for (const [i, segment] of segments.entries()) {
-    if (segment === "") errors.push(invalid(path, urlPath, `segment[${i}] may not be empty`));
-    else for (const text of isDNS1123Subdomain(segment)) errors.push(invalid(path, urlPath, `segment[${i}]: ${text}`));
-  }
-  return errors;
-}
-
-function validateWebhookService(fieldPath: string, service: NonNullable<WebhookClientConfig["service"]>): FieldError[] {
-  const { name, namespace, path } = service;
-  const errors: FieldError[] = [];
-  // Upstream passes name and namespace in the wrong order, so each error names the other field.
-  if (!namespace) errors.push(required(`${fieldPath}.name`));
-  if (!name) errors.push(required(`${fieldPath}.namespace`));
-
-  const port = service.port ?? 0;
-  const messages = isValidPortNum(port);
-  if (messages.length > 0) errors.push(invalid(`${fieldPath}.port`, port, `port is not valid: ${messages.join(", ")}`));
-  return path === undefined || path === null ? errors : [...errors, ...validateServicePath(`${fieldPath}.path`, path)];
-}
+import { errorsAt, type FieldReport } from "./field-report.js";
 
 /**
  * Validates the review versions that a webhook accepts. With `requiresKnownVersion`, at least one must be supported.
@@ -67,10 +30,45 @@ export function validateReviewVersions(
   return errors;
 }
 
-/** Validates a webhook's URL or Service reference. */
+const URL_HINT = "; desired format: https://host[/path]";
+const URL_RULES: readonly [part: keyof GoURL, accepts: (value?: string) => boolean, detail: string][] = [
+  ["scheme", (scheme) => scheme === "https", `'https' is the only allowed URL scheme${URL_HINT}`],
+  ["host", (host) => host !== "", `host must be specified${URL_HINT}`],
+  ["user", (user) => user === undefined, "user information is not permitted in the URL"],
+  ["fragment", (fragment) => !fragment, "fragments are not permitted in the URL"],
+  ["query", (query) => !query, "query parameters are not permitted in the URL"],
+];
+
+function validateURL(text: string, path: string): FieldError[] {
+  const url = parseURL(text);
+  if ("error" in url) return [required(path, `url must be a valid URL: ${url.error}${URL_HINT}`)];
+  return URL_RULES.flatMap(([part, accepts, detail]) => (accepts(url[part]) ? [] : invalid(path, url[part], detail)));
+}
+
+/** Yields messages one by one, so that the error limit can end the check of a very long path. */
+function* servicePathProblems(path: string): Generator<string> {
+  if (!path.startsWith("/")) yield "must start with a '/'";
+  const segments = path.slice(1).replace(/\/$/, "").split("/");
+  for (const [i, segment] of segments.entries()) {
+    if (segment) yield* isDNS1123Subdomain(segment).map((text) => `segment[${i}]: ${text}`);
+    else yield `segment[${i}] may not be empty`;
+  }
+}
+
+function checkService(
+  { name, namespace, port, path }: NonNullable<WebhookClientConfig["service"]>,
+  report: FieldReport,
+): void {
+  // Upstream reports each of these two under the other's name.
+  report.checkRequired("name", namespace);
+  report.checkRequired("namespace", name);
+  for (const text of isValidPortNum(port ?? 0)) report.invalid("port", port ?? 0, `port is not valid: ${text}`);
+  if (!path || path === "/") return;
+  for (const text of servicePathProblems(path)) report.invalid("path", path, text);
+}
+
 export function validateWebhookClient({ url, service }: WebhookClientConfig, path: string): FieldError[] {
-  const hasUrl = url !== undefined && url !== null;
-  if (hasUrl && !service) return validateWebhookURL(`${path}.url`, url);
-  if (service && !hasUrl) return validateWebhookService(`${path}.service`, service);
+  if (url != null && !service) return validateURL(url, `${path}.url`);
+  if (url == null && service) return errorsAt(`${path}.service`, (report) => checkService(service, report));
   return [required(path, "exactly one of url or service is required")];
 }
