@@ -1,7 +1,6 @@
 /**
  * Parses JSONPath templates, with client-go's error messages. An action is the part of a template between `{` and `}`.
- * Each `read…` function appends to `nodes`, and returns the text after the part that it has read. Source: client-go
- * util/jsonpath/parser.go.
+ * Source: client-go util/jsonpath.
  */
 
 export interface SliceNode {
@@ -29,175 +28,127 @@ export type JsonPathNode =
   | SliceNode
   | FilterNode;
 
-class JsonPathError extends Error {}
+class JsonPathSyntaxError extends Error {}
 
-/** The characters that end a field name. */
-const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
-const STARTS_WITH_NAME = /^[\p{L}\p{Nd}_]/u;
-/** Captures the numbers of an index or a slice, such as `-1` or `1:5:2`. */
-const INDEX_OR_SLICE = /^(-?\d*)(?::(-?\d*))?(?::(-?\d*))?$/;
-/** Captures the two sides and the operator of a comparison such as `@.name=="web"`. */
-const COMPARISON = /^([^!<>=]+)([!<>=]+)(.+?)$/s;
-const FILTER_START = "[?(";
-const FILTER_END = ")]";
-
-const describeChar = (char: string): string =>
-  `U+${(char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")} '${char}'`;
-
-/** Parses a part of a subscript or filter as an action of its own. */
-function parseNested(text: string): JsonPathNode[] {
-  const nodes: JsonPathNode[] = [];
-  readAction(`${text}}`, nodes);
-  return nodes;
+function reject(message: string): never {
+  throw new JsonPathSyntaxError(message);
 }
 
-/** Reads an action, from after its opening brace through its closing brace. */
-function readAction(text: string, nodes: JsonPathNode[]): string {
-  let rest = text;
-  for (;;) {
-    const [char] = rest;
-    if (char === undefined || char === "\r" || char === "\n") throw new JsonPathError("unclosed action");
-    if (char === "}") return rest.slice(1);
+/** A run of characters up to a delimiter. A backslash escapes any character. */
+const NAME = String.raw`(?:[^ \t\r\n.,[\]$@{}\\]|\\.?)*`;
+/** A string on one line, up to the first matching quote that does not follow a backslash. */
+const STRING = ['"', "'"].map((mark) => String.raw`${mark}(?:[^${mark}\n]|(?<=\\)${mark})*(?<!\\)${mark}`).join("|");
+/** A filter without its closing bracket. Only its first string may contain a parenthesis. */
+const FILTER = String.raw`\[\?\(([^\n)"']*(?:(?:${STRING})[^\n)]*)?)\)`;
+const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 
-    if (rest.startsWith(FILTER_START)) rest = readFilter(rest.slice(FILTER_START.length), nodes);
-    else if (char === "[") rest = readSubscript(rest, nodes);
-    else rest = readToken(rest, char, nodes);
-  }
-}
-
-/** Reads any token other than a filter or a subscript. `char` is the first character of `text`. */
-function readToken(text: string, char: string, nodes: JsonPathNode[]): string {
-  if (text.startsWith("..")) return readRecursiveDescent(text, nodes);
-  if (char === " " || char === "@" || char === "$") return text.slice(1);
-  if (char === '"' || char === "'") return readQuoted(text, char, nodes);
-  if (char === ".") return readField(text.slice(1), nodes);
-  if (/[+\-\d]/.test(char)) return readNumber(text, nodes);
-  if (/^[\p{L}_]/u.test(text)) return readWord(text, nodes);
-  throw new JsonPathError(`unrecognized character in action: ${describeChar(char)}`);
-}
-
-/** Reads `..`, and the field name after it if there is one. */
-function readRecursiveDescent(text: string, nodes: JsonPathNode[]): string {
-  nodes.push({ type: "descent" });
-  const rest = text.slice("..".length);
-  if (STARTS_WITH_NAME.test(rest)) return readField(rest, nodes);
-  // Two descents in a row are an error, even with spaces, `@` or `$` between them.
-  if (/^[ @$]*\.\./.test(rest)) throw new JsonPathError("invalid multiple recursive descent");
-  return rest;
-}
-
-/** Returns the name at the start of `text`. A backslash escapes the next character. */
-function leadingName(text: string): string {
-  let end = 0;
-  while (end < text.length && !TERMINATOR.test(text[end])) end += text[end] === "\\" ? 2 : 1;
-  return text.slice(0, end);
-}
-
-function readField(text: string, nodes: JsonPathNode[]): string {
-  const name = leadingName(text);
-  nodes.push(name === "*" ? { type: "wildcard" } : { type: "field", name: name.replaceAll("\\", "") });
-  return text.slice(name.length);
-}
-
-/** Reads a boolean, or a template keyword such as `range`. */
-function readWord(text: string, nodes: JsonPathNode[]): string {
-  const word = leadingName(text);
-  nodes.push(word === "true" || word === "false" ? { type: "constant", value: word === "true" } : { type: "keyword" });
-  return text.slice(word.length);
-}
-
-function readNumber(text: string, nodes: JsonPathNode[]): string {
-  const number = /^[+-]?[\d.]*/.exec(text)?.[0] ?? "";
-  if (!/^[+-]?(?:\d+\.?\d*|\.\d+)$/.test(number)) throw new JsonPathError(`cannot parse number ${number}`);
-  nodes.push({ type: "constant", value: Number(number) });
-  return text.slice(number.length);
-}
-
-const resolveEscapes = (text: string): string =>
-  text.replace(/\\(.)/gs, (_, char: string) => ({ n: "\n", t: "\t", r: "\r" })[char] ?? char);
-
-function readQuoted(text: string, quote: string, nodes: JsonPathNode[]): string {
-  for (let i = 1; i < text.length && text[i] !== "\n"; i++) {
-    if (text[i] !== quote || text[i - 1] === "\\") continue;
-    nodes.push({ type: "constant", value: resolveEscapes(text.slice(1, i)) });
-    return text.slice(i + 1);
-  }
-  throw new JsonPathError("unterminated quoted string");
-}
+const sticky = (source: string): RegExp => new RegExp(source, "suy");
 
 /**
- * Reads a subscript such as `[0]`, `[1:3]`, `['name']` or `[0,2]`. A quoted name, and each part of a comma-separated
- * list, is rewritten as an action and parsed recursively.
+ * The grammar of an action. The first pattern that matches wins, so malformed elements follow their well-formed
+ * counterparts. `toNodes` gets the pattern's first group, or else the whole match.
  */
-function readSubscript(text: string, nodes: JsonPathNode[]): string {
-  const end = text.search(/[\]\n]/);
-  if (end < 0 || text[end] === "\n") throw new JsonPathError("unterminated array");
+const ELEMENTS: readonly [pattern: RegExp, toNodes: (text: string) => JsonPathNode[]][] = [
+  [/[ @$]+/y, () => []],
+  [/[\r\n]|$/y, () => reject("unclosed action")],
+  [/\.\.[ @$]*\.\./y, () => reject("invalid multiple recursive descent")],
+  [sticky(String.raw`\.\.([\p{L}\p{Nd}_]${NAME})`), (name) => [{ type: "descent" }, memberNode(name)]],
+  [/\.\./y, () => [{ type: "descent" }]],
+  [sticky(String.raw`\.(${NAME})`), (name) => [memberNode(name)]],
+  [sticky(String.raw`[\p{L}_]${NAME}`), (word) => [wordNode(word)]],
+  [/[-+\d][\d.]*/y, (text) => [numberNode(text)]],
+  [sticky(STRING), (text) => [stringNode(text)]],
+  [/["']/y, () => reject("unterminated quoted string")],
+  [sticky(String.raw`${FILTER}\]`), (body) => [filterNode(body)]],
+  [sticky(FILTER), () => reject("unclosed array expect ]")],
+  [/\[\?\(/y, () => reject("unterminated filter")],
+  [/\[([^\]\n]*)\]/y, subscriptNodes],
+  [/\[/y, () => reject("unterminated array")],
+];
 
-  const subscript = text.slice(1, end);
-  const parts = subscript.split(",");
-  if (parts.length > 1) {
-    nodes.push({ type: "union", paths: parts.map((part) => parseNested(`[${part.replace(/^ +| +$/g, "")}]`)) });
-  } else if (/^'([^']*)'$/.test(subscript)) {
-    readAction(`.${subscript.slice(1, -1)}}`, nodes);
-  } else {
-    nodes.push(parseSlice(subscript === "*" ? ":" : subscript));
-  }
-  return text.slice(end + 1);
+const memberNode = (name: string): JsonPathNode =>
+  name === "*" ? { type: "wildcard" } : { type: "field", name: name.replaceAll("\\", "") };
+
+const wordNode = (word: string): JsonPathNode =>
+  word === "true" || word === "false" ? { type: "constant", value: word === "true" } : { type: "keyword" };
+
+function numberNode(text: string): JsonPathNode {
+  const value = Number(text);
+  return Number.isNaN(value) ? reject(`cannot parse number ${text}`) : { type: "constant", value };
 }
 
-function parseSlice(text: string): SliceNode {
-  const match = INDEX_OR_SLICE.exec(text);
-  if (!match) throw new JsonPathError(`invalid array index ${text}`);
-  const [from = 0, to, stride = 1] = match.slice(1).map((part) => (part ? Number(part) : undefined));
-  const isIndex = !text.includes(":");
+function stringNode(quoted: string): JsonPathNode {
+  const value = quoted.slice(1, -1).replace(/\\(.)/gs, (_, char: string) => ESCAPES[char] ?? char);
+  return { type: "constant", value };
+}
+
+function filterNode(body: string): FilterNode {
+  const [, left = body, operator, right] = /^([^!<>=]+)([!<>=]+)(.+)$/s.exec(body) ?? [];
+  return {
+    type: "filter",
+    left: nodesOf(left),
+    comparison: operator ? { operator, right: nodesOf(right) } : undefined,
+  };
+}
+
+/** The lookbehind keeps the time linear for a long run of inner spaces. */
+const trimSpaces = (text: string): string => text.replace(/^ +|(?<! ) +$/g, "");
+
+function subscriptNodes(body: string): JsonPathNode[] {
+  if (body.includes(","))
+    return [{ type: "union", paths: body.split(",").map((part) => nodesOf(`[${trimSpaces(part)}]`)) }];
+  if (/^'[^']*'$/.test(body)) return nodesOf(`.${body.slice(1, -1)}`);
+  return [sliceNode(body === "*" ? ":" : body)];
+}
+
+function sliceNode(body: string): SliceNode {
+  const parts = body.split(":");
+  if (parts.length > 3 || !parts.every((part) => /^-?\d*$/.test(part))) reject(`invalid array index ${body}`);
+  const [from = 0, to, stride = 1] = parts.map((part) => (part ? Number(part) : undefined));
+  const isIndex = parts.length === 1;
   return { type: "slice", from, to: isIndex ? from + 1 : to, stride, isIndex };
 }
 
-/** Returns the index of the `)` that ends a filter. Any `)` does, except inside the filter's first quoted string. */
-function findFilterEnd(text: string): number {
-  let quote = "";
-  let isQuoteClosed = false;
-  for (let i = 0; i < text.length && text[i] !== "\n"; i++) {
-    const char = text[i];
-    const isInQuotes = quote !== "" && !isQuoteClosed;
-    if (char === ")" && !isInQuotes) return i;
-    if (quote === "" && (char === '"' || char === "'")) quote = char;
-    else if (char === quote && text[i - 1] !== "\\") isQuoteClosed = true;
+/** Appends the nodes of the element at `start`, and returns the position after it. */
+function readElement(text: string, start: number, nodes: JsonPathNode[]): number {
+  for (const [pattern, toNodes] of ELEMENTS) {
+    pattern.lastIndex = start;
+    const match = pattern.exec(text);
+    if (!match) continue;
+    for (const node of toNodes(match[1] ?? match[0])) nodes.push(node);
+    return start + match[0].length;
   }
-  throw new JsonPathError("unterminated filter");
+  const code = text.codePointAt(start) as number;
+  const hex = code.toString(16).toUpperCase().padStart(4, "0");
+  return reject(`unrecognized character in action: U+${hex} '${String.fromCodePoint(code)}'`);
 }
 
-/** Reads a filter, starting after its `[?(`. Each operand is parsed recursively as an action. */
-function readFilter(text: string, nodes: JsonPathNode[]): string {
-  const end = findFilterEnd(text);
-  if (!text.startsWith(FILTER_END, end)) throw new JsonPathError("unclosed array expect ]");
-
-  const condition = text.slice(0, end);
-  const [, left = condition, operator, right] = COMPARISON.exec(condition) ?? [];
-  nodes.push({
-    type: "filter",
-    left: parseNested(left),
-    comparison: operator ? { operator, right: parseNested(right) } : undefined,
-  });
-  return text.slice(end + FILTER_END.length);
+/** Reads from `start` to the closing brace, whose position is `end`. */
+function readAction(text: string, start: number): { nodes: JsonPathNode[]; end: number } {
+  const nodes: JsonPathNode[] = [];
+  let end = start;
+  while (text[end] !== "}") end = readElement(text, end, nodes);
+  return { nodes, end };
 }
 
-/** Returns the nodes of each action in a template, or the syntax error. */
+const nodesOf = (expression: string): JsonPathNode[] => readAction(`${expression}}`, 0).nodes;
+
+/** Returns the nodes of each action in a template, or its leftmost error. Text between actions is ignored. */
 export function parseJsonPath(template: string): { readonly actions: JsonPathNode[][] } | { readonly error: string } {
+  const actions: JsonPathNode[][] = [];
   try {
-    const actions: JsonPathNode[][] = [];
-    let rest = template;
-    while (rest.includes("{")) {
-      const nodes: JsonPathNode[] = [];
-      rest = readAction(rest.slice(rest.indexOf("{") + 1), nodes);
+    let brace = template.indexOf("{");
+    while (brace >= 0) {
+      const { nodes, end } = readAction(template, brace + 1);
       actions.push(nodes);
+      brace = template.indexOf("{", end);
     }
     return { actions };
   } catch (error) {
-    // A RangeError is a stack overflow.
-    if (error instanceof RangeError) return { error: "filters are nested too deeply" };
-    if (!(error instanceof JsonPathError)) throw error;
-    return { error: error.message };
+    if (error instanceof JsonPathSyntaxError) return { error: error.message };
+    // V8 reports a stack overflow as a SyntaxError if it happens while a regular expression is compiled.
+    if (error instanceof RangeError || error instanceof SyntaxError) return { error: "filters are nested too deeply" };
+    throw error;
   }
 }
 
