@@ -1,24 +1,29 @@
 /** Rules for paths inside containers and volumes. Source: pkg/apis/core/validation. */
 import { type FieldError, invalid } from "../../../machinery/field.js";
 
-export function validatePathNoBacksteps(target: string, path: string): FieldError[] {
-  return target.split("/").includes("..") ? [invalid(path, target, "must not contain '..'")] : [];
-}
+export const PARENT_SEGMENT = /(?:^|\/)\.\.(?:\/|$)/;
+
+const ABSOLUTE = { pattern: /^\//, detail: "must be a relative path" };
+const BACKSTEP = { pattern: PARENT_SEGMENT, detail: "must not contain '..'" };
+/** The kubelet keeps its own files in a volume under names such as `..data`. */
+const RESERVED = { pattern: /^\.\.(?!\/)/, detail: "must not start with '..'" };
+
+const rejecting =
+  (...flaws: { pattern: RegExp; detail: string }[]) =>
+  (target: string): string[] =>
+    flaws.filter(({ pattern }) => pattern.test(target)).map(({ detail }) => detail);
+
+/** An absolute or relative path without `..`. */
+export const directPathFormat = rejecting(BACKSTEP);
+/** A path that stays below the directory that it starts from. */
+export const subPathFormat = rejecting(ABSOLUTE, BACKSTEP);
+/** The path of a file that the kubelet writes into a volume. */
+export const volumeFileFormat = rejecting(ABSOLUTE, BACKSTEP, RESERVED);
 
 export function validateLocalDescendingPath(target: string, path: string): FieldError[] {
-  return [
-    ...(target.startsWith("/") ? [invalid(path, target, "must be a relative path")] : []),
-    ...validatePathNoBacksteps(target, path),
-  ];
+  return subPathFormat(target).map((text) => invalid(path, target, text));
 }
 
-/**
- * Validates a relative path without `..` segments. A leading `..` is forbidden too, because the kubelet reserves such
- * names.
- */
 export function validateLocalNonReservedPath(target: string, path: string): FieldError[] {
-  const errors = validateLocalDescendingPath(target, path);
-  if (target.startsWith("..") && !target.startsWith("../"))
-    errors.push(invalid(path, target, "must not start with '..'"));
-  return errors;
+  return volumeFileFormat(target).map((text) => invalid(path, target, text));
 }

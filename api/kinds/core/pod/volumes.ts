@@ -1,5 +1,6 @@
 /** A pod's volumes: their names, and exactly one source for each. Source: pkg/apis/core/validation ValidateVolumes. */
-import { duplicate, type FieldError, forbidden, invalid, quote, required } from "../../../machinery/field.js";
+
+import { type FieldError, forbidden, invalid, quote, required } from "../../../machinery/field.js";
 import { isDNS1123Label, isValidUserID, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
 import type {
@@ -13,14 +14,14 @@ import type {
   Volume,
   VolumeProjection,
 } from "../../schema/api/core.v1.js";
-import { validateRequired } from "../../validation/core.js";
+import { errorsOfItems, FieldReport } from "../../validation/field-report.js";
 import { validateTemplateObjectMeta } from "../../validation/metadata.js";
 import { validatePodCertificateProjection, validateTrustBundleProjection } from "./certificate-projections.js";
 import { validateClaimSpec } from "./claim.js";
 import { validatePullPolicy } from "./containers.js";
-import { VOLUME_FIELD_PATHS, validateObjectFieldSelector, validateResourceFieldSelector } from "./env.js";
+import { checkResourceFieldRef, VOLUME_FIELD_PATHS, validateObjectFieldSelector } from "./env.js";
 import type { PodValidationOptions } from "./options.js";
-import { validateLocalNonReservedPath } from "./paths.js";
+import { validateLocalNonReservedPath, volumeFileFormat } from "./paths.js";
 import { isNegativeAmount } from "./resources.js";
 import { VOLUME_SOURCE_VALIDATORS } from "./volume-sources.js";
 
@@ -54,30 +55,35 @@ function validateEmptyDir({ emptyDir: { sizeLimit, mode = 0 } = {} }: Volume, pa
   return errors;
 }
 
+/** Validates where and how a file is written. `checkContent` reports its errors between these two parts. */
+function checkFile(file: KeyToPath | DownwardAPIVolumeFile, report: FieldReport, checkContent?: () => void): void {
+  report.checkRequired("path", file.path, volumeFileFormat);
+  checkContent?.();
+  if (file.mode) report.add(validateMode(file.mode, report.path("mode")));
+  report.checkFormat("user", file.user, isValidUserID);
+}
+
 function validateKeyToPath(item: KeyToPath, path: string): FieldError[] {
-  return [
-    ...(item.key ? [] : [required(`${path}.key`)]),
-    ...(item.path ? [] : [required(`${path}.path`)]),
-    ...validateLocalNonReservedPath(item.path ?? "", `${path}.path`),
-    ...validateMode(item.mode, `${path}.mode`),
-    ...validateUser(item.user, `${path}.user`),
-  ];
+  const report = new FieldReport(path);
+  report.checkRequired("key", item.key);
+  checkFile(item, report);
+  return report.errors;
 }
 
 const validateItems = (items: readonly KeyToPath[] | undefined, path: string): FieldError[] =>
   (items ?? []).flatMap((item, i) => validateKeyToPath(item, `${path}.items[${i}]`));
 
 function validateDownwardFile(file: DownwardAPIVolumeFile, path: string): FieldError[] {
-  const errors: FieldError[] = file.path ? [] : [required(`${path}.path`)];
-  errors.push(...validateLocalNonReservedPath(file.path ?? "", `${path}.path`));
-  if (file.fieldRef) {
-    errors.push(...validateObjectFieldSelector(file.fieldRef, VOLUME_FIELD_PATHS, `${path}.fieldRef`));
-    if (file.resourceFieldRef)
-      errors.push(invalid(path, "resource", "fieldRef and resourceFieldRef can not be specified simultaneously"));
-  } else if (file.resourceFieldRef)
-    errors.push(...validateResourceFieldSelector(file.resourceFieldRef, `${path}.resourceFieldRef`, true));
-  else errors.push(required(path, "one of fieldRef and resourceFieldRef is required"));
-  return [...errors, ...validateMode(file.mode, `${path}.mode`), ...validateUser(file.user, `${path}.user`)];
+  const { fieldRef, resourceFieldRef } = file;
+  const report = new FieldReport(path);
+  checkFile(file, report, () => {
+    if (fieldRef) report.add(validateObjectFieldSelector(fieldRef, VOLUME_FIELD_PATHS, report.path("fieldRef")));
+    else if (resourceFieldRef) checkResourceFieldRef(resourceFieldRef, report.at("resourceFieldRef"), true);
+    else report.required("", "one of fieldRef and resourceFieldRef is required");
+    if (fieldRef && resourceFieldRef)
+      report.invalid("", "resource", "fieldRef and resourceFieldRef can not be specified simultaneously");
+  });
+  return report.errors;
 }
 
 /**
@@ -333,41 +339,37 @@ function validateSource(volume: Volume, path: string, podName: string, options: 
   return errors;
 }
 
-/**
- * Validates all volumes, and returns the valid ones by name. `meta` is the pod's metadata, or undefined for a template.
- */
+/** Returns the volumes that containers can use, and the errors of all volumes. */
 export function validateVolumes(
   volumes: readonly Volume[] | undefined,
   meta: ObjectMeta | undefined,
   path: string,
   options: PodValidationOptions,
 ): [VolumesByName, FieldError[]] {
-  const allErrors: FieldError[] = [];
-  const validVolumes = new Map<string, Volume>();
+  const usable = new Map<string, Volume>();
   const podName = meta?.name ?? "";
-  const ephemeralClaimNames = new Set(
-    podName
-      ? (volumes ?? []).filter((volume) => volume.ephemeral).map((volume) => `${podName}-${volume.name ?? ""}`)
-      : [],
-  );
-  for (const [i, volume] of (volumes ?? []).entries()) {
-    const itemPath = `${path}[${i}]`;
-    const name = volume.name ?? "";
-    const errors = validateSource(volume, itemPath, podName, options);
-    errors.push(...validateRequired(name, isDNS1123Label, `${itemPath}.name`));
-    if (validVolumes.has(name)) errors.push(duplicate(`${itemPath}.name`, name));
-    if (errors.length === 0) validVolumes.set(name, volume);
-    else allErrors.push(...errors);
+  let generatedClaims: ReadonlySet<string> | undefined;
+  const isGenerated = (claimName: string): boolean => {
+    generatedClaims ??= new Set(
+      volumes?.filter(({ ephemeral }) => ephemeral).map(({ name = "" }) => `${podName}-${name}`),
+    );
+    return generatedClaims.has(claimName);
+  };
 
-    const claimName = volume.persistentVolumeClaim?.claimName ?? "";
-    if (volume.persistentVolumeClaim && ephemeralClaimNames.has(claimName))
-      allErrors.push(
-        invalid(
-          `${itemPath}.persistentVolumeClaim.claimName`,
-          claimName,
-          "must not reference a PVC that gets created for an ephemeral volume",
-        ),
+  const errors = errorsOfItems(path, volumes, (volume, report) => {
+    const earlierErrors = report.errors.length;
+    report.add(validateSource(volume, report.path(), podName, options));
+    report.checkRequired("name", volume.name, isDNS1123Label);
+    if (usable.has(volume.name)) report.duplicate("name", volume.name);
+    if (report.errors.length === earlierErrors) usable.set(volume.name, volume);
+
+    const claimName = volume.persistentVolumeClaim?.claimName;
+    if (podName && claimName && isGenerated(claimName))
+      report.invalid(
+        "persistentVolumeClaim.claimName",
+        claimName,
+        "must not reference a PVC that gets created for an ephemeral volume",
       );
-  }
-  return [validVolumes, allErrors];
+  });
+  return [usable, errors];
 }
