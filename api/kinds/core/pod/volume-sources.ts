@@ -2,30 +2,18 @@
  * Validates the simple volume sources, most of which belong to removed plugins. Source: pkg/apis/core/validation
  * validate…VolumeSource.
  */
-import {
-  type FieldError,
-  invalid,
-  notSupported,
-  notSupportedText,
-  required,
-  tooLong,
-} from "../../../machinery/field.js";
+
+import { type FieldError, invalid, notSupportedText, required, tooLong } from "../../../machinery/field.js";
 import { byteLength, inclusiveRangeError, isDNS1123Label, isDNS1123Subdomain } from "../../../machinery/names.js";
 import type {
   AzureDiskVolumeSource,
+  FCVolumeSource,
   ISCSIVolumeSource,
   QuobyteVolumeSource,
   Volume,
 } from "../../schema/api/core.v1.js";
-import { validateDNS1123Label, validateDNS1123Subdomain, validateRequired } from "../../validation/core.js";
-import { validateLocalDescendingPath, validatePathNoBacksteps } from "./paths.js";
-
-type VolumeSourceCheck = (volume: Volume, path: string) => FieldError[];
-
-const requireField = (value: unknown, path: string, detail = ""): FieldError[] =>
-  value ? [] : [required(path, detail)];
-const validatePartition = (n: number | undefined, path: string): FieldError[] =>
-  n !== undefined && (n < 0 || n > 255) ? [invalid(path, n, inclusiveRangeError(1, 255))] : [];
+import { FieldReport } from "../../validation/field-report.js";
+import { directPathFormat, subPathFormat } from "./paths.js";
 
 const HOST_PATH_TYPES = [
   "",
@@ -45,43 +33,8 @@ const ISCSI_NAME_FORMATS = new Map([
   ["naa", /^naa.[a-zA-Z0-9]{32}$/],
 ]);
 
-const validateLun = (lun: number, path: string): FieldError[] =>
-  lun < 0 || lun > 255 ? [invalid(path, lun, inclusiveRangeError(0, 255))] : [];
-
-function validateIscsiName(name: string, path: string): FieldError[] {
-  const format = ISCSI_NAME_FORMATS.get(name.slice(0, 3));
-  if (!format) return [invalid(path, name, "must be valid format starting with iqn, eui, or naa")];
-  return format.test(name) ? [] : [invalid(path, name, "must be valid format")];
-}
-
-function validateISCSI(iscsi: ISCSIVolumeSource, path: string): FieldError[] {
-  const usesChap = iscsi.chapAuthDiscovery || iscsi.chapAuthSession;
-  return [
-    ...requireField(iscsi.targetPortal, `${path}.targetPortal`),
-    ...(iscsi.iqn ? validateIscsiName(iscsi.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]),
-    ...validateLun(iscsi.lun ?? 0, `${path}.lun`),
-    ...(usesChap ? requireField(iscsi.secretRef, `${path}.secretRef`) : []),
-    ...(iscsi.initiatorName !== undefined ? validateIscsiName(iscsi.initiatorName, `${path}.initiatorname`) : []),
-  ];
-}
-
-const HOST_PORTS_MESSAGE = "must be a host:port pair or multiple pairs separated by commas";
 /** Matches `host:port` and `[ipv6]:port`. */
 const HOST_AND_PORT = /^([^:[\]]*|\[[^[\]]*\]):[^:[\]]*$/;
-
-function validateQuobyte(source: QuobyteVolumeSource, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  if (!source.registry) {
-    errors.push(required(`${path}.registry`, HOST_PORTS_MESSAGE));
-  } else if (byteLength(source.tenant ?? "") > 64) {
-    errors.push(required(`${path}.tenant`, "must be a UUID and may not exceed a length of 64 characters"));
-  } else {
-    for (const pair of source.registry.split(",")) {
-      if (!HOST_AND_PORT.test(pair)) errors.push(invalid(`${path}.registry`, source.registry, HOST_PORTS_MESSAGE));
-    }
-  }
-  return [...errors, ...requireField(source.volume, `${path}.volume`)];
-}
 
 const AZURE_MANAGED_DISK_URI = {
   prefix: "/subscriptions/",
@@ -92,34 +45,6 @@ const AZURE_BLOB_DISK_URI = {
   format: "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd",
 };
 
-function validateAzureDisk(disk: AzureDiskVolumeSource, path: string): FieldError[] {
-  const errors = [...requireField(disk.diskName, `${path}.diskName`), ...requireField(disk.diskURI, `${path}.diskURI`)];
-  const modes = ["None", "ReadOnly", "ReadWrite"];
-  const kinds = ["Dedicated", "Managed", "Shared"];
-  if (disk.cachingMode !== undefined && !modes.includes(disk.cachingMode))
-    errors.push(notSupported(`${path}.cachingMode`, disk.cachingMode, modes));
-  if (disk.kind === undefined) return errors;
-  if (!kinds.includes(disk.kind)) errors.push(notSupported(`${path}.kind`, disk.kind, kinds));
-
-  const uri = disk.diskURI ?? "";
-  const { prefix, format } = disk.kind === "Managed" ? AZURE_MANAGED_DISK_URI : AZURE_BLOB_DISK_URI;
-  if (!uri.startsWith(prefix)) errors.push(notSupportedText(`${path}.diskURI`, uri, [format]));
-  return errors;
-}
-
-/** Whether a key is in the namespace kubernetes.io or k8s.io, or in a subdomain of either. */
-function isReservedFlexOption(key: string): boolean {
-  const [namespace] = key.split("/", 1);
-  return /\.(kubernetes\.io|k8s\.io)$/.test(`.${namespace.toLowerCase()}`);
-}
-
-function validateFlexOptions(options: Readonly<Record<string, string>> | undefined, path: string): FieldError[] {
-  return Object.keys(options ?? {})
-    .sort()
-    .filter(isReservedFlexOption)
-    .map((key) => invalid(`${path}.options[${key}]`, key, "kubernetes.io and k8s.io namespaces are reserved"));
-}
-
 /** Validates a CSI driver name, like upstream's ValidateCSIDriverName. */
 export function validateCSIDriverName(name: string | undefined, path: string): FieldError[] {
   if (!name) return [required(path)];
@@ -129,106 +54,139 @@ export function validateCSIDriverName(name: string | undefined, path: string): F
   ];
 }
 
-/** Validators for volume sources, keyed by JSON field name. */
-export const VOLUME_SOURCE_VALIDATORS = {
-  hostPath: (volume, sourcePath) => {
-    const source = volume.hostPath;
-    if (!source?.path) return [required(`${sourcePath}.path`)];
-    const errors = [...validatePathNoBacksteps(source.path, `${sourcePath}.path`)];
-    const type = source.type ?? "";
-    if (!HOST_PATH_TYPES.includes(type)) errors.push(notSupported(`${sourcePath}.type`, type, HOST_PATH_TYPES));
-    return errors;
-  },
-  gitRepo: (volume, sourcePath) => [
-    ...requireField(volume.gitRepo?.repository, `${sourcePath}.repository`),
-    ...validateLocalDescendingPath(volume.gitRepo?.directory ?? "", `${sourcePath}.directory`),
-  ],
-  gcePersistentDisk: (volume, sourcePath) => [
-    ...requireField(volume.gcePersistentDisk?.pdName, `${sourcePath}.pdName`),
-    ...validatePartition(volume.gcePersistentDisk?.partition, `${sourcePath}.partition`),
-  ],
-  awsElasticBlockStore: (volume, sourcePath) => [
-    ...requireField(volume.awsElasticBlockStore?.volumeID, `${sourcePath}.volumeID`),
-    ...validatePartition(volume.awsElasticBlockStore?.partition, `${sourcePath}.partition`),
-  ],
-  nfs: (volume, sourcePath) => {
-    const path = volume.nfs?.path ?? "";
-    return [
-      ...requireField(volume.nfs?.server, `${sourcePath}.server`),
-      ...requireField(path, `${sourcePath}.path`),
-      ...(path.startsWith("/") ? [] : [invalid(`${sourcePath}.path`, path, "must be an absolute path")]),
-    ];
-  },
-  iscsi: (volume, sourcePath) => validateISCSI(volume.iscsi as ISCSIVolumeSource, sourcePath),
-  glusterfs: (volume, sourcePath) => [
-    ...requireField(volume.glusterfs?.endpoints, `${sourcePath}.endpoints`),
-    ...requireField(volume.glusterfs?.path, `${sourcePath}.path`),
-  ],
-  flocker: (volume, sourcePath) => {
-    const { datasetName: name = "", datasetUUID: uuid = "" } = volume.flocker ?? {};
-    return [
-      ...(name || uuid ? [] : [required(sourcePath, "one of datasetName and datasetUUID is required")]),
-      ...(name && uuid
-        ? [invalid(sourcePath, "resource", "datasetName and datasetUUID can not be specified simultaneously")]
-        : []),
-      ...(name.includes("/") ? [invalid(`${sourcePath}.datasetName`, name, "must not contain '/'")] : []),
-    ];
-  },
-  rbd: (volume, sourcePath) => [
-    ...requireField(volume.rbd?.monitors?.length, `${sourcePath}.monitors`),
-    ...requireField(volume.rbd?.image, `${sourcePath}.image`),
-  ],
-  cinder: (volume, sourcePath) => [
-    ...requireField(volume.cinder?.volumeID, `${sourcePath}.volumeID`),
-    ...(volume.cinder?.secretRef ? requireField(volume.cinder.secretRef.name, `${sourcePath}.secretRef.name`) : []),
-  ],
-  cephfs: (volume, sourcePath) => requireField(volume.cephfs?.monitors?.length, `${sourcePath}.monitors`),
-  quobyte: (volume, sourcePath) => validateQuobyte(volume.quobyte as QuobyteVolumeSource, sourcePath),
-  fc: (volume, sourcePath) => {
-    const { targetWWNs, wwids, lun } = volume.fc ?? {};
-    const wwnsPath = `${sourcePath}.targetWWNs`;
-    if (!targetWWNs?.length)
-      return requireField(wwids?.length, wwnsPath, "must specify either targetWWNs or wwids, but not both");
+/** Returns the format of a number from 0 to 255. For partitions, upstream's message claims a minimum of 1. */
+const byteFormat =
+  (statedMinimum: number) =>
+  (value: number): string[] =>
+    value < 0 || value > 255 ? [inclusiveRangeError(statedMinimum, 255)] : [];
+const lunFormat = byteFormat(0);
+const partitionFormat = byteFormat(1);
 
-    const errors: FieldError[] = [];
+const RESERVED_OPTION = /^([^/]*\.)?(kubernetes|k8s)\.io(\/|$)/;
+const AZURE_CACHING_MODES = ["None", "ReadOnly", "ReadWrite"];
+const AZURE_DISK_KINDS = ["Dedicated", "Managed", "Shared"];
+
+/** Checks an iSCSI source, apart from its portal. */
+export function checkISCSITarget(
+  source: ISCSIVolumeSource,
+  report: FieldReport,
+  owner: "Pod" | "PersistentVolume",
+): void {
+  const nameFormat = (name: string): string[] => {
+    const pattern = ISCSI_NAME_FORMATS.get(name.slice(0, 3));
+    if (!pattern && owner === "Pod") return ["must be valid format starting with iqn, eui, or naa"];
+    return pattern?.test(name) ? [] : ["must be valid format"];
+  };
+  report.checkRequired("iqn", source.iqn, nameFormat);
+  report.checkFormat("lun", source.lun, lunFormat);
+  if (source.chapAuthDiscovery || source.chapAuthSession) report.checkRequired("secretRef", source.secretRef);
+  if (owner === "PersistentVolume") checkSecretName(source, report);
+  report.checkFormat("initiatorname", source.initiatorName, nameFormat);
+}
+
+function checkSecretName({ secretRef }: { secretRef?: { name?: string } }, report: FieldReport): void {
+  if (secretRef) report.checkRequired("secretRef.name", secretRef.name);
+}
+
+function checkPartition({ partition }: { partition?: number }, report: FieldReport): void {
+  report.checkFormat("partition", partition, partitionFormat);
+}
+
+function checkQuobyte({ registry, tenant = "", volume }: QuobyteVolumeSource, report: FieldReport): void {
+  const detail = "must be a host:port pair or multiple pairs separated by commas";
+  const registryFormat = (text: string): string[] =>
+    text.split(",").flatMap((address) => (HOST_AND_PORT.test(address) ? [] : detail));
+  if (!registry) report.required("registry", detail);
+  else if (byteLength(tenant) > 64)
+    report.required("tenant", "must be a UUID and may not exceed a length of 64 characters");
+  else report.checkFormat("registry", registry, registryFormat);
+  report.checkRequired("volume", volume);
+}
+
+function checkAzureDisk({ cachingMode, kind, diskURI = "" }: AzureDiskVolumeSource, report: FieldReport): void {
+  report.checkEnum("cachingMode", cachingMode, AZURE_CACHING_MODES);
+  if (kind === undefined) return;
+  report.checkEnum("kind", kind, AZURE_DISK_KINDS);
+  const { prefix, format } = kind === "Managed" ? AZURE_MANAGED_DISK_URI : AZURE_BLOB_DISK_URI;
+  if (!diskURI.startsWith(prefix)) report.add(notSupportedText(report.path("diskURI"), diskURI, [format]));
+}
+
+function checkFibreChannel({ targetWWNs, wwids, lun }: FCVolumeSource, report: FieldReport): void {
+  if (targetWWNs?.length) {
     if (wwids?.length)
-      errors.push(invalid(wwnsPath, targetWWNs, "targetWWNs and wwids can not be specified simultaneously"));
-    if (lun === undefined) errors.push(required(`${sourcePath}.lun`, "lun is required if targetWWNs is specified"));
-    else errors.push(...validateLun(lun, `${sourcePath}.lun`));
-    return errors;
-  },
-  flexVolume: (volume, sourcePath) => [
-    ...requireField(volume.flexVolume?.driver, `${sourcePath}.driver`),
-    ...validateFlexOptions(volume.flexVolume?.options, sourcePath),
-  ],
-  azureFile: (volume, sourcePath) => [
-    ...requireField(volume.azureFile?.secretName, `${sourcePath}.secretName`),
-    ...requireField(volume.azureFile?.shareName, `${sourcePath}.shareName`),
-  ],
-  vsphereVolume: (volume, sourcePath) => requireField(volume.vsphereVolume?.volumePath, `${sourcePath}.volumePath`),
-  photonPersistentDisk: (volume, sourcePath) => requireField(volume.photonPersistentDisk?.pdID, `${sourcePath}.pdID`),
-  portworxVolume: (volume, sourcePath) => requireField(volume.portworxVolume?.volumeID, `${sourcePath}.volumeID`),
-  azureDisk: (volume, sourcePath) => validateAzureDisk(volume.azureDisk as AzureDiskVolumeSource, sourcePath),
-  storageos: (volume, sourcePath) => {
-    const { volumeName = "", volumeNamespace = "", secretRef } = volume.storageos ?? {};
-    return [
-      ...validateRequired(volumeName, isDNS1123Label, `${sourcePath}.volumeName`),
-      ...(volumeNamespace ? validateDNS1123Label(volumeNamespace, `${sourcePath}.volumeNamespace`) : []),
-      ...(secretRef ? requireField(secretRef.name, `${sourcePath}.secretRef.name`) : []),
-    ];
-  },
-  scaleIO: (volume, sourcePath) => [
-    ...requireField(volume.scaleIO?.gateway, `${sourcePath}.gateway`),
-    ...requireField(volume.scaleIO?.system, `${sourcePath}.system`),
-    ...requireField(volume.scaleIO?.volumeName, `${sourcePath}.volumeName`),
-  ],
-  csi: (volume, sourcePath) => {
-    const errors = validateCSIDriverName(volume.csi?.driver, `${sourcePath}.driver`);
-    const ref = volume.csi?.nodePublishSecretRef;
-    if (!ref) return errors;
-    // Upstream omits `nodePublishSecretRef` from the error path of an invalid name.
-    if (!ref.name) errors.push(required(`${sourcePath}.nodePublishSecretRef.name`));
-    else errors.push(...validateDNS1123Subdomain(ref.name, `${sourcePath}.name`));
-    return errors;
-  },
-} satisfies Record<string, VolumeSourceCheck>;
+      report.invalid("targetWWNs", targetWWNs, "targetWWNs and wwids can not be specified simultaneously");
+    if (lun === undefined) report.required("lun", "lun is required if targetWWNs is specified");
+    report.checkFormat("lun", lun, lunFormat);
+  } else if (!wwids?.length) {
+    report.required("targetWWNs", "must specify either targetWWNs or wwids, but not both");
+  }
+}
+
+type VolumeSourceCheck = (volume: Partial<Volume>, path: string) => FieldError[];
+
+/** Builds a row of the table below: a source's field, its fields that must not be empty, and its further rules. */
+function row<F extends keyof Volume>(
+  field: F,
+  mandatory: readonly (keyof NonNullable<Volume[F]> & string)[],
+  checkRest?: (source: NonNullable<Volume[F]>, report: FieldReport) => void,
+): [string, VolumeSourceCheck] {
+  const validate: VolumeSourceCheck = (volume, path) => {
+    const source = volume[field] as NonNullable<Volume[F]>;
+    const report = new FieldReport(path);
+    for (const name of mandatory) {
+      const value = (source as Record<string, unknown>)[name];
+      report.checkRequired(name, Array.isArray(value) ? value.length : value);
+    }
+    checkRest?.(source, report);
+    return report.errors;
+  };
+  return [field, validate];
+}
+
+/** Validators for volume sources, keyed by JSON field name. */
+export const VOLUME_SOURCE_VALIDATORS: Record<string, VolumeSourceCheck> = Object.fromEntries([
+  row("awsElasticBlockStore", ["volumeID"], checkPartition),
+  row("azureDisk", ["diskName", "diskURI"], checkAzureDisk),
+  row("azureFile", ["secretName", "shareName"]),
+  row("cephfs", ["monitors"]),
+  row("cinder", ["volumeID"], checkSecretName),
+  row("csi", [], ({ driver, nodePublishSecretRef: secret }, report) => {
+    report.add(validateCSIDriverName(driver, report.path("driver")));
+    // Upstream reports a malformed name directly under the source.
+    if (secret?.name) report.checkFormat("name", secret.name, isDNS1123Subdomain);
+    else if (secret) report.required("nodePublishSecretRef.name");
+  }),
+  row("fc", [], checkFibreChannel),
+  row("flexVolume", ["driver"], ({ options }, report) => {
+    const reserved = Object.keys(options ?? {}).filter((key) => RESERVED_OPTION.test(key.toLowerCase()));
+    for (const key of reserved.sort())
+      report.invalid(`options[${key}]`, key, "kubernetes.io and k8s.io namespaces are reserved");
+  }),
+  row("flocker", [], ({ datasetName: name, datasetUUID: uuid }, report) => {
+    if (!name && !uuid) report.required("", "one of datasetName and datasetUUID is required");
+    if (name && uuid) report.invalid("", "resource", "datasetName and datasetUUID can not be specified simultaneously");
+    if (name?.includes("/")) report.invalid("datasetName", name, "must not contain '/'");
+  }),
+  row("gcePersistentDisk", ["pdName"], checkPartition),
+  row("gitRepo", ["repository"], ({ directory }, report) => report.checkFormat("directory", directory, subPathFormat)),
+  row("glusterfs", ["endpoints", "path"]),
+  row("hostPath", ["path"], ({ path, type }, report) => {
+    report.checkFormat("path", path, directPathFormat);
+    if (path) report.checkEnum("type", type, HOST_PATH_TYPES);
+  }),
+  row("iscsi", ["targetPortal"], (source, report) => checkISCSITarget(source, report, "Pod")),
+  row("nfs", ["server", "path"], ({ path = "" }, report) => {
+    if (!path.startsWith("/")) report.invalid("path", path, "must be an absolute path");
+  }),
+  row("photonPersistentDisk", ["pdID"]),
+  row("portworxVolume", ["volumeID"]),
+  row("quobyte", [], checkQuobyte),
+  row("rbd", ["monitors", "image"]),
+  row("scaleIO", ["gateway", "system", "volumeName"]),
+  row("storageos", [], (source, report) => {
+    report.checkRequired("volumeName", source.volumeName, isDNS1123Label);
+    if (source.volumeNamespace) report.checkFormat("volumeNamespace", source.volumeNamespace, isDNS1123Label);
+    checkSecretName(source, report);
+  }),
+  row("vsphereVolume", ["volumePath"]),
+]);
