@@ -1,21 +1,27 @@
 /**
  * Environment variables and the sources of their values. Source: pkg/apis/core/validation ValidateEnv, ValidateEnvFrom.
  */
+
 import { type FieldError, invalid, notFound, notSupportedText, required } from "../../../machinery/field.js";
-import { isConfigMapKey, isDNS1123Label, isRelaxedEnvVarName, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import {
+  isConfigMapKey,
+  isDNS1123Label,
+  isDNS1123Subdomain,
+  isRelaxedEnvVarName,
+  nameIsDNSSubdomain,
+} from "../../../machinery/names.js";
 import { canonicalQuantity } from "../../../machinery/quantity.js";
 import type {
-  EnvFromSource,
+  Container,
   EnvVar,
   EnvVarSource,
-  FileKeySelector,
   ObjectFieldSelector,
   PodSpec,
   ResourceFieldSelector,
-  Volume,
 } from "../../schema/api/core.v1.js";
-import { validateDNS1123Subdomain, validateQualifiedName, validateRequired } from "../../validation/core.js";
-import { validatePathNoBacksteps } from "./paths.js";
+import { validateQualifiedName } from "../../validation/core.js";
+import { errorsOfItems, type FieldReport } from "../../validation/field-report.js";
+import { directPathFormat } from "./paths.js";
 import { listContainersWithPaths } from "./visit.js";
 
 /** Field paths that an environment variable may use, sorted as in errors. */
@@ -50,16 +56,6 @@ const CONVERTIBLE = new Set([
   "status.phase",
 ]);
 
-const CONTAINER_RESOURCES = [
-  "limits.cpu",
-  "limits.ephemeral-storage",
-  "limits.memory",
-  "requests.cpu",
-  "requests.ephemeral-storage",
-  "requests.memory",
-];
-const BYTE_DIVISORS = ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"];
-
 /** Validates a downward API field path against `allowed`. Label and annotation subscripts are always accepted. */
 export function validateObjectFieldSelector(
   ref: ObjectFieldSelector,
@@ -89,137 +85,105 @@ export function validateObjectFieldSelector(
   return allowed.includes(converted) ? [] : [notSupportedText(`${path}.fieldPath`, converted, allowed)];
 }
 
-function validateDivisor(resource: string, divisor: string | undefined, path: string): FieldError[] {
-  const value = divisor === undefined ? "0" : canonicalQuantity(String(divisor));
-  if (value === "0") return [];
+const BYTE_DIVISORS = ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"];
+/** The resources that the downward API exposes. */
+const EXPOSED_RESOURCES = [
+  { pattern: /^(limits|requests)\.cpu$/, title: "cpu", divisors: ["1m", "1"] },
+  { pattern: /^(limits|requests)\.memory$/, title: "memory", divisors: BYTE_DIVISORS },
+  { pattern: /^(limits|requests)\.ephemeral-storage$/, title: "local ephemeral storage", divisors: BYTE_DIVISORS },
+  { pattern: /^(limits|requests)\.hugepages-/, title: "hugepages", divisors: BYTE_DIVISORS },
+];
+const SUGGESTED_RESOURCES = ["limits", "requests"].flatMap((list) => [
+  `${list}.cpu`,
+  `${list}.ephemeral-storage`,
+  `${list}.memory`,
+]);
 
-  const requireDivisor = (allowed: readonly string[], allowedText: string, description: string): FieldError[] => {
-    if (allowed.includes(value)) return [];
-    const message = `only divisor's values ${allowedText} are supported with the ${description} resource`;
-    return [invalid(`${path}.divisor`, resource, message)];
-  };
-  const validateByteDivisor = (description: string): FieldError[] =>
-    requireDivisor(BYTE_DIVISORS, BYTE_DIVISORS.join(", "), description);
+/** Checks a reference to a container's request or limit. A volume has no container of its own, and must name one. */
+export function checkResourceFieldRef(ref: ResourceFieldSelector, report: FieldReport, isInVolume: boolean): void {
+  const { resource = "" } = ref;
+  const exposed = EXPOSED_RESOURCES.find(({ pattern }) => pattern.test(resource));
+  if (isInVolume && !ref.containerName) report.required("containerName");
+  else if (!resource) report.required("resource");
+  else if (!exposed) report.add(notSupportedText(report.path("resource"), resource, SUGGESTED_RESOURCES));
 
-  if (/^(limits|requests)\.cpu$/.test(resource)) return requireDivisor(["1m", "1"], "1m and 1", "cpu");
-  if (/^(limits|requests)\.memory$/.test(resource)) return validateByteDivisor("memory");
-  if (/^(limits|requests)\.ephemeral-storage$/.test(resource)) return validateByteDivisor("local ephemeral storage");
-  return /^(limits|requests)\.hugepages-/.test(resource) ? validateByteDivisor("hugepages") : [];
+  if (!exposed || ref.divisor == null) return;
+  const { title, divisors } = exposed;
+  const divisor = canonicalQuantity(String(ref.divisor));
+  if (divisor === "0" || divisors.includes(divisor)) return;
+  const choices = divisors.join(divisors.length === 2 ? " and " : ", ");
+  report.invalid("divisor", resource, `only divisor's values ${choices} are supported with the ${title} resource`);
 }
 
-/** Validates a reference to a container's resource; volumes must name the container. */
-export function validateResourceFieldSelector(
-  ref: ResourceFieldSelector,
-  path: string,
-  isInVolume: boolean,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  const resource = ref.resource ?? "";
-  if (isInVolume && !ref.containerName) errors.push(required(`${path}.containerName`));
-  else if (resource === "") errors.push(required(`${path}.resource`));
-  else if (!CONTAINER_RESOURCES.includes(resource) && !/^(limits|requests)\.hugepages-/.test(resource))
-    errors.push(notSupportedText(`${path}.resource`, resource, CONTAINER_RESOURCES));
-  return [...errors, ...validateDivisor(resource, ref.divisor, path)];
+const SEVERAL_SOURCES = "may not have more than one field specified at a time";
+const VALUE_SOURCES = ["fieldRef", "resourceFieldRef", "configMapKeyRef", "secretKeyRef", "fileKeyRef"] as const;
+type EnvValueSourceField = (typeof VALUE_SOURCES)[number];
+type EnvValueSources = Required<EnvVarSource>;
+
+function checkKeyRef({ name = "", key }: { name?: string; key?: string }, report: FieldReport): void {
+  report.checkFormat("name", name, isDNS1123Subdomain);
+  report.checkRequired("key", key, isConfigMapKey);
 }
 
-function validateKeySelector(ref: { name?: string; key?: string }, path: string): FieldError[] {
-  const name = ref.name ?? "";
-  const key = ref.key ?? "";
-  const errors = validateDNS1123Subdomain(name, `${path}.name`);
-  errors.push(...validateRequired(key, isConfigMapKey, `${path}.key`));
-  return errors;
-}
+const VALUE_SOURCE_CHECKS: { [F in EnvValueSourceField]: (ref: EnvValueSources[F], report: FieldReport) => void } = {
+  fieldRef: (ref, report) => report.add(validateObjectFieldSelector(ref, ENV_FIELD_PATHS, report.path())),
+  resourceFieldRef: (ref, report) => checkResourceFieldRef(ref, report, false),
+  configMapKeyRef: checkKeyRef,
+  secretKeyRef: checkKeyRef,
+  fileKeyRef({ key, volumeName, path }, report) {
+    report.checkRequired("key", key, isRelaxedEnvVarName);
+    report.checkRequired("volumeName", volumeName, isDNS1123Label);
+    report.checkRequired("path", path, directPathFormat);
+  },
+};
 
-function validateFileKeyRef(ref: FileKeySelector, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const key = ref.key ?? "";
-  const volume = ref.volumeName ?? "";
-  const file = ref.path ?? "";
-  errors.push(...validateRequired(key, isRelaxedEnvVarName, `${path}.key`));
-  errors.push(...validateRequired(volume, isDNS1123Label, `${path}.volumeName`));
-  if (file === "") errors.push(required(`${path}.path`));
-  else errors.push(...validatePathNoBacksteps(file, `${path}.path`));
-  return errors;
-}
+function checkVariable({ name, value, valueFrom }: EnvVar, variable: FieldReport): void {
+  variable.checkRequired("name", name, isRelaxedEnvVarName);
+  if (!valueFrom) return;
+  const report = variable.at("valueFrom");
+  const examine = <F extends EnvValueSourceField>(field: F): void =>
+    VALUE_SOURCE_CHECKS[field](valueFrom[field] as EnvValueSources[F], report.at(field));
+  const sources = VALUE_SOURCES.filter((field) => valueFrom[field]);
+  sources.forEach(examine);
 
-function validateValueFrom(source: EnvVarSource, value: string | undefined, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  if (source.fieldRef)
-    errors.push(...validateObjectFieldSelector(source.fieldRef, ENV_FIELD_PATHS, `${path}.fieldRef`));
-  if (source.resourceFieldRef)
-    errors.push(...validateResourceFieldSelector(source.resourceFieldRef, `${path}.resourceFieldRef`, false));
-  if (source.configMapKeyRef) errors.push(...validateKeySelector(source.configMapKeyRef, `${path}.configMapKeyRef`));
-  if (source.secretKeyRef) errors.push(...validateKeySelector(source.secretKeyRef, `${path}.secretKeyRef`));
-  if (source.fileKeyRef) errors.push(...validateFileKeyRef(source.fileKeyRef, `${path}.fileKeyRef`));
-
-  const count = [
-    source.fieldRef,
-    source.resourceFieldRef,
-    source.configMapKeyRef,
-    source.secretKeyRef,
-    source.fileKeyRef,
-  ].filter(Boolean).length;
-  if (count === 0)
-    errors.push(
-      invalid(
-        path,
-        "",
-        "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`",
-      ),
+  if (sources.length === 0)
+    report.invalid(
+      "",
+      "",
+      "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`",
     );
-  else if (value) errors.push(invalid(path, "", "may not be specified when `value` is not empty"));
-  else if (count > 1) errors.push(invalid(path, "", "may not have more than one field specified at a time"));
-  return errors;
+  else if (value) report.invalid("", "", "may not be specified when `value` is not empty");
+  else if (sources.length > 1) report.invalid("", "", SEVERAL_SOURCES);
 }
 
-export function validateEnv(vars: readonly EnvVar[] | undefined, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  for (const [i, envVar] of (vars ?? []).entries()) {
-    const name = envVar.name ?? "";
-    errors.push(...validateRequired(name, isRelaxedEnvVarName, `${path}[${i}].name`));
-    if (envVar.valueFrom) errors.push(...validateValueFrom(envVar.valueFrom, envVar.value, `${path}[${i}].valueFrom`));
-  }
-  return errors;
-}
+/** Upstream checks the names in `envFrom` as if they were prefixes, so they may end with a dash. */
+const importedNameFormat = (name: string): string[] => nameIsDNSSubdomain(name, true);
 
-function validateEnvFromName(name: string, path: string): FieldError[] {
-  if (name === "") return [required(path)];
-  const isPrefix = true;
-  return nameIsDNSSubdomain(name, isPrefix).map((text) => invalid(path, name, text));
-}
-
-export function validateEnvFrom(sources: readonly EnvFromSource[] | undefined, path: string): FieldError[] {
-  return (sources ?? []).flatMap((source, i) => {
-    const itemPath = `${path}[${i}]`;
-    const errors: FieldError[] = source.prefix
-      ? isRelaxedEnvVarName(source.prefix).map((text) => invalid(`${itemPath}.prefix`, source.prefix, text))
-      : [];
-    const refs = (["configMapRef", "secretRef"] as const).filter((field) => source[field]);
-    for (const field of refs) {
-      errors.push(...validateEnvFromName(source[field]?.name ?? "", `${itemPath}.${field}.name`));
-    }
-    // Upstream's error names the list, not the item.
-    if (refs.length === 0) errors.push(invalid(path, "", "must specify one of: `configMapRef` or `secretRef`"));
-    else if (refs.length > 1) errors.push(invalid(path, "", "may not have more than one field specified at a time"));
-    return errors;
+/** Checks a container's `env` and `envFrom`. */
+export function checkEnvironment({ env, envFrom }: Container, report: FieldReport): void {
+  report.each("env", env, checkVariable);
+  report.each("envFrom", envFrom, ({ prefix, configMapRef, secretRef }, item) => {
+    if (prefix) item.checkFormat("prefix", prefix, isRelaxedEnvVarName);
+    if (configMapRef) item.checkRequired("configMapRef.name", configMapRef.name, importedNameFormat);
+    if (secretRef) item.checkRequired("secretRef.name", secretRef.name, importedNameFormat);
+    if (configMapRef && secretRef) report.invalid("envFrom", "", SEVERAL_SOURCES);
+    if (!configMapRef && !secretRef)
+      report.invalid("envFrom", "", "must specify one of: `configMapRef` or `secretRef`");
   });
 }
 
-/** Checks that each `fileKeyRef` refers to an emptyDir volume of the pod. */
+/** Checks that variables are read only from files in the pod's emptyDir volumes. */
 export function validateFileKeyRefVolumes(spec: PodSpec, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  let volumes: Map<string, Volume> | undefined;
-  for (const [container, containerPath] of listContainersWithPaths(spec, path, (item) => item.env)) {
-    for (const [i, envVar] of container.env?.entries() ?? []) {
-      const ref = envVar.valueFrom?.fileKeyRef;
-      if (!ref) continue;
-      volumes ??= new Map((spec.volumes ?? []).map((volume) => [volume.name ?? "", volume]));
-      const field = `${containerPath}.env[${i}].valueFrom.fileKeyRef.volumeName`;
-      const name = ref.volumeName ?? "";
-      const volume = volumes.get(name);
-      if (!volume) errors.push(notFound(field, name));
-      else if (!volume.emptyDir) errors.push(invalid(field, name, "referenced volume must be of type emptyDir"));
-    }
-  }
-  return errors;
+  const readers = listContainersWithPaths(spec, path, ({ env }) => env?.some(({ valueFrom }) => valueFrom?.fileKeyRef));
+  if (readers.length === 0) return [];
+  const isEmptyDir = new Map(spec.volumes?.map(({ name = "", emptyDir }) => [name, Boolean(emptyDir)]));
+  const field = "valueFrom.fileKeyRef.volumeName";
+  return readers.flatMap(([{ env }, containerPath]) =>
+    errorsOfItems(`${containerPath}.env`, env, ({ valueFrom }, report) => {
+      if (!valueFrom?.fileKeyRef) return;
+      const name = valueFrom.fileKeyRef.volumeName ?? "";
+      if (!isEmptyDir.has(name)) report.add(notFound(report.path(field), name));
+      else if (!isEmptyDir.get(name)) report.invalid(field, name, "referenced volume must be of type emptyDir");
+    }),
+  );
 }
