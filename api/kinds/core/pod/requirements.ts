@@ -18,30 +18,28 @@ export const hasPodLevelResources = (spec: PodSpec): boolean =>
   [spec.resources?.requests, spec.resources?.limits].some((list) => Object.keys(list ?? {}).some(isPodLevelResource));
 
 /**
- * Returns the most resources that a pod's containers need at any one time. After initialization, that is the sum of the
- * regular containers and sidecars. During initialization, it is one init container plus the sidecars that started
- * before it. Source: AggregateContainerRequests, AggregateContainerLimits.
+ * Returns the peak of each resource over the pod's life. The order of operands matters, because it decides the notation
+ * of the result.
  */
 export function aggregateContainerResources(
   spec: PodSpec,
   field: ResourceField,
   resourcesOf: (container: Container) => ResourceListLike = (container) => container.resources?.[field],
 ): ResourceList {
-  let total: ResourceList = {};
-  for (const container of spec.containers ?? []) total = addResourceLists(total, resourcesOf(container));
+  const { containers, initContainers } = spec;
+  const add = (sum: ResourceList, container: Container): ResourceList => addResourceLists(sum, resourcesOf(container));
+  const regular = (containers ?? []).reduce(add, {});
+  if (!initContainers) return regular;
 
+  // While an init container starts, it shares the pod with the sidecars before it.
   let sidecars: ResourceList = {};
-  let initPeak: ResourceList = {};
-  for (const container of spec.initContainers ?? []) {
-    if (isSidecar(container)) {
-      total = addResourceLists(total, resourcesOf(container));
-      sidecars = addResourceLists(sidecars, resourcesOf(container));
-      initPeak = maxResourceLists(initPeak, sidecars);
-    } else {
-      initPeak = maxResourceLists(initPeak, addResourceLists(resourcesOf(container), sidecars));
-    }
-  }
-  return maxResourceLists(total, initPeak);
+  const startPhases = initContainers.map((container) => {
+    if (!isSidecar(container)) return addResourceLists(resourcesOf(container), sidecars);
+    sidecars = add(sidecars, container);
+    return sidecars;
+  });
+  const runningPhase = initContainers.filter(isSidecar).reduce(add, regular);
+  return startPhases.reduce(maxResourceLists, runningPhase);
 }
 
 /**

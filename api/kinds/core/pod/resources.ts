@@ -2,17 +2,9 @@
  * Validates the resource requests and limits of pods and containers, and computes a pod's quality-of-service class.
  * Source: pkg/apis/core/validation, helper, qos; component-helpers/resource.
  */
-import {
-  duplicate,
-  type FieldError,
-  forbidden,
-  invalid,
-  notFound,
-  notSupported,
-  printAsJson,
-  required,
-} from "../../../machinery/field.js";
-import { isQualifiedName, NEGATIVE_VALUE_MESSAGE } from "../../../machinery/names.js";
+
+import { type FieldError, forbidden, invalid, notFound, notSupported, printAsJson } from "../../../machinery/field.js";
+import { isDNS1123Label, isQualifiedName, NEGATIVE_VALUE_MESSAGE } from "../../../machinery/names.js";
 import {
   addQuantity,
   canonicalQuantity,
@@ -29,7 +21,7 @@ import { DEFAULT_RELEASE } from "../../releases/index.js";
 import { onlyWithFeature, withFeatureRevision } from "../../releases/revised-errors.js";
 import { quantityOf, sortedQuantities } from "../../resource-list.js";
 import type { PodSpec, ResourceClaim, ResourceRequirements } from "../../schema/api/core.v1.js";
-import { validateDNS1123Label } from "../../validation/core.js";
+import { errorsAt, type FieldReport } from "../../validation/field-report.js";
 import type { PodValidationOptions } from "./options.js";
 import { aggregateContainerResources } from "./requirements.js";
 
@@ -71,7 +63,7 @@ export const isCountedResource = (name: string): boolean => OBJECT_COUNT_RESOURC
 const isIntegerResource = (name: string): boolean => isCountedResource(name) || isExtendedResource(name);
 const isContainerResource = (name: string): boolean =>
   ["cpu", "memory", "ephemeral-storage"].includes(name) || isHugePageName(name);
-const isPodLevelResource = (name: string): boolean => ["cpu", "memory"].includes(name) || isHugePageName(name);
+export const isPodLevelResource = (name: string): boolean => ["cpu", "memory"].includes(name) || isHugePageName(name);
 
 export const isNegativeAmount = (quantity: string): boolean => compareQuantity(String(quantity), "0") < 0;
 const isPositive = (quantity: string): boolean => signQuantity(quantity) > 0;
@@ -117,32 +109,26 @@ export function isHugePageDivisible(name: string, quantity: string): boolean {
   }
 }
 
-/**
- * Checks that a resource name is well-formed, and is either a standard resource or has a domain prefix. Source:
- * validateResourceName.
- */
+function resourceNameFormat(name: string): string[] {
+  const messages = isQualifiedName(name);
+  const isUnknown = messages.length === 0 && !name.includes("/") && !isStandardResource(name);
+  return isUnknown ? ["must be a standard resource type or fully qualified"] : messages;
+}
+
+function containerResourceFormat(name: string): string[] {
+  const messages = resourceNameFormat(name);
+  if (!name.includes("/") && !isContainerResource(name))
+    return [...messages, "must be a standard resource for containers"];
+  if (isNativeResource(name) || isExtendedResource(name)) return messages;
+  return [...messages, "doesn't follow extended resource name standard"];
+}
+
 export function validateResourceName(name: string, path: string): FieldError[] {
-  const errors = isQualifiedName(name).map((text) => invalid(path, printAsJson(name), text));
-  if (errors.length === 0 && !name.includes("/") && !isStandardResource(name))
-    errors.push(invalid(path, printAsJson(name), "must be a standard resource type or fully qualified"));
-  return errors;
+  return resourceNameFormat(name).map((text) => invalid(path, printAsJson(name), text));
 }
 
-/** Validates the name of a resource that a container requests. */
 export function validateContainerResourceName(name: string, path: string): FieldError[] {
-  const errors = validateResourceName(name, path);
-  if (!name.includes("/")) {
-    if (!isContainerResource(name))
-      errors.push(invalid(path, printAsJson(name), "must be a standard resource for containers"));
-  } else if (!isNativeResource(name) && !isExtendedResource(name))
-    errors.push(invalid(path, printAsJson(name), "doesn't follow extended resource name standard"));
-  return errors;
-}
-
-function validatePodResourceName(name: string, path: string): FieldError[] {
-  const errors = validateResourceName(name, path);
-  if (errors.length > 0 || isPodLevelResource(name)) return errors;
-  return [notSupported(path, name, ["cpu", "hugepages-", "memory"])];
+  return containerResourceFormat(name).map((text) => invalid(path, printAsJson(name), text));
 }
 
 /**
@@ -170,29 +156,6 @@ export function validateBasicResource(quantity: string, path: string): FieldErro
   return onlyWithFeature("ExactQuantityChecks", exactErrors());
 }
 
-/**
- * Checks that a claim reference is well-formed and does not overlap with one in `seen`, and adds it to `seen`. A
- * reference is a whole claim (`name`) or one of its requests (`name/request`).
- */
-function validateClaimReference({ name, request }: ResourceClaim, seen: Set<string>, path: string): FieldError[] {
-  if (seen.has(name)) return [duplicate(path, name)];
-
-  const errors: FieldError[] = [];
-  if (request) {
-    const key = `${name}/${request}`;
-    errors.push(...validateDNS1123Label(request, `${path}.request`));
-    if (seen.has(key)) errors.push(duplicate(path, key));
-    seen.add(key);
-  } else {
-    // A reference to the whole claim overlaps with each earlier reference to one of its requests.
-    for (const earlierKey of seen) {
-      if (earlierKey.startsWith(`${name}/`)) errors.push(duplicate(path, name));
-    }
-    seen.add(name);
-  }
-  return errors;
-}
-
 function unknownClaimError(name: string, podClaims: ReadonlySet<string>, path: string): FieldError {
   const claimList = podClaims.size === 0 ? " which is empty" : `: ${[...podClaims].sort().join(", ")}`;
   const error = notFound(path, name);
@@ -202,135 +165,138 @@ function unknownClaimError(name: string, podClaims: ReadonlySet<string>, path: s
   };
 }
 
-/** Checks that each claim reference names one of the pod's claims, and does not overlap with an earlier one. */
-function validateClaimNames(
+/** Checks that each entry names a claim of the pod, and overlaps with no earlier entry. */
+function checkClaimUses(
   claims: readonly ResourceClaim[] | undefined,
   podClaims: ReadonlySet<string>,
-  path: string,
-): FieldError[] {
-  const seen = new Set<string>();
-  return (claims ?? []).flatMap((claim, i) => {
-    const itemPath = `${path}[${i}]`;
-    if (!claim.name) return [required(itemPath)];
-    const errors = validateClaimReference(claim, seen, itemPath);
-    if (!podClaims.has(claim.name)) errors.push(unknownClaimError(claim.name, podClaims, itemPath));
-    return errors;
+  report: FieldReport,
+): void {
+  if (!claims) return;
+  // The earlier entries as `name` or `name/request`, grouped by the text before their first slash.
+  const groups = new Map<string, Set<string>>();
+  report.each("claims", claims, ({ name, request }, item) => {
+    if (!name) return item.required("");
+    const [groupName] = name.split("/", 1);
+    const earlier = groups.get(groupName) ?? new Set<string>();
+    groups.set(groupName, earlier);
+    checkClaimOverlap(name, request, earlier, item);
+    if (!podClaims.has(name)) item.add(unknownClaimError(name, podClaims, item.path()));
   });
 }
 
-/** A request must not exceed its limit. If the resource cannot be overcommitted, the two must be equal. */
-function validateRequestAgainstLimit(
-  name: string,
-  request: string,
-  limit: string | undefined,
-  path: string,
-): FieldError[] {
+/** Reports how one use of a claim overlaps with `earlier` ones, and adds it to them. */
+function checkClaimOverlap(name: string, request: string | undefined, earlier: Set<string>, report: FieldReport): void {
+  if (earlier.has(name)) {
+    report.duplicate("", name);
+  } else if (request) {
+    const use = `${name}/${request}`;
+    report.checkFormat("request", request, isDNS1123Label);
+    if (earlier.has(use)) report.duplicate("", use);
+    earlier.add(use);
+  } else {
+    // The whole claim overlaps with each of its requests.
+    const prefix = `${name}/`;
+    for (const use of earlier) {
+      if (use.startsWith(prefix)) report.duplicate("", name);
+    }
+    earlier.add(name);
+  }
+}
+
+function checkAgainstLimit(name: string, request: string, limit: string | undefined, report: FieldReport): void {
+  const mayBeLess = isOvercommitAllowed(name);
   if (limit === undefined) {
-    if (isOvercommitAllowed(name)) return [];
-    return [required(`${path}.limits`, "Limit must be set for non overcommitable resources")];
+    if (!mayBeLess) report.required("limits", "Limit must be set for non overcommitable resources");
+    return;
   }
-
   const order = compareQuantity(request, limit);
-  const limitDescription = `${name} limit of ${canonicalQuantity(limit)}`;
-  if (order !== 0 && !isOvercommitAllowed(name))
-    return [invalid(`${path}.requests`, canonicalQuantity(request), `must be equal to ${limitDescription}`)];
-  if (order > 0)
-    return [
-      invalid(`${path}.requests`, canonicalQuantity(request), `must be less than or equal to ${limitDescription}`),
-    ];
-  return [];
+  if (order === 0 || (order < 0 && mayBeLess)) return;
+  const relation = mayBeLess ? "less than or equal to" : "equal to";
+  report.invalid(
+    "requests",
+    canonicalQuantity(request),
+    `must be ${relation} ${name} limit of ${canonicalQuantity(limit)}`,
+  );
 }
 
-function validateHugePageMultiple(name: string, quantity: string, path: string): FieldError[] {
-  if (!isHugePageName(name) || isHugePageDivisible(name, quantity)) return [];
-  const amount = canonicalQuantity(quantity);
-  return [invalid(path, amount, `${amount} is not positive integer multiple of ${name}`)];
+/** Checks the name and amount of one request or limit. */
+function checkEntry(name: string, amount: string, level: "pod" | "container", report: FieldReport): void {
+  if (level === "container") report.checkFormat("", name, containerResourceFormat, printAsJson);
+  else if (report.checkFormat("", name, resourceNameFormat, printAsJson) && !isPodLevelResource(name))
+    report.add(notSupported(report.path(), name, ["cpu", HUGE_PAGES_PREFIX, "memory"]));
+  if (isIntegerResource(name) || isNegativeAmount(amount))
+    report.add(validateResourceQuantity(name, amount, report.path()));
 }
 
-function validateRequirements(
+const AMOUNT_LISTS = ["limits", "requests"] as const;
+
+function checkAmounts(
   resources: ResourceRequirements,
-  validateName: (name: string, path: string) => FieldError[],
-  podClaims: ReadonlySet<string>,
-  path: string,
-  allowIndivisibleHugePages: boolean,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  if (!resources.limits && !resources.requests && !resources.claims) return errors;
-
-  const limits = (resources.limits ?? {}) as ResourceAmounts;
-  for (const [name, quantity] of sortedQuantities(limits)) {
-    const itemPath = `${path}.limits[${name}]`;
-    errors.push(...validateName(name, itemPath), ...validateResourceQuantity(name, quantity, itemPath));
-    if (!allowIndivisibleHugePages) errors.push(...validateHugePageMultiple(name, quantity, itemPath));
+  level: "pod" | "container",
+  allowPartialPages: boolean,
+  report: FieldReport,
+): void {
+  const names: string[] = [];
+  for (const list of AMOUNT_LISTS) {
+    if (!resources[list]) continue;
+    for (const [name, amount] of sortedQuantities(resources[list])) {
+      names.push(name);
+      const entry = report.at(list, name);
+      checkEntry(name, amount, level, entry);
+      if (list === "requests") checkAgainstLimit(name, amount, quantityOf(resources.limits, name), report);
+      if (isHugePageName(name) && !allowPartialPages && !isHugePageDivisible(name, amount)) {
+        const shown = canonicalQuantity(amount);
+        entry.invalid("", shown, `${shown} is not positive integer multiple of ${name}`);
+      }
+    }
   }
-  for (const [name, quantity] of sortedQuantities(resources.requests as ResourceAmounts)) {
-    const itemPath = `${path}.requests[${name}]`;
-    errors.push(...validateName(name, itemPath), ...validateResourceQuantity(name, quantity, itemPath));
-    errors.push(...validateRequestAgainstLimit(name, quantity, quantityOf(limits, name), path));
-    if (!allowIndivisibleHugePages) errors.push(...validateHugePageMultiple(name, quantity, itemPath));
-  }
-
-  const names = [...Object.keys(limits), ...Object.keys(resources.requests ?? {})];
   if (names.some(isHugePageName) && !names.includes("cpu") && !names.includes("memory"))
-    errors.push(forbidden(path, "HugePages require cpu or memory"));
-  return [...errors, ...validateClaimNames(resources.claims, podClaims, `${path}.claims`)];
+    report.forbidden("", "HugePages require cpu or memory");
 }
 
-export const validateContainerResources = (
+export function checkContainerResources(
   resources: ResourceRequirements | undefined,
   podClaims: ReadonlySet<string>,
-  path: string,
-  options: Pick<PodValidationOptions, "allowIndivisibleHugePagesValues">,
-): FieldError[] =>
-  validateRequirements(
-    resources ?? {},
-    validateContainerResourceName,
-    podClaims,
-    path,
-    options.allowIndivisibleHugePagesValues,
-  );
+  container: FieldReport,
+  options: PodValidationOptions,
+): void {
+  if (!resources) return;
+  const report = container.at("resources");
+  checkAmounts(resources, "container", options.allowIndivisibleHugePagesValues, report);
+  checkClaimUses(resources.claims, podClaims, report);
+}
 
-/** Validates a pod's or RuntimeClass's overhead, by the same rules as limits. */
+/** Validates a pod's overhead, which follows the rules for a container's limits. */
 export const validateOverhead = (
   overhead: ResourceAmounts | undefined,
   path: string,
   allowIndivisibleHugePages = false,
-): FieldError[] =>
-  overhead
-    ? validateRequirements(
-        { limits: { ...overhead } },
-        validateContainerResourceName,
-        new Set(),
-        path,
-        allowIndivisibleHugePages,
-      )
-    : [];
+): FieldError[] => {
+  if (!overhead) return [];
+  return errorsAt(path, (report) => checkAmounts({ limits: overhead }, "container", allowIndivisibleHugePages, report));
+};
 
-/** Validates pod-level resources, and checks that the containers' resources fit within them. */
+/** Validates pod-level resources, and that the containers fit into them. */
 export function validatePodResources(
   spec: PodSpec,
   podClaims: ReadonlySet<string>,
   specPath: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  const resources = spec.resources;
+  const { resources } = spec;
   if (!resources) return [];
   const path = `${specPath}.resources`;
   if (spec.os?.name === "windows") return [forbidden(path, "may not be set for a windows pod")];
-  return [
-    ...(resources.claims ? [forbidden(`${path}.claims`, "claims may not be set for Resources at pod-level")] : []),
-    ...validateRequirements(
-      resources,
-      validatePodResourceName,
-      podClaims,
-      path,
-      options.allowIndivisibleHugePagesValues,
-    ),
-    ...validateContainerSums(spec, "requests", path),
-    ...validateContainerSums(spec, "limits", path),
-    ...validateLimitsWithinPod(spec, "containers", (i, name) => `${path}.containers[${i}][${name}].limits`),
-    ...(options.allowInitContainerLimitsExceedingPodLimits ? [] : validateInitContainerLimits(spec, specPath)),
-  ];
+  return errorsAt(path, (report) => {
+    if (resources.claims) report.forbidden("claims", "claims may not be set for Resources at pod-level");
+    checkAmounts(resources, "pod", options.allowIndivisibleHugePagesValues, report);
+    checkClaimUses(resources.claims, podClaims, report);
+
+    report.add(validateContainerSums(spec, "requests", path));
+    report.add(validateContainerSums(spec, "limits", path));
+    report.add(validateLimitsWithinPod(spec, "containers", (i, name) => `${path}.containers[${i}][${name}].limits`));
+    if (!options.allowInitContainerLimitsExceedingPodLimits) report.add(validateInitContainerLimits(spec, specPath));
+  });
 }
 
 /**
