@@ -1,93 +1,75 @@
 /**
  * How the server prepares a pod before it is stored. Source: pkg/registry/core/pod strategy.go.
  */
+
 import type { GracefulDeletion, PrepareContext } from "../../kind.js";
-import type { Pod, PodAffinityTerm, TopologySpreadConstraint } from "../../schema/api/core.v1.js";
+import type { Features } from "../../releases/types.js";
+import type { Pod, PodStatus } from "../../schema/api/core.v1.js";
+import type { LabelSelectorRequirement } from "../../schema/api/meta.v1.js";
 import { formatTime } from "../../time.js";
 import { APPARMOR_PREFIX, appArmorFromAnnotation } from "./annotations.js";
 import { defaultPodLevelResources } from "./defaults.js";
 import { internalEqual } from "./internal.js";
 import { podQOS } from "./resources.js";
-import { validateAppArmorProfile } from "./security.js";
-import { listContainersWithPaths } from "./visit.js";
+import type { LabelKeyedTerm } from "./scheduling.js";
+import { isValidAppArmorProfile } from "./security.js";
+import { listAllContainers, listPodAffinityTerms } from "./visit.js";
 
-type TermWithLabelKeys =
-  | Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">
-  | Pick<TopologySpreadConstraint, "labelSelector" | "matchLabelKeys">;
-
-/**
- * Adds an expression to the term's selector for each key in matchLabelKeys and mismatchLabelKeys, using the value of
- * the pod's label. The selector is not updated if the labels change later.
- */
-function mergeLabelKeys(term: TermWithLabelKeys, labels: Readonly<Record<string, string>> | undefined): void {
-  const selector = term.labelSelector;
-  if (!selector) return;
-  const add = (keys: readonly string[] | undefined, operator: "In" | "NotIn"): void => {
-    for (const key of keys ?? []) {
-      const value = labels && Object.hasOwn(labels, key) ? labels[key] : undefined;
-      if (value === undefined) continue;
-      selector.matchExpressions ??= [];
-      selector.matchExpressions.push({ key, operator, values: [value] });
-    }
+function initialStatus({ spec, status }: Pod, now: number, features: Features): PodStatus {
+  const requestedClass = features.PerContainerQOS ? undefined : status?.qosClass;
+  const pending = { phase: "Pending", qosClass: requestedClass || podQOS(spec, features) };
+  if (!spec.schedulingGates?.length) return pending;
+  const gated = {
+    type: "PodScheduled",
+    status: "False",
+    // Go writes an unset time as null, which the generated type does not allow.
+    lastProbeTime: null as unknown as undefined,
+    lastTransitionTime: formatTime(now),
+    reason: "SchedulingGated",
+    message: "Scheduling is blocked due to non-empty scheduling gates",
   };
-  add(term.matchLabelKeys, "In");
-  if ("mismatchLabelKeys" in term) add(term.mismatchLabelKeys, "NotIn");
+  return { ...pending, conditions: [gated] };
 }
 
-function mergeAffinityLabelKeys({ metadata: { labels }, spec }: Pod): void {
-  for (const affinity of [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity]) {
-    for (const term of affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
-      mergeLabelKeys(term.podAffinityTerm ?? {}, labels);
-    for (const term of affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []) mergeLabelKeys(term, labels);
+/** Adds a requirement to a term's selector for each of its label keys that the pod has. */
+function resolveLabelKeys(term: LabelKeyedTerm, labels: Readonly<Record<string, string>> | undefined): void {
+  const selector = term.labelSelector;
+  if (!selector || !labels) return;
+  const requirements = (operator: string, keys: readonly string[] = []): LabelSelectorRequirement[] =>
+    keys.filter((key) => Object.hasOwn(labels, key)).map((key) => ({ key, operator, values: [labels[key]] }));
+  const added = [...requirements("In", term.matchLabelKeys), ...requirements("NotIn", term.mismatchLabelKeys)];
+  if (added.length > 0) selector.matchExpressions = [...(selector.matchExpressions ?? []), ...added];
+}
+
+/** Copies deprecated AppArmor annotations to the containers' fields, unless the pod's profile already says the same. */
+function adoptAppArmorAnnotations({ metadata: { annotations }, spec }: Pod, ctx: Pick<PrepareContext, "warn">): void {
+  if (!annotations || spec.os?.name === "windows") return;
+  for (const container of listAllContainers(spec)) {
+    const key = APPARMOR_PREFIX + (container.name ?? "");
+    if (annotations[key] === undefined || container.securityContext?.appArmorProfile) continue;
+    const profile = appArmorFromAnnotation(annotations[key]);
+    if (profile && isValidAppArmorProfile(profile)) {
+      if (internalEqual("*AppArmorProfile", profile, spec.securityContext?.appArmorProfile)) continue;
+      container.securityContext = { ...container.securityContext, appArmorProfile: profile };
+    }
+    ctx.warn?.(`metadata.annotations[${key}]: deprecated since v1.30; use the "appArmorProfile" field instead`);
   }
 }
 
-/** Converts AppArmor annotations to fields, unless the fields are set. Source: applyAppArmorVersionSkew. */
-function applyAppArmorAnnotations(
-  pod: Pod,
-  annotations: Readonly<Record<string, string>> | undefined,
-  warn?: PrepareContext["warn"],
-): void {
-  if (!annotations || pod.spec.os?.name === "windows") return;
-  for (const [container] of listContainersWithPaths(pod.spec, "")) {
-    const key = APPARMOR_PREFIX + container.name;
-    const annotation = annotations[key];
-    if (annotation === undefined || container.securityContext?.appArmorProfile) continue;
-    const profile = appArmorFromAnnotation(annotation);
-    const isUsable = profile !== undefined && validateAppArmorProfile(profile, "").length === 0;
-    // The container needs no field of its own if it already inherits the same profile from the pod.
-    if (isUsable && internalEqual("*AppArmorProfile", profile, pod.spec.securityContext?.appArmorProfile)) continue;
-    if (isUsable) container.securityContext = { ...container.securityContext, appArmorProfile: profile };
-    warn?.(`metadata.annotations[${key}]: deprecated since v1.30; use the "appArmorProfile" field instead`);
-  }
-}
-
+/** Sets the parts of a new pod that the server derives from the rest, in place. */
 export function preparePodForCreate(pod: Pod, ctx: Pick<PrepareContext, "now" | "warn" | "release">): void {
-  const { spec } = pod;
-  pod.metadata.generation = 1;
   const { features } = ctx.release;
+  const { metadata, spec } = pod;
+  metadata.generation = 1;
+  // The QoS class in the status depends on these defaults.
   if (features.PodLevelResourcesFixDefaulting) defaultPodLevelResources(spec, features);
+  pod.status = initialStatus(pod, ctx.now, features);
 
-  // Older Kubernetes versions keep a QoS class that the client has set. Source: qos.GetPodQOS.
-  const requestedClass = features.PerContainerQOS ? undefined : pod.status?.qosClass;
-  pod.status = { phase: "Pending", qosClass: requestedClass || podQOS(spec, features) };
-  if (spec.schedulingGates?.length)
-    pod.status.conditions = [
-      {
-        type: "PodScheduled",
-        status: "False",
-        lastProbeTime: null,
-        lastTransitionTime: formatTime(ctx.now),
-        reason: "SchedulingGated",
-        message: "Scheduling is blocked due to non-empty scheduling gates",
-      },
-    ] as unknown as NonNullable<typeof pod.status.conditions>;
-
-  mergeAffinityLabelKeys(pod);
+  for (const term of listPodAffinityTerms(spec.affinity)) resolveLabelKeys(term, metadata.labels);
   if (features.MatchLabelKeysInPodTopologySpreadSelectorMerge) {
-    for (const constraint of spec.topologySpreadConstraints ?? []) mergeLabelKeys(constraint, pod.metadata.labels);
+    for (const constraint of spec.topologySpreadConstraints ?? []) resolveLabelKeys(constraint, metadata.labels);
   }
-  applyAppArmorAnnotations(pod, pod.metadata.annotations, ctx.warn);
+  adoptAppArmorAnnotations(pod, ctx);
 }
 
 export function preparePodForUpdate(object: Pod, old: Pod, { release }: PrepareContext): void {
