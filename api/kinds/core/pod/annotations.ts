@@ -1,13 +1,16 @@
 /**
  * Validates well-known pod annotations, most of which have been replaced by fields. Source: pkg/apis/core/validation.
  */
-import { type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
-import type { AppArmorProfile, PodSpec, SeccompProfile, Toleration } from "../../schema/api/core.v1.js";
+
+import { type FieldError, forbidden, quote } from "../../../machinery/field.js";
+import type { AppArmorProfile, Container, PodSpec, SeccompProfile, Toleration } from "../../schema/api/core.v1.js";
+import { FieldReport } from "../../validation/field-report.js";
 import { readGoStructs } from "../../validation/go-json-text.js";
 import { DELETION_COST_ANNOTATION, isValidDeletionCost, type PodValidationOptions } from "./options.js";
-import { validateLocalDescendingPath } from "./paths.js";
+import { subPathFormat } from "./paths.js";
 import { validateTolerations } from "./scheduling.js";
-import { listContainersWithPaths } from "./visit.js";
+import { PROFILE_TYPES } from "./security.js";
+import { listAllContainers, listContainersWithPaths } from "./visit.js";
 
 export const MIRROR_POD_ANNOTATION = "kubernetes.io/config.mirror";
 export const SECCOMP_POD_ANNOTATION = "seccomp.security.alpha.kubernetes.io/pod";
@@ -16,12 +19,6 @@ export const APPARMOR_PREFIX = "container.apparmor.security.beta.kubernetes.io/"
 const TOLERATIONS = "scheduler.alpha.kubernetes.io/tolerations";
 
 type PodAnnotations = Readonly<Record<string, string>> | undefined;
-
-function validateSeccompValue(value: string, path: string): FieldError[] {
-  if (["runtime/default", "docker/default", "unconfined"].includes(value)) return [];
-  if (value.startsWith("localhost/")) return validateLocalDescendingPath(value.slice("localhost/".length), path);
-  return [invalid(path, value, "must be a valid seccomp profile")];
-}
 
 /** The name and type in Go of each field, for decoding errors. */
 const TOLERATION_FIELDS = {
@@ -32,81 +29,87 @@ const TOLERATION_FIELDS = {
   tolerationSeconds: ["TolerationSeconds", "int64"],
 } as const;
 
-function validateTolerationsAnnotation(value: string, path: string, options: PodValidationOptions): FieldError[] {
-  const tolerations = readGoStructs<Toleration>(value, "core.Toleration", TOLERATION_FIELDS);
-  // A string is the message of a decoding error.
-  if (typeof tolerations === "string") return [invalid(path, TOLERATIONS, tolerations)];
-  return validateTolerations(tolerations, `${path}.${TOLERATIONS}`, options);
+const LOCALHOST = "localhost/";
+
+/** A kind of profile that a pod can choose both in an annotation and in a field. */
+interface AnnotatedProfileKind {
+  readonly title: string;
+  readonly field: "seccompProfile" | "appArmorProfile";
+  /** The annotation values that mean RuntimeDefault. */
+  readonly defaults: readonly string[];
 }
 
-/** Validates the pod annotations at `path`. Source: ValidatePodSpecificAnnotations. */
+const SECCOMP: AnnotatedProfileKind = {
+  title: "seccomp",
+  field: "seccompProfile",
+  defaults: ["runtime/default", "docker/default"],
+};
+const APPARMOR: AnnotatedProfileKind = { title: "apparmor", field: "appArmorProfile", defaults: ["runtime/default"] };
+
+/** Returns the field value that an annotation stands for, if any. */
+function parseProfile(kind: AnnotatedProfileKind, annotation: string): AppArmorProfile | undefined {
+  if (annotation.startsWith(LOCALHOST))
+    return { type: "Localhost", localhostProfile: annotation.slice(LOCALHOST.length) };
+  if (kind.defaults.includes(annotation)) return { type: "RuntimeDefault" };
+  return annotation === "unconfined" ? { type: "Unconfined" } : undefined;
+}
+
+const keysWithPrefix = (annotations: PodAnnotations, prefix: string): string[] =>
+  Object.keys(annotations ?? {})
+    .filter((key) => key.startsWith(prefix))
+    .sort();
+
+function checkProfileAnnotations(annotations: NonNullable<PodAnnotations>, spec: PodSpec, report: FieldReport): void {
+  for (const key of [SECCOMP_POD_ANNOTATION, ...keysWithPrefix(annotations, SECCOMP_CONTAINER_PREFIX)]) {
+    const value = annotations[key];
+    if (value === undefined) continue;
+    const profile = parseProfile(SECCOMP, value);
+    if (profile) report.checkFormat(key, profile.localhostProfile, subPathFormat);
+    else report.invalid(key, value, "must be a valid seccomp profile");
+  }
+
+  const appArmorKeys = keysWithPrefix(annotations, APPARMOR_PREFIX);
+  if (appArmorKeys.length === 0) return;
+  const containerNames = new Set(listAllContainers(spec).map(({ name }) => name ?? ""));
+  for (const key of appArmorKeys) {
+    const entry = report.at("", key);
+    const name = key.slice(APPARMOR_PREFIX.length);
+    const value = annotations[key];
+    if (!containerNames.has(name)) entry.invalid("", name, "container not found");
+    if (value && !parseProfile(APPARMOR, value))
+      entry.invalid("", value, `invalid AppArmor profile name: ${quote(value)}`);
+  }
+}
+
 export function validatePodAnnotations(
   annotations: PodAnnotations,
   spec: PodSpec,
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  const podAnnotations = annotations ?? {};
-  const errors: FieldError[] = [];
-  if (MIRROR_POD_ANNOTATION in podAnnotations && !spec.nodeName)
-    errors.push(
-      invalid(
-        `${path}[${MIRROR_POD_ANNOTATION}]`,
-        podAnnotations[MIRROR_POD_ANNOTATION],
-        "must set spec.nodeName if mirror pod annotation is set",
-      ),
-    );
-  if (podAnnotations[TOLERATIONS])
-    errors.push(...validateTolerationsAnnotation(podAnnotations[TOLERATIONS], path, options));
-  if (!options.allowInvalidPodDeletionCost && !isValidDeletionCost(podAnnotations))
-    errors.push(
-      invalid(
-        `${path}[${DELETION_COST_ANNOTATION}]`,
-        podAnnotations[DELETION_COST_ANNOTATION],
-        "must be a 32bit integer",
-      ),
-    );
-  if (podAnnotations[SECCOMP_POD_ANNOTATION] !== undefined)
-    errors.push(...validateSeccompValue(podAnnotations[SECCOMP_POD_ANNOTATION], `${path}.${SECCOMP_POD_ANNOTATION}`));
-  for (const key of sortedKeysWithPrefix(podAnnotations, SECCOMP_CONTAINER_PREFIX))
-    errors.push(...validateSeccompValue(podAnnotations[key], `${path}.${key}`));
-  return [...errors, ...validateAppArmorAnnotations(podAnnotations, spec, path)];
-}
-
-const sortedKeysWithPrefix = (annotations: NonNullable<PodAnnotations>, prefix: string): string[] =>
-  Object.keys(annotations)
-    .filter((key) => key.startsWith(prefix))
-    .sort();
-
-/** Checks that each AppArmor annotation names an existing container and a valid profile. */
-function validateAppArmorAnnotations(
-  podAnnotations: NonNullable<PodAnnotations>,
-  spec: PodSpec,
-  path: string,
-): FieldError[] {
-  const keys = sortedKeysWithPrefix(podAnnotations, APPARMOR_PREFIX);
-  if (keys.length === 0) return [];
-
-  const errors: FieldError[] = [];
-  const names = new Set(listContainersWithPaths(spec, "").map(([container]) => container.name));
-  for (const key of keys) {
-    const container = key.slice(APPARMOR_PREFIX.length);
-    const profile = podAnnotations[key];
-    if (!names.has(container)) errors.push(invalid(`${path}[${key}]`, container, "container not found"));
-    if (!["", "runtime/default", "unconfined"].includes(profile) && !profile.startsWith("localhost/"))
-      errors.push(invalid(`${path}[${key}]`, profile, `invalid AppArmor profile name: ${quote(profile)}`));
+  if (!annotations) return [];
+  const report = new FieldReport(path);
+  const reject = (key: string, detail: string): void => report.at("", key).invalid("", annotations[key], detail);
+  if (MIRROR_POD_ANNOTATION in annotations && !spec.nodeName)
+    reject(MIRROR_POD_ANNOTATION, "must set spec.nodeName if mirror pod annotation is set");
+  if (annotations[TOLERATIONS]) {
+    const parsed = readGoStructs<Toleration>(annotations[TOLERATIONS], "core.Toleration", TOLERATION_FIELDS);
+    if (typeof parsed === "string") report.invalid("", TOLERATIONS, parsed);
+    else report.add(validateTolerations(parsed, report.path(TOLERATIONS), options));
   }
-  return errors;
+  if (!options.allowInvalidPodDeletionCost && !isValidDeletionCost(annotations))
+    reject(DELETION_COST_ANNOTATION, "must be a 32bit integer");
+  checkProfileAnnotations(annotations, spec, report);
+  return report.errors;
 }
 
-/** Returns an error if the key is that of an AppArmor or mirror pod annotation, which cannot change. */
-function forbidIfImmutable(key: string, change: "add" | "remove or update", path: string): FieldError[] {
-  if (key.startsWith(APPARMOR_PREFIX)) return [forbidden(`${path}[${key}]`, `may not ${change} AppArmor annotations`)];
-  if (key === MIRROR_POD_ANNOTATION) return [forbidden(`${path}[${key}]`, `may not ${change} mirror pod annotation`)];
-  return [];
+/** Returns the sorted keys of the annotations that are fixed when a pod is created. */
+function immutableKeys(annotations: PodAnnotations): string[] {
+  if (!annotations) return [];
+  const keys = keysWithPrefix(annotations, APPARMOR_PREFIX);
+  return MIRROR_POD_ANNOTATION in annotations ? [...keys, MIRROR_POD_ANNOTATION] : keys;
 }
 
-/** Validates the annotations of an updated pod. Source: ValidatePodSpecificAnnotationUpdates. */
 export function validatePodAnnotationsUpdate(
   annotations: PodAnnotations,
   old: PodAnnotations,
@@ -114,87 +117,61 @@ export function validatePodAnnotationsUpdate(
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  const errors: FieldError[] = [];
-  for (const key of Object.keys(old ?? {}).sort()) {
-    if (annotations?.[key] !== old?.[key]) errors.push(...forbidIfImmutable(key, "remove or update", path));
-  }
-  for (const key of Object.keys(annotations ?? {}).sort()) {
-    if (old && key in old) continue;
-    errors.push(...forbidIfImmutable(key, "add", path));
-  }
-  return [...errors, ...validatePodAnnotations(annotations, spec, path, options)];
+  const changed = immutableKeys(old).filter((key) => annotations?.[key] !== old?.[key]);
+  const added = immutableKeys(annotations).filter((key) => old?.[key] === undefined);
+  const forbid = (verb: string, key: string): FieldError => {
+    const subject = key === MIRROR_POD_ANNOTATION ? "mirror pod annotation" : "AppArmor annotations";
+    return forbidden(`${path}[${key}]`, `may not ${verb} ${subject}`);
+  };
+  return [
+    ...changed.map((key) => forbid("remove or update", key)),
+    ...added.map((key) => forbid("add", key)),
+    ...validatePodAnnotations(annotations, spec, path, options),
+  ];
 }
 
-/** Checks that a seccomp or AppArmor annotation names the same profile as the corresponding field. */
-function validateProfileMatch(
-  annotation: string,
-  field: SeccompProfile | AppArmorProfile,
-  path: string,
-  profileKind: "seccomp" | "apparmor",
+/** Compares an annotation with the profile of the pod or container at `ownerPath`. */
+function validateAgreement(
+  kind: AnnotatedProfileKind,
+  annotation: string | undefined,
+  profile: SeccompProfile | AppArmorProfile | undefined,
+  ownerPath: string,
 ): FieldError[] {
-  const typeMismatch = [forbidden(`${path}.type`, `${profileKind} type in annotation and field must match`)];
-  switch (field.type) {
-    case "Unconfined":
-      return annotation === "unconfined" ? [] : typeMismatch;
-    case "RuntimeDefault":
-      return annotation === "runtime/default" || (profileKind === "seccomp" && annotation === "docker/default")
-        ? []
-        : typeMismatch;
-    case "Localhost":
-      if (!annotation.startsWith("localhost/")) return typeMismatch;
-      if (field.localhostProfile === undefined || annotation.slice("localhost/".length) !== field.localhostProfile)
-        return [forbidden(`${path}.localhostProfile`, `${profileKind} profile in annotation and field must match`)];
-      return [];
-    default:
-      return [];
-  }
+  if (annotation === undefined || !profile || !PROFILE_TYPES.includes(profile.type)) return [];
+  const mismatch = (field: string, subject: string): FieldError[] => [
+    forbidden(
+      `${ownerPath}.securityContext.${kind.field}.${field}`,
+      `${kind.title} ${subject} in annotation and field must match`,
+    ),
+  ];
+  const annotated = parseProfile(kind, annotation);
+  if (annotated?.type !== profile.type) return mismatch("type", "type");
+  const namesDiffer = profile.type === "Localhost" && annotated.localhostProfile !== profile.localhostProfile;
+  return namesDiffer ? mismatch("localhostProfile", "profile") : [];
 }
 
-/** Checks that the seccomp annotations agree with the spec at `path`. Source: validateSeccompAnnotationsAndFields. */
+/** Checks that seccomp annotations agree with the fields at the same level. */
 export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  if (!annotations) return errors;
-  const podAnnotation = annotations[SECCOMP_POD_ANNOTATION];
-  if (spec.securityContext?.seccompProfile && podAnnotation !== undefined)
-    errors.push(
-      ...validateProfileMatch(
-        podAnnotation,
-        spec.securityContext.seccompProfile,
-        `${path}.securityContext.seccompProfile`,
-        "seccomp",
-      ),
-    );
-  for (const [container, containerPath] of listContainersWithPaths(spec, path)) {
-    const annotation = annotations[SECCOMP_CONTAINER_PREFIX + container.name];
-    if (container.securityContext?.seccompProfile && annotation !== undefined)
-      errors.push(
-        ...validateProfileMatch(
-          annotation,
-          container.securityContext.seccompProfile,
-          `${containerPath}.securityContext.seccompProfile`,
-          "seccomp",
-        ),
-      );
-  }
-  return errors;
+  if (!annotations) return [];
+  const profileOf = (owner: PodSpec | Container): SeccompProfile | undefined => owner.securityContext?.seccompProfile;
+  return [
+    ...validateAgreement(SECCOMP, annotations[SECCOMP_POD_ANNOTATION], profileOf(spec), path),
+    ...listContainersWithPaths(spec, path, profileOf).flatMap(([container, containerPath]) => {
+      const annotation = annotations[SECCOMP_CONTAINER_PREFIX + (container.name ?? "")];
+      return validateAgreement(SECCOMP, annotation, profileOf(container), containerPath);
+    }),
+  ];
 }
 
-/**
- * Checks that each container's AppArmor annotation agrees with its own profile, or else the pod's. Source:
- * validateAppArmorAnnotationsAndFieldsMatchOnCreate.
- */
+/** Checks that AppArmor annotations agree with each container's own or inherited profile. */
 export function validateAppArmorMatch(annotations: PodAnnotations, spec: PodSpec, path: string): FieldError[] {
   if (!annotations || spec.os?.name === "windows") return [];
-  const errors: FieldError[] = [];
-  for (const [container, containerPath] of listContainersWithPaths(spec, path)) {
-    const profile = container.securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile;
-    const annotation = annotations[APPARMOR_PREFIX + container.name];
-    if (profile && annotation !== undefined)
-      errors.push(
-        ...validateProfileMatch(annotation, profile, `${containerPath}.securityContext.appArmorProfile`, "apparmor"),
-      );
-  }
-  return errors;
+  const profileOf = (container: Container): AppArmorProfile | undefined =>
+    container.securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile;
+  return listContainersWithPaths(spec, path, profileOf).flatMap(([container, containerPath]) => {
+    const annotation = annotations[APPARMOR_PREFIX + (container.name ?? "")];
+    return validateAgreement(APPARMOR, annotation, profileOf(container), containerPath);
+  });
 }
 
 /**
@@ -202,9 +179,5 @@ export function validateAppArmorMatch(annotations: PodAnnotations, spec: PodSpec
  * podutil.ApparmorFieldForAnnotation.
  */
 export function appArmorFromAnnotation(annotation: string): AppArmorProfile | undefined {
-  if (annotation === "unconfined") return { type: "Unconfined" };
-  if (annotation === "runtime/default") return { type: "RuntimeDefault" };
-  if (annotation.startsWith("localhost/") && annotation.length > "localhost/".length)
-    return { type: "Localhost", localhostProfile: annotation.slice("localhost/".length) };
-  return undefined;
+  return annotation === LOCALHOST ? undefined : parseProfile(APPARMOR, annotation);
 }

@@ -2,144 +2,133 @@
  * Security contexts of pods and containers, and the fields that an operating system does not support. Source:
  * pkg/apis/core/validation.
  */
-import {
-  duplicate,
-  type FieldError,
-  forbidden,
-  invalid,
-  notSupported,
-  printAsJson,
-  required,
-  tooLong,
-} from "../../../machinery/field.js";
+
+import { type FieldError, forbidden, invalid, notSupported, printAsJson, required } from "../../../machinery/field.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import { byteLength, isDNS1123Subdomain, isValidGroupID, isValidUserID } from "../../../machinery/names.js";
 import type { Features, Release } from "../../releases/types.js";
 import type {
   AppArmorProfile,
+  Container,
   PodSpec,
   SeccompProfile,
   SecurityContext,
   WindowsSecurityContextOptions,
 } from "../../schema/api/core.v1.js";
+import { errorsAt, FieldReport } from "../../validation/field-report.js";
 import { validateSeccompOCI } from "./disabled-features.js";
 import { showInternal } from "./internal.js";
 import { hostSysctlConflict, type PodValidationOptions } from "./options.js";
-import { validateLocalDescendingPath } from "./paths.js";
-import { listContainersWithPaths } from "./visit.js";
+import { subPathFormat } from "./paths.js";
+import { listAllContainers, listContainersWithPaths } from "./visit.js";
 
-const PROFILE_TYPES = ["Localhost", "RuntimeDefault", "Unconfined"];
-const MAX_APPARMOR_PROFILE_BYTES = 4095;
 /** Matches a sysctl name, whose segments are separated by dots or slashes. */
 const SYSCTL = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
 const INVALID_SYSCTL_MESSAGE =
   "must have at most 253 characters and match regex ^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
 
-const validateId = (path: string, value: number | undefined, rule: (n: number) => string[]): FieldError[] =>
-  value === undefined ? [] : rule(value).map((message) => invalid(path, value, message));
+export const PROFILE_TYPES = ["Localhost", "RuntimeDefault", "Unconfined"];
+const PROC_MOUNTS = ["Default", "Unmasked"];
+const FS_GROUP_POLICIES = ["Always", "OnRootMismatch"];
+const GROUPS_POLICIES = ["Merge", "Strict"];
+const SELINUX_POLICIES = ["MountOption", "Recursive"];
+const RECURSIVE_ONLY = ["Recursive"];
 
-function validateSeccompProfile(profile: SeccompProfile | undefined, path: string, release: Release): FieldError[] {
-  if (!profile) return [];
-  const errors: FieldError[] = [];
-  const type = profile.type ?? "";
-  if (type === "") errors.push(required(`${path}.type`, "type is required when seccompProfile is set"));
-  else if (!PROFILE_TYPES.includes(type)) errors.push(notSupported(`${path}.type`, type, PROFILE_TYPES));
+/** Checks the type of a context's seccomp or AppArmor profile, and returns the report for its `localhostProfile`. */
+function checkProfileType(type: string | undefined, field: string, context: FieldReport): FieldReport {
+  const report = context.at(field);
+  if (type) report.checkEnum("type", type, PROFILE_TYPES);
+  else report.required("type", `type is required when ${field} is set`);
+  return report.at("localhostProfile");
+}
 
-  const fieldPath = `${path}.localhostProfile`;
-  if (type === "Localhost") {
-    if (profile.localhostProfile === undefined)
-      errors.push(required(fieldPath, "must be set when seccomp type is Localhost"));
-    else errors.push(...validateLocalDescendingPath(profile.localhostProfile, fieldPath));
-  } else if (profile.localhostProfile !== undefined)
-    errors.push(
-      invalid(
-        fieldPath,
-        showInternal("SeccompProfile", profile, release),
-        "can only be set when seccomp type is Localhost",
-      ),
+function checkSeccomp(profile: SeccompProfile | undefined, context: FieldReport, release: Release): void {
+  if (!profile) return;
+  const { type, localhostProfile: file } = profile;
+  const report = checkProfileType(type, "seccompProfile", context);
+  if (file === undefined) {
+    if (type === "Localhost") report.required("", "must be set when seccomp type is Localhost");
+  } else if (type === "Localhost") {
+    report.checkFormat("", file, subPathFormat);
+  } else {
+    report.invalid(
+      "",
+      showInternal("SeccompProfile", profile, release),
+      "can only be set when seccomp type is Localhost",
     );
-  return release.features.ExtendedDeclarativeValidation ? [...errors, ...validateSeccompOCI(profile, path)] : errors;
+  }
+  if (release.features.ExtendedDeclarativeValidation)
+    report.add(validateSeccompOCI(profile, context.path("seccompProfile")));
 }
 
-function validateAppArmorProfileName(name: string | undefined, path: string): FieldError[] {
-  if (!name) return [required(path, "must be set when AppArmor type is Localhost")];
-  const errors: FieldError[] = [];
-  if (name.trim() !== name) errors.push(invalid(path, name, "must not be padded with whitespace"));
-  if (byteLength(name) > MAX_APPARMOR_PROFILE_BYTES) errors.push(tooLong(path, MAX_APPARMOR_PROFILE_BYTES));
-  return errors;
-}
-
-/** Validates an AppArmor profile, from a field or an annotation. Source: ValidateAppArmorProfileField. */
-export function validateAppArmorProfile(profile: AppArmorProfile | undefined, path: string): FieldError[] {
-  if (!profile) return [];
-  const fieldPath = `${path}.localhostProfile`;
-  const localhostProfile = profile.localhostProfile;
-  switch (profile.type ?? "") {
-    case "Localhost":
-      return validateAppArmorProfileName(localhostProfile, fieldPath);
-    case "RuntimeDefault":
-    case "Unconfined":
-      if (localhostProfile === undefined) return [];
-      return [invalid(fieldPath, printAsJson(localhostProfile), "can only be set when AppArmor type is Localhost")];
-    case "":
-      return [required(`${path}.type`, "type is required when appArmorProfile is set")];
-    default:
-      return [notSupported(`${path}.type`, profile.type, PROFILE_TYPES)];
+function checkAppArmor(profile: AppArmorProfile | undefined, context: FieldReport): void {
+  if (!profile) return;
+  const { type, localhostProfile: name } = profile;
+  const report = checkProfileType(type, "appArmorProfile", context);
+  if (type === "Localhost") {
+    if (!name) report.required("", "must be set when AppArmor type is Localhost");
+    else if (name !== name.trim()) report.invalid("", name, "must not be padded with whitespace");
+    report.checkMaxBytes("", name, 4095);
+  } else if (name !== undefined && PROFILE_TYPES.includes(type)) {
+    report.invalid("", printAsJson(name), "can only be set when AppArmor type is Localhost");
   }
 }
+
+export const isValidAppArmorProfile = (profile: AppArmorProfile): boolean =>
+  errorsAt("", (report) => checkAppArmor(profile, report)).length === 0;
 
 /** The two formats of a Windows domain name. */
 const NETBIOS = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/;
 const WINDOWS_DNS =
   /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*$/;
 
-/** Validates a name of the form `USER` or `DOMAIN\USER`. */
-function validateWindowsUserName(name: string): string[] {
-  if (name === "") return ["runAsUserName cannot be an empty string"];
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: the rule is about control characters
-  if (/[\x00-\x1f\x7f]/.test(name)) return ["runAsUserName cannot contain control characters"];
-  const parts = name.split("\\");
-  if (parts.length > 2) return ["runAsUserName cannot contain more than one backslash"];
-  const [domain, user] = parts.length === 2 ? (parts as [string, string]) : [undefined, parts[0]];
+type AccountNameFlaw = readonly [applies: (text: string) => boolean, detail: string];
 
-  const result: string[] = [];
-  if (byteLength(domain ?? "") >= 256) result.push("runAsUserName's Domain length must be under 256 characters");
-  if (domain !== undefined && !NETBIOS.test(domain) && !WINDOWS_DNS.test(domain))
-    result.push("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
-  if (user === "") result.push("runAsUserName's User cannot be empty");
-  else if (byteLength(user) > 104) result.push("runAsUserName's User length must not be longer than 104 characters");
-  if (/^[. ]+$/.test(user)) result.push("runAsUserName's User cannot contain only periods or spaces");
-  if (/["/\\:;|=,+*?<>@[\]]/.test(user))
-    result.push("runAsUserName's User cannot contain the following characters: \"/\\:;|=,+*?<>@[]");
-  return result;
+/** Flaws that keep an account name from being read as `USER` or `DOMAIN\USER`. Only the first is reported. */
+const ACCOUNT_FLAWS: readonly AccountNameFlaw[] = [
+  [(name) => name === "", "cannot be an empty string"],
+  [(name) => /[^ -~\u0080-\uffff]/.test(name), "cannot contain control characters"],
+  [(name) => name.indexOf("\\") !== name.lastIndexOf("\\"), "cannot contain more than one backslash"],
+];
+const DOMAIN_FLAWS: readonly AccountNameFlaw[] = [
+  [(domain) => byteLength(domain) >= 256, "Domain length must be under 256 characters"],
+  [
+    (domain) => !NETBIOS.test(domain) && !WINDOWS_DNS.test(domain),
+    "Domain doesn't match the NetBios nor the DNS format",
+  ],
+];
+const USER_FLAWS: readonly AccountNameFlaw[] = [
+  [(user) => user === "", "User cannot be empty"],
+  [(user) => byteLength(user) > 104, "User length must not be longer than 104 characters"],
+  [(user) => /^[. ]+$/.test(user), "User cannot contain only periods or spaces"],
+  [(user) => /["/\\:;|=,+*?<>@[\]]/.test(user), 'User cannot contain the following characters: "/\\:;|=,+*?<>@[]'],
+];
+
+const findFlaws = (flaws: readonly AccountNameFlaw[], text: string | undefined): string[] =>
+  text === undefined ? [] : flaws.filter(([applies]) => applies(text)).map(([, detail]) => detail);
+
+function accountNameFormat(name: string): string[] {
+  const [unreadable] = findFlaws(ACCOUNT_FLAWS, name);
+  if (unreadable) return [`runAsUserName ${unreadable}`];
+  const [user, domain] = name.split("\\").reverse();
+  return [...findFlaws(DOMAIN_FLAWS, domain), ...findFlaws(USER_FLAWS, user)].map((text) => `runAsUserName's ${text}`);
 }
 
-function validateWindowsOptions(options: WindowsSecurityContextOptions | undefined, path: string): FieldError[] {
-  if (!options) return [];
-  const errors: FieldError[] = [];
-  const { gmsaCredentialSpecName: specName, gmsaCredentialSpec: spec, runAsUserName: user } = options;
-  if (specName !== undefined) {
-    for (const message of isDNS1123Subdomain(specName))
-      errors.push(invalid(`${path}.gmsaCredentialSpecName`, printAsJson(specName), message));
-  }
-  if (spec === "")
-    errors.push(
-      invalid(`${path}.gmsaCredentialSpec`, printAsJson(spec), "gmsaCredentialSpec cannot be an empty string"),
-    );
-  else if (spec !== undefined && byteLength(spec) > 65536)
-    errors.push(
-      invalid(`${path}.gmsaCredentialSpec`, printAsJson(spec), "gmsaCredentialSpec size must be under 64 KiB"),
-    );
-  if (user !== undefined) {
-    for (const message of validateWindowsUserName(user))
-      errors.push(invalid(`${path}.runAsUserName`, printAsJson(user), message));
-  }
-  return errors;
+function credentialSpecFormat(text: string): string[] {
+  if (text === "") return ["gmsaCredentialSpec cannot be an empty string"];
+  return byteLength(text) > 64 * 1024 ? ["gmsaCredentialSpec size must be under 64 KiB"] : [];
 }
 
-function validateProcMount(procMount: string | undefined, hostUsers: boolean, path: string): FieldError[] {
-  if (procMount === undefined || procMount === "Default") return [];
-  if (procMount !== "Unmasked") return [notSupported(path, procMount, ["Default", "Unmasked"])];
-  return hostUsers ? [invalid(path, procMount, "`hostUsers` must be false to use `Unmasked`")] : [];
+const WINDOWS_OPTION_FORMATS = [
+  ["gmsaCredentialSpecName", isDNS1123Subdomain],
+  ["gmsaCredentialSpec", credentialSpecFormat],
+  ["runAsUserName", accountNameFormat],
+] as const;
+
+function checkWindowsOptions(options: WindowsSecurityContextOptions | undefined, context: FieldReport): void {
+  if (!options) return;
+  const report = context.at("windowsOptions");
+  for (const [field, format] of WINDOWS_OPTION_FORMATS) report.checkFormat(field, options[field], format, printAsJson);
 }
 
 /** Reports the settings that contradict `allowPrivilegeEscalation: false`. */
@@ -162,42 +151,24 @@ function validatePrivilegeEscalation(
   return errors;
 }
 
-/**
- * Validates a container's security context. `hostUsers` is false when the pod has its own user namespace. Privileged
- * containers are allowed.
- */
-export function validateSecurityContext(
+export function checkContainerSecurity(
   context: SecurityContext | undefined,
-  path: string,
-  hostUsers: boolean,
+  spec: PodSpec,
+  container: FieldReport,
   options: PodValidationOptions,
-): FieldError[] {
-  if (!context) return [];
-  return [
-    ...validateId(`${path}.runAsUser`, context.runAsUser, isValidUserID),
-    ...validateId(`${path}.runAsGroup`, context.runAsGroup, isValidGroupID),
-    ...validateProcMount(context.procMount, hostUsers, `${path}.procMount`),
-    ...validateSeccompProfile(context.seccompProfile, `${path}.seccompProfile`, options.release),
-    ...validatePrivilegeEscalation(context, path, options),
-    ...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`),
-    ...validateAppArmorProfile(context.appArmorProfile, `${path}.appArmorProfile`),
-  ];
-}
-
-function validateSysctls(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
-  const errors: FieldError[] = [];
-  const seen = new Set<string>();
-  for (const [i, sysctl] of (spec.securityContext?.sysctls ?? []).entries()) {
-    const fieldPath = `${path}[${i}].name`;
-    const name = sysctl.name ?? "";
-    if (name === "") errors.push(required(fieldPath));
-    else if (name.length > 253 || !SYSCTL.test(name)) errors.push(invalid(fieldPath, name, INVALID_SYSCTL_MESSAGE));
-    else if (seen.has(name)) errors.push(duplicate(fieldPath, name));
-    const conflict = options.allowNamespacedSysctlsForHostNetAndHostIPC ? undefined : hostSysctlConflict(name, spec);
-    if (conflict) errors.push(invalid(fieldPath, name, `may not be specified when '${conflict}' is true`));
-    seen.add(name);
-  }
-  return errors;
+): void {
+  if (!context) return;
+  const report = container.at("securityContext");
+  report.checkFormat("runAsUser", context.runAsUser, isValidUserID);
+  report.checkFormat("runAsGroup", context.runAsGroup, isValidGroupID);
+  report.checkEnum("procMount", context.procMount, PROC_MOUNTS);
+  if (context.procMount === "Unmasked" && spec.hostUsers !== false)
+    report.invalid("procMount", "Unmasked", "`hostUsers` must be false to use `Unmasked`");
+  checkSeccomp(context.seccompProfile, report, options.release);
+  if (context.privileged || context.capabilities?.add)
+    report.add(validatePrivilegeEscalation(context, report.path(), options));
+  checkWindowsOptions(context.windowsOptions, report);
+  checkAppArmor(context.appArmorProfile, report);
 }
 
 export const validateShareProcessNamespace = (spec: PodSpec, path: string): FieldError[] =>
@@ -205,66 +176,62 @@ export const validateShareProcessNamespace = (spec: PodSpec, path: string): Fiel
     ? [invalid(`${path}.shareProcessNamespace`, true, "ShareProcessNamespace and HostPID cannot both be enabled")]
     : [];
 
-/**
- * Validates the pod's security context. Takes the whole spec, because some checks depend on `hostPID`, `hostIPC` and
- * `hostNetwork`.
- */
-export function validatePodSecurityContext(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
-  const context = spec.securityContext ?? {};
-  const validateEnumField = (
-    field: "fsGroupChangePolicy" | "supplementalGroupsPolicy" | "seLinuxChangePolicy",
-    supported: readonly string[],
-  ): FieldError[] =>
-    context[field] === undefined || supported.includes(context[field])
-      ? []
-      : [notSupported(`${path}.${field}`, context[field], supported)];
-  const seLinuxChangePolicies = options.allowOnlyRecursiveSELinuxChangePolicy
-    ? ["Recursive"]
-    : ["MountOption", "Recursive"];
-
-  return [
-    ...validateId(`${path}.fsGroup`, context.fsGroup, isValidGroupID),
-    ...validateId(`${path}.runAsUser`, context.runAsUser, isValidUserID),
-    ...validateId(`${path}.runAsGroup`, context.runAsGroup, isValidGroupID),
-    ...(context.supplementalGroups ?? []).flatMap((gid, i) =>
-      validateId(`${path}.supplementalGroups[${i}]`, gid, isValidGroupID),
-    ),
-    ...(options.features.InternalTypesMatchV1 ? [] : validateShareProcessNamespace(spec, path)),
-    ...validateSysctls(spec, `${path}.sysctls`, options),
-    ...validateEnumField("fsGroupChangePolicy", ["Always", "OnRootMismatch"]),
-    ...validateSeccompProfile(context.seccompProfile, `${path}.seccompProfile`, options.release),
-    ...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`),
-    ...validateAppArmorProfile(context.appArmorProfile, `${path}.appArmorProfile`),
-    ...validateEnumField("supplementalGroupsPolicy", ["Merge", "Strict"]),
-    ...validateEnumField("seLinuxChangePolicy", seLinuxChangePolicies),
-  ];
+function checkSysctls(spec: PodSpec, context: FieldReport, options: PodValidationOptions): void {
+  const names = spec.securityContext?.sysctls?.map(({ name }) => name ?? "");
+  if (!names) return;
+  const isRepeated = flagDuplicates(names);
+  context.each("sysctls", names, (name, report, i) => {
+    if (!name) report.required("name");
+    else if (name.length > 253 || !SYSCTL.test(name)) report.invalid("name", name, INVALID_SYSCTL_MESSAGE);
+    else if (isRepeated[i]) report.duplicate("name", name);
+    const setting = !options.allowNamespacedSysctlsForHostNetAndHostIPC && hostSysctlConflict(name, spec);
+    if (setting) report.invalid("name", name, `may not be specified when '${setting}' is true`);
+  });
 }
 
-/** Checks that a Windows HostProcess pod has only HostProcess containers and uses the host network. */
-export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const podHostProcess = spec.securityContext?.windowsOptions?.hostProcess;
-  const containers = listContainersWithPaths(
-    spec,
-    path,
-    (container) => podHostProcess !== undefined || container.securityContext?.windowsOptions,
-  );
-  let hostProcessCount = 0;
-  for (const [container, containerPath] of containers) {
-    const containerHostProcess = container.securityContext?.windowsOptions?.hostProcess;
-    if (podHostProcess !== undefined && containerHostProcess !== undefined && podHostProcess !== containerHostProcess)
-      errors.push(
-        invalid(
-          `${containerPath}.securityContext.windowsOptions.hostProcess`,
-          containerHostProcess,
-          `pod hostProcess value must be identical if both are specified, was ${podHostProcess}`,
-        ),
-      );
-    if (containerHostProcess ?? podHostProcess) hostProcessCount++;
-  }
+export function validatePodSecurityContext(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
+  const context = spec.securityContext ?? {};
+  const report = new FieldReport(path);
+  report.checkFormat("fsGroup", context.fsGroup, isValidGroupID);
+  report.checkFormat("runAsUser", context.runAsUser, isValidUserID);
+  report.checkFormat("runAsGroup", context.runAsGroup, isValidGroupID);
+  report.each("supplementalGroups", context.supplementalGroups, (id, item) => item.checkFormat("", id, isValidGroupID));
+  if (!options.features.InternalTypesMatchV1) report.add(validateShareProcessNamespace(spec, path));
 
-  if (hostProcessCount === 0) return errors;
-  if (hostProcessCount !== listContainersWithPaths(spec, path).length)
+  checkSysctls(spec, report, options);
+  report.checkEnum("fsGroupChangePolicy", context.fsGroupChangePolicy, FS_GROUP_POLICIES);
+  checkSeccomp(context.seccompProfile, report, options.release);
+  checkWindowsOptions(context.windowsOptions, report);
+  checkAppArmor(context.appArmorProfile, report);
+
+  report.checkEnum("supplementalGroupsPolicy", context.supplementalGroupsPolicy, GROUPS_POLICIES);
+  const seLinuxPolicies = options.allowOnlyRecursiveSELinuxChangePolicy ? RECURSIVE_ONLY : SELINUX_POLICIES;
+  report.checkEnum("seLinuxChangePolicy", context.seLinuxChangePolicy, seLinuxPolicies);
+  return report.errors;
+}
+
+const hostProcessOf = (owner: PodSpec | Container): boolean | undefined =>
+  owner.securityContext?.windowsOptions?.hostProcess;
+
+/** Checks that either no container is a Windows host process, or all are and the pod uses the host's network. */
+export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldError[] {
+  const inherited = hostProcessOf(spec);
+  const dissenters =
+    inherited === undefined
+      ? []
+      : listContainersWithPaths(spec, path, (container) => hostProcessOf(container) === !inherited);
+  const errors = dissenters.map(([, containerPath]) =>
+    invalid(
+      `${containerPath}.securityContext.windowsOptions.hostProcess`,
+      !inherited,
+      `pod hostProcess value must be identical if both are specified, was ${inherited}`,
+    ),
+  );
+
+  const containers = listAllContainers(spec);
+  const isHostProcess = (container: Container): boolean => hostProcessOf(container) ?? inherited ?? false;
+  if (!containers.some(isHostProcess)) return errors;
+  if (!containers.every(isHostProcess))
     errors.push(
       invalid(
         path,
@@ -279,24 +246,22 @@ export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldEr
   return errors;
 }
 
-/**
- * Checks that a pod with its own user namespace (`hostUsers: false`) uses neither the host's namespaces nor volume
- * devices, unless the options allow that.
- */
+/** Forbids what a pod in its own user namespace cannot share with the host. */
 export function validateHostUsers(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
   if (spec.hostUsers !== false) return [];
-  const message = "when `hostUsers` is false";
-  const errors: FieldError[] = [];
-  if (spec.hostNetwork && !options.allowUserNamespacesHostNetworkSupport)
-    errors.push(forbidden(`${path}.hostNetwork`, message));
-  if (spec.hostPID) errors.push(forbidden(`${path}.HostPID`, message));
-  if (spec.hostIPC) errors.push(forbidden(`${path}.HostIPC`, message));
-  if (options.allowUserNamespacesWithVolumeDevices) return errors;
-
-  for (const [container, containerPath] of listContainersWithPaths(spec, path)) {
-    if (container.volumeDevices?.length) errors.push(forbidden(`${containerPath}.volumeDevices`, message));
-  }
-  return errors;
+  // The keys are spelled as in upstream's errors.
+  const namespaces = {
+    hostNetwork: spec.hostNetwork && !options.allowUserNamespacesHostNetworkSupport,
+    HostPID: spec.hostPID,
+    HostIPC: spec.hostIPC,
+  };
+  const deviceUsers = options.allowUserNamespacesWithVolumeDevices
+    ? []
+    : listContainersWithPaths(spec, path, ({ volumeDevices }) => volumeDevices?.length);
+  return [
+    ...Object.entries(namespaces).flatMap(([field, isShared]) => (isShared ? `${path}.${field}` : [])),
+    ...deviceUsers.map(([, containerPath]) => `${containerPath}.volumeDevices`),
+  ].map((fieldPath) => forbidden(fieldPath, "when `hostUsers` is false"));
 }
 
 const NOT_ON_WINDOWS = "cannot be set for a windows pod";
