@@ -1,34 +1,13 @@
 /**
- * Probes and lifecycle handlers. Source: pkg/apis/core/validation validateHandler, validateProbe, validateLifecycle.
+ * Validates a container's probes and lifecycle hooks, and the actions that they run.
+ * Source: pkg/apis/core/validation.
  */
-import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
-import { isHTTPHeaderName } from "../../../machinery/names.js";
-import type {
-  GRPCAction,
-  HTTPGetAction,
-  Lifecycle,
-  LifecycleHandler,
-  PodSpec,
-  Probe,
-} from "../../schema/api/core.v1.js";
+
+import { type FieldError, invalid, notSupported } from "../../../machinery/field.js";
+import { isHTTPHeaderName, isValidPortName, isValidPortNum, NEGATIVE_VALUE_MESSAGE } from "../../../machinery/names.js";
+import type { Container, HTTPGetAction, LifecycleHandler, PodSpec, Probe } from "../../schema/api/core.v1.js";
 import { fieldsOf } from "../../schema/index.js";
-import { validatePortNumOrName } from "../../validation/core.js";
-import { validateNonnegative } from "../../validation/metadata.js";
-
-const GRPC_MODES = ["Plaintext", "TLS"];
-
-function validateHTTPGet(http: HTTPGetAction, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  if (!http.path) errors.push(required(`${path}.path`));
-  errors.push(...validatePortNumOrName(http.port ?? 0, `${path}.port`));
-  if (http.scheme !== "HTTP" && http.scheme !== "HTTPS")
-    errors.push(notSupported(`${path}.scheme`, http.scheme ?? "", ["HTTP", "HTTPS"]));
-  for (const header of http.httpHeaders ?? []) {
-    const name = header.name ?? "";
-    for (const text of isHTTPHeaderName(name)) errors.push(invalid(`${path}.httpHeaders`, name, text));
-  }
-  return [...errors, ...validateHTTPProtocol(http, path)];
-}
+import type { FieldReport } from "../../validation/field-report.js";
 
 function validateHTTPProtocol({ protocol = "HTTP1", scheme, host }: HTTPGetAction, path: string): FieldError[] {
   if (protocol === "HTTP1") return [];
@@ -37,84 +16,70 @@ function validateHTTPProtocol({ protocol = "HTTP1", scheme, host }: HTTPGetActio
   return host ? [invalid(`${path}.host`, host, 'must be empty when `protocol` is "HTTP2"')] : [];
 }
 
-function validateGRPC({ port = 0, mode = "Plaintext" }: Partial<GRPCAction>, path: string): FieldError[] {
-  const errors = validatePortNumOrName(port, `${path}.port`);
-  return GRPC_MODES.includes(mode) ? errors : [...errors, notSupported(`${path}.mode`, mode, GRPC_MODES)];
-}
+export const PROBE_FIELDS = ["livenessProbe", "readinessProbe", "startupProbe"] as const;
+type ProbeKind = (typeof PROBE_FIELDS)[number];
 
-function validateSleep(seconds: number, gracePeriod: number | undefined, path: string): FieldError[] {
-  if (gracePeriod === undefined || (seconds >= 0 && seconds <= gracePeriod)) return [];
-  return [invalid(path, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${gracePeriod})`)];
-}
-
-type ProbeOrHookHandler = Partial<LifecycleHandler> & Pick<Probe, "grpc">;
-
-/** In upstream's order. */
-const HANDLER_TYPES = ["exec", "httpGet", "tcpSocket", "grpc", "sleep"] as const;
-
-function validateAction(
-  handler: ProbeOrHookHandler,
-  type: (typeof HANDLER_TYPES)[number],
-  gracePeriod: number | undefined,
-  path: string,
-): FieldError[] {
-  switch (type) {
-    case "exec":
-      return handler.exec?.command?.length ? [] : [required(`${path}.command`)];
-    case "httpGet":
-      return validateHTTPGet(handler.httpGet as HTTPGetAction, path);
-    case "tcpSocket":
-      return validatePortNumOrName(handler.tcpSocket?.port ?? 0, `${path}.port`);
-    case "grpc":
-      return validateGRPC(handler.grpc ?? {}, path);
-    case "sleep":
-      return validateSleep(handler.sleep?.seconds ?? 0, gracePeriod, path);
-  }
-}
-
-/**
- * Checks that exactly one handler is set, and validates it. If several are set, the first in upstream's order is
- * validated and the others are rejected. `gracePeriod` is the pod's grace period, which limits a sleep handler.
- */
-function validateHandler(handler: ProbeOrHookHandler, gracePeriod: number | undefined, path: string): FieldError[] {
-  const [firstType, ...extraTypes] = HANDLER_TYPES.filter((type) => handler[type] != null);
-  if (!firstType) return [required(path, "must specify a handler type")];
-  return [
-    ...validateAction(handler, firstType, gracePeriod, `${path}.${firstType}`),
-    ...extraTypes.map((type) => forbidden(`${path}.${type}`, "may not specify more than 1 handler type")),
-  ];
-}
-
-type ProbeKind = "livenessProbe" | "readinessProbe" | "startupProbe";
-
-const NONNEGATIVE_PROBE_FIELDS = [
+const PROBE_NUMBERS = [
   "initialDelaySeconds",
   "timeoutSeconds",
   "periodSeconds",
   "successThreshold",
   "failureThreshold",
 ] as const;
+const SCHEMES = ["HTTP", "HTTPS"];
+const GRPC_MODES = ["Plaintext", "TLS"];
 
-/** Validates one probe of the container at `path`. */
-export function validateProbe(kind: ProbeKind, probe: Probe | undefined, path: string): FieldError[] {
-  if (!probe) return [];
-  const fieldPath = `${path}.${kind}`;
-  // Probes have no sleep handler, so they need no grace period.
-  const errors = validateHandler(probe, undefined, fieldPath);
-  for (const field of NONNEGATIVE_PROBE_FIELDS)
-    errors.push(...validateNonnegative(probe[field] ?? 0, `${fieldPath}.${field}`));
+const portFormat = (port: number | string): string[] =>
+  typeof port === "number" ? isValidPortNum(port) : isValidPortName(port);
 
-  const gracePeriod = probe.terminationGracePeriodSeconds;
-  if (gracePeriod !== undefined) {
-    const gracePath = `${fieldPath}.terminationGracePeriodSeconds`;
-    if (gracePeriod <= 0) errors.push(invalid(gracePath, gracePeriod, "must be greater than 0"));
-    if (kind === "readinessProbe") errors.push(invalid(gracePath, gracePeriod, "must not be set for readinessProbes"));
+const ACTION_FIELDS = ["exec", "httpGet", "tcpSocket", "grpc", "sleep"] as const;
+type HandlerActionField = (typeof ACTION_FIELDS)[number];
+type HandlerActions = Required<Pick<Probe & LifecycleHandler, HandlerActionField>>;
+
+const ACTION_CHECKS: {
+  [F in HandlerActionField]: (action: HandlerActions[F], report: FieldReport, spec: PodSpec) => void;
+} = {
+  exec: ({ command }, report) => report.checkRequired("command", command?.length),
+  httpGet(action, report) {
+    report.checkRequired("path", action.path);
+    report.checkFormat("port", action.port ?? 0, portFormat);
+    report.checkEnum("scheme", action.scheme ?? "", SCHEMES);
+    for (const { name } of action.httpHeaders ?? []) report.checkFormat("httpHeaders", name ?? "", isHTTPHeaderName);
+    if (action.protocol !== undefined) report.add(validateHTTPProtocol(action, report.path()));
+  },
+  tcpSocket: ({ port }, report) => report.checkFormat("port", port ?? 0, portFormat),
+  grpc({ port, mode }, report) {
+    report.checkFormat("port", port ?? 0, portFormat);
+    report.checkEnum("mode", mode, GRPC_MODES);
+  },
+  sleep({ seconds = 0 }, report, { terminationGracePeriodSeconds: limit }) {
+    if (limit !== undefined && (seconds < 0 || seconds > limit))
+      report.invalid("", seconds, `must be non-negative and less than terminationGracePeriodSeconds (${limit})`);
+  },
+};
+
+/** Checks that a probe or hook has exactly one action. Of several, only the first is examined. */
+function checkAction(handler: Partial<HandlerActions>, spec: PodSpec, report: FieldReport): void {
+  const examine = <F extends HandlerActionField>(field: F): void =>
+    ACTION_CHECKS[field](handler[field] as HandlerActions[F], report.at(field), spec);
+  const [first, ...surplus] = ACTION_FIELDS.filter((field) => handler[field]);
+  if (first) examine(first);
+  else report.required("", "must specify a handler type");
+  for (const field of surplus) report.forbidden(field, "may not specify more than 1 handler type");
+}
+
+function checkProbe(kind: ProbeKind, probe: Probe, spec: PodSpec, report: FieldReport): void {
+  checkAction(probe, spec, report);
+  for (const field of PROBE_NUMBERS) {
+    if ((probe[field] ?? 0) < 0) report.invalid(field, probe[field], NEGATIVE_VALUE_MESSAGE);
   }
-
-  const successThreshold = probe.successThreshold ?? 0;
-  if (kind !== "readinessProbe" && successThreshold !== 1)
-    errors.push(invalid(`${fieldPath}.successThreshold`, successThreshold, "must be 1"));
-  return errors;
+  const { terminationGracePeriodSeconds: grace, successThreshold = 0 } = probe;
+  const killsContainer = kind !== "readinessProbe";
+  if (grace !== undefined) {
+    if (grace <= 0) report.invalid("terminationGracePeriodSeconds", grace, "must be greater than 0");
+    if (!killsContainer) report.invalid("terminationGracePeriodSeconds", grace, "must not be set for readinessProbes");
+  }
+  if (killsContainer && successThreshold !== 1) report.invalid("successThreshold", successThreshold, "must be 1");
 }
 
 function supportedStopSignals(osName: string): readonly string[] | undefined {
@@ -123,22 +88,20 @@ function supportedStopSignals(osName: string): readonly string[] | undefined {
   return fieldsOf("io.k8s.api.core.v1.Lifecycle").get("stopSignal")?.enum?.toSorted();
 }
 
-function validateStopSignal(signal: string | undefined, os: PodSpec["os"], path: string): FieldError[] {
-  if (signal === undefined) return [];
-  if (!os) return [forbidden(path, "may not be set for containers with empty `spec.os.name`")];
-  const supported = supportedStopSignals(os.name);
-  return !supported || supported.includes(signal) ? [] : [notSupported(path, signal, supported)];
+function checkStopSignal(signal: string, { os }: PodSpec, report: FieldReport): void {
+  const supported = os && supportedStopSignals(os.name);
+  if (!os) report.forbidden("", "may not be set for containers with empty `spec.os.name`");
+  else if (supported) report.checkEnum("", signal, supported);
 }
 
-export function validateLifecycle(
-  lifecycle: Lifecycle | undefined,
-  { terminationGracePeriodSeconds: gracePeriod, os }: PodSpec,
-  path: string,
-): FieldError[] {
-  if (!lifecycle) return [];
-  return [
-    ...(lifecycle.postStart ? validateHandler(lifecycle.postStart, gracePeriod, `${path}.postStart`) : []),
-    ...(lifecycle.preStop ? validateHandler(lifecycle.preStop, gracePeriod, `${path}.preStop`) : []),
-    ...validateStopSignal(lifecycle.stopSignal, os, `${path}.stopSignal`),
-  ];
+export function checkHooksAndProbes(container: Container, spec: PodSpec, report: FieldReport): void {
+  const { lifecycle } = container;
+  if (lifecycle?.postStart) checkAction(lifecycle.postStart, spec, report.at("lifecycle.postStart"));
+  if (lifecycle?.preStop) checkAction(lifecycle.preStop, spec, report.at("lifecycle.preStop"));
+  if (lifecycle?.stopSignal !== undefined)
+    checkStopSignal(lifecycle.stopSignal, spec, report.at("lifecycle.stopSignal"));
+  for (const kind of PROBE_FIELDS) {
+    const probe = container[kind];
+    if (probe) checkProbe(kind, probe, spec, report.at(kind));
+  }
 }
