@@ -1,15 +1,15 @@
 /** Validates pod specs and pod templates. Source: pkg/apis/core/validation ValidatePodSpec, ValidatePodTemplateSpec. */
-import {
-  duplicate,
-  EMPTY_PATH,
-  type FieldError,
-  forbidden,
-  invalid,
-  required,
-  tooLong,
-} from "../../../machinery/field.js";
+
+import { EMPTY_PATH, type FieldError, forbidden, invalid, required, tooLong } from "../../../machinery/field.js";
 import { isValidIPForLegacyField } from "../../../machinery/ip.js";
-import { byteLength, inclusiveRangeError, isDNS1123SubdomainWithUnderscore } from "../../../machinery/names.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
+import {
+  byteLength,
+  inclusiveRangeError,
+  isDNS1123Label,
+  isDNS1123Subdomain,
+  isDNS1123SubdomainWithUnderscore,
+} from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
 import type { PodDNSConfig, PodResourceClaim, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
 import {
@@ -18,6 +18,7 @@ import {
   validateOneOf,
   validateQualifiedName,
 } from "../../validation/core.js";
+import { errorsOfItems, FieldReport } from "../../validation/field-report.js";
 import { validateAnnotations, validateLabels } from "../../validation/metadata.js";
 import {
   MIRROR_POD_ANNOTATION,
@@ -25,12 +26,7 @@ import {
   validatePodAnnotations,
   validateSeccompMatch,
 } from "./annotations.js";
-import {
-  type ContainerContext,
-  validateContainers,
-  validateEphemeralContainers,
-  validateInitContainers,
-} from "./containers.js";
+import { type ContainerContext, validateContainers } from "./containers.js";
 import { validatePodNetwork } from "./disabled-features.js";
 import { validateFileKeyRefVolumes } from "./env.js";
 import { showInternal } from "./internal.js";
@@ -58,79 +54,58 @@ const MAX_HOSTNAME_BYTES = 64;
 const validateOptionalName = (value: string | undefined, path: string): FieldError[] =>
   value ? validateDNS1123Subdomain(value, path) : [];
 
-/** Checks that a pod's claim names either a ResourceClaim or a template. */
-function validateClaimSource(claim: PodResourceClaim, itemPath: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const { resourceClaimName: claimName, resourceClaimTemplateName: template } = claim;
-  const badValue = showInternal("PodResourceClaim", claim);
-  if (claimName !== undefined && template !== undefined)
-    errors.push(
-      invalid(itemPath, badValue, "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified"),
-    );
-  if (claimName === undefined && template === undefined)
-    errors.push(invalid(itemPath, badValue, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
-  if (claimName !== undefined) errors.push(...validateDNS1123Subdomain(claimName, `${itemPath}.resourceClaimName`));
-  if (template !== undefined)
-    errors.push(...validateDNS1123Subdomain(template, `${itemPath}.resourceClaimTemplateName`));
-  return errors;
-}
+const CLAIM_SOURCES = ["resourceClaimName", "resourceClaimTemplateName"] as const;
 
 function validateResourceClaims(
   claims: readonly PodResourceClaim[] | undefined,
   meta: ObjectMeta | undefined,
   path: string,
 ): FieldError[] {
-  const seen = new Set<string>();
-  return (claims ?? []).flatMap((claim, i) => {
-    // Upstream reports this error with an empty field path.
-    if (meta?.annotations && MIRROR_POD_ANNOTATION in meta.annotations)
-      return [forbidden(EMPTY_PATH, "static pods do not support resource claims")];
-    const itemPath = `${path}[${i}]`;
-    const errors: FieldError[] = [];
-    if (!claim.name) errors.push(required(`${itemPath}.name`));
-    else if (seen.has(claim.name)) errors.push(duplicate(`${itemPath}.name`, claim.name));
-    else errors.push(...validateDNS1123Label(claim.name, `${itemPath}.name`));
-    seen.add(claim.name ?? "");
-    return [...errors, ...validateClaimSource(claim, itemPath)];
+  if (!claims) return [];
+  if (meta?.annotations?.[MIRROR_POD_ANNOTATION] !== undefined)
+    return claims.map(() => forbidden(EMPTY_PATH, "static pods do not support resource claims"));
+
+  const isRepeated = flagDuplicates(claims.map(({ name }) => name));
+  return errorsOfItems(path, claims, (claim, report, i) => {
+    if (claim.name && isRepeated[i]) report.duplicate("name", claim.name);
+    else report.checkRequired("name", claim.name, isDNS1123Label);
+
+    const sources = CLAIM_SOURCES.filter((field) => claim[field] !== undefined);
+    if (sources.length !== 1) {
+      const detail =
+        sources.length === 0
+          ? "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"
+          : "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified";
+      report.invalid("", showInternal("PodResourceClaim", claim), detail);
+    }
+    for (const field of sources) report.checkFormat(field, claim[field], isDNS1123Subdomain);
   });
 }
 
-function validateDNSSearches(searches: readonly string[], path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  if (searches.length > 32) errors.push(invalid(path, searches, "must not have more than 32 search paths"));
-  if (byteLength(searches.join(" ")) > 2048)
-    errors.push(
-      invalid(path, searches, "must not have more than 2048 characters (including spaces) in the search list"),
-    );
-
-  for (const [i, search] of searches.entries()) {
-    if (search === ".") continue;
-    const withoutTrailingDot = search.endsWith(".") ? search.slice(0, -1) : search;
-    for (const text of isDNS1123SubdomainWithUnderscore(withoutTrailingDot))
-      errors.push(invalid(`${path}[${i}]`, withoutTrailingDot, text));
-  }
-  return errors;
-}
-
 function validateDNSConfig(config: PodDNSConfig | undefined, policy: string | undefined, path: string): FieldError[] {
-  if (policy === "None") {
-    if (!config) return [required(path, "must provide `dnsConfig` when `dnsPolicy` is None")];
-    if (!config.nameservers?.length)
-      return [required(`${path}.nameservers`, "must provide at least one DNS nameserver when `dnsPolicy` is None")];
+  if (policy === "None" && !config?.nameservers?.length) {
+    return config
+      ? [required(`${path}.nameservers`, "must provide at least one DNS nameserver when `dnsPolicy` is None")]
+      : [required(path, "must provide `dnsConfig` when `dnsPolicy` is None")];
   }
   if (!config) return [];
 
-  const { nameservers = [], searches = [], options = [] } = config;
-  const errors: FieldError[] = [];
-  if (nameservers.length > 3)
-    errors.push(invalid(`${path}.nameservers`, nameservers, "must not have more than 3 nameservers"));
-  for (const [i, nameserver] of nameservers.entries())
-    errors.push(...isValidIPForLegacyField(`${path}.nameservers[${i}]`, nameserver, true));
-  for (const error of validateDNSSearches(searches, `${path}.searches`)) errors.push(error);
-  for (const [i, option] of options.entries()) {
-    if (!option.name) errors.push(required(`${path}.options[${i}]`, "must not be empty"));
-  }
-  return errors;
+  const { nameservers = [], searches = [], options } = config;
+  const report = new FieldReport(path);
+  const checkSize = (field: keyof PodDNSConfig, size: number, max: number, unit: string): void => {
+    if (size > max) report.invalid(field, config[field], `must not have more than ${max} ${unit}`);
+  };
+  checkSize("nameservers", nameservers.length, 3, "nameservers");
+  report.each("nameservers", nameservers, (ip, item) => item.add(isValidIPForLegacyField(item.path(), ip, true)));
+  checkSize("searches", searches.length, 32, "search paths");
+  checkSize("searches", byteLength(searches.join(" ")), 2048, "characters (including spaces) in the search list");
+  report.each("searches", searches, (domain, item) => {
+    if (domain !== ".") item.checkFormat("", domain.replace(/\.$/, ""), isDNS1123SubdomainWithUnderscore);
+  });
+  report.each("options", options, ({ name }, item) => {
+    if (!name) item.required("", "must not be empty");
+  });
+  return report.errors;
 }
 
 /**
@@ -191,9 +166,7 @@ export function validatePodSpec(
     ...(spec.terminationGracePeriodSeconds === undefined ? [required(`${path}.terminationGracePeriodSeconds`)] : []),
     ...volumeErrors,
     ...validateResourceClaims(spec.resourceClaims, meta, `${path}.resourceClaims`),
-    ...validateContainers(`${path}.containers`, ctx),
-    ...validateInitContainers(`${path}.initContainers`, ctx),
-    ...validateEphemeralContainers(`${path}.ephemeralContainers`, ctx),
+    ...validateContainers(path, ctx),
     ...validatePodResources(spec, resourceClaimNames, path, options),
     ...validateHostNetworkPorts(spec, path, options),
     ...validateOneOf(spec.restartPolicy, ["Always", "OnFailure", "Never"], `${path}.restartPolicy`),
