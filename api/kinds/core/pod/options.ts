@@ -3,21 +3,41 @@
  * GetValidationOptionsFromPodSpecAndMeta.
  */
 
-import { isValidLabelValue } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
 import type { Release } from "../../releases/types.js";
-import type { Affinity, PodAffinityTerm, PodSpec, VolumeProjection } from "../../schema/api/core.v1.js";
-import { validateLabelSelector } from "../../validation/metadata.js";
+import type { Container, PodAffinityTerm, PodSpec, Volume } from "../../schema/api/core.v1.js";
+import type { LabelSelector } from "../../schema/api/meta.v1.js";
+import { errorsAt } from "../../validation/field-report.js";
+import { selectorHasInvalidLabelValue, validateLabelSelector } from "../../validation/metadata.js";
+import { volumeFileFormat } from "./paths.js";
 import { isHugePageDivisible, isHugePageName, validateInitContainerLimits } from "./resources.js";
-import { validateMatchLabelKeys } from "./scheduling.js";
-import { isSidecar, listContainersWithPaths } from "./visit.js";
+import type { LabelKeyedTerm } from "./scheduling.js";
+import { checkLabelKeys, comparesNumbers } from "./scheduling.js";
+import { isSidecar, listAllContainers, listPodAffinityTerms, requiredNodeTerms } from "./visit.js";
 
-export type PodValidationOptions = Readonly<ReturnType<typeof podValidationOptions>>;
+export interface PodValidationOptions {
+  readonly resourceIsPod: boolean;
+  readonly release: Release;
+  readonly features: Release["features"];
+  readonly allowEmptyImageVolumeReference: boolean;
+  readonly allowExistingRestartContainerForNonSidecarInitContainer: boolean;
+  readonly allowIndivisibleHugePagesValues: boolean;
+  readonly allowInitContainerLimitsExceedingPodLimits: boolean;
+  readonly allowInvalidLabelValueInRequiredNodeAffinity: boolean;
+  readonly allowInvalidLabelValueInSelector: boolean;
+  readonly allowInvalidPodDeletionCost: boolean;
+  readonly allowInvalidTopologySpreadConstraintLabelSelector: boolean;
+  readonly allowNamespacedSysctlsForHostNetAndHostIPC: boolean;
+  readonly allowNonLocalProjectedTokenPath: boolean;
+  readonly allowOnlyRecursiveSELinuxChangePolicy: boolean;
+  readonly allowSysAdminWhenPrivilegeEscalationFalse: boolean;
+  readonly allowTaintTolerationComparisonOperators: boolean;
+  readonly allowUserNamespacesHostNetworkSupport: boolean;
+  readonly allowUserNamespacesWithVolumeDevices: boolean;
+  readonly oldPodViolatesMatchLabelKeysValidation: boolean;
+}
 
 export const DELETION_COST_ANNOTATION = "controller.kubernetes.io/pod-deletion-cost";
-
-/** The field path for calls whose paths are never shown. */
-const NO_PATH = "";
 
 /**
  * Whether the deletion cost is a decimal int32 without plus sign and leading zeros. Source:
@@ -30,14 +50,6 @@ export function isValidDeletionCost(annotations: Readonly<Record<string, string>
   const n = Number(value);
   return n >= -2147483648 && n <= 2147483647;
 }
-
-const affinityTerms = (affinity: Affinity | undefined) =>
-  [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((affinity) => [
-    ...(affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
-    ...(affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(
-      (term): Partial<PodAffinityTerm> => term.podAffinityTerm ?? {},
-    ),
-  ]);
 
 /**
  * Returns the host namespace setting that conflicts with a sysctl, if any. Pods may not set sysctls in a namespace that
@@ -52,95 +64,85 @@ export function hostSysctlConflict(name: string, spec: PodSpec): "hostNetwork" |
   return spec.hostIPC && isIpcSysctl ? "hostIPC" : undefined;
 }
 
-const usesVolumeDevicesWithUserNamespace = (spec: PodSpec): boolean =>
-  spec.hostUsers === false &&
-  listContainersWithPaths(spec, NO_PATH).some(([container]) => (container.volumeDevices?.length ?? 0) > 0);
+const some = <T>(items: readonly T[] | null | undefined, test: (item: T) => unknown): boolean =>
+  items?.some(test) ?? false;
 
-const usesSysAdminWithoutEscalation = (spec: PodSpec): boolean =>
-  listContainersWithPaths(spec, NO_PATH).some(
-    ([{ securityContext }]) =>
-      !securityContext?.allowPrivilegeEscalation && securityContext?.capabilities?.add?.includes("CAP_SYS_ADMIN"),
-  );
+const isMalformed = (selector: LabelSelector | undefined): boolean =>
+  validateLabelSelector(selector, {}, "").length > 0;
 
-function usesIndivisibleHugePages(spec: PodSpec): boolean {
-  const hasInvalidEntry = (list: Readonly<Record<string, string>> | undefined) =>
-    Object.entries(list ?? {}).some(([name, value]) => isHugePageName(name) && !isHugePageDivisible(name, value));
-  return (
-    listContainersWithPaths(spec, NO_PATH).some(
-      ([container]) => hasInvalidEntry(container.resources?.limits) || hasInvalidEntry(container.resources?.requests),
-    ) || hasInvalidEntry(spec.overhead)
-  );
+function hasPartialHugePages(amounts: Readonly<Record<string, string>> | undefined): boolean {
+  if (!amounts) return false;
+  return Object.keys(amounts).some((name) => isHugePageName(name) && !isHugePageDivisible(name, amounts[name]));
 }
 
-function isInvalidSelector(selector: PodAffinityTerm["labelSelector"]): boolean {
-  const strictOptions = {};
-  return validateLabelSelector(selector, strictOptions, NO_PATH).length > 0;
-}
+const usesPartialHugePages = ({ resources }: Container): boolean =>
+  hasPartialHugePages(resources?.limits) || hasPartialHugePages(resources?.requests);
 
-function hasInvalidRequiredNodeAffinityValue(affinity: Affinity | undefined): boolean {
-  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
-  return terms
-    .flatMap((term) => term.matchExpressions ?? [])
-    .flatMap((requirement) => requirement.values ?? [])
-    .some((value) => isValidLabelValue(value).length > 0);
-}
+const restartsOnResize = (container: Container): boolean =>
+  !isSidecar(container) && some(container.resizePolicy, (policy) => policy.restartPolicy === "RestartContainer");
 
-function hasNonLocalTokenPath({ serviceAccountToken }: VolumeProjection): boolean {
-  const path = serviceAccountToken?.path ?? "";
-  return path.startsWith("/") || path.split("/").includes("..") || path.startsWith("..");
-}
+const addsSysAdminWithoutEscalation = ({ securityContext: context }: Container): boolean =>
+  !context?.allowPrivilegeEscalation && some(context?.capabilities?.add, (name) => name === "CAP_SYS_ADMIN");
 
-/**
- * Returns the validation options for a pod spec. `old` is the stored spec on updates, and `resourceIsPod` is false for
- * templates.
- */
-export function podValidationOptions(release: Release, resourceIsPod: boolean, old?: PodSpec, oldMeta?: ObjectMeta) {
+const hasNonLocalToken = ({ projected }: Volume): boolean =>
+  some(projected?.sources, ({ serviceAccountToken: token }) => token?.path && volumeFileFormat(token.path).length > 0);
+
+const lacksImageReference = ({ image }: Volume): boolean => Boolean(image && !image.reference);
+
+const hasMalformedSelector = (term: Partial<PodAffinityTerm>): boolean =>
+  isMalformed(term.labelSelector) || isMalformed(term.namespaceSelector);
+
+const hasInvalidLabelKeys = (term: LabelKeyedTerm): boolean =>
+  errorsAt("", (report) => checkLabelKeys(term, report)).length > 0;
+
+const EMPTY_SPEC: PodSpec = { containers: [] };
+
+/** Returns the exceptions that a stored spec needs. A create counts as an update of an empty spec. */
+export function podValidationOptions(
+  release: Release,
+  resourceIsPod: boolean,
+  old?: PodSpec,
+  oldMeta?: ObjectMeta,
+): PodValidationOptions {
   const { features } = release;
-  const oldAffinityTerms = affinityTerms(old?.affinity);
-  const oldSpreadConstraints = old?.topologySpreadConstraints ?? [];
+  const stored = old ?? EMPTY_SPEC;
+  const { volumes, securityContext, topologySpreadConstraints: constraints } = stored;
+  const containers = old && listAllContainers(old);
+  const hasUserNamespace = stored.hostUsers === false;
   return {
-    /** Whether the spec belongs to a pod rather than a template. */
     resourceIsPod,
     release,
     features,
+    allowInvalidPodDeletionCost: !isValidDeletionCost(oldMeta?.annotations),
+
+    // Volumes
     allowEmptyImageVolumeReference: features.TemplateImageVolumeReference
-      ? (old?.volumes ?? []).some(({ image }) => image && !image.reference)
+      ? some(volumes, lacksImageReference)
       : !resourceIsPod,
-    allowInvalidPodDeletionCost: oldMeta !== undefined && !isValidDeletionCost(oldMeta.annotations),
-    allowInvalidLabelValueInSelector: oldAffinityTerms.some(
-      (term) => isInvalidSelector(term.labelSelector) || isInvalidSelector(term.namespaceSelector),
-    ),
-    allowInvalidLabelValueInRequiredNodeAffinity: hasInvalidRequiredNodeAffinityValue(old?.affinity),
-    allowInvalidTopologySpreadConstraintLabelSelector: oldSpreadConstraints.some((constraint) =>
-      isInvalidSelector(constraint.labelSelector),
-    ),
+    allowNonLocalProjectedTokenPath: some(volumes, hasNonLocalToken),
+
+    // Resources
+    allowExistingRestartContainerForNonSidecarInitContainer: some(stored.initContainers, restartsOnResize),
+    allowIndivisibleHugePagesValues: some(containers, usesPartialHugePages) || hasPartialHugePages(stored.overhead),
     allowInitContainerLimitsExceedingPodLimits:
-      !features.PodLevelResourcesFixInitContainerLimits ||
-      (old?.resources !== undefined && validateInitContainerLimits(old, NO_PATH).length > 0),
-    allowIndivisibleHugePagesValues: old !== undefined && usesIndivisibleHugePages(old),
-    allowNonLocalProjectedTokenPath: (old?.volumes ?? []).some((volume) =>
-      volume.projected?.sources?.some(hasNonLocalTokenPath),
+      !features.PodLevelResourcesFixInitContainerLimits || validateInitContainerLimits(stored, "").length > 0,
+
+    // Scheduling
+    allowInvalidLabelValueInRequiredNodeAffinity: some(requiredNodeTerms(stored), selectorHasInvalidLabelValue),
+    allowInvalidLabelValueInSelector: some(listPodAffinityTerms(stored.affinity), hasMalformedSelector),
+    allowInvalidTopologySpreadConstraintLabelSelector: some(constraints, hasMalformedSelector),
+    allowTaintTolerationComparisonOperators: some(stored.tolerations, comparesNumbers),
+    oldPodViolatesMatchLabelKeysValidation: some(constraints, hasInvalidLabelKeys),
+
+    // Security
+    allowNamespacedSysctlsForHostNetAndHostIPC: some(securityContext?.sysctls, ({ name }) =>
+      hostSysctlConflict(name ?? "", stored),
     ),
-    allowNamespacedSysctlsForHostNetAndHostIPC: (old?.securityContext?.sysctls ?? []).some(
-      (sysctl) => hostSysctlConflict(sysctl.name ?? "", old as PodSpec) !== undefined,
-    ),
+    allowOnlyRecursiveSELinuxChangePolicy: !features.SELinuxMount && securityContext?.seLinuxChangePolicy === undefined,
     allowSysAdminWhenPrivilegeEscalationFalse:
-      features.SysAdminWithoutEscalationOnUpdate && old !== undefined && usesSysAdminWithoutEscalation(old),
-    allowOnlyRecursiveSELinuxChangePolicy:
-      !features.SELinuxMount && old?.securityContext?.seLinuxChangePolicy === undefined,
-    allowUserNamespacesHostNetworkSupport: old?.hostUsers === false && old.hostNetwork === true,
-    allowUserNamespacesWithVolumeDevices: old !== undefined && usesVolumeDevicesWithUserNamespace(old),
-    allowTaintTolerationComparisonOperators: (old?.tolerations ?? []).some(
-      (toleration) => toleration.operator === "Lt" || toleration.operator === "Gt",
-    ),
-    allowExistingRestartContainerForNonSidecarInitContainer: (old?.initContainers ?? []).some(
-      (container) =>
-        !isSidecar(container) &&
-        (container.resizePolicy ?? []).some((policy) => policy.restartPolicy === "RestartContainer"),
-    ),
-    oldPodViolatesMatchLabelKeysValidation: oldSpreadConstraints.some(
-      (constraint) =>
-        validateMatchLabelKeys(NO_PATH, constraint.matchLabelKeys, undefined, constraint.labelSelector).length > 0,
-    ),
+      features.SysAdminWithoutEscalationOnUpdate && some(containers, addsSysAdminWithoutEscalation),
+    allowUserNamespacesHostNetworkSupport: hasUserNamespace && stored.hostNetwork === true,
+    allowUserNamespacesWithVolumeDevices:
+      hasUserNamespace && some(containers, ({ volumeDevices }) => volumeDevices?.length),
   };
 }
