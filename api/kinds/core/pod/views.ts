@@ -5,14 +5,19 @@
  * Upstream's strategies define such a filter, but its storage does not use it. A field manager therefore owns, and can
  * conflict on, every field that it sends. Source: pkg/registry/core/pod strategy.go, pkg/apis/core/validation.
  */
-import { EMPTY_PATH, type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
+
+import { EMPTY_PATH, type FieldError, forbidden, quote } from "../../../machinery/field.js";
 import type { PrepareContext, ViewSubresource } from "../../kind.js";
 import type { Features, Release } from "../../releases/types.js";
+import type { ResourceList } from "../../resource-list.js";
 import { quantityOf } from "../../resource-list.js";
 import type { Container, Pod, PodSpec, ResourceRequirements, Volume } from "../../schema/api/core.v1.js";
 import { resetMetadataForStatus, VIEW_VERBS } from "../../status.js";
+import { FieldReport } from "../../validation/field-report.js";
 import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
+import { setOrDelete } from "../optional-fields.js";
 import { MIRROR_POD_ANNOTATION, validatePodAnnotationsUpdate } from "./annotations.js";
+import { RESIZABLE_RESOURCES } from "./containers.js";
 import { defaultPodLevelResources } from "./defaults.js";
 import { internalDiff, internalEqual } from "./internal.js";
 import { podValidationOptions } from "./options.js";
@@ -79,149 +84,41 @@ function validateAddedNames({ spec }: Pod, { spec: oldSpec, status = {} }: Pod):
   });
 }
 
-/**
- * Copies the requested resources and resize policies onto the stored containers. Returns undefined if containers were
- * reordered, which validation reports.
- */
-function applyResize(
-  next: readonly Container[] | undefined,
-  old: readonly Container[] | undefined,
-): Container[] | undefined {
-  if ((next ?? []).some((container, i) => container.name !== old?.[i]?.name)) return undefined;
-  return old?.map((container, i) => {
-    const { resources, resizePolicy, ...rest } = container;
-    const requested = next?.[i];
-    return {
-      ...rest,
-      resources: requested?.resources ?? {},
-      ...(requested?.resizePolicy ? { resizePolicy: requested.resizePolicy } : {}),
-    } as Container;
+const RESIZABLE_LISTS = ["containers", "initContainers"] as const;
+type ResizableList = (typeof RESIZABLE_LISTS)[number];
+
+const hasSameLength = (list: ResizableList, spec: PodSpec, old: PodSpec): boolean =>
+  (spec[list]?.length ?? 0) === (old[list]?.length ?? 0);
+
+/** Returns the positions at which two lists of equal length have different names. */
+const renamedPositions = (containers: readonly Container[] = [], old: readonly Container[] = []): number[] =>
+  containers.flatMap(({ name }, i) => (name === old[i].name ? [] : i));
+
+/** Applies the requested sizes to the stored containers. A list with other names is kept, for validation to reject. */
+function resizeContainers(stored: Container[] = [], requested: Container[] = []): Container[] {
+  if (renamedPositions(requested, stored).length > 0) return requested;
+  return requested.map(({ resources = {}, resizePolicy }, i) => {
+    const container = { ...stored[i], resources };
+    setOrDelete(container, "resizePolicy", resizePolicy);
+    return container;
   });
 }
 
+/** Discards everything but the new sizes from a request, unless it adds or removes containers. */
 function prepareResize(object: Pod, old: Pod, { release: { features } }: PrepareContext): void {
-  const spec = object.spec;
-  const stored = old.spec;
-  const sameCount =
-    (spec.containers?.length ?? 0) === (stored.containers?.length ?? 0) &&
-    (spec.initContainers?.length ?? 0) === (stored.initContainers?.length ?? 0);
-  // If the number of containers changed, leave the request as it is, so that validation rejects it.
-  if (sameCount) {
-    const next: PodSpec = { ...stored, containers: applyResize(spec.containers, stored.containers) ?? spec.containers };
-    if (stored.initContainers)
-      next.initContainers = applyResize(spec.initContainers, stored.initContainers) ?? spec.initContainers;
-    if (spec.resources) next.resources = spec.resources;
-    else delete next.resources;
-    if (features.InPlacePodVerticalScalingMemoryBackedVolumes) next.volumes = spec.volumes;
-    object.spec = next;
+  const requested = object.spec;
+  if (RESIZABLE_LISTS.every((list) => hasSameLength(list, requested, old.spec))) {
+    const spec = { ...old.spec, containers: resizeContainers(old.spec.containers, requested.containers) };
+    spec.initContainers &&= resizeContainers(spec.initContainers, requested.initContainers);
+    setOrDelete(spec, "resources", requested.resources);
+    if (features.InPlacePodVerticalScalingMemoryBackedVolumes) setOrDelete(spec, "volumes", requested.volumes);
+    object.spec = spec;
     object.status = old.status;
     resetMetadataForStatus(object, old);
   }
-
   if (!features.PodLevelResourcesFixDefaulting) return;
-  if (stored.resources) object.spec.resources ??= stored.resources;
+  if (old.spec.resources) object.spec.resources ??= old.spec.resources;
   defaultPodLevelResources(object.spec, features);
-}
-
-type OptionalAmounts = Readonly<Record<string, string>> | undefined;
-
-const removesResource = (next: OptionalAmounts, old: OptionalAmounts): boolean =>
-  Object.keys(old ?? {}).some((name) => quantityOf(next, name) === undefined);
-
-/** Restores the old CPU and memory values, so that any remaining difference is a forbidden change. */
-function withOldCPUAndMemory(next: OptionalAmounts, old: OptionalAmounts): Record<string, string> {
-  const { cpu, memory, ...rest } = next ?? {};
-  return {
-    ...rest,
-    ...(old?.cpu === undefined ? {} : { cpu: old.cpu }),
-    ...(old?.memory === undefined ? {} : { memory: old.memory }),
-  };
-}
-
-/** Restores the old CPU and memory in limits and requests, and drops the claims. */
-const revertResize = (
-  next: ResourceRequirements | undefined,
-  old: ResourceRequirements | undefined,
-): ResourceRequirements => ({
-  limits: withOldCPUAndMemory(next?.limits, old?.limits),
-  requests: withOldCPUAndMemory(next?.requests, old?.requests),
-});
-
-/** Whether a container is unchanged apart from its CPU and memory. */
-function isOnlyResized(container: Container, old: Container | undefined, features: Features): boolean {
-  const resources = revertResize(container.resources, old?.resources);
-  if (features.ResizeKeepsClaims) resources.claims = container.resources?.claims;
-  return internalEqual("Container", { ...container, resources }, old);
-}
-
-function validateSameContainers(pod: Pod, old: Pod): FieldError[] {
-  return (["containers", "initContainers"] as const).flatMap((field) => {
-    const next = pod.spec[field] ?? [];
-    const before = old.spec[field] ?? [];
-    if (next.length !== before.length)
-      return [forbidden(`spec.${field}`, `${field} may not be added or removed on resize`)];
-    return before.flatMap((container, i) =>
-      next[i]?.name === container.name
-        ? []
-        : [forbidden(`spec.${field}[${i}].name`, `${field} may not be renamed or reordered on resize`)],
-    );
-  });
-}
-
-const hasRequestsOrLimits = (resources: ResourceRequirements | undefined): boolean =>
-  Object.keys(resources?.requests ?? {}).length > 0 || Object.keys(resources?.limits ?? {}).length > 0;
-
-function validatePodLevelResize(pod: Pod, old: Pod): FieldError[] {
-  const next = pod.spec.resources;
-  const before = old.spec.resources;
-  if (before && !next) return [forbidden("spec.resources", "pod-level resources cannot be removed")];
-  const errors: FieldError[] = [];
-  for (const field of ["requests", "limits"] as const) {
-    if (before && removesResource(next?.[field], before[field]))
-      errors.push(forbidden(`spec.resources.${field}`, `pod-level resource ${field} cannot be removed`));
-  }
-
-  const reverted = { ...revertResize(next, before), claims: next?.claims };
-  // If the pod had no pod-level resources, an empty result counts as unset.
-  const isUnset = before === undefined && !hasRequestsOrLimits(reverted);
-  if (!internalEqual("*ResourceRequirements", isUnset ? undefined : reverted, before))
-    errors.push(forbidden("spec", "only cpu and memory resources are mutable at pod-level"));
-  return errors;
-}
-
-function validateNoResourceRemoved(pod: Pod, old: Pod, field: "initContainers" | "containers"): FieldError[] {
-  const errors: FieldError[] = [];
-  for (const [i, before] of (old.spec[field] ?? []).entries()) {
-    const next = pod.spec[field]?.[i]?.resources;
-    for (const list of ["requests", "limits"] as const) {
-      if (removesResource(next?.[list], before.resources?.[list]))
-        errors.push(forbidden(`spec.${field}[${i}].resources.${list}`, `resource ${list} cannot be removed`));
-    }
-  }
-  return errors;
-}
-
-function validateContainerResizes(pod: Pod, old: Pod, features: Features): FieldError[] {
-  const errors: FieldError[] = [];
-  for (const [i, container] of (pod.spec.containers ?? []).entries()) {
-    const before = old.spec.containers[i];
-    if (!isOnlyResized(container, before, features))
-      errors.push(forbidden("spec", "only cpu and memory resources are mutable"));
-  }
-  return errors;
-}
-
-function validateInitContainerResizes(pod: Pod, old: Pod, features: Features): FieldError[] {
-  const errors: FieldError[] = [];
-  for (const [i, container] of (pod.spec.initContainers ?? []).entries()) {
-    const before = old.spec.initContainers?.[i];
-    const itemPath = `spec.initContainers[${i}]`;
-    if (!isOnlyResized(container, before, features))
-      errors.push(forbidden(itemPath, "only cpu and memory resources for init or sidecar containers are mutable"));
-    if (!features.RevisedResizeValidation && !internalEqual("Container", container, before))
-      errors.push(...forbidRestartingResize(container, itemPath));
-  }
-  return errors;
 }
 
 const forbidRestartingResize = (container: Container, path: string): FieldError[] =>
@@ -230,13 +127,6 @@ const forbidRestartingResize = (container: Container, path: string): FieldError[
     .map(() =>
       forbidden(path, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized"),
     );
-
-const validateInitContainerResizePolicies = (pod: Pod, old: Pod): FieldError[] =>
-  (pod.spec.initContainers ?? []).flatMap((container, i) =>
-    internalEqual("ResourceRequirements", container.resources, old.spec.initContainers?.[i]?.resources)
-      ? []
-      : forbidRestartingResize(container, `spec.initContainers[${i}]`),
-  );
 
 const sizeLimitOf = (volume: Volume | undefined): string | undefined => volume?.emptyDir?.sizeLimit;
 
@@ -265,43 +155,128 @@ function validateVolumesOnlyResized(volumes: readonly Volume[], oldVolumes: read
   });
 }
 
+const AMOUNT_LISTS = ["requests", "limits"] as const;
+
+/** Reports each of `requests` and `limits` that has lost a resource. */
+function forbidRemovals(
+  next: PodSpec | Container,
+  old: PodSpec | Container,
+  subject: string,
+  report: FieldReport,
+): void {
+  for (const list of AMOUNT_LISTS) {
+    const isRemoved = (name: string): boolean => quantityOf(next.resources?.[list], name) === undefined;
+    if (Object.keys(old.resources?.[list] ?? {}).some(isRemoved))
+      report.forbidden(`resources.${list}`, `${subject} ${list} cannot be removed`);
+  }
+}
+
+/** Returns the part of the resources that no resize may change. */
+function fixedResources(resources: ResourceRequirements | undefined, withClaims: boolean): ResourceRequirements {
+  const fixed = (amounts: ResourceList = {}): ResourceList =>
+    Object.fromEntries(Object.entries(amounts).filter(([name]) => !RESIZABLE_RESOURCES.includes(name)));
+  return {
+    requests: fixed(resources?.requests),
+    limits: fixed(resources?.limits),
+    claims: withClaims ? resources?.claims : undefined,
+  };
+}
+
+function checkPodLevelResize(spec: PodSpec, old: PodSpec, report: FieldReport): void {
+  const hasAmounts = ({ resources }: PodSpec): boolean =>
+    AMOUNT_LISTS.some((list) => Object.keys(resources?.[list] ?? {}).length > 0);
+  if (!hasAmounts(spec) && !hasAmounts(old)) return;
+  if (!spec.resources) {
+    report.forbidden("resources", "pod-level resources cannot be removed");
+    return;
+  }
+  forbidRemovals(spec, old, "pod-level resource", report);
+  const [after, before] = [spec, old].map(({ resources }) => fixedResources(resources, old.resources !== undefined));
+  if (!internalEqual("ResourceRequirements", after, before))
+    report.forbidden("", "only cpu and memory resources are mutable at pod-level");
+}
+
+function validateSameContainers(list: ResizableList, spec: PodSpec, old: PodSpec): FieldError[] {
+  if (!hasSameLength(list, spec, old))
+    return [forbidden(`spec.${list}`, `${list} may not be added or removed on resize`)];
+  return renamedPositions(spec[list], old[list]).map((i) =>
+    forbidden(`spec.${list}[${i}].name`, `${list} may not be renamed or reordered on resize`),
+  );
+}
+
+interface ContainerResize {
+  readonly after: Container;
+  readonly before: Container;
+  readonly item: FieldReport;
+  /** Whether more has changed than the amounts of CPU and memory. */
+  readonly oversteps: boolean;
+}
+
+/** Checks the containers and volumes of two specs that have the same container names. */
+function checkResizedParts(spec: PodSpec, old: PodSpec, features: Features, report: FieldReport): void {
+  const [regular, init] = RESIZABLE_LISTS.map((list) =>
+    (spec[list] ?? []).map((after, i): ContainerResize => {
+      const before = (old[list] ?? [])[i];
+      const oversteps = !internalEqual(
+        "Container",
+        { ...after, resources: fixedResources(after.resources, features.ResizeKeepsClaims) },
+        { ...before, resources: fixedResources(before.resources, true) },
+      );
+      return { after, before, item: report.at(list, i), oversteps };
+    }),
+  );
+  const isRevised = features.RevisedResizeValidation;
+
+  for (const { after, before, item } of [...init, ...regular]) forbidRemovals(after, before, "resource", item);
+  for (const { after, before, item } of init) {
+    if (isRevised && !internalEqual("ResourceRequirements", after.resources, before.resources))
+      report.add(forbidRestartingResize(after, item.path()));
+  }
+  report.add(validateSizeLimits(spec.volumes ?? [], old.volumes ?? []));
+  if (isRevised && report.errors.length > 0) return;
+
+  forbidOtherChanges(regular, init, isRevised, report);
+  report.add(validateVolumesOnlyResized(spec.volumes ?? [], old.volumes ?? []));
+}
+
+function forbidOtherChanges(
+  regular: ContainerResize[],
+  init: ContainerResize[],
+  isRevised: boolean,
+  report: FieldReport,
+): void {
+  for (const { oversteps } of regular) {
+    if (oversteps) report.forbidden("", "only cpu and memory resources are mutable");
+  }
+  for (const { after, before, item, oversteps } of init) {
+    if (oversteps) item.forbidden("", "only cpu and memory resources for init or sidecar containers are mutable");
+    if (!isRevised && !internalEqual("Container", after, before))
+      report.add(forbidRestartingResize(after, item.path()));
+  }
+}
+
 function validateResize(pod: Pod, old: Pod, release: Release): FieldError[] {
-  const { features } = release;
   if (MIRROR_POD_ANNOTATION in (old.metadata.annotations ?? {}))
     return [forbidden(EMPTY_PATH, "static pods cannot be resized")];
   if (old.spec.os?.name === "windows") return [forbidden(EMPTY_PATH, "windows pods cannot be resized")];
 
-  const errors = [
-    ...validateKubeObjectMetaUpdate(pod.metadata, old.metadata),
-    ...validatePodAgain(pod, podValidationOptions(release, true, old.spec, old.metadata)),
-  ];
-  if ((old.status?.qosClass || podQOS(old.spec, features)) !== podQOS(pod.spec, features))
-    errors.push(invalid("spec", pod.status?.qosClass ?? "", "Pod QOS Class may not change as a result of resizing"));
-  // A kubelet that supports resizing reports `resources` for its running containers.
-  const runningContainer = (old.status?.containerStatuses ?? []).find((status) => status.state?.running);
-  if (runningContainer && !runningContainer.resources && !features.RevisedResizeValidation)
-    errors.push(forbidden("spec", "Pod running on node without support for resize"));
-  if (hasRequestsOrLimits(old.spec.resources) || hasRequestsOrLimits(pod.spec.resources))
-    errors.push(...validatePodLevelResize(pod, old));
+  const { features } = release;
+  const report = new FieldReport("spec");
+  report.add(validateKubeObjectMetaUpdate(pod.metadata, old.metadata));
+  report.add(validatePodAgain(pod, podValidationOptions(release, true, old.spec, old.metadata)));
+  if (podQOS(pod.spec, features) !== (old.status?.qosClass || podQOS(old.spec, features)))
+    report.invalid("", pod.status?.qosClass ?? "", "Pod QOS Class may not change as a result of resizing");
 
-  // The remaining checks pair old and new containers by position.
-  const orderErrors = validateSameContainers(pod, old);
-  if (orderErrors.length > 0) return [...errors, ...orderErrors];
-  const [volumes = [], oldVolumes = []] = [pod.spec.volumes, old.spec.volumes];
-  const resizeErrors = [
-    ...errors,
-    ...validateNoResourceRemoved(pod, old, "initContainers"),
-    ...validateNoResourceRemoved(pod, old, "containers"),
-    ...(features.RevisedResizeValidation ? validateInitContainerResizePolicies(pod, old) : []),
-    ...validateSizeLimits(volumes, oldVolumes),
-  ];
-  if (resizeErrors.length > 0 && features.RevisedResizeValidation) return resizeErrors;
-  return [
-    ...resizeErrors,
-    ...validateContainerResizes(pod, old, features),
-    ...validateInitContainerResizes(pod, old, features),
-    ...validateVolumesOnlyResized(volumes, oldVolumes),
-  ];
+  // A kubelet that can resize containers reports their resources.
+  const running = old.status?.containerStatuses?.find(({ state }) => state?.running);
+  if (!features.RevisedResizeValidation && running && !running.resources)
+    report.forbidden("", "Pod running on node without support for resize");
+  checkPodLevelResize(pod.spec, old.spec, report);
+
+  const mismatches = RESIZABLE_LISTS.flatMap((list) => validateSameContainers(list, pod.spec, old.spec));
+  if (mismatches.length > 0) report.add(mismatches);
+  else checkResizedParts(pod.spec, old.spec, features, report);
+  return report.errors;
 }
 
 export const resizeView: ViewSubresource<Pod> = {
