@@ -2,6 +2,7 @@
  * Validates the resource claims and allocated devices in a pod's status. Source: pkg/apis/core/validation
  * ValidatePodStatusUpdate.
  */
+
 import {
   duplicate,
   type FieldError,
@@ -12,24 +13,16 @@ import {
   required,
   tooLong,
 } from "../../../machinery/field.js";
-import { byteLength, isDNS1123Subdomain, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
+import { byteLength, isDNS1123Label, isDNS1123Subdomain } from "../../../machinery/names.js";
 import { isZeroQuantity } from "../../../machinery/quantity.js";
 import type { Features } from "../../releases/types.js";
 import { quantityOf } from "../../resource-list.js";
-import type {
-  Container,
-  ContainerExtendedResourceRequest,
-  PodSpec,
-  PodStatus,
-  ResourceHealth,
-} from "../../schema/api/core.v1.js";
-import { validateDNS1123Label, validateRequired } from "../../validation/core.js";
+import type { Container, PodSpec, PodStatus, ResourceHealth } from "../../schema/api/core.v1.js";
+import { errorsOfItems, FieldReport } from "../../validation/field-report.js";
 
 const HEALTH_VALUES = ["Healthy", "Unhealthy", "Unknown"];
 const MAX_HEALTH_MESSAGE_BYTES = 1024;
-/** The fields that together identify a request mapping. */
-const MAPPING_FIELDS = ["containerName", "resourceName", "requestName"] as const;
-
 const requestsResource = (container: Container, name: string): boolean =>
   Object.keys(container.resources?.requests ?? {}).includes(name);
 
@@ -122,67 +115,53 @@ export function validateAllocatedResources(spec: PodSpec, status: PodStatus, fea
   return errors;
 }
 
+/** Checks that each claim status belongs to a different claim in the spec. */
 export function validateClaimStatuses(spec: PodSpec, status: PodStatus): FieldError[] {
-  const errors: FieldError[] = [];
-  const seen = new Set<string>();
-  for (const [i, claimStatus] of (status.resourceClaimStatuses ?? []).entries()) {
-    const itemPath = `status.resourceClaimStatuses[${i}]`;
-    const name = claimStatus.name ?? "";
-    const isInSpec = spec.resourceClaims?.some((claim) => (claim.name ?? "") === name);
-    if (!isInSpec)
-      errors.push(invalid(`${itemPath}.name`, name, "must match the name of an entry in `spec.resourceClaims`"));
-    if (seen.has(name)) errors.push(duplicate(`${itemPath}.name`, name));
-    seen.add(name);
-
-    if (claimStatus.resourceClaimName === undefined) continue;
-    for (const text of nameIsDNSSubdomain(claimStatus.resourceClaimName, false))
-      errors.push(invalid(`${itemPath}.resourceClaimName`, printAsJson(claimStatus.resourceClaimName), text));
-  }
-  return errors;
+  const entries = status.resourceClaimStatuses;
+  if (!entries) return [];
+  const declared = new Set(spec.resourceClaims?.map(({ name }) => name ?? ""));
+  const isRepeated = flagDuplicates(entries.map(({ name }) => name ?? ""));
+  return errorsOfItems("status.resourceClaimStatuses", entries, ({ name = "", resourceClaimName }, report, i) => {
+    if (!declared.has(name)) report.invalid("name", name, "must match the name of an entry in `spec.resourceClaims`");
+    if (isRepeated[i]) report.duplicate("name", name);
+    report.checkFormat("resourceClaimName", resourceClaimName, isDNS1123Subdomain, printAsJson);
+  });
 }
 
-/** Checks that a request mapping names a container, and a resource that the container requests. */
-function validateMappingTarget(mapping: ContainerExtendedResourceRequest, spec: PodSpec, path: string): FieldError[] {
-  const containerName = mapping.containerName ?? "";
-  const containers = [...(spec.initContainers ?? []), ...(spec.containers ?? [])];
-  const container = containers.findLast(({ name }) => (name ?? "") === containerName);
-  if (!container) {
-    const text = "must match the name of an entry in spec.initContainers.name or spec.containers.name";
-    return [invalid(`${path}.containerName`, containerName, text)];
-  }
+const MAPPING_FIELDS = ["containerName", "resourceName", "requestName"] as const;
 
-  const resourceName = mapping.resourceName ?? "";
-  if (requestsResource(container, resourceName)) return [];
-  return [
-    invalid(
-      `${path}.resourceName`,
-      resourceName,
-      "must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests",
-    ),
-  ];
-}
-
+/** Validates the mapping from the containers' extended resources to the requests of the claim that provides them. */
 export function validateExtendedClaimStatus(spec: PodSpec, status: PodStatus): FieldError[] {
-  const extended = status.extendedResourceClaimStatus;
-  if (!extended) return [];
-  const errors: FieldError[] = [];
-  const path = "status.extendedResourceClaimStatus";
-  const mappings = extended.requestMappings ?? [];
-  if (mappings.length === 0)
-    errors.push(required(`${path}.requestMappings`, "at least one request mapping is required"));
+  const claim = status.extendedResourceClaimStatus;
+  if (!claim) return [];
+  const mappings = claim.requestMappings ?? [];
+  const containers = new Map(
+    [...(spec.initContainers ?? []), ...(spec.containers ?? [])].map((container) => [container.name ?? "", container]),
+  );
+  const isRepeated = flagDuplicates(mappings.map((mapping) => MAPPING_FIELDS.map((field) => mapping[field]).join("/")));
 
-  const seenMappings = new Set<string>();
-  for (const [i, mapping] of mappings.entries()) {
-    const itemPath = `${path}.requestMappings[${i}]`;
-    errors.push(...validateMappingTarget(mapping, spec, itemPath));
-    errors.push(...validateDNS1123Label(mapping.requestName ?? "", `${path}.requestName`));
-    const mappingKey = MAPPING_FIELDS.map((field) => mapping[field] ?? "").join("/");
-    if (seenMappings.has(mappingKey)) {
-      for (const field of MAPPING_FIELDS) errors.push(duplicate(`${itemPath}.${field}`, mapping[field] ?? ""));
-    }
-    seenMappings.add(mappingKey);
-  }
-
-  errors.push(...validateRequired(extended.resourceClaimName, isDNS1123Subdomain, `${path}.resourceClaimName`));
-  return errors;
+  const report = new FieldReport("status.extendedResourceClaimStatus");
+  if (mappings.length === 0) report.required("requestMappings", "at least one request mapping is required");
+  report.each("requestMappings", mappings, (mapping, item, i) => {
+    const { containerName = "", resourceName = "", requestName = "" } = mapping;
+    const container = containers.get(containerName);
+    if (!container)
+      item.invalid(
+        "containerName",
+        containerName,
+        "must match the name of an entry in spec.initContainers.name or spec.containers.name",
+      );
+    else if (!requestsResource(container, resourceName))
+      item.invalid(
+        "resourceName",
+        resourceName,
+        "must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests",
+      );
+    // Upstream reports this outside the mapping.
+    report.checkFormat("requestName", requestName, isDNS1123Label);
+    if (!isRepeated[i]) return;
+    for (const field of MAPPING_FIELDS) item.duplicate(field, mapping[field] ?? "");
+  });
+  report.checkRequired("resourceClaimName", claim.resourceClaimName, isDNS1123Subdomain);
+  return report.errors;
 }

@@ -2,15 +2,25 @@
  * Prepares and validates updates to `pods/status`. Source: pkg/registry/core/pod podStatusStrategy,
  * pkg/apis/core/validation ValidatePodStatusUpdate.
  */
+
 import { type FieldError, forbidden, internal, invalid } from "../../../machinery/field.js";
-import { isIPv4String, isIPv6String, isValidIPForLegacyField, warningsForIP } from "../../../machinery/ip.js";
-import { inclusiveRangeError, isValidGroupID } from "../../../machinery/names.js";
+import {
+  isIPv4String,
+  isIPv6String,
+  isValidIPForLegacyField,
+  parseIPSloppy,
+  warningsForIP,
+} from "../../../machinery/ip.js";
+import { contains } from "../../../machinery/lists.js";
+import { inclusiveRangeError, isQualifiedName, isValidGroupID } from "../../../machinery/names.js";
 import type { PrepareContext } from "../../kind.js";
 import type { Features, Release } from "../../releases/types.js";
-import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
+import type { Container, ContainerStatus, Pod, PodCondition, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
-import { validateDNS1123Subdomain, validateQualifiedName } from "../../validation/core.js";
+import { validateDNS1123Subdomain } from "../../validation/core.js";
+import { errorsOfItems } from "../../validation/field-report.js";
 import { validateImmutableType, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
+import { setOrDelete } from "../optional-fields.js";
 import { validatePodAnnotationsUpdate } from "./annotations.js";
 import { showInternal } from "./internal.js";
 import { podValidationOptions } from "./options.js";
@@ -19,67 +29,51 @@ import { validateAllocatedResources, validateClaimStatuses, validateExtendedClai
 const CONTAINER_STATUS_FIELDS = ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] as const;
 type ContainerStatusField = (typeof CONTAINER_STATUS_FIELDS)[number];
 
-/**
- * Keeps the stored observedGeneration of the status and its conditions if the client omits it. Conditions are matched
- * by type, in order.
- */
-function keepObservedGeneration(status: PodStatus, old: PodStatus): void {
-  if (!status.observedGeneration && old.observedGeneration) status.observedGeneration = old.observedGeneration;
-
-  const oldGenerationsByType = new Map<string, (number | undefined)[]>();
-  for (const { type, observedGeneration } of old.conditions ?? []) {
-    const generations = oldGenerationsByType.get(type) ?? [];
-    generations.push(observedGeneration);
-    oldGenerationsByType.set(type, generations);
+/** Fills in the observedGeneration of the nth condition of each type from the nth stored condition of that type. */
+function inheritConditionGenerations(conditions: PodCondition[] = [], stored: readonly PodCondition[] = []): void {
+  if (conditions.every(({ observedGeneration }) => observedGeneration)) return;
+  // Each stack has the first condition of its type on top.
+  const unmatched = new Map<string, PodCondition[]>();
+  for (const condition of conditions.toReversed()) {
+    const stack = unmatched.get(condition.type);
+    if (stack) stack.push(condition);
+    else unmatched.set(condition.type, [condition]);
   }
-  for (const condition of status.conditions ?? []) {
-    const oldGeneration = oldGenerationsByType.get(condition.type)?.shift();
-    if (!condition.observedGeneration && oldGeneration) condition.observedGeneration = oldGeneration;
+  for (const { type, observedGeneration } of stored) {
+    const successor = unmatched.get(type)?.pop();
+    if (successor && observedGeneration) successor.observedGeneration ||= observedGeneration;
   }
 }
 
+/** Keeps the metadata that a kubelet may not change, and the status fields that older clients drop. */
 function prepareStatusUpdate(object: Pod, old: Pod, { release }: PrepareContext): void {
-  // Restore the stored deletionTimestamp and ownerReferences, because old kubelets send wrong values for them in status
-  // updates.
-  if (old.metadata.deletionTimestamp) object.metadata.deletionTimestamp = old.metadata.deletionTimestamp;
-  else delete object.metadata.deletionTimestamp;
-  if (old.metadata.ownerReferences) object.metadata.ownerReferences = old.metadata.ownerReferences;
-  else delete object.metadata.ownerReferences;
+  setOrDelete(object.metadata, "deletionTimestamp", old.metadata.deletionTimestamp);
+  setOrDelete(object.metadata, "ownerReferences", old.metadata.ownerReferences);
 
   object.status ??= {};
-  const status = object.status;
-  const before = old.status ?? {};
-  if (!status.qosClass && before.qosClass) status.qosClass = before.qosClass;
-  keepObservedGeneration(status, before);
-
+  const { status } = object;
+  const stored = old.status ?? {};
+  if (stored.qosClass) status.qosClass ||= stored.qosClass;
+  if (stored.observedGeneration) status.observedGeneration ||= stored.observedGeneration;
+  inheritConditionGenerations(status.conditions, stored.conditions);
   if (!release.features.PodStatusKeepsClaims) return;
-  if (before.resourceClaimStatuses) status.resourceClaimStatuses ??= before.resourceClaimStatuses;
-  if (before.extendedResourceClaimStatus) status.extendedResourceClaimStatus ??= before.extendedResourceClaimStatus;
+  if (stored.resourceClaimStatuses) status.resourceClaimStatuses ??= stored.resourceClaimStatuses;
+  if (stored.extendedResourceClaimStatus) status.extendedResourceClaimStatus ??= stored.extendedResourceClaimStatus;
 }
 
-/** Whether a policy restarts a container after `exitCode`; undefined for unknown policies. */
-function policyRestarts(policy: string | undefined, exitCode: number): boolean | undefined {
-  if (policy === "Always") return true;
-  if (policy === "OnFailure") return exitCode !== 0;
-  return policy === "Never" ? false : undefined;
-}
-
-/**
- * Whether a container restarts after an exit code. Consults its restart rules, then its restart policy, then the pod's
- * policy. Source: pkg/api/v1/pod ContainerShouldRestart.
- */
+/** Whether a container restarts after an exit. Its rules take precedence over its policy, and that over the pod's. */
 function restartsAfter(container: Container, spec: PodSpec, exitCode: number): boolean {
-  if (container.restartPolicy !== undefined) {
-    const rule = (container.restartPolicyRules ?? []).find(({ exitCodes }) => {
-      const isListed = (exitCodes?.values ?? []).includes(exitCode);
-      if (exitCodes?.operator === "In") return isListed;
-      return exitCodes?.operator === "NotIn" && !isListed;
-    });
-    if (rule?.action === "Restart" || rule?.action === "RestartAllContainers") return true;
-    const containerRestarts = policyRestarts(container.restartPolicy, exitCode);
-    if (containerRestarts !== undefined) return containerRestarts;
-  }
-  return policyRestarts(spec.restartPolicy, exitCode) ?? true;
+  const rules = container.restartPolicy === undefined ? [] : container.restartPolicyRules;
+  const rule = rules?.find(
+    ({ exitCodes }) => exitCodes?.operator === (exitCodes?.values?.includes(exitCode) ? "In" : "NotIn"),
+  );
+  if (rule?.action === "Restart" || rule?.action === "RestartAllContainers") return true;
+  const byPolicy = new Map<string | undefined, boolean>([
+    ["Always", true],
+    ["OnFailure", exitCode !== 0],
+    ["Never", false],
+  ]);
+  return byPolicy.get(container.restartPolicy) ?? byPolicy.get(spec.restartPolicy) ?? true;
 }
 
 /**
@@ -114,31 +108,28 @@ function validateTransitions(status: PodStatus, old: Pod, field: ContainerStatus
   });
 }
 
-/**
- * Validates `podIPs` or `hostIPs`, which may hold one IP for each family. `goType` names upstream's type of an entry,
- * for error messages.
- */
+/** Validates a list with at most one address of each family. Stored addresses may stay in a legacy format. */
 function validateIPs(
   ips: readonly { ip?: string }[] | undefined,
   old: readonly { ip?: string }[] | undefined,
   path: string,
   goType: string,
 ): FieldError[] {
-  const oldIPs = (old ?? []).map((entry) => entry.ip ?? "");
-  const errors = (ips ?? []).flatMap((ip, i) => isValidIPForLegacyField(`${path}[${i}]`, ip.ip ?? "", true, oldIPs));
-  if (!ips || ips.length <= 1) return errors;
+  if (!ips) return [];
+  const addresses = ips.map(({ ip }) => ip ?? "");
+  const stored = old?.map(({ ip }) => ip ?? "");
+  const errors = addresses.flatMap((ip, i) =>
+    stored && contains(stored, ip) ? [] : isValidIPForLegacyField(`${path}[${i}]`, ip, true),
+  );
+  if (addresses.length < 2) return errors;
 
-  const addresses = ips.map((ip) => ip.ip ?? "");
-  const invalidIndex = addresses.findIndex((ip) => !isIPv4String(ip) && !isIPv6String(ip));
-  if (invalidIndex >= 0)
+  const malformed = addresses.findIndex((ip) => !parseIPSloppy(ip));
+  if (malformed >= 0)
     errors.push(
-      internal(
-        path,
-        `failed to check for dual stack with error:invalid IP[${invalidIndex}]: ${addresses[invalidIndex]}`,
-      ),
+      internal(path, `failed to check for dual stack with error:invalid IP[${malformed}]: ${addresses[malformed]}`),
     );
-  const isDualStack = invalidIndex < 0 && addresses.some(isIPv4String) && addresses.some(isIPv6String);
-  if (!isDualStack || ips.length > 2)
+  const isPair = addresses.length === 2 && addresses.some(isIPv4String) && addresses.some(isIPv6String);
+  if (!isPair)
     errors.push(invalid(path, showInternal(`[]${goType}`, ips), "may specify no more than one IP for each IP family"));
   return errors;
 }
@@ -167,17 +158,15 @@ function validateUsers(
   });
 }
 
-const BUILT_IN_CONDITIONS = ["PodScheduled", "Ready", "Initialized"];
-
 const validateObservedGeneration = (generation: number | undefined, path: string): FieldError[] =>
   (generation ?? 0) < 0 ? [invalid(path, generation, "must be a non-negative integer")] : [];
 
 function validateConditions(status: PodStatus): FieldError[] {
-  return (status.conditions ?? []).flatMap(({ type, observedGeneration }, i) => {
-    const path = `status.conditions[${i}]`;
-    const errors = validateObservedGeneration(observedGeneration, `${path}.observedGeneration`);
-    if (!BUILT_IN_CONDITIONS.includes(type)) errors.push(...validateQualifiedName(type ?? "", `${path}.Type`));
-    return errors;
+  return errorsOfItems("status.conditions", status.conditions, ({ type, observedGeneration = 0 }, report) => {
+    if (observedGeneration < 0)
+      report.add(validateObservedGeneration(observedGeneration, report.path("observedGeneration")));
+    // The capital letter is upstream's.
+    report.checkFormat("Type", type ?? "", isQualifiedName);
   });
 }
 
