@@ -1,7 +1,8 @@
 /** The table printer for `kubectl get pods`. Source: pkg/printers/internalversion printPod. */
+
 import type { PrintContext, Printer } from "../../kind.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, translateTimestampSince } from "../../printing.js";
-import type { ContainerState, ContainerStatus, Pod, PodStatus } from "../../schema/api/core.v1.js";
+import type { ContainerStatus, Pod, PodStatus } from "../../schema/api/core.v1.js";
 import { isSidecar } from "./visit.js";
 
 const POD_IP = "podIP address allocated to the pod. Routable at least within the cluster. Empty if not yet allocated.";
@@ -48,78 +49,6 @@ function formatRestarts(containers: readonly ContainerStatus[], ctx: PrintContex
 const hasTrueCondition = (status: PodStatus, type: string): boolean =>
   (status.conditions ?? []).some((condition) => condition.type === type && condition.status === "True");
 
-function terminationReason(state: NonNullable<ContainerState["terminated"]>): string {
-  if (state.reason) return state.reason;
-  return state.signal ? `Signal:${state.signal}` : `ExitCode:${state.exitCode ?? 0}`;
-}
-
-/** Formats the STATUS cell for the unfinished init container at `index`. */
-function initStatusText(pod: Pod, { state }: ContainerStatus, index: number): string {
-  const { terminated, waiting } = state ?? {};
-  if (terminated) return `Init:${terminationReason(terminated)}`;
-  if (waiting?.reason && waiting.reason !== "PodInitializing") return `Init:${waiting.reason}`;
-  return `Init:${index}/${pod.spec.initContainers?.length ?? 0}`;
-}
-
-/** Describes the init containers up to and including the first unfinished one. */
-interface InitContainersSummary {
-  /** The `Init:…` status of the first unfinished container, or undefined if all have finished. */
-  statusText: string | undefined;
-  readonly containers: ContainerStatus[];
-  readonly sidecars: ContainerStatus[];
-  readySidecarCount: number;
-}
-
-function summarizeInitContainers(pod: Pod, status: PodStatus): InitContainersSummary {
-  const specs = new Map((pod.spec.initContainers ?? []).map((container) => [container.name, container]));
-  const summary: InitContainersSummary = { statusText: undefined, containers: [], sidecars: [], readySidecarCount: 0 };
-  for (const [i, container] of (status.initContainerStatuses ?? []).entries()) {
-    const isSidecarContainer = isSidecar(specs.get(container.name));
-    summary.containers.push(container);
-    if (isSidecarContainer) summary.sidecars.push(container);
-
-    const terminated = container.state?.terminated;
-    const hasSucceeded = terminated && !terminated.exitCode;
-    if (hasSucceeded) continue;
-    const isStartedSidecar = isSidecarContainer && container.started;
-    if (!isStartedSidecar) {
-      summary.statusText = initStatusText(pod, container, i);
-      break;
-    }
-    if (container.ready) summary.readySidecarCount++;
-  }
-  return summary;
-}
-
-/**
- * Derives the STATUS cell from the regular containers, and counts the ready ones. They are visited in reverse, so the
- * first waiting or terminated container wins.
- */
-function summarizeContainers(status: PodStatus, defaultReason: string): { reason: string; readyCount: number } {
-  let reason = defaultReason;
-  let readyCount = 0;
-  let failureReason = "";
-  for (const containerStatus of [...(status.containerStatuses ?? [])].reverse()) {
-    const state = containerStatus.state ?? {};
-    if (state.waiting?.reason) reason = state.waiting.reason;
-    else if (state.terminated) {
-      reason = terminationReason(state.terminated);
-      if (state.terminated.exitCode) failureReason = reason;
-    } else if (containerStatus.ready && state.running) {
-      readyCount++;
-    }
-  }
-  if (reason === "Completed") reason = correctCompletedReason(status, readyCount, failureReason);
-  return { reason, readyCount };
-}
-
-/** One completed container must not hide others that are still running or have failed. */
-function correctCompletedReason(status: PodStatus, readyCount: number, failureReason: string): string {
-  if (readyCount > 0 && hasTrueCondition(status, "Ready")) return "Running";
-  if (failureReason) return failureReason;
-  return readyCount > 0 ? "NotReady" : "Completed";
-}
-
 /** Returns the STATUS cell for a pod whose containers have nothing more specific to report. */
 function podLevelReason(status: PodStatus): string {
   const isGated = status.conditions?.some(
@@ -138,32 +67,79 @@ function formatReadinessGates(pod: Pod, status: PodStatus): string {
   return `${met}/${gates.length}`;
 }
 
-/** Computes a pod's READY, STATUS and RESTARTS cells. The age of the last restart is relative to `ctx.now`. */
+function describeExit({ state }: ContainerStatus): string | undefined {
+  if (!state?.terminated) return undefined;
+  const { reason, signal, exitCode = 0 } = state.terminated;
+  return reason || (signal ? `Signal:${signal}` : `ExitCode:${exitCode}`);
+}
+
+/** Returns why a regular container is not running, if its status says so. */
+const describeInactivity = (container: ContainerStatus): string | undefined =>
+  container.state?.waiting?.reason || describeExit(container);
+
+const isUp = (container: ContainerStatus): boolean =>
+  Boolean(container.ready && container.state?.running && !describeInactivity(container));
+
+const hasSucceeded = ({ state }: ContainerStatus): boolean => Boolean(state?.terminated && !state.terminated.exitCode);
+
+/** How far a pod's init containers have come. */
+interface InitProgress {
+  /** The statuses up to and including the one that the pod waits for. */
+  readonly reached: readonly ContainerStatus[];
+  /** The sidecars among them. */
+  readonly sidecars: readonly ContainerStatus[];
+  /** The STATUS cell for the init container that the pod waits for, if any. */
+  readonly blockedBy?: string;
+}
+
+function initProgress({ spec, status }: Pod): InitProgress {
+  const statuses = status?.initContainerStatuses ?? [];
+  if (statuses.length === 0) return { reached: statuses, sidecars: statuses };
+  const declared = new Map(spec.initContainers?.map((container) => [container.name, container]));
+  const belongsToSidecar = ({ name }: ContainerStatus): boolean => isSidecar(declared.get(name));
+  const index = statuses.findIndex((entry) => !hasSucceeded(entry) && !(entry.started && belongsToSidecar(entry)));
+  if (index < 0) return { reached: statuses, sidecars: statuses.filter(belongsToSidecar) };
+
+  const reached = statuses.slice(0, index + 1);
+  const waiting = statuses[index].state?.waiting?.reason;
+  const position = `${index}/${spec.initContainers?.length ?? 0}`;
+  const detail = describeExit(statuses[index]) ?? (waiting && waiting !== "PodInitializing" ? waiting : position);
+  return { reached, sidecars: reached.filter(belongsToSidecar), blockedBy: `Init:${detail}` };
+}
+
+function describeDeletion({ metadata, status }: Pod): string | undefined {
+  if (!metadata.deletionTimestamp) return undefined;
+  if (status?.reason === "NodeLost") return "Unknown";
+  return status?.phase === "Failed" || status?.phase === "Succeeded" ? undefined : "Terminating";
+}
+
+/** One completed container does not make the pod "Completed" while another is up or has failed. */
+function describeCompletion(containers: readonly ContainerStatus[], status: PodStatus): string {
+  const isAnyUp = containers.some(isUp);
+  if (isAnyUp && hasTrueCondition(status, "Ready")) return "Running";
+  const failed = containers.find(({ state }) => !state?.waiting?.reason && state?.terminated?.exitCode);
+  return (failed && describeExit(failed)) ?? (isAnyUp ? "NotReady" : "Completed");
+}
+
+/** Returns the READY, STATUS and RESTARTS cells. */
 export function podSummary(
   pod: Pod,
   ctx: PrintContext,
 ): { readonly ready: string; readonly status: string; readonly restarts: string } {
   const status = pod.status ?? {};
-  const init = summarizeInitContainers(pod, status);
-  let reason = init.statusText ?? podLevelReason(status);
-  let readyCount = init.readySidecarCount;
-  let countedForRestarts = init.containers;
+  const { reached, sidecars, blockedBy } = initProgress(pod);
+  const isInitialized = !blockedBy || hasTrueCondition(status, "Initialized");
+  const containers = isInitialized ? (status.containerStatuses ?? []) : [];
 
-  if (init.statusText === undefined || hasTrueCondition(status, "Initialized")) {
-    const regular = summarizeContainers(status, reason);
-    reason = regular.reason;
-    readyCount += regular.readyCount;
-    // After initialization, restarts of ordinary init containers no longer count.
-    countedForRestarts = init.sidecars.concat(status.containerStatuses ?? []);
-  }
-
-  if (pod.metadata.deletionTimestamp) {
-    if (status.reason === "NodeLost") reason = "Unknown";
-    else if (status.phase !== "Failed" && status.phase !== "Succeeded") reason = "Terminating";
-  }
-
-  const total = (pod.spec.containers?.length ?? 0) + (pod.spec.initContainers ?? []).filter(isSidecar).length;
-  return { ready: `${readyCount}/${total}`, status: reason, restarts: formatRestarts(countedForRestarts, ctx) };
+  const readySidecars = sidecars.filter((sidecar) => sidecar.started && sidecar.ready && !hasSucceeded(sidecar));
+  const total = (pod.spec.containers?.length ?? 0) + (pod.spec.initContainers?.filter(isSidecar).length ?? 0);
+  const reason =
+    describeDeletion(pod) ?? containers.map(describeInactivity).find(Boolean) ?? blockedBy ?? podLevelReason(status);
+  return {
+    ready: `${readySidecars.length + containers.filter(isUp).length}/${total}`,
+    status: reason === "Completed" ? describeCompletion(containers, status) : reason,
+    restarts: formatRestarts(isInitialized ? sidecars.concat(containers) : reached, ctx),
+  };
 }
 
 const ROW_CONDITIONS_BY_PHASE: Readonly<Record<string, readonly object[]>> = {
