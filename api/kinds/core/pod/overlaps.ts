@@ -7,14 +7,6 @@ import { compareValues } from "../../../machinery/compare.js";
 import { quote } from "../../../machinery/field.js";
 import type { Volume, VolumeProjection } from "../../schema/api/core.v1.js";
 
-interface PathAndSource {
-  readonly path: string;
-  /** The projection that provides the file. Empty unless the volume is projected. */
-  readonly source: string;
-}
-
-const formatPath = ({ path, source }: PathAndSource): string => (source ? `${quote(path)} (${source})` : quote(path));
-
 function trimTrailingSlashes(path = ""): string {
   let end = path.length;
   while (path[end - 1] === "/") end--;
@@ -90,54 +82,55 @@ function findOverlaps(paths: readonly string[]): OverlapPair[] {
     .slice(0, MAX_WARNINGS);
 }
 
-/** Describes each pair of overlapping paths as "a with b". */
-const describeOverlaps = (paths: readonly PathAndSource[]): string[] =>
-  findOverlaps(paths.map(({ path }) => path)).map(
-    ([later, earlier]) => `${formatPath(paths[later])} with ${formatPath(paths[earlier])}`,
-  );
+/** A file of a volume, with the kind and name of the source that writes it. */
+interface SourcedFile {
+  readonly path: string;
+  readonly kind: string;
+  readonly name?: string;
+}
 
-const itemPaths = (items: readonly { path?: string }[] | undefined, source = ""): PathAndSource[] =>
-  (items ?? []).map((item) => ({ path: trimTrailingSlashes(item.path), source }));
+const filesFrom = (items: readonly { path?: string }[], kind: string, name?: string): SourcedFile[] =>
+  items.map(({ path }) => ({ path: trimTrailingSlashes(path), kind, name }));
 
-function projectionPaths(source: VolumeProjection): PathAndSource[] {
-  if (source.configMap?.items)
-    return itemPaths(source.configMap.items, `ConfigMap ${quote(source.configMap.name ?? "")}`);
-  if (source.secret?.items) return itemPaths(source.secret.items, `Secret ${quote(source.secret.name ?? "")}`);
-  if (source.downwardAPI?.items) return itemPaths(source.downwardAPI.items, "DownwardAPI");
-  if (source.serviceAccountToken) return itemPaths([source.serviceAccountToken], "ServiceAccountToken");
-  const { clusterTrustBundle: bundle, podCertificate: certificate } = source;
-  if (bundle) return itemPaths([bundle], `ClusterTrustBundle ${quote(bundle.name ?? bundle.signerName ?? "")}`);
-  if (!certificate) return [];
+const describeOrigin = ({ kind, name }: SourcedFile): string => (name === undefined ? kind : `${kind} ${quote(name)}`);
+
+/** Lists the files of one source. If it is invalid and has several types, only the first counts. */
+function listFiles(source: VolumeProjection): SourcedFile[] {
+  const { configMap, secret, downwardAPI, serviceAccountToken, clusterTrustBundle: bundle, podCertificate } = source;
+  if (configMap?.items) return filesFrom(configMap.items, "ConfigMap", configMap.name ?? "");
+  if (secret?.items) return filesFrom(secret.items, "Secret", secret.name ?? "");
+  if (downwardAPI?.items) return filesFrom(downwardAPI.items, "DownwardAPI");
+  if (serviceAccountToken) return filesFrom([serviceAccountToken], "ServiceAccountToken");
+  if (bundle) return filesFrom([bundle], "ClusterTrustBundle", bundle.name ?? bundle.signerName ?? "");
+  if (!podCertificate) return [];
   return [
-    [certificate.certificateChainPath, "chain"],
-    [certificate.keyPath, "key"],
-    [certificate.credentialBundlePath, "credential bundle"],
-  ].flatMap(([path, content]) => (path ? itemPaths([{ path }], `PodCertificate ${content}`) : []));
+    ...filesFrom([{ path: podCertificate.certificateChainPath }], "PodCertificate chain"),
+    ...filesFrom([{ path: podCertificate.keyPath }], "PodCertificate key"),
+    ...filesFrom([{ path: podCertificate.credentialBundlePath }], "PodCertificate credential bundle"),
+  ];
 }
 
-const isEmpty = (source: VolumeProjection): boolean =>
-  Object.values(source).every((value) => value === undefined || value === null);
-
-function volumeWarnings({ name, configMap, secret, downwardAPI, projected }: Volume): string[] {
-  const warnings: string[] = [];
-  const warnOfOverlaps = (volumeType: string, paths: readonly PathAndSource[]): void => {
-    for (const overlap of describeOverlaps(paths))
-      warnings.push(`volume ${quote(name ?? "")} (${volumeType}): overlapping paths: ${overlap}`);
-  };
-
-  if (configMap?.items) warnOfOverlaps(`ConfigMap ${quote(configMap.name ?? "")}`, itemPaths(configMap.items));
-  if (secret?.items) warnOfOverlaps(`Secret ${quote(secret.secretName ?? "")}`, itemPaths(secret.items));
-  if (downwardAPI?.items) warnOfOverlaps("DownwardAPI", itemPaths(downwardAPI.items));
-  if (!projected) return warnings;
-
-  const sources = projected.sources ?? [];
-  for (const source of sources) {
-    if (isEmpty(source)) warnings.push(`volume ${quote(name ?? "")} (Projected) has no sources provided`);
-  }
-  warnOfOverlaps("Projected", sources.flatMap(projectionPaths));
-  return warnings;
+/** Describes the overlaps among files. In a projected volume, each file is shown with its own origin. */
+function describeOverlaps(files: readonly SourcedFile[], isProjected = false): string[] {
+  if (files.length < 2) return [];
+  const show = (file: SourcedFile): string => quote(file.path) + (isProjected ? ` (${describeOrigin(file)})` : "");
+  return findOverlaps(files.map(({ path }) => path)).map(([later, earlier]) => {
+    const group = isProjected ? "Projected" : describeOrigin(files[later]);
+    return `(${group}): overlapping paths: ${show(files[later])} with ${show(files[earlier])}`;
+  });
 }
+
+const isEmptySource = (source: VolumeProjection): boolean => Object.values(source).every((value) => value == null);
 
 export function overlappingPathWarnings(volumes: readonly Volume[] | undefined): string[] {
-  return (volumes ?? []).flatMap(volumeWarnings);
+  return (volumes ?? []).flatMap(({ name = "", configMap, secret, downwardAPI, projected }) => {
+    const sources = projected?.sources ?? [];
+    return [
+      ...describeOverlaps(listFiles({ configMap })),
+      ...describeOverlaps(listFiles({ secret: secret && { name: secret.secretName, items: secret.items } })),
+      ...describeOverlaps(listFiles({ downwardAPI })),
+      ...sources.filter(isEmptySource).map(() => "(Projected) has no sources provided"),
+      ...describeOverlaps(sources.flatMap(listFiles), true),
+    ].map((text) => `volume ${quote(name)} ${text}`);
+  });
 }
