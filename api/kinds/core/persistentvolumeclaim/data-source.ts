@@ -1,24 +1,23 @@
 /**
  * Reconciles a claim's `dataSource` with its successor, `dataSourceRef`. Source: pkg/api/persistentvolumeclaim/util.go.
  */
+
 import type { PersistentVolumeClaimSpec } from "../../schema/api/core.v1.js";
 
 type PartialClaimSpec = Partial<PersistentVolumeClaimSpec> | undefined;
 
-/** Whether a source is of one of the two kinds that `dataSource` supported before `dataSourceRef` existed. */
-const isLegacySource = (source: { apiGroup?: string; kind?: string } | undefined): boolean =>
-  (source?.kind === "PersistentVolumeClaim" && !source.apiGroup) ||
-  (source?.kind === "VolumeSnapshot" && source.apiGroup === "snapshot.storage.k8s.io");
+/** The kinds that `dataSource` supported before `dataSourceRef` existed, with their API groups. */
+const ORIGINAL_SOURCE_GROUPS = new Map([
+  ["PersistentVolumeClaim", ""],
+  ["VolumeSnapshot", "snapshot.storage.k8s.io"],
+]);
 
-/** Drops unsupported data sources. A field is kept if the stored claim (`old`) already uses it. */
+/** Silently drops the data sources that the server does not support, unless the stored claim uses such fields. */
 export function enforceDataSourceCompatibility(spec: PartialClaimSpec, old?: PartialClaimSpec): void {
-  if (!spec) return;
-  // A reference to another namespace needs the CrossNamespaceVolumeDataSource feature gate, which is off.
-  if (spec.dataSourceRef?.namespace && !old?.dataSourceRef) delete spec.dataSourceRef;
-
-  if (old?.dataSource || old?.dataSourceRef || spec.dataSourceRef) return;
-  // Without a `dataSourceRef`, the `dataSource` must be a claim or a VolumeSnapshot.
-  if (!isLegacySource(spec.dataSource)) delete spec.dataSource;
+  // The feature gate CrossNamespaceVolumeDataSource is off.
+  if (spec?.dataSourceRef?.namespace && !old?.dataSourceRef) delete spec.dataSourceRef;
+  if (!spec?.dataSource || spec.dataSourceRef || old?.dataSource || old?.dataSourceRef) return;
+  if (ORIGINAL_SOURCE_GROUPS.get(spec.dataSource.kind) !== (spec.dataSource.apiGroup ?? "")) delete spec.dataSource;
 }
 
 /** Fills in `dataSource` or `dataSourceRef` from the other. */

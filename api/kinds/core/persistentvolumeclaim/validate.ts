@@ -1,19 +1,14 @@
-/** Source: pkg/apis/core/validation ValidatePersistentVolumeClaim and its updates. */
-import {
-  type FieldError,
-  forbidden,
-  invalid,
-  notSupported,
-  notSupportedText,
-  required,
-} from "../../../machinery/field.js";
+/** Validates claims, their updates and their status. Source: pkg/apis/core/validation ValidatePersistentVolumeClaim. */
+
+import { byEntryKey } from "../../../machinery/compare.js";
+import { type FieldError, forbidden, notSupported, notSupportedText, required } from "../../../machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { compareQuantity } from "../../../machinery/quantity.js";
-import { sortedQuantities } from "../../resource-list.js";
+import { quantityOf, sortedQuantities } from "../../resource-list.js";
 import type { PersistentVolumeClaim } from "../../schema/api/core.v1.js";
 import { validateQualifiedName } from "../../validation/core.js";
 import {
-  FIELD_IS_IMMUTABLE,
+  validateImmutableField,
   validateImmutableType,
   validateKubeObjectMeta,
   validateKubeObjectMetaUpdate,
@@ -23,8 +18,6 @@ import { internalDiff, internalEqual } from "../pod/internal.js";
 import { isNativeResource, validateBasicResource, validateResourceQuantity } from "../pod/resources.js";
 import { STORAGE_CLASS_ANNOTATION } from "../storage.js";
 
-const SPEC = "PersistentVolumeClaimSpec";
-const STORAGE = "spec.resources.requests.storage";
 const RESIZE_STATUSES = [
   "ControllerResizeInProgress",
   "ControllerResizeInfeasible",
@@ -36,81 +29,67 @@ const RESIZE_STATUSES = [
 export const validateClaim = (object: PersistentVolumeClaim): FieldError[] =>
   validateClaimSpec(object.spec ?? {}, "spec");
 
-/** Whether an update sets `spec.storageClassName` to the class that the claim's legacy annotation already named. */
-function movesFromAnnotation(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
-  const oldAnnotation = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
-  const newAnnotation = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
-  const wasFieldUnset = old.spec?.storageClassName == null;
-  return (
-    oldAnnotation !== undefined &&
-    wasFieldUnset &&
-    object.spec?.storageClassName === oldAnnotation &&
-    (newAnnotation === undefined || newAnnotation === oldAnnotation)
+const annotatedClass = ({ metadata }: PersistentVolumeClaim): string | undefined =>
+  metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
+
+const requestedSize = ({ spec }: PersistentVolumeClaim): string =>
+  quantityOf(spec?.resources?.requests, "storage") ?? "0";
+
+/** Whether an update sets the class field for the first time, without contradicting the stored annotation. */
+function setsFirstClass(claim: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
+  const name = claim.spec?.storageClassName;
+  return name != null && old.spec?.storageClassName == null && (annotatedClass(old) ?? name) === name;
+}
+
+function validateClassAnnotation(claim: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
+  const isMovedToField = annotatedClass(claim) === undefined && setsFirstClass(claim, old);
+  if (isMovedToField) return [];
+  return validateImmutableField(
+    annotatedClass(claim) ?? "",
+    annotatedClass(old) ?? "",
+    `metadata.annotations.${STORAGE_CLASS_ANNOTATION}`,
   );
 }
 
-/** Whether an update assigns a StorageClass to a claim that had none, as retroactive defaulting does. */
-function assignsFirstClass(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
-  const annotation = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
-  const newClass = object.spec?.storageClassName;
-  if (newClass == null || old.spec?.storageClassName != null) return false;
-  return annotation === undefined || annotation === newClass;
-}
-
-/** Checks that the legacy storage class annotation is unchanged, unless the class is moving into the spec. */
-function validateClassAnnotationChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
-  if (movesFromAnnotation(object, old)) return [];
-  const newClass = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? "";
-  const oldClass = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? "";
-  if (newClass === oldClass) return [];
-  return [invalid(`metadata.annotations.${STORAGE_CLASS_ANNOTATION}`, newClass, FIELD_IS_IMMUTABLE)];
-}
-
-/**
- * Checks that the spec has only permitted changes. These are undone in copies of both specs, which must then be equal.
- */
-function validateSpecChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
-  const spec = structuredClone(object.spec ?? {});
-  const before = structuredClone(old.spec ?? {});
-  if (!before.volumeName) before.volumeName = spec.volumeName;
-  if (movesFromAnnotation(object, old)) delete spec.storageClassName;
-  else if (assignsFirstClass(object, old)) spec.storageClassName = before.storageClassName;
-  if (object.status?.phase === "Bound") {
-    if (spec.resources?.requests) spec.resources.requests.storage = before.resources?.requests?.storage ?? "0";
-    spec.volumeAttributesClassName = before.volumeAttributesClassName;
-  }
-
-  if (internalEqual(SPEC, spec, before)) return [];
-  const text =
+/** Rejects all changes but binding, a first storage class, and the size and attributes class of a bound claim. */
+function validateFixedFields(claim: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
+  const { volumeName, resources } = claim.spec ?? {};
+  const isBound = claim.status?.phase === "Bound";
+  const before = { ...old.spec, volumeName: old.spec?.volumeName || volumeName };
+  const after = {
+    ...claim.spec,
+    ...(setsFirstClass(claim, old) && { storageClassName: undefined }),
+    ...(isBound && { volumeAttributesClassName: before.volumeAttributesClassName }),
+    ...(isBound &&
+      resources?.requests && {
+        resources: { ...resources, requests: { ...resources.requests, storage: requestedSize(old) } },
+      }),
+  };
+  if (internalEqual("PersistentVolumeClaimSpec", before, after)) return [];
+  const rule =
     "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
-  return [forbidden("spec", `${text}\n${internalDiff(SPEC, before, spec)}`)];
+  return [forbidden("spec", `${rule}\n${internalDiff("PersistentVolumeClaimSpec", before, after)}`)];
 }
 
-const requestedSize = (claim: PersistentVolumeClaim): string => String(claim.spec?.resources?.requests?.storage ?? "0");
-
-/**
- * The request may be reduced to recover from a failed expansion, but it must stay above the volume's current capacity.
- */
-function validateSizeChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
-  const size = requestedSize(object);
-  const isReduced = compareQuantity(size, requestedSize(old)) < 0;
-  const capacity = String(old.status?.capacity?.storage ?? "0");
-  if (isReduced && compareQuantity(size, capacity) <= 0)
-    return [forbidden(STORAGE, "field can not be less than status.capacity")];
-  return [];
+/** A request may shrink, to recover from a failed expansion, as long as it stays above the actual capacity. */
+function validateShrinking(claim: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
+  const size = requestedSize(claim);
+  const capacity = quantityOf(old.status?.capacity, "storage") ?? "0";
+  if (compareQuantity(size, requestedSize(old)) >= 0 || compareQuantity(size, capacity) > 0) return [];
+  return [forbidden("spec.resources.requests.storage", "field can not be less than status.capacity")];
 }
 
-function validateAttributesClassChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
-  const path = "spec.volumeAttributesClassName";
-  const newClass = object.spec?.volumeAttributesClassName ?? null;
-  const oldClass = old.spec?.volumeAttributesClassName ?? null;
-  const hasCurrentClass = old.status?.currentVolumeAttributesClassName != null;
-  if (newClass === oldClass || !hasCurrentClass) return [];
-  if (newClass === null)
-    return [forbidden(path, "update to nil is forbidden when status.currentVolumeAttributesClassName is not nil")];
-  return newClass === ""
-    ? [forbidden(path, "update to empty string is forbidden when status.currentVolumeAttributesClassName is not nil")]
-    : [];
+function validateAttributesClassKept(claim: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
+  const name = claim.spec?.volumeAttributesClassName ?? null;
+  const isCleared = !name && name !== (old.spec?.volumeAttributesClassName ?? null);
+  if (!isCleared || old.status?.currentVolumeAttributesClassName == null) return [];
+  const shown = name === null ? "nil" : "empty string";
+  return [
+    forbidden(
+      "spec.volumeAttributesClassName",
+      `update to ${shown} is forbidden when status.currentVolumeAttributesClassName is not nil`,
+    ),
+  ];
 }
 
 export function validateClaimUpdate(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
@@ -118,46 +97,48 @@ export function validateClaimUpdate(object: PersistentVolumeClaim, old: Persiste
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateClaimSpec(object.spec ?? {}, "spec", claimOptions(old.spec ?? {})),
-    ...validateClassAnnotationChange(object, old),
-    ...validateSpecChange(object, old),
-    ...validateSizeChange(object, old),
+    ...validateClassAnnotation(object, old),
+    ...validateFixedFields(object, old),
+    ...validateShrinking(object, old),
     ...validateImmutableType(object.spec?.volumeMode, old.spec?.volumeMode, "volumeMode"),
-    ...validateAttributesClassChange(object, old),
+    ...validateAttributesClassKept(object, old),
   ];
 }
 
-/** Validates a resource name in a claim's status. It must be "storage" or a qualified name outside kubernetes.io. */
+/** A claim's status can name storage, and resources with a vendor's prefix. */
 function validateResourceKey(name: string, path: string): FieldError[] {
   const errors = validateQualifiedName(name, path);
-  if (errors.length === 0 && isNativeResource(name) && name !== "storage")
-    errors.push(notSupportedText(path, name, ["storage"]));
-  return errors;
+  const isUnsupported = errors.length === 0 && isNativeResource(name) && name !== "storage";
+  return isUnsupported ? [notSupportedText(path, name, ["storage"])] : errors;
 }
 
-function validateAllocatedResource(name: string, quantity: string): FieldError[] {
-  const path = "status.allocatedResources";
-  const keyErrors = validateResourceKey(name, path);
+function validateResizeStatus([name, state]: [string, string]): FieldError[] {
+  const path = "status.allocatedResourceStatuses";
+  const errors = validateResourceKey(name, path);
+  // Upstream shows the key, although the value is at fault.
+  return RESIZE_STATUSES.includes(state) ? errors : [...errors, notSupported(path, name, RESIZE_STATUSES)];
+}
+
+function validateAllocation([name, amount]: [string, string]): FieldError[] {
+  const keyErrors = validateResourceKey(name, "status.allocatedResources");
   if (keyErrors.length > 0) return keyErrors;
-  const signErrors = validateBasicResource(quantity, `${path}[${name}]`);
-  if (signErrors.length > 0) return signErrors;
-  return validateResourceQuantity("storage", quantity, `${path}[${name}]`);
+  const path = `status.allocatedResources[${name}]`;
+  const amountErrors = validateBasicResource(amount, path);
+  return amountErrors.length > 0 ? amountErrors : validateResourceQuantity("storage", amount, path);
 }
 
 export function validateClaimStatusUpdate(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
-  const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
-  if (!object.metadata.resourceVersion) errors.push(required("resourceVersion"));
-  if (!object.spec?.accessModes?.length) errors.push(required("Spec.accessModes"));
-
-  const status = object.status ?? {};
-  for (const [name, quantity] of sortedQuantities(status.capacity))
-    errors.push(...validateBasicResource(quantity, `status.capacity[${name}]`));
-  const statusesPath = "status.allocatedResourceStatuses";
-  for (const [name, value] of sortedQuantities(status.allocatedResourceStatuses)) {
-    errors.push(...validateResourceKey(name, statusesPath));
-    if (!RESIZE_STATUSES.includes(value)) errors.push(notSupported(statusesPath, name, [...RESIZE_STATUSES].sort()));
-  }
-  for (const [name, quantity] of sortedQuantities(status.allocatedResources)) {
-    errors.push(...validateAllocatedResource(name, quantity));
-  }
-  return errors;
+  const { metadata, spec, status } = object;
+  return [
+    ...validateKubeObjectMetaUpdate(metadata, old.metadata),
+    ...(metadata.resourceVersion ? [] : [required("resourceVersion")]),
+    ...(spec?.accessModes?.length ? [] : [required("Spec.accessModes")]),
+    ...sortedQuantities(status?.capacity).flatMap(([name, amount]) =>
+      validateBasicResource(amount, `status.capacity[${name}]`),
+    ),
+    ...Object.entries(status?.allocatedResourceStatuses ?? {})
+      .sort(byEntryKey)
+      .flatMap(validateResizeStatus),
+    ...sortedQuantities(status?.allocatedResources).flatMap(validateAllocation),
+  ];
 }

@@ -2,14 +2,16 @@
  * The spec of a claim template, in ephemeral volumes and StatefulSets. Source: pkg/apis/core/validation
  * ValidatePersistentVolumeClaimSpec.
  */
-import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
-import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
+
+import type { FieldError } from "../../../machinery/field.js";
+import { isDNS1123Label, isDNS1123Subdomain } from "../../../machinery/names.js";
+import { canonicalQuantity, signQuantity } from "../../../machinery/quantity.js";
+import { quantityOf } from "../../resource-list.js";
 import type { PersistentVolumeClaimSpec, TypedObjectReference } from "../../schema/api/core.v1.js";
 import type { LabelSelector } from "../../schema/api/meta.v1.js";
-import { validateDNS1123Label, validateDNS1123Subdomain } from "../../validation/core.js";
-import { validateLabelSelector } from "../../validation/metadata.js";
+import { FieldReport } from "../../validation/field-report.js";
+import { checkLabelSelector, validateLabelSelector } from "../../validation/metadata.js";
 import { ACCESS_MODES, VOLUME_MODES } from "../storage.js";
-import { validateResourceQuantity } from "./resources.js";
 
 /**
  * Options that let an update keep invalid values of the stored claim. Source:
@@ -34,63 +36,43 @@ export function claimOptions(old: Partial<PersistentVolumeClaimSpec>): ClaimOpti
   };
 }
 
-function validateReference(ref: TypedObjectReference, path: string, allowAnyGroup: boolean): FieldError[] {
-  const errors: FieldError[] = [
-    ...(ref.name ? [] : [required(`${path}.name`)]),
-    ...(ref.kind ? [] : [required(`${path}.kind`)]),
-  ];
-  const group = ref.apiGroup ?? "";
-  if (group === "" && ref.kind !== "PersistentVolumeClaim")
-    errors.push(invalid(path, ref.kind ?? "", "must be 'PersistentVolumeClaim' when referencing the default apiGroup"));
-  if (group !== "" && !allowAnyGroup) errors.push(...validateDNS1123Subdomain(group, `${path}.apiGroup`));
-  if (ref.namespace) errors.push(...validateDNS1123Label(ref.namespace, `${path}.namespace`));
-  return errors;
+/** Checks that access modes are known and can be combined. */
+export function checkAccessModes(modes: readonly string[], report: FieldReport): void {
+  for (const mode of modes) report.checkEnum("", mode, ACCESS_MODES);
+  const known = ACCESS_MODES.filter((mode) => modes.includes(mode));
+  if (known.length > 1 && known.includes("ReadWriteOncePod"))
+    report.forbidden("", "may not use ReadWriteOncePod with other access modes");
 }
 
-/** Whether two data source references are equal. `apiGroup` is a pointer in Go, so "" differs from unset. */
-const sameSource = (a: TypedObjectReference, b: TypedObjectReference): boolean =>
-  (a.apiGroup ?? null) === (b.apiGroup ?? null) &&
-  (a.kind ?? "") === (b.kind ?? "") &&
-  (a.name ?? "") === (b.name ?? "");
-
-function validateAccessModes(modes: readonly string[], path: string): FieldError[] {
-  const errors = modes
-    .filter((mode) => !ACCESS_MODES.includes(mode))
-    .map((mode) => notSupported(path, mode, ACCESS_MODES));
-  const hasOtherMode = modes.some((mode) => mode !== "ReadWriteOncePod" && ACCESS_MODES.includes(mode));
-  if (modes.includes("ReadWriteOncePod") && hasOtherMode)
-    errors.push(forbidden(path, "may not use ReadWriteOncePod with other access modes"));
-  return errors;
+export function checkPositiveSize(size: string, report: FieldReport): void {
+  if (signQuantity(size) <= 0) report.invalid("", canonicalQuantity(size), "must be greater than zero");
 }
 
-function validateStorageRequest(spec: Partial<PersistentVolumeClaimSpec>, path: string): FieldError[] {
-  const storage = spec.resources?.requests?.storage;
-  const fieldPath = `${path}.resources[storage]`;
-  if (storage === undefined) return [required(fieldPath)];
-  const quantity = String(storage);
-  if (compareQuantity(quantity, "0") <= 0)
-    return [invalid(fieldPath, canonicalQuantity(quantity), "must be greater than zero")];
-  return validateResourceQuantity("storage", quantity, fieldPath);
-}
-
-function validateDataSources(
-  { dataSource, dataSourceRef }: Partial<PersistentVolumeClaimSpec>,
-  path: string,
+function checkDataSource(
+  { apiGroup, kind = "", name, namespace }: TypedObjectReference,
   options: ClaimOptions,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  if (dataSource)
-    errors.push(
-      ...validateReference({ ...dataSource, namespace: undefined }, `${path}.dataSource`, options.allowAnyGroup),
-    );
-  if (dataSourceRef) errors.push(...validateReference(dataSourceRef, `${path}.dataSourceRef`, options.allowAnyGroup));
+  report: FieldReport,
+): void {
+  report.checkRequired("name", name);
+  report.checkRequired("kind", kind);
+  if (!apiGroup && kind !== "PersistentVolumeClaim")
+    report.invalid("", kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup");
+  if (apiGroup && !options.allowAnyGroup) report.checkFormat("apiGroup", apiGroup, isDNS1123Subdomain);
+  if (namespace) report.checkFormat("namespace", namespace, isDNS1123Label);
+}
 
-  // Upstream's error has a field.Path as the value, which prints as an empty object.
-  if (dataSource && dataSourceRef?.namespace)
-    errors.push(invalid(path, {}, "may not be specified when dataSourceRef.namespace is specified"));
-  else if (dataSource && dataSourceRef && !sameSource(dataSource, dataSourceRef))
-    errors.push(invalid(path, {}, "must match dataSourceRef"));
-  return errors;
+function checkDataSources(
+  { dataSource: source, dataSourceRef: ref }: Partial<PersistentVolumeClaimSpec>,
+  options: ClaimOptions,
+  report: FieldReport,
+): void {
+  if (source) checkDataSource(source, options, report.at("dataSource"));
+  if (ref) checkDataSource(ref, options, report.at("dataSourceRef"));
+  if (!source || !ref) return;
+  const identify = ({ apiGroup, kind = "", name = "" }: TypedObjectReference): string =>
+    JSON.stringify([apiGroup, kind, name]);
+  if (ref.namespace) report.invalid("", {}, "may not be specified when dataSourceRef.namespace is specified");
+  else if (identify(source) !== identify(ref)) report.invalid("", {}, "must match dataSourceRef");
 }
 
 export function validateClaimSpec(
@@ -98,23 +80,22 @@ export function validateClaimSpec(
   path: string,
   options = STRICT,
 ): FieldError[] {
-  const modes = spec.accessModes ?? [];
-  const errors = [
-    ...(modes.length > 0 ? [] : [required(`${path}.accessModes`, "at least 1 access mode is required")]),
-    ...validateLabelSelector(
-      spec.selector as LabelSelector,
-      { allowInvalidLabelValueInSelector: options.allowAnyLabelValue },
-      `${path}.selector`,
-    ),
-    ...validateAccessModes(modes, `${path}.accessModes`),
-    ...validateStorageRequest(spec, path),
-  ];
-  if (spec.storageClassName)
-    errors.push(...validateDNS1123Subdomain(spec.storageClassName, `${path}.storageClassName`));
-  if (spec.volumeMode !== undefined && !VOLUME_MODES.includes(spec.volumeMode))
-    errors.push(notSupported(`${path}.volumeMode`, spec.volumeMode, VOLUME_MODES));
-  errors.push(...validateDataSources(spec, path, options));
-  if (spec.volumeAttributesClassName)
-    errors.push(...validateDNS1123Subdomain(spec.volumeAttributesClassName, `${path}.volumeAttributesClassName`));
-  return errors;
+  const report = new FieldReport(path);
+  if (!spec.accessModes?.length) report.required("accessModes", "at least 1 access mode is required");
+  checkLabelSelector(
+    spec.selector,
+    { allowInvalidLabelValueInSelector: options.allowAnyLabelValue },
+    report.at("selector"),
+  );
+  checkAccessModes(spec.accessModes ?? [], report.at("accessModes"));
+
+  const size = quantityOf(spec.resources?.requests, "storage");
+  if (size === undefined) report.required("resources[storage]");
+  else checkPositiveSize(size, report.at("resources[storage]"));
+
+  report.checkFormat("storageClassName", spec.storageClassName || undefined, isDNS1123Subdomain);
+  report.checkEnum("volumeMode", spec.volumeMode, VOLUME_MODES);
+  checkDataSources(spec, options, report);
+  report.checkFormat("volumeAttributesClassName", spec.volumeAttributesClassName || undefined, isDNS1123Subdomain);
+  return report.errors;
 }
