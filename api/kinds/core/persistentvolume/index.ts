@@ -90,20 +90,14 @@ function warnings(object: PersistentVolume): string[] {
   return [...result, ...affinityWarnings, ...pluginWarnings];
 }
 
-/**
- * Defaults `lastPhaseTransitionTime` in a status update. If the phase is unchanged, a missing time becomes the old one.
- * If the phase changed, a missing or unchanged time becomes the current time.
- */
+/** Tracks when the phase last changed, unless the client has sent a new time itself. */
 function defaultPhaseTransitionTime(object: PersistentVolume, old: PersistentVolume, now: number): void {
   object.status ??= {};
   const { status } = object;
-  const oldTransitionTime = old.status?.lastPhaseTransitionTime;
-  const isTimeMissing = (status.lastPhaseTransitionTime ?? null) === null;
-  if (status.phase === old.status?.phase) {
-    if (isTimeMissing && oldTransitionTime) status.lastPhaseTransitionTime = oldTransitionTime;
-  } else if (isTimeMissing || status.lastPhaseTransitionTime === oldTransitionTime) {
-    status.lastPhaseTransitionTime = formatTime(now);
-  }
+  const storedTime = old.status?.lastPhaseTransitionTime;
+  if (status.lastPhaseTransitionTime != null && status.lastPhaseTransitionTime !== storedTime) return;
+  const time = status.phase === old.status?.phase ? storedTime : formatTime(now);
+  if (time != null) status.lastPhaseTransitionTime = time;
 }
 
 export const persistentVolume: Kind<PersistentVolume> = {

@@ -1,31 +1,36 @@
-/** Source: pkg/apis/core/validation ValidatePersistentVolume(Update), pkg/volume/validation. */
+/**
+ * Validates PersistentVolumes and their updates. Sources: pkg/apis/core/validation ValidatePersistentVolume(Update),
+ * pkg/volume/validation.
+ */
 
 import { posix } from "node:path";
-import { byEntryKey } from "../../../machinery/compare.js";
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
-import { isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
-import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
+import { isDNS1123Subdomain, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Release } from "../../releases/types.js";
+import type { ResourceList } from "../../resource-list.js";
+import { canonicalResourceList, sortedQuantities } from "../../resource-list.js";
 import type {
   NodeSelectorTerm,
   PersistentVolume,
   PersistentVolumeSpec,
   VolumeNodeAffinity,
 } from "../../schema/api/core.v1.js";
-import { validateDNS1123Subdomain } from "../../validation/core.js";
+import { errorsAt, FieldReport } from "../../validation/field-report.js";
 import {
   FIELD_IS_IMMUTABLE,
+  selectorHasInvalidLabelValue,
   validateImmutableType,
   validateKubeObjectMeta,
   validateKubeObjectMetaUpdate,
 } from "../../validation/metadata.js";
 import { BETA_TO_GA } from "../../validation/node-labels.js";
+import { checkAccessModes, checkPositiveSize } from "../pod/claim.js";
 import { unifiedDiff } from "../pod/diff.js";
 import { internalEqual, showInternal, toInternalStruct } from "../pod/internal.js";
 import { validateBasicResource } from "../pod/resources.js";
 import { validateNodeSelector } from "../pod/scheduling.js";
-import { ACCESS_MODES, VOLUME_MODES } from "../storage.js";
+import { VOLUME_MODES } from "../storage.js";
 import { VOLUME_SOURCE_FIELDS, validateSources } from "./sources.js";
 
 const RECLAIM_POLICIES = ["Delete", "Recycle", "Retain"];
@@ -47,52 +52,8 @@ const MOUNTABLE: readonly (keyof PersistentVolumeSpec)[] = [
   "photonPersistentDisk",
 ];
 
-function validateCapacity(resources: Record<string, string> | undefined): FieldError[] {
-  const capacity = resources ?? {};
-  const entries = Object.entries(capacity).sort(byEntryKey);
-  const errors: FieldError[] = entries.length > 0 ? [] : [required("spec.capacity")];
-  if (capacity.storage === undefined || entries.length > 1) {
-    const badValue = resources
-      ? Object.fromEntries(entries.map(([name, q]) => [name, canonicalQuantity(String(q))]))
-      : null;
-    errors.push(notSupported("spec.capacity", badValue, ["storage"]));
-  }
-
-  for (const [name, quantity] of entries) {
-    const path = `spec.capacity[${name}]`;
-    errors.push(...validateBasicResource(String(quantity), path));
-    if (compareQuantity(String(quantity), "0") <= 0)
-      errors.push(invalid(path, canonicalQuantity(String(quantity)), "must be greater than zero"));
-  }
-  return errors;
-}
-
-const hasInvalidValues = (affinity: VolumeNodeAffinity | undefined): boolean =>
-  (affinity?.required?.nodeSelectorTerms ?? []).some((term) =>
-    (term.matchExpressions ?? []).some((requirement) =>
-      (requirement.values ?? []).some((value) => isValidLabelValue(value).length > 0),
-    ),
-  );
-
-function validateNodeAffinity(
-  affinity: VolumeNodeAffinity | undefined,
-  old: VolumeNodeAffinity | undefined,
-): FieldError[] {
-  if (!affinity) return [];
-  if (!affinity.required) return [required("spec.nodeAffinity.required", "must specify required node constraints")];
-  const allowsInvalidValues = hasInvalidValues(old);
-  return validateNodeSelector(affinity.required, allowsInvalidValues, "spec.nodeAffinity.required");
-}
-
 function validateAccessModes(modes: readonly string[], path: string): FieldError[] {
-  const errors: FieldError[] = modes.length > 0 ? [] : [required(path)];
-  for (const mode of modes) {
-    if (!ACCESS_MODES.includes(mode)) errors.push(notSupported(path, mode, ACCESS_MODES));
-  }
-  const hasOtherMode = modes.some((mode) => mode !== "ReadWriteOncePod" && ACCESS_MODES.includes(mode));
-  if (modes.includes("ReadWriteOncePod") && hasOtherMode)
-    errors.push(forbidden(path, "may not use ReadWriteOncePod with other access modes"));
-  return errors;
+  return modes.length > 0 ? errorsAt(path, (report) => checkAccessModes(modes, report)) : [required(path)];
 }
 
 /**
@@ -128,39 +89,54 @@ const recyclesRoot = (spec: Partial<PersistentVolumeSpec>): boolean =>
   spec.hostPath != null &&
   posix.normalize(spec.hostPath.path || ".") === "/";
 
-function validateAttributesClass(spec: Partial<PersistentVolumeSpec>): FieldError[] {
-  const name = spec.volumeAttributesClassName;
-  if (name == null) return [];
-  const path = "spec.volumeAttributesClassName";
-  const errors = name === "" ? [required(path, "an empty string is disallowed")] : validateDNS1123Subdomain(name, path);
-  return spec.csi
-    ? errors
-    : [...errors, required("spec.csi", "has to be specified when using volumeAttributesClassName")];
-}
-
-/** Validates a PersistentVolume's spec. `old` is used only to relax rules that the stored volume already violates. */
-function validateSpec(object: PersistentVolume, old?: PersistentVolume): FieldError[] {
-  const spec = object.spec ?? {};
-  const errors = validateAccessModes(spec.accessModes ?? [], "spec.accessModes");
-  errors.push(...validateCapacity(spec.capacity));
-  const policy = spec.persistentVolumeReclaimPolicy;
-  if (policy && !RECLAIM_POLICIES.includes(policy))
-    errors.push(notSupported("spec.persistentVolumeReclaimPolicy", policy, RECLAIM_POLICIES));
-  errors.push(
-    ...validateNodeAffinity(spec.nodeAffinity, old?.spec?.nodeAffinity),
-    ...validateSources(spec, object.metadata.name ?? ""),
-  );
-  if (recyclesRoot(spec)) errors.push(forbidden("spec.persistentVolumeReclaimPolicy", RECYCLES_ROOT));
-  if (spec.storageClassName) errors.push(...validateDNS1123Subdomain(spec.storageClassName, "spec.storageClassName"));
-  if (typeof spec.volumeMode === "string" && !VOLUME_MODES.includes(spec.volumeMode))
-    errors.push(notSupported("spec.volumeMode", spec.volumeMode, VOLUME_MODES));
-  return [...errors, ...validateAttributesClass(spec)];
-}
-
 function validateMountOptions(object: PersistentVolume): FieldError[] {
   if (object.metadata.annotations?.[MOUNT_OPTIONS] === undefined || MOUNTABLE.some((source) => object.spec?.[source]))
     return [];
   return [forbidden(`metadata.annotations.${MOUNT_OPTIONS}`, "may not specify mount options for this volume type")];
+}
+
+function checkCapacity(capacity: ResourceList | undefined, report: FieldReport): void {
+  const amounts = sortedQuantities(capacity);
+  report.checkRequired("", amounts.length);
+  if (amounts.length !== 1 || amounts[0][0] !== "storage")
+    report.add(notSupported(report.path(), capacity && canonicalResourceList(capacity), ["storage"]));
+  for (const [name, amount] of amounts) {
+    const entry = report.at("", name);
+    entry.add(validateBasicResource(amount, entry.path()));
+    checkPositiveSize(amount, entry);
+  }
+}
+
+function validateNodeAffinity(
+  affinity: VolumeNodeAffinity | undefined,
+  old: VolumeNodeAffinity | undefined,
+): FieldError[] {
+  if (!affinity) return [];
+  const path = "spec.nodeAffinity.required";
+  if (!affinity.required) return [required(path, "must specify required node constraints")];
+  const hadInvalidValue = old?.required?.nodeSelectorTerms?.some(selectorHasInvalidLabelValue) ?? false;
+  return validateNodeSelector(affinity.required, hadInvalidValue, path);
+}
+
+function validateSpec(volume: PersistentVolume, old?: PersistentVolume): FieldError[] {
+  const spec = volume.spec ?? {};
+  const report = new FieldReport("spec");
+  report.add(validateAccessModes(spec.accessModes ?? [], "spec.accessModes"));
+  checkCapacity(spec.capacity, report.at("capacity"));
+  report.checkEnum("persistentVolumeReclaimPolicy", spec.persistentVolumeReclaimPolicy || undefined, RECLAIM_POLICIES);
+  report.add(validateNodeAffinity(spec.nodeAffinity, old?.spec?.nodeAffinity));
+
+  report.add(validateSources(spec, volume.metadata.name ?? ""));
+  if (recyclesRoot(spec)) report.forbidden("persistentVolumeReclaimPolicy", RECYCLES_ROOT);
+  report.checkFormat("storageClassName", spec.storageClassName || undefined, isDNS1123Subdomain);
+  report.checkEnum("volumeMode", spec.volumeMode, VOLUME_MODES);
+
+  const attributesClass = spec.volumeAttributesClassName;
+  if (attributesClass === "") report.required("volumeAttributesClassName", "an empty string is disallowed");
+  else report.checkFormat("volumeAttributesClassName", attributesClass, isDNS1123Subdomain);
+  if (attributesClass != null && !spec.csi)
+    report.required("csi", "has to be specified when using volumeAttributesClassName");
+  return report.errors;
 }
 
 export const validatePersistentVolume = (object: PersistentVolume): FieldError[] => [
@@ -195,21 +171,15 @@ function sameAffinity(affinity: VolumeNodeAffinity | undefined, old: VolumeNodeA
   return internalEqual("*VolumeNodeAffinity", affinity, renamed);
 }
 
-function validateSourceUnchanged(object: PersistentVolume, old: PersistentVolume, release: Release): FieldError[] {
-  const spec = structuredClone(object.spec ?? {});
-  // `controllerExpandSecretRef` may be added to an existing volume, so leave a new one out of the immutability check.
-  if (old.spec?.csi && !old.spec.csi.controllerExpandSecretRef && spec.csi) delete spec.csi.controllerExpandSecretRef;
-  if (internalEqual("PersistentVolumeSpec", sourceOf(spec), sourceOf(old.spec))) return [];
-
-  const indent = " ";
-  const before = goJson(internalSource(old.spec, release), indent);
-  const after = goJson(internalSource(spec, release), indent);
-  return [
-    forbidden(
-      "spec.persistentvolumesource",
-      `spec.persistentvolumesource is immutable after creation\n${unifiedDiff(before, after)}`,
-    ),
-  ];
+/** The source is immutable, except that a CSI volume may gain a secret for expansion. */
+function validateSameSource(spec: PersistentVolumeSpec, old: PersistentVolumeSpec, release: Release): FieldError[] {
+  const mayAddSecret = old.csi && !old.csi.controllerExpandSecretRef;
+  const compared =
+    mayAddSecret && spec.csi ? { ...spec, csi: { ...spec.csi, controllerExpandSecretRef: undefined } } : spec;
+  if (internalEqual("PersistentVolumeSpec", sourceOf(compared), sourceOf(old))) return [];
+  const [before, after] = [old, compared].map((side) => goJson(internalSource(side, release), " "));
+  const path = "spec.persistentvolumesource";
+  return [forbidden(path, `${path} is immutable after creation\n${unifiedDiff(before, after)}`)];
 }
 
 export function validatePersistentVolumeUpdate(
@@ -217,25 +187,25 @@ export function validatePersistentVolumeUpdate(
   old: PersistentVolume,
   release: Release,
 ): FieldError[] {
-  const objectErrors = [
+  const spec = object.spec ?? {};
+  const stored = old.spec ?? {};
+  const contentErrors = (): FieldError[] => [
     ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
     ...validateSpec(object, old),
   ];
-  // Upstream validates the object twice during an update, so its errors appear twice.
-  const errors = [...objectErrors, ...validateMountOptions(object), ...objectErrors];
-
-  const spec = object.spec ?? {};
-  errors.push(...validateSourceUnchanged(object, old, release));
-  errors.push(...validateImmutableType(spec.volumeMode, old.spec?.volumeMode, "volumeMode"));
-  if (old.spec?.nodeAffinity && !sameAffinity(spec.nodeAffinity, old.spec.nodeAffinity))
-    errors.push(
-      invalid(
-        "nodeAffinity",
-        showInternal("VolumeNodeAffinity", spec.nodeAffinity),
-        `${FIELD_IS_IMMUTABLE}, except for updating from beta label to GA`,
-      ),
-    );
-  if (old.spec?.volumeAttributesClassName != null && spec.volumeAttributesClassName == null)
+  const errors = [
+    ...contentErrors(),
+    ...validateMountOptions(object),
+    // Upstream reports these errors twice.
+    ...contentErrors(),
+    ...validateSameSource(spec, stored, release),
+    ...validateImmutableType(spec.volumeMode, stored.volumeMode, "volumeMode"),
+  ];
+  if (stored.nodeAffinity && !sameAffinity(spec.nodeAffinity, stored.nodeAffinity)) {
+    const shown = showInternal("VolumeNodeAffinity", spec.nodeAffinity);
+    errors.push(invalid("nodeAffinity", shown, `${FIELD_IS_IMMUTABLE}, except for updating from beta label to GA`));
+  }
+  if (stored.volumeAttributesClassName != null && spec.volumeAttributesClassName == null)
     errors.push(forbidden("spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden"));
   return errors;
 }
