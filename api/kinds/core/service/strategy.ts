@@ -6,8 +6,11 @@
  */
 
 import type { Service } from "../../schema/api/core.v1.js";
+import { setOrDelete } from "../optional-fields.js";
 import {
+  allowsNodePorts,
   externallyAccessible,
+  isLoadBalancer,
   needsClusterIP,
   needsHealthCheckNodePort,
   needsNodePort,
@@ -17,106 +20,85 @@ import {
   sameStrings,
 } from "./types.js";
 
-const specOf = (object: Service): PartialServiceSpec => object.spec ?? {};
-
-/**
- * Keeps `clusterIPs` consistent with `clusterIP` if the client has set or changed only `clusterIP`. This is the first
- * step of a create. On an update, it runs after `patchAllocatedValues`.
- */
+/** Derives `clusterIPs` for clients that know only `clusterIP`. A create counts as an update of an empty spec. */
 export function normalizeClusterIPs(object: Service, old?: Service): void {
-  const spec = specOf(object);
-  if (old) normalizeUpdatedClusterIPs(spec, specOf(old));
-  else if (spec.clusterIP && !spec.clusterIPs?.length) spec.clusterIPs = [spec.clusterIP];
+  const { spec } = object;
+  const stored = old?.spec ?? {};
+  if ((spec.clusterIP ?? "") === (stored.clusterIP ?? "")) inheritClusterIPs(spec, stored);
+  else if (sameStrings(spec.clusterIPs, stored.clusterIPs))
+    setOrDelete(spec, "clusterIPs", spec.clusterIP ? [spec.clusterIP] : undefined);
 }
 
-function restoreOmittedClusterIPs(spec: PartialServiceSpec, oldSpec: PartialServiceSpec): void {
-  if (!spec.clusterIPs?.length && oldSpec.clusterIPs?.length) spec.clusterIPs = [...oldSpec.clusterIPs];
+function inheritClusterIPs(spec: PartialServiceSpec, old: PartialServiceSpec): void {
+  if (!spec.clusterIPs?.length && old.clusterIPs?.length) spec.clusterIPs = [...old.clusterIPs];
 }
 
-function normalizeUpdatedClusterIPs(spec: PartialServiceSpec, oldSpec: PartialServiceSpec): void {
-  if ((oldSpec.clusterIP ?? "") === (spec.clusterIP ?? "")) {
-    restoreOmittedClusterIPs(spec, oldSpec);
-    return;
-  }
-  if (!sameStrings(oldSpec.clusterIPs, spec.clusterIPs)) return;
+const nodePortsOf = (spec: PartialServiceSpec): Set<number> =>
+  new Set(portsOf(spec).flatMap(({ nodePort }) => nodePort || []));
 
-  // Only `clusterIP` has changed. Assume that the client is unaware of `clusterIPs`, and update that list to match.
-  if (oldSpec.clusterIP && !spec.clusterIP) delete spec.clusterIPs;
-  else spec.clusterIPs = [spec.clusterIP ?? ""];
-}
-
-/**
- * If a port omits `nodePort`, reuses the number from the stored port with the same name, unless the update gives that
- * number to another port.
- */
-function restoreOmittedNodePorts(spec: PartialServiceSpec, oldSpec: PartialServiceSpec): void {
-  const requestedNodePorts = new Set(portsOf(spec).map((port) => port.nodePort));
-  const oldNodePortsByName = new Map(portsOf(oldSpec).map((port) => [port.name ?? "", port.nodePort ?? 0]));
+function inheritNodePorts(spec: PartialServiceSpec, old: PartialServiceSpec): void {
+  const requested = nodePortsOf(spec);
+  const allocated = new Map(portsOf(old).map(({ name, nodePort }) => [name ?? "", nodePort]));
   for (const port of portsOf(spec)) {
-    const oldNodePort = oldNodePortsByName.get(port.name ?? "");
-    if (!port.nodePort && oldNodePort && !requestedNodePorts.has(oldNodePort)) port.nodePort = oldNodePort;
+    const nodePort = allocated.get(port.name ?? "");
+    if (nodePort && !requested.has(nodePort)) port.nodePort ||= nodePort;
   }
 }
 
-/**
- * Copies the allocated cluster IPs and node ports from the stored Service if an update omits them. This is the first
- * step of an update.
- */
+/** Keeps the allocations that an update omits but still needs, so that the original manifest can be sent again. */
 export function patchAllocatedValues(object: Service, old: Service): void {
-  const spec = specOf(object);
-  const oldSpec = specOf(old);
-  if (needsClusterIP(oldSpec) && needsClusterIP(spec)) {
-    if (!spec.clusterIP && oldSpec.clusterIP) spec.clusterIP = oldSpec.clusterIP;
-    restoreOmittedClusterIPs(spec, oldSpec);
+  const { spec } = object;
+  const stored = old.spec;
+  const both = [spec, stored];
+  if (both.every(needsClusterIP)) {
+    if (stored.clusterIP) spec.clusterIP ||= stored.clusterIP;
+    inheritClusterIPs(spec, stored);
   }
-  if (needsNodePort(oldSpec) && needsNodePort(spec)) restoreOmittedNodePorts(spec, oldSpec);
-
-  const keepsHealthCheck = needsHealthCheckNodePort(oldSpec) && needsHealthCheckNodePort(spec);
-  if (keepsHealthCheck && oldSpec.healthCheckNodePort) spec.healthCheckNodePort ||= oldSpec.healthCheckNodePort;
+  if (both.every(needsHealthCheckNodePort) && stored.healthCheckNodePort)
+    spec.healthCheckNodePort ||= stored.healthCheckNodePort;
+  if (both.every(needsNodePort)) inheritNodePorts(spec, stored);
 }
 
-const typeAllowsNodePorts = (spec: PartialServiceSpec): boolean =>
-  spec.type === "NodePort" || spec.type === "LoadBalancer";
-
-const isLoadBalancer = (spec: PartialServiceSpec): boolean => spec.type === "LoadBalancer";
-
-function dropUnchangedClusterIPFields(spec: PartialServiceSpec, oldSpec: PartialServiceSpec): void {
-  if (sameClusterIPs(oldSpec, spec)) {
-    delete spec.clusterIP;
-    delete spec.clusterIPs;
-  }
-  if (sameStrings(oldSpec.ipFamilies, spec.ipFamilies)) delete spec.ipFamilies;
-  if ((oldSpec.ipFamilyPolicy ?? "") === (spec.ipFamilyPolicy ?? "")) delete spec.ipFamilyPolicy;
+interface TypeDependentFields {
+  readonly fields: readonly (keyof PartialServiceSpec)[];
+  readonly appliesTo: (spec: PartialServiceSpec) => boolean;
+  /** Default: strict equality of the fields. */
+  readonly isUnchanged?: (spec: PartialServiceSpec, old: PartialServiceSpec) => boolean;
 }
 
-function dropUnchangedNodePorts(spec: PartialServiceSpec, oldSpec: PartialServiceSpec): void {
-  const previous = new Set(portsOf(oldSpec).map((port) => port.nodePort));
-  const hasNewNodePort = portsOf(spec).some((port) => port.nodePort && !previous.has(port.nodePort));
-  if (hasNewNodePort) return;
+const TYPE_DEPENDENT: readonly TypeDependentFields[] = [
+  { fields: ["clusterIP", "clusterIPs"], appliesTo: needsClusterIP, isUnchanged: sameClusterIPs },
+  { fields: ["ipFamilies"], appliesTo: needsClusterIP, isUnchanged: (a, b) => sameStrings(a.ipFamilies, b.ipFamilies) },
+  {
+    fields: ["ipFamilyPolicy"],
+    appliesTo: needsClusterIP,
+    isUnchanged: (a, b) => (a.ipFamilyPolicy ?? "") === (b.ipFamilyPolicy ?? ""),
+  },
+  {
+    fields: ["healthCheckNodePort"],
+    appliesTo: needsHealthCheckNodePort,
+    isUnchanged: (a, b) => (a.healthCheckNodePort ?? 0) === (b.healthCheckNodePort ?? 0),
+  },
+  { fields: ["allocateLoadBalancerNodePorts"], appliesTo: isLoadBalancer },
+  { fields: ["loadBalancerClass"], appliesTo: isLoadBalancer },
+  { fields: ["externalTrafficPolicy"], appliesTo: externallyAccessible },
+];
+
+function dropUnchangedNodePorts(spec: PartialServiceSpec, old: PartialServiceSpec): void {
+  const allocated = nodePortsOf(old);
+  if (portsOf(spec).some(({ nodePort }) => nodePort && !allocated.has(nodePort))) return;
   for (const port of portsOf(spec)) delete port.nodePort;
 }
 
-function dropUnchangedLoadBalancerFields(spec: PartialServiceSpec, oldSpec: PartialServiceSpec): void {
-  if (oldSpec.allocateLoadBalancerNodePorts === spec.allocateLoadBalancerNodePorts)
-    delete spec.allocateLoadBalancerNodePorts;
-  if (oldSpec.loadBalancerClass === spec.loadBalancerClass) delete spec.loadBalancerClass;
-}
-
-/**
- * Removes the fields that no longer apply after a change of the Service's type. If the same update also edits such a
- * field, the field is kept so that validation rejects it.
- */
+/** Drops the fields that no longer apply after an update. One that the client changed stays, to be rejected. */
 export function dropTypeDependentFields(object: Service, old: Service): void {
-  const spec = specOf(object);
-  const oldSpec = specOf(old);
-  const noLonger = (holds: (candidate: PartialServiceSpec) => boolean): boolean => holds(oldSpec) && !holds(spec);
-
-  if (noLonger(needsClusterIP)) dropUnchangedClusterIPFields(spec, oldSpec);
-  if (noLonger(typeAllowsNodePorts)) dropUnchangedNodePorts(spec, oldSpec);
-  if (noLonger(needsHealthCheckNodePort) && (oldSpec.healthCheckNodePort ?? 0) === (spec.healthCheckNodePort ?? 0))
-    delete spec.healthCheckNodePort;
-  if (noLonger(isLoadBalancer)) dropUnchangedLoadBalancerFields(spec, oldSpec);
-  if (noLonger(externallyAccessible) && oldSpec.externalTrafficPolicy === spec.externalTrafficPolicy)
-    delete spec.externalTrafficPolicy;
+  const { spec } = object;
+  const stored = old.spec;
+  const leftovers = TYPE_DEPENDENT.filter(({ fields, appliesTo, isUnchanged }) => {
+    if (appliesTo(spec) || !appliesTo(stored)) return false;
+    return isUnchanged ? isUnchanged(spec, stored) : fields.every((field) => spec[field] === stored[field]);
+  });
+  for (const field of leftovers.flatMap(({ fields }) => fields)) delete spec[field];
+  if (allowsNodePorts(stored) && !allowsNodePorts(spec)) dropUnchangedNodePorts(spec, stored);
   if (!isLoadBalancer(spec)) object.status = { ...object.status, loadBalancer: {} };
 }

@@ -1,4 +1,5 @@
 /** Predicates on a Service's spec. Sources: pkg/api/service/util.go, pkg/registry/core/service. */
+
 import type { ServicePort, ServiceSpec } from "../../schema/api/core.v1.js";
 
 /** A decoded spec: every field may be absent. */
@@ -26,3 +27,9 @@ export const sameStrings = (a: readonly string[] | undefined, b: readonly string
   (a?.length ?? 0) === (b?.length ?? 0) && (a ?? []).every((s, i) => s === b?.[i]);
 export const sameClusterIPs = (a: PartialServiceSpec, b: PartialServiceSpec): boolean =>
   (a.clusterIP ?? "") === (b.clusterIP ?? "") && sameStrings(a.clusterIPs, b.clusterIPs);
+
+export const isLoadBalancer = (spec: PartialServiceSpec): boolean => spec.type === "LoadBalancer";
+/** Whether the type allows node ports, even if the Service disables their allocation. */
+export const allowsNodePorts = (spec: PartialServiceSpec): boolean => spec.type === "NodePort" || isLoadBalancer(spec);
+/** Like `needsClusterIP`, but false for unknown types. */
+export const hasProxiedType = (spec: PartialServiceSpec): boolean => spec.type === "ClusterIP" || allowsNodePorts(spec);
