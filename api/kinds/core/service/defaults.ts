@@ -1,36 +1,35 @@
 /** Fills in the default values of a Service. Source: pkg/apis/core/v1 SetDefaults_Service. */
 
-import type { Service, ServicePort, ServiceSpec } from "../../schema/api/core.v1.js";
-import { externallyAccessible } from "./types.js";
+import type { Service, ServiceSpec } from "../../schema/api/core.v1.js";
+import { externallyAccessible, hasProxiedType, isLoadBalancer, portsOf } from "./types.js";
 
-/** Three hours, in seconds. */
-const CLIENT_IP_TIMEOUT = 10800;
+const AFFINITY_TIMEOUT_SECONDS = 3 * 60 * 60;
 
 function defaultSessionAffinity(spec: ServiceSpec): void {
   spec.sessionAffinity ||= "None";
   if (spec.sessionAffinity === "None") delete spec.sessionAffinityConfig;
-  const timeout = spec.sessionAffinityConfig?.clientIP?.timeoutSeconds;
-  if (spec.sessionAffinity === "ClientIP" && (timeout === undefined || timeout === null))
-    spec.sessionAffinityConfig = { clientIP: { timeoutSeconds: CLIENT_IP_TIMEOUT } };
+  if (spec.sessionAffinity !== "ClientIP") return;
+  const timeoutSeconds = spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? AFFINITY_TIMEOUT_SECONDS;
+  spec.sessionAffinityConfig = { clientIP: { timeoutSeconds } };
 }
 
-function defaultPort(port: ServicePort): void {
-  port.protocol ||= "TCP";
-  port.targetPort ||= port.port ?? 0;
+function defaultLoadBalancer({ spec, status }: Service): void {
+  spec.allocateLoadBalancerNodePorts ??= true;
+  for (const ingress of status?.loadBalancer?.ingress ?? []) {
+    if (ingress.ip) ingress.ipMode ??= "VIP";
+  }
 }
 
 export function defaultService(object: Service): void {
   object.spec ??= {};
-  const spec = object.spec;
-  defaultSessionAffinity(spec);
+  const { spec } = object;
   spec.type ||= "ClusterIP";
-  for (const port of spec.ports ?? []) defaultPort(port);
-  if (externallyAccessible(spec)) spec.externalTrafficPolicy ||= "Cluster";
-  if (["NodePort", "LoadBalancer", "ClusterIP"].includes(spec.type)) spec.internalTrafficPolicy ??= "Cluster";
-
-  if (spec.type !== "LoadBalancer") return;
-  spec.allocateLoadBalancerNodePorts ??= true;
-  for (const ingress of object.status?.loadBalancer?.ingress ?? []) {
-    if (ingress.ip) ingress.ipMode ??= "VIP";
+  defaultSessionAffinity(spec);
+  for (const port of portsOf(spec)) {
+    port.protocol ||= "TCP";
+    port.targetPort ||= port.port ?? 0;
   }
+  if (externallyAccessible(spec)) spec.externalTrafficPolicy ||= "Cluster";
+  if (hasProxiedType(spec)) spec.internalTrafficPolicy ??= "Cluster";
+  if (isLoadBalancer(spec)) defaultLoadBalancer(object);
 }
