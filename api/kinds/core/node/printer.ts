@@ -1,4 +1,5 @@
-/** Source: pkg/printers/internalversion printNode. */
+/** The table columns of Nodes. Source: pkg/printers/internalversion printNode. */
+
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { Node, NodeSystemInfo } from "../../schema/api/core.v1.js";
 
@@ -42,13 +43,12 @@ const COLUMNS = [
 const ROLE_PREFIX = "node-role.kubernetes.io/";
 
 function formatRoles(object: Node): string {
-  const result = new Set<string>();
-  for (const [key, value] of Object.entries(object.metadata.labels ?? {})) {
-    if (key.startsWith(ROLE_PREFIX)) {
-      if (key.length > ROLE_PREFIX.length) result.add(key.slice(ROLE_PREFIX.length));
-    } else if (key === "kubernetes.io/role" && value) result.add(value);
-  }
-  return [...result].sort().join(",") || "<none>";
+  const labels = object.metadata.labels ?? {};
+  const fromKeys = Object.keys(labels)
+    .filter((key) => key.startsWith(ROLE_PREFIX))
+    .map((key) => key.slice(ROLE_PREFIX.length));
+  const roles = new Set([...fromKeys, labels["kubernetes.io/role"]].filter(Boolean));
+  return [...roles].sort().join(",") || "<none>";
 }
 
 function formatReadiness(object: Node): string {

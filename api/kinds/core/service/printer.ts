@@ -1,6 +1,8 @@
 /** The table columns of Services. Source: pkg/printers/internalversion printService. */
+
 import { AGE_COLUMN, column, formatLabels, objectPrinter } from "../../printing.js";
-import type { LoadBalancerIngress, Service, ServicePort } from "../../schema/api/core.v1.js";
+import type { Service, ServicePort } from "../../schema/api/core.v1.js";
+import { hasProxiedType, isLoadBalancer } from "./types.js";
 
 const COLUMNS = [
   column(
@@ -33,22 +35,15 @@ const COLUMNS = [
 ];
 
 function externalIP(object: Service): string {
-  const externalIPs: string[] = object.spec?.externalIPs ?? [];
-  switch (object.spec?.type) {
-    case "ClusterIP":
-    case "NodePort":
-      return externalIPs.length > 0 ? externalIPs.join(",") : "<none>";
-    case "LoadBalancer": {
-      const ingress: LoadBalancerIngress[] = object.status?.loadBalancer?.ingress ?? [];
-      const ingressAddresses = ingress.map(({ ip, hostname }) => ip || hostname).filter(Boolean);
-      const addresses = [...new Set(ingressAddresses)].sort().concat(externalIPs);
-      return addresses.length > 0 ? addresses.join(",") : "<pending>";
-    }
-    case "ExternalName":
-      return object.spec.externalName ?? "";
-    default:
-      return "<unknown>";
-  }
+  const spec = object.spec ?? {};
+  if (spec.type === "ExternalName") return spec.externalName ?? "";
+  if (!hasProxiedType(spec)) return "<unknown>";
+
+  const ingress = isLoadBalancer(spec) ? object.status?.loadBalancer?.ingress : undefined;
+  const assigned = new Set(ingress?.flatMap(({ ip, hostname }) => ip || hostname || []));
+  const addresses = [...assigned].sort().concat(spec.externalIPs ?? []);
+  if (addresses.length > 0) return addresses.join(",");
+  return isLoadBalancer(spec) ? "<pending>" : "<none>";
 }
 
 /** Formats a port as `80/TCP`, or as `80:30080/TCP` if it has a node port. */
