@@ -1,20 +1,21 @@
 /** Endpoints. Sources: pkg/registry/core/endpoint, pkg/apis/core/validation ValidateEndpoints. */
-import { type FieldError, invalid, required } from "../../../machinery/field.js";
+
+import type { FieldError } from "../../../machinery/field.js";
 import { isValidIPForLegacyField, warningsForIP } from "../../../machinery/ip.js";
-import { isValidPortNum, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import {
+  isDNS1123Label,
+  isDNS1123Subdomain,
+  isQualifiedName,
+  isValidPortNum,
+  nameIsDNSSubdomain,
+} from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
-import type { EndpointAddress, EndpointPort, EndpointSubset, Endpoints } from "../../schema/api/core.v1.js";
-import {
-  PROTOCOLS,
-  validateDNS1123Label,
-  validateDNS1123Subdomain,
-  validateEndpointIP,
-  validateOneOf,
-  validateQualifiedName,
-} from "../../validation/core.js";
+import type { EndpointAddress, EndpointSubset, Endpoints } from "../../schema/api/core.v1.js";
+import { PROTOCOLS, validateEndpointIP } from "../../validation/core.js";
 import { semanticEqual } from "../../validation/equality.js";
+import { errorsOfItems, type FieldReport } from "../../validation/field-report.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 const COLUMNS = [
@@ -28,45 +29,31 @@ const COLUMNS = [
 
 const subsetsOf = (object: Endpoints): EndpointSubset[] => object.subsets ?? [];
 
-function validateAddress(address: EndpointAddress, path: string): FieldError[] {
-  const isStrict = true;
-  const errors = isValidIPForLegacyField(`${path}.ip`, address.ip ?? "", isStrict);
-  if (address.hostname) errors.push(...validateDNS1123Label(address.hostname, `${path}.hostname`));
-  if (address.nodeName !== undefined && address.nodeName !== null)
-    errors.push(...validateDNS1123Subdomain(address.nodeName, `${path}.nodeName`));
-  return [...errors, ...validateEndpointIP(address.ip ?? "", `${path}.ip`)];
+function checkAddress({ ip, hostname, nodeName }: EndpointAddress, report: FieldReport): void {
+  const ipPath = report.path("ip");
+  report.add(isValidIPForLegacyField(ipPath, ip ?? "", true));
+  if (hostname) report.checkFormat("hostname", hostname, isDNS1123Label);
+  report.checkFormat("nodeName", nodeName, isDNS1123Subdomain);
+  report.add(validateEndpointIP(ip ?? "", ipPath));
 }
 
-function validatePort(port: EndpointPort, requireName: boolean, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  if (port.name) errors.push(...validateDNS1123Label(port.name, `${path}.name`));
-  else if (requireName) errors.push(required(`${path}.name`));
-  for (const text of isValidPortNum(port.port ?? 0)) errors.push(invalid(`${path}.port`, port.port ?? 0, text));
-  errors.push(...validateOneOf(port.protocol, PROTOCOLS, `${path}.protocol`));
-  if (port.appProtocol !== undefined && port.appProtocol !== null)
-    errors.push(...validateQualifiedName(port.appProtocol, `${path}.appProtocol`));
-  return errors;
-}
-
-function validateSubsets(subsets: readonly EndpointSubset[]): FieldError[] {
-  return subsets.flatMap((subset, i) => {
-    const path = `subsets[${i}]`;
-    const { addresses = [], notReadyAddresses = [], ports = [] } = subset;
-    return [
-      ...(addresses.length + notReadyAddresses.length === 0
-        ? [required(path, "must specify `addresses` or `notReadyAddresses`")]
-        : []),
-      ...addresses.flatMap((address, j) => validateAddress(address, `${path}.addresses[${j}]`)),
-      ...notReadyAddresses.flatMap((address, j) => validateAddress(address, `${path}.notReadyAddresses[${j}]`)),
-      ...ports.flatMap((port, j) => validatePort(port, ports.length > 1, `${path}.ports[${j}]`)),
-    ];
+function checkSubset({ addresses, notReadyAddresses, ports }: EndpointSubset, report: FieldReport): void {
+  if (!addresses?.length && !notReadyAddresses?.length)
+    report.required("", "must specify `addresses` or `notReadyAddresses`");
+  report.each("addresses", addresses, checkAddress);
+  report.each("notReadyAddresses", notReadyAddresses, checkAddress);
+  report.each("ports", ports, ({ name, port, protocol, appProtocol }, item) => {
+    if (name || ports?.length !== 1) item.checkRequired("name", name, isDNS1123Label);
+    item.checkFormat("port", port ?? 0, isValidPortNum);
+    item.checkRequiredEnum("protocol", protocol, PROTOCOLS);
+    item.checkFormat("appProtocol", appProtocol, isQualifiedName);
   });
 }
 
+/** Validates the subsets. An update may keep invalid ones if it changes none of them. */
 function validate(object: Endpoints, old?: Endpoints): FieldError[] {
-  const errors = validateSubsets(subsetsOf(object));
-  // Ignore errors in subsets that an update leaves unchanged, because older servers validated them less strictly.
-  return errors.length > 0 && old && semanticEqual(subsetsOf(old), subsetsOf(object)) ? [] : errors;
+  const errors = errorsOfItems("subsets", object.subsets, checkSubset);
+  return errors.length > 0 && old && semanticEqual(subsetsOf(object), subsetsOf(old)) ? [] : errors;
 }
 
 function warnings(object: Endpoints): string[] {
