@@ -1,137 +1,110 @@
-/** Source: pkg/apis/core/validation ValidateLimitRange. */
-import { duplicate, type FieldError, forbidden, invalid, printAsJson, required } from "../../../machinery/field.js";
+/**
+ * Validates the names in a LimitRange, and that its bounds agree.
+ * Source: pkg/apis/core/validation ValidateLimitRange.
+ */
+
+import { byEntryKey } from "../../../machinery/compare.js";
+import { type FieldError, printAsJson } from "../../../machinery/field.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import { isQualifiedName } from "../../../machinery/names.js";
 import { canonicalQuantity, compareQuantity, quantityMilliValue, quantityValue } from "../../../machinery/quantity.js";
-import { sortedQuantities, type WritableResourceList } from "../../resource-list.js";
+import { sortedQuantities } from "../../resource-list.js";
 import type { LimitRange, LimitRangeItem } from "../../schema/api/core.v1.js";
+import { errorsOfItems, type FieldReport } from "../../validation/field-report.js";
 import { isOvercommitAllowed, validateContainerResourceName, validateResourceName } from "../pod/resources.js";
 
-const TYPES = ["Pod", "Container", "PersistentVolumeClaim"];
-/** Go's MaxInt64 / 1000. A smaller quantity can be converted to thousandths without overflowing. */
-const MAX_MILLI = Number((1n << 63n) / 1000n);
+const STANDARD_TYPES = ["Pod", "Container", "PersistentVolumeClaim"];
+const BOUNDS = ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"] as const;
+type LimitBound = (typeof BOUNDS)[number];
+/** The canonical amounts that one item gives for one resource. */
+type LimitAmounts = Partial<Record<LimitBound, string>>;
 
-function validateType(type: string, path: string): FieldError[] {
-  const errors = isQualifiedName(type).map((text) => invalid(path, printAsJson(type), text));
-  if (errors.length === 0 && !type.includes("/") && !TYPES.includes(type))
-    errors.push(invalid(path, printAsJson(type), "must be a standard limit type or fully qualified"));
-  return errors;
+interface LimitOrdering {
+  readonly low: LimitBound;
+  readonly high: LimitBound;
+  /** How the message calls the two. */
+  readonly titles: readonly [string, string];
+  readonly at: LimitBound;
+  /** The amount that the error shows, if not the one of `at`. */
+  readonly shows?: LimitBound;
 }
 
-const show = canonicalQuantity;
+const ORDERINGS: readonly LimitOrdering[] = [
+  { low: "min", high: "max", titles: ["min", "max"], at: "min" },
+  { low: "min", high: "defaultRequest", titles: ["min", "default request"], at: "defaultRequest" },
+  { low: "defaultRequest", high: "max", titles: ["default request", "max"], at: "defaultRequest" },
+  { low: "defaultRequest", high: "default", titles: ["default request", "default limit"], at: "defaultRequest" },
+  { low: "min", high: "default", titles: ["min", "default"], at: "default", shows: "min" },
+  { low: "default", high: "max", titles: ["default", "max"], at: "default", shows: "max" },
+];
 
-/** Checks that a `maxLimitRequestRatio` is at least 1, and at most max/min. Returns the error messages. */
-function ratioErrors(ratio: string | undefined, min: string | undefined, max: string | undefined): string[] {
-  if (ratio === undefined) return [];
-  const messages: string[] = [];
-  if (compareQuantity(ratio, "1") < 0) messages.push(`ratio ${show(ratio)} is less than 1`);
-  if (min === undefined || max === undefined) return messages;
-
-  const fitsMilli = [ratio, min, max].every((quantity) => quantityValue(quantity) < MAX_MILLI);
-  const toNumber = fitsMilli ? quantityMilliValue : quantityValue;
-  const maxRatio = toNumber(max) / toNumber(min);
-  const ratioValue = fitsMilli ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio);
-  if (ratioValue > maxRatio) messages.push(`ratio ${show(ratio)} is greater than max/min = ${maxRatio.toFixed(6)}`);
-  return messages;
+function typeFormat(type: string): string[] {
+  const messages = isQualifiedName(type);
+  const isUnknown = messages.length === 0 && !type.includes("/") && !STANDARD_TYPES.includes(type);
+  return isUnknown ? ["must be a standard limit type or fully qualified"] : messages;
 }
 
-/** Checks that an item's min, max, defaults and ratio are consistent for one resource. */
-function validateResource(
-  name: string,
-  lists: Readonly<Record<"min" | "max" | "default" | "defaultRequest" | "maxLimitRequestRatio", WritableResourceList>>,
-  path: string,
-): FieldError[] {
-  const min = lists.min[name];
-  const max = lists.max[name];
-  const limit = lists.default[name];
-  const request = lists.defaultRequest[name];
-  const ratio = lists.maxLimitRequestRatio[name];
-  const errors: FieldError[] = [];
-  const exceeds = (a: string | undefined, b: string | undefined): boolean =>
-    a !== undefined && b !== undefined && compareQuantity(a, b) > 0;
-  const addError = (list: string, value: string, detail: string): void => {
-    errors.push(invalid(`${path}.${list}[${name}]`, show(value), detail));
-  };
-
-  if (exceeds(min, max)) addError("min", min, `min value ${show(min)} is greater than max value ${show(max)}`);
-  if (exceeds(min, request))
-    addError(
-      "defaultRequest",
-      request,
-      `min value ${show(min)} is greater than default request value ${show(request)}`,
-    );
-  if (exceeds(request, max))
-    addError(
-      "defaultRequest",
-      request,
-      `default request value ${show(request)} is greater than max value ${show(max)}`,
-    );
-  if (exceeds(request, limit))
-    addError(
-      "defaultRequest",
-      request,
-      `default request value ${show(request)} is greater than default limit value ${show(limit)}`,
-    );
-  // As upstream, the error reports the violated bound as the invalid value, rather than the default.
-  if (exceeds(min, limit))
-    addError("default", min, `min value ${show(min)} is greater than default value ${show(limit)}`);
-  if (exceeds(limit, max))
-    addError("default", max, `default value ${show(limit)} is greater than max value ${show(max)}`);
-
-  for (const message of ratioErrors(ratio, min, max)) addError("maxLimitRequestRatio", ratio, message);
-
-  const hasBothDefaults = limit !== undefined && request !== undefined;
-  if (!isOvercommitAllowed(name) && hasBothDefaults && compareQuantity(limit, request) !== 0)
-    addError(
-      "defaultRequest",
-      request,
-      `default value ${show(limit)} must equal to defaultRequest value ${show(request)} in ${name}`,
-    );
-  return errors;
+function checkRatio({ maxLimitRequestRatio: ratio, min, max }: LimitAmounts, report: FieldReport): void {
+  if (!ratio) return;
+  if (compareQuantity(ratio, "1") < 0) report.invalid("", ratio, `ratio ${ratio} is less than 1`);
+  if (!min || !max) return;
+  // Upstream rounds to whole units if thousandths would overflow an int64.
+  const fitsMilli = [ratio, min, max].every((amount) => quantityValue(amount) < 2 ** 63 / 1000);
+  const read = fitsMilli ? quantityMilliValue : quantityValue;
+  const widest = read(max) / read(min);
+  if (read(ratio) / read("1") > widest)
+    report.invalid("", ratio, `ratio ${ratio} is greater than max/min = ${widest.toFixed(6)}`);
 }
 
-function validateItem(item: LimitRangeItem, path: string): FieldError[] {
-  const errors: FieldError[] = [];
+function checkAmounts(name: string, amounts: LimitAmounts, report: FieldReport): void {
+  for (const { low, high, titles, at, shows = at } of ORDERINGS) {
+    const lower = amounts[low];
+    const upper = amounts[high];
+    if (lower && upper && compareQuantity(lower, upper) > 0)
+      report.invalid(
+        `${at}[${name}]`,
+        amounts[shows],
+        `${titles[0]} value ${lower} is greater than ${titles[1]} value ${upper}`,
+      );
+  }
+  checkRatio(amounts, report.at("maxLimitRequestRatio", name));
+  const { default: limit, defaultRequest: request } = amounts;
+  if (limit && request && !isOvercommitAllowed(name) && compareQuantity(limit, request) !== 0)
+    report.invalid(
+      `defaultRequest[${name}]`,
+      request,
+      `default value ${limit} must equal to defaultRequest value ${request} in ${name}`,
+    );
+}
+
+/** Checks which resources an item names, and returns its amounts by resource. */
+function readBounds(item: LimitRangeItem, report: FieldReport): Map<string, LimitAmounts> {
   const validateName =
     item.type === "Pod" || item.type === "Container" ? validateContainerResourceName : validateResourceName;
-  const names = new Set<string>();
-  const readAndValidateList = (
-    field: "min" | "max" | "default" | "defaultRequest" | "maxLimitRequestRatio",
-  ): WritableResourceList => {
-    const list = Object.create(null) as WritableResourceList;
-    for (const [name, quantity] of sortedQuantities(item[field])) {
-      errors.push(...validateName(name, `${path}.${field}[${name}]`));
-      names.add(name);
-      list[name] = quantity;
+  const lacksStorage = item.type === "PersistentVolumeClaim" && (item.min?.storage ?? item.max?.storage) === undefined;
+  const byResource = new Map<string, LimitAmounts>();
+  for (const bound of BOUNDS) {
+    if (bound === "maxLimitRequestRatio" && lacksStorage)
+      report.required("limits", "either minimum or maximum storage value is required, but neither was provided");
+    const entries = sortedQuantities(item[bound]);
+    if (item.type === "Pod" && bound.startsWith("default") && entries.length > 0) {
+      report.forbidden(bound, "may not be specified when `type` is 'Pod'");
+      continue;
     }
-    return list;
-  };
-  const forbidForPods = (field: "default" | "defaultRequest"): WritableResourceList => {
-    if (Object.keys(item[field] ?? {}).length > 0)
-      errors.push(forbidden(`${path}.${field}`, "may not be specified when `type` is 'Pod'"));
-    return {};
-  };
-
-  const max = readAndValidateList("max");
-  const min = readAndValidateList("min");
-  const limits = item.type === "Pod" ? forbidForPods("default") : readAndValidateList("default");
-  const requests = item.type === "Pod" ? forbidForPods("defaultRequest") : readAndValidateList("defaultRequest");
-  if (item.type === "PersistentVolumeClaim" && min.storage === undefined && max.storage === undefined)
-    errors.push(
-      required(`${path}.limits`, "either minimum or maximum storage value is required, but neither was provided"),
-    );
-  const ratios = readAndValidateList("maxLimitRequestRatio");
-
-  const lists = { min, max, default: limits, defaultRequest: requests, maxLimitRequestRatio: ratios };
-  return [...errors, ...[...names].sort().flatMap((name) => validateResource(name, lists, path))];
+    for (const [name, amount] of entries) {
+      report.add(validateName(name, report.path(`${bound}[${name}]`)));
+      byResource.set(name, { ...byResource.get(name), [bound]: canonicalQuantity(amount) });
+    }
+  }
+  return byResource;
 }
 
 export function validateLimitRange(object: LimitRange): FieldError[] {
-  const seen = new Set<string>();
-  return (object.spec?.limits ?? []).flatMap((item, i) => {
-    const path = `spec.limits[${i}]`;
-    const errors = validateType(item.type ?? "", `${path}.type`);
-    if (seen.has(item.type)) errors.push(duplicate(`${path}.type`, printAsJson(item.type)));
-    seen.add(item.type);
-    return [...errors, ...validateItem(item, path)];
+  const items = object.spec?.limits ?? [];
+  const isRepeated = flagDuplicates(items.map(({ type }) => type));
+  return errorsOfItems("spec.limits", items, (item, report, i) => {
+    report.checkFormat("type", item.type ?? "", typeFormat, printAsJson);
+    if (isRepeated[i]) report.duplicate("type", printAsJson(item.type));
+    for (const [name, amounts] of [...readBounds(item, report)].sort(byEntryKey)) checkAmounts(name, amounts, report);
   });
 }
