@@ -1,41 +1,32 @@
-/** Source: pkg/apis/core/validation ValidateNode, ValidateNodeUpdate. */
+/** Validates Nodes and their updates. Source: pkg/apis/core/validation ValidateNode, ValidateNodeUpdate. */
+
+import { compareValues } from "../../../machinery/compare.js";
 import { duplicate, type FieldError, forbidden, internal, invalid, quote } from "../../../machinery/field.js";
 import { isIPv6String, isValidCIDRForLegacyField, parseCIDRSloppy } from "../../../machinery/ip.js";
-import { byteLength, isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
+import { byteLength, isQualifiedName, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { reworded, withFeatureRevision } from "../../releases/revised-errors.js";
 import { sortedQuantities } from "../../resource-list.js";
 import type { Node, Taint } from "../../schema/api/core.v1.js";
-import { validateOneOf } from "../../validation/core.js";
-import { validateKubeObjectMeta, validateKubeObjectMetaUpdate, validateLabelName } from "../../validation/metadata.js";
+import { errorsOfItems, withErrorDetail } from "../../validation/field-report.js";
+import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { showInternal } from "../pod/internal.js";
 import { validateResourceQuantity } from "../pod/resources.js";
+import { TAINT_EFFECTS, taintValueFormat } from "../pod/scheduling.js";
 import { validateNodeAnnotations } from "./annotations.js";
 
-const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 const FEATURE = /^[A-Z][a-zA-Z0-9]*(\/[a-zA-Z][a-zA-Z0-9]*)*$/;
 
-/**
- * Validates taints, which must be unique by key and effect. The default path reproduces upstream's mistake of reporting
- * `spec.taints` under `metadata`.
- */
+/** Validates a list of taints. Upstream reports those in the spec under `metadata`. */
 function validateTaints(taints: readonly Taint[], listPath = "metadata.taints"): FieldError[] {
-  const seen = new Set<string>();
-  return taints.flatMap((taint, i) => {
-    const path = `${listPath}[${i}]`;
-    const errors = validateLabelName(taint.key ?? "", `${path}.key`);
-    const valueErrors = isValidLabelValue(taint.value ?? "");
-    if (valueErrors.length > 0) errors.push(invalid(`${path}.value`, taint.value, valueErrors.join(";")));
-    errors.push(...validateOneOf(taint.effect, EFFECTS, `${path}.effect`));
-    const key = `${taint.effect ?? ""}/${taint.key ?? ""}`;
-    if (seen.has(key)) {
-      const duplicateError = duplicate(path, showInternal("Taint", taint));
-      errors.push({
-        ...duplicateError,
-        message: `${duplicateError.message}: taints must be unique by key and effect pair`,
-      });
-    }
-    seen.add(key);
-    return errors;
+  const isRepeated = flagDuplicates(taints.map(({ key = "", effect = "" }) => JSON.stringify([key, effect])));
+  return errorsOfItems(listPath, taints, (taint, report, i) => {
+    report.checkFormat("key", taint.key ?? "", isQualifiedName);
+    report.checkFormat("value", taint.value, taintValueFormat);
+    report.checkRequiredEnum("effect", taint.effect, TAINT_EFFECTS);
+    if (!isRepeated[i]) return;
+    const error = duplicate(report.path(), showInternal("Taint", taint));
+    report.add(withErrorDetail(error, "taints must be unique by key and effect pair"));
   });
 }
 
@@ -47,26 +38,20 @@ function validateAmounts(object: Node): FieldError[] {
   );
 }
 
-/** Checks that the declared features have valid names, and are sorted and unique. */
+function featureNameProblem(name: string): string | undefined {
+  if (byteLength(name) > 253) return "must be no more than 253 characters";
+  if (FEATURE.test(name)) return undefined;
+  return "must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes";
+}
+
 function validateDeclaredFeatures(features: readonly string[]): FieldError[] {
-  const errors: FieldError[] = [];
-  for (const [i, feature] of features.entries()) {
-    const path = `status.declaredFeatures[${i}]`;
-    if (byteLength(feature) > 253)
-      errors.push(
-        invalid(path, feature, `invalid feature name ${quote(feature)}: must be no more than 253 characters`),
-      );
-    else if (!FEATURE.test(feature)) {
-      const text = `invalid feature name ${quote(feature)}: must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes`;
-      errors.push(invalid(path, feature, text));
-    }
-    const next = features[i + 1];
-    if (next === undefined) continue;
-    if (next === feature) errors.push(duplicate(`status.declaredFeatures[${i + 1}]`, next));
-    else if (feature > next)
-      errors.push(invalid(`status.declaredFeatures[${i + 1}]`, next, "list must be sorted alphabetically"));
-  }
-  return errors;
+  return errorsOfItems("status.declaredFeatures", features, (name, report, i) => {
+    const order = i === 0 ? 1 : compareValues(name, features[i - 1]);
+    if (order === 0) report.duplicate("", name);
+    if (order < 0) report.invalid("", name, "list must be sorted alphabetically");
+    const problem = featureNameProblem(name);
+    if (problem) report.invalid("", name, `invalid feature name ${quote(name)}: ${problem}`);
+  });
 }
 
 const podCIDRsOf = (object: Node): string[] => object.spec?.podCIDRs ?? [];
@@ -84,20 +69,19 @@ export function validateNode(object: Node): FieldError[] {
   return [...errors, ...validatePodCIDRs(podCIDRsOf(object))];
 }
 
-/** Checks that there is at most one valid CIDR for each IP family. */
 function validatePodCIDRs(cidrs: string[]): FieldError[] {
-  const errors = cidrs.flatMap((cidr, i) => isValidCIDRForLegacyField(`spec.podCIDRs[${i}]`, cidr, true));
-  if (cidrs.length <= 1) return errors;
+  const path = "spec.podCIDRs";
+  const errors = cidrs.flatMap((cidr, i) => isValidCIDRForLegacyField(`${path}[${i}]`, cidr, true));
+  if (cidrs.length < 2) return errors;
 
-  const invalidIndex = cidrs.findIndex((cidr) => !parseCIDRSloppy(cidr));
-  if (invalidIndex >= 0) {
-    const reason = `invalid CIDR[${invalidIndex}]: <nil> (invalid CIDR address: ${cidrs[invalidIndex]})`;
-    errors.push(internal("spec.podCIDRs", `invalid PodCIDRs. failed to check with dual stack with error:${reason}`));
+  const malformed = cidrs.findIndex((cidr) => !parseCIDRSloppy(cidr));
+  if (malformed >= 0) {
+    const cause = `invalid CIDR[${malformed}]: <nil> (invalid CIDR address: ${cidrs[malformed]})`;
+    errors.push(internal(path, `invalid PodCIDRs. failed to check with dual stack with error:${cause}`));
   }
-  const ipv6Count = cidrs.filter((cidr) => isIPv6String(cidr.split("/")[0])).length;
-  const isDualStackPair = cidrs.length === 2 && ipv6Count === 1;
-  if (invalidIndex >= 0 || !isDualStackPair)
-    errors.push(invalid("spec.podCIDRs", cidrs, "may specify no more than one CIDR for each IP family"));
+  const families = new Set(cidrs.map((cidr) => isIPv6String(cidr.split("/")[0])));
+  if (malformed >= 0 || families.size < cidrs.length)
+    errors.push(invalid(path, cidrs, "may specify no more than one CIDR for each IP family"));
   return errors;
 }
 
