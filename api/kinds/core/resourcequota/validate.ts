@@ -6,8 +6,14 @@
 import { type FieldError, invalid, PrintedValue, printAsJson, required, showValue } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { sortedQuantities, type WritableResourceList } from "../../resource-list.js";
-import type { ResourceQuota, ResourceQuotaSpec, ScopeSelector } from "../../schema/api/core.v1.js";
-import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
+import type {
+  ResourceQuota,
+  ResourceQuotaSpec,
+  ScopedResourceSelectorRequirement,
+  ScopeSelector,
+} from "../../schema/api/core.v1.js";
+import { FieldReport } from "../../validation/field-report.js";
+import { FIELD_IS_IMMUTABLE, LABEL_OPERATORS, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { isCountedResource, validateResourceName, validateResourceQuantity } from "../pod/resources.js";
 
 type PartialQuotaSpec = Partial<ResourceQuotaSpec>;
@@ -64,20 +70,6 @@ const countUncoveredResources = (scope: string, hard: WritableResourceList | und
 const countScopeConflicts = (scopes: readonly string[]): number =>
   CONFLICTING_SCOPE_PAIRS.filter((pair) => pair.every((scope) => scopes.includes(scope))).length;
 
-const repeatError = (count: number, error: FieldError): FieldError[] => new Array<FieldError>(count).fill(error);
-
-function validateScopes(spec: PartialQuotaSpec): FieldError[] {
-  const scopes = spec.scopes ?? [];
-  const scopesError = (text: string): FieldError => invalid("spec.scopes", scopes, text);
-  return [
-    ...scopes.flatMap((scope) => [
-      ...(SCOPES.includes(scope) ? [] : [scopesError("unsupported scope")]),
-      ...repeatError(countUncoveredResources(scope, spec.hard), scopesError("unsupported scope applied to resource")),
-    ]),
-    ...repeatError(countScopeConflicts(scopes), scopesError("conflicting scopes")),
-  ];
-}
-
 /** Formats a scope selector with Go's field names, for error messages. */
 const printSelector = (selector: ScopeSelector): PrintedValue =>
   new PrintedValue(
@@ -91,61 +83,57 @@ const printSelector = (selector: ScopeSelector): PrintedValue =>
     }),
   );
 
-/** Checks that the operator is known, and that it has values only if it needs them. */
-function validateOperatorValues(operator: string, values: readonly string[], path: string): FieldError[] {
-  switch (operator) {
-    case "In":
-    case "NotIn":
-      if (values.length > 0) return [];
-      return [
-        required(`${path}.values`, "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector"),
-      ];
-    case "Exists":
-    case "DoesNotExist":
-      if (values.length === 0) return [];
-      return [
-        invalid(
-          `${path}.values`,
-          values,
-          "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector",
-        ),
-      ];
-    default:
-      return [invalid(`${path}.operator`, printAsJson(operator), "not a valid selector operator")];
-  }
+const EXPRESSIONS = "spec.scopeSelector.matchExpressions";
+
+function validateOperator({ scopeName, operator, values }: ScopedResourceSelectorRequirement): FieldError[] {
+  const report = new FieldReport(EXPRESSIONS);
+  if (EXISTS_ONLY_SCOPES.includes(scopeName) && operator !== "Exists")
+    report.invalid(
+      "operator",
+      operator,
+      "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity",
+    );
+  const arity = LABEL_OPERATORS.get(operator);
+  const count = values?.length ?? 0;
+  if (!arity) report.invalid("operator", printAsJson(operator), "not a valid selector operator");
+  else if (count < arity.min)
+    report.required("values", "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector");
+  else if (count > arity.max)
+    report.invalid(
+      "values",
+      values,
+      "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector",
+    );
+  return report.errors;
 }
 
-function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
-  const selector = spec.scopeSelector;
-  if (!selector) return [];
-  const path = "spec.scopeSelector.matchExpressions";
-  const errors: FieldError[] = [];
-  const requirements = selector.matchExpressions ?? [];
-  for (const { scopeName, operator, values = [] } of requirements) {
-    if (!SCOPES.includes(scopeName))
-      errors.push(invalid(`${path}.scopeName`, printAsJson(scopeName), "unsupported scope"));
-    errors.push(
-      ...repeatError(
-        countUncoveredResources(scopeName, spec.hard),
-        invalid(path, printSelector(selector), "unsupported scope applied to resource"),
-      ),
-    );
-    if (EXISTS_ONLY_SCOPES.includes(scopeName) && operator !== "Exists") {
-      const text =
-        "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity";
-      errors.push(invalid(`${path}.operator`, operator, text));
-    }
-    errors.push(...validateOperatorValues(operator, values, path));
+/** Validates `scopes`, or the given selector. Both follow the same rules, but their errors show different values. */
+function validateScopes({ hard, scopes }: PartialQuotaSpec, selector?: ScopeSelector): FieldError[] {
+  const expressions = selector?.matchExpressions ?? [];
+  const names = selector ? expressions.map(({ scopeName }) => scopeName ?? "") : (scopes ?? []);
+  const report = new FieldReport(selector ? EXPRESSIONS : "spec.scopes");
+  const rejectTimes = (count: number, value: unknown, detail: string): void => {
+    for (let i = 0; i < count; i++) report.invalid("", value, detail);
+  };
+  const whole = selector ? printSelector(selector) : scopes;
+
+  for (const [i, name] of names.entries()) {
+    if (SCOPES.includes(name))
+      rejectTimes(countUncoveredResources(name, hard), whole, "unsupported scope applied to resource");
+    else if (selector) report.invalid("scopeName", printAsJson(name), "unsupported scope");
+    else report.invalid("", scopes, "unsupported scope");
+    if (selector) report.add(validateOperator(expressions[i]));
   }
-  const conflictCount = countScopeConflicts(requirements.map((requirement) => requirement.scopeName));
-  return [...errors, ...repeatError(conflictCount, invalid(path, spec.scopes ?? null, "conflicting scopes"))];
+  rejectTimes(countScopeConflicts(names), scopes, "conflicting scopes");
+  return report.errors;
 }
 
 const validateSpec = (spec: PartialQuotaSpec): FieldError[] => [
   ...validateList(spec.hard, "spec.hard"),
   ...validateScopes(spec),
-  ...validateScopeSelector(spec),
+  ...(spec.scopeSelector ? validateScopes(spec, spec.scopeSelector) : []),
 ];
+
 const validateStatus = (object: ResourceQuota): FieldError[] => [
   ...validateList(object.status?.hard, "status.hard"),
   ...validateList(object.status?.used, "status.used"),
