@@ -39,55 +39,40 @@ const formatAmounts = (list: ResourceList): string =>
     .map(([name, amount]) => `${name}=${amount}`)
     .join(",");
 
-/**
- * Selects the quotas that apply to the object. Denies the request if the object omits a value that one of them needs,
- * or if a quota's usage is not known yet.
- */
-function selectQuotas(
+/** A quota that applies to an object, with the sorted names of the resources that it limits for it. */
+interface ApplicableQuota {
+  readonly quota: ResourceQuota;
+  readonly measured: readonly string[];
+}
+
+/** A charge, with the amounts that it adds. */
+type DemandedCharge = Charge & { readonly demand: ResourceList };
+
+const limitedNames = (quota: ResourceQuota): string[] => Object.keys(quota.status?.hard ?? {});
+
+/** Explains why a quota cannot judge an object, if either lacks a value. */
+function describeGap(
+  { quota, measured }: ApplicableQuota,
   evaluator: QuotaEvaluator,
-  quotas: readonly ResourceQuota[],
-  { object }: QuotaRequest,
-  context: QuotaEvaluationContext,
-  isEnforced: boolean,
-): ResourceQuota[] | QuotaDenial {
-  const matching: ResourceQuota[] = [];
-  for (const quota of quotas) {
-    const hard = canonicalResourceList(quota.status?.hard);
-    const measuredNames = evaluator.matchingResources(Object.keys(hard), context);
-    if (measuredNames.length === 0 || !matchesQuotaScopes(evaluator, quota.spec, object)) continue;
-    matching.push(quota);
-    if (!isEnforced) continue;
-
-    const missingValueError = evaluator.checkConstraints?.(measuredNames, object);
-    if (missingValueError !== undefined)
-      return { refused: `failed quota: ${quota.metadata.name}: ${missingValueError}` };
-    if (measuredNames.some((name) => quantityOf(quota.status?.used, name) === undefined))
-      return {
-        refused: `status unknown for quota: ${quota.metadata.name}, resources: ${measuredNames.sort().join(",")}`,
-      };
-  }
-  return matching;
+  request: QuotaRequest,
+): string | undefined {
+  const { name } = quota.metadata;
+  const missing = evaluator.checkConstraints?.(measured, request.object);
+  if (missing) return `failed quota: ${name}: ${missing}`;
+  if (measured.every((resource) => quantityOf(quota.status?.used, resource) !== undefined)) return undefined;
+  return `status unknown for quota: ${name}, resources: ${measured.join(",")}`;
 }
 
-/** Returns a denial if the charge takes one of the requested resources over the quota's limit. */
-function checkLimits({ quota, used }: Charge, requested: ResourceList): QuotaDenial | undefined {
+function describeExcess({ quota, used, demand }: DemandedCharge): string | undefined {
   const hard = canonicalResourceList(quota.status?.hard);
-  const exceeded = findExceededResources(maskResourceList(used, Object.keys(requested)), hard);
+  const exceeded = findExceededResources(used, hard).filter((name) => Object.hasOwn(demand, name));
   if (exceeded.length === 0) return undefined;
-
-  const oldUsed = canonicalResourceList(quota.status?.used);
-  const [requestedText, usedText, limitText] = [requested, oldUsed, hard].map((list) =>
-    formatAmounts(maskResourceList(list, exceeded)),
-  );
-  return {
-    refused: `exceeded quota: ${quota.metadata.name}, requested: ${requestedText}, used: ${usedText}, limited: ${limitText}`,
-  };
+  const show = (list: ResourceList): string => formatAmounts(maskResourceList(list, exceeded));
+  const before = canonicalResourceList(quota.status?.used);
+  return `exceeded quota: ${quota.metadata.name}, requested: ${show(demand)}, used: ${show(before)}, limited: ${show(hard)}`;
 }
 
-/**
- * Returns the new usage of each quota that a write affects, or a denial. `quotas` are the quotas in the object's
- * namespace. Without `isEnforced`, their limits deny nothing.
- */
+/** Returns the new usage of each quota that a request adds to. Without `isEnforced`, quotas may be exceeded. */
 export function chargeQuotas(
   evaluator: QuotaEvaluator,
   quotas: readonly ResourceQuota[],
@@ -96,28 +81,31 @@ export function chargeQuotas(
   isEnforced = true,
 ): Charge[] | QuotaDenial {
   if (!evaluator.handles(request)) return [];
-  const matching = selectQuotas(evaluator, quotas, request, context, isEnforced);
-  if ("refused" in matching) return matching;
-
   const { object, old } = request;
+  const applicable = quotas
+    .map((quota) => ({ quota, measured: evaluator.matchingResources(limitedNames(quota).sort(), context) }))
+    .filter(({ quota, measured }) => measured.length > 0 && matchesQuotaScopes(evaluator, quota.spec, object));
+  const gap = isEnforced && applicable.map((entry) => describeGap(entry, evaluator, request)).find(Boolean);
+  if (gap) return { refused: gap };
+
   const usage = evaluator.usage(object, context);
   const negative = Object.keys(usage).filter((name) => signQuantity(usage[name]) < 0);
   if (negative.length > 0) return { refused: `quota usage is negative for resource(s): ${negative.sort().join(",")}` };
 
-  // A quota that matched the old object already includes its usage, so that quota is charged only the increase.
-  const increase = old ? subtractResourceLists(usage, evaluator.usage(old, context)) : usage;
-  const charges: Charge[] = [];
-  for (const quota of matching) {
-    const hard = canonicalResourceList(quota.status?.hard);
-    const delta = withoutZeros(old && matchesQuotaScopes(evaluator, quota.spec, old) ? increase : usage);
-    const requested = maskResourceList(delta, Object.keys(hard));
-    if (Object.keys(requested).length === 0) continue;
+  // A quota that already counts the stored object is charged only for its growth.
+  let growth: ResourceList | undefined;
+  const unchargedUsage = (quota: ResourceQuota): ResourceList => {
+    if (!old || !matchesQuotaScopes(evaluator, quota.spec, old)) return usage;
+    growth ??= subtractResourceLists(usage, evaluator.usage(old, context));
+    return growth;
+  };
+  const charges = applicable.flatMap(({ quota }): DemandedCharge[] => {
+    const demand = withoutZeros(maskResourceList(unchargedUsage(quota), limitedNames(quota)));
+    return Object.keys(demand).length > 0
+      ? [{ quota, demand, used: addResourceLists(quota.status?.used, demand) }]
+      : [];
+  });
 
-    const charge: Charge = { quota, used: addResourceLists(canonicalResourceList(quota.status?.used), requested) };
-    // Status updates by controllers are charged, but never rejected.
-    const denial = request.subresource === "status" || !isEnforced ? undefined : checkLimits(charge, requested);
-    if (denial) return denial;
-    charges.push(charge);
-  }
-  return charges;
+  const excess = isEnforced && request.subresource !== "status" && charges.map(describeExcess).find(Boolean);
+  return excess ? { refused: excess } : charges.map(({ quota, used }) => ({ quota, used }));
 }

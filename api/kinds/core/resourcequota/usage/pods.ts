@@ -1,16 +1,11 @@
-/** Source: pkg/quota/v1/evaluator/core/pods.go. */
+/** How pods count against quotas. Source: pkg/quota/v1/evaluator/core/pods.go. */
 
-import { byEntryKey } from "../../../../machinery/compare.js";
 import { secondsToMs } from "../../../../machinery/int64.js";
-import {
-  addResourceLists,
-  type ResourceList,
-  type ResourceListLike,
-  sortedQuantities,
-} from "../../../resource-list.js";
-import type { Container, Pod, PodAffinityTerm, PodSpec, WeightedPodAffinityTerm } from "../../../schema/api/core.v1.js";
+import { canonicalResourceList, quantityOf, type ResourceList } from "../../../resource-list.js";
+import type { Pod } from "../../../schema/api/core.v1.js";
 import { hasPodLevelResources, podRequirements } from "../../pod/requirements.js";
 import { isExtendedResource, isHugePageName, isNativeResource, podQOS } from "../../pod/resources.js";
+import { listPodAffinityTerms } from "../../pod/visit.js";
 import { objectCountName, type QuotaEvaluator, type ScopeRequirement, scopeSelects } from "./evaluator.js";
 
 const COUNT = objectCountName("", "pods");
@@ -50,88 +45,61 @@ export function isCharged(pod: Pod, now: number): boolean {
   return now <= Date.parse(deletionTimestamp) + secondsToMs(grace);
 }
 
-/** Converts requests and limits to quota usage, with names such as `requests.cpu`. */
-function computeUsage(requests: ResourceListLike, limits: ResourceListLike): ResourceList {
-  const result: Record<string, string> = { pods: "1" };
-  for (const [name, amount] of sortedQuantities(requests)) {
-    if (COMPUTE_RESOURCES.includes(name) || isHugePageName(name)) {
-      result[name] = amount;
-      result[`requests.${name}`] = amount;
-    } else if (isExtendedResource(name) || name.startsWith(DEVICE_CLASS_PREFIX)) {
-      result[`requests.${name}`] = amount;
-    }
-  }
-  for (const [name, amount] of sortedQuantities(limits))
-    if (COMPUTE_RESOURCES.includes(name)) result[`limits.${name}`] = amount;
-  return result;
+/** Returns the names under which quotas count a request or limit. */
+function quotaNamesOf(list: "requests" | "limits", resource: string): string[] {
+  const prefixed = `${list}.${resource}`;
+  const isCompute = COMPUTE_RESOURCES.includes(resource);
+  if (list === "limits") return isCompute ? [prefixed] : [];
+  if (isCompute || isHugePageName(resource)) return [resource, prefixed];
+  return isExtendedResource(resource) || resource.startsWith(DEVICE_CLASS_PREFIX) ? [prefixed] : [];
 }
 
+/** Returns a pod's usage by quota name. `now` in milliseconds. */
 export function podUsage(pod: Pod, now: number): ResourceList {
   if (!isCharged(pod, now)) return { [COUNT]: "1" };
-  const useStatus = true;
-  const requests = podRequirements(pod, "requests", useStatus);
-  const limits = podRequirements(pod, "limits", useStatus);
-  return addResourceLists({ [COUNT]: "1" }, computeUsage(requests, limits));
-}
-
-/**
- * Returns an error message if a container omits a mandatory resource. `required` lists the resources that a quota
- * limits.
- */
-function describeMissing(required: readonly string[], pod: Pod): string | undefined {
-  const spec: PodSpec = pod.spec ?? { containers: [] };
-  if (hasPodLevelResources(spec)) return undefined;
-  const mandatory = required.filter((name) => MANDATORY.includes(name));
-  const containersByMissingResource = new Map<string, Set<string>>();
-  for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])] as Container[]) {
-    const specified = computeUsage(container.resources?.requests, container.resources?.limits);
-    for (const name of mandatory) {
-      if (specified[name] !== undefined) continue;
-      const containerNames = containersByMissingResource.get(name) ?? new Set();
-      containerNames.add(container.name ?? "");
-      containersByMissingResource.set(name, containerNames);
+  const usage: Record<string, string> = { [COUNT]: "1", pods: "1" };
+  for (const list of ["requests", "limits"] as const) {
+    for (const [resource, amount] of Object.entries(podRequirements(pod, list, true))) {
+      for (const name of quotaNamesOf(list, resource)) usage[name] = amount;
     }
   }
-  if (containersByMissingResource.size === 0) return undefined;
-
-  const texts = [...containersByMissingResource]
-    .sort(byEntryKey)
-    .map(([name, containers]) => `${name} for: ${[...containers].sort().join(",")}`);
-  return `must specify ${texts.join("; ")}`;
+  return canonicalResourceList(usage);
 }
 
-const namesOtherNamespaces = (term: PodAffinityTerm | undefined): boolean =>
-  (term?.namespaces?.length ?? 0) > 0 || term?.namespaceSelector !== undefined;
-
-function usesOtherNamespaces({ affinity }: PodSpec): boolean {
-  return [affinity?.podAffinity, affinity?.podAntiAffinity].some(
-    (affinity) =>
-      (affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(namesOtherNamespaces) ||
-      (affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).some((term: WeightedPodAffinityTerm) =>
-        namesOtherNamespaces(term.podAffinityTerm),
-      ),
-  );
+/** Names the containers that lack a request or limit that a quota makes mandatory. */
+function describeMissing(required: readonly string[], pod: Pod): string | undefined {
+  const { spec } = pod;
+  if (!spec || hasPodLevelResources(spec)) return undefined;
+  const containers = [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
+  const demanded = MANDATORY.filter((name) => required.includes(name)).sort();
+  const gaps = demanded.flatMap((quotaName) => {
+    const list = quotaName.startsWith("limits.") ? "limits" : "requests";
+    const resource = quotaName.slice(quotaName.indexOf(".") + 1);
+    const lacking = containers.filter(({ resources }) => quantityOf(resources?.[list], resource) === undefined);
+    if (lacking.length === 0) return [];
+    const names = new Set(lacking.map(({ name }) => name ?? ""));
+    return `${quotaName} for: ${[...names].sort().join(",")}`;
+  });
+  return gaps.length > 0 ? `must specify ${gaps.join("; ")}` : undefined;
 }
+
+const isBestEffort = ({ spec, status }: Pod): boolean =>
+  (status?.qosClass || podQOS(spec ?? { containers: [] })) === "BestEffort";
+
+const looksAtOtherNamespaces = ({ spec }: Pod): boolean =>
+  listPodAffinityTerms(spec?.affinity).some((term) => term.namespaces?.length || term.namespaceSelector);
+
+const SCOPE_TESTS = new Map<string, (pod: Pod, scope: ScopeRequirement) => boolean>([
+  ["BestEffort", isBestEffort],
+  ["CrossNamespacePodAffinity", looksAtOtherNamespaces],
+  ["NotBestEffort", (pod) => !isBestEffort(pod)],
+  ["NotTerminating", (pod) => !hasActiveDeadline(pod)],
+  ["PriorityClass", (pod, scope) => scopeSelects(scope, pod.spec?.priorityClassName || undefined)],
+  ["Terminating", hasActiveDeadline],
+]);
 
 function matchesScope(scope: ScopeRequirement, pod: Pod): boolean {
-  const spec: PodSpec = pod.spec ?? { containers: [] };
-  const isBestEffort = (): boolean => (pod.status?.qosClass || podQOS(spec)) === "BestEffort";
-  switch (scope.scopeName) {
-    case "Terminating":
-      return hasActiveDeadline(pod);
-    case "NotTerminating":
-      return !hasActiveDeadline(pod);
-    case "BestEffort":
-      return isBestEffort();
-    case "NotBestEffort":
-      return !isBestEffort();
-    case "PriorityClass":
-      return scopeSelects(scope, spec.priorityClassName || undefined);
-    case "CrossNamespacePodAffinity":
-      return usesOtherNamespaces(spec);
-    default:
-      return false;
-  }
+  return SCOPE_TESTS.get(scope.scopeName)?.(pod, scope) ?? false;
 }
 
 export const podEvaluator: QuotaEvaluator<Pod> = {
