@@ -1,16 +1,13 @@
 /**
+ * How ResourceClaims and their devices count against quotas.
  * Source: pkg/quota/v1/evaluator/core/resource_claims.go; the mapping of names is from
  * dynamic-resource-allocation/deviceclass/extendedresourcecache.
  */
 
-import {
-  addQuantity,
-  compareQuantity,
-  formatQuantity,
-  signQuantity,
-  subQuantity,
-} from "../../../../machinery/quantity.js";
+import { compareValues } from "../../../../machinery/compare.js";
+import { compareQuantity, formatQuantity, subQuantity } from "../../../../machinery/quantity.js";
 import type { ResourceList } from "../../../resource-list.js";
+import type { Pod } from "../../../schema/api/core.v1.js";
 import type {
   DeviceRequest,
   DeviceSubRequest,
@@ -33,8 +30,6 @@ const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
  */
 const MAX_DEVICES = 32;
 
-const creationTime = (claim: ResourceClaim): number => Date.parse(claim.metadata.creationTimestamp ?? "") || 0;
-
 /** Returns the extended resource of a device class, or "" for none. */
 const extendedResourceOf = (context: QuotaEvaluationContext, className: string): string =>
   context.deviceClasses().find((deviceClass) => deviceClass.metadata.name === className)?.spec?.extendedResourceName ??
@@ -50,64 +45,6 @@ const isDeviceResource = (context: QuotaEvaluationContext, resource: string): bo
         `requests.${resource}` === IMPLICIT_PREFIX + deviceClass.metadata.name,
     );
 
-const countDevices = ({ allocationMode, count }: Partial<ExactDeviceRequest & DeviceSubRequest>): number => {
-  if (allocationMode === "ExactCount") return count ?? 0;
-  return allocationMode === "All" ? MAX_DEVICES : 0;
-};
-
-/**
- * Counts the requested devices per class. For `firstAvailable`, it takes each class's maximum across the alternatives.
- */
-function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string, number> {
-  const result = new Map<string, number>();
-  if (firstAvailable?.length) {
-    for (const alternative of firstAvailable) {
-      const className = alternative.deviceClassName ?? "";
-      const count = countDevices(alternative);
-      if (count > (result.get(className) ?? 0)) result.set(className, count);
-    }
-  } else if (exactly) result.set(exactly.deviceClassName ?? "", countDevices(exactly));
-  return result;
-}
-
-/**
- * If the claim was created for a pod's extended resources, returns the usage already charged to that pod. Returns an
- * empty list for any other claim.
- */
-function chargedToPod(claim: ResourceClaim, context: QuotaEvaluationContext): ResourceList {
-  const { annotations, ownerReferences, namespace = "", name } = claim.metadata;
-  const owner = ownerReferences?.find((ref) => ref.controller);
-  if (annotations?.[EXTENDED_CLAIM] !== "true" || owner?.kind !== "Pod" || owner.apiVersion !== "v1") return {};
-  const pod = context.pod(namespace, owner.name);
-  if (pod?.metadata.uid !== owner.uid) return {};
-  const claimName: string | undefined = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
-  if (claimName !== undefined) return claimName === name ? podUsage(pod, context.now) : {};
-
-  // The pod's status does not name its claim yet. Until it does, treat the oldest of its extended resource claims as
-  // that claim.
-  const podClaims = context
-    .resourceClaims(namespace)
-    .filter(
-      (claim) =>
-        claim.metadata.annotations?.[EXTENDED_CLAIM] === "true" &&
-        claim.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === owner.uid),
-    );
-  const isOlder = (c: ResourceClaim): boolean =>
-    creationTime(c) < creationTime(claim) ||
-    (creationTime(c) === creationTime(claim) && (c.metadata.name ?? "") < (name ?? ""));
-  return podClaims.some(isOlder) ? {} : podUsage(pod, context.now);
-}
-
-/** Sums the devices of all of a claim's requests. Returns a quantity for each device class. */
-function totalDevicesByClass(claim: ResourceClaim): Map<string, string> {
-  const totals = new Map<string, string>();
-  for (const request of claim.spec?.devices?.requests ?? []) {
-    for (const [className, count] of devicesByClass(request))
-      totals.set(className, formatQuantity(addQuantity(totals.get(className) ?? "0", count)));
-  }
-  return totals;
-}
-
 /** Returns the quota names under which a device class counts as an extended resource. */
 function extendedQuotaNames(context: QuotaEvaluationContext, className: string): string[] {
   if (!className) return [];
@@ -115,19 +52,62 @@ function extendedQuotaNames(context: QuotaEvaluationContext, className: string):
   return [IMPLICIT_PREFIX + className, ...(extended ? [`requests.${extended}`] : [])];
 }
 
-function usage(claim: ResourceClaim, context: QuotaEvaluationContext): ResourceList {
-  const result: Record<string, string> = { [COUNT]: "1" };
-  const totals = totalDevicesByClass(claim);
-  for (const [className, amount] of totals) result[className + DEVICES_SUFFIX] = amount;
+function deviceCount({ allocationMode, count }: ExactDeviceRequest | DeviceSubRequest): bigint {
+  if (allocationMode === "All") return BigInt(MAX_DEVICES);
+  return allocationMode === "ExactCount" ? BigInt(count ?? 0) : 0n;
+}
 
-  // Also charge the devices under their class's extended resource names, minus the amount already charged to the pod.
-  // If several classes share a name, the largest amount counts.
-  const charged = chargedToPod(claim, context);
-  for (const [className, amount] of totals) {
-    for (const alias of extendedQuotaNames(context, className)) {
-      const uncharged = charged[alias] === undefined ? amount : formatQuantity(subQuantity(amount, charged[alias]));
-      if (signQuantity(uncharged) <= 0) continue;
-      if (result[alias] === undefined || compareQuantity(uncharged, result[alias]) >= 0) result[alias] = uncharged;
+/** Returns the most devices of each class that a request can be given. */
+function worstCase({ exactly, firstAvailable }: DeviceRequest): Iterable<readonly [className: string, count: bigint]> {
+  const demandOf = (choice: ExactDeviceRequest | DeviceSubRequest): [string, bigint] => [
+    choice.deviceClassName ?? "",
+    deviceCount(choice),
+  ];
+  if (!firstAvailable?.length) return exactly ? [demandOf(exactly)] : [];
+  const alternatives = firstAvailable.map(demandOf).filter(([, count]) => count > 0n);
+  // The map keeps the last, and therefore largest, count of each class.
+  return new Map(alternatives.sort(([, a], [, b]) => compareValues(a, b)));
+}
+
+const isExtendedClaim = ({ metadata }: ResourceClaim): boolean => metadata.annotations?.[EXTENDED_CLAIM] === "true";
+
+function isOlder({ metadata: a }: ResourceClaim, { metadata: b }: ResourceClaim): boolean {
+  const [timeA, timeB] = [a, b].map(({ creationTimestamp }) => (creationTimestamp ? Date.parse(creationTimestamp) : 0));
+  return timeA === timeB ? (a.name ?? "") < (b.name ?? "") : timeA < timeB;
+}
+
+/** Returns the pod whose extended resources a claim provides. Until the pod names its claim, the oldest one counts. */
+function findServedPod(claim: ResourceClaim, context: QuotaEvaluationContext): Pod | undefined {
+  const { name, namespace = "", ownerReferences } = claim.metadata;
+  const owner = ownerReferences?.find(({ controller }) => controller);
+  if (!isExtendedClaim(claim) || owner?.apiVersion !== "v1" || owner.kind !== "Pod") return undefined;
+  const pod = context.pod(namespace, owner.name);
+  if (!pod || pod.metadata.uid !== owner.uid) return undefined;
+
+  const isRival = (other: ResourceClaim): boolean =>
+    isExtendedClaim(other) &&
+    (other.metadata.ownerReferences ?? []).some(({ controller, uid }) => controller && uid === owner.uid);
+  const chosen = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
+  if (chosen !== undefined) return chosen === name ? pod : undefined;
+  return context.resourceClaims(namespace).some((other) => isRival(other) && isOlder(other, claim)) ? undefined : pod;
+}
+
+function usage(claim: ResourceClaim, context: QuotaEvaluationContext): ResourceList {
+  const totals = new Map<string, bigint>();
+  for (const request of claim.spec?.devices?.requests ?? []) {
+    for (const [className, count] of worstCase(request)) totals.set(className, (totals.get(className) ?? 0n) + count);
+  }
+  // Extended resources that the pod is charged for must not count twice.
+  const pod = findServedPod(claim, context);
+  const credit = pod && podUsage(pod, context.now);
+
+  const result: Record<string, string> = { [COUNT]: "1" };
+  for (const [className, count] of totals) {
+    const total = formatQuantity({ unscaled: count, scale: 0, format: "DecimalSI" });
+    result[className + DEVICES_SUFFIX] = total;
+    for (const name of extendedQuotaNames(context, className)) {
+      const due = subQuantity(total, credit?.[name] ?? "0");
+      if (compareQuantity(due, result[name] ?? "0") > 0) result[name] = formatQuantity(due);
     }
   }
   return result;
