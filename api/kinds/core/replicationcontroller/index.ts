@@ -22,6 +22,7 @@ import {
 import type { Release } from "../../releases/types.js";
 import type { ReplicationController } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
+import { withErrorDetail } from "../../validation/field-report.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 import { validateCounters } from "../../validation/numbers.js";
 import { defaultPodTemplate } from "../pod/defaults.js";
@@ -101,25 +102,19 @@ function validate(object: ReplicationController, release: Release, old?: Replica
   ];
 }
 
-const NON_CONVERTIBLE = "non-convertible.kubernetes.io";
+const NON_CONVERTIBLE_KEY = /^non-convertible\.kubernetes\.io[^/]*\/([^/]*)$/;
 
-/** Rejects changes to fields that an annotation `non-convertible.kubernetes.io/FIELD` marks. */
+/** Protects the fields that the stored object's annotations mark as lost in conversion. Only selectors are known. */
 function validateNonConvertible(object: ReplicationController, old: ReplicationController): FieldError[] {
-  const errors: FieldError[] = [];
+  const selector = object.spec?.selector;
   const annotations = Object.entries(old.metadata.annotations ?? {}).sort(byEntryKey);
-  for (const [key, value] of annotations) {
-    const parts = key.split("/");
-    if (!key.startsWith(NON_CONVERTIBLE) || parts.length !== 2) continue;
-
-    const [, markedField] = parts;
-    if (!markedField.includes("selector")) {
-      const error = notFound(markedField, value);
-      errors.push({ ...error, message: `${error.message}: unknown non-convertible field` });
-    } else if (!internalEqual(STRING_MAP, object.spec?.selector, old.spec?.selector)) {
-      errors.push(invalid("spec.selector", object.spec?.selector, "cannot update non-convertible selector"));
-    }
-  }
-  return errors;
+  return annotations.flatMap(([key, value]) => {
+    const field = NON_CONVERTIBLE_KEY.exec(key)?.[1];
+    if (field === undefined) return [];
+    if (!field.includes("selector")) return withErrorDetail(notFound(field, value), "unknown non-convertible field");
+    if (internalEqual(STRING_MAP, selector, old.spec?.selector)) return [];
+    return invalid("spec.selector", selector, "cannot update non-convertible selector");
+  });
 }
 
 export const replicationController: Kind<ReplicationController> = {
