@@ -1,11 +1,13 @@
 /** ConfigMap. Sources: pkg/apis/core/validation ValidateConfigMap(Update), pkg/registry/core/configmap. */
-import { EMPTY_PATH, type FieldError, forbidden, invalid, tooLong } from "../../../machinery/field.js";
-import { byteLength, isConfigMapKey, nameIsDNSSubdomain } from "../../../machinery/names.js";
+
+import { EMPTY_PATH, type FieldError, forbidden, tooLong } from "../../../machinery/field.js";
+import { isConfigMapKey, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { ConfigMap } from "../../schema/api/core.v1.js";
 import { reflectEqual } from "../../validation/equality.js";
+import { FieldReport } from "../../validation/field-report.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 const COLUMNS = [
@@ -22,24 +24,35 @@ export const MAX_DATA_BYTES = 1024 * 1024;
 
 const IMMUTABLE = "field is immutable when `immutable` is set";
 
-function validate(object: ConfigMap): FieldError[] {
-  const errors: FieldError[] = [];
-  const data: Record<string, string> = object.data ?? {};
-  const binary: Record<string, string> = object.binaryData ?? {};
-  const hasBinaryData = object.binaryData !== undefined;
-  let size = 0;
+type ConfigDataMap = Readonly<Record<string, string>>;
+
+/** Returns the decoded size of all values, without decoding them. */
+export const dataBytes = (data: ConfigDataMap, encoding: "utf8" | "base64"): number =>
+  Object.values(data).reduce((sum, value) => sum + Buffer.byteLength(value ?? "", encoding), 0);
+
+/** Checks that keys can be file names, and that `binaryData` does not have them too. */
+export function checkDataKeys(
+  field: string,
+  data: ConfigDataMap,
+  report: FieldReport,
+  binaryData?: ConfigDataMap,
+): void {
   for (const key of Object.keys(data)) {
-    for (const text of isConfigMapKey(key)) errors.push(invalid(`data[${key}]`, key, text));
-    if (hasBinaryData && Object.hasOwn(binary, key))
-      errors.push(invalid(`data[${key}]`, key, "duplicate of key present in binaryData"));
-    size += byteLength(data[key] ?? "");
+    const entry = report.at(field, key);
+    entry.checkFormat("", key, isConfigMapKey);
+    if (binaryData && Object.hasOwn(binaryData, key)) entry.invalid("", key, "duplicate of key present in binaryData");
   }
-  for (const [key, value] of Object.entries(binary)) {
-    for (const text of isConfigMapKey(key)) errors.push(invalid(`binaryData[${key}]`, key, text));
-    size += Buffer.byteLength(value ?? "", "base64");
-  }
-  if (size > MAX_DATA_BYTES) errors.push(tooLong(EMPTY_PATH, MAX_DATA_BYTES));
-  return errors;
+}
+
+function validate(object: ConfigMap): FieldError[] {
+  const data = object.data ?? {};
+  const binaryData = object.binaryData ?? {};
+  const report = new FieldReport("");
+  checkDataKeys("data", data, report, binaryData);
+  checkDataKeys("binaryData", binaryData, report);
+  if (dataBytes(data, "utf8") + dataBytes(binaryData, "base64") > MAX_DATA_BYTES)
+    report.add(tooLong(EMPTY_PATH, MAX_DATA_BYTES));
+  return report.errors;
 }
 
 /**

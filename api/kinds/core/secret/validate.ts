@@ -1,57 +1,62 @@
 /** Validates new and updated Secrets. Source: pkg/apis/core/validation ValidateSecret, ValidateSecretUpdate. */
+
 import { type FieldError, invalid, required, tooLong } from "../../../machinery/field.js";
-import { isConfigMapKey, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Secret } from "../../schema/api/core.v1.js";
+import { FieldReport } from "../../validation/field-report.js";
 import { goJSONError } from "../../validation/go-json-text.js";
 import {
   validateImmutableType,
   validateKubeObjectMeta,
   validateKubeObjectMetaUpdate,
 } from "../../validation/metadata.js";
-import { MAX_DATA_BYTES, validateImmutableData } from "../configmap/index.js";
+import { checkDataKeys, dataBytes, MAX_DATA_BYTES, validateImmutableData } from "../configmap/index.js";
 
-const SERVICE_ACCOUNT_NAME = "kubernetes.io/service-account.name";
+const ACCOUNT_NAME = "kubernetes.io/service-account.name";
 
-/** Validates the keys that each built-in type requires. */
-function validateType(object: Secret): FieldError[] {
-  const data: Record<string, string> = object.data ?? {};
-  const has = (key: string): boolean => Object.hasOwn(data, key);
-  const requiredKeys = (...keys: string[]): FieldError[] => keys.map((key) => required(`data[${key}]`));
-  const validateJsonKey = (key: string): FieldError[] => {
-    if (!has(key)) return requiredKeys(key);
-    const error = goJSONError(Buffer.from(data[key], "base64").toString("utf8"));
-    return error ? [invalid(`data[${key}]`, "<secret contents redacted>", error)] : [];
+type SecretTypeRule = (secret: Secret) => FieldError[];
+
+const hasKey = ({ data }: Secret, key: string): boolean => Object.hasOwn(data ?? {}, key);
+const missingKey = (key: string): FieldError => required(`data[${key}]`);
+
+const needsAll =
+  (keys: string[]): SecretTypeRule =>
+  (secret) =>
+    keys.filter((key) => !hasKey(secret, key)).map(missingKey);
+
+const needsAny =
+  (keys: string[]): SecretTypeRule =>
+  (secret) =>
+    keys.some((key) => hasKey(secret, key)) ? [] : keys.map(missingKey);
+
+const needsJSON =
+  (key: string): SecretTypeRule =>
+  (secret) => {
+    if (!hasKey(secret, key)) return [missingKey(key)];
+    const message = goJSONError(Buffer.from(secret.data?.[key] ?? "", "base64").toString());
+    return message ? [invalid(`data[${key}]`, "<secret contents redacted>", message)] : [];
   };
-  switch (object.type) {
-    case "kubernetes.io/service-account-token":
-      return object.metadata.annotations?.[SERVICE_ACCOUNT_NAME]
-        ? []
-        : [required(`metadata.annotations[${SERVICE_ACCOUNT_NAME}]`)];
-    case "kubernetes.io/dockercfg":
-      return validateJsonKey(".dockercfg");
-    case "kubernetes.io/dockerconfigjson":
-      return validateJsonKey(".dockerconfigjson");
-    case "kubernetes.io/basic-auth":
-      return has("username") || has("password") ? [] : requiredKeys("username", "password");
-    case "kubernetes.io/ssh-auth":
-      return data["ssh-privatekey"] ? [] : requiredKeys("ssh-privatekey");
-    case "kubernetes.io/tls":
-      return ["tls.crt", "tls.key"].filter((key) => !has(key)).map((key) => required(`data[${key}]`));
-    default:
-      return [];
-  }
-}
+
+/** What the built-in types of Secret must contain. */
+const RULES_BY_TYPE = new Map<string, SecretTypeRule>([
+  ["kubernetes.io/basic-auth", needsAny(["username", "password"])],
+  ["kubernetes.io/dockercfg", needsJSON(".dockercfg")],
+  ["kubernetes.io/dockerconfigjson", needsJSON(".dockerconfigjson")],
+  [
+    "kubernetes.io/service-account-token",
+    ({ metadata }) => (metadata.annotations?.[ACCOUNT_NAME] ? [] : [required(`metadata.annotations[${ACCOUNT_NAME}]`)]),
+  ],
+  ["kubernetes.io/ssh-auth", ({ data }) => (data?.["ssh-privatekey"] ? [] : [missingKey("ssh-privatekey")])],
+  ["kubernetes.io/tls", needsAll(["tls.crt", "tls.key"])],
+]);
 
 export function validateSecret(object: Secret): FieldError[] {
-  const errors: FieldError[] = [];
-  let size = 0;
-  const data: Readonly<Record<string, string>> = object.data ?? {};
-  for (const key of Object.keys(data)) {
-    for (const text of isConfigMapKey(key)) errors.push(invalid(`data[${key}]`, key, text));
-    size += Buffer.byteLength(data[key] ?? "", "base64");
-  }
-  if (size > MAX_DATA_BYTES) errors.push(tooLong("data", MAX_DATA_BYTES));
-  return [...errors, ...validateType(object)];
+  const data = object.data ?? {};
+  const report = new FieldReport("");
+  checkDataKeys("data", data, report);
+  if (dataBytes(data, "base64") > MAX_DATA_BYTES) report.add(tooLong("data", MAX_DATA_BYTES));
+  report.add(RULES_BY_TYPE.get(object.type ?? "")?.(object) ?? []);
+  return report.errors;
 }
 
 export function validateSecretUpdate(object: Secret, old: Secret): FieldError[] {
