@@ -12,6 +12,7 @@ import {
   type ServerResponse,
 } from "node:http";
 import { type Duplex, Readable } from "node:stream";
+import { describeRefusedValue } from "../machinery/engine-errors.js";
 import { percentEncode } from "../machinery/url.js";
 import { describeInvalidHeader, type HeaderEntries, UnsendableError } from "./headers.js";
 
@@ -99,7 +100,7 @@ export function sendHttpRequest({
   } catch (error) {
     outgoing?.on("error", ignoreError).destroy();
     connection?.destroy();
-    throw new UnsendableError((error as Error).message);
+    throw new UnsendableError(describeRefusedValue(error));
   }
 }
 
@@ -113,6 +114,6 @@ export function writeResponseHead(response: ServerResponse, status: number, head
     response.statusMessage = "";
     // Node may have already decided how the body ends, so only the end of the connection is reliable.
     response.shouldKeepAlive = false;
-    throw new UnsendableError((error as Error).message);
+    throw new UnsendableError(describeRefusedValue(error));
   }
 }

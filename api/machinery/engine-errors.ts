@@ -28,3 +28,7 @@ export function messageOrRethrow(error: unknown): string {
   if (isEngineError(error)) throw error;
   return messageOf(error);
 }
+
+/** Like `publicMessage`, for a call that gives a user's value to Node. Node's own checks, which have a code, describe it. */
+export const describeRefusedValue = (error: unknown): string =>
+  (error as NodeJS.ErrnoException | undefined)?.code ? messageOf(error) : publicMessage(error);

@@ -45,7 +45,7 @@ it("copies pod files while others are being deleted", async () => {
 it("skips a missing source and throws on an unwritable target", () => {
   copyPodData(path.join(home, "missing"), path.join(home, "copy"));
   expect(readdirSync(home)).toEqual([]);
-  mkdirSync(path.join(home, "from/logs"), { recursive: true });
+  mkdirSync(path.join(home, "from/logs/pod"), { recursive: true });
   writeFileSync(path.join(home, "file"), "");
   expect(() => copyPodData(path.join(home, "from"), path.join(home, "file"))).toThrow(/ENOTDIR|EEXIST/);
 });
