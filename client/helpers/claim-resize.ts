@@ -35,15 +35,12 @@ export function mergeResizeConditions(
   fresh: readonly PersistentVolumeClaimCondition[],
   keepOld: boolean,
 ): PersistentVolumeClaimCondition[] {
-  const unmerged = new Map(fresh.map((condition) => [condition.type, condition]));
-  const merged: PersistentVolumeClaimCondition[] = [];
-  for (const condition of old ?? []) {
-    const replacement = unmerged.get(condition.type);
-    unmerged.delete(condition.type);
-    if (replacement) merged.push(replacement);
-    else if (keepOld || !RESIZE_CONDITIONS.has(condition.type)) merged.push(condition);
+  const merged = [...(old ?? [])];
+  for (const condition of fresh) {
+    const position = merged.findIndex(({ type }) => type === condition.type);
+    merged[position < 0 ? merged.length : position] = condition;
   }
-  return [...merged, ...unmerged.values()];
+  return merged.filter((condition) => keepOld || fresh.includes(condition) || !RESIZE_CONDITIONS.has(condition.type));
 }
 
 /** Returns a copy of a claim with its status updated. Empty lists and maps are omitted, as in JSON. */
