@@ -1,3 +1,4 @@
+/** Sends warnings to clients in the `Warning` header. */
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { FastifyReply } from "fastify";
 
@@ -37,32 +38,36 @@ export function warnFirstClient(server: Server, texts: readonly string[]): void 
  * long, each message is truncated.
  */
 export class Warnings {
-  private readonly texts = new Set<string>();
-  private writtenCharacters = 0;
-  private truncating = false;
+  readonly #seen = new Set<string>();
+  /** The code points left for whole texts. Negative once a text did not fit. */
+  #roomForWhole = TRUNCATE_TOTAL;
+  /** The header that replaces the whole texts when they run out of room. */
+  readonly #shortened: string[] = [];
+  #roomForShortened = TRUNCATE_TOTAL;
+
   constructor(private readonly reply: FastifyReply) {}
 
   add(text: string): void {
-    const isFull = this.truncating && this.writtenCharacters >= TRUNCATE_TOTAL;
-    if (text === "" || this.texts.has(text) || isFull) return;
-    this.texts.add(text);
-    const runes = [...text].length;
-    if (!this.truncating && this.writtenCharacters + runes > TRUNCATE_TOTAL) {
-      // Replace the warnings added so far with truncated versions.
-      this.truncating = true;
-      this.writtenCharacters = 0;
-      this.reply.removeHeader("warning");
-      for (const earlier of this.texts) this.write(earlier);
-    } else this.write(text);
-  }
+    const isFull = this.#roomForWhole < 0 && this.#roomForShortened <= 0;
+    if (isFull || text === "" || this.#seen.has(text)) return;
+    this.#seen.add(text);
 
-  private write(text: string): void {
-    const runes = [...text];
-    const truncated = this.truncating && runes.length > TRUNCATE_ITEM ? runes.slice(0, TRUNCATE_ITEM) : runes;
-    const header = formatWarningHeader(truncated.join(""));
-    if (header === undefined) return;
-    this.writtenCharacters += truncated.length;
-    const existingHeaders = this.reply.getHeader("warning");
-    this.reply.header("warning", existingHeaders === undefined ? header : [existingHeaders, header].flat());
+    const codePoints = [...text];
+    const shortened = formatWarningHeader(codePoints.slice(0, TRUNCATE_ITEM).join(""));
+    if (shortened) {
+      this.#shortened.push(shortened);
+      this.#roomForShortened -= Math.min(codePoints.length, TRUNCATE_ITEM);
+    }
+    if (codePoints.length > this.#roomForWhole) {
+      this.#roomForWhole = -1;
+      this.reply.header("warning", this.#shortened);
+      return;
+    }
+
+    const whole = formatWarningHeader(text);
+    if (!whole) return;
+    this.#roomForWhole -= codePoints.length;
+    const earlier = this.reply.getHeader("warning");
+    this.reply.header("warning", earlier === undefined ? whole : [earlier, whole].flat());
   }
 }
