@@ -38,6 +38,12 @@ async function notes(
 }
 
 describe("Pod Security: pods", () => {
+  it("ignores the labels of a namespace that is newer than the request's policies", async () => {
+    const pipeline = await pipelineWith({ enforce: "baseline" });
+    await pipeline.create("team:pods/a", PRIVILEGED, { policiesAt: 1 });
+    expect(pipeline.has("team:pods/a")).toBe(true);
+  });
+
   it("enforces the level on create, ephemeral containers and image changes", async () => {
     const pipeline = await pipelineWith({ enforce: "baseline" });
     expect(await rejectionStatus(pipeline.create("team:pods/a", PRIVILEGED))).toMatchObject({

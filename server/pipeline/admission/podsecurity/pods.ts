@@ -1,10 +1,11 @@
+/** Checks pods and pod templates against their namespace's policy. Source: pod-security-admission admission. */
 import type { TemplateOwner } from "../../../../api/kinds/core/podtemplate/workload.js";
 import type { Kind, KindHook } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import { evaluatePodSecurity, formatViolationDetails } from "../../../../api/kinds/podsecurity/evaluate.js";
 import {
   formatStandard,
-  isFullyPrivileged,
+  MODES,
   type NamespacePolicy,
   POD_SECURITY_LABEL_PREFIX,
   type PodSecurityStandard,
@@ -13,8 +14,7 @@ import {
 import type { Release } from "../../../../api/kinds/releases/types.js";
 import { NAMESPACES, PODS } from "../../../../api/kinds/resources.js";
 import type { CronJob } from "../../../../api/kinds/schema/api/batch.v1.js";
-import type { Container, PodSpec, PodTemplate, PodTemplateSpec } from "../../../../api/kinds/schema/api/core.v1.js";
-import type { ObjectMeta } from "../../../../api/kinds/schema/api/meta.v1.js";
+import type { Container, PodTemplate, PodTemplateSpec } from "../../../../api/kinds/schema/api/core.v1.js";
 import { aggregateMessages } from "../../../auth/authorizer.js";
 import { internalError } from "../../../errors.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
@@ -64,20 +64,9 @@ export function validatePod(
   ctx: RequestContext,
   services: DecisionServices,
 ): void {
-  if (IGNORED_SUBRESOURCES.has(attributes.subresource) || !isWriteOf(attributes, PODS, attributes.subresource)) return;
-  if (checkAndAuditExemption(rules, attributes, ctx)) return;
-
-  const namespace = lookupObject(services, NAMESPACES, attributes.namespace);
-  if (!namespace) throw internalError(`failed to lookup namespace "${attributes.namespace}"`);
-  const { policiesAt } = ctx;
-  const labelled =
-    policiesAt === undefined ? namespace : lookupObjectAt(services, NAMESPACES, namespace.metadata, policiesAt);
-  const namespacePolicy = parsePolicy(labelled?.metadata.labels, rules.defaults);
-  const pod = attributes.object;
-  if (namespacePolicy.errors.length === 0 && isFullyPrivileged(namespacePolicy.policy))
-    addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
-  else if (!attributes.oldObject || isSignificantPodUpdate(pod.spec, attributes.oldObject.spec))
-    evaluatePod({ rules, release: services.kinds.release }, attributes, pod, namespacePolicy, ctx);
+  const { subresource } = attributes;
+  if (IGNORED_SUBRESOURCES.has(subresource) || !isWriteOf(attributes, PODS, subresource)) return;
+  review({ isPod: true, content: attributes.object, before: attributes.oldObject }, rules, attributes, ctx, services);
 }
 
 /**
@@ -91,99 +80,112 @@ export function validatePodController(
   ctx: RequestContext,
   services: DecisionServices,
 ): void {
-  // Trusted requests get no warnings, so checking them is useful only if they are audited.
-  if (ctx.trusted && !ctx.annotate) return;
-  if (checkAndAuditExemption(rules, attributes, ctx)) return;
-
-  const namespace = lookupObject(services, NAMESPACES, attributes.namespace);
-  if (!namespace) {
-    addAuditAnnotation(
-      ctx,
-      "error",
-      `failed to lookup namespace "${attributes.namespace}": namespaces "${attributes.namespace}" not found`,
-    );
-    return;
-  }
-  if (!template) return;
-
-  const namespacePolicy = parsePolicy(namespace.metadata.labels, rules.defaults);
-  const { audit, warn } = namespacePolicy.policy;
-  if (namespacePolicy.errors.length > 0 || audit.level !== "privileged" || warn.level !== "privileged")
-    evaluatePod({ rules, release: services.kinds.release }, attributes, template, namespacePolicy, ctx);
+  const hasAudience = !ctx.trusted || ctx.annotate !== undefined;
+  if (hasAudience) review({ isPod: false, content: template }, rules, attributes, ctx, services);
 }
 
-/** Returns whether the request's namespace or user is exempt, and records an exemption in an audit annotation. */
-function checkAndAuditExemption(
-  { exemptNamespaces, exemptUsers }: PodSecurityRules,
-  { namespace }: AdmissionAttributes,
+/** A pod, or the template of a workload. */
+interface PodSecurityCandidate {
+  readonly isPod: boolean;
+  readonly content: PodTemplateSpec | undefined;
+  /** The stored pod, if this is an update. */
+  readonly before?: PodTemplateSpec;
+}
+
+/** The policy to evaluate, or else the audit annotation, if any, that says why there is none. */
+interface PodSecurityTriage {
+  readonly applicable?: NamespacePolicy;
+  readonly note?: readonly [key: string, value: string];
+}
+
+function triage(
+  { isPod, content, before }: PodSecurityCandidate,
+  rules: PodSecurityRules,
+  namespaceName: string,
   ctx: RequestContext,
-): boolean {
-  const isNamespaceExempt = exemptNamespaces.has(namespace);
-  if (!isNamespaceExempt && !exemptUsers.has(ctx.user.name)) return false;
-  addAuditAnnotation(ctx, "exempt", isNamespaceExempt ? "namespace" : "user");
-  return true;
+  services: DecisionServices,
+): PodSecurityTriage {
+  if (rules.exemptNamespaces.has(namespaceName)) return { note: ["exempt", "namespace"] };
+  if (rules.exemptUsers.has(ctx.user.name)) return { note: ["exempt", "user"] };
+
+  const applicable = findPolicy(rules, namespaceName, isPod ? ctx.policiesAt : undefined, services);
+  if (!applicable) {
+    const problem = `failed to lookup namespace "${namespaceName}"`;
+    if (isPod) throw internalError(problem);
+    return { note: ["error", `${problem}: namespaces "${namespaceName}" not found`] };
+  }
+  if (allowsEverything(applicable, isPod)) return isPod ? { note: ["enforce-policy", "privileged:latest"] } : {};
+  if (!content || (before && runsSameImages(content, before))) return {};
+  return rules.exemptRuntimeClasses.has(content.spec?.runtimeClassName)
+    ? { note: ["exempt", "runtimeClass"] }
+    : { applicable };
 }
 
-/** Whether an update changes images or adds containers, and so must be re-evaluated. */
-function isSignificantPodUpdate(updated: PodSpec, old: PodSpec): boolean {
-  const imagesDiffer = (containers: readonly Container[] = [], before: readonly Container[] = []): boolean =>
-    containers.length !== before.length || containers.some(({ image }, i) => image !== before[i]?.image);
-  const isNewOrChangedEphemeral = ({ name, image }: Pick<Container, "name" | "image">): boolean => {
-    const before = old.ephemeralContainers?.find((container) => container.name === name);
-    return !before || before.image !== image;
-  };
-  return (
-    imagesDiffer(updated.containers, old.containers) ||
-    imagesDiffer(updated.initContainers, old.initContainers) ||
-    (updated.ephemeralContainers ?? []).some(isNewOrChangedEphemeral)
+/** Returns a namespace's policy, as of the revision `at` if given. Undefined if there is no such namespace. */
+function findPolicy(
+  { defaults }: PodSecurityRules,
+  name: string,
+  at: number | undefined,
+  services: DecisionServices,
+): NamespacePolicy | undefined {
+  const latest = lookupObject(services, NAMESPACES, name);
+  if (!latest) return undefined;
+  // A namespace that did not exist yet had no labels.
+  const namespace = at === undefined ? latest : lookupObjectAt(services, NAMESPACES, latest.metadata, at);
+  return parsePolicy(namespace?.metadata.labels, defaults);
+}
+
+const allowsEverything = ({ policy, errors }: NamespacePolicy, isPod: boolean): boolean =>
+  errors.length === 0 && MODES.every((mode) => policy[mode].level === "privileged" || (mode === "enforce" && !isPod));
+
+const haveSameImages = (a: readonly Container[], b: readonly Container[]): boolean =>
+  a.length === b.length && a.every(({ image }, i) => image === b[i].image);
+
+const runsSameImages = ({ spec }: PodTemplateSpec, { spec: old }: PodTemplateSpec): boolean =>
+  haveSameImages(spec?.containers ?? [], old?.containers ?? []) &&
+  haveSameImages(spec?.initContainers ?? [], old?.initContainers ?? []) &&
+  (spec?.ephemeralContainers ?? []).every(({ name, image }) =>
+    old?.ephemeralContainers?.some((known) => known.name === name && known.image === image),
   );
+
+/** Returns a function that describes the violations of a standard ("" for none), and evaluates each standard once. */
+function createViolationLookup(
+  { metadata, spec }: PodTemplateSpec,
+  release: Release,
+): (standard: PodSecurityStandard) => string {
+  const known: Record<string, string> = {};
+  return (standard) => {
+    const name = formatStandard(standard);
+    known[name] ??= formatViolationDetails(
+      evaluatePodSecurity(standard, metadata ?? {}, spec ?? { containers: [] }, release),
+    );
+    return known[name] && `PodSecurity "${name}": ${known[name]}`;
+  };
 }
 
-type PodLike = Pick<PodTemplateSpec, "spec"> & { readonly metadata?: Pick<ObjectMeta, "annotations"> };
-
-/**
- * Checks a pod or template against the namespace's three standards: `audit` annotates, `enforce` rejects, and
- * `warn` warns.
- */
-function evaluatePod(
-  { rules, release }: { readonly rules: PodSecurityRules; readonly release: Release },
+function review(
+  candidate: PodSecurityCandidate,
+  rules: PodSecurityRules,
   attributes: AdmissionAttributes,
-  pod: PodLike,
-  { policy, errors }: NamespacePolicy,
   ctx: RequestContext,
+  services: DecisionServices,
 ): void {
-  // The `enforce` standard applies only to pods, not to the pod templates of workloads.
-  const isEnforced = pod === attributes.object;
-  const { spec = { containers: [] }, metadata = {} } = pod;
-  if (rules.exemptRuntimeClasses.has(spec.runtimeClassName)) {
-    addAuditAnnotation(ctx, "exempt", "runtimeClass");
-    return;
-  }
-  if (errors.length > 0)
-    addAuditAnnotation(
-      ctx,
-      "error",
-      `Failed to parse policy: ${aggregateMessages(errors.map(({ field, message }) => `${field}: ${message}`))}`,
-    );
+  const { applicable, note } = triage(candidate, rules, attributes.namespace, ctx, services);
+  if (note) addAuditAnnotation(ctx, ...note);
+  if (!applicable) return;
 
-  const descriptionByStandard = new Map<string, string>();
-  /** Describes how the pod violates a standard. Empty if it complies. */
-  const describeViolations = (standard: PodSecurityStandard): string => {
-    const name = formatStandard(standard);
-    let description = descriptionByStandard.get(name);
-    if (description === undefined) {
-      const details = formatViolationDetails(evaluatePodSecurity(standard, metadata, spec, release));
-      description = details && `PodSecurity "${name}": ${details}`;
-      descriptionByStandard.set(name, description);
-    }
-    return description;
-  };
+  const { isPod, content = {} } = candidate;
+  const { enforce, audit, warn } = applicable.policy;
+  const errors = applicable.errors.map(({ field, message }) => `${field}: ${message}`);
+  // A mode is evaluated only if somebody gets its result.
+  const violationsOf = createViolationLookup(content, services.kinds.release);
+  const audited = ctx.annotate && violationsOf(audit);
+  const denial = isPod && violationsOf(enforce);
+  const warning = !denial && !ctx.trusted && violationsOf(warn);
 
-  const { enforce, audit, warn } = policy;
-  if (isEnforced) addAuditAnnotation(ctx, "enforce-policy", formatStandard(enforce));
-  if (ctx.annotate && describeViolations(audit))
-    addAuditAnnotation(ctx, "audit-violations", `would violate ${describeViolations(audit)}`);
-  if (isEnforced && describeViolations(enforce))
-    throw admissionForbidden(attributes, `violates ${describeViolations(enforce)}`);
-  if (!ctx.trusted && describeViolations(warn)) ctx.warn(`would violate ${describeViolations(warn)}`);
+  if (errors.length > 0) addAuditAnnotation(ctx, "error", `Failed to parse policy: ${aggregateMessages(errors)}`);
+  if (isPod) addAuditAnnotation(ctx, "enforce-policy", formatStandard(enforce));
+  if (audited) addAuditAnnotation(ctx, "audit-violations", `would violate ${audited}`);
+  if (warning) ctx.warn(`would violate ${warning}`);
+  if (denial) throw admissionForbidden(attributes, `violates ${denial}`);
 }
