@@ -10,32 +10,31 @@ const HIGH_REJECTION_RATE = 3;
 export class RetryAfter {
   /** The delay that rejected clients are currently told to wait. */
   seconds = 1;
-  /** The number of refused requests in each second. */
-  private readonly rejectionsBySecond = new Map<number, number>();
-  private lastRaisedAt = 0;
+  /** The number of rejections in each recent second of the clock. */
+  readonly #rejections = new Map<number, number>();
+  #doubledAt = 0;
 
   /** Counts a refused request. */
   recordRejection(now: number): void {
     const second = Math.floor(now / 1000);
-    const isNew = !this.rejectionsBySecond.has(second);
-    this.rejectionsBySecond.set(second, (this.rejectionsBySecond.get(second) ?? 0) + 1);
-    if (isNew) this.adjust(second);
+    const count = this.#rejections.get(second) ?? 0;
+    this.#rejections.set(second, count + 1);
+    if (count > 0) return;
+
+    for (const past of this.#rejections.keys()) {
+      if (second - past > MAX_SECONDS) this.#rejections.delete(past);
+    }
+    const rate = this.#rateBefore(second);
+    if (rate < 1) this.seconds = Math.max(1, this.seconds - 1);
+    if (rate < HIGH_REJECTION_RATE || second - this.#doubledAt < this.seconds) return;
+    this.seconds = Math.min(MAX_SECONDS, this.seconds * 2);
+    this.#doubledAt = second;
   }
 
-  /** Doubles the retry delay after many rejections, and reduces it by a second after few. */
-  private adjust(second: number): void {
-    // Count the rejections within the last delay, excluding the current second.
-    let recentRejections = 0;
-    for (const [at, count] of this.rejectionsBySecond) {
-      const age = second - at;
-      if (age > MAX_SECONDS) this.rejectionsBySecond.delete(at);
-      else if (age > 0 && age <= this.seconds) recentRejections += count;
-    }
-
-    const mayRaiseAgain = second - this.lastRaisedAt >= this.seconds;
-    if (mayRaiseAgain && recentRejections >= HIGH_REJECTION_RATE * this.seconds) {
-      this.seconds = Math.min(2 * this.seconds, MAX_SECONDS);
-      this.lastRaisedAt = second;
-    } else if (recentRejections < this.seconds && this.seconds > 1) this.seconds--;
+  /** Returns the mean rejections per second, over a period as long as the current delay. */
+  #rateBefore(second: number): number {
+    let total = 0;
+    for (let age = 1; age <= this.seconds; age++) total += this.#rejections.get(second - age) ?? 0;
+    return total / this.seconds;
   }
 }

@@ -2,90 +2,95 @@
 import type {
   FlowSchemaSpec,
   NonResourcePolicyRule,
-  PolicyRulesWithSubjects,
   ResourcePolicyRule,
   Subject,
 } from "../../api/kinds/schema/api/flowcontrol.v1.js";
-import {
-  type AuthorizationAttributes,
-  isNonResourceRequest,
-  type NonResourceAuthAttributes,
-  type ResourceAttributes,
-} from "../auth/authorizer.js";
+import { type AuthorizationAttributes, isNonResourceRequest } from "../auth/authorizer.js";
 import type { UserInfo } from "../pipeline/types.js";
 
-/** A flow schema rule. `matchesAllRequests` means that it matches every request from its subjects. */
-export interface FlowRule extends PolicyRulesWithSubjects {
+/** A list of allowed values, prepared for lookups. */
+type FlowValueSet = Pick<ReadonlySet<string>, "has">;
+
+/** A flow schema rule, prepared for matching. */
+export interface FlowRule {
+  readonly subjects: readonly Subject[];
+  /** Whether the rule matches every request from its subjects. */
   readonly matchesAllRequests: boolean;
+  readonly resourceSets: readonly Record<"verbs" | "groups" | "resources" | "scopes", FlowValueSet>[];
+  readonly pathSets: readonly Record<"verbs" | "paths", FlowValueSet>[];
 }
 
 /** Whether a list is `["*"]`. Validation forbids combining a wildcard with other items. */
 const isWildcard = (list: readonly string[] | null | undefined): boolean => list?.length === 1 && list[0] === "*";
-const matchesValue = (list: readonly string[] | null | undefined, value: string): boolean =>
-  isWildcard(list) || list?.includes(value) === true;
 
 const coversAllResources = (rule: ResourcePolicyRule): boolean =>
   rule.clusterScope === true && [rule.verbs, rule.apiGroups, rule.resources, rule.namespaces].every(isWildcard);
 const coversAllPaths = (rule: NonResourcePolicyRule): boolean =>
   isWildcard(rule.verbs) && isWildcard(rule.nonResourceURLs);
 
+const EVERYTHING: FlowValueSet = { has: () => true };
+
+const valueSet = (list: readonly string[] | null | undefined): FlowValueSet =>
+  isWildcard(list) ? EVERYTHING : new Set(list);
+
+/** Returns a rule's namespaces, in which "" stands for the cluster scope. */
+function scopeSet({ namespaces, clusterScope }: ResourcePolicyRule): FlowValueSet {
+  const named = valueSet(namespaces);
+  return { has: (namespace) => (namespace ? named.has(namespace) : clusterScope === true) };
+}
+
+/** Returns the URLs and all paths below them, with or without a final slash or star. */
+function pathSet(urls: readonly string[]): FlowValueSet {
+  if (urls.includes("*")) return EVERYTHING;
+  const folders = urls.map((url) => url.replace(/\/?\*?$/, "/"));
+  return { has: (path) => urls.includes(path) || folders.some((folder) => path.startsWith(folder)) };
+}
+
 export const compileFlowRules = ({ rules = [] }: FlowSchemaSpec): FlowRule[] =>
-  rules.map((rule) => ({
-    ...rule,
-    matchesAllRequests:
-      (rule.resourceRules ?? []).some(coversAllResources) && (rule.nonResourceRules ?? []).some(coversAllPaths),
+  rules.map(({ subjects, resourceRules, nonResourceRules }) => ({
+    subjects: subjects ?? [],
+    matchesAllRequests: (resourceRules ?? []).some(coversAllResources) && (nonResourceRules ?? []).some(coversAllPaths),
+    resourceSets: (resourceRules ?? []).map((rule) => ({
+      verbs: valueSet(rule.verbs),
+      groups: valueSet(rule.apiGroups),
+      resources: valueSet(rule.resources),
+      scopes: scopeSet(rule),
+    })),
+    pathSets: (nonResourceRules ?? []).map((rule) => ({
+      verbs: valueSet(rule.verbs),
+      paths: pathSet(rule.nonResourceURLs ?? []),
+    })),
   }));
+
+/** Returns the name in a subject, with the user's names of that kind. Undefined if the subject cannot be this user. */
+function namesToCompare(
+  { kind, user, group, serviceAccount }: Subject,
+  { name, groups }: UserInfo,
+): { readonly wanted: string; readonly actual: readonly string[] } | undefined {
+  if (kind === "User") return user && { wanted: user.name, actual: [name] };
+  if (kind === "Group") return group && { wanted: group.name, actual: groups };
+  if (kind !== "ServiceAccount" || !serviceAccount) return undefined;
+  const prefix = `system:serviceaccount:${serviceAccount.namespace}:`;
+  return name.startsWith(prefix) ? { wanted: serviceAccount.name, actual: [name.slice(prefix.length)] } : undefined;
+}
 
 /** Whether a rule has the user as a subject. */
 export const matchesSubject = ({ subjects }: FlowRule, user: UserInfo): boolean =>
-  subjects?.some((subject) => isSubject(subject, user)) === true;
-
-function isSubject({ kind, user, group, serviceAccount }: Subject, { name, groups }: UserInfo): boolean {
-  switch (kind) {
-    case "User":
-      return user?.name === "*" || user?.name === name;
-    case "Group":
-      return group !== undefined && (group.name === "*" || groups.includes(group.name));
-    case "ServiceAccount": {
-      if (!serviceAccount) return false;
-      const account = `system:serviceaccount:${serviceAccount.namespace}:`;
-      return serviceAccount.name === "*" ? name.startsWith(account) : name === account + serviceAccount.name;
-    }
-    default:
-      return false;
-  }
-}
+  subjects.some((subject) => {
+    const names = namesToCompare(subject, user);
+    return names && (names.wanted === "*" || names.actual.includes(names.wanted));
+  });
 
 /** Whether the rule covers the request's attributes. */
-export const ruleMatchesRequest = (
-  { resourceRules = [], nonResourceRules = [] }: PolicyRulesWithSubjects,
-  attributes: AuthorizationAttributes,
-): boolean =>
-  isNonResourceRequest(attributes)
-    ? nonResourceRules.some((rule) => coversPath(rule, attributes))
-    : resourceRules.some((rule) => coversResource(rule, attributes));
-
-function coversResource(
-  rule: ResourcePolicyRule,
-  { verb, group, resource, subresource, namespace }: ResourceAttributes,
-): boolean {
-  return (
-    matchesValue(rule.verbs, verb) &&
-    matchesValue(rule.resources, subresource ? `${resource}/${subresource}` : resource) &&
-    matchesValue(rule.apiGroups, group) &&
-    (namespace ? matchesValue(rule.namespaces, namespace) : rule.clusterScope === true)
-  );
-}
-
-function coversPath(
-  { verbs, nonResourceURLs }: NonResourcePolicyRule,
-  { verb, path }: NonResourceAuthAttributes,
-): boolean {
-  const isBelow = (url: string): boolean => {
-    const prefix = url.replace(/\*$/, "");
-    return path.startsWith(prefix.endsWith("/") ? prefix : `${prefix}/`);
-  };
-  return (
-    matchesValue(verbs, verb) && nonResourceURLs?.some((url) => url === "*" || url === path || isBelow(url)) === true
+export function ruleMatchesRequest({ resourceSets, pathSets }: FlowRule, request: AuthorizationAttributes): boolean {
+  if (isNonResourceRequest(request))
+    return pathSets.some(({ verbs, paths }) => verbs.has(request.verb) && paths.has(request.path));
+  const { verb, group, namespace, resource, subresource } = request;
+  return resourceSets.some(
+    ({ verbs, groups, scopes, resources }) =>
+      groups.has(group) &&
+      verbs.has(verb) &&
+      scopes.has(namespace) &&
+      resources.has(subresource ? `${resource}/${subresource}` : resource),
   );
 }
