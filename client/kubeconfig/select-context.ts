@@ -33,82 +33,92 @@ export function selectContext(
   if (!cluster) throw invalidConfigError([`cluster "${context.cluster}" was not found for context "${name}"`]);
   const user = users.get(context.user);
 
-  const problems = [
-    ...(user ? validateAuthInfo(context.user, user) : []),
-    ...validateClusterInfo(context.cluster, cluster),
-  ];
+  const checks = [...(user ? userChecks(user, context.user) : []), ...clusterChecks(cluster, context.cluster)];
+  const problems = checks.flatMap(([applies, messages]) => (applies ? messages : []));
   if (problems.length > 0) throw invalidConfigError(problems);
   return { context, cluster, user };
 }
 
-const invalidConfigError = (problems: readonly string[]): KubeconfigError =>
-  new KubeconfigError(`invalid configuration: ${problems.length === 1 ? problems[0] : `[${problems.join(", ")}]`}`);
-
-const PROXY_SCHEMES = ["http:", "https:", "socks5:"];
-
-function validateClusterInfo(name: string, cluster: KubeconfigCluster): string[] {
-  const { server, "proxy-url": proxy, "certificate-authority": file, "certificate-authority-data": data } = cluster;
-  const problems: string[] = [];
-  if (!server) problems.push(`no server found for cluster "${name}"`);
-  if (proxy) {
-    for (const error of validateProxyUrl(proxy))
-      problems.push(`invalid 'proxy-url' "${proxy}" for cluster "${name}": ${error}`);
-  }
-  // Setting both is an error, as in client-go, even though its message says that one overrides the other.
-  if (file && data.length > 0)
-    problems.push(
-      `certificate-authority-data and certificate-authority are both specified for ${name}. certificate-authority-data will override.`,
-    );
-  return [...problems, ...validateReadable("certificate-authority", file, name)];
-}
-
-function validateProxyUrl(url: string): string[] {
-  if (!URL.canParse(url)) return [`could not parse: ${url}`];
-  const { protocol } = new URL(url);
-  return PROXY_SCHEMES.includes(protocol)
-    ? []
-    : [`unsupported scheme "${protocol.slice(0, -1)}", must be http, https, or socks5`];
-}
-
-function validateClientCertificate(name: string, user: KubeconfigUser): string[] {
-  const {
-    "client-certificate": cert,
-    "client-certificate-data": certData,
-    "client-key": key,
-    "client-key-data": keyData,
-  } = user;
-  if (!cert && certData.length === 0) return [];
-
-  const problems: string[] = [];
-  if (cert && certData.length > 0)
-    problems.push(`client-cert-data and client-cert are both specified for ${name}. client-cert-data will override.`);
-  if (key && keyData.length > 0)
-    problems.push(`client-key-data and client-key are both specified for ${name}; client-key-data will override`);
-  if (!key && keyData.length === 0)
-    problems.push(
-      `client-key-data or client-key must be specified for ${name} to use the clientCert authentication method.`,
-    );
-  return [...problems, ...validateReadable("client-cert", cert, name), ...validateReadable("client-key", key, name)];
-}
-
-function validateAuthInfo(name: string, user: KubeconfigUser): string[] {
-  const execProblems = user.exec ? validateExecConfig(name, user.exec, user["auth-provider"] !== undefined) : [];
-  const problems = [...validateClientCertificate(name, user), ...execProblems];
-
-  const authMethods = [...(user.token ? ["token"] : []), ...(user.username || user.password ? ["basicAuth"] : [])];
-  if (authMethods.length > 1)
-    problems.push(
-      `more than one authentication method found for ${name}; found [${authMethods.join(" ")}], only one is allowed`,
-    );
-
-  const hasImpersonationFields =
-    user["as-uid"] !== "" || user["as-groups"].length > 0 || Object.keys(user["as-user-extra"]).length > 0;
-  if (hasImpersonationFields && !user.as)
-    problems.push(`requesting uid, groups or user-extra for ${name} without impersonating a user`);
-  return problems;
-}
+/** A condition, and the problems to report if it holds. */
+type KubeconfigCheck = readonly [applies: boolean, messages: string | readonly string[]];
 
 const INTERACTIVE_MODES = ["Never", "IfAvailable", "Always"];
+const PROXY_SCHEMES = ["http", "https", "socks5"];
+
+const countSet = (...fields: ArrayLike<unknown>[]): number => fields.filter(({ length }) => length > 0).length;
+
+function userChecks(user: KubeconfigUser, name: string): KubeconfigCheck[] {
+  const certificates = countSet(user["client-certificate"], user["client-certificate-data"]);
+  const keys = countSet(user["client-key"], user["client-key-data"]);
+  const hasCertificate = certificates > 0;
+  return [
+    [
+      certificates > 1,
+      `client-cert-data and client-cert are both specified for ${name}. client-cert-data will override.`,
+    ],
+    [
+      hasCertificate && keys > 1,
+      `client-key-data and client-key are both specified for ${name}; client-key-data will override`,
+    ],
+    [
+      hasCertificate && keys === 0,
+      `client-key-data or client-key must be specified for ${name} to use the clientCert authentication method.`,
+    ],
+    [hasCertificate, validateReadable("client-cert", user["client-certificate"], name)],
+    [hasCertificate, validateReadable("client-key", user["client-key"], name)],
+    [
+      Boolean(user.exec && user["auth-provider"]),
+      `authProvider cannot be provided in combination with an exec plugin for ${name}`,
+    ],
+    ...(user.exec ? execChecks(user.exec, name) : []),
+    [
+      countSet(user.token, user.username || user.password) > 1,
+      `more than one authentication method found for ${name}; found [token basicAuth], only one is allowed`,
+    ],
+    [
+      !user.as && countSet(user["as-uid"], user["as-groups"], Object.keys(user["as-user-extra"])) > 0,
+      `requesting uid, groups or user-extra for ${name} without impersonating a user`,
+    ],
+  ];
+}
+
+function execChecks(exec: ExecConfig, name: string): KubeconfigCheck[] {
+  const mode = effectiveInteractiveMode(exec);
+  const needs = (field: string, value: string): KubeconfigCheck => [
+    !value,
+    `${field} must be specified for ${name} to use exec authentication plugin`,
+  ];
+  return [
+    needs("command", exec.command),
+    needs("apiVersion", exec.apiVersion),
+    ...exec.env.map((variable) => needs("env variable name", variable.name)),
+    needs("interactiveMode", mode),
+    [mode !== "" && !INTERACTIVE_MODES.includes(mode), `invalid interactiveMode for ${name}: "${mode}"`],
+  ];
+}
+
+function clusterChecks(cluster: KubeconfigCluster, name: string): KubeconfigCheck[] {
+  const { server, "proxy-url": proxy, "certificate-authority": authorityFile } = cluster;
+  const scheme = URL.canParse(proxy) ? new URL(proxy).protocol.slice(0, -1) : "";
+  const proxyProblem = scheme
+    ? `unsupported scheme "${scheme}", must be http, https, or socks5`
+    : `could not parse: ${proxy}`;
+  return [
+    [!server, `no server found for cluster "${name}"`],
+    [
+      proxy !== "" && !PROXY_SCHEMES.includes(scheme),
+      `invalid 'proxy-url' "${proxy}" for cluster "${name}": ${proxyProblem}`,
+    ],
+    [
+      countSet(authorityFile, cluster["certificate-authority-data"]) > 1,
+      `certificate-authority-data and certificate-authority are both specified for ${name}. certificate-authority-data will override.`,
+    ],
+    [authorityFile !== "", validateReadable("certificate-authority", authorityFile, name)],
+  ];
+}
+
+const invalidConfigError = (problems: readonly string[]): KubeconfigError =>
+  new KubeconfigError(`invalid configuration: ${problems.length === 1 ? problems[0] : `[${problems.join(", ")}]`}`);
 
 /**
  * Returns `interactiveMode`, with a default for older API versions that lack the field. Source: tools/clientcmd/api/v1
@@ -116,20 +126,6 @@ const INTERACTIVE_MODES = ["Never", "IfAvailable", "Always"];
  */
 export const effectiveInteractiveMode = ({ interactiveMode, apiVersion }: ExecConfig): string =>
   interactiveMode || (/^client\.authentication\.k8s\.io\/v1(alpha|beta)1$/.test(apiVersion) ? "IfAvailable" : "");
-
-function validateExecConfig(name: string, exec: ExecConfig, hasProvider: boolean): string[] {
-  const mode = effectiveInteractiveMode(exec);
-  const missingFieldMessage = (what: string): string =>
-    `${what} must be specified for ${name} to use exec authentication plugin`;
-  return [
-    ...(hasProvider ? [`authProvider cannot be provided in combination with an exec plugin for ${name}`] : []),
-    ...(exec.command ? [] : [missingFieldMessage("command")]),
-    ...(exec.apiVersion ? [] : [missingFieldMessage("apiVersion")]),
-    ...exec.env.flatMap((variable) => (variable.name ? [] : [missingFieldMessage("env variable name")])),
-    ...(mode ? [] : [missingFieldMessage("interactiveMode")]),
-    ...(mode && !INTERACTIVE_MODES.includes(mode) ? [`invalid interactiveMode for ${name}: "${mode}"`] : []),
-  ];
-}
 
 /** Words a file system error as Go does. */
 function describeOpenError({ code, message }: NodeJS.ErrnoException): string {
