@@ -1,10 +1,11 @@
+/** Limits a recorder's writes: repeated Events are counted, similar ones combined, and floods dropped. */
 import type { Event } from "../api.js";
 import { formatTimestamp } from "../helpers/time.js";
 import { type Digest, DigestLruCache, digest } from "./digest-lru-cache.js";
 
 /** Sources: client-go tools/record/events_cache.go. */
 const CACHE_SIZE = 4096;
-const AGGREGATE_AFTER = 10;
+const MAX_DISTINCT_MESSAGES = 9;
 const AGGREGATE_WINDOW_MS = 600_000;
 const SPAM_BURST = 25;
 const SPAM_REFILL_MS = 300_000;
@@ -34,16 +35,15 @@ function objectKeyOf({ involvedObject: reference, type }: Event): string {
   return joinKey(reference.kind, reference.namespace, reference.name, "", reference.apiVersion, type);
 }
 
-function toAggregatedEvent(event: Event, name: string, now: number): Event {
-  // As upstream, an aggregated Event has no reporting component or instance.
-  const { reportingComponent: _, reportingInstance: __, ...rest } = event;
+function toCombinedEvent(event: Event, name: string, now: number): Event {
+  const timestamp = formatTimestamp(now);
   return {
-    ...rest,
+    ...event,
     metadata: { name, namespace: event.metadata.namespace },
     message: `(combined from similar events): ${event.message}`,
     count: 1,
-    firstTimestamp: formatTimestamp(now),
-    lastTimestamp: formatTimestamp(now),
+    firstTimestamp: timestamp,
+    lastTimestamp: timestamp,
     reportingComponent: "",
     reportingInstance: "",
   };
@@ -66,53 +66,27 @@ export class EventCorrelator {
    * aggregated Event. `now` is in epoch milliseconds.
    */
   correlate(event: Event, now: number, newName: (objectName: string) => string): EventCorrelateResult | undefined {
-    const { involvedObject: reference } = event;
     const objectKey = objectKeyOf(event);
-    const groupKey = digest(joinKey(objectKey, event.reason));
+    const groupText = joinKey(objectKey, event.reason);
+    const groupKey = digest(groupText);
+    const isCombined = this.rememberMessage(groupKey, digest(event.message ?? ""), now);
+    const key = isCombined ? groupKey : digest(joinKey(groupText, event.involvedObject.fieldPath, event.message));
+    const occurrence = isCombined ? toCombinedEvent(event, newName(event.involvedObject.name ?? ""), now) : event;
 
-    // Aggregate: once an object has AGGREGATE_AFTER distinct recent messages for one reason, they share one Event.
-    const isAggregated = this.addToGroup(groupKey, event.message ?? "", now) >= AGGREGATE_AFTER;
-    const key = isAggregated ? groupKey : digest(joinKey(objectKey, reference.fieldPath, event.reason, event.message));
-    const eventToWrite = isAggregated ? toAggregatedEvent(event, newName(reference.name ?? ""), now) : event;
+    // A dropped occurrence is counted too, so that the next write reports it.
+    const earlier = this.seenEvents.get(key);
+    const name = earlier ? eventName(earlier.value) : (occurrence.metadata.name ?? "");
+    const count = earlier ? eventCount(earlier.value) + 1 : (occurrence.count ?? 1);
+    this.seenEvents.set(key, earlier?.time ?? now, count === 1 ? name : { name, count });
 
-    const result = this.deduplicate(key, eventToWrite, now);
-    return this.takeSpamToken(digest(objectKey), now) ? result : undefined;
-  }
-
-  /** Records a message in its group. Returns the number of distinct recent messages, including this one. */
-  private addToGroup(groupKey: Digest, message: string, now: number): number {
-    const groupEntry = this.groups.get(groupKey);
-    const messageDigest = digest(message);
-    let messageDigests = groupEntry && now - groupEntry.time <= AGGREGATE_WINDOW_MS ? [groupEntry.value].flat() : [];
-    if (!messageDigests.includes(messageDigest)) messageDigests = messageDigests.concat(messageDigest);
-    const count = messageDigests.length;
-
-    // Drop the oldest message, to keep the list bounded.
-    if (count >= AGGREGATE_AFTER) messageDigests = messageDigests.slice(1);
-    this.groups.set(groupKey, now, messageDigests.length === 1 ? messageDigest : messageDigests);
-    return count;
-  }
-
-  /** Records an occurrence of an Event. A repeated Event becomes a patch that increments the count. */
-  private deduplicate(key: Digest, event: Event, now: number): EventCorrelateResult {
-    let eventToWrite = event;
-    const previousOccurrence = this.seenEvents.get(key);
-    let patch: EventCorrelateResult["patch"];
-    if (previousOccurrence) {
-      const count = eventCount(previousOccurrence.value) + 1;
-      eventToWrite = {
-        ...eventToWrite,
-        metadata: { ...eventToWrite.metadata, name: eventName(previousOccurrence.value) },
-        firstTimestamp: formatTimestamp(previousOccurrence.time),
-        count,
-      };
-      patch = { count, lastTimestamp: eventToWrite.lastTimestamp ?? "", message: eventToWrite.message ?? "" };
-    }
-
-    const { metadata, count = 1 } = eventToWrite;
-    const name = metadata.name ?? "";
-    this.seenEvents.set(key, previousOccurrence?.time ?? now, count === 1 ? name : { name, count });
-    return { key, event: eventToWrite, patch };
+    if (!this.takeSpamToken(digest(objectKey), now)) return undefined;
+    if (!earlier) return { key, event: occurrence };
+    const { metadata, lastTimestamp, message } = occurrence;
+    return {
+      key,
+      event: { ...occurrence, metadata: { ...metadata, name }, firstTimestamp: formatTimestamp(earlier.time), count },
+      patch: { count, lastTimestamp: lastTimestamp ?? "", message: message ?? "" },
+    };
   }
 
   /** Returns an Event's current name, which may have changed after a name conflict. */
@@ -124,6 +98,20 @@ export class EventCorrelator {
   rename(key: Digest, name: string): void {
     const seen = this.seenEvents.get(key);
     if (seen) this.seenEvents.set(key, seen.time, typeof seen.value === "string" ? name : { ...seen.value, name });
+  }
+
+  /** Adds a message to the recent ones of a group. Returns whether it displaced another. */
+  private rememberMessage(groupKey: Digest, message: Digest, now: number): boolean {
+    const group = this.groups.get(groupKey);
+    if (!group || group.value === message || now - group.time > AGGREGATE_WINDOW_MS) {
+      this.groups.set(groupKey, now, message);
+      return false;
+    }
+    const recent = typeof group.value === "number" ? [group.value] : group.value;
+    const messages = recent.includes(message) ? recent : recent.concat(message);
+    const overflows = messages.length > MAX_DISTINCT_MESSAGES;
+    this.groups.set(groupKey, now, overflows ? messages.slice(1) : messages);
+    return overflows;
   }
 
   /**
