@@ -89,24 +89,21 @@ const CANONICAL_INTEGER = /^(0|-?[1-9]\d*)$/;
 const isSmallerInteger = (a: string, b: string): boolean =>
   CANONICAL_INTEGER.test(a) && CANONICAL_INTEGER.test(b) && BigInt(a) < BigInt(b);
 
-export function tolerates(toleration: Toleration, taint: Pick<Taint, "key" | "value" | "effect">): boolean {
-  if (toleration.effect && toleration.effect !== taint.effect) return false;
-  if (toleration.key && toleration.key !== taint.key) return false;
+const isEmptyOr = (field: string | undefined, expected: string): boolean => !field || field === expected;
 
-  const tolerationValue = toleration.value ?? "";
-  const taintValue = taint.value ?? "";
-  switch (toleration.operator || "Equal") {
-    case "Exists":
-      return true;
-    case "Equal":
-      return tolerationValue === taintValue;
-    case "Lt":
-      return isSmallerInteger(taintValue, tolerationValue);
-    case "Gt":
-      return isSmallerInteger(tolerationValue, taintValue);
-    default:
-      return false;
-  }
+const valueFits = (taintValue: string, operator: string, operand: string): boolean =>
+  operator === "Exists" ||
+  (operator === "Equal" && taintValue === operand) ||
+  (operator === "Lt" && isSmallerInteger(taintValue, operand)) ||
+  (operator === "Gt" && isSmallerInteger(operand, taintValue));
+
+export function tolerates(toleration: Toleration, taint: Pick<Taint, "key" | "value" | "effect">): boolean {
+  const { key, effect, operator, value } = toleration;
+  return (
+    isEmptyOr(key, taint.key) &&
+    isEmptyOr(effect, taint.effect) &&
+    valueFits(taint.value ?? "", operator || "Equal", value ?? "")
+  );
 }
 
 /** Returns the first taint with one of these effects that the pod does not tolerate. */

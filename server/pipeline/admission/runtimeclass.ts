@@ -1,3 +1,4 @@
+/** The RuntimeClass admission plugin. */
 import { resourceListsEqual } from "../../../api/kinds/resource-list.js";
 import { PODS, RUNTIME_CLASSES } from "../../../api/kinds/resources.js";
 import type { PodSpec, Toleration } from "../../../api/kinds/schema/api/core.v1.js";
@@ -86,37 +87,26 @@ function applyScheduling(attributes: AdmissionAttributes, spec: PodSpec, schedul
  * MergeTolerations.
  */
 export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
-  const combined = [...first, ...second];
-  const merged: Toleration[] = [];
-  for (const [i, toleration] of combined.entries()) {
-    if (merged.some((kept) => isSuperset(kept, toleration))) continue;
-    if (combined.slice(i + 1).some((later) => !semanticEqual(toleration, later) && isSuperset(later, toleration)))
-      continue;
-    merged.push(toleration);
+  const survivors = new Map([...first, ...second].entries());
+  for (const [position, toleration] of survivors) {
+    const isRedundant = [...survivors].some(([otherPosition, other]) =>
+      semanticEqual(other, toleration) ? otherPosition < position : covers(other, toleration),
+    );
+    if (isRedundant) survivors.delete(position);
   }
-  return merged;
+  return [...survivors.values()];
 }
 
-/** Whether `superset` tolerates every taint that `toleration` does, for at least as long. */
-function isSuperset(superset: Toleration, toleration: Toleration): boolean {
-  if (semanticEqual(toleration, superset)) return true;
-  const normalize = (original: Toleration) => ({
-    key: original.key ?? "",
-    operator: original.operator ?? "",
-    value: original.value ?? "",
-    effect: original.effect ?? "",
-    seconds: original.tolerationSeconds,
-  });
-  const wide = normalize(superset);
-  const narrow = normalize(toleration);
-
-  const coversAllKeys = wide.key === "" && wide.operator === "Exists";
-  if (narrow.key !== wide.key && !coversAllKeys) return false;
-  if (narrow.effect !== wide.effect && wide.effect !== "") return false;
-  const expiresEarlier = wide.seconds !== undefined && (narrow.seconds === undefined || narrow.seconds > wide.seconds);
-  if (wide.effect === "NoExecute" && expiresEarlier) return false;
-
-  if (wide.operator === "Equal" || wide.operator === "")
-    return narrow.operator === "Equal" && narrow.value === wide.value;
-  return wide.operator === "Exists";
+/** Whether `wide` accepts all taints of `narrow`, for at least as long. */
+function covers(wide: Toleration, narrow: Toleration): boolean {
+  const agreeOn = (field: "key" | "value" | "effect"): boolean => (wide[field] ?? "") === (narrow[field] ?? "");
+  const coversAnyValue = wide.operator === "Exists" && (!wide.key || agreeOn("key"));
+  const coversOneValue =
+    (wide.operator || "Equal") === "Equal" && narrow.operator === "Equal" && agreeOn("key") && agreeOn("value");
+  const coversEffect = !wide.effect || agreeOn("effect");
+  const lastsAsLong = wide.effect !== "NoExecute" || toleratedSeconds(wide) >= toleratedSeconds(narrow);
+  return (coversAnyValue || coversOneValue) && coversEffect && lastsAsLong;
 }
+
+const toleratedSeconds = ({ tolerationSeconds }: Toleration): number | bigint =>
+  tolerationSeconds ?? Number.POSITIVE_INFINITY;

@@ -84,5 +84,7 @@ describe("pipeline: runtime classes", () => {
       { ...brief, tolerationSeconds: 9 },
     ]);
     expect(mergeTolerations([value], [{ ...value, key: "j" }])).toHaveLength(2);
+    // A duplicate survives if its first copy was dropped.
+    expect(mergeTolerations([key, { ...key, tolerationSeconds: 5 }], [key])).toEqual([key]);
   });
 });
