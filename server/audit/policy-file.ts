@@ -1,4 +1,5 @@
-import type { GroupResources, Policy, PolicyRule } from "../../api/kinds/schema/api/audit.v1.js";
+/** Reads and validates audit policy files. */
+import type { Policy, PolicyRule } from "../../api/kinds/schema/api/audit.v1.js";
 import { builtInSchema } from "../../api/kinds/schema/schema.js";
 import { DecodeError } from "../../api/machinery/decode-error.js";
 import { type FieldError, invalid, notSupported, required } from "../../api/machinery/field.js";
@@ -26,11 +27,65 @@ export async function readPolicy(text: string, warn: (text: string) => void): Pr
 /** Validates a policy, and throws if it is invalid. Source: apiserver pkg/apis/audit/validation. */
 export function checkPolicy({ rules, omitStages }: Policy): void {
   const errors = [
-    ...stageErrors(omitStages, "omitStages"),
-    ...(rules ?? []).flatMap((rule, i) => ruleErrors(rule, `rules[${i}]`)),
+    ...failedChecks("", stageChecks(omitStages)),
+    ...(rules ?? []).flatMap((rule, i) => ruleErrors(rule, `rules[${i}].`)),
   ];
-  if (errors.length) throw new Error(aggregateMessages(errors.map(({ field, message }) => `${field}: ${message}`)));
+  if (errors.length > 0) throw new Error(aggregateMessages(errors.map(({ field, message }) => `${field}: ${message}`)));
   if (!rules?.length) throw new Error("loaded illegal policy with 0 rules");
+}
+
+type AuditFieldCheck = readonly [field: string, value: unknown, isInvalid: boolean, detail: string];
+
+const failedChecks = (prefix: string, checks: readonly AuditFieldCheck[]): FieldError[] =>
+  checks.flatMap(([field, value, isInvalid, detail]) => (isInvalid ? invalid(prefix + field, value, detail) : []));
+
+const stageChecks = (stages: readonly string[] = []): AuditFieldCheck[] =>
+  stages.map((stage, i) => [
+    `omitStages[${i}]`,
+    stage,
+    !STAGES.some((known) => known === stage),
+    `allowed stages are ${STAGES.join(",")}`,
+  ]);
+
+function ruleErrors(rule: PolicyRule, prefix: string): FieldError[] {
+  const { level, nonResourceURLs: urls = [], resources = [], namespaces = [] } = rule;
+  const errors = failedChecks(prefix, [
+    ...urls.flatMap((url, i): AuditFieldCheck[] => [
+      [
+        `nonResourceURLs[${i}]`,
+        url,
+        url !== "*" && !url.startsWith("/"),
+        "non-resource URL rules must begin with a '/' character",
+      ],
+      [
+        `nonResourceURLs[${i}]`,
+        url,
+        /\*./s.test(url),
+        "non-resource URL wildcards '*' must be the final character of the rule",
+      ],
+    ]),
+    ...resources.flatMap(({ group, resources: listed, resourceNames = [] }): AuditFieldCheck[] => {
+      const groupProblems = group && group !== "*" ? nameIsDNSSubdomain(group, false) : [];
+      return [
+        ["resources.group", group, groupProblems.length > 0, groupProblems.join(",")],
+        [
+          "resources.resourceNames",
+          resourceNames,
+          resourceNames.length > 0 && !listed?.length,
+          "using resourceNames requires at least one resource",
+        ],
+      ];
+    }),
+    ...stageChecks(rule.omitStages),
+    [
+      "nonResourceURLs",
+      urls,
+      urls.length > 0 && resources.length + namespaces.length > 0,
+      "rules cannot apply to both regular resources and non-resource URLs",
+    ],
+  ]);
+  if (LEVELS.some((known) => known === level)) return errors;
+  return [level ? notSupported(`${prefix}level`, level, LEVELS) : required(`${prefix}level`), ...errors];
 }
 
 async function decode(text: string, warn: (text: string) => void): Promise<Policy> {
@@ -50,51 +105,4 @@ async function decode(text: string, warn: (text: string) => void): Promise<Polic
       `Audit policy contains errors, falling back to lenient decoding: strict decoding error: ${strictErrors.join(", ")}`,
     );
   return object as unknown as Policy;
-}
-
-const stageErrors = (stages: readonly string[] = [], field: string): FieldError[] =>
-  stages.flatMap((stage, i) =>
-    (STAGES as readonly string[]).includes(stage)
-      ? []
-      : [invalid(`${field}[${i}]`, stage, `allowed stages are ${STAGES.join(",")}`)],
-  );
-
-function nonResourceUrlErrors(url: string, field: string): FieldError[] {
-  if (url === "*") return [];
-  const errors: FieldError[] = [];
-  if (!url.startsWith("/")) errors.push(invalid(field, url, "non-resource URL rules must begin with a '/' character"));
-  if (url.slice(0, -1).includes("*"))
-    errors.push(invalid(field, url, "non-resource URL wildcards '*' must be the final character of the rule"));
-  return errors;
-}
-
-function ruleErrors(
-  { level, nonResourceURLs = [], resources = [], namespaces = [], omitStages }: PolicyRule,
-  field: string,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  if (!level) errors.push(required(`${field}.level`));
-  else if (!(LEVELS as readonly string[]).includes(level)) errors.push(notSupported(`${field}.level`, level, LEVELS));
-
-  const urlsField = `${field}.nonResourceURLs`;
-  for (const [i, url] of nonResourceURLs.entries()) errors.push(...nonResourceUrlErrors(url, `${urlsField}[${i}]`));
-  errors.push(
-    ...resources.flatMap((group) => groupErrors(group, `${field}.resources`)),
-    ...stageErrors(omitStages, `${field}.omitStages`),
-  );
-  if (nonResourceURLs.length && (resources.length || namespaces.length))
-    errors.push(
-      invalid(urlsField, nonResourceURLs, "rules cannot apply to both regular resources and non-resource URLs"),
-    );
-  return errors;
-}
-
-function groupErrors({ group = "", resources = [], resourceNames = [] }: GroupResources, field: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const isPrefix = false;
-  const nameProblems = group === "" || group === "*" ? [] : nameIsDNSSubdomain(group, isPrefix);
-  if (nameProblems.length) errors.push(invalid(`${field}.group`, group, nameProblems.join(",")));
-  if (resourceNames.length && !resources.length)
-    errors.push(invalid(`${field}.resourceNames`, resourceNames, "using resourceNames requires at least one resource"));
-  return errors;
 }

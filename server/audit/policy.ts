@@ -1,5 +1,6 @@
+/** Decides by an audit policy how much of a request is recorded. */
 import type { Event, GroupResources, Policy, PolicyRule } from "../../api/kinds/schema/api/audit.v1.js";
-import { type AuthorizationAttributes, isNonResourceRequest, type ResourceAttributes } from "../auth/authorizer.js";
+import type { AuthorizationAttributes, ResourceAttributes } from "../auth/authorizer.js";
 
 /** The audit levels, from least to most detailed. */
 export const LEVELS = ["None", "Metadata", "Request", "RequestResponse"] as const;
@@ -40,61 +41,57 @@ export function createPolicyEvaluator({
   omitStages = [],
   omitManagedFields = false,
 }: Policy): (request: AuditAttributes) => RequestAuditConfig {
-  const configByRule = (rules ?? []).map((rule) => ({
-    rule,
+  const unmatched: RequestAuditConfig = { level: "None", omitStages, omitManagedFields };
+  const compiled = (rules ?? []).map((rule) => ({
+    conditions: conditionsOf(rule),
     config: {
       level: rule.level as AuditLevel,
       omitStages: [...omitStages, ...(rule.omitStages ?? [])],
       omitManagedFields: rule.omitManagedFields ?? omitManagedFields,
     },
   }));
-  const defaultConfig: RequestAuditConfig = { level: "None", omitStages, omitManagedFields };
-  return (request) => configByRule.find(({ rule }) => ruleMatches(rule, request))?.config ?? defaultConfig;
+  return (request) =>
+    compiled.find(({ conditions }) => conditions.every((holds) => holds(request)))?.config ?? unmatched;
 }
 
-/** Whether a rule's list restricts anything. An empty list matches every request. */
-const isNonEmpty = (list: readonly unknown[] | undefined): list is readonly unknown[] =>
-  list !== undefined && list.length > 0;
+type AuditCondition = (request: AuditAttributes) => boolean;
 
-function ruleMatches(rule: PolicyRule, request: AuditAttributes): boolean {
-  const { user, verb } = request;
-  if (isNonEmpty(rule.users) && !(user && rule.users.includes(user.name))) return false;
-  if (isNonEmpty(rule.userGroups) && !user?.groups.some((group) => rule.userGroups?.includes(group))) return false;
-  if (isNonEmpty(rule.verbs) && !rule.verbs.includes(verb)) return false;
+const isForResource = (request: AuditAttributes): request is ResourceAttributes => !("path" in request);
 
-  // A rule applies either to resources or to non-resource URLs, or to both if it names neither.
-  if (isNonEmpty(rule.namespaces) || isNonEmpty(rule.resources))
-    return (
-      !isNonResourceRequest(request as AuthorizationAttributes) &&
-      ruleMatchesResource(rule, request as ResourceAttributes)
-    );
-  if (isNonEmpty(rule.nonResourceURLs))
-    return "path" in request && rule.nonResourceURLs.some((url) => pathMatches(url, request.path));
-  return true;
+/** Turns each non-empty list of a rule into the condition that one of its entries fits the request. */
+function conditionsOf(rule: PolicyRule): AuditCondition[] {
+  const anyOf = <T>(
+    list: readonly T[] | undefined,
+    fits: (entry: T, request: AuditAttributes) => boolean,
+  ): AuditCondition[] => (list?.length ? [(request) => list.some((entry) => fits(entry, request))] : []);
+  const onResource = [
+    ...anyOf(rule.namespaces, (namespace, request) => isForResource(request) && request.namespace === namespace),
+    ...anyOf(rule.resources, (entry, request) => isForResource(request) && selectsResource(entry, request)),
+  ];
+  const onPath = anyOf(rule.nonResourceURLs, (url, request) => "path" in request && selectsPath(url, request.path));
+  return [
+    ...anyOf(rule.users, (name, { user }) => user?.name === name),
+    ...anyOf(rule.userGroups, (group, { user }) => user?.groups.includes(group) === true),
+    ...anyOf(rule.verbs, (verb, request) => request.verb === verb),
+    ...(onResource.length > 0 ? onResource : onPath),
+  ];
 }
 
-/** Matches a path against a pattern, in which a trailing `*` stands for any suffix. */
-const pathMatches = (pattern: string, path: string): boolean =>
-  pattern === "*" || pattern === path || (pattern.endsWith("*") && path.startsWith(pattern.replace(/\*+$/, "")));
+const selectsPath = (url: string, path: string): boolean =>
+  url.endsWith("*") ? path.startsWith(url.replace(/\*+$/, "")) : path === url;
 
-function ruleMatchesResource({ namespaces, resources }: PolicyRule, request: ResourceAttributes): boolean {
-  if (isNonEmpty(namespaces) && !namespaces.includes(request.namespace)) return false;
-  return !isNonEmpty(resources) || resources.some((group) => groupMatches(group, request));
-}
+/** Lists the ways in which a policy can refer to the resource of a request. */
+const spellingsOf = ({ resource, subresource }: ResourceAttributes): string[] =>
+  subresource
+    ? ["*", `${resource}/*`, `${resource}/${subresource}`, `*/${subresource}`]
+    : ["*", `${resource}/*`, resource];
 
-function groupMatches(
+function selectsResource(
   { group = "", resources, resourceNames }: GroupResources,
-  { group: requestGroup, resource, subresource, name }: ResourceAttributes,
+  request: ResourceAttributes,
 ): boolean {
-  if (group !== requestGroup && group !== "*") return false;
-  if (!isNonEmpty(resources)) return true;
-  if (isNonEmpty(resourceNames) && !resourceNames.includes(name)) return false;
-  const fullResource = subresource ? `${resource}/${subresource}` : resource;
-  return resources.some(
-    (pattern) =>
-      pattern === fullResource ||
-      pattern === "*" ||
-      (subresource !== "" && pattern === `*/${subresource}`) ||
-      pattern === `${resource}/*`,
-  );
+  if (group !== "*" && group !== request.group) return false;
+  if (!resources?.length) return true;
+  const fitsName = !resourceNames?.length || resourceNames.includes(request.name);
+  return fitsName && spellingsOf(request).some((spelling) => resources.includes(spelling));
 }
