@@ -20,6 +20,7 @@ import { forbiddenStatusError, NO_SNIFF } from "./forbidden.js";
 const AUTHENTICATED = "system:authenticated";
 const UNAUTHENTICATED = "system:unauthenticated";
 const ANONYMOUS = "system:anonymous";
+const NODE_PREFIX = "system:node:";
 const EXTRA_HEADER = "impersonate-extra-";
 const NODE_KEY = "authentication.kubernetes.io/node-name";
 /**
@@ -88,28 +89,6 @@ function formatGoUser(uid: string, groups: readonly string[], extra: UserExtra |
   return `&user.DefaultInfo{Name:"", UID:${quote(uid)}, Groups:${list(groups)}, Extra:map[string][]string${map}}`;
 }
 
-interface ImpersonationMode {
-  /** The mode's name in verbs, or "" for legacy impersonation. */
-  readonly name: string;
-  /** Whether this mode can apply to the target and requestor. */
-  applies(target: UserInfo, requestor: UserInfo): boolean;
-}
-
-const MODES: readonly ImpersonationMode[] = [
-  { name: "associated-node", applies: (target, requestor) => hasOnlyName(target) && isOwnNode(requestor, target.name) },
-  { name: "arbitrary-node", applies: (target) => hasOnlyName(target) && parseNodeUsername(target.name) !== undefined },
-  {
-    name: "serviceaccount",
-    applies: (target) => hasOnlyName(target) && splitServiceAccountUsername(target.name) !== undefined,
-  },
-  {
-    name: "user-info",
-    applies: (target) =>
-      parseNodeUsername(target.name) === undefined && splitServiceAccountUsername(target.name) === undefined,
-  },
-  { name: "", applies: () => true },
-];
-
 interface ImpersonatedUser {
   readonly user: UserInfo;
   /**
@@ -119,6 +98,17 @@ interface ImpersonatedUser {
   readonly constraint: string;
 }
 
+type ImpersonationMode = "associated-node" | "arbitrary-node" | "serviceaccount" | "user-info" | "legacy";
+
+interface ImpersonationRefusal {
+  readonly permission: AuthorizationAttributes;
+  readonly reason: string;
+}
+
+/** Permissions that are all needed, unless `wildcard` is granted; or a refusal that no permission lifts. */
+type ImpersonationRequirement =
+  { readonly all: readonly AuthorizationAttributes[]; readonly wildcard?: ResourceAttributes } | ImpersonationRefusal;
+
 /**
  * Creates the impersonation filter of one server. As upstream, it first tries the mode that last succeeded for the
  * user. The order is visible to clients: if every mode refuses, they get the first mode's error.
@@ -126,159 +116,135 @@ interface ImpersonatedUser {
 export function createImpersonation(
   authorizer: Authorizer,
 ): (attributes: AuthorizationAttributes, target: UserInfo) => ImpersonatedUser {
-  const lastModeByUser = new Map<string, ImpersonationMode>();
+  const lastModes = new Map<string, ImpersonationMode>();
   return (attributes, target) => {
-    const lastMode = lastModeByUser.get(attributes.user.name);
-    const modes = lastMode ? [lastMode, ...MODES.filter((mode) => mode !== lastMode)] : MODES;
-    const { user, mode } = tryModes(modes, authorizer, attributes, target);
-    if (lastModeByUser.size >= MAX_REMEMBERED_USERS) lastModeByUser.clear();
-    lastModeByUser.set(attributes.user.name, mode);
-    return { user, constraint: mode.name && `impersonate:${mode.name}` };
+    const requester = attributes.user;
+    const modes = modesFor(requester, target);
+    const lastMode = lastModes.get(requester.name);
+    if (lastMode && modes.includes(lastMode)) modes.unshift(lastMode);
+
+    const refusals: ImpersonationRefusal[] = [];
+    for (const mode of new Set(modes)) {
+      const refusal = findRefusal(authorizer, requirementsOf(mode, attributes, target));
+      if (!refusal) {
+        if (lastModes.size >= MAX_REMEMBERED_USERS) lastModes.clear();
+        lastModes.set(requester.name, mode);
+        return {
+          user: { ...target, groups: effectiveGroups(mode, target) },
+          constraint: mode === "legacy" ? "" : `impersonate:${mode}`,
+        };
+      }
+      refusals.push(refusal);
+    }
+    throw forbiddenStatusError(refusals[0].permission, refusals[0].reason);
   };
 }
 
-/**
- * Returns the first mode that allows the impersonation, and the resulting user. Throws the first error if none does.
- */
-function tryModes(
-  modes: readonly ImpersonationMode[],
-  authorizer: Authorizer,
-  attributes: AuthorizationAttributes,
+/** Lists the modes in which a target can be impersonated, the narrowest first. */
+function modesFor(requester: UserInfo, { name, uid, groups, extra }: UserInfo): ImpersonationMode[] {
+  const node = name.slice(NODE_PREFIX.length);
+  const isNode = name.startsWith(NODE_PREFIX) && isDNS1123Subdomain(node).length === 0;
+  if (!isNode && !splitServiceAccountUsername(name)) return ["user-info", "legacy"];
+  if (uid || groups.length > 0 || extra) return ["legacy"];
+  if (!isNode) return ["serviceaccount", "legacy"];
+  return associatedNode(requester) === node
+    ? ["associated-node", "arbitrary-node", "legacy"]
+    : ["arbitrary-node", "legacy"];
+}
+
+/** Returns the node to which a service account's token is bound, if any. */
+export function associatedNode({ name, extra }: UserInfo): string | undefined {
+  const nodes = extra?.[NODE_KEY];
+  return nodes?.length === 1 && splitServiceAccountUsername(name) ? nodes[0] : undefined;
+}
+
+/** Returns the object that stands for a user name in authorization rules. */
+function identityOf(mode: ImpersonationMode, name: string): Partial<ResourceAttributes> {
+  if (mode === "associated-node") return { resource: "nodes", name: "*" };
+  if (mode === "arbitrary-node") return { resource: "nodes", name: name.slice(NODE_PREFIX.length) };
+  const account = splitServiceAccountUsername(name);
+  return account ? { resource: "serviceaccounts", ...account } : { resource: "users", name };
+}
+
+/** Lists what a mode requires, in the order in which refusals take precedence. */
+function requirementsOf(
+  mode: ImpersonationMode,
+  request: AuthorizationAttributes,
   target: UserInfo,
-): { mode: ImpersonationMode; user: UserInfo } {
-  let firstError: unknown;
-  for (const mode of modes) {
-    if (!mode.applies(target, attributes.user)) continue;
-    try {
-      return { mode, user: new ImpersonationCheck(authorizer, mode.name, attributes).authorize(target) };
-    } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-      firstError ??= error;
-    }
-  }
-  throw firstError;
+): ImpersonationRequirement[] {
+  const verb = mode === "legacy" ? "impersonate" : `impersonate:${mode}`;
+  const permissionFor = (object: Partial<ResourceAttributes>): ResourceAttributes => ({
+    user: request.user,
+    verb,
+    group: "authentication.k8s.io",
+    resource: "",
+    subresource: "",
+    namespace: "",
+    name: "",
+    ...object,
+  });
+  const extraEntries = Object.entries(target.extra ?? {});
+  const identity = permissionFor(identityOf(mode, target.name));
+  const uids = target.uid ? [permissionFor({ resource: "uids", name: target.uid })] : [];
+  const groups = target.groups.map((name) => permissionFor({ resource: "groups", name }));
+  const extras = extraEntries.flatMap(([subresource, values]) =>
+    values.map((name) => permissionFor({ resource: "userextras", subresource, name })),
+  );
+  if (mode === "legacy") return [{ all: [inCoreGroup(identity), ...uids, ...groups.map(inCoreGroup), ...extras] }];
+
+  const bannedGroups = ["", PRIVILEGED_GROUP].filter((name) => target.groups.includes(name));
+  const extraProblems = extraEntries.flatMap(([key, values]) => findExtraProblem(key, values) ?? []);
+  const wildcardFor = (count: number, resource: string, subresource = ""): ResourceAttributes | undefined =>
+    count >= WILDCARD_CHECK_THRESHOLD ? permissionFor({ resource, subresource, name: "*" }) : undefined;
+  return [
+    { all: [{ ...request, verb: `impersonate-on:${mode}:${request.verb}` }, identity, ...uids] },
+    ...bannedGroups.map((name) => ({
+      permission: permissionFor({ resource: "groups", name }),
+      reason: `impersonating the ${name || "empty string"} group is not allowed`,
+    })),
+    { all: groups, wildcard: wildcardFor(groups.length, "groups") },
+    ...extraProblems.map((reason) => ({ permission: permissionFor({ resource: "userextras" }), reason })),
+    { all: extras, wildcard: wildcardFor(Math.max(extraEntries.length, extras.length), "userextras", "*") },
+  ];
 }
 
-/** Checks the permissions that a request needs for one impersonation mode. */
-class ImpersonationCheck {
-  private readonly isConstrained: boolean;
+const inCoreGroup = (permission: ResourceAttributes): ResourceAttributes => ({ ...permission, group: "" });
 
-  constructor(
-    private readonly authorizer: Authorizer,
-    private readonly mode: string,
-    private readonly request: AuthorizationAttributes,
-  ) {
-    this.isConstrained = mode !== "";
-  }
-
-  /** Returns the impersonated user, or throws a 403. */
-  authorize(target: UserInfo): UserInfo {
-    const { mode, request, isConstrained } = this;
-    if (isConstrained) this.requirePermission({ ...request, verb: `impersonate-on:${mode}:${request.verb}` });
-
-    const account = splitServiceAccountUsername(target.name);
-    const node = isConstrained ? parseNodeUsername(target.name) : undefined;
-    if (account)
-      this.requirePermission(this.permission("serviceaccounts", account.name, { namespace: account.namespace }));
-    else if (node !== undefined)
-      this.requirePermission(this.permission("nodes", mode === "associated-node" ? "*" : node));
-    else this.requirePermission(this.permission("users", target.name));
-
-    if (target.uid) this.requirePermission(this.permission("uids", target.uid));
-    this.checkGroups(target.groups);
-    this.checkExtra(target.extra ?? {});
-
-    let { groups } = target;
-    if (node !== undefined) groups = ["system:nodes"];
-    else if (account && !groups.length)
-      groups = ["system:serviceaccounts", `system:serviceaccounts:${account.namespace}`];
-    return { ...target, groups: withAuthenticationGroup(target.name, groups) };
-  }
-
-  private checkGroups(groups: readonly string[]): void {
-    const permission = (name: string): ResourceAttributes => this.permission("groups", name);
-    if (this.isConstrained) {
-      if (groups.includes(""))
-        throw forbiddenStatusError(permission(""), "impersonating the empty string group is not allowed");
-      if (groups.includes(PRIVILEGED_GROUP))
-        throw forbiddenStatusError(
-          permission(PRIVILEGED_GROUP),
-          "impersonating the system:masters group is not allowed",
-        );
-      if (groups.length >= WILDCARD_CHECK_THRESHOLD && this.isAllowed(permission("*"))) return;
-    }
-    for (const group of groups) this.requirePermission(permission(group));
-  }
-
-  private checkExtra(extra: Readonly<Record<string, readonly string[]>>): void {
-    const permission = (key: string, value: string): ResourceAttributes =>
-      this.permission("userextras", value, { subresource: key });
-    const entries = Object.entries(extra);
-    if (this.isConstrained && entries.length) {
-      const error = validateExtra(entries);
-      if (error) throw forbiddenStatusError(permission("", ""), error);
-      const valueCount = entries.reduce((sum, [, values]) => sum + values.length, 0);
-      const triesWildcard = entries.length >= WILDCARD_CHECK_THRESHOLD || valueCount >= WILDCARD_CHECK_THRESHOLD;
-      if (triesWildcard && this.isAllowed(permission("*", "*"))) return;
-    }
-    for (const [key, values] of entries) {
-      for (const value of values) this.requirePermission(permission(key, value));
-    }
-  }
-
-  /** Describes the permission to impersonate one attribute of a user, such as a group. */
-  private permission(resource: string, name: string, { namespace = "", subresource = "" } = {}): ResourceAttributes {
-    // Legacy impersonation looks up users, groups and service accounts in the core API group.
-    const isCoreGroup = !this.isConstrained && ["users", "groups", "serviceaccounts"].includes(resource);
-    return {
-      user: this.request.user,
-      verb: this.isConstrained ? `impersonate:${this.mode}` : "impersonate",
-      group: isCoreGroup ? "" : "authentication.k8s.io",
-      resource,
-      subresource,
-      namespace,
-      name,
-    };
-  }
-
-  private requirePermission(permission: AuthorizationAttributes): void {
-    const { allowed, reason } = this.authorizer.authorize(permission);
-    if (!allowed) throw forbiddenStatusError(permission, reason);
-  }
-
-  private isAllowed(permission: AuthorizationAttributes): boolean {
-    try {
-      this.requirePermission(permission);
-      return true;
-    } catch {
-      return false;
-    }
-  }
+function findExtraProblem(key: string, values: readonly string[]): string | undefined {
+  const keyErrors = isDomainPrefixedPath("extra.key", key).map(({ field, message }) => `${field}: ${message}`);
+  const problems: [applies: boolean, reason: string][] = [
+    [key === "", "impersonating the empty string key in extra is not allowed"],
+    [keyErrors.length > 0, `impersonating an invalid key in extra is not allowed: ${aggregateMessages(keyErrors)}`],
+    [key !== key.toLowerCase(), `impersonating a non-lowercase key in extra is not allowed: ${quote(key)}`],
+    [values.includes(""), "impersonating the empty string value in extra is not allowed"],
+  ];
+  return problems.find(([applies]) => applies)?.[1];
 }
 
-/** Adds the group that marks a user as authenticated or unauthenticated, unless `groups` already settles that. */
-function withAuthenticationGroup(username: string, groups: UserInfo["groups"]): UserInfo["groups"] {
-  if (groups.includes(UNAUTHENTICATED)) return groups;
-  const requiredGroup = username === ANONYMOUS ? UNAUTHENTICATED : AUTHENTICATED;
-  return groups.includes(requiredGroup) ? groups : [...groups, requiredGroup];
-}
-
-/**
- * Returns an error message if an impersonated extra has an invalid key or an empty value. Keys come from header names,
- * which have already been lower-cased. Source: validateExtra.
- */
-function validateExtra(entries: readonly (readonly [string, readonly string[]])[]): string | undefined {
-  for (const [key, values] of entries) {
-    if (key === "") return "impersonating the empty string key in extra is not allowed";
-    const errors = isDomainPrefixedPath("extra.key", key).map((error) => `${error.field}: ${error.message}`);
-    if (errors.length) return `impersonating an invalid key in extra is not allowed: ${aggregateMessages(errors)}`;
-    if (key !== key.toLowerCase()) return `impersonating a non-lowercase key in extra is not allowed: ${quote(key)}`;
-    if (values.includes("")) return "impersonating the empty string value in extra is not allowed";
+function findRefusal(
+  authorizer: Authorizer,
+  requirements: readonly ImpersonationRequirement[],
+): ImpersonationRefusal | undefined {
+  for (const requirement of requirements) {
+    if ("reason" in requirement) return requirement;
+    if (requirement.wildcard && authorizer.authorize(requirement.wildcard).allowed) continue;
+    for (const permission of requirement.all) {
+      const { allowed, reason } = authorizer.authorize(permission);
+      if (!allowed) return { permission, reason };
+    }
   }
   return undefined;
 }
 
-const hasOnlyName = ({ uid, groups, extra }: UserInfo): boolean => !uid && groups.length === 0 && !extra;
+/** Completes the target's groups with those that authentication would have given it. */
+function effectiveGroups(mode: ImpersonationMode, { name, groups }: UserInfo): readonly string[] {
+  if (mode === "associated-node" || mode === "arbitrary-node") return ["system:nodes", AUTHENTICATED];
+  const account = splitServiceAccountUsername(name);
+  if (account && groups.length === 0)
+    return ["system:serviceaccounts", `system:serviceaccounts:${account.namespace}`, AUTHENTICATED];
+  const implied = name === ANONYMOUS ? UNAUTHENTICATED : AUTHENTICATED;
+  return groups.includes(implied) || groups.includes(UNAUTHENTICATED) ? groups : [...groups, implied];
+}
 
 /**
  * Parses `system:serviceaccount:<namespace>:<name>`. Returns undefined for any other user name. Source:
@@ -292,19 +258,4 @@ export function splitServiceAccountUsername(
   const [, , namespace = "", name = ""] = parts;
   const hasErrors = isDNS1123Subdomain(name).length > 0 || isDNS1123Label(namespace).length > 0;
   return hasErrors ? undefined : { namespace, name };
-}
-
-function parseNodeUsername(username: string): string | undefined {
-  const name = username.startsWith("system:node:") ? username.slice("system:node:".length) : "";
-  return name && isDNS1123Subdomain(name).length === 0 ? name : undefined;
-}
-
-/** Whether the requestor is a service account whose token is bound to the node that `username` names. */
-function isOwnNode(requestor: UserInfo, username: string): boolean {
-  const boundNodeNames = requestor.extra?.[NODE_KEY];
-  return (
-    splitServiceAccountUsername(requestor.name) !== undefined &&
-    boundNodeNames?.length === 1 &&
-    parseNodeUsername(username) === boundNodeNames[0]
-  );
 }
