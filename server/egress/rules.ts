@@ -3,7 +3,13 @@
  * Go's ProxyFromEnvironment uses.
  */
 import { domainToASCII } from "node:url";
-import { cidrContains, type ParsedIP, parseCIDRSloppy, parseIPSloppy } from "../../api/machinery/ip.js";
+import {
+  cidrContains,
+  type ParsedCIDR,
+  type ParsedIP,
+  parseCIDRSloppy,
+  parseIPSloppy,
+} from "../../api/machinery/ip.js";
 
 /** The destination of a request. */
 export interface EgressTarget {
@@ -19,75 +25,71 @@ export interface EgressTarget {
  */
 export type FindProxy = (target: EgressTarget) => URL | undefined;
 
-/** Whether a NO_PROXY entry matches a destination. `ip` is set if the host is an IP address. */
-type NoProxyMatcher = (host: string, port: string, ip: ParsedIP | undefined) => boolean;
-
 /** Builds the proxy lookup from environment variables. */
 export function proxyFromEnvironment(env: NodeJS.ProcessEnv): FindProxy {
-  const getVariable = (name: string): string => env[name] || env[name.toLowerCase()] || "";
-  const proxies = {
-    "http:": parseProxyUrl(getVariable("HTTP_PROXY")),
-    "https:": parseProxyUrl(getVariable("HTTPS_PROXY")),
-  };
-  const noProxyMatchers = parseNoProxy(getVariable("NO_PROXY"));
+  const read = (name: string): string => env[name] || env[name.toLowerCase()] || "";
+  const proxies = { "http:": parseProxyUrl(read("HTTP_PROXY")), "https:": parseProxyUrl(read("HTTPS_PROXY")) };
+  const exemptions = read("NO_PROXY")
+    .toLowerCase()
+    .split(",")
+    .map((entry) => parseExemption(entry.trim()));
+
   return ({ protocol, host, port }) => {
     const proxy = proxies[protocol];
     if (!proxy) return undefined;
-    // A CGI server copies the client's `Proxy` header into HTTP_PROXY, so the variable cannot be trusted there.
     if (protocol === "http:" && env.REQUEST_METHOD)
       throw new Error("refusing to use HTTP_PROXY value in CGI environment; see golang.org/s/cgihttpproxy");
-    const ip = parseHostAddress(host);
-    if (host === "localhost" || (ip && isLoopback(ip))) return undefined;
-    const name = toAscii(host).toLowerCase().trim();
-    return noProxyMatchers.some((matches) => matches(name, String(port), ip)) ? undefined : proxy;
+    const address = parseHostAddress(host);
+    const isLocal = address ? isLoopback(address) : host === "localhost";
+    const destination = address ?? toAscii(host).toLowerCase().trim();
+    return isLocal || exemptions.some((entry) => exempts(entry, destination, port)) ? undefined : proxy;
   };
 }
 
-/** Parses a proxy URL, treating `host:port` as HTTP. Returns undefined if invalid. */
+/** Parses a proxy's URL, whose scheme may be left out. */
 function parseProxyUrl(text: string): URL | undefined {
-  if (text === "") return undefined;
-  const parsed = URL.canParse(text) ? new URL(text) : undefined;
-  if (parsed?.host) return parsed;
-  return URL.canParse(`http://${text}`) ? new URL(`http://${text}`) : parsed;
+  const readings = [text, `http://${text}`].filter((url) => URL.canParse(url)).map((url) => new URL(url));
+  return readings.find(({ host }) => host !== "") ?? readings[0];
 }
 
-function parseNoProxy(list: string): readonly NoProxyMatcher[] {
-  const entries = list.split(",").map((entry) => entry.trim().toLowerCase());
-  // The entry `*` disables the proxy for all hosts, so the other entries are not parsed.
-  return entries.includes("*") ? [() => true] : entries.flatMap((entry) => parseNoProxyEntry(entry) ?? []);
+/** An entry of NO_PROXY. It exempts the hosts that fit any of its fields, but only on `port` if it has one. */
+interface ProxyExemption {
+  readonly everything?: true;
+  readonly network?: ParsedCIDR;
+  readonly address?: ParsedIP;
+  readonly name?: string;
+  readonly suffix?: string;
+  readonly port?: string;
 }
 
-function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
+/** Matches `[HOST]:PORT` or `HOST:PORT`. */
+const HOST_AND_PORT = /^(?:\[([^\]]*)\]|([^:]*)):([^:]*)$/;
+
+function parseExemption(entry: string): ProxyExemption {
+  if (entry === "*") return { everything: true };
   const network = parseCIDRSloppy(entry);
-  if (network && !network.ip.hasLeadingZeros) {
-    // An IPv4-mapped IPv6 network, such as ::ffff:10.0.0.0/104, counts as IPv4. A network matches only addresses of its
-    // own family.
-    const is4 = network.addressBits === 32 || (network.ip.is4 && network.prefixLength >= 96);
-    return (_host, _port, ip) => ip?.is4 === is4 && cidrContains(network, ip);
-  }
+  if (network && !network.ip.hasLeadingZeros) return { network };
 
-  // Splits `[ipv6]:port` or `name:port`. Any other entry is a host without a port.
-  const [, ipv6Address, name = entry, entryPort = ""] = /^(?:\[([^\]]*)\]|([^:]*)):([^:]*)$/.exec(entry) ?? [];
-  const host = ipv6Address ?? name;
-  if (host === "") return undefined;
-  const matchesPort = (port: string): boolean => entryPort === "" || entryPort === port;
-  const entryIp = parseHostAddress(host);
-  const matchesHost = entryIp ? addressMatcher(entryIp) : domainMatcher(host);
-  return (targetHost, port, ip) => matchesHost(targetHost, ip) && matchesPort(port);
+  const [, bracketed, plain, port] = HOST_AND_PORT.exec(entry) ?? [];
+  const host = bracketed ?? plain ?? entry;
+  const address = parseHostAddress(host);
+  if (address || host === "") return { address, port };
+  const domain = host.replace(/^\*?\./, "");
+  const suffix = toAscii(`.${domain}`);
+  return { suffix, name: domain === host ? suffix.slice(1) : undefined, port };
 }
 
-type NoProxyHostMatcher = (host: string, ip: ParsedIP | undefined) => boolean;
+/** An IPv4-mapped network counts as IPv4 if it has no more than 32 host bits. */
+const isIPv4Network = ({ ip, addressBits, prefixLength }: ParsedCIDR): boolean =>
+  ip.is4 && addressBits - prefixLength <= 32;
 
-function addressMatcher({ bytes }: ParsedIP): NoProxyHostMatcher {
-  return (_host, ip) => ip !== undefined && bytes.every((byte, i) => byte === ip.bytes[i]);
-}
-
-/** `example.com` matches itself and its subdomains. `.example.com` and `*.example.com` match only subdomains. */
-function domainMatcher(host: string): NoProxyHostMatcher {
-  const domain = host.replace(/^\*\./, ".");
-  const suffix = toAscii(domain.startsWith(".") ? domain : `.${domain}`);
-  const isDomainItself = (name: string): boolean => !domain.startsWith(".") && name === suffix.slice(1);
-  return (name, ip) => ip === undefined && (name.endsWith(suffix) || isDomainItself(name));
+function exempts(entry: ProxyExemption, host: ParsedIP | string, port: number): boolean {
+  const { everything, network, address, name, suffix } = entry;
+  if (everything) return true;
+  if (entry.port && entry.port !== String(port)) return false;
+  if (typeof host === "string") return host === name || (suffix !== undefined && host.endsWith(suffix));
+  if (network) return isIPv4Network(network) === host.is4 && cidrContains(network, host);
+  return address?.bytes.every((byte, i) => byte === host.bytes[i]) === true;
 }
 
 const parseHostAddress = (host: string): ParsedIP | undefined => {
