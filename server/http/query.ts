@@ -1,3 +1,4 @@
+/** Parses and validates the options in a request's URL. */
 import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import { validateFieldManager } from "../../api/kinds/validation/metadata.js";
 import { type FieldError, forbidden, notSupported, notSupportedText, quote } from "../../api/machinery/field.js";
@@ -64,6 +65,54 @@ export interface ListQuery extends ListParameters {
   readonly sendInitialEvents: boolean | undefined;
 }
 
+/** The options that say where a list or watch starts. */
+interface ListStartOptions extends Pick<ListQuery, "watch" | "sendInitialEvents"> {
+  readonly match: string;
+  readonly resourceVersion: string;
+  readonly continueToken: string;
+  readonly hasWatchList: boolean;
+}
+
+function validateListStart(options: ListStartOptions): FieldError[] {
+  const { watch, match, sendInitialEvents, resourceVersion, continueToken, hasWatchList } = options;
+  const hasMatch = match !== "";
+  const setsInitialEvents = sendInitialEvents !== undefined;
+  if (!hasMatch && !setsInitialEvents) return [];
+
+  const field = "resourceVersionMatch";
+  const list = !watch;
+  const isNotOlderThan = match === "NotOlderThan";
+  const isExact = match === "Exact";
+  return [
+    watch &&
+      setsInitialEvents &&
+      !isNotOlderThan &&
+      forbidden(field, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"),
+    watch &&
+      setsInitialEvents &&
+      !hasWatchList &&
+      forbidden(
+        "sendInitialEvents",
+        "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled",
+      ),
+    watch &&
+      !setsInitialEvents &&
+      forbidden(field, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided"),
+    watch && hasMatch && !isNotOlderThan && notSupported(field, match, ["NotOlderThan"]),
+    list &&
+      hasMatch &&
+      !resourceVersion &&
+      forbidden(field, "resourceVersionMatch is forbidden unless resourceVersion is provided"),
+    hasMatch && continueToken !== "" && forbidden(field, "resourceVersionMatch is forbidden when continue is provided"),
+    list && hasMatch && !isExact && !isNotOlderThan && notSupported(field, match, ["Exact", "NotOlderThan", ""]),
+    list &&
+      isExact &&
+      resourceVersion === "0" &&
+      forbidden(field, 'resourceVersionMatch "exact" is forbidden for resourceVersion "0"'),
+    list && setsInitialEvents && forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list"),
+  ].filter((error) => error !== false);
+}
+
 /**
  * Parses and validates ListOptions. `forceWatch` is set for the legacy watch paths. Source: metav1.ListOptions,
  * internalversion defaults and validation.
@@ -87,9 +136,7 @@ export function parseListQuery(query: URLSearchParams, forceWatch = false, relea
 
   const labelSelector = query.get("labelSelector") ?? "";
   const fieldSelector = query.get("fieldSelector") ?? "";
-  const errors = watch
-    ? validateWatchOptions(match, continueToken, sendInitialEvents, hasWatchList)
-    : validateListOptions(match, continueToken, resourceVersion, sendInitialEvents);
+  const errors = validateListStart({ watch, match, sendInitialEvents, resourceVersion, continueToken, hasWatchList });
   // Upstream reports an invalid selector before any validation error, because it parses selectors while decoding the
   // options. `parseSelectors` is called here only to throw that error first.
   if (errors.length > 0) parseSelectors(labelSelector, fieldSelector);
@@ -107,53 +154,6 @@ export function parseListQuery(query: URLSearchParams, forceWatch = false, relea
     allowWatchBookmarks: booleanParameter(query, "allowWatchBookmarks") === true,
     sendInitialEvents,
   };
-}
-
-function validateListOptions(
-  match: string,
-  continueToken: string,
-  version: string,
-  sendInitialEvents: boolean | undefined,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  const path = "resourceVersionMatch";
-  if (match) {
-    if (!version) errors.push(forbidden(path, "resourceVersionMatch is forbidden unless resourceVersion is provided"));
-    if (continueToken) errors.push(forbidden(path, "resourceVersionMatch is forbidden when continue is provided"));
-    if (match !== "Exact" && match !== "NotOlderThan")
-      errors.push(notSupported(path, match, ["Exact", "NotOlderThan", ""]));
-    if (match === "Exact" && version === "0")
-      errors.push(forbidden(path, 'resourceVersionMatch "exact" is forbidden for resourceVersion "0"'));
-  }
-  if (sendInitialEvents !== undefined)
-    errors.push(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list"));
-  return errors;
-}
-
-function validateWatchOptions(
-  match: string,
-  continueToken: string,
-  sendInitialEvents: boolean | undefined,
-  hasWatchList: boolean,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  const path = "resourceVersionMatch";
-  if (sendInitialEvents !== undefined && match !== "NotOlderThan")
-    errors.push(forbidden(path, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"));
-  if (sendInitialEvents !== undefined && !hasWatchList)
-    errors.push(
-      forbidden(
-        "sendInitialEvents",
-        "sendInitialEvents is forbidden for watch unless the WatchList feature gate is enabled",
-      ),
-    );
-  if (match) {
-    if (sendInitialEvents === undefined)
-      errors.push(forbidden(path, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided"));
-    if (match !== "NotOlderThan") errors.push(notSupported(path, match, ["NotOlderThan"]));
-    if (continueToken) errors.push(forbidden(path, "resourceVersionMatch is forbidden when continue is provided"));
-  }
-  return errors;
 }
 
 /** The common options of create, update and patch. */
