@@ -322,6 +322,23 @@ const hidesProperties = (schema: OpenApiDocument, version: 2 | 3): boolean =>
 const isSubschema = (key: string, value: unknown): value is OpenApiDocument =>
   (key === "items" || key === "additionalProperties") && typeof value === "object" && value !== null;
 
+/** Leaves out the constraints that would make kubectl reject null or unknown fields, which v2 cannot express. */
+function readableInV2(schema: OpenApiDocument): OpenApiDocument {
+  const { type, items, properties, required, ...others } = schema;
+  const isNullable = schema.nullable === true;
+  const showsContents = !isNullable && !hidesProperties(schema, 2);
+  const isDescribed = type === "array" ? showsContents && items !== undefined : showsContents || type !== "object";
+  const fields = properties as Record<string, OpenApiDocument | undefined> | undefined;
+  const neverNull = (required as string[] | undefined)?.filter((name) => fields?.[name]?.nullable !== true) ?? [];
+  return {
+    ...others,
+    ...(isDescribed && !isNullable && type !== undefined && { type }),
+    ...(showsContents && items !== undefined && { items }),
+    ...(showsContents && properties !== undefined && { properties }),
+    ...(neverNull.length > 0 && { required: neverNull }),
+  };
+}
+
 /**
  * Converts a structural schema for publishing. For v2, it drops what OpenAPI 2 or kubectl does not support. Source:
  * apiextensions pkg/controller/openapi/v2 ToStructuralOpenAPIV2.
@@ -339,7 +356,7 @@ function toPublishedSchema(
         toPublishedSchema(document, version, embeddedProperties),
       ]),
     );
-  for (const [key, value] of Object.entries(schema)) {
+  for (const [key, value] of Object.entries(version === 2 ? readableInV2(schema) : schema)) {
     if (!isPublishedKeyword(key, version)) continue;
     if (key === "properties") result[key] = publishAll(value);
     else if (isSubschema(key, value)) result[key] = toPublishedSchema(value, version, embeddedProperties);
@@ -348,32 +365,10 @@ function toPublishedSchema(
 
   if (version === 3 && schema["x-kubernetes-int-or-string"] === true && !schema.anyOf && !schema.allOf)
     result.anyOf = [{ type: "integer" }, { type: "string" }];
-  if (version === 2) restrictForV2(schema, result);
+
   if (schema[EMBEDDED_RESOURCE] === true && !hidesProperties(schema, version)) {
     result.properties = sortKeys({ ...(result.properties as OpenApiDocument | undefined), ...embeddedProperties() });
     result.required = [...new Set([...((result.required as string[] | undefined) ?? []), "kind", "apiVersion"])];
   }
   return sortKeywords(result);
-}
-
-/** Removes the parts of `result` that v2 cannot express for nullable values and values that preserve unknown fields. */
-function restrictForV2(schema: OpenApiDocument, result: OpenApiDocument): void {
-  const isNullable = schema.nullable === true;
-  const preservesUnknownFields = schema[PRESERVE_UNKNOWN_FIELDS] === true;
-  if (isNullable || preservesUnknownFields) {
-    delete result.items;
-    delete result.properties;
-  }
-
-  // Omit the type: kubectl cannot read an array without `items`, or an object that preserves unknown fields.
-  const isArrayWithoutItems = schema.type === "array" && result.items === undefined;
-  const isOpenObject = schema.type === "object" && preservesUnknownFields;
-  if (isNullable || isArrayWithoutItems || isOpenObject) delete result.type;
-
-  // v2 cannot express null, so nullable properties are not listed as required.
-  const properties = schema.properties as Record<string, OpenApiDocument> | undefined;
-  const allRequired = (schema.required as string[] | undefined) ?? [];
-  const required = allRequired.filter((name) => properties?.[name]?.nullable !== true);
-  if (required.length) result.required = required;
-  else delete result.required;
 }

@@ -48,17 +48,6 @@ export const STATUS_DESCRIPTIONS: Readonly<Record<number, string>> = { 200: "OK"
 export const METHODS: readonly OpenApiMethod[] = ["get", "put", "post", "delete", "options", "head", "patch"];
 
 const byNameAndLocation = (a: Param, b: Param): number => compareValues(a.name, b.name) || compareValues(a.in, b.in);
-const keyOf = (param: Param): string => `${param.in} ${param.name}`;
-
-/** Returns the parameters that all of the routes have. */
-function findCommonParams(routes: readonly OpenApiOperation[]): Param[] {
-  const usages = new Map<string, { param: Param; count: number }>();
-  for (const param of routes.flatMap(({ params }) => params)) {
-    const earlierCount = usages.get(keyOf(param))?.count ?? 0;
-    usages.set(keyOf(param), { param, count: earlierCount + 1 });
-  }
-  return [...usages.values()].filter(({ count }) => count === routes.length).map(({ param }) => param);
-}
 
 /**
  * Groups routes into sorted path items. Parameters that all of a path's routes share are moved to the path item, and
@@ -69,61 +58,52 @@ export function buildPaths(
   renderOperation: (route: OpenApiOperation, ownParams: readonly Param[]) => OpenApiDocument,
   renderParameter: (param: Param) => OpenApiDocument,
 ): OpenApiDocument {
-  const paths = new Map<string, OpenApiOperation[]>();
-  for (const route of routes) paths.set(route.path, [...(paths.get(route.path) ?? []), route]);
+  const routesByPath = new Map<string, OpenApiOperation[]>();
+  for (const route of routes) routesByPath.set(route.path, [...(routesByPath.get(route.path) ?? []), route]);
 
-  const items: OpenApiDocument = {};
-  for (const [path, pathRoutes] of [...paths].sort(([a], [b]) => compareValues(a, b))) {
-    const common = findCommonParams(pathRoutes);
-    const commonKeys = new Set(common.map(keyOf));
+  const renderPath = (siblings: readonly OpenApiOperation[]): OpenApiDocument => {
+    const isShared = (param: Param): boolean =>
+      siblings.every(({ params }) => params.some((other) => other.name === param.name && other.in === param.in));
     const item: OpenApiDocument = {};
     for (const method of METHODS) {
-      const route = pathRoutes.find((operation) => operation.method === method);
-      if (!route) continue;
-      const ownParams = route.params.filter((param) => !commonKeys.has(keyOf(param)));
-      item[method] = renderOperation(route, ownParams.sort(byNameAndLocation));
+      const route = siblings.find((sibling) => sibling.method === method);
+      if (route)
+        item[method] = renderOperation(route, route.params.filter((param) => !isShared(param)).sort(byNameAndLocation));
     }
-    if (common.length) item.parameters = common.sort(byNameAndLocation).map(renderParameter);
-    items[path] = item;
-  }
-  return items;
+    const shared = siblings[siblings.length - 1].params.filter(isShared).sort(byNameAndLocation);
+    if (shared.length > 0) item.parameters = shared.map((param) => renderParameter(param));
+    return item;
+  };
+  const sorted = [...routesByPath].sort(([a], [b]) => compareValues(a, b));
+  return Object.fromEntries(sorted.map(([path, siblings]) => [path, renderPath(siblings)]));
 }
-
-/**
- * Converts a string to a camel-case identifier of letters, digits and underscores. Source: apiserver
- * pkg/endpoints/openapi ToValidOperationID.
- */
-function identifier(text: string, { capitalizeFirst }: { capitalizeFirst: boolean }): string {
-  let result = "";
-  let capitalizeNext = capitalizeFirst;
-  for (const [i, char] of [...text].entries()) {
-    const isAllowed = /[\p{L}_]/u.test(char) || (i > 0 && /[0-9]/.test(char));
-    if (isAllowed) result += capitalizeNext ? char.toUpperCase() : char;
-    // A dropped character starts a new word.
-    capitalizeNext = !isAllowed;
-  }
-  return result;
-}
-
-const camelCase = (text: string): string => identifier(text, { capitalizeFirst: false });
-const pascalCase = (text: string): string => identifier(text, { capitalizeFirst: true });
 
 /**
  * Returns an operation's ID, such as `listAppsV1NamespacedDeployment`, and its tag, such as `apps_v1`. Source:
  * apiserver pkg/endpoints/openapi GetOperationIDAndTags.
  */
 export function operationId(route: OpenApiOperation): { readonly id: string; readonly tag: string } {
-  let parts = route.path.split("/").filter((segment) => segment !== "");
-  if (parts[0] === "api") parts = ["apis", "core", ...parts.slice(1)];
-  const [head = "", group, version] = parts;
-  const noun = pascalCase(route.noun);
-  if (head !== "apis" || group === undefined) return { id: route.verb + noun, tag: camelCase(head) };
-
-  const shortGroup = group.replace(/\.k8s\.io$/, "");
-  const tag = camelCase(shortGroup);
-  if (version === undefined) return { id: route.verb + pascalCase(shortGroup) + noun, tag };
+  const segments = route.path.split("/").filter((segment) => segment !== "");
+  const groupVersion = groupVersionWords(segments);
+  const tagParts = groupVersion.length > 0 ? groupVersion : segments.slice(0, 1);
   return {
-    id: route.verb + pascalCase(shortGroup) + pascalCase(version) + noun,
-    tag: `${tag}_${camelCase(version)}`,
+    id: route.verb + [...groupVersion, route.noun].map(pascalCase).join(""),
+    tag: tagParts.map(camelCase).join("_"),
   };
+}
+
+/** Returns the short name of a path's API group and its version, as far as it has them. */
+function groupVersionWords([root, ...rest]: readonly string[]): string[] {
+  if (root === "api") return ["core", ...rest.slice(0, 1)];
+  return root === "apis" && rest.length > 0 ? [rest[0].replace(/\.k8s\.io$/, ""), ...rest.slice(1, 2)] : [];
+}
+
+const WORD_SEPARATOR = /^\d|[^\p{L}\d_]/u;
+
+const capitalize = (word: string): string => word.replace(/^./u, (first) => first.toUpperCase());
+const pascalCase = (text: string): string => text.split(WORD_SEPARATOR).map(capitalize).join("");
+
+function camelCase(text: string): string {
+  const [first, ...rest] = text.split(WORD_SEPARATOR);
+  return first + rest.map(capitalize).join("");
 }
