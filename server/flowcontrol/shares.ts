@@ -53,28 +53,19 @@ export function allocateSeats(
   levels: readonly (SeatBounds & SeatDemand)[],
   exempt: SeatBounds & Pick<SeatDemand, "peak">,
 ): number[] {
-  const total = levels.reduce((sum, { nominal }) => sum + nominal, exempt.nominal);
-  // A level's demand is its recent peak, clamped between its lower limit and its nominal seats.
-  const demands = levels.map(({ nominal, least, peak }) => Math.max(least, Math.min(nominal, peak)));
-  const minimums = levels.map(({ least }) => least);
-  const availableSeats = total - Math.max(exempt.least, exempt.peak);
-  const minimumSum = sumOf(minimums);
-  const demandSum = sumOf(demands);
-  if (availableSeats <= minimumSum) return minimums;
+  const total = exempt.nominal + sumOf(levels.map(({ nominal }) => nominal));
+  // Every level keeps its `least`. Beyond that, it may claim its own seats back as far as it has needed them.
+  const spare = total - Math.max(exempt.least, exempt.peak) - sumOf(levels.map(({ least }) => least));
+  const claims = levels.map(({ least, nominal, peak }) => Math.max(0, Math.min(nominal, peak) - least));
+  const claimed = sumOf(claims);
+  if (spare <= claimed)
+    return levels.map(({ least }, i) => (spare > 0 ? Math.round(least + (claims[i] * spare) / claimed) : least));
 
-  // If the seats do not cover all demands, each level gets the same fraction of its demand above its minimum.
-  if (availableSeats <= demandSum) {
-    const spareSeats = availableSeats - minimumSum;
-    const extraDemand = demandSum - minimumSum;
-    return minimums.map((minimum, i) => minimum + Math.round(((demands[i] - minimum) * spareSeats) / extraDemand));
-  }
-
-  // There are more seats than demanded, so divide them in proportion to each level's smoothed demand.
-  const bounded = levels.map((level, i) => {
-    const lower = demands[i];
-    return { lower, upper: level.most, target: Math.max(lower, level.smoothed, MIN_TARGET) };
+  const bounds = levels.map(({ least, most, smoothed }, i) => {
+    const lower = least + claims[i];
+    return { lower, upper: most, target: Math.max(lower, smoothed, MIN_TARGET) };
   });
-  return fairShares(total, bounded).map(Math.round);
+  return fairShares(total, bounds).map(Math.round);
 }
 
 interface Bounded {

@@ -6,20 +6,18 @@ import { createHash } from "node:crypto";
 
 /** Chooses `size` distinct queue indexes for a flow, from a hash of its name and schema. */
 export function dealHand(schema: string, flow: string, queues: number, size: number): number[] {
-  let remainingHash = createHash("sha256").update(`${schema}\0${flow}`).digest().readBigUInt64LE();
-  const drawn: number[] = [];
-  for (let undrawnCount = queues; drawn.length < size; undrawnCount--) {
-    drawn.push(Number(remainingHash % BigInt(undrawnCount)));
-    remainingHash /= BigInt(undrawnCount);
+  const hash = createHash("sha256").update(`${schema}\0${flow}`).digest().readBigUInt64LE();
+  const hand: number[] = [];
+  const ascending: number[] = [];
+  // The hash is a mixed-radix number. Each digit is the rank of a queue among those that are still free.
+  for (let placeValue = 1n; hand.length < size; ) {
+    const radix = BigInt(queues - hand.length);
+    const rank = Number((hash / placeValue) % radix);
+    // There are `queue - i` free queues below the i-th lowest one in the hand.
+    const takenBelow = ascending.findLastIndex((queue, i) => queue - i <= rank) + 1;
+    hand.push(rank + takenBelow);
+    ascending.splice(takenBelow, 0, rank + takenBelow);
+    placeValue *= radix;
   }
-
-  // Each drawn number is a position among the queues that were still left. Convert it to an index among all queues, by
-  // putting the earlier draws back in reverse order.
-  return drawn.map((position, draw) => {
-    let queue = position;
-    for (let earlier = draw - 1; earlier >= 0; earlier--) {
-      if (queue >= drawn[earlier]) queue++;
-    }
-    return queue;
-  });
+  return hand;
 }
