@@ -36,59 +36,66 @@ const GO_TYPES = {
 const invalid = (reason: string): Error => badRequest(`invalid shard selector: ${reason}`);
 const kindOf = (expr: Expr): string => `expression kind ${EXPR_KINDS.indexOf(expr.kind)}`;
 
-function parseField(expr: Expr): string {
-  const names: string[] = [];
-  let root = expr;
-  for (; root.kind === "select"; root = root.operand) names.push(root.field);
-  if (root.kind !== "ident")
-    throw invalid(`shardRange() first argument: expected field path (e.g. ${UID_FIELD}), got ${kindOf(root)}`);
-  const field = [root.name, ...names.reverse()].join(".");
-  if (FIELDS.includes(field)) return field;
-  throw invalid(`unsupported field path ${quote(field)}; supported: ${FIELDS.join(", ")}`);
-}
-
-function parseBound(expr: Expr, name: string): string {
-  if (expr.kind !== "literal") throw invalid(`${name} must be a string literal (e.g. '0xff'), got ${kindOf(expr)}`);
-  if (expr.type !== "string") throw invalid(`${name} must be a string literal, got ${GO_TYPES[expr.type]}`);
-  const text = String(expr.value);
-  if (!text.startsWith("0x")) throw invalid(`${name} must have '0x' prefix, got ${quote(text)}`);
-
-  const digits = text.slice(2);
-  const length = Buffer.byteLength(digits);
-  if (length === 0) throw invalid(`${name}: hex value is required after '0x'`);
-  if (length > HASH_DIGITS + 1)
-    throw invalid(`${name}: hex value too long (${length} chars, max 17): ${quote(digits)}`);
-  const [wrong] = /[^0-9a-f]/u.exec(digits) ?? [];
-  if (wrong) throw invalid(`${name}: invalid hex character ${quote(wrong)} in ${quote(text)}`);
-  if (length === HASH_DIGITS || text === END_OF_HASHES) return text;
-  if (length > HASH_DIGITS)
-    throw invalid(`${name}: 17-digit hex value must be '${END_OF_HASHES}' (2^64), got ${quote(text)}`);
-  const padded = `0x${digits.padStart(HASH_DIGITS, "0")}`;
-  throw invalid(
-    `${name} must be a 0x-prefixed 16-digit hex value, got ${quote(text)} (did you mean ${quote(padded)}?)`,
-  );
-}
-
-function parseRanges(expr: Expr): ShardRange[] {
-  if (expr.kind !== "call") throw invalid(`unexpected ${kindOf(expr)}; expected shardRange() call or || operator`);
-  const { name, args } = expr;
-  if (name === "_||_") return args.flatMap(parseRanges);
-  if (name !== "shardRange") throw invalid(`unsupported function ${quote(name)}; only shardRange() and || are allowed`);
-  if (args.length !== 3) throw invalid(`shardRange() requires exactly 3 arguments, got ${args.length}`);
-  const [field, start, end] = [parseField(args[0]), parseBound(args[1], "hexStart"), parseBound(args[2], "hexEnd")];
-  if (BigInt(start) >= BigInt(end)) throw invalid(`shard range start ${start} must be less than end ${end}`);
-  return [{ field, start, end }];
-}
-
 function parseShardSelector(text: string): ShardRange[] {
   if (text === "") throw invalid("empty shard selector is not allowed; omit the parameter for unfiltered lists");
   const source = new CelSource(text);
-  const tree = parse(source, new Map());
+  const root = parse(source, new Map());
   if (source.hasErrors) throw invalid(`CEL parse error: ${source.firstError}`);
-  const ranges = parseRanges(tree);
-  const other = ranges.find(({ field }) => field !== ranges[0].field);
-  if (!other) return ranges;
-  throw invalid(`all shard ranges must use the same field, got ${quote(ranges[0].field)} and ${quote(other.field)}`);
+
+  const ranges = alternativesOf(root).map(readRange);
+  const [first, other] = new Set(ranges.map(({ field }) => field));
+  if (other) throw invalid(`all shard ranges must use the same field, got ${quote(first)} and ${quote(other)}`);
+  return ranges;
+}
+
+const alternativesOf = (expr: Expr): Expr[] =>
+  expr.kind === "call" && expr.name === "_||_" ? expr.args.flatMap(alternativesOf) : [expr];
+
+function readRange(expr: Expr): ShardRange {
+  if (expr.kind !== "call") throw invalid(`unexpected ${kindOf(expr)}; expected shardRange() call or || operator`);
+  const { name, args } = expr;
+  if (name !== "shardRange") throw invalid(`unsupported function ${quote(name)}; only shardRange() and || are allowed`);
+  if (args.length !== 3) throw invalid(`shardRange() requires exactly 3 arguments, got ${args.length}`);
+  const range = { field: readField(args[0]), start: readBound("hexStart", args[1]), end: readBound("hexEnd", args[2]) };
+  if (BigInt(range.start) < BigInt(range.end)) return range;
+  throw invalid(`shard range start ${range.start} must be less than end ${range.end}`);
+}
+
+function readField(expr: Expr): string {
+  let base = expr;
+  let selections = "";
+  for (; base.kind === "select"; base = base.operand) selections = `.${base.field}${selections}`;
+  if (base.kind !== "ident")
+    throw invalid(`shardRange() first argument: expected field path (e.g. object.metadata.uid), got ${kindOf(base)}`);
+  const path = base.name + selections;
+  if (FIELDS.includes(path)) return path;
+  throw invalid(`unsupported field path ${quote(path)}; supported: ${FIELDS.join(", ")}`);
+}
+
+function readBound(label: string, expr: Expr): string {
+  if (expr.kind !== "literal") throw invalid(`${label} must be a string literal (e.g. '0xff'), got ${kindOf(expr)}`);
+  if (expr.type !== "string") throw invalid(`${label} must be a string literal, got ${GO_TYPES[expr.type]}`);
+  const text = String(expr.value);
+  if (/^0x[0-9a-f]{16}$/.test(text) || text === END_OF_HASHES) return text;
+  throw invalid(explainBadBound(label, text));
+}
+
+function explainBadBound(label: string, text: string): string {
+  const digits = text.slice("0x".length);
+  const length = Buffer.byteLength(digits);
+  const stray = /[^0-9a-f]/u.exec(digits)?.[0] ?? "";
+  const explanations: [fits: boolean, message: string][] = [
+    [!text.startsWith("0x"), `${label} must have '0x' prefix, got ${quote(text)}`],
+    [length === 0, `${label}: hex value is required after '0x'`],
+    [length > HASH_DIGITS + 1, `${label}: hex value too long (${length} chars, max 17): ${quote(digits)}`],
+    [stray !== "", `${label}: invalid hex character ${quote(stray)} in ${quote(text)}`],
+    [length > HASH_DIGITS, `${label}: 17-digit hex value must be '${END_OF_HASHES}' (2^64), got ${quote(text)}`],
+  ];
+  const padded = `0x${digits.padStart(HASH_DIGITS, "0")}`;
+  return (
+    explanations.find(([fits]) => fits)?.[1] ??
+    `${label} must be a 0x-prefixed 16-digit hex value, got ${quote(text)} (did you mean ${quote(padded)}?)`
+  );
 }
 
 /** Restricts a selection to the shards that `shardSelector` names. Throws a 400 if the selector is invalid. */
