@@ -46,11 +46,6 @@ const RAW_TEXT_ELEMENTS = new Set([
 ]);
 
 const SPACE = " \\n\\r\\t\\f";
-const TAG_NAME = new RegExp(`[^${SPACE}/>]*`, "y");
-/** An attribute name, which may begin with an equals sign. */
-const ATTRIBUTE_NAME = new RegExp(`=?[^=${SPACE}/>]*`, "y");
-const UNQUOTED_VALUE = new RegExp(`[^${SPACE}>]*`, "y");
-const SPACES = new RegExp(`[${SPACE}]*`, "y");
 
 interface HtmlTag {
   readonly name: string;
@@ -67,57 +62,26 @@ function matchAt(pattern: RegExp, text: string, offset: number): RegExpExecArray
   return pattern.exec(text);
 }
 
-/** Returns the offset after the pattern's match at `offset`. The match may be empty. */
-const skip = (pattern: RegExp, text: string, offset: number): number =>
-  offset + (matchAt(pattern, text, offset)?.[0].length ?? 0);
-
-/** The position of an attribute's value, without its quotes. `to` is exclusive. */
-interface ValueSpan {
-  readonly from: number;
-  readonly to: number;
-  /** The offset of the next attribute. */
-  readonly end: number;
-}
-
-/** Finds the value of the attribute whose name ends at `start`. Returns undefined for an unclosed quote. */
-function findAttributeValue(text: string, start: number): ValueSpan | undefined {
-  const offset = skip(SPACES, text, start);
-  const emptyValue = { from: start, to: start };
-  if (text[offset] === "/") return { ...emptyValue, end: offset + 1 };
-  if (text[offset] !== "=") return { ...emptyValue, end: offset };
-  const from = skip(SPACES, text, offset + 1);
-  const token = text[from];
-  if (token === '"' || token === "'") {
-    const to = text.indexOf(token, from + 1);
-    return to < 0 ? undefined : { from: from + 1, to, end: to + 1 };
-  }
-  const to = skip(UNQUOTED_VALUE, text, from);
-  return to === from ? { ...emptyValue, end: to } : { from, to, end: to };
-}
+const TAG_NAME = new RegExp(`[^${SPACE}/>]*`, "y");
+const ATTRIBUTE_NAME = `[^${SPACE}/>][^${SPACE}/>=]*`;
+/** An unclosed quote takes the rest of the text, which leaves the tag without an end. */
+const ATTRIBUTE_VALUE = `"([^"]*)"?|'([^']*)'?|([^${SPACE}>]*)`;
+/** Matches a tag's next attribute, or its end. */
+const TAG_PART = new RegExp(
+  `[${SPACE}/]*(?:>|(${ATTRIBUTE_NAME})(?:[${SPACE}]*=[${SPACE}]*(?:${ATTRIBUTE_VALUE}))?)`,
+  "y",
+);
 
 /** Parses the tag whose name begins at `start`. Returns undefined if the tag is unterminated. */
 function parseTag(text: string, start: number): HtmlTag | undefined {
-  const nameEnd = skip(TAG_NAME, text, start);
-  const attributes: [string, string][] = [];
-  let lastValueEnd = -1;
-  let offset = skip(SPACES, text, nameEnd);
-  while (text[offset] !== ">") {
-    const keyEnd = skip(ATTRIBUTE_NAME, text, offset);
-    const value = findAttributeValue(text, keyEnd);
-    if (!value || value.end >= text.length) return undefined;
-    if (keyEnd > offset) {
-      attributes.push([lowercaseAscii(text.slice(offset, keyEnd)), text.slice(value.from, value.to)]);
-      lastValueEnd = value.to;
-    }
-    offset = skip(SPACES, text, value.end);
+  const name = lowercaseAscii(matchAt(TAG_NAME, text, start)?.[0] ?? "");
+  const attributes: [name: string, value: string][] = [];
+  for (let part = matchAt(TAG_PART, text, start + name.length); part; part = TAG_PART.exec(text)) {
+    const [whole, key, doubleQuoted, singleQuoted, unquoted] = part;
+    if (key === undefined) return { name, attributes, isSelfClosing: whole.endsWith("/>"), end: TAG_PART.lastIndex };
+    attributes.push([lowercaseAscii(key), doubleQuoted ?? singleQuoted ?? unquoted ?? ""]);
   }
-  // A final slash does not close the tag if it belongs to an unquoted value, as in `<a href=x/>`.
-  return {
-    name: lowercaseAscii(text.slice(start, nameEnd)),
-    attributes,
-    isSelfClosing: text[offset - 1] === "/" && lastValueEnd !== offset,
-    end: offset + 1,
-  };
+  return undefined;
 }
 
 const NAMED_ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
