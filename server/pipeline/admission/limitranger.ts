@@ -1,3 +1,4 @@
+/** The LimitRanger admission plugin. */
 import { internalEqual } from "../../../api/kinds/core/pod/internal.js";
 import { aggregateContainerResources } from "../../../api/kinds/core/pod/requirements.js";
 import { isHugePageName } from "../../../api/kinds/core/pod/resources.js";
@@ -27,6 +28,7 @@ import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
+const SIDES = ["request", "limit"] as const;
 /** Quantities up to this value are compared as milli-values. Larger ones would overflow 64 bits. */
 const MAX_MILLI = Number((1n << 63n) / 1000n);
 
@@ -93,29 +95,22 @@ const itemsOf = (range: LimitRange): LimitRangeItem[] => range.spec?.limits ?? [
 
 /** Sets missing requests and limits to their defaults, and records this in an annotation. */
 function setDefaults(pod: Pod, items: readonly LimitRangeItem[]): void {
-  const defaults: Record<"requests" | "limits", Record<string, string>> = { requests: {}, limits: {} };
-  for (const item of items) {
-    if (item.type !== "Container") continue;
-    Object.assign(defaults.requests, item.defaultRequest);
-    Object.assign(defaults.limits, item.default);
-  }
-
-  const notes: string[] = [];
-  const applyDefaults = (container: Container, containerType: string): void => {
-    for (const field of ["requests", "limits"] as const) {
-      const current = container.resources?.[field];
-      const missing = sortedQuantities(defaults[field]).filter(([name]) => quantityOf(current, name) === undefined);
-      if (missing.length === 0) continue;
-      container.resources = { ...container.resources, [field]: { ...current, ...Object.fromEntries(missing) } };
-      const resourceNames = missing.map(([name]) => name).join(", ");
-      const noun = field === "requests" ? "request" : "limit";
-      notes.push(`${resourceNames} ${noun} for ${containerType} ${container.name}`);
-    }
+  const containerItems = items.filter(({ type }) => type === "Container");
+  const defaults = {
+    request: Object.fromEntries(containerItems.flatMap((item) => sortedQuantities(item.defaultRequest))),
+    limit: Object.fromEntries(containerItems.flatMap((item) => sortedQuantities(item.default))),
   };
-  const spec: PodSpec = pod.spec;
-  for (const container of spec.containers ?? []) applyDefaults(container, "container");
-  for (const container of spec.initContainers ?? []) applyDefaults(container, "init container");
-
+  const notes: string[] = [];
+  for (const [i, container] of containersOf(pod.spec).entries()) {
+    const role = i < (pod.spec.containers?.length ?? 0) ? "container" : "init container";
+    for (const side of SIDES) {
+      const given = container.resources?.[`${side}s`];
+      const missing = sortedQuantities(defaults[side]).filter(([name]) => quantityOf(given, name) === undefined);
+      if (missing.length === 0) continue;
+      container.resources = { ...container.resources, [`${side}s`]: { ...given, ...Object.fromEntries(missing) } };
+      notes.push(`${missing.map(([name]) => name).join(", ")} ${side} for ${role} ${container.name}`);
+    }
+  }
   if (notes.length > 0)
     pod.metadata.annotations = {
       ...pod.metadata.annotations,
@@ -137,13 +132,21 @@ function validatePodLimits(
   old: PodSpec | undefined,
   features: Features,
 ): string[] {
-  if (item.type === "Pod")
-    return checkLimits(item, sumPodResources(spec, features), old && sumPodResources(old, features), features);
+  const check = ({ requests, limits }: Requirements, before: Requirements | undefined): string[] =>
+    findViolations(item, features.RevisedLimitRanger ? POD_BOUNDS : POD_BOUNDS_WITH_FLOAT_RATIO, (name) => {
+      if (before && isSameAmount(requests, before.requests, name) && isSameAmount(limits, before.limits, name))
+        return undefined;
+      return { request: canonicalAmount(requests, name), limit: canonicalAmount(limits, name) };
+    });
+  if (item.type === "Pod") return check(sumPodResources(spec, features), old && sumPodResources(old, features));
   if (item.type !== "Container") return [];
-  const stored = new Map(containersOf(old).map(({ name, resources = {} }) => [name, resources]));
-  return containersOf(spec).flatMap(({ name, resources = {} }) =>
-    checkLimits(item, resources, stored.get(name), features),
-  );
+  const oldResources = new Map(containersOf(old).map(({ name, resources }) => [name, resources ?? {}]));
+  return containersOf(spec).flatMap(({ name, resources }) => check(resources ?? {}, oldResources.get(name)));
+}
+
+function canonicalAmount(list: ResourceListLike, name: string): string | undefined {
+  const amount = quantityOf(list, name);
+  return amount === undefined ? undefined : canonicalQuantity(amount);
 }
 
 /** Sums a pod's resources without overhead. Pod-level values override the containers' sums. Source: podRequests. */
@@ -167,99 +170,84 @@ function validateClaimLimits(
   old?: PersistentVolumeClaim,
 ): string[] {
   if (item.type !== "PersistentVolumeClaim") return [];
-  const requests: ResourceListLike = claim.spec?.resources?.requests;
-  const boundsToCheck = (bounds: ResourceListLike) =>
-    sortedQuantities(bounds).filter(
-      ([name]) => !quantityOf(requests, name) || !isSameAmount(requests, old?.spec?.resources?.requests, name),
-    );
-  return [
-    ...boundsToCheck(item.min).flatMap(([name, bound]) =>
-      checkMin(item.type, name, bound, quantityOf(requests, name), undefined),
-    ),
-    ...boundsToCheck(item.max).flatMap(([name, bound]) =>
-      checkMaxRequest(item.type, name, bound, quantityOf(requests, name)),
-    ),
-  ];
+  const requests = claim.spec?.resources?.requests;
+  return findViolations(item, CLAIM_BOUNDS, (name) => {
+    const request = quantityOf(requests, name);
+    const isUnchanged = old && request !== undefined && isSameAmount(requests, old.spec?.resources?.requests, name);
+    return isUnchanged ? undefined : { request };
+  });
 }
 
-function checkLimits(
+/** What a pod, container or claim asks for of one resource. */
+interface RequestAndLimit {
+  readonly request?: string;
+  readonly limit?: string;
+}
+
+/** One kind of bound in a LimitRange item. */
+interface LimitBoundRule {
+  readonly field: "min" | "max" | "maxLimitRequestRatio";
+  title(resource: string): string;
+  /** Returns the end of the message if the bound is violated. */
+  objection(amounts: RequestAndLimit, bound: string): string | undefined;
+}
+
+/** A bound on each of `sides`, the first of which must be specified. */
+const usageRule = (field: "min" | "max", sides: readonly (keyof RequestAndLimit)[]): LimitBoundRule => ({
+  field,
+  title: (resource) => `${field === "min" ? "minimum" : "maximum"} ${resource} usage`,
+  objection(amounts, bound) {
+    if (amounts[sides[0]] === undefined) return `.  No ${sides[0]} is specified`;
+    const outwards = field === "min" ? -1 : 1;
+    const outlier = sides.find((side) => compareQuantity(amounts[side] ?? bound, bound) * outwards > 0);
+    return outlier && `, but ${outlier} is ${amounts[outlier]}`;
+  },
+});
+
+const ratioRule = (exceeds: typeof exceedsRatioExactly): LimitBoundRule => ({
+  field: "maxLimitRequestRatio",
+  title: (resource) => `${resource} max limit to request ratio`,
+  objection({ request = "0", limit = "0" }, bound) {
+    const unset = SIDES.find((side) => isZeroQuantity(side === "request" ? request : limit));
+    if (unset) return `, but no ${unset} is specified or ${unset} is 0`;
+    if (!exceeds(limit, request, bound)) return undefined;
+    return `, but provided ratio is ${floatRatio(limit, request, bound).toFixed(6)}`;
+  },
+});
+
+const CLAIM_BOUNDS = [usageRule("min", ["request"]), usageRule("max", ["request"])];
+const POD_USAGE_BOUNDS = [usageRule("min", ["request", "limit"]), usageRule("max", ["limit", "request"])];
+const POD_BOUNDS = [...POD_USAGE_BOUNDS, ratioRule(exceedsRatioExactly)];
+const POD_BOUNDS_WITH_FLOAT_RATIO = [...POD_USAGE_BOUNDS, ratioRule(exceedsFloatRatio)];
+
+/** Checks one subject against an item. `amountsOf` returns undefined for a resource that is not to be checked. */
+function findViolations(
   item: LimitRangeItem,
-  { requests, limits }: Requirements,
-  old: Requirements | undefined,
-  features: Features,
+  rules: readonly LimitBoundRule[],
+  amountsOf: (resource: string) => RequestAndLimit | undefined,
 ): string[] {
-  const checkAll = (list: ResourceListLike, rule: LimitRule): string[] =>
-    sortedQuantities(list)
-      .filter(
-        ([name]) => !(old && isSameAmount(requests, old.requests, name) && isSameAmount(limits, old.limits, name)),
-      )
-      .flatMap(([name, bound]) =>
-        rule(item.type, name, bound, canonicalAmount(requests, name), canonicalAmount(limits, name)),
-      );
-  return [
-    ...checkAll(item.min, checkMin),
-    ...checkAll(item.max, checkMax),
-    ...checkAll(item.maxLimitRequestRatio, createRatioRule(features.RevisedLimitRanger)),
-  ];
+  return rules.flatMap((rule) =>
+    sortedQuantities(item[rule.field]).flatMap(([resource, bound]) => {
+      const amounts = amountsOf(resource);
+      const objection = amounts && rule.objection(amounts, bound);
+      return objection ? `${rule.title(resource)} per ${item.type} is ${canonicalQuantity(bound)}${objection}` : [];
+    }),
+  );
 }
 
-function canonicalAmount(list: ResourceListLike, name: string): string | undefined {
-  const amount = quantityOf(list, name);
-  return amount === undefined ? undefined : canonicalQuantity(amount);
+const fitsMilli = (quantity: string): boolean => quantityValue(quantity) <= MAX_MILLI;
+
+function floatRatio(limit: string, request: string, bound: string): number {
+  const toNumber = [limit, request, bound].every(fitsMilli) ? quantityMilliValue : quantityValue;
+  return toNumber(limit) / toNumber(request);
 }
 
-/** Returns the violations of one resource's constraint. Quantities are in canonical form. */
-type LimitRule = (
-  type: string,
-  name: string,
-  bound: string,
-  request: string | undefined,
-  limit: string | undefined,
-) => string[];
-
-const checkMin: LimitRule = (type, name, bound, request, limit) => {
-  const messagePrefix = `minimum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
-  if (request === undefined) return [`${messagePrefix}.  No request is specified`];
-  if (compareQuantity(request, bound) < 0) return [`${messagePrefix}, but request is ${request}`];
-  return limit !== undefined && compareQuantity(limit, bound) < 0 ? [`${messagePrefix}, but limit is ${limit}`] : [];
-};
-
-const checkMax: LimitRule = (type, name, bound, request, limit) => {
-  const messagePrefix = `maximum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
-  if (limit === undefined) return [`${messagePrefix}.  No limit is specified`];
-  if (compareQuantity(limit, bound) > 0) return [`${messagePrefix}, but limit is ${limit}`];
-  return request !== undefined && compareQuantity(request, bound) > 0
-    ? [`${messagePrefix}, but request is ${request}`]
-    : [];
-};
-
-function checkMaxRequest(type: string, name: string, bound: string, request: string | undefined): string[] {
-  const messagePrefix = `maximum ${name} usage per ${type} is ${canonicalQuantity(bound)}`;
-  if (request === undefined) return [`${messagePrefix}.  No request is specified`];
-  return compareQuantity(request, bound) > 0 ? [`${messagePrefix}, but request is ${request}`] : [];
+function exceedsFloatRatio(limit: string, request: string, bound: string): boolean {
+  const ratio = floatRatio(limit, request, bound);
+  return fitsMilli(bound) ? ratio * 1000 > quantityMilliValue(bound) : ratio > quantityValue(bound);
 }
 
 function exceedsRatioExactly(limit: string, request: string, ratio: string): boolean {
   const [a, b] = [parseQuantity(request), parseQuantity(ratio)];
   return compareQuantity(limit, { unscaled: a.unscaled * b.unscaled, scale: a.scale + b.scale, format: a.format }) > 0;
 }
-
-const createRatioRule =
-  (isExact: boolean): LimitRule =>
-  (type, name, bound, request, limit) => {
-    const messagePrefix = `${name} max limit to request ratio per ${type} is ${canonicalQuantity(bound)}`;
-    if (request === undefined || isZeroQuantity(request))
-      return [`${messagePrefix}, but no request is specified or request is 0`];
-    if (limit === undefined || isZeroQuantity(limit))
-      return [`${messagePrefix}, but no limit is specified or limit is 0`];
-
-    const fitsMilli = [request, limit, bound].every((q) => quantityValue(q) <= MAX_MILLI);
-    const ratio = fitsMilli
-      ? quantityMilliValue(limit) / quantityMilliValue(request)
-      : quantityValue(limit) / quantityValue(request);
-    // Compare milli-values, to round as upstream does.
-    const exceedsRounded =
-      quantityValue(bound) <= MAX_MILLI ? ratio * 1000 > quantityMilliValue(bound) : ratio > quantityValue(bound);
-    const exceedsBound = isExact ? exceedsRatioExactly(limit, request, bound) : exceedsRounded;
-    return exceedsBound ? [`${messagePrefix}, but provided ratio is ${ratio.toFixed(6)}`] : [];
-  };
