@@ -1,3 +1,4 @@
+/** The ServiceAccount admission plugin. */
 import { listContainersWithPaths } from "../../../api/kinds/core/pod/visit.js";
 import { PODS, SERVICE_ACCOUNTS } from "../../../api/kinds/resources.js";
 import type { Container, PodSpec, ServiceAccount, Volume } from "../../../api/kinds/schema/api/core.v1.js";
@@ -96,30 +97,20 @@ function getServiceAccount(attributes: AdmissionAttributes, services: DecisionSe
   throw admissionForbidden(attributes, `error looking up service account ${attributes.namespace}/${name}: ${reason}`);
 }
 
-function unusedTokenVolumeName(volumes: readonly Volume[], services: DecisionServices): string {
-  const usedNames = new Set(volumes.map((volume) => volume.name));
-  for (;;) {
-    const name = generateName(VOLUME_PREFIX, () => services.random());
-    if (!usedNames.has(name)) return name;
-  }
-}
-
 /** Mounts the projected token volume in each container that has no mount at the token path. */
 function mountToken(spec: PodSpec, services: DecisionServices): void {
-  spec.volumes ??= [];
-  const { volumes } = spec;
-  const existing = volumes.find((volume) => volume.name?.startsWith(VOLUME_PREFIX));
-  const name = existing?.name ?? unusedTokenVolumeName(volumes, services);
-
-  let isVolumeNeeded = false;
-  for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])] as Container[]) {
-    if (container.volumeMounts?.some((mount) => mount.mountPath === TOKEN_PATH)) continue;
+  const existingName = spec.volumes?.find((volume) => volume.name?.startsWith(VOLUME_PREFIX))?.name;
+  // The name is drawn even if no container needs it, because seeded runs depend on the sequence of random numbers.
+  const name = existingName ?? generateName(VOLUME_PREFIX, () => services.random());
+  const containers = (spec.initContainers ?? []).concat(spec.containers ?? []).filter(lacksTokenMount);
+  for (const container of containers)
     container.volumeMounts = [...(container.volumeMounts ?? []), { name, readOnly: true, mountPath: TOKEN_PATH }];
-    isVolumeNeeded = true;
-  }
-  if (isVolumeNeeded && !existing) volumes.push(tokenVolume(name));
-  if (volumes.length === 0) spec.volumes = undefined;
+  if (!existingName && containers.length > 0) spec.volumes = [...(spec.volumes ?? []), tokenVolume(name)];
+  if (!spec.volumes?.length) spec.volumes = undefined;
 }
+
+const lacksTokenMount = ({ volumeMounts }: Container): boolean =>
+  !volumeMounts?.some(({ mountPath }) => mountPath === TOKEN_PATH);
 
 const tokenVolume = (name: string): Volume => ({
   name,
