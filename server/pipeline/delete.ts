@@ -1,7 +1,7 @@
+/** Deletes an object, at once or after its grace period and finalizers. */
 import { apiVersionOf, type Kind, storageKey, storedKind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import { secondsToMs } from "../../api/machinery/int64.js";
-import { contains } from "../../api/machinery/lists.js";
 import { conflict, notFound } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import { type CommitDecision, commit } from "./commit.js";
@@ -154,28 +154,57 @@ function planDeletion(
   }
   checkPreconditions(kind, current, options);
 
-  const object: ApiObject = {
-    kind: kind.kind,
-    apiVersion: apiVersionOf(kind),
-    ...current,
-    metadata: { ...current.metadata },
-  };
-  const grace = applyGracePeriod(services, kind, object, options);
-  if (grace === "pending") return [{ action: "none", object: current }, "pending"];
+  const { metadata } = current;
+  const now = services.now();
+  const deadline = graceDeadline(kind, current, options, now);
+  if (deadline === "unchanged") return [{ action: "none", object: current }, "pending"];
+  const startsGrace = deadline && !metadata.deletionTimestamp;
+  admit(services, ctx, deletion, startsGrace ? { ...options, gracePeriodSeconds: deadline.seconds } : options, current);
 
-  // Admission sees the grace period that the kind's strategy chose.
-  const hasNewGracePeriod = grace !== undefined && !current.metadata.deletionTimestamp;
-  admit(services, ctx, deletion, hasNewGracePeriod ? { ...options, gracePeriodSeconds: grace } : options, current);
-
-  object.metadata.finalizers = deletionFinalizers(kind, object.metadata, options);
-  const hasFinalizers = (object.metadata.finalizers?.length ?? 0) > 0;
-  if (grace === undefined) {
-    if (!hasFinalizers) return [{ action: "delete", object: current }, "gone"];
-    markDeleting(services, object.metadata);
-    return [storeIfChanged(object), "marked"];
-  }
-  return [storeIfChanged(object), hasFinalizers || grace > 0 ? "marked" : "zero-grace"];
+  const finalizers = deletionFinalizers(kind, metadata, options);
+  if (!deadline && !finalizers?.length) return [{ action: "delete", object: current }, "gone"];
+  const { timestamp, seconds } = deadline ?? immediateDeadline(metadata, now);
+  const marked = { ...metadata, finalizers, deletionTimestamp: timestamp, deletionGracePeriodSeconds: seconds };
+  if (marked.generation && !metadata.deletionTimestamp) marked.generation++;
+  const decision = storeIfChanged({ kind: kind.kind, apiVersion: apiVersionOf(kind), ...current, metadata: marked });
+  return [decision, finalizers?.length || seconds > 0 ? "marked" : "zero-grace"];
 }
+
+/** When a terminating object is due, and the grace period that ends then. Huge periods are bigints at run time. */
+interface DeletionDeadline {
+  readonly timestamp: string;
+  readonly seconds: number;
+}
+
+/**
+ * Returns the deadline that a request sets, or undefined if no grace period applies. A period that has begun can only
+ * be shortened. Source: rest.BeforeDelete.
+ */
+function graceDeadline(
+  { gracefulDeletion }: Kind,
+  object: ApiObject,
+  { gracePeriodSeconds }: DeleteParameters,
+  now: number,
+): DeletionDeadline | "unchanged" | undefined {
+  const requested = (gracePeriodSeconds ?? 0) < 0 ? 1 : gracePeriodSeconds;
+  const { deletionTimestamp, deletionGracePeriodSeconds: running } = object.metadata;
+  const endingAt = (time: number, seconds: number): DeletionDeadline => ({ timestamp: formatTimestamp(time), seconds });
+  if (!deletionTimestamp) {
+    const seconds = gracefulDeletion?.gracePeriod(object, requested);
+    return seconds === undefined ? undefined : endingAt(now + secondsToMs(seconds), seconds);
+  }
+  if (!gracefulDeletion || !running) return undefined;
+  if (requested === undefined || requested >= running) return "unchanged";
+  const due = Date.parse(deletionTimestamp) - secondsToMs(running) + secondsToMs(requested);
+  // An overdue object keeps one second, since only the client may force its removal.
+  return due < now ? endingAt(now, requested === 0 ? 0 : 1) : endingAt(due, requested);
+}
+
+/** Returns the deadline of an object that waits only for its finalizers. Source: registry.markAsDeleting. */
+const immediateDeadline = ({ deletionTimestamp }: ObjectMeta, now: number): DeletionDeadline => ({
+  timestamp: deletionTimestamp && Date.parse(deletionTimestamp) <= now ? deletionTimestamp : formatTimestamp(now),
+  seconds: 0,
+});
 
 /** Runs admission for a deletion. Plugins see `options` instead of the client's original options. */
 function admit(
@@ -220,67 +249,6 @@ export function checkPreconditions(
 }
 
 /**
- * Sets the object's deletion timestamp and grace period, and returns the grace period in seconds. Returns undefined if
- * the deletion is not graceful, and "pending" if the object is already terminating with the same or a shorter grace
- * period. Source: rest.BeforeDelete.
- */
-function applyGracePeriod(
-  services: DecisionServices,
-  kind: Kind,
-  object: ApiObject,
-  options: DeleteParameters,
-): number | undefined | "pending" {
-  if (!kind.gracefulDeletion) return undefined;
-  // A negative grace period counts as one second.
-  const requested =
-    options.gracePeriodSeconds !== undefined && options.gracePeriodSeconds < 0 ? 1 : options.gracePeriodSeconds;
-  const meta = object.metadata;
-  if (meta.deletionTimestamp) {
-    const currentGrace = meta.deletionGracePeriodSeconds;
-    if (!currentGrace) return undefined;
-    if (requested === undefined || requested >= currentGrace) return "pending";
-    const deletedAt = Date.parse(meta.deletionTimestamp) - secondsToMs(currentGrace);
-    return shortenGracePeriod(services, meta, deletedAt, requested);
-  }
-
-  const grace = kind.gracefulDeletion.gracePeriod(object, requested);
-  if (grace === undefined) return undefined;
-  meta.deletionTimestamp = formatTimestamp(services.now() + secondsToMs(grace));
-  meta.deletionGracePeriodSeconds = grace;
-  if (meta.generation) meta.generation++;
-  return grace;
-}
-
-/**
- * Sets a shorter grace period, counted from the original deletion at `deletedAt`, and returns it. If that period has
- * already passed, the deadline is now, and a nonzero period becomes one second.
- */
-function shortenGracePeriod(
-  services: DecisionServices,
-  meta: ObjectMeta,
-  deletedAt: number,
-  requested: number,
-): number {
-  let period = requested;
-  let deadline = deletedAt + secondsToMs(requested);
-  if (deadline < services.now()) {
-    deadline = services.now();
-    if (period !== 0) period = 1;
-  }
-  meta.deletionTimestamp = formatTimestamp(deadline);
-  meta.deletionGracePeriodSeconds = period;
-  return period;
-}
-
-/** Marks an object as terminating from now on, with a grace period of zero. Source: registry.markAsDeleting. */
-function markDeleting(services: DecisionServices, meta: ObjectMeta): void {
-  if (!meta.deletionTimestamp && meta.generation) meta.generation++;
-  if (!meta.deletionTimestamp || Date.parse(meta.deletionTimestamp) > services.now())
-    meta.deletionTimestamp = formatTimestamp(services.now());
-  meta.deletionGracePeriodSeconds = 0;
-}
-
-/**
  * Returns the finalizers with `orphan` and `foregroundDeletion` set according to the options. Source:
  * deletionFinalizersForGarbageCollection.
  */
@@ -289,28 +257,20 @@ export function deletionFinalizers(
   meta: ObjectMeta,
   options: DeleteParameters,
 ): string[] | undefined {
-  const existing = meta.finalizers ?? [];
-  const policy = effectivePropagation(kind, existing, options);
-  const finalizers = existing.filter((name) => name !== ORPHAN && name !== FOREGROUND);
-  if (policy === "Orphan") finalizers.push(ORPHAN);
-  if (policy === "Foreground") finalizers.push(FOREGROUND);
-  const isUnchanged = finalizers.length === existing.length && finalizers.every((name) => contains(existing, name));
-  return isUnchanged ? meta.finalizers : finalizers;
+  const finalizers = meta.finalizers ?? [];
+  const present = finalizers.filter(isPropagationFinalizer);
+  const byDefault = kind.defaultPropagation === "orphan" ? [ORPHAN] : [];
+  const wanted = requestedFinalizers(options) ?? (present.length > 0 ? [present[0]] : byDefault);
+  if (present.length === wanted.length && present[0] === wanted[0]) return meta.finalizers;
+  return [...finalizers.filter((name) => !isPropagationFinalizer(name)), ...wanted];
 }
 
-/**
- * Takes the propagation policy from the options, or else from the object's finalizers, or else from the kind's default.
- */
-function effectivePropagation(
-  kind: Pick<Kind, "defaultPropagation">,
-  finalizers: readonly string[],
-  options: DeleteParameters,
-): string {
-  if (options.orphanDependents !== undefined) return options.orphanDependents ? "Orphan" : "Background";
-  if (options.propagationPolicy) return options.propagationPolicy;
-  for (const name of finalizers) {
-    if (name === ORPHAN) return "Orphan";
-    if (name === FOREGROUND) return "Foreground";
-  }
-  return kind.defaultPropagation === "orphan" ? "Orphan" : "Background";
+const isPropagationFinalizer = (name: string): boolean => name === ORPHAN || name === FOREGROUND;
+
+/** Returns the finalizers of the client's propagation policy, or undefined if it chose no policy. */
+function requestedFinalizers({ orphanDependents, propagationPolicy }: DeleteParameters): string[] | undefined {
+  if (orphanDependents !== undefined) return orphanDependents ? [ORPHAN] : [];
+  if (propagationPolicy === "Orphan") return [ORPHAN];
+  if (propagationPolicy === "Foreground") return [FOREGROUND];
+  return propagationPolicy ? [] : undefined;
 }
