@@ -24,6 +24,11 @@ const VIOLATION_MESSAGE = "Cannot evict pod as it would violate the pod's disrup
 /** The maximum number of approved evictions that the controller has not observed yet. */
 const MAX_DISRUPTED_PODS = 2000;
 const BUSY_RETRY_AFTER_SECONDS = 10;
+const API_SERVER = {
+  user: { name: "system:apiserver", groups: ["system:masters"] },
+  userAgent: "kube-apiserver",
+  fieldManager: "",
+};
 
 const tooManyRequests = (message: string, retryAfterSeconds?: number): ApiError =>
   customError(429, "TooManyRequests", VIOLATION_MESSAGE, {
@@ -74,40 +79,6 @@ function budgetForbiddenError(name: string, reason: string, cause: string, { fea
   });
 }
 
-/** Returns the budget's status after evicting the pod, which uses up one allowed disruption. Throws if none is left. */
-function checkAndDecrement(
-  budget: PodDisruptionBudget,
-  pod: string,
-  now: string,
-  release: Release,
-): PodDisruptionBudgetStatus {
-  const { name = "" } = budget.metadata;
-  const status: PodDisruptionBudgetStatus = budget.status ?? emptyStruct();
-  const allowed = status.disruptionsAllowed ?? 0;
-
-  const isStatusOutdated = (status.observedGeneration ?? 0) < (budget.metadata.generation ?? 0);
-  if (isStatusOutdated) throw createBudgetBusyError(name);
-  const negativeMessage = "pdb disruptions allowed is negative";
-  if (allowed < 0) throw budgetForbiddenError(name, negativeMessage, negativeMessage, release);
-  if (Object.keys(status.disruptedPods ?? {}).length > MAX_DISRUPTED_PODS)
-    throw budgetForbiddenError(
-      name,
-      "DisruptedPods map too big - too many evictions not confirmed by PDB controller",
-      "too many pending evictions not confirmed by PDB controller",
-      release,
-    );
-  const condition = status.conditions?.find((condition) => condition.type === DISRUPTION_ALLOWED);
-  if (allowed === 0) throw budgetViolationError(name, status, condition);
-
-  const next = { ...status, disruptionsAllowed: allowed - 1, disruptedPods: { ...status.disruptedPods, [pod]: now } };
-  // The DisruptionAllowed condition changes only when the last allowed disruption is used.
-  if (allowed > 1) return next;
-  return {
-    ...next,
-    conditions: withDisruptionCondition(status.conditions, disruptionCondition(0), status.observedGeneration, now),
-  };
-}
-
 /**
  * Uses up one of the budget's allowed disruptions for this pod, writing as the API server's own user. A dry run only
  * checks that a disruption is allowed.
@@ -118,22 +89,47 @@ export async function takeDisruption(
   budget: PodDisruptionBudget,
   pod: string,
 ): Promise<void> {
-  const { namespace = "", name = "" } = budget.metadata;
-  const now = formatTimestamp(services.now());
-  if (ctx.dryRun) {
-    checkAndDecrement(budget, pod, now, services.kinds.release);
-    return;
-  }
+  const { kinds } = services;
+  if (ctx.dryRun) return requireDisruptionAllowed(budget, kinds.release);
 
-  const apiServerContext: RequestContext = {
-    ...ctx,
-    user: { name: "system:apiserver", groups: ["system:masters"] },
-    userAgent: "kube-apiserver",
-    fieldManager: "",
+  const { namespace = "", name = "" } = budget.metadata;
+  const target = { kind: kinds.require(POD_DISRUPTION_BUDGETS), namespace, name, subresource: "status" };
+  const now = formatTimestamp(services.now());
+  await modify(services, { ...ctx, ...API_SERVER }, target, (current) => {
+    requireDisruptionAllowed(current, kinds.release);
+    return { ...current, status: statusAfterEviction(statusOf(current), pod, now) };
+  });
+}
+
+const statusOf = ({ status }: PodDisruptionBudget): PodDisruptionBudgetStatus => status ?? emptyStruct();
+
+function requireDisruptionAllowed(budget: PodDisruptionBudget, release: Release): void {
+  const { name = "", generation = 0 } = budget.metadata;
+  const status = statusOf(budget);
+  const { observedGeneration = 0, disruptionsAllowed = 0, disruptedPods, conditions } = status;
+  const forbid = (reason: string, cause = reason): ApiError => budgetForbiddenError(name, reason, cause, release);
+  const condition = conditions?.find(({ type }) => type === DISRUPTION_ALLOWED);
+  const refusal = [
+    observedGeneration < generation && createBudgetBusyError(name),
+    disruptionsAllowed < 0 && forbid("pdb disruptions allowed is negative"),
+    Object.keys(disruptedPods ?? {}).length > MAX_DISRUPTED_PODS &&
+      forbid(
+        "DisruptedPods map too big - too many evictions not confirmed by PDB controller",
+        "too many pending evictions not confirmed by PDB controller",
+      ),
+    disruptionsAllowed === 0 && budgetViolationError(name, status, condition),
+  ].find(Boolean);
+  if (refusal) throw refusal;
+}
+
+function statusAfterEviction(status: PodDisruptionBudgetStatus, pod: string, now: string): PodDisruptionBudgetStatus {
+  const { disruptionsAllowed = 0, disruptedPods, conditions, observedGeneration } = status;
+  return {
+    ...status,
+    disruptionsAllowed: disruptionsAllowed - 1,
+    disruptedPods: { ...disruptedPods, [pod]: now },
+    ...(disruptionsAllowed === 1 && {
+      conditions: withDisruptionCondition(conditions, disruptionCondition(0), observedGeneration, now),
+    }),
   };
-  const kind = services.kinds.require(POD_DISRUPTION_BUDGETS);
-  await modify(services, apiServerContext, { kind, namespace, name, subresource: "status" }, (current) => ({
-    ...current,
-    status: checkAndDecrement(current, pod, now, services.kinds.release),
-  }));
 }

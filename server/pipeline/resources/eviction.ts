@@ -1,10 +1,11 @@
+/** The eviction subresource of pods. */
 import { storageKey } from "../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Pod, PodCondition } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Eviction, PodDisruptionBudget } from "../../../api/kinds/schema/api/policy.v1.js";
 import { invalid as invalidField } from "../../../api/machinery/field.js";
 import { badRequest, bareInternalError, invalid, isConflict, notFound } from "../../errors.js";
-import { commit } from "../commit.js";
+import { type CommitDecision, commit } from "../commit.js";
 import { admitBody } from "../connect.js";
 import { decideWithoutWrite } from "../deciding.js";
 import { checkPreconditions, type DeleteParameters, remove } from "../delete.js";
@@ -38,22 +39,78 @@ export async function evict(
     admitEviction(input, target, request, attempt),
   );
 
-  const hasVersionPrecondition = options.preconditions?.resourceVersion !== undefined;
-  const respond = (deleted: ApiObject) => objectResponse(201, { ...successStatus(services, deleted), code: 201 });
+  const hasClientVersion = options.preconditions?.resourceVersion !== undefined;
   for (let attempt = 1; ; attempt++) {
     const pod = get(services, target).object;
-    if (!canIgnoreBudget(pod)) return respond(await evictWithBudget(pod, options, target, ctx, services));
+    const plan = planEviction(services, pod, hasClientVersion);
+    if (plan.charges) await takeDisruption(services, ctx, plan.charges, target.name);
     try {
-      // A pending pod could start running before it is deleted, and would then need a budget check. The resourceVersion
-      // precondition detects that.
-      const needsPrecondition = !isTerminalOrDeleting(pod) && !hasVersionPrecondition;
-      const deleteOptions = needsPrecondition ? withVersionPrecondition(options, pod) : options;
-      return respond(await addConditionAndDeletePod(services, ctx, target, deleteOptions));
+      const deleted = await markAndRemove(services, ctx, target, plan.isPinned ? pinnedTo(pod, options) : options);
+      return objectResponse(201, { ...successStatus(services, deleted), code: 201 });
     } catch (error) {
-      const canRetry = !hasVersionPrecondition && isConflict(error) && attempt < MAX_ATTEMPTS;
-      if (!canRetry) throw error;
+      if (hasClientVersion || !isConflict(error)) throw error;
+      if (plan.waivedBy) throw createBudgetBusyError(plan.waivedBy.metadata.name ?? "");
+      if (!plan.isRetried || attempt === MAX_ATTEMPTS) throw error;
     }
   }
+}
+
+interface PodEvictionTerms {
+  /** The budget that loses one of its allowed disruptions. */
+  readonly charges?: PodDisruptionBudget;
+  /** The budget that lets this unhealthy pod go for free. */
+  readonly waivedBy?: PodDisruptionBudget;
+  /** Whether only the version read may be removed, since the pod could become healthy meanwhile. */
+  readonly isPinned?: boolean;
+  /** Whether a conflict leads to a new plan. */
+  readonly isRetried?: boolean;
+}
+
+function planEviction(services: Services, pod: Pod, hasClientVersion: boolean): PodEvictionTerms {
+  const { phase, conditions } = pod.status ?? {};
+  if (phase === "Succeeded" || phase === "Failed" || pod.metadata.deletionTimestamp) return { isRetried: true };
+  if (phase === "Pending") return { isRetried: true, isPinned: !hasClientVersion };
+  const budget = findDisruptionBudget(services, pod);
+  if (!budget) return {};
+  const isReady = conditions?.some(({ type, status }) => type === "Ready" && status === "True");
+  return !isReady && waivesUnhealthyPods(budget) ? { waivedBy: budget, isPinned: true } : { charges: budget };
+}
+
+function waivesUnhealthyPods({ spec, status }: PodDisruptionBudget): boolean {
+  const { currentHealthy = 0, desiredHealthy = 0 } = status ?? {};
+  return spec?.unhealthyPodEvictionPolicy === "AlwaysAllow" || (desiredHealthy > 0 && currentHealthy >= desiredHealthy);
+}
+
+const pinnedTo = ({ metadata: { resourceVersion } }: ApiObject, options: EvictionOptions): EvictionOptions => ({
+  ...options,
+  preconditions: { ...options.preconditions, resourceVersion },
+});
+
+/** Gives the pod its DisruptionTarget condition, and deletes it in a second write. */
+async function markAndRemove(
+  services: Services,
+  ctx: RequestContext,
+  target: RequestTarget<Pod>,
+  options: EvictionOptions,
+): Promise<ApiObject> {
+  const { kind, namespace, name } = target;
+  const { uid, resourceVersion } = options.preconditions ?? {};
+  const mark = (current: Pod | undefined, attempt: DecisionServices): CommitDecision => {
+    if (!current) throw notFound({ group: "", resource: "pods" }, name);
+    const preconditions = { uid: uid || undefined, resourceVersion: resourceVersion || undefined };
+    checkPreconditions(kind, current, { preconditions });
+    return {
+      action: "put",
+      object: canonicalize(kind, withDisruptionTargetCondition(current, attempt.now()), current),
+    };
+  };
+  const marked = ctx.dryRun ? undefined : await commit(services, ctx, kind, storageKey(kind, namespace, name), mark);
+
+  // As upstream, invalid options leave the condition behind.
+  const errors = validateDeleteOptions(options);
+  if (errors.length > 0) throw invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", errors);
+  const removal = marked && resourceVersion !== undefined ? pinnedTo(marked.object, options) : options;
+  return (await remove(services, ctx, target, removal, { skipAdmission: true })).object;
 }
 
 /** Admits and validates an Eviction, and returns its options. */
@@ -79,64 +136,12 @@ function admitEviction(
   return { options, ctx };
 }
 
-async function evictWithBudget(
-  pod: Pod,
-  options: EvictionOptions,
-  target: RequestTarget<Pod>,
-  ctx: RequestContext,
-  services: Services,
-): Promise<ApiObject> {
-  const budget = findDisruptionBudget(services, pod);
-  if (!budget) return addConditionAndDeletePod(services, ctx, target, options);
-  const name = budget.metadata.name ?? "";
-  if (!canEvictUnhealthy(pod, budget)) {
-    await takeDisruption(services, ctx, budget, target.name);
-    return addConditionAndDeletePod(services, ctx, target, options);
-  }
-  try {
-    // The budget was skipped only because the pod is not ready. A resourceVersion precondition prevents the deletion if
-    // the pod has become ready in the meantime.
-    return await addConditionAndDeletePod(services, ctx, target, withVersionPrecondition(options, pod));
-  } catch (error) {
-    throw isConflict(error) && options.preconditions?.resourceVersion === undefined
-      ? createBudgetBusyError(name)
-      : error;
-  }
-}
-
-/**
- * Whether the pod is unready and may be evicted without using up a disruption. That requires the AlwaysAllow policy, or
- * enough other healthy pods.
- */
-function canEvictUnhealthy(pod: Pod, budget: PodDisruptionBudget): boolean {
-  const ready = (pod.status?.conditions ?? []).some(
-    (condition: PodCondition) => condition.type === "Ready" && condition.status === "True",
-  );
-  if (ready) return false;
-  if (budget.spec?.unhealthyPodEvictionPolicy === "AlwaysAllow") return true;
-  const { currentHealthy = 0, desiredHealthy = 0 } = budget.status ?? {};
-  return desiredHealthy > 0 && currentHealthy >= desiredHealthy;
-}
-
 /** Combines dryRun from the URL and the body, rejecting conflicting values. Source: propagateDryRun. */
 function mergeDryRun(ctx: RequestContext, inBody: readonly string[]): boolean {
   if (ctx.dryRun && inBody.length > 0 && (inBody.length > 1 || inBody[0] !== "All"))
     throw bareInternalError(`Non-matching dry-run options in request and content: [All] and [${inBody.join(" ")}]`);
   return ctx.dryRun || inBody.length > 0;
 }
-
-const isTerminalOrDeleting = (pod: Pod): boolean =>
-  ["Succeeded", "Failed"].includes(pod.status?.phase ?? "") || pod.metadata.deletionTimestamp !== undefined;
-/**
- * Whether a pod can be evicted without a budget check, because it is pending, finished or terminating. Source:
- * canIgnorePDB.
- */
-const canIgnoreBudget = (pod: Pod): boolean => isTerminalOrDeleting(pod) || pod.status?.phase === "Pending";
-
-const withVersionPrecondition = (options: EvictionOptions, pod: Pick<Pod, "metadata">): EvictionOptions => ({
-  ...options,
-  preconditions: { ...options.preconditions, resourceVersion: pod.metadata.resourceVersion ?? "" },
-});
 
 function withDisruptionTargetCondition(current: Pod, now: number): Pod {
   const pod = copyToEdit(current);
@@ -148,36 +153,4 @@ function withDisruptionTargetCondition(current: Pod, now: number): Pod {
   };
   pod.status = { ...pod.status, conditions: withPodCondition(pod.status?.conditions, condition, formatTimestamp(now)) };
   return pod;
-}
-
-/** Adds the DisruptionTarget condition, then deletes the pod. Source: addConditionAndDeletePod. */
-async function addConditionAndDeletePod(
-  services: Services,
-  ctx: RequestContext,
-  target: RequestTarget<Pod>,
-  options: EvictionOptions,
-): Promise<ApiObject> {
-  let deleteOptions: EvictionOptions = options;
-  if (!ctx.dryRun) {
-    const key = storageKey(target.kind, target.namespace, target.name);
-    const result = await commit(services, ctx, target.kind, key, (current, attempt) => {
-      if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
-      const { uid, resourceVersion } = options.preconditions ?? {};
-      // Empty preconditions are ignored at this step. The deletion below still checks an empty UID.
-      checkPreconditions(target.kind, current, {
-        preconditions: { uid: uid || undefined, resourceVersion: resourceVersion || undefined },
-      });
-      const pod = withDisruptionTargetCondition(current, attempt.now());
-      return { action: "put", object: canonicalize(target.kind, pod) };
-    });
-    // Adding the condition changed the resourceVersion, so update the precondition.
-    if (options.preconditions?.resourceVersion !== undefined)
-      deleteOptions = withVersionPrecondition(options, result.object);
-  }
-
-  // Upstream also validates the options only after it has written the condition.
-  const errors = validateDeleteOptions(deleteOptions);
-  if (errors.length) throw invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", errors);
-  // Skip admission, because the Eviction itself has already passed it.
-  return (await remove(services, ctx, target, deleteOptions, { skipAdmission: true })).object;
 }
