@@ -6,9 +6,7 @@ import { internalEqual } from "../../../api/kinds/core/pod/internal.js";
 import { NAMESPACES } from "../../../api/kinds/resources.js";
 import type {
   AllocatedDeviceStatus,
-  AllocationResult,
   DeviceRequest,
-  DeviceRequestAllocationResult,
   ResourceClaim,
   ResourceClaimStatus,
   ResourceClaimTemplate,
@@ -18,13 +16,12 @@ import { type FieldError, forbidden, internal } from "../../../api/machinery/fie
 import { nameIsDNSSubdomain } from "../../../api/machinery/names.js";
 import type { ResourceAttributes } from "../../auth/authorizer.js";
 import { forbiddenStatusError } from "../../auth/forbidden.js";
-import { splitServiceAccountUsername } from "../../auth/impersonation.js";
+import { associatedNode } from "../../auth/impersonation.js";
 import { lookupObject } from "../admission/lookup.js";
 import type { DecisionServices, RequestContext, RequestTarget, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
 const ADMIN_LABEL = "resource.kubernetes.io/admin-access";
-const NODE_NAME = "authentication.kubernetes.io/node-name";
 
 /**
  * Rejects admin access unless the namespace has the admin-access label. `path` is the field that requests admin access,
@@ -54,101 +51,83 @@ function adminRequestPath(requests: readonly DeviceRequest[] | null | undefined)
   return index < 0 ? undefined : `spec.devices.requests[${index}].adminAccess`;
 }
 
-/** Returns the field path of the first allocated device that has admin access. */
-function adminResultPath(status: ResourceClaimStatus | undefined): string | undefined {
-  const index = (status?.allocation?.devices?.results ?? []).findIndex(
-    (result: DeviceRequestAllocationResult) => result.adminAccess === true,
-  );
-  return index < 0 ? undefined : `status.allocation.devices.results[${index}].adminAccess`;
-}
-
 /** Returns the denial message, or undefined if the request is authorized. */
 function denialReason(attributes: ResourceAttributes, services: DecisionServices): string | undefined {
   const { allowed, reason } = services.authorizer.authorize(attributes);
   return allowed ? undefined : forbiddenStatusError(attributes, reason).status.message;
 }
 
-/** Changing allocation or reservedFor needs a cluster-wide permission on `resourceclaims/binding`. */
-function authorizeBinding(
+function adminResultPath({ allocation }: ResourceClaimStatus): string | undefined {
+  const index = (allocation?.devices?.results ?? []).findIndex(({ adminAccess }) => adminAccess === true);
+  return index < 0 ? undefined : `status.allocation.devices.results[${index}].adminAccess`;
+}
+
+/** A permission that a change of `field` needs. Any one of the verbs suffices. */
+interface ClaimPermissionNeed {
+  readonly field: string;
+  readonly explanation: string;
+  readonly verbs: readonly string[];
+  readonly scope: Pick<ResourceAttributes, "subresource" | "namespace" | "name">;
+}
+
+function bindingNeeds(status: ResourceClaimStatus, old: ResourceClaimStatus, verb: string): ClaimPermissionNeed[] {
+  const keepsAllocation = internalEqual("*AllocationResult", status.allocation, old.allocation);
+  if (keepsAllocation && semanticEqual(status.reservedFor, old.reservedFor)) return [];
+  return [
+    {
+      field: "status.allocation",
+      explanation: `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${verb}" permission`,
+      verbs: [verb],
+      scope: { subresource: "binding", namespace: "", name: "" },
+    },
+  ];
+}
+
+function driverNeeds(
   status: ResourceClaimStatus,
   old: ResourceClaimStatus,
-  baseAttributes: ResourceAttributes,
-  services: DecisionServices,
-): FieldError[] {
-  const hasSameAllocation = internalEqual("*AllocationResult", status.allocation, old.allocation);
-  if (hasSameAllocation && semanticEqual(status.reservedFor, old.reservedFor)) return [];
-
-  const denial = denialReason({ ...baseAttributes, subresource: "binding", namespace: "", name: "" }, services);
-  if (denial === undefined) return [];
-  const text = `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${baseAttributes.verb}" permission: ${denial}`;
-  return [forbidden("status.allocation", text)];
-}
-
-const deviceKey = ({ driver, pool, device, shareID = "" }: AllocatedDeviceStatus): string =>
-  JSON.stringify([driver, pool, device, shareID]);
-
-/** Returns the drivers with added, removed or changed device statuses. */
-function modifiedDrivers(status: ResourceClaimStatus, old: ResourceClaimStatus): string[] {
-  const before = new Map((old.devices ?? []).map((device) => [deviceKey(device), device]));
-  const drivers = new Set<string>();
-  for (const device of status.devices ?? []) {
-    const key = deviceKey(device);
-    if (!semanticEqual(before.get(key), device)) drivers.add(device.driver ?? "");
-    before.delete(key);
-  }
-  // The devices that remain in `before` were removed.
-  for (const device of before.values()) drivers.add(device.driver ?? "");
-  return [...drivers].sort();
-}
-
-/** Returns the node's name if the allocation selects exactly one node by name, and "" otherwise. */
-function allocatedNode(allocation: AllocationResult | undefined): string {
-  const terms = allocation?.nodeSelector?.nodeSelectorTerms ?? [];
-  if (terms.length !== 1) return "";
-  const [term] = terms;
-  if (term?.matchExpressions?.length || term?.matchFields?.length !== 1) return "";
-  const [field] = term.matchFields;
-  if (field?.key !== "metadata.name" || field.operator !== "In") return "";
-  return field.values?.length === 1 ? field.values[0] : "";
-}
-
-/** Whether the user is a service account whose token is bound to this node. */
-function runsOn(user: UserInfo, node: string): boolean {
-  if (node === "" || splitServiceAccountUsername(user.name) === undefined) return false;
-  const boundNodes = user.extra?.[NODE_NAME] ?? [];
-  if (boundNodes.length !== 1 || boundNodes[0] !== node) return false;
-  const nameErrors = nameIsDNSSubdomain(node, /* prefix */ false);
-  return nameErrors.length === 0;
-}
-
-/**
- * Checks the permission to change each driver's device statuses. The verb `arbitrary-node` always suffices.
- * `associated-node` suffices if the caller runs on the device's node.
- */
-function authorizeDeviceStatus(
-  status: ResourceClaimStatus,
-  old: ResourceClaimStatus,
-  baseAttributes: ResourceAttributes,
-  services: DecisionServices,
-): FieldError[] {
+  verbs: readonly string[],
+  namespace: string,
+): ClaimPermissionNeed[] {
   if (!status.allocation) return [];
-  const arbitraryNodeVerb = `arbitrary-node:${baseAttributes.verb}`;
-  const verbs = runsOn(baseAttributes.user, allocatedNode(status.allocation))
-    ? [`associated-node:${baseAttributes.verb}`, arbitraryNodeVerb]
-    : [arbitraryNodeVerb];
-  return modifiedDrivers(status, old).flatMap((name) => {
-    const denials = verbs.map((verb) =>
-      denialReason({ ...baseAttributes, verb, subresource: "driver", name }, services),
-    );
-    const isAnyVerbAllowed = denials.includes(undefined);
-    if (isAnyVerbAllowed) return [];
-    return [
-      forbidden(
-        "status.devices",
-        `changing status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(" ")}]" permission: ${denials[0]}`,
-      ),
-    ];
-  });
+  return changedDrivers(status.devices ?? [], old.devices ?? []).map((name) => ({
+    field: "status.devices",
+    explanation: `changing status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(" ")}]" permission`,
+    verbs,
+    scope: { subresource: "driver", namespace, name },
+  }));
+}
+
+/** Returns the sorted drivers of the devices that do not have exactly one entry, equal to their old one. */
+function changedDrivers(devices: readonly AllocatedDeviceStatus[], old: readonly AllocatedDeviceStatus[]): string[] {
+  const histories = new Map<string, { before?: AllocatedDeviceStatus; after: AllocatedDeviceStatus[] }>();
+  for (const before of old) histories.set(deviceKey(before), { before, after: [] });
+  for (const device of devices) {
+    const key = deviceKey(device);
+    const history = histories.get(key) ?? { after: [] };
+    history.after.push(device);
+    histories.set(key, history);
+  }
+  const changed = [...histories.values()].filter(
+    ({ before, after }) => !before || after.length !== 1 || !semanticEqual(before, after[0]),
+  );
+  return [...new Set(changed.map(({ before, after }) => (before ?? after[0]).driver ?? ""))].sort();
+}
+
+const deviceKey = ({ driver, pool, device, shareID }: AllocatedDeviceStatus): string =>
+  JSON.stringify([driver, pool, device, shareID].map((part) => part ?? ""));
+
+const soleItem = <T>(list: readonly T[] | null | undefined): T | undefined =>
+  list?.length === 1 ? list[0] : undefined;
+
+/** A service account on the only node of an allocation may also use the narrower `associated-node` verb. */
+function driverVerbs({ allocation }: ResourceClaimStatus, user: UserInfo, verb: string): string[] {
+  const node = associatedNode(user) ?? "";
+  const term = soleItem(allocation?.nodeSelector?.nodeSelectorTerms);
+  const { key, operator, values } = soleItem(term?.matchFields) ?? {};
+  const selectsNode = key === "metadata.name" && operator === "In" && soleItem(values) === node;
+  const isLocal = selectsNode && !term?.matchExpressions?.length && nameIsDNSSubdomain(node, false).length === 0;
+  return isLocal ? [`associated-node:${verb}`, `arbitrary-node:${verb}`] : [`arbitrary-node:${verb}`];
 }
 
 function validateStatusUpdate(
@@ -158,27 +137,22 @@ function validateStatusUpdate(
   ctx: RequestContext,
   services: DecisionServices,
 ): FieldError[] {
-  const status: ResourceClaimStatus = object.status ?? {};
-  const before: ResourceClaimStatus = old.status ?? {};
-  // An allocation is immutable. If it already had admin access, that was checked when the allocation was set.
-  const errors = adminResultPath(before) ? [] : validateAdminAccess(adminResultPath(status), target, services);
+  const status = object.status ?? {};
+  const oldStatus = old.status ?? {};
+  const errors = adminResultPath(oldStatus) ? [] : validateAdminAccess(adminResultPath(status), target, services);
   if (ctx.trusted) return errors;
 
-  const { kind, namespace, name, subresource } = target;
-  const baseAttributes = {
-    user: ctx.user,
-    verb: ctx.verb ?? "update",
-    group: kind.group,
-    resource: kind.resource,
-    subresource,
-    namespace,
-    name,
-  };
-  return [
-    ...errors,
-    ...authorizeBinding(status, before, baseAttributes, services),
-    ...authorizeDeviceStatus(status, before, baseAttributes, services),
+  const { user, verb = "update" } = ctx;
+  const { group, resource } = target.kind;
+  const needs = [
+    ...bindingNeeds(status, oldStatus, verb),
+    ...driverNeeds(status, oldStatus, driverVerbs(status, user, verb), target.namespace),
   ];
+  for (const { field, explanation, verbs, scope } of needs) {
+    const denials = verbs.map((verb) => denialReason({ user, verb, group, resource, ...scope }, services));
+    if (!denials.includes(undefined)) errors.push(forbidden(field, `${explanation}: ${denials[0]}`));
+  }
+  return errors;
 }
 
 export const resourceClaims: ResourceHook<ResourceClaim> = {
