@@ -1,4 +1,5 @@
 /** Allocates the node ports of Services. Source: pkg/registry/core/service/portallocator. */
+import type { ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
 
 /** The first and the last port, both included. */
 export type PortRange = readonly [first: number, last: number];
@@ -6,6 +7,9 @@ export type PortRange = readonly [first: number, last: number];
 const MIN_BAND_SIZE = 16;
 const MAX_BAND_SIZE = 128;
 const BAND_DIVISOR = 32;
+const FIRST_DRY_RUN_PORT = 32769;
+/** A dry run looks for a free port only below this one. */
+const DRY_RUN_SEARCH_END = 100;
 
 /**
  * Returns the size of the static band: the ports at the start of the range that are kept for Services that request a
@@ -18,19 +22,13 @@ export function staticBand([first, last]: PortRange): number {
 }
 
 /**
- * A dry run reports made-up ports, which count up from the port after this one. They are outside the usual node port
- * range.
- */
-const DRY_RUN_PORT = 32768;
-
-/**
  * Allocates the node ports for one write of a Service. `taken` includes the Service's existing ports, which are
  * released only after the write. A dry run returns made-up ports, and does not check the range.
  */
-export class PortOperation {
-  private readonly taken: Set<number>;
-  private readonly allocated = new Set<number>();
-  private highestPort = DRY_RUN_PORT;
+export class NodePortPool {
+  readonly #taken: ReadonlySet<number>;
+  readonly #claimed = new Set<number>();
+  #highestClaimed: number | undefined;
 
   constructor(
     private readonly range: PortRange,
@@ -38,50 +36,84 @@ export class PortOperation {
     private readonly random: () => number,
     private readonly dryRun: boolean,
   ) {
-    this.taken = new Set(taken);
+    this.#taken = new Set(taken);
   }
 
-  /** Allocates this port; returns the error if that is not possible. */
-  allocate(port: number): string | undefined {
+  /** Claims a specific port, or returns why it is refused. */
+  claim(port: number): string | undefined {
+    const refusal = this.#refusalOf(port);
+    if (refusal === undefined) this.#record(port);
+    return refusal;
+  }
+
+  /** Claims a free port, outside the static band if possible. Returns undefined if the range is full. */
+  claimAny(): number | undefined {
     const [first, last] = this.range;
-    const isOutOfRange = port < first || port > last;
-    if (isOutOfRange && !this.dryRun)
+    const bandEnd = first + staticBand(this.range);
+    const port = this.dryRun
+      ? this.#madeUpPort()
+      : (this.#findFree(bandEnd, last + 1, this.random()) ?? this.#findFree(first, bandEnd, this.random()));
+    if (port !== undefined) this.#record(port);
+    return port;
+  }
+
+  #record(port: number): void {
+    this.#claimed.add(port);
+    this.#highestClaimed = Math.max(port, this.#highestClaimed ?? port);
+  }
+
+  #refusalOf(port: number): string | undefined {
+    const [first, last] = this.range;
+    const isInRange = port >= first && port <= last;
+    if (!isInRange && !this.dryRun)
       return `provided port is not in the valid range. The range of valid ports is ${first}-${last}`;
-    if ((!isOutOfRange && this.taken.has(port)) || this.allocated.has(port))
-      return "provided port is already allocated";
-    this.take(port);
-    return undefined;
+    const isInUse = this.#claimed.has(port) || (isInRange && this.#taken.has(port));
+    return isInUse ? "provided port is already allocated" : undefined;
   }
 
-  /** Allocates a random port, preferring ports above the static band. Returns undefined if none is free. */
-  allocateNext(): number | undefined {
-    if (this.dryRun) return this.allocateDryRun();
-    const [first, last] = this.range;
-    const band = staticBand(this.range);
-    return this.allocateRandom(first + band, last - first - band + 1) ?? this.allocateRandom(first, band);
-  }
-
-  /** Takes the first free port from a random offset, wrapping around at the end of the range. */
-  private allocateRandom(base: number, size: number): number | undefined {
-    const start = Math.floor(this.random() * size);
-    for (let i = 0; i < size; i++) {
-      const port = base + ((start + i) % size);
-      if (this.taken.has(port) || this.allocated.has(port)) continue;
-      return this.take(port);
+  /** Searches the ports from `start` up to `end` cyclically, beginning at a fraction of the way. */
+  #findFree(start: number, end: number, fraction: number): number | undefined {
+    const size = end - start;
+    const offset = Math.floor(fraction * size);
+    for (let step = 0; step < size; step++) {
+      const port = start + ((offset + step) % size);
+      if (this.#refusalOf(port) === undefined) return port;
     }
     return undefined;
   }
 
-  /** Takes the port after the highest one allocated so far. Only ports below 100 are checked for conflicts. */
-  private allocateDryRun(): number {
-    const highest = this.allocated.size > 0 ? this.highestPort : DRY_RUN_PORT;
-    for (let port = highest + 1; port < 100; port++) if (this.allocate(port) === undefined) return port;
-    return this.take(highest + 1);
+  #madeUpPort(): number {
+    if (this.#highestClaimed === undefined) return FIRST_DRY_RUN_PORT;
+    const next = Math.max(0, this.#highestClaimed + 1);
+    return this.#findFree(next, DRY_RUN_SEARCH_END, 0) ?? next;
   }
+}
 
-  private take(port: number): number {
-    this.highestPort = Math.max(this.allocated.size > 0 ? this.highestPort : 0, port);
-    this.allocated.add(port);
-    return port;
+/** A port that the entry at `index` of `spec.ports` claims (0 for any), and the entries that then receive it. */
+interface NodePortClaim {
+  readonly index: number;
+  readonly wanted: number;
+  readonly receivers: ServicePort[];
+}
+
+/**
+ * Lists the claims of a new Service in order. Entries with the same `port` share one, unless they name different node
+ * ports. Those that name none take part only with `fillsBlanks`. Source: pkg/registry/core/service/storage/alloc.go.
+ */
+export function planNodePortClaims(entries: readonly ServicePort[], fillsBlanks: boolean): NodePortClaim[] {
+  const named = entries.filter(({ nodePort }) => nodePort);
+  const firstNamed = new Map(named.reverse().map(({ port, nodePort }) => [port, nodePort]));
+  const sharedClaims = new Map<number, NodePortClaim>();
+  const claims: NodePortClaim[] = [];
+  for (const [index, entry] of entries.entries()) {
+    const { port, nodePort } = entry;
+    if (!nodePort && !fillsBlanks) continue;
+    const shared = sharedClaims.get(port) ?? { index, wanted: firstNamed.get(port) ?? 0, receivers: [] };
+    sharedClaims.set(port, shared);
+    const claim: NodePortClaim =
+      nodePort && nodePort !== shared.wanted ? { index, wanted: nodePort, receivers: [] } : shared;
+    claim.receivers.push(entry);
+    if (claim.index === index) claims.push(claim);
   }
+  return claims;
 }

@@ -14,7 +14,7 @@ import { apiVersionOf, type Kind, storageKey, storagePrefix } from "../../../api
 import { addressName, buildIPAddress } from "../../../api/kinds/networking/ipaddress/allocation.js";
 import type { ManagedFieldsEntry } from "../../../api/kinds/object.js";
 import { SERVICE_CIDRS, SERVICES } from "../../../api/kinds/resources.js";
-import type { Service, ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Service } from "../../../api/kinds/schema/api/core.v1.js";
 import type { IPAddress, ServiceCIDR } from "../../../api/kinds/schema/api/networking.v1.js";
 import { invalid as invalidField, quote } from "../../../api/machinery/field.js";
 import { bareInternalError, internalError, invalid } from "../../errors.js";
@@ -24,7 +24,7 @@ import { remove } from "../delete.js";
 import { trackUpdate } from "../managed-fields.js";
 import { formatTimestamp } from "../timestamp.js";
 import type { DecisionServices, RequestContext } from "../types.js";
-import { PortOperation, type PortRange } from "./node-ports.js";
+import { NodePortPool, type PortRange, planNodePortClaims } from "./node-ports.js";
 import {
   type AddressRange,
   ALLOCATOR_NOT_READY_MESSAGE,
@@ -199,13 +199,17 @@ function releaseIpAddress(kind: Kind, address: string, services: DecisionService
 
 const nodePortsOf = (spec: PartialServiceSpec): number[] =>
   (spec.ports ?? []).flatMap((port) => (port.nodePort ? [port.nodePort] : []));
+const nodePortsInUse = (services: DecisionServices): number[] =>
+  lookupObjects(services, SERVICES).flatMap(({ spec }) =>
+    nodePortsOf(spec ?? {}).concat(spec?.healthCheckNodePort || []),
+  );
 const hasNodePorts = (spec: PartialServiceSpec): boolean => spec.type === "NodePort" || spec.type === "LoadBalancer";
 
 /** Allocates addresses and ports for one write of a Service, and sets them in its spec. */
 class ServiceAllocation {
   readonly spec: PartialServiceSpec;
   private readonly name: string;
-  private operation: PortOperation | undefined;
+  private pool: NodePortPool | undefined;
 
   constructor(
     private readonly ranges: ServiceRanges,
@@ -305,51 +309,13 @@ class ServiceAllocation {
     return range.cidr.slice(0, range.cidr.indexOf("/"));
   }
 
-  private portAllocator(): PortOperation {
-    this.operation ??= new PortOperation(
-      this.ranges.nodePorts,
-      lookupObjects(this.services, SERVICES).flatMap(({ spec = {} }) => [
-        ...nodePortsOf(spec),
-        ...(spec.healthCheckNodePort ? [spec.healthCheckNodePort] : []),
-      ]),
-      () => this.services.random(),
-      this.ctx.dryRun,
-    );
-    return this.operation;
-  }
-
-  private allocateRequestedPort(port: number, i: number): void {
-    const reason = this.portAllocator().allocate(port);
-    if (reason !== undefined) throw this.invalidError(`spec.ports[${i}].nodePort`, port, reason);
-  }
-
-  private allocateAnyPort(): number {
-    const port = this.portAllocator().allocateNext();
-    if (port === undefined) throw internalError("failed to allocate a nodePort: range is full");
-    return port;
-  }
-
   /**
    * Allocates a new Service's node ports. Ports that differ only in protocol share a node port. Source: initNodePorts.
    */
   createNodePorts(): void {
-    const { spec } = this;
-    const nodePortByPort = new Map<number, number>();
-    const requested = requestedPorts(spec.ports ?? []);
-    for (const [i, port] of (spec.ports ?? []).entries()) {
-      if (!port.nodePort && !needsNodePort(spec)) continue;
-
-      const sharedNodePort = nodePortByPort.get(port.port);
-      if (sharedNodePort !== undefined) {
-        port.nodePort ||= sharedNodePort;
-        if (port.nodePort !== sharedNodePort) this.allocateRequestedPort(port.nodePort, i);
-        continue;
-      }
-
-      const requestedPort = requested.get(port.port);
-      if (requestedPort) this.allocateRequestedPort(requestedPort, i);
-      port.nodePort = requestedPort || this.allocateAnyPort();
-      nodePortByPort.set(port.port, port.nodePort);
+    for (const { index, wanted, receivers } of planNodePortClaims(this.spec.ports ?? [], needsNodePort(this.spec))) {
+      const nodePort = this.claimForEntry(index, wanted);
+      for (const entry of receivers) entry.nodePort = nodePort;
     }
   }
 
@@ -358,34 +324,44 @@ class ServiceAllocation {
    * Source: updateNodePorts.
    */
   updateNodePorts(old: PartialServiceSpec): void {
-    const { spec } = this;
-    const ownedPorts = new Set(nodePortsOf(old));
-    const seen = new Set<string>();
-    for (const [i, port] of (spec.ports ?? []).entries()) {
-      if (!port.nodePort && !needsNodePort(spec)) continue;
-      if (!port.nodePort) port.nodePort = this.allocateAnyPort();
-      else if (!ownedPorts.has(port.nodePort)) {
-        this.allocateRequestedPort(port.nodePort, i);
-        ownedPorts.add(port.nodePort);
-      }
+    const owned = new Set(nodePortsOf(old));
+    const listeners = new Set<string>();
+    for (const [index, entry] of (this.spec.ports ?? []).entries()) {
+      const wanted = entry.nodePort ?? 0;
+      if (!wanted && !needsNodePort(this.spec)) continue;
+      entry.nodePort = owned.has(wanted) ? wanted : this.claimForEntry(index, wanted);
+      if (wanted) owned.add(wanted);
 
-      const key = `{${port.protocol ?? ""} ${port.nodePort}}`;
-      if (seen.has(key)) throw bareInternalError(`duplicate nodePort: ${key}`);
-      seen.add(key);
+      const listener = `{${entry.protocol ?? ""} ${entry.nodePort}}`;
+      if (listeners.has(listener)) throw bareInternalError(`duplicate nodePort: ${listener}`);
+      listeners.add(listener);
     }
   }
 
   allocateHealthCheckPort(): void {
-    const requested = this.spec.healthCheckNodePort;
-    if (requested) {
-      const reason = this.portAllocator().allocate(requested);
-      if (reason !== undefined)
-        throw internalError(`failed to allocate requested HealthCheck NodePort ${requested}: ${reason}`);
-      return;
-    }
-    const port = this.portAllocator().allocateNext();
-    if (port === undefined) throw internalError("failed to allocate a HealthCheck NodePort 0: range is full");
-    this.spec.healthCheckNodePort = port;
+    const wanted = this.spec.healthCheckNodePort ?? 0;
+    this.spec.healthCheckNodePort = this.claimPort(wanted, (reason) =>
+      internalError(`failed to allocate ${wanted ? "requested" : "a"} HealthCheck NodePort ${wanted}: ${reason}`),
+    );
+  }
+
+  private claimForEntry(index: number, wanted: number): number {
+    return this.claimPort(wanted, (reason) =>
+      wanted
+        ? this.invalidError(`spec.ports[${index}].nodePort`, wanted, reason)
+        : internalError(`failed to allocate a nodePort: ${reason}`),
+    );
+  }
+
+  /** Claims a node port, or any free one for 0. The other Services are listed only at the first claim. */
+  private claimPort(wanted: number, toError: (reason: string) => Error): number {
+    const { ranges, services, ctx } = this;
+    this.pool ??= new NodePortPool(ranges.nodePorts, nodePortsInUse(services), () => services.random(), ctx.dryRun);
+    const refusal = wanted ? this.pool.claim(wanted) : undefined;
+    if (refusal) throw toError(refusal);
+    const port = wanted || this.pool.claimAny();
+    if (port === undefined) throw toError("range is full");
+    return port;
   }
 }
 
@@ -397,13 +373,4 @@ function validateDryRunAddress(requested: string, ranges: readonly AddressRange[
   const range = containingRange ?? ranges[0];
   if (!range?.ready) return ALLOCATOR_NOT_READY_MESSAGE;
   return containingRange ? undefined : notInRange(addressName(requested), range);
-}
-
-/** Maps each Service port number to the first node port that the spec requests for it. */
-function requestedPorts(ports: readonly ServicePort[]): ReadonlyMap<number, number> {
-  const nodePortByPort = new Map<number, number>();
-  for (const { port, nodePort } of ports) {
-    if (nodePort && !nodePortByPort.has(port)) nodePortByPort.set(port, nodePort);
-  }
-  return nodePortByPort;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { PortOperation, staticBand } from "../../../server/pipeline/resources/node-ports.js";
+import { NodePortPool, staticBand } from "../../../server/pipeline/resources/node-ports.js";
 import { addressRanges, pickFreeAddress } from "../../../server/pipeline/resources/service-ips.js";
 import type { Fixture } from "../../support/fixture.js";
 import { createPipeline, rejectionStatus, type TestPipeline } from "./test-pipeline.js";
@@ -222,7 +222,7 @@ describe("cluster IP allocation", () => {
 
 describe("node ports", () => {
   const operation = (taken: number[] = [], dryRun = false, random = 0) =>
-    new PortOperation([30000, 32767], taken, () => random, dryRun);
+    new NodePortPool([30000, 32767], taken, () => random, dryRun);
 
   it("are allocated above the static band first", () => {
     expect([
@@ -231,15 +231,15 @@ describe("node ports", () => {
       staticBand([30000, 30063]),
       staticBand([1, 65535]),
     ]).toEqual([86, 0, 16, 128]);
-    expect(operation().allocateNext()).toBe(30086);
+    expect(operation().claimAny()).toBe(30086);
     const upper = Array.from({ length: 32767 - 30086 + 1 }, (_, i) => 30086 + i);
-    expect(operation(upper).allocateNext()).toBe(30000);
-    expect(operation([...upper, ...Array.from({ length: 86 }, (_, i) => 30000 + i)]).allocateNext()).toBeUndefined();
+    expect(operation(upper).claimAny()).toBe(30000);
+    expect(operation([...upper, ...Array.from({ length: 86 }, (_, i) => 30000 + i)]).claimAny()).toBeUndefined();
   });
 
   it("are faked in a dry run, without a range check", () => {
     const dry = operation([30001], true);
-    expect([dry.allocateNext(), dry.allocateNext(), dry.allocate(80), dry.allocate(80), dry.allocate(30001)]).toEqual([
+    expect([dry.claimAny(), dry.claimAny(), dry.claim(80), dry.claim(80), dry.claim(30001)]).toEqual([
       32769,
       32770,
       undefined,
