@@ -1,3 +1,4 @@
+/** Orders the admission plugins, and runs them for a request. */
 import { PendingDecision } from "../deciding.js";
 import {
   certificateApproval,
@@ -23,13 +24,7 @@ import { runtimeClass } from "./runtimeclass.js";
 import { serviceAccount } from "./serviceaccount.js";
 import { storageObjectInUseProtection } from "./storageobjectinuseprotection.js";
 import { taintNodesByCondition } from "./taintnodesbycondition.js";
-import type {
-  Admission,
-  AdmissionAttributes,
-  AdmissionOperation,
-  AdmissionPlugin,
-  ReinvocationContext,
-} from "./types.js";
+import type { Admission, AdmissionAttributes, AdmissionOperation, AdmissionPlugin, MutationProgress } from "./types.js";
 
 /** The plugins before policies and webhooks. */
 const builtInPlugins = (settings: AdmissionSettings): readonly AdmissionPlugin[] => [
@@ -69,31 +64,6 @@ export const allOrderedPlugins = (
   // Quota comes last, so that usage is charged only when no other plugin can reject the write.
   resourceQuota,
 ];
-
-/**
- * The state of one request's mutating phase, which runs a second time if a plugin asks for it. Source: apiserver
- * pkg/admission/attributes.go reinvocationContext.
- */
-class Reinvocation implements ReinvocationContext {
-  isReinvoke = false;
-  shouldReinvoke = false;
-  isMutated = false;
-  #pluginState: Map<string, unknown> | undefined;
-
-  setShouldReinvoke(): void {
-    this.shouldReinvoke = true;
-  }
-
-  markMutated(): void {
-    this.isMutated = true;
-  }
-
-  pluginState<T>(plugin: string, create: () => T): T {
-    this.#pluginState ??= new Map();
-    if (!this.#pluginState.has(plugin)) this.#pluginState.set(plugin, create());
-    return this.#pluginState.get(plugin) as T;
-  }
-}
 
 /** Receives the timings and the outcome of each admission step. */
 interface ChainMetrics {
@@ -159,12 +129,12 @@ export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metric
   return {
     hasWebhooksOrPolicies: () => webhookPlugins.some((plugin) => plugin.hasWebhooks?.()),
     admit: (attributes, ctx, services) => {
-      const reinvocation = new Reinvocation();
-      const admit = (plugin: AdmissionPlugin): void => plugin.admit?.(attributes, ctx, services, reinvocation);
+      const progress: MutationProgress = { round: 0, isPatched: false, isChanged: false };
+      const admit = (plugin: AdmissionPlugin): void => plugin.admit?.(attributes, ctx, services, progress);
       runPlugins("admit", attributes, admit);
-      reinvocation.isReinvoke = true;
-      if (reinvocation.shouldReinvoke) runPlugins("admit", attributes, admit);
-      return reinvocation.isMutated;
+      progress.round = 1;
+      if (progress.isChanged) runPlugins("admit", attributes, admit);
+      return progress.isPatched;
     },
     validate: (attributes, ctx, services) => {
       runPlugins("validate", attributes, (plugin) => plugin.validate?.(attributes, ctx, services));

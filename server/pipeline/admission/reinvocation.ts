@@ -1,43 +1,53 @@
+/** Decides which webhooks and policies run a second time. Source: apiserver pkg/admission/reinvocation.go. */
 import { storedText } from "../../codec/encode.js";
 import { canonicalize } from "../normalize.js";
-import type { AdmissionAttributes } from "./types.js";
+import type { AdmissionAttributes, MutationProgress } from "./types.js";
 
 /** Serializes the object, so that changes can be detected by comparing strings. */
 const snapshot = ({ kind, objectType = kind, object }: AdmissionAttributes): string | undefined =>
   object && storedText(canonicalize(objectType, object));
 
 /**
- * Data that the first round of webhooks or policies keeps for the second. Source: webhookReinvokeContext,
- * policyReinvokeContext of apiserver pkg/admission/plugin.
+ * Counts the changes of one request's object, as one plugin sees them. A webhook or policy runs again if the count has
+ * risen above the one that it has seen.
  */
-export class ReinvocationState {
-  /** Webhooks or policies that must be called again if the object changes after them. */
-  readonly #invoked = new Set<string>();
-  readonly #toReinvoke = new Set<string>();
-  /** The object after the first round. */
-  #lastOutput: string | undefined;
+export class MutationLedger {
+  changes = 0;
+  /** The changes seen by each webhook or policy invocation that has run and may run again. */
+  readonly seenChanges = new Map<string, number>();
+  #afterFirstRound: string | undefined;
 
-  markInvoked(id: string): void {
-    this.#invoked.add(id);
+  constructor(private readonly progress: MutationProgress) {}
+
+  get round(): number {
+    return this.progress.round;
   }
 
-  /** Marks the previously called webhooks or policies for reinvocation, because the object has changed. */
-  requireReinvocation(): void {
-    for (const id of this.#invoked) this.#toReinvoke.add(id);
-    this.#invoked.clear();
+  isDue(id: string): boolean {
+    return this.progress.round === 0 || (this.seenChanges.get(id) ?? this.changes) < this.changes;
   }
 
-  shouldReinvoke(id: string): boolean {
-    return this.#toReinvoke.has(id);
+  recordPatch(isChange: boolean): void {
+    this.progress.isPatched = true;
+    if (!isChange) return;
+    this.progress.isChanged = true;
+    this.changes++;
   }
 
-  /** Saves the object at the end of the first round, so that the second round can detect changes by other plugins. */
-  saveOutput(attributes: AdmissionAttributes): void {
-    if (this.#invoked.size > 0) this.#lastOutput = snapshot(attributes);
+  /** Runs the plugin's part of a round. What other plugins did since its last turn counts as one change. */
+  takeTurn(attributes: AdmissionAttributes, mutate: () => void): void {
+    if (this.seenChanges.size > 0 && snapshot(attributes) !== this.#afterFirstRound) this.changes++;
+    mutate();
+    if (this.seenChanges.size > 0 && this.progress.round === 0) this.#afterFirstRound = snapshot(attributes);
   }
+}
 
-  /** Requests reinvocation if other plugins have changed the object since the first round. */
-  checkOutputChanged(attributes: AdmissionAttributes): void {
-    if (this.#invoked.size > 0 && this.#lastOutput !== snapshot(attributes)) this.requireReinvocation();
-  }
+/** Creates one plugin's lookup of its ledger for a request. */
+export function createLedgerSource(): (progress: MutationProgress) => MutationLedger {
+  const ledgers = new WeakMap<MutationProgress, MutationLedger>();
+  return (progress) => {
+    const ledger = ledgers.get(progress) ?? new MutationLedger(progress);
+    ledgers.set(progress, ledger);
+    return ledger;
+  };
 }

@@ -1,3 +1,4 @@
+/** The contract between the admission chain, its plugins and its callers. */
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { DecisionServices, RequestContext } from "../types.js";
@@ -28,6 +29,15 @@ export interface AdmissionAttributes<T extends ApiObject = ApiObject> {
   readonly options?: object;
 }
 
+/** How far the mutating phase of one request has come. */
+export interface MutationProgress {
+  round: 0 | 1;
+  /** Whether a webhook or policy has applied a patch, even one without effect. */
+  isPatched: boolean;
+  /** Whether a patch counted as a change, which calls for the second round. */
+  isChanged: boolean;
+}
+
 /**
  * One admission plugin. Synchronous; it reads other objects from `services.store`, which has the latest state. Throws
  * an ApiError to refuse the request.
@@ -44,21 +54,10 @@ export interface AdmissionPlugin {
     attributes: AdmissionAttributes,
     ctx: RequestContext,
     services: DecisionServices,
-    rounds: ReinvocationContext,
+    progress: MutationProgress,
   ): void;
   /** The validating phase, which runs after all mutations. */
   validate?(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void;
-}
-
-/** Lets a plugin request a second round of mutating admission. Source: admission.ReinvocationContext. */
-export interface ReinvocationContext {
-  readonly isReinvoke: boolean;
-  /** Requests the second round. */
-  setShouldReinvoke(): void;
-  /** Called when a webhook or policy has changed the object. */
-  markMutated(): void;
-  /** Returns the state that a plugin keeps between the two rounds, calling `create` on first use. */
-  pluginState<T>(plugin: string, create: () => T): T;
 }
 
 /** The admission chain, with its mutating and validating phases. */

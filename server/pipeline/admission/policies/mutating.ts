@@ -13,9 +13,9 @@ import type { Store } from "../../../../storage/store.js";
 import { ApiError } from "../../../errors.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
 import { admissionForbidden } from "../errors.js";
-import { ReinvocationState } from "../reinvocation.js";
+import { createLedgerSource, type MutationLedger } from "../reinvocation.js";
 import { createExpressionScope, createMatchConditionScope, RequestCelValues } from "../scope.js";
-import type { AdmissionAttributes, AdmissionPlugin, ReinvocationContext } from "../types.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "../types.js";
 import { isSameType } from "../webhooks/call.js";
 import type { WebhookRequest } from "../webhooks/matching.js";
 import { VersionedAccessor, webhookObjectType } from "../webhooks/versioned-attributes.js";
@@ -36,14 +36,15 @@ export function mutatingPolicies(store: Store): AdmissionPlugin {
     mutatingAdmissionPolicyBinding,
     (spec: MutatingAdmissionPolicySpec) => new Mutator(spec),
   );
+  const ledgerOf = createLedgerSource();
   return {
     name: NAME,
     hasWebhooks: () => getPolicies().length > 0,
-    admit(attributes, ctx, services, reinvocation) {
+    admit(attributes, ctx, services, progress) {
       const activePolicies = getPolicies(ctx.policiesAt);
       if (activePolicies.length === 0 || ctx.isBootstrap || attributes.operation === "DELETE") return;
       const request = toPolicyRequest(attributes);
-      if (request) new PolicyDispatch(request, ctx, services, reinvocation).run(activePolicies);
+      if (request) new PolicyDispatch(request, ctx, services, ledgerOf(progress)).run(activePolicies);
     },
   };
 }
@@ -72,16 +73,14 @@ class PolicyDispatch {
     private readonly request: WebhookRequest,
     private readonly ctx: RequestContext,
     private readonly services: DecisionServices,
-    private readonly reinvocation: ReinvocationContext,
+    private readonly ledger: MutationLedger,
   ) {
-    this.#versioned = new VersionedAccessor(services, request.attributes, reinvocation.isReinvoke, (text) =>
-      ctx.warn(text),
-    );
+    this.#versioned = new VersionedAccessor(services, request.attributes, ledger.round === 1, (text) => ctx.warn(text));
   }
 
   run(policies: readonly MutatingPolicy[]): void {
     const invocations = policies.flatMap((policy) => this.#findInvocations(policy));
-    if (invocations.length > 0) this.#mutate(invocations);
+    if (invocations.length > 0) this.ledger.takeTurn(this.request.attributes, () => this.#mutate(invocations));
     if (this.#errors.length > 0) throw policyErrorsToStatus(this.request.attributes, this.#errors);
   }
 
@@ -136,30 +135,17 @@ class PolicyDispatch {
   }
 
   #mutate(invocations: readonly Invocation[]): void {
-    const { attributes } = this.request;
-    const state = this.reinvocation.pluginState(NAME, () => new ReinvocationState());
-    if (this.reinvocation.isReinvoke) state.checkOutputChanged(attributes);
-
-    let isMutated = false;
+    const { ledger } = this;
+    const changesAtStart = ledger.changes;
     for (const invocation of invocations) {
-      if (!this.#evaluateConditions(invocation)) continue;
       const id = invocationId(invocation);
-      // The second round runs only the policies that are marked for reinvocation.
-      if (this.reinvocation.isReinvoke && !state.shouldReinvoke(id)) continue;
-
-      const appliedCount = this.#applyMutations(invocation);
-      if (appliedCount > 0) isMutated = true;
-      if (invocation.policy.definition.spec.reinvocationPolicy === "IfNeeded") state.markInvoked(id);
+      // Conditions come first, because their errors count even if the policy is not due.
+      if (!this.#evaluateConditions(invocation) || !ledger.isDue(id)) continue;
+      if (this.#applyMutations(invocation) > 0) ledger.recordPatch(true);
+      // Any patch makes a policy due again, even its own or an earlier one.
+      if (invocation.policy.definition.spec.reinvocationPolicy === "IfNeeded") ledger.seenChanges.set(id, 0);
     }
-
-    if (isMutated) {
-      // Any applied patch triggers the second round, even if it left the object unchanged.
-      state.requireReinvocation();
-      this.reinvocation.setShouldReinvoke();
-      this.reinvocation.markMutated();
-      this.#versioned.writeBack();
-    }
-    if (!this.reinvocation.isReinvoke) state.saveOutput(attributes);
+    if (ledger.changes > changesAtStart) this.#versioned.writeBack();
   }
 
   /**

@@ -6,8 +6,8 @@ import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Store } from "../../../../storage/store.js";
 import { PendingDecision } from "../../deciding.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
-import { ReinvocationState } from "../reinvocation.js";
-import type { AdmissionPlugin, ReinvocationContext } from "../types.js";
+import { createLedgerSource, type MutationLedger } from "../reinvocation.js";
+import type { AdmissionPlugin } from "../types.js";
 import { createWebhookSource, type WebhookAccessor } from "./accessors.js";
 import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./audit-annotations.js";
 import {
@@ -18,7 +18,6 @@ import {
   type VersionedAttributes,
   WebhookCallError,
   type WebhookCaller,
-  type WebhookOutcome,
 } from "./call.js";
 import { matchesConditions } from "./conditions.js";
 import { webhookDeniedError } from "./errors.js";
@@ -33,129 +32,107 @@ const PATCH_ANNOTATION_PREFIX = "patch.webhook.admission.k8s.io/";
 /** Calls mutating webhooks in sequence. Each sees the changes of those before it. */
 export function mutatingWebhooks(store: Store, caller: WebhookCaller): AdmissionPlugin {
   const hooks = createWebhookSource(store, mutatingWebhookConfiguration);
+  const ledgerOf = createLedgerSource();
   return {
     name: NAME,
     hasWebhooks: () => hooks().length > 0,
-    admit(attributes, ctx, services, reinvocation) {
+    admit(attributes, ctx, services, progress) {
       const activeHooks = hooks();
       if (activeHooks.length === 0 || ctx.isBootstrap) return;
       const request = toNonExemptRequest(attributes, services.kinds.release);
-      if (request) new WebhookDispatch(request, ctx, services, reinvocation, caller).run(activeHooks);
+      if (!request) return;
+      const ledger = ledgerOf(progress);
+      ledger.takeTurn(attributes, () =>
+        new MutatingWebhookRound(request, ctx, services, caller, ledger).run(activeHooks),
+      );
     },
   };
 }
 
-/** One round of webhook calls for one request. */
-class WebhookDispatch {
-  private readonly state: ReinvocationState;
-  private readonly accessor: VersionedAccessor;
-  private readonly round: number;
+/** What came of a call: a patch, a failure that is subject to the failurePolicy, an error to throw, or nothing. */
+interface MutatingCallReport {
+  readonly patch?: ReturnType<typeof applyWebhookPatch>;
+  readonly failure?: Pick<WebhookCallError, "message" | "warning">;
+  readonly rejection?: unknown;
+}
+
+/** One round of webhooks for one request. */
+class MutatingWebhookRound {
+  readonly #versioned: VersionedAccessor;
 
   constructor(
     private readonly request: WebhookRequest,
     private readonly ctx: RequestContext,
     private readonly services: DecisionServices,
-    private readonly reinvocation: ReinvocationContext,
     private readonly caller: WebhookCaller,
+    private readonly ledger: MutationLedger,
   ) {
-    this.state = reinvocation.pluginState(NAME, () => new ReinvocationState());
-    this.accessor = new VersionedAccessor(services, request.attributes, reinvocation.isReinvoke, (text) =>
-      ctx.warn(text),
-    );
-    this.round = reinvocation.isReinvoke ? 1 : 0;
+    this.#versioned = new VersionedAccessor(services, request.attributes, ledger.round === 1, (text) => ctx.warn(text));
   }
 
   run(hooks: readonly WebhookAccessor[]): void {
-    const { attributes } = this.request;
-    if (this.reinvocation.isReinvoke) this.state.checkOutputChanged(attributes);
-    for (const [index, hook] of hooks.entries()) this.dispatch(hook, index);
-    this.accessor.writeBack();
-    if (!this.reinvocation.isReinvoke) this.state.saveOutput(attributes);
+    const { ledger } = this;
+    for (const [index, hook] of hooks.entries()) {
+      // Matching comes first, because its errors count even if the webhook is not due.
+      const matchedKind = this.#match(hook);
+      if (!matchedKind || !ledger.isDue(hook.uid)) continue;
+      this.#settle(hook, annotationKeySuffix(ledger.round, index), this.#call(hook, matchedKind));
+      if (hook.webhook.reinvocationPolicy === "IfNeeded") ledger.seenChanges.set(hook.uid, ledger.changes);
+    }
+    this.#versioned.writeBack();
   }
 
-  /** Calls a webhook if it matches the request and is due in this round. */
-  private dispatch(hook: WebhookAccessor, index: number): void {
-    const { ctx, state, round } = this;
-    const matchedKind = matchWebhook(hook, this.request, this.accessor.object, this.services);
-    if (!matchedKind) return;
-    const type = webhookObjectType(this.request.attributes, matchedKind);
-    if (hook.conditions && !matchesConditions(hook, this.request, ctx, this.services, this.accessor.convertTo(type)))
-      return;
-    // The second round calls only the webhooks that were called in the first.
-    if (this.reinvocation.isReinvoke && !state.shouldReinvoke(hook.uid)) return;
-
-    this.callAndRecord(hook, matchedKind, this.accessor.convertTo(type), annotationKeySuffix(round, index));
-    if (hook.webhook.reinvocationPolicy === "IfNeeded") state.markInvoked(hook.uid);
+  /** Converts the objects for a webhook, which may take a call to a conversion webhook. */
+  #objectsAs(matchedKind: Kind): VersionedAttributes {
+    return this.#versioned.convertTo(webhookObjectType(this.request.attributes, matchedKind));
   }
 
-  /**
-   * Calls a webhook and records the result for auditing and reinvocation. Applies the failure policy if the call fails.
-   */
-  private callAndRecord(
-    hook: WebhookAccessor,
-    matchedKind: Kind,
-    versioned: VersionedAttributes,
-    keySuffix: string,
-  ): void {
-    const { ctx, state } = this;
-    const annotateMutation = (mutated: boolean): void =>
-      addAuditAnnotation(
-        ctx,
-        MUTATION_ANNOTATION_PREFIX + keySuffix,
-        goJson({ configuration: hook.configurationName, webhook: hook.name, mutated }),
-      );
+  #match(hook: WebhookAccessor): Kind | undefined {
+    const { request, ctx, services } = this;
+    const kind = matchWebhook(hook, request, this.#versioned.object, services);
+    if (!kind || !hook.conditions) return kind;
+    return matchesConditions(hook, request, ctx, services, this.#objectsAs(kind)) ? kind : undefined;
+  }
+
+  #call(hook: WebhookAccessor, matchedKind: Kind): MutatingCallReport {
+    const { request, ctx, services, caller, ledger } = this;
+    const objects = this.#objectsAs(matchedKind);
     try {
-      const isChanged = this.call(hook, matchedKind, versioned, keySuffix);
-      annotateMutation(isChanged);
-      if (isChanged) {
-        state.requireReinvocation();
-        this.reinvocation.setShouldReinvoke();
-      }
+      checkDryRun(hook, ctx);
+      const review = createAdmissionRequest(request, ctx, matchedKind, objects);
+      const [outcome] = services.callExternal([prepareWebhookCall(hook, review, ctx, caller, ledger.round)]);
+      if ("failure" in outcome) return { failure: { message: outcome.failure, warning: outcome.warning } };
+
+      const { verdict } = outcome;
+      addWebhookAnnotations(ctx, hook.name, verdict.auditAnnotations);
+      for (const warning of verdict.warnings) ctx.warn(warning);
+      if (!verdict.allowed) return { rejection: webhookDeniedError(hook.name, verdict.result) };
+      const { countsNoOpAsChange } = this.#versioned;
+      return { patch: applyWebhookPatch(hook.name, objects, verdict, countsNoOpAsChange, services.kinds.release) };
     } catch (error) {
-      // The response has not been fetched yet. The whole write is decided again once it has.
       if (error instanceof PendingDecision) throw error;
-      annotateMutation(false);
-      if (!(error instanceof WebhookCallError)) throw error;
-      // A failed call is tolerated if the webhook is optional, or if the failure comes with a warning for the client.
-      if (!hook.isOptional && error.warning === undefined) throw failedCallError(hook, error.message);
-      if (error.warning !== undefined) ctx.warn(error.warning);
-      addAuditAnnotation(ctx, `failed-open.${MUTATION_ANNOTATION_PREFIX}${keySuffix}`, hook.name);
+      return error instanceof WebhookCallError ? { failure: error } : { rejection: error };
     }
   }
 
-  /** Calls a webhook and applies its patch. Returns whether the object changed. */
-  private call(hook: WebhookAccessor, matchedKind: Kind, versioned: VersionedAttributes, keySuffix: string): boolean {
+  /** Takes over a call's patch and audits the call. Throws if the request ends here. */
+  #settle(hook: WebhookAccessor, keySuffix: string, { patch, failure, rejection }: MutatingCallReport): void {
     const { ctx } = this;
-    checkDryRun(hook, ctx);
-    const admissionRequest = createAdmissionRequest(this.request, ctx, matchedKind, versioned);
-    const webhookCall = prepareWebhookCall(hook, admissionRequest, ctx, this.caller, this.round);
-    const [outcome] = this.services.callExternal([webhookCall]) as [WebhookOutcome];
-    if ("failure" in outcome) throw new WebhookCallError(outcome.failure, outcome.warning);
+    const author = { configuration: hook.configurationName, webhook: hook.name };
+    if (patch) {
+      this.#versioned.setPatchedObject(patch.object);
+      this.ledger.recordPatch(patch.isChanged);
+      const text = goJson({ ...author, patch: patch.operations.map(sortKeys), patchType: "JSONPatch" });
+      addAuditAnnotation(ctx, PATCH_ANNOTATION_PREFIX + keySuffix, text, "Request");
+    }
+    const mutationKey = MUTATION_ANNOTATION_PREFIX + keySuffix;
+    addAuditAnnotation(ctx, mutationKey, goJson({ ...author, mutated: patch?.isChanged === true }));
+    if (rejection) throw rejection;
+    if (!failure) return;
 
-    const { verdict } = outcome;
-    addWebhookAnnotations(ctx, hook.name, verdict.auditAnnotations);
-    for (const warning of verdict.warnings) ctx.warn(warning);
-    if (!verdict.allowed) throw webhookDeniedError(hook.name, verdict.result);
-
-    const change = applyWebhookPatch(
-      hook.name,
-      versioned,
-      verdict,
-      this.accessor.countsNoOpAsChange,
-      this.services.kinds.release,
-    );
-    if (!change) return false;
-
-    const patch = {
-      configuration: hook.configurationName,
-      webhook: hook.name,
-      patch: change.operations.map(sortKeys),
-      patchType: "JSONPatch",
-    };
-    addAuditAnnotation(ctx, PATCH_ANNOTATION_PREFIX + keySuffix, goJson(patch), "Request");
-    this.accessor.setPatchedObject(change.object);
-    this.reinvocation.markMutated();
-    return change.isChanged;
+    if (failure.warning) ctx.warn(failure.warning);
+    else if (!hook.isOptional) throw failedCallError(hook, failure.message);
+    addAuditAnnotation(ctx, `failed-open.${mutationKey}`, hook.name);
   }
 }
 
