@@ -12,91 +12,81 @@ const listType = ({ props }: Structural): string | undefined => props["x-kuberne
 /** Whether a schema contains lists of type `set` or `map`. */
 const hasUniqueLists = someNode((node) => listType(node) === "set" || listType(node) === "map");
 
+/** Returns the index of the second occurrence of each identity. */
+function secondOccurrences(identities: readonly unknown[]): number[] {
+  const primitiveCounts = new Map<unknown, number>();
+  const jsonCounts = new Map<unknown, number>();
+  const indexes: number[] = [];
+  for (let i = 0; i < identities.length && indexes.length < MAX_FIELD_ERRORS; i++) {
+    const identity = identities[i];
+    const isPrimitive = typeof identity !== "object" || identity === null;
+    const counts = isPrimitive ? primitiveCounts : jsonCounts;
+    const key = isPrimitive ? identity : canonicalJson(identity);
+    const count = (counts.get(key) ?? 0) + 1;
+    counts.set(key, count);
+    if (count === 2) indexes.push(i);
+  }
+  return indexes;
+}
+
+const fieldOf = (item: unknown, key: string): unknown =>
+  isMap(item) && hasDefinedKey(item, key) ? item[key] : undefined;
+
+function pickKeys(item: unknown, keys: readonly string[]): JsonMap {
+  const picked: JsonMap = {};
+  for (const key of keys) {
+    const value = fieldOf(item, key);
+    if (value !== undefined) setOwnProperty(picked, key, value);
+  }
+  return picked;
+}
+
+function uniquenessErrors(list: readonly unknown[], schema: Structural, path: string): FieldError[] {
+  const type = listType(schema);
+  if (type === "set") return secondOccurrences(list).map((i) => duplicate(`${path}[${i}]`, printValue(list[i])));
+  if (type !== "map") return [];
+
+  const stray = list.findIndex((item) => item !== null && !isMap(item));
+  if (stray >= 0)
+    return [invalid(`${path}[${stray}]`, printValue(list[stray]), "must be an object for an array of list-type map")];
+  if (list.length < 2) return [];
+  const keys = schema.props["x-kubernetes-list-map-keys"] ?? [];
+  // A single key is compared directly, which usually avoids serializing it.
+  const identities = list.map((item) => (keys.length === 1 ? fieldOf(item, keys[0]) : pickKeys(item, keys)));
+  return secondOccurrences(identities).map((i) => duplicate(`${path}[${i}]`, printValue(pickKeys(list[i], keys))));
+}
+
+const isWorthSearching = (schema: Structural | boolean | undefined): schema is Structural =>
+  typeof schema === "object" && hasUniqueLists(schema);
+
+function searchFields(
+  object: JsonMap,
+  { properties, additional }: Structural,
+  path: string,
+  errors: FieldError[],
+): void {
+  for (const key of Object.keys(object)) {
+    const value = object[key];
+    if (typeof value !== "object") continue;
+    const property = properties.get(key);
+    if (isWorthSearching(property)) search(value, property, path ? `${path}.${key}` : key, errors);
+    if (isWorthSearching(additional)) search(value, additional, `${path}[${key}]`, errors);
+  }
+}
+
+function search(value: unknown, schema: Structural, path: string, errors: FieldError[]): void {
+  if (errors.length >= MAX_FIELD_ERRORS) return;
+  if (Array.isArray(value)) {
+    errors.push(...uniquenessErrors(value, schema, path));
+    if (!isWorthSearching(schema.items)) return;
+    for (let i = 0; i < value.length; i++) search(value[i], schema.items, `${path}[${i}]`, errors);
+  } else if (isMap(value)) {
+    searchFields(value, schema, path, errors);
+  }
+}
+
 export function validateListTypes(value: unknown, schema: Structural | undefined): FieldError[] {
   const errors: FieldError[] = [];
-  if (schema) validateValue(value, schema, "", errors);
+  if (isWorthSearching(schema)) search(value, schema, "", errors);
   return errors;
-}
-
-function validateValue(value: unknown, schema: Structural, path: string, errors: FieldError[]): void {
-  if (typeof value !== "object" || value === null) return;
-  if (errors.length >= MAX_FIELD_ERRORS || !hasUniqueLists(schema)) return;
-
-  if (Array.isArray(value)) {
-    validateUniqueItems(value, schema, path, errors);
-    if (!schema.items) return;
-    for (const [i, item] of value.entries()) validateValue(item, schema.items, `${path}[${i}]`, errors);
-    return;
-  }
-
-  if (!isMap(value)) return;
-  for (const key in value) {
-    const property = schema.properties.get(key);
-    if (property) validateValue(value[key], property, propertyPath(path, key), errors);
-    if (typeof schema.additional === "object") validateValue(value[key], schema.additional, `${path}[${key}]`, errors);
-  }
-}
-
-const propertyPath = (path: string, key: string): string => (path ? `${path}.${key}` : key);
-
-function validateUniqueItems(items: readonly unknown[], schema: Structural, path: string, errors: FieldError[]): void {
-  const type = listType(schema);
-  if (type === "set") {
-    for (const i of duplicateIndexes(items)) errors.push(duplicate(`${path}[${i}]`, printValue(items[i])));
-  } else if (type === "map") {
-    validateMapList(items, schema.props["x-kubernetes-list-map-keys"] ?? [], path, errors);
-  }
-}
-
-/** Returns the indexes of duplicates, reporting each duplicated value once. */
-function duplicateIndexes(values: readonly unknown[]): number[] {
-  const countsByScalar = new Map<unknown, number>();
-  const countsByJson = new Map<unknown, number>();
-  const found: number[] = [];
-  for (let i = 0; i < values.length && found.length < MAX_FIELD_ERRORS; i++) {
-    const value = values[i];
-    const isScalar = typeof value !== "object" || value === null;
-    const counts = isScalar ? countsByScalar : countsByJson;
-    const key = isScalar ? value : canonicalJson(value);
-    const earlierOccurrences = counts.get(key) ?? 0;
-    counts.set(key, earlierOccurrences + 1);
-    if (earlierOccurrences === 1) found.push(i);
-  }
-  return found;
-}
-
-/** Returns an object with only the item's key fields. */
-function pickKeyFields(item: unknown, keys: readonly string[]): JsonMap {
-  const keyFields: JsonMap = {};
-  for (const key of keys) {
-    if (isMap(item) && hasDefinedKey(item, key)) setOwnProperty(keyFields, key, item[key]);
-  }
-  return keyFields;
-}
-
-/** Returns the value that identifies an item in a list of type `map`. */
-function identityOf(item: unknown, keys: readonly string[]): unknown {
-  if (keys.length > 1) return pickKeyFields(item, keys);
-  // Most lists have a single key field. Its value can then identify an item directly, which avoids building and
-  // serializing an object.
-  const key = keys[0] ?? "";
-  return isMap(item) && hasDefinedKey(item, key) ? item[key] : undefined;
-}
-
-function validateMapList(items: readonly unknown[], keys: readonly string[], path: string, errors: FieldError[]): void {
-  const invalidIndex = items.findIndex((item) => item !== null && !isMap(item));
-  if (invalidIndex >= 0) {
-    errors.push(
-      invalid(
-        `${path}[${invalidIndex}]`,
-        printValue(items[invalidIndex]),
-        "must be an object for an array of list-type map",
-      ),
-    );
-    return;
-  }
-
-  const identities = items.map((item) => identityOf(item, keys));
-  for (const i of duplicateIndexes(identities))
-    errors.push(duplicate(`${path}[${i}]`, printValue(pickKeyFields(items[i], keys))));
 }
