@@ -1,3 +1,4 @@
+/** The fields that CEL rules can read on every resource, whether or not its schema declares them. */
 import { memoizePerSchema } from "../../schema/schema.js";
 import type { Structural } from "../structural.js";
 
@@ -22,29 +23,24 @@ function createMetadata(declared: Structural | undefined): Structural {
   });
 }
 
-/**
- * Adds apiVersion, kind, metadata.name and metadata.generateName to a schema. Rules can always read these fields, even
- * if the CRD does not declare them. Source: apiextensions-apiserver pkg/apiserver/schema/cel/model/schemas.go
- * WithTypeAndObjectMeta.
- */
+const IMPLICIT_FIELDS: readonly (readonly [path: readonly string[], type: string])[] = [
+  [["kind"], "string"],
+  [["apiVersion"], "string"],
+  [["metadata"], "object"],
+  [["metadata", "name"], "string"],
+  [["metadata", "generateName"], "string"],
+];
+
+const typeAt = (schema: Structural, path: readonly string[]): string | undefined =>
+  path.reduce<Structural | undefined>((node, name) => node?.properties.get(name), schema)?.props.type;
+
+/** Source: apiextensions-apiserver pkg/apiserver/schema/cel/model/schemas.go WithTypeAndObjectMeta. */
 export const withObjectMeta = memoizePerSchema((schema: Structural): Structural => {
-  const typeOf = (parent: Structural | undefined, name: string): string | undefined =>
-    parent?.properties.get(name)?.props.type;
-  const metadata = schema.properties.get("metadata");
-  const declaresAllFields =
-    typeOf(schema, "kind") === "string" &&
-    typeOf(schema, "apiVersion") === "string" &&
-    metadata?.props.type === "object" &&
-    typeOf(metadata, "name") === "string" &&
-    typeOf(metadata, "generateName") === "string";
-  if (declaresAllFields) return schema;
-  return {
-    ...schema,
-    properties: new Map([
-      ...schema.properties,
-      ["kind", STRING_NODE],
-      ["apiVersion", STRING_NODE],
-      ["metadata", createMetadata(metadata)],
-    ]),
+  if (IMPLICIT_FIELDS.every(([path, type]) => typeAt(schema, path) === type)) return schema;
+  const implicit = {
+    kind: STRING_NODE,
+    apiVersion: STRING_NODE,
+    metadata: createMetadata(schema.properties.get("metadata")),
   };
+  return { ...schema, properties: new Map([...schema.properties, ...Object.entries(implicit)]) };
 });

@@ -6,7 +6,9 @@
 import type { TypeProvider } from "../../../cel/checker.js";
 import type { SizeEstimator } from "../../../cel/cost/estimate.js";
 import { type CelType, DYN, INT, listType, mapType, STRING, simpleType, structType } from "../../../cel/types.js";
+import { byteLength } from "../../../machinery/names.js";
 import { memoizePerSchema } from "../../schema/schema.js";
+import { isPresent } from "../../validation/each.js";
 import type { Structural } from "../structural.js";
 import { escapeName, isReserved } from "./escape.js";
 import { withObjectMeta } from "./metadata.js";
@@ -51,96 +53,96 @@ const TIMES: Readonly<Record<string, DeclType>> = {
   "date-time": { type: simpleType("timestamp"), maxElements: 32, minSize: 21 },
 };
 
-/** The size of a string that fills a request, without its two quotes. */
-const MAX_STRING_BYTES = MAX_REQUEST_BYTES - 2;
-const atLeastZero = (n: number): number => Math.max(0, n);
-/** Converts `maxLength` from characters to bytes, assuming four bytes per character. */
-const maxBytes = (maxLength: number | undefined): number =>
-  maxLength === undefined ? MAX_STRING_BYTES : atLeastZero(maxLength) * 4;
-
-function stringType({ format, maxLength, enum: values }: Structural["props"]): DeclType {
-  if (format !== undefined && Object.hasOwn(TIMES, format)) return TIMES[format];
-  if (format === "byte")
-    return {
-      type: simpleType("bytes"),
-      maxElements: maxLength === undefined ? MAX_STRING_BYTES : atLeastZero(maxLength),
-      minSize: 2,
-    };
-  if (maxLength === undefined && values?.length) {
-    const enumSizes = values.map((value) => (typeof value === "string" ? Buffer.byteLength(value) : 0));
-    return { type: STRING, maxElements: Math.max(0, ...enumSizes), minSize: 2 };
-  }
-  return { type: STRING, maxElements: maxBytes(maxLength), minSize: 2 };
-}
-
-function objectType(node: Structural): DeclType {
-  const required = new Set(node.props.required);
-  const fields = new Map<string, DeclType>();
-  // Two bytes for the braces. Each required property adds four: two quotes, a colon and a comma.
-  let minSize = 2;
-  for (const [name, property] of node.properties) {
-    const declared = declaredType(property, isEmbedded(property));
-    if (!declared) continue;
-    const escaped = escapeName(name);
-    if (escaped !== undefined) fields.set(escaped, declared);
-    // Count only required properties without a default, because a request can omit all others.
-    if (required.has(name) && property.props.default == null) minSize += Buffer.byteLength(name) + declared.minSize + 4;
-  }
-  return { type: OBJECT, fields, maxElements: 0, minSize };
-}
+/** The room in a request for the content of one value, between its quotes or brackets. */
+const MAX_CONTENT_BYTES = MAX_REQUEST_BYTES - 2;
+const MAX_CHARACTER_BYTES = 4;
 
 export const isEmbedded = (node: Structural): boolean => node.props["x-kubernetes-embedded-resource"] === true;
 
-/**
- * Returns a node's CEL type, or undefined if expressions cannot read it. `isResource` is true at the root of a custom
- * or embedded resource.
- */
-export const declaredType = (node: Structural, isResource: boolean): DeclType | undefined =>
-  (isResource ? typeOfResource : typeOfValue)(node);
-const typeOfResource = memoizePerSchema((node: Structural) => buildDeclType(node, true));
-const typeOfValue = memoizePerSchema((node: Structural) => buildDeclType(node, false));
+/** Scales a limit of the schema, if there is one. A negative limit counts as 0. */
+const limitOf = (limit: number | undefined, unit = 1): number | undefined =>
+  limit === undefined ? undefined : Math.max(Number(limit), 0) * unit;
 
-/** Returns the schema's limit for a list or map, or else the number of entries that fit in the largest request. */
-function maxEntries(declaredLimit: number | undefined, minEntryBytes: number): number {
-  if (declaredLimit !== undefined) return atLeastZero(declaredLimit);
-  // Allow two bytes for the brackets or braces.
-  return Math.floor((MAX_REQUEST_BYTES - 2) / minEntryBytes);
+function longestChoice(choices: readonly unknown[] | undefined): number | undefined {
+  if (!choices?.length) return undefined;
+  return choices.reduce<number>(
+    (max, choice) => (typeof choice === "string" ? Math.max(max, byteLength(choice)) : max),
+    0,
+  );
 }
 
-function buildDeclType(schema: Structural, isResource: boolean): DeclType | undefined {
-  const { props } = schema;
-  if (props["x-kubernetes-int-or-string"]) return { type: DYN, maxElements: maxBytes(props.maxLength), minSize: 1 };
-  const node = isResource ? withObjectMeta(schema) : schema;
-  switch (props.type) {
-    case "array": {
-      const element = node.items && declaredType(node.items, isEmbedded(node.items));
-      if (!element) return undefined;
-      // Each item needs one more byte for its comma.
-      const maxElements = maxEntries(props.maxItems, element.minSize + 1);
-      return { type: LIST, element, maxElements, minSize: 2 };
-    }
-    case "object": {
-      if (typeof node.additional === "boolean") return objectType(node);
-      const element = declaredType(node.additional, isEmbedded(node.additional));
-      if (!element) return undefined;
-      // Each entry needs six more bytes: two quotes, a colon, a comma and a two-character key.
-      const maxElements = maxEntries(props.maxProperties, element.minSize + 6);
-      return { type: MAP, element, maxElements, minSize: 2 };
-    }
-    case "string":
-      return node.maxNameLength !== undefined
-        ? { ...stringType(props), maxNameBytes: maxBytes(node.maxNameLength) }
-        : stringType(props);
-    case "boolean":
-      return BOOLEAN;
-    case "number":
-      return NUMBER;
-    case "integer":
-      return INTEGER;
-    default:
-      return undefined;
+function textType({ props, maxNameLength }: Structural): DeclType {
+  const { format = "", maxLength } = props;
+  if (Object.hasOwn(TIMES, format)) return TIMES[format];
+  if (format === "byte")
+    return { type: simpleType("bytes"), maxElements: limitOf(maxLength) ?? MAX_CONTENT_BYTES, minSize: 2 };
+  const maxElements = limitOf(maxLength, MAX_CHARACTER_BYTES) ?? longestChoice(props.enum) ?? MAX_CONTENT_BYTES;
+  const declared = { type: STRING, maxElements, minSize: 2 };
+  return maxNameLength === undefined
+    ? declared
+    : { ...declared, maxNameBytes: limitOf(maxNameLength, MAX_CHARACTER_BYTES) };
+}
+
+/** `overhead` is the number of bytes that an element needs besides its value. */
+const COLLECTIONS = {
+  list: { type: LIST, limit: "maxItems", overhead: 1 },
+  map: { type: MAP, limit: "maxProperties", overhead: 6 },
+} as const;
+
+function collectionType(
+  sort: keyof typeof COLLECTIONS,
+  { props }: Structural,
+  child: Structural | undefined,
+): DeclType | undefined {
+  const element = child && declaredType(child, isEmbedded(child));
+  if (!element) return undefined;
+  const { type, limit, overhead } = COLLECTIONS[sort];
+  const maxElements = limitOf(props[limit]) ?? Math.floor(MAX_CONTENT_BYTES / (element.minSize + overhead));
+  return { type, element, maxElements, minSize: 2 };
+}
+
+/** The JSON size of an object with only the properties that a request cannot leave out. */
+function smallestObjectSize({ props, properties }: Structural): number {
+  let size = "{}".length;
+  for (const name of new Set(props.required)) {
+    const child = properties.get(name);
+    const declared = child && !isPresent(child.props.default) && declaredType(child, isEmbedded(child));
+    if (declared) size += byteLength(`"${name}":,`) + declared.minSize;
   }
+  return size;
 }
+
+function recordType(node: Structural): DeclType {
+  const fields = new Map<string, DeclType>();
+  for (const [name, child] of node.properties) {
+    const spelling = escapeName(name);
+    const declared = declaredType(child, isEmbedded(child));
+    if (spelling !== undefined && declared) fields.set(spelling, declared);
+  }
+  return { type: OBJECT, fields, maxElements: 0, minSize: smallestObjectSize(node) };
+}
+
+const DERIVATIONS = new Map<string | undefined, (node: Structural) => DeclType | undefined>([
+  ["boolean", () => BOOLEAN],
+  ["integer", () => INTEGER],
+  ["number", () => NUMBER],
+  ["string", textType],
+  ["array", (node) => collectionType("list", node, node.items)],
+  [
+    "object",
+    (node) => (typeof node.additional === "object" ? collectionType("map", node, node.additional) : recordType(node)),
+  ],
+]);
+
+const deriveType = memoizePerSchema((node: Structural): DeclType | undefined => {
+  const { props } = node;
+  if (!props["x-kubernetes-int-or-string"]) return DERIVATIONS.get(props.type)?.(node);
+  return { type: DYN, maxElements: limitOf(props.maxLength, MAX_CHARACTER_BYTES) ?? MAX_CONTENT_BYTES, minSize: 1 };
+});
+
+/** Returns the type of a node's values, or undefined if CEL cannot access them. */
+export const declaredType = (node: Structural, isResource: boolean): DeclType | undefined =>
+  deriveType(isResource ? withObjectMeta(node) : node);
 
 /** Follows one step of a path, which is a field's name, `@items`, `@values` or `@keys`. */
 function childType(parent: DeclType | undefined, step: string): DeclType | undefined {
