@@ -16,7 +16,7 @@ import { collectFieldUses } from "./uses.js";
 import { createValueReader, plainValue } from "./values.js";
 
 /** A node's compiled rules, and the function that converts its values to CEL. */
-interface SchemaRules {
+export interface SchemaRules {
   readonly list: readonly CompiledRule[];
   /** Whether any rule reads `oldSelf`. */
   readonly usesOldSelf: boolean;
@@ -81,96 +81,63 @@ function compileSchemaRules(
   };
 }
 
-/** The checks of a node's children. */
-interface ChildChecks {
-  readonly properties: ReadonlyMap<string, RuleChecks>;
-  readonly additionalProperties: RuleChecks | undefined;
-  readonly items: RuleChecks | undefined;
-  /** Rules that appear in an `allOf` of the node. */
-  readonly allOf: readonly RuleChecks[];
+/** One thing to do with a value: run rules on it, or apply further steps to it or to its children. */
+export type RuleStep =
+  | { readonly on: "self"; readonly node: Structural; readonly rules: () => SchemaRules }
+  | { readonly on: "items"; readonly node: Structural; readonly steps: readonly RuleStep[] }
+  | { readonly on: "property"; readonly name: string; readonly steps: readonly RuleStep[] }
+  | { readonly on: "branch" | "values"; readonly steps: readonly RuleStep[] };
+
+/** What a schema declares about the values at one position. */
+interface RuleSubject {
+  readonly node: Structural;
+  readonly type: DeclType | undefined;
+  readonly isResource: boolean;
 }
 
-/** The rules of a schema node, and the children that have rules. */
-export class RuleChecks implements ChildChecks {
-  readonly properties: ReadonlyMap<string, RuleChecks>;
-  readonly additionalProperties: RuleChecks | undefined;
-  readonly items: RuleChecks | undefined;
-  readonly allOf: readonly RuleChecks[];
-  private compiled: SchemaRules | undefined;
+const subjectOf = (node: Structural | boolean | undefined, type: DeclType | undefined): RuleSubject | undefined =>
+  typeof node === "object" ? { node, type, isResource: isEmbedded(node) } : undefined;
 
-  constructor(
-    private readonly ruleSchema: Structural,
-    readonly node: Structural,
-    private readonly declared: DeclType | undefined,
-    private readonly isResource: boolean,
-    children: ChildChecks,
-  ) {
-    this.properties = children.properties;
-    this.additionalProperties = children.additionalProperties;
-    this.items = children.items;
-    this.allOf = children.allOf;
+function propertySubject(parent: RuleSubject, name: string): RuleSubject | undefined {
+  const node = parent.node.properties.get(name);
+  if (!node) return undefined;
+  const spelling = escapeName(name);
+  // A property that the parent's rules cannot name may still have rules of its own.
+  const type = spelling === undefined ? declaredType(node, isEmbedded(node)) : parent.type?.fields?.get(spelling);
+  return type && subjectOf(node, type);
+}
+
+function ownSteps(holder: Structural, { node, type, isResource }: RuleSubject): RuleStep[] {
+  if (!type || !holder.props["x-kubernetes-validations"]?.length) return [];
+  let compiled: SchemaRules | undefined;
+  return [{ on: "self", node, rules: () => (compiled ??= compileSchemaRules(holder, node, type, isResource)) }];
+}
+
+/** Plans the rules at and below `holder`, which is the subject's own node except inside an `allOf`. */
+function planSteps(
+  holder: Structural | boolean | undefined,
+  subject: RuleSubject | undefined,
+  index: SchemasWithRules,
+): RuleStep[] {
+  if (typeof holder !== "object" || !subject || !index.nodes.has(holder)) return [];
+  const { node, type } = subject;
+  const branches = (holder.props.allOf ?? []).map(toStructural);
+  const steps: RuleStep[] = [
+    ...ownSteps(holder, subject),
+    { on: "branch", steps: branches.flatMap((branch) => planSteps(branch, subject, findSchemasWithRules(branch))) },
+    { on: "items", node, steps: planSteps(holder.items, subjectOf(node.items, type?.element), index) },
+    { on: "values", steps: planSteps(holder.additional, subjectOf(node.additional, type?.element), index) },
+  ];
+  for (const [name, child] of holder.properties) {
+    if (index.nodes.has(child))
+      steps.push({ on: "property", name, steps: planSteps(child, propertySubject(subject, name), index) });
   }
-
-  /** The node's rules. They are compiled on first use, because many CRDs never have an object. */
-  get rules(): SchemaRules | undefined {
-    if (!this.declared || !hasOwnRules(this.ruleSchema)) return undefined;
-    this.compiled ??= compileSchemaRules(this.ruleSchema, this.node, this.declared, this.isResource);
-    return this.compiled;
-  }
+  return steps.filter((step) => step.on === "self" || step.steps.length > 0);
 }
 
-const hasOwnRules = ({ props }: Structural): boolean => Boolean(props["x-kubernetes-validations"]?.length);
-
-/**
- * Returns the CEL type of a property. A property whose name CEL cannot express is missing from its parent's type, but
- * may still have its own rules.
- */
-function propertyType(name: string, typeSchema: Structural, parentType: DeclType | undefined): DeclType | undefined {
-  const escaped = escapeName(name);
-  return escaped === undefined ? declaredType(typeSchema, isEmbedded(typeSchema)) : parentType?.fields?.get(escaped);
-}
-
-/** Builds checks from the rules in `ruleSchema` and the types in `node`. The two differ inside an `allOf`. */
-function buildChecks(
-  ruleSchema: Structural,
-  node: Structural,
-  declared: DeclType | undefined,
-  isResource: boolean,
-  nodesWithRules: SchemasWithRules["nodes"],
-): RuleChecks | undefined {
-  const buildChild = (
-    child: Structural | boolean | undefined,
-    typeSchema: Structural | boolean | undefined,
-    type: DeclType | undefined,
-  ): RuleChecks | undefined =>
-    typeof child === "object" && typeof typeSchema === "object" && nodesWithRules.has(child)
-      ? buildChecks(child, typeSchema, type, isEmbedded(typeSchema), nodesWithRules)
-      : undefined;
-
-  const properties = new Map<string, RuleChecks>();
-  for (const [name, child] of ruleSchema.properties) {
-    if (!nodesWithRules.has(child)) continue;
-    const typeSchema = node.properties.get(name);
-    const type = typeSchema && propertyType(name, typeSchema, declared);
-    const checks = type && buildChild(child, typeSchema, type);
-    if (checks) properties.set(name, checks);
-  }
-  const additionalProperties = buildChild(ruleSchema.additional, node.additional, declared?.element);
-  const items = buildChild(ruleSchema.items, node.items, declared?.element);
-  const allOf = (ruleSchema.props.allOf ?? []).flatMap((part) => {
-    const inner = toStructural(part);
-    return buildChecks(inner, node, declared, isResource, findSchemasWithRules(inner).nodes) ?? [];
-  });
-
-  const hasChildChecks = properties.size > 0 || additionalProperties || items || allOf.length > 0;
-  if (!hasOwnRules(ruleSchema) && !hasChildChecks) return undefined;
-  return new RuleChecks(ruleSchema, node, declared, isResource, { properties, additionalProperties, items, allOf });
-}
-
-/** The rules of a kind's schema; undefined when it has none. */
-export const getRuleChecks = memoizePerSchema((schema: Structural): RuleChecks | undefined => {
-  const { hasRulesOutsideAllOf, nodes } = findSchemasWithRules(schema);
-  if (!hasRulesOutsideAllOf) return undefined;
-  const isResource = true;
-  return buildChecks(schema, schema, declaredType(schema, isResource), isResource, nodes);
+/** Returns the steps that reach all rules of a resource's schema, in the order of their errors. */
+export const rulePlanOf = memoizePerSchema((schema: Structural): readonly RuleStep[] => {
+  const index = findSchemasWithRules(schema);
+  if (!index.hasRulesOutsideAllOf) return [];
+  return planSteps(schema, { node: schema, type: declaredType(schema, true), isResource: true }, index);
 });

@@ -3,10 +3,10 @@
  * checks a custom object against them. Rules are compiled on first use, and cached per schema node.
  */
 import type { Structural } from "../structural.js";
-import { getRuleChecks } from "./checks.js";
+import { rulePlanOf } from "./checks.js";
 
 export { ruleErrors } from "./definition.js";
 export { validateDefault, validateRules } from "./validate.js";
 
 /** Whether a schema has rules for its objects. */
-export const hasRules = (schema: Structural): boolean => getRuleChecks(schema) !== undefined;
+export const hasRules = (schema: Structural): boolean => rulePlanOf(schema).length > 0;
