@@ -103,71 +103,56 @@ class SchemaValidator {
     if (oldValue && report.errorCount > errorsBefore && oldValue.equals(value)) report.truncate(errorsBefore);
   }
 
-  /**
-   * Runs the checks that apply to the value's type. The additions to `report.matchCount` do not affect validity: that
-   * score only decides which failed `anyOf` or `oneOf` alternative is reported.
-   */
   private check(value: unknown, path: string, report: SchemaReport, oldValue: CorrelatedValue | undefined): void {
     if (report.isFull) return;
-    const valueType = typeOf(value);
-    const { props, types, format } = this;
-    if (valueType === NULL) {
-      this.checkNull(path, report);
-      this.checkEnum(value, path, report);
-      return;
-    }
-
-    if (types.length > 0 || format) {
-      this.checkType(value, valueType, path, report);
-      report.matchCount++;
-    }
-    if (this.hasAlternatives) checkAlternatives(props, value, path, report);
-    report.matchCount += 2;
+    const actual = typeOf(value);
+    const isAccepted = this.acceptsType(actual, value);
+    report.matchCount += this.baseScore(actual) - (isAccepted ? 0 : 1);
+    if (!isAccepted) this.reportType(actual, path, report);
+    if (this.hasAlternatives && actual !== NULL) checkAlternatives(this.props, value, path, report);
 
     if (typeof value === "string") {
       this.checkText(value, path, report);
-      report.matchCount++;
-      this.checkTextFormat(value, path, report);
-    } else if (valueType === INTEGER || valueType === FLOAT) {
-      const number = value instanceof NumberText ? value.value : (value as number | bigint);
-      checkNumber(number, this.numberRules, path, report);
-      report.matchCount += 2;
+      if (this.formatTest && !this.formatTest(value)) report.add(wrongType(path, this.format, value));
+    } else if (typeof value === "number" || typeof value === "bigint") {
+      checkNumber(value, this.numberRules, path, report);
+    } else if (value instanceof NumberText) {
+      checkNumber(value.value, this.numberRules, path, report);
     } else if (Array.isArray(value)) {
       this.checkList(value, path, report, oldValue);
-      report.matchCount += 2;
     }
-
     this.checkEnum(value, path, report);
-    report.matchCount++;
-    if (isMap(value)) {
-      this.checkObject(value, path, report, oldValue);
-      report.matchCount++;
-    }
-    report.matchCount++;
+    if (actual === OBJECT && isMap(value)) this.checkObject(value, path, report, oldValue);
   }
 
-  private checkNull(path: string, report: SchemaReport): void {
-    const { props, types } = this;
-    if (types.length > 0 && !props.nullable) report.add(wrongType(path, types.join(","), "null"));
-    else report.matchCount++;
-  }
-
-  private checkType(value: unknown, [type, foundFormat]: ValueFormat, path: string, report: SchemaReport): void {
+  private acceptsType(actual: ValueFormat, value: unknown): boolean {
     const { types, format } = this;
-    const isNumericSchema = types.includes("number") || types.includes("integer");
-    const hasValidType =
-      types.includes(type) ||
-      (type === "integer" && types.includes("number")) ||
-      (type === "number" &&
-        types.includes("integer") &&
-        isNearlyInteger(Number(value instanceof NumberText ? value.value : value)));
-    const isStringOrList = type === "string" || type === "array";
-    // If a non-numeric schema has a format, strings and lists get no type error.
-    const isTypeUnchecked = format && isStringOrList && !isNumericSchema;
-    if (format && !isStringOrList && !hasValidType && foundFormat !== format)
-      report.add(wrongType(path, format, foundFormat));
-    else if (!hasValidType && !isTypeUnchecked) report.add(wrongType(path, types.join(","), type));
-    else report.matchCount++;
+    if (types.includes(actual[0])) return true;
+    if (actual === NULL) return types.length === 0 || Boolean(this.props.nullable);
+    if (actual === INTEGER && types.includes("number")) return true;
+    if (
+      actual === FLOAT &&
+      types.includes("integer") &&
+      isNearlyInteger(value instanceof NumberText ? value.value : Number(value))
+    )
+      return true;
+    if (!format) return types.length === 0;
+    // With a format, Kubernetes accepts any string or list, unless the schema is numeric.
+    return (actual === TEXT || actual === LIST) && !types.includes("integer") && !types.includes("number");
+  }
+
+  private reportType(actual: ValueFormat, path: string, report: SchemaReport): void {
+    const [type, format] = actual;
+    const blamesFormat = this.format !== "" && this.format !== format && ![NULL, TEXT, LIST].includes(actual);
+    report.add(blamesFormat ? wrongType(path, this.format, format) : wrongType(path, this.types.join(","), type));
+  }
+
+  /** The score of a value whose type is accepted. Scores only decide which failed alternative an error shows. */
+  private baseScore(actual: ValueFormat): number {
+    if (actual === NULL) return 1;
+    const bonus = this.types.length > 0 || this.format ? 2 : 0;
+    if (actual === BOOLEAN) return 4 + bonus;
+    return (actual === OBJECT || (actual === TEXT && !this.formatTest) ? 5 : 6) + bonus;
   }
 
   /** Checks a string's length and pattern, and reports only the first error. */
@@ -180,12 +165,6 @@ class SchemaValidator {
       const error = validatePattern(pattern, text);
       if (error !== undefined) report.add(constraintError(path, text, `match '${pattern}${error}'`));
     }
-  }
-
-  private checkTextFormat(text: string, path: string, report: SchemaReport): void {
-    if (!this.formatTest) return;
-    if (!this.formatTest(text)) report.add(wrongType(path, this.format, text));
-    report.matchCount++;
   }
 
   private checkEnum(value: unknown, path: string, report: SchemaReport): void {
