@@ -15,15 +15,6 @@ import { validateDefault } from "../rules/validate.js";
 import type { Structural } from "../structural.js";
 import { isPlainScalar } from "./walk.js";
 
-/** The position of a schema node in the nearest enclosing resource. */
-interface PositionInResource {
-  readonly resourceSchema: Structural;
-  /** Builds an otherwise empty resource that has the value at this position. */
-  readonly wrapInParents: (value: unknown) => unknown;
-  /** Whether the node is inside the resource's metadata, kind or apiVersion. */
-  readonly inMetadata: boolean;
-}
-
 const META_FIELDS = new Set(["metadata", "apiVersion", "kind"]);
 
 const asResource = (schema: Structural): Structural =>
@@ -48,74 +39,65 @@ function metadataErrors(value: unknown, schema: Structural, path: string): Field
 const ruleErrors = (value: unknown, schema: Structural, path: string): FieldError[] =>
   validateDefault(schema, value).map((error) => withPathPrefix(error, path));
 
-/** Checks that a default inside a resource's metadata results in valid metadata. */
-function metadataDefaultErrors(value: unknown, path: string, position: PositionInResource): FieldError[] {
-  const resource = position.wrapInParents(cloneJson(value));
-  const texts = metadataErrors(resource, position.resourceSchema, "").map(
-    (error) => `${error.field}: ${error.message}`,
+/** A schema node and its position in the nearest enclosing resource. */
+interface DefaultSite {
+  readonly node: Structural;
+  readonly path: string;
+  readonly resource: Structural;
+  /** The property names that lead from the resource to the node. Null stands for a list item. */
+  readonly steps: readonly (string | null)[];
+}
+
+/** Appends the sites at or below `site` that have a default. */
+function findDefaults(site: DefaultSite, found: DefaultSite[]): void {
+  if (hasDefault(site.node)) found.push(site);
+  const childSite = (node: Structural, path: string, step: string | null): DefaultSite =>
+    node.props["x-kubernetes-embedded-resource"]
+      ? { node, path, resource: node, steps: [] }
+      : { node, path, resource: site.resource, steps: [...site.steps, step] };
+  const { items, properties } = site.node;
+  if (items) findDefaults(childSite(items, `${site.path}.items`, null), found);
+  for (const [name, property] of properties) {
+    if (!isPlainScalar(property.props))
+      findDefaults(childSite(property, `${site.path}.properties[${name}]`, name), found);
+  }
+}
+
+/** Validates a default for a part of a resource's metadata, by building the smallest resource that has it. */
+function sampleResourceErrors({ node, resource, steps }: DefaultSite, path: string): FieldError[] {
+  const content = steps.reduceRight<unknown>(
+    (inner, step) => (step === null ? [inner] : { [step]: inner }),
+    cloneJson(node.props.default),
   );
+  const sample = { apiVersion: "validation/v1", kind: "Validation", ...(content as JsonMap) };
+  const texts = metadataErrors(sample, resource, "").map(({ field, message }) => `${field}: ${message}`);
   if (texts.length === 0) return [];
-  const details = texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`;
-  return [invalid(path, printValue(value), `must result in valid metadata: ${details}`)];
+  const detail = texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`;
+  return [invalid(path, printValue(node.props.default), `must result in valid metadata: ${detail}`)];
 }
 
-/** Validates one default in stages, stopping at the first that fails: embedded metadata, the schema, then CEL rules. */
-function defaultErrors(
-  schema: Structural,
-  path: string,
-  rejectUnknownFields: boolean,
-  position: PositionInResource,
-): FieldError[] {
-  const value = cloneJson(schema.props.default);
-  const unknownFieldErrors: FieldError[] = [];
-  if (!position.inMetadata && rejectUnknownFields && pruneUnknownFields(cloneJson(value), schema).length > 0)
-    unknownFieldErrors.push(invalid(path, printValue(value), "must not have unknown fields"));
+function judgeDefault(site: DefaultSite, rejectUnknownFields: boolean): FieldError[] {
+  const { node } = site;
+  const path = `${site.path}.default`;
+  const isMetadata = META_FIELDS.has(site.steps[0] ?? "");
+  const value = cloneJson(node.props.default);
+  const hasUnknownFields = rejectUnknownFields && !isMetadata && pruneUnknownFields(cloneJson(value), node).length > 0;
+  const unknownErrors = hasUnknownFields ? [invalid(path, printValue(value), "must not have unknown fields")] : [];
 
-  let errors = position.inMetadata ? metadataDefaultErrors(value, path, position) : metadataErrors(value, schema, path);
+  // Each stage relies on the ones before it.
+  let errors = isMetadata ? sampleResourceErrors(site, path) : metadataErrors(value, node, path);
   if (errors.length === 0)
-    errors = validateSchema(value, { ...schema, props: defaultsSchema(schema.props) }, undefined, path);
-  if (errors.length === 0) errors = ruleErrors(value, schema, path);
-  return [...unknownFieldErrors, ...errors];
+    errors = validateSchema(value, { ...node, props: defaultsSchema(node.props) }, undefined, path);
+  if (errors.length === 0) errors = ruleErrors(value, node, path);
+  return [...unknownErrors, ...errors];
 }
 
-const topOfResource = (resourceSchema: Structural): PositionInResource => ({
-  resourceSchema,
-  wrapInParents: withTypeMeta,
-  inMetadata: false,
-});
-
-/** Validates all defaults in a structural schema. */
 export function validateDefaults(root: Structural, path: string, rejectUnknownFields: boolean): FieldError[] {
-  const errors: FieldError[] = [];
-  const visit = (schema: Structural, fieldPath: string, outerPosition: PositionInResource): void => {
-    const isResource = schema.props["x-kubernetes-embedded-resource"] === true;
-    const position = isResource ? topOfResource(schema) : outerPosition;
-    if (hasDefault(schema))
-      errors.push(...defaultErrors(schema, `${fieldPath}.default`, rejectUnknownFields, position));
-
-    // Map value schemas (`additionalProperties`) are not checked for defaults.
-    const { resourceSchema, wrapInParents, inMetadata } = position;
-    if (schema.items)
-      visit(schema.items, `${fieldPath}.items`, { ...position, wrapInParents: (value) => wrapInParents([value]) });
-    for (const [name, property] of schema.properties) {
-      if (isPlainScalar(property.props)) continue;
-      visit(property, `${fieldPath}.properties[${name}]`, {
-        resourceSchema,
-        wrapInParents: (value) => wrapInParents({ [name]: value }),
-        inMetadata: inMetadata || (isResource && META_FIELDS.has(name)),
-      });
-    }
-  };
-  visit(asResource(root), path, topOfResource(root));
-  return errors;
+  const resource = asResource(root);
+  const sites: DefaultSite[] = [];
+  findDefaults({ node: resource, path, resource, steps: [] }, sites);
+  return sites.flatMap((site) => judgeDefault(site, rejectUnknownFields));
 }
-
-/** Adds a dummy kind and apiVersion to an object that lacks them, so that it can be validated as a resource. */
-const withTypeMeta = (value: unknown): unknown => ({
-  kind: "Validation",
-  apiVersion: "validation/v1",
-  ...(value as JsonMap),
-});
 
 /** Whether a default contains fields that the schema does not have. */
 export function hasUnprunedDefaults(schema: Structural): boolean {
