@@ -1,22 +1,15 @@
 /**
  * Checks that a schema is structural, which means that it declares every value's type outside of value validations such
- * as `anyOf`. Source: apiextensions-apiserver pkg/apiserver/schema/validation.go.
+ * as `anyOf`. A schema inside those is called a constraint here, and any other a declaration.
+ * Source: apiextensions-apiserver pkg/apiserver/schema/{validation,complete}.go.
  */
 
 import { compareValues } from "../../../machinery/compare.js";
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
 import { regExpError } from "../../../regexp/index.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
-import { validateNestedValueValidation } from "./completeness.js";
+import { isPresent } from "../../validation/each.js";
 import { isPlainScalar, itemSchemaOf } from "./walk.js";
-
-/** The position of a schema, in the words that errors use for a missing type. */
-const LEVEL_DESCRIPTIONS = {
-  root: "at the root",
-  item: "for specified array items",
-  field: "for specified object fields",
-} as const;
-type SchemaLevel = keyof typeof LEVEL_DESCRIPTIONS;
 
 /** Whether a value is present and not false, 0, an empty string or an empty list. */
 const isSet = (value: unknown): boolean =>
@@ -86,12 +79,169 @@ export function findUnsupportedField(schema: JSONSchemaProps): string | undefine
   return error;
 }
 
-/** Returns all errors, sorted by message. The schema must have passed `findUnsupportedField`. */
+interface SchemaAtPath {
+  readonly schema: JSONSchemaProps;
+  readonly path: string;
+}
+
+interface SchemaDeclaration extends SchemaAtPath {
+  /** How the error for a missing type describes the position. */
+  readonly position: "at the root" | "for specified array items" | "for specified object fields";
+}
+
+interface SchemaConstraint extends SchemaAtPath {
+  /** The declaration that must have all that the constraint names. Only the root's constraints are held to this. */
+  readonly subject: SchemaAtPath | undefined;
+}
+
 export function structuralErrors(schema: JSONSchemaProps, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  validateInvariants(schema, "root", path, errors);
-  validateNestedValueValidation(schema, schema, path, path, errors);
+  const errors = rootErrors(schema, path);
+  // Both lists grow while they are iterated.
+  const declarations: SchemaDeclaration[] = [{ schema, path, position: "at the root" }];
+  const constraints: SchemaConstraint[] = [];
+  for (const declaration of declarations) {
+    checkDeclaration(declaration, errors);
+    queueDeclarations(declaration, declarations);
+    const subject = declaration === declarations[0] ? declaration : undefined;
+    queueBranches(
+      { schema: withoutIntOrStringUnions(declaration.schema), path: declaration.path, subject },
+      constraints,
+    );
+  }
+  for (const constraint of constraints) {
+    checkConstraint(constraint, errors);
+    queueBranches(constraint, constraints);
+    queueConstrainedChildren(constraint, constraints, errors);
+  }
   return sortedByText(errors);
+}
+
+function queueDeclarations({ schema, path }: SchemaAtPath, queue: SchemaDeclaration[]): void {
+  const { properties, additionalProperties: values } = schema;
+  const items = itemSchemaOf(schema);
+  if (items) queue.push({ schema: items, path: `${path}.items`, position: "for specified array items" });
+  const position = "for specified object fields";
+  if (typeof values === "object") queue.push({ schema: values, path: `${path}.additionalProperties`, position });
+  for (const name in properties) {
+    if (!isPlainScalar(properties[name]))
+      queue.push({ schema: properties[name], path: `${path}.properties[${name}]`, position });
+  }
+}
+
+/** Removes the integer-or-string `anyOf` from the two places where a declaration may have it. */
+function withoutIntOrStringUnions(schema: JSONSchemaProps): JSONSchemaProps {
+  const strip = (part: JSONSchemaProps): JSONSchemaProps =>
+    isIntOrStringUnion(part.anyOf) ? { ...part, anyOf: [] } : part;
+  if (!schema.allOf?.length) return strip(schema);
+  const [first, ...others] = schema.allOf;
+  return { ...strip(schema), allOf: [strip(first), ...others] };
+}
+
+const BRANCH_LISTS = ["allOf", "anyOf", "oneOf"] as const;
+
+function queueBranches({ schema, path, subject }: SchemaConstraint, queue: SchemaConstraint[]): void {
+  if (schema.not) queue.push({ schema: schema.not, path: `${path}.not`, subject });
+  for (const field of BRANCH_LISTS) {
+    schema[field]?.forEach((branch, i) => {
+      queue.push({ schema: branch, path: `${path}.${field}[${i}]`, subject });
+    });
+  }
+}
+
+/** Queues the items and properties of a constraint, and reports those that its subject does not declare. */
+function queueConstrainedChildren(
+  { schema, path, subject }: SchemaConstraint,
+  queue: SchemaConstraint[],
+  errors: FieldError[],
+): void {
+  const follow = (step: string, childOf: (parent: JSONSchemaProps) => JSONSchemaProps | undefined): void => {
+    const child = childOf(schema);
+    if (!child) return;
+    const declared = subject && childOf(subject.schema);
+    if (subject && !declared) errors.push(required(subject.path + step, `because it is defined in ${path}${step}`));
+    queue.push({
+      schema: child,
+      path: path + step,
+      subject: declared && { schema: declared, path: subject.path + step },
+    });
+  };
+  follow(".items", itemSchemaOf);
+  for (const name in schema.properties) follow(`.properties[${name}]`, (parent) => parent.properties?.[name]);
+}
+
+const RESOURCE_FIELD_TYPES = Object.entries({ apiVersion: "string", kind: "string", metadata: "object" });
+
+const resourceFieldErrors = ({ properties }: JSONSchemaProps, path: string): FieldError[] =>
+  RESOURCE_FIELD_TYPES.flatMap(([name, type]) => {
+    const property = properties?.[name];
+    if (!property || property.type === type) return [];
+    return [invalid(`${path}.properties[${name}].type`, property.type ?? "", `must be ${type}`)];
+  });
+
+const restrictsOnlyNames = (metadata: JSONSchemaProps): boolean =>
+  metadata.additionalProperties === undefined &&
+  Object.keys(metadata.properties ?? {}).every((name) => name === "name" || name === "generateName") &&
+  presentFields(metadata).every((field) => ["type", "default", "properties"].includes(field));
+
+function rootErrors(schema: JSONSchemaProps, path: string): FieldError[] {
+  const { type, properties, additionalProperties } = schema;
+  const errors = isEmbeddedResource(schema) ? [] : resourceFieldErrors(schema, path);
+  if (type && type !== "object") errors.push(invalid(`${path}.type`, type, "must be object at the root"));
+  if (additionalProperties !== undefined)
+    errors.push(forbidden(`${path}.additionalProperties`, "must not be used at the root"));
+  if (properties?.metadata && !restrictsOnlyNames(properties.metadata)) {
+    const text = "must not specify anything other than name and generateName, but metadata is implicitly specified";
+    errors.push(forbidden(`${path}.properties[metadata]`, text));
+  }
+  return errors;
+}
+
+const EMBEDDED = "x-kubernetes-embedded-resource";
+const PRESERVE = "x-kubernetes-preserve-unknown-fields";
+
+function embeddedResourceErrors(schema: JSONSchemaProps, path: string): FieldError[] {
+  const { type, properties, additionalProperties } = schema;
+  const errors = resourceFieldErrors(schema, path);
+  if (type !== "object") {
+    const text = `must be object if ${EMBEDDED} is true`;
+    errors.push(type ? invalid(`${path}.type`, type, text) : required(`${path}.type`, text));
+  }
+  if (additionalProperties !== undefined)
+    errors.push(forbidden(`${path}.additionalProperties`, `must not be used if ${EMBEDDED} is set`));
+  if (!preservesUnknownFields(schema) && Object.keys(properties ?? {}).length === 0)
+    errors.push(required(`${path}.properties`, `must not be empty if ${EMBEDDED} is true without ${PRESERVE}`));
+  return errors;
+}
+
+function checkPattern({ pattern }: JSONSchemaProps, path: string, errors: FieldError[]): void {
+  const fault = pattern && regExpError(pattern);
+  if (fault)
+    errors.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${fault}`));
+}
+
+function checkDeclaration({ schema, path, position }: SchemaDeclaration, errors: FieldError[]): void {
+  checkPattern(schema, path, errors);
+  if (isEmbeddedResource(schema)) errors.push(...embeddedResourceErrors(schema, path));
+  if (schema.type === "array" && !itemSchemaOf(schema)) errors.push(required(`${path}.items`, "must be specified"));
+
+  const flags = ([EMBEDDED, PRESERVE] as const).filter((flag) => schema[flag] === true);
+  if (allowsIntOrString(schema)) {
+    for (const flag of flags)
+      errors.push(invalid(`${path}.${flag}`, true, "must be false if x-kubernetes-int-or-string is true"));
+  } else if (!schema.type && flags.length === 0) {
+    errors.push(required(`${path}.type`, `must not be empty ${position}`));
+  }
+}
+
+function checkConstraint({ schema, path }: SchemaAtPath, errors: FieldError[]): void {
+  checkPattern(schema, path, errors);
+  if (schema.properties?.metadata)
+    errors.push(forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context"));
+  for (const [field, word] of STRUCTURE_FIELDS) {
+    const isUsed =
+      word === "undefined" && field !== "additionalProperties" ? isPresent(schema[field]) : isSet(schema[field]);
+    if (isUsed) errors.push(forbidden(`${path}.${field}`, `must be ${word} to be structural`));
+  }
 }
 
 function sortedByText(errors: FieldError[]): FieldError[] {
@@ -105,95 +255,6 @@ const isEmbeddedResource = (schema: JSONSchemaProps): boolean => schema["x-kuber
 const allowsIntOrString = (schema: JSONSchemaProps): boolean => schema["x-kubernetes-int-or-string"] === true;
 const preservesUnknownFields = (schema: JSONSchemaProps): boolean =>
   schema["x-kubernetes-preserve-unknown-fields"] === true;
-
-/** Checks recursively that each node declares a type, and that its Kubernetes extensions are consistent. */
-function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: string, errors: FieldError[]): void {
-  if (level !== "root" && isPlainScalar(schema)) return;
-  const { type = "", properties = {}, additionalProperties: additional } = schema;
-  const items = itemSchemaOf(schema);
-
-  if (items) validateInvariants(items, "item", `${path}.items`, errors);
-  else if (type === "array") errors.push(required(`${path}.items`, "must be specified"));
-  for (const [name, property] of Object.entries(properties))
-    validateInvariants(property, "field", `${path}.properties[${name}]`, errors);
-  if (additional !== undefined && level === "root")
-    errors.push(forbidden(`${path}.additionalProperties`, "must not be used at the root"));
-  if (typeof additional === "object") validateInvariants(additional, "field", `${path}.additionalProperties`, errors);
-
-  if (allowsIntOrString(schema)) validateIntOrString(schema, path, errors);
-  validateValueValidation(schema, path, errors, {
-    skipAnyOf: isIntOrStringUnion(schema.anyOf),
-    skipFirstAnyOf: isIntOrStringUnion(schema.allOf?.[0]?.anyOf),
-  });
-  validateDeclaredType(schema, level, path, errors);
-  if (level === "root" || isEmbeddedResource(schema)) validateResourceFields(schema, level, path, errors);
-  if (isEmbeddedResource(schema)) validateEmbeddedProperties(schema, path, errors);
-}
-
-/** Rejects the extensions that conflict with `x-kubernetes-int-or-string`. */
-function validateIntOrString(schema: JSONSchemaProps, path: string, errors: FieldError[]): void {
-  const text = "must be false if x-kubernetes-int-or-string is true";
-  if (preservesUnknownFields(schema)) errors.push(invalid(`${path}.x-kubernetes-preserve-unknown-fields`, true, text));
-  if (isEmbeddedResource(schema)) errors.push(invalid(`${path}.x-kubernetes-embedded-resource`, true, text));
-}
-
-/** Checks that a node declares a type. The root must be an object, and an embedded resource an object but not a map. */
-function validateDeclaredType(schema: JSONSchemaProps, level: SchemaLevel, path: string, errors: FieldError[]): void {
-  const { type = "" } = schema;
-  if (isEmbeddedResource(schema) && type !== "object") {
-    const text = "must be object if x-kubernetes-embedded-resource is true";
-    errors.push(type === "" ? required(`${path}.type`, text) : invalid(`${path}.type`, type, text));
-  } else if (type === "" && !allowsIntOrString(schema) && !preservesUnknownFields(schema)) {
-    errors.push(required(`${path}.type`, `must not be empty ${LEVEL_DESCRIPTIONS[level]}`));
-  }
-  if (isEmbeddedResource(schema) && schema.additionalProperties !== undefined)
-    errors.push(forbidden(`${path}.additionalProperties`, "must not be used if x-kubernetes-embedded-resource is set"));
-  if (level === "root" && type !== "" && type !== "object")
-    errors.push(invalid(`${path}.type`, type, "must be object at the root"));
-}
-
-/** Validates the schemas of `kind`, `apiVersion` and `metadata`, at the root or in an embedded resource. */
-function validateResourceFields(
-  { properties = {} }: JSONSchemaProps,
-  level: SchemaLevel,
-  path: string,
-  errors: FieldError[],
-): void {
-  for (const name of ["kind", "apiVersion"]) {
-    const property = properties[name];
-    if (property && property.type !== "string")
-      errors.push(invalid(`${path}.properties[${name}].type`, property.type ?? "", "must be string"));
-  }
-  if (properties.metadata) validateMetadata(properties.metadata, level, `${path}.properties[metadata]`, errors);
-}
-
-function validateEmbeddedProperties(schema: JSONSchemaProps, path: string, errors: FieldError[]): void {
-  const { properties = {} } = schema;
-  if (!preservesUnknownFields(schema) && Object.keys(properties).length === 0)
-    errors.push(
-      required(
-        `${path}.properties`,
-        "must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields",
-      ),
-    );
-}
-
-/** Validates the schema of `metadata`. At the root, it may constrain only the name and generateName. */
-function validateMetadata(schema: JSONSchemaProps, level: SchemaLevel, path: string, errors: FieldError[]): void {
-  if (schema.type !== "object") errors.push(invalid(`${path}.type`, schema.type ?? "", "must be object"));
-  if (level !== "root") return;
-
-  const hasOnlyNames = Object.keys(schema.properties ?? {}).every((name) => name === "name" || name === "generateName");
-  const allowedFields = hasOnlyNames ? ["type", "default", "properties"] : ["type", "default"];
-  const otherFields = presentFields(schema).filter((field) => !allowedFields.includes(field));
-  if (otherFields.length > 0 || schema.additionalProperties !== undefined)
-    errors.push(
-      forbidden(
-        path,
-        "must not specify anything other than name and generateName, but metadata is implicitly specified",
-      ),
-    );
-}
 
 /**
  * Schema fields that a structural schema keeps even when they are empty. Source: convert.go newNestedValueValidation.
@@ -212,35 +273,6 @@ const isIntOrStringUnion = (anyOf: JSONSchemaProps["anyOf"]): boolean =>
       presentFields(schema).every((field) => field === "type" || UNSUPPORTED_FIELDS.has(field)) &&
       KEPT_EMPTY.every((field) => schema[field] === undefined),
   );
-
-/** Exempts an `anyOf` that only says "integer or string" from validation. */
-interface AnyOfExemptions {
-  /** Skips the schema's own `anyOf`. */
-  readonly skipAnyOf?: boolean;
-  /** Skips `allOf[0].anyOf`. */
-  readonly skipFirstAnyOf?: boolean;
-}
-
-/** Validates `anyOf`, `allOf`, `oneOf`, `not` and `pattern`. */
-function validateValueValidation(
-  schema: JSONSchemaProps,
-  path: string,
-  errors: FieldError[],
-  { skipAnyOf, skipFirstAnyOf }: AnyOfExemptions = {},
-): void {
-  const { anyOf = [], allOf = [], oneOf = [], not, pattern = "" } = schema;
-  if (!skipAnyOf) {
-    for (const [i, subschema] of anyOf.entries()) validateNested(subschema, `${path}.anyOf[${i}]`, errors);
-  }
-  for (const [i, subschema] of allOf.entries())
-    validateNested(subschema, `${path}.allOf[${i}]`, errors, { skipAnyOf: skipFirstAnyOf && i === 0 });
-  for (const [i, subschema] of oneOf.entries()) validateNested(subschema, `${path}.oneOf[${i}]`, errors);
-  if (not) validateNested(not, `${path}.not`, errors);
-
-  const error = pattern === "" ? undefined : regExpError(pattern);
-  if (error)
-    errors.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${error}`));
-}
 
 /**
  * Fields that may not be set below allOf, anyOf, oneOf and not. Each is paired with the word for its error message,
@@ -261,26 +293,3 @@ const STRUCTURE_FIELDS: readonly (readonly [keyof JSONSchemaProps, "empty" | "un
   ["x-kubernetes-map-type", "undefined"],
   ["x-kubernetes-validations", "empty"],
 ];
-
-/** Validates a schema below allOf, anyOf, oneOf or not, which may constrain values but not declare structure. */
-function validateNested(
-  schema: JSONSchemaProps,
-  path: string,
-  errors: FieldError[],
-  exemptions?: AnyOfExemptions,
-): void {
-  validateValueValidation(schema, path, errors, exemptions);
-  const items = itemSchemaOf(schema);
-  if (items) validateNested(items, `${path}.items`, errors);
-  for (const [name, property] of Object.entries(schema.properties ?? {}))
-    validateNested(property, `${path}.properties[${name}]`, errors);
-
-  for (const [field, requiredState] of STRUCTURE_FIELDS) {
-    const value = schema[field];
-    if (field === "additionalProperties" && value === false) continue;
-    const isPresent = requiredState === "undefined" ? value !== undefined && value !== null : isSet(value);
-    if (isPresent) errors.push(forbidden(`${path}.${field}`, `must be ${requiredState} to be structural`));
-  }
-  if (schema.properties?.metadata)
-    errors.push(forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context"));
-}
