@@ -2,6 +2,7 @@
  * How lists and maps are merged: `x-kubernetes-list-type`, `-list-map-keys` and `-map-type`.
  * Source: apiextensions-apiserver pkg/apis/apiextensions/validation.
  */
+
 import {
   type FieldError,
   forbidden,
@@ -12,6 +13,7 @@ import {
   required,
 } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
+import { contains } from "../../../machinery/lists.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { printItems } from "./error-values.js";
 import { itemSchemaOf } from "./walk.js";
@@ -120,27 +122,27 @@ function validateMapListKeys(item: JSONSchemaProps, path: string, keys: readonly
   }
 }
 
-/**
- * The keys of a map list must be required or have a default, and neither items nor keys may be nullable. Source:
- * validateMapListKeysMapSet.
- */
-export function validateMergeKeys(schema: JSONSchemaProps, path: string): FieldError[] {
-  const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [] } = schema;
-  const item = itemSchemaOf(schema);
-  if (!item || (listType !== "set" && listType !== "map")) return [];
-  const errors: FieldError[] = [];
-  if (item.nullable)
-    errors.push(forbidden(`${path}.items.nullable`, `cannot be nullable when x-kubernetes-list-type is ${listType}`));
-  if (listType === "set") return errors;
+function validateKeyProperty(item: JSONSchemaProps, key: string, path: string): FieldError[] {
+  const property = item.properties?.[key];
+  if (!property) return [];
+  const reason = "this property is in x-kubernetes-list-map-keys, so it";
+  const canBeAbsent = property.default === undefined && !contains(item.required ?? [], key);
+  return [
+    ...(canBeAbsent ? [required(`${path}.default`, `${reason} must have a default or be a required property`)] : []),
+    ...(property.nullable ? [forbidden(`${path}.nullable`, `${reason} cannot be nullable`)] : []),
+  ];
+}
 
-  for (const key of keys) {
-    const property = item.properties?.[key];
-    if (!property) continue;
-    const propertyPath = `${path}.items.properties[${key}]`;
-    const text = "this property is in x-kubernetes-list-map-keys, so it";
-    if (!item.required?.includes(key) && property.default === undefined)
-      errors.push(required(`${propertyPath}.default`, `${text} must have a default or be a required property`));
-    if (property.nullable) errors.push(forbidden(`${propertyPath}.nullable`, `${text} cannot be nullable`));
-  }
-  return errors;
+/** Checks that whatever identifies an item of a set or map list always has a value. */
+export function validateMergeKeys(schema: JSONSchemaProps, path: string): FieldError[] {
+  const type = schema["x-kubernetes-list-type"];
+  const item = type === "set" || type === "map" ? itemSchemaOf(schema) : undefined;
+  if (!item) return [];
+  const keys = type === "map" ? (schema["x-kubernetes-list-map-keys"] ?? []) : [];
+  return [
+    ...(item.nullable
+      ? [forbidden(`${path}.items.nullable`, `cannot be nullable when x-kubernetes-list-type is ${type}`)]
+      : []),
+    ...keys.flatMap((key) => validateKeyProperty(item, key, `${path}.items.properties[${key}]`)),
+  ];
 }

@@ -6,6 +6,7 @@ import {
   type FieldError,
   forbidden,
   invalid,
+  isPrintable,
   notSupportedText,
   printAsJson,
   required,
@@ -209,21 +210,24 @@ function validateSharedSelectableFields(
   return validateSelectableFields(selectableFields, schema.openAPIV3Schema ?? {}, path, mayExceedLimit);
 }
 
+const MAX_WARNING_BYTES = 256;
+
 function deprecationWarningErrors({
   deprecated,
   deprecationWarning: text,
 }: Pick<CustomResourceDefinitionVersion, "deprecated" | "deprecationWarning">): string[] {
   if (text === undefined) return [];
   if (!deprecated) return ["can only be set for deprecated versions"];
-  const result = byteLength(text) > 256 ? ["must be <= 256 characters long"] : [];
-  if (text === "") result.push("must not be an empty string");
-  // Letters, marks, numbers, punctuation, symbols and the space are printable.
-  const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(text);
-  if (unprintable)
-    result.push(
-      `must only contain printable UTF-8 characters; non-printable character found at index ${byteLength(text.slice(0, unprintable.index))}`,
-    );
-  return result;
+  if (text === "") return ["must not be an empty string"];
+  const messages = byteLength(text) > MAX_WARNING_BYTES ? [`must be <= ${MAX_WARNING_BYTES} characters long`] : [];
+  const characters = [...text];
+  const unprintable = characters.findIndex((char) => !isPrintable(char));
+  if (unprintable < 0) return messages;
+  const offset = byteLength(characters.slice(0, unprintable).join(""));
+  return [
+    ...messages,
+    `must only contain printable UTF-8 characters; non-printable character found at index ${offset}`,
+  ];
 }
 
 /** All options that affect a schema's errors. They are part of the validation cache's key. */
