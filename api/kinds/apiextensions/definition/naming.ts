@@ -17,100 +17,60 @@ interface Naming {
   readonly condition: DefinitionCondition;
 }
 
-type NameConflict = Pick<DefinitionCondition, "reason" | "message">;
+/** The fields that can conflict. The condition reports the first that does. Names in one `space` compete. */
+const NAME_FIELDS = [
+  { field: "listKind", space: "kinds", reason: "ListKindConflict" },
+  { field: "kind", space: "kinds", reason: "KindConflict" },
+  { field: "shortNames", space: "resources", reason: "ShortNamesConflict" },
+  { field: "singular", space: "resources", reason: "SingularConflict" },
+  { field: "plural", space: "resources", reason: "PluralConflict" },
+] as const;
 
-/** The names that a CRD requests and that are already accepted for a CRD of its group. */
-interface UsedCrdNames {
-  readonly usedResourceNames: ReadonlySet<string>;
-  readonly usedKindNames: ReadonlySet<string>;
-}
-
-function findUsedNames(definition: CustomResourceDefinition, peers: Iterable<CustomResourceDefinition>): UsedCrdNames {
-  const requested: CustomResourceDefinitionNames = definition.spec.names;
-  // A group can have hundreds of CRDs, so collect only the names that could conflict with this CRD.
-  const requestedNames = new Set([
-    requested.plural,
-    requested.singular,
-    requested.kind,
-    requested.listKind,
-    ...(requested.shortNames ?? []),
-  ]);
-  const addRequested = (usedNames: Set<string>, names: readonly string[]): void => {
-    for (const name of names) {
-      if (requestedNames.has(name)) usedNames.add(name);
-    }
-  };
-
-  const usedResourceNames = new Set<string>();
-  const usedKindNames = new Set<string>();
-  for (const peer of peers) {
-    if (peer.spec.group !== definition.spec.group) continue;
-    const { plural, singular = "", shortNames = [], kind, listKind = "" } = acceptedOf(peer);
-    addRequested(usedResourceNames, [plural, singular, ...shortNames]);
-    addRequested(usedKindNames, [kind, listKind]);
+function takenNames(
+  group: string,
+  definitions: Iterable<CustomResourceDefinition>,
+): Record<"kinds" | "resources", Set<string>> {
+  const taken = { kinds: new Set<string>(), resources: new Set<string>() };
+  for (const peer of definitions) {
+    if (peer.spec.group !== group) continue;
+    const { kind, listKind = "", plural, singular = "", shortNames } = acceptedOf(peer);
+    taken.kinds.add(kind).add(listKind);
+    taken.resources.add(plural).add(singular);
+    for (const name of shortNames ?? []) taken.resources.add(name);
   }
-  return { usedResourceNames, usedKindNames };
+  return taken;
 }
 
-const inUseMessage = (name: string): string => `${quote(name)} is already in use`;
-
-/** Starts from the accepted names, and takes each requested name that is free. Only the last conflict is reported. */
-function claimFreeNames(
-  requested: CustomResourceDefinitionNames,
-  accepted: CustomResourceDefinitionNames,
-  { usedResourceNames, usedKindNames }: UsedCrdNames,
-): { acceptedNames: CustomResourceDefinitionNames; conflict: NameConflict | undefined } {
-  const names: Record<string, unknown> = { ...accepted };
-  let conflict: NameConflict | undefined;
-  const claimName = (
-    field: "plural" | "singular" | "kind" | "listKind",
-    reason: string,
-    usedNames: ReadonlySet<string>,
-  ): void => {
-    const name = requested[field] ?? "";
-    if (name !== (accepted[field] ?? "") && usedNames.has(name)) conflict = { reason, message: inUseMessage(name) };
-    else names[field] = requested[field];
-  };
-
-  claimName("plural", "PluralConflict", usedResourceNames);
-  claimName("singular", "SingularConflict", usedResourceNames);
-  const conflictingShortNames = new Set(
-    (requested.shortNames ?? []).filter((name) => !accepted.shortNames?.includes(name) && usedResourceNames.has(name)),
-  );
-  if (conflictingShortNames.size === 0) names.shortNames = requested.shortNames;
-  else {
-    conflict = {
-      reason: "ShortNamesConflict",
-      message: aggregateMessages([...conflictingShortNames].map(inUseMessage)),
-    };
-  }
-  claimName("kind", "KindConflict", usedKindNames);
-  claimName("listKind", "ListKindConflict", usedKindNames);
-  names.categories = requested.categories;
-
-  const acceptedNames = Object.fromEntries(
-    Object.entries(names).filter(([, name]) => name !== undefined),
-  ) as unknown as CustomResourceDefinitionNames;
-  return { acceptedNames, conflict };
-}
-
-/**
- * Computes a CRD's accepted names and its NamesAccepted condition, or returns undefined if they are up to date.
- * `listCRDs` may include CRDs of other groups, which are ignored.
- */
+/** Returns the names and the condition for a CRD's status, or undefined if the status is up to date. */
 export function computeAcceptedNames(
   definition: CustomResourceDefinition,
   listCRDs: () => Iterable<CustomResourceDefinition>,
 ): Naming | undefined {
-  const requested: CustomResourceDefinitionNames = definition.spec.names;
-  const accepted = acceptedOf(definition);
-  if (semanticEqual(requested, accepted)) return undefined;
+  const { names: requested, group } = definition.spec;
+  const held = acceptedOf(definition);
+  if (semanticEqual(requested, held)) return undefined;
 
-  const { acceptedNames, conflict } = claimFreeNames(requested, accepted, findUsedNames(definition, listCRDs()));
-  const condition: DefinitionCondition = conflict
-    ? { type: "NamesAccepted", status: "False", ...conflict }
-    : { type: "NamesAccepted", status: "True", reason: "NoConflicts", message: "no conflicts found" };
-  const isUpToDate =
-    reflectEqual(acceptedNames, accepted) && isEquivalentCondition(conditionOf(definition, "NamesAccepted"), condition);
-  return isUpToDate ? undefined : { acceptedNames, condition };
+  const taken = takenNames(group, listCRDs());
+  const conflicts = NAME_FIELDS.flatMap(({ field, space, reason }) => {
+    const own = new Set([held[field]].flat());
+    const names = [requested[field] ?? []].flat().filter((name) => taken[space].has(name) && !own.has(name));
+    if (names.length === 0) return [];
+    return [{ field, reason, message: aggregateMessages(names.map((name) => `${quote(name)} is already in use`)) }];
+  });
+
+  const acceptedNames = { ...requested };
+  for (const { field } of conflicts) Object.assign(acceptedNames, { [field]: held[field] });
+  for (const field of Object.keys(acceptedNames) as (keyof CustomResourceDefinitionNames)[]) {
+    if (acceptedNames[field] === undefined) delete acceptedNames[field];
+  }
+  const { reason, message } = conflicts[0] ?? { reason: "NoConflicts", message: "no conflicts found" };
+  const condition: DefinitionCondition = {
+    type: "NamesAccepted",
+    status: conflicts.length > 0 ? "False" : "True",
+    reason,
+    message,
+  };
+  const isCurrent =
+    reflectEqual(acceptedNames, held) && isEquivalentCondition(conditionOf(definition, "NamesAccepted"), condition);
+  return isCurrent ? undefined : { acceptedNames, condition };
 }
