@@ -7,48 +7,121 @@ import { formatGoValue, isInt } from "../../go-fmt.js";
 import { type FilterNode, type JsonPathNode, parseJsonPath, type SliceNode } from "../../validation/jsonpath.js";
 import { hasDefinedKey, isMap } from "./values.js";
 
-/** Thrown when a node does not apply to a value, which makes the path return no results. */
-class JsonPathMismatch extends Error {}
-
 /** Finds the values of a path such as `.status.conditions[?(@.type=="Ready")].status`. */
 type JsonPath = (object: unknown) => readonly unknown[];
 
-/** Compiles a JSONPath, or returns undefined if client-go would reject it. */
+/** Thrown when a path does not suit a value, which empties the whole result. It is shared to avoid stack traces. */
+const MISMATCH = new Error("the JSONPath does not apply to the value");
+
+/** Returns undefined if the path has a syntax error. */
 export function compileJsonPath(text: string): JsonPath | undefined {
   const parsed = parseJsonPath(`{${text}}`);
   if ("error" in parsed) return undefined;
+  const select = compilePath(parsed.actions[0]);
   return (object) => {
     try {
-      return evaluatePath(parsed.actions[0], [object]);
+      return select([object]);
     } catch (error) {
-      if (error instanceof JsonPathMismatch) return [];
+      if (error === MISMATCH) return [];
       throw error;
     }
   };
 }
 
-const evaluatePath = (path: readonly JsonPathNode[], values: readonly unknown[]): readonly unknown[] =>
-  path.reduce((found, node) => evaluateNode(node, found), values);
+type MatchTransform = (matches: readonly unknown[]) => readonly unknown[];
 
-function evaluateNode(node: JsonPathNode, values: readonly unknown[]): unknown[] {
+function compilePath(nodes: readonly JsonPathNode[]): MatchTransform {
+  const transforms = nodes.map(compileNode);
+  return (start) => transforms.reduce((matches, transform) => transform(matches), start);
+}
+
+const perMatch =
+  (select: JsonPath): MatchTransform =>
+  (matches) =>
+    matches.length === 1 ? select(matches[0]) : matches.flatMap((match) => select(match));
+
+function compileNode(node: JsonPathNode): MatchTransform {
   switch (node.type) {
     case "field":
-      return values.flatMap((value) => (isMap(value) && hasDefinedKey(value, node.name) ? [value[node.name]] : []));
+      return perMatch((value) => (isMap(value) && hasDefinedKey(value, node.name) ? [value[node.name]] : []));
     case "constant":
-      return values.map(() => node.value);
+      return perMatch(() => [node.value]);
     case "wildcard":
-      return values.flatMap(childValues);
+      return perMatch(childValues);
     case "descent":
-      return descend(values);
+      return perMatch(nonEmptyCollectionsIn);
     case "slice":
-      return values.flatMap((value) => selectSlice(value, node));
-    case "filter":
-      return values.flatMap((value) => filterItems(value, node));
-    case "union":
-      return node.paths.flatMap((path) => evaluatePath(path, values));
+      return perMatch((value) => (value === null || value === undefined ? [] : sliceOf(asList(value), node)));
+    case "filter": {
+      const test = compileFilter(node);
+      return perMatch((value) => asList(value).filter(test));
+    }
+    case "union": {
+      const paths = node.paths.map(compilePath);
+      return (matches) => paths.flatMap((select) => select(matches));
+    }
     case "keyword":
-      throw new JsonPathMismatch();
+      return () => {
+        throw MISMATCH;
+      };
   }
+}
+
+function asList(value: unknown): readonly unknown[] {
+  if (!Array.isArray(value)) throw MISMATCH;
+  return value;
+}
+
+function nonEmptyCollectionsIn(value: unknown, found: unknown[] = []): unknown[] {
+  const children = childValues(value);
+  if (children.length > 0) found.push(value);
+  for (const child of children) nonEmptyCollectionsIn(child, found);
+  return found;
+}
+
+function sliceOf(list: readonly unknown[], { from, to = list.length, stride, isIndex }: SliceNode): unknown[] {
+  const resolve = (bound: number): number => (bound < 0 ? list.length + bound : bound);
+  const start = resolve(from);
+  const end = isIndex ? start + 1 : resolve(to);
+  if (start === end) return [];
+  const isValid = start >= 0 && start < end && end <= list.length && stride > 0;
+  if (!isValid) throw MISMATCH;
+  return list.slice(start, end).filter((_, i) => i % stride === 0);
+}
+
+type FilterOperand = string | number | bigint | boolean;
+
+const COMPARISONS = new Map<string, (a: FilterOperand, b: FilterOperand) => boolean>([
+  ["==", (a, b) => a === b],
+  ["!=", (a, b) => a !== b],
+  ["<", (a, b) => a < b],
+  ["<=", (a, b) => a <= b],
+  [">", (a, b) => a > b],
+  [">=", (a, b) => a >= b],
+]);
+
+/** Classifies one side of a comparison, which must be a single scalar. */
+function operandSort(values: readonly unknown[]): string {
+  const [value] = values;
+  if (values.length > 1 || value === undefined || typeof value === "object") throw MISMATCH;
+  const isInteger = typeof value === "bigint" || (typeof value === "number" && isInt(value));
+  return isInteger ? "integer" : typeof value;
+}
+
+function compileFilter({ left, comparison }: FilterNode): (item: unknown) => boolean {
+  const selectLeft = compilePath(left);
+  if (!comparison) return (item) => selectLeft([item]).length > 0;
+  const selectRight = compilePath(comparison.right);
+  const compare = COMPARISONS.get(comparison.operator);
+  const isOrdering = /[<>]/.test(comparison.operator);
+  return (item) => {
+    const a = selectLeft([item]);
+    const b = selectRight([item]);
+    if (a.length === 0 || b.length === 0) return false;
+    const sort = operandSort(a);
+    if (!compare || sort !== operandSort(b) || (isOrdering && sort === "boolean")) throw MISMATCH;
+    return compare(a[0] as FilterOperand, b[0] as FilterOperand);
+  };
 }
 
 const childValues = (value: unknown): unknown[] => {
@@ -57,66 +130,6 @@ const childValues = (value: unknown): unknown[] => {
   const keys = Object.keys(value).sort();
   return keys.map((key) => value[key]);
 };
-
-/** Implements recursive descent (`..`): returns all non-empty objects and lists, outermost first. */
-const descend = (values: readonly unknown[]): unknown[] =>
-  values.flatMap((value) => {
-    const parts = childValues(value);
-    return parts.length > 0 ? [value, ...descend(parts)] : [];
-  });
-
-function selectSlice(value: unknown, { from, to, stride, isIndex }: SliceNode): unknown[] {
-  if (value === null || value === undefined) return [];
-  if (!Array.isArray(value)) throw new JsonPathMismatch();
-
-  // Negative bounds count from the end. The index -1 arrives here as the range -1:0.
-  const { length } = value;
-  const start = from < 0 ? from + length : from;
-  let end = to ?? length;
-  if (end < 0 || (to === 0 && isIndex)) end += length;
-  if (start === end) return [];
-
-  const isOutOfBounds = start < 0 || start >= length || end < 0 || end > length;
-  if (isOutOfBounds || start > end || stride <= 0) throw new JsonPathMismatch();
-  return value.slice(start, end).filter((_, i) => i % stride === 0);
-}
-
-function filterItems(list: unknown, { left, comparison }: FilterNode): unknown[] {
-  if (!Array.isArray(list)) throw new JsonPathMismatch();
-  return list.filter((item) => {
-    const leftValues = evaluatePath(left, [item]);
-    if (!comparison) return leftValues.length > 0;
-    const rightValues = evaluatePath(comparison.right, [item]);
-    if (leftValues.length === 0 || rightValues.length === 0) return false;
-    if (leftValues.length > 1 || rightValues.length > 1) throw new JsonPathMismatch();
-    return compare(leftValues[0], comparison.operator, rightValues[0]);
-  });
-}
-
-function scalarKind(value: unknown): string {
-  if (typeof value !== "number" && typeof value !== "bigint") return typeof value;
-  return isInt(value) ? "int" : "float";
-}
-
-/**
- * Applies a filter's comparison operator. Throws JsonPathMismatch unless both values are scalars of the same type.
- * Source: client-go third_party/forked/golang/template/funcs.go.
- */
-function compare(left: unknown, operator: string, right: unknown): boolean {
-  const kind = scalarKind(left);
-  if (kind !== scalarKind(right) || kind === "object" || kind === "undefined") throw new JsonPathMismatch();
-  // The casts only satisfy TypeScript. Numbers are still compared as numbers.
-  const a = left as string;
-  const b = right as string;
-  if (operator === "==") return a === b;
-  if (operator === "!=") return a !== b;
-  if (kind === "boolean") throw new JsonPathMismatch();
-  if (operator === "<") return a < b;
-  if (operator === "<=") return a <= b;
-  if (operator === ">") return a > b;
-  if (operator === ">=") return a >= b;
-  throw new JsonPathMismatch();
-}
 
 /** Formats a scalar as client-go does. */
 export const formatScalar = (value: unknown): string => (value === null ? "<no value>" : formatGoValue(value));
