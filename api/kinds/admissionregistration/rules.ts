@@ -1,6 +1,8 @@
 /** Validates the match rules of webhooks and policies. Source: pkg/apis/admissionregistration/validation. */
+
 import { type AdmissionVariables, admissionEnvironment } from "../../cel/admission.js";
 import { duplicate, type FieldError, invalid, notSupported, required, tooMany } from "../../machinery/field.js";
+import { flagDuplicates } from "../../machinery/lists.js";
 import { isQualifiedName, nameIsPathSegment } from "../../machinery/names.js";
 import type {
   MatchCondition,
@@ -8,6 +10,8 @@ import type {
   NamedRuleWithOperations,
   RuleWithOperations,
 } from "../schema/api/admissionregistration.v1.js";
+import { validateRequired } from "../validation/core.js";
+import { validateEach } from "../validation/each.js";
 import { validateLabelSelector } from "../validation/metadata.js";
 import { expressionErrors } from "./expressions.js";
 
@@ -31,96 +35,79 @@ export function validateOneOf(
   return supported.includes(value) ? [] : [notSupported(path, value, supported)];
 }
 
-/** Reports empty patterns, and subresource patterns that an earlier wildcard already covers. */
-function validateEachResource(resources: readonly string[], path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  // The wildcards seen so far: `pods` for `pods/*`, and `status` for `*/status`.
-  const resourcesWithAnySubresource = new Set<string>();
-  const subresourcesOfAnyResource = new Set<string>();
-  for (const [i, resource] of resources.entries()) {
-    if (resource === "") errors.push(required(`${path}[${i}]`));
-    const slash = resource.indexOf("/");
-    if (slash < 0) continue;
+/** The lists in which `*` must be the only entry. */
+const WILDCARD_LISTS: readonly {
+  readonly field: "operations" | "apiGroups" | "apiVersions";
+  readonly noun: string;
+  readonly entryRule?: (entry: string, path: string) => FieldError[];
+}[] = [
+  { field: "operations", noun: "operations", entryRule: (entry, path) => validateOneOf(entry, OPERATIONS, path, true) },
+  { field: "apiGroups", noun: "API groups" },
+  { field: "apiVersions", noun: "API versions", entryRule: (entry, path) => (entry ? [] : [required(path)]) },
+];
 
-    const name = resource.slice(0, slash);
-    const subresource = resource.slice(slash + 1);
-    if (resourcesWithAnySubresource.has(name))
-      errors.push(invalid(`${path}[${i}]`, resource, `if '${name}/*' is present, must not specify ${resource}`));
-    if (subresourcesOfAnyResource.has(subresource))
-      errors.push(invalid(`${path}[${i}]`, resource, `if '*/${subresource}' is present, must not specify ${resource}`));
-    if (subresource === "*") resourcesWithAnySubresource.add(name);
-    if (name === "*") subresourcesOfAnyResource.add(subresource);
-  }
-  return errors;
+const redundancy = (path: string, value: unknown, wildcard: string, covered: string): FieldError =>
+  invalid(path, value, `if '${wildcard}' is present, must not specify ${covered}`);
+
+/** Returns the two wildcards that cover an entry of the form `resource/subresource`. */
+function wildcardsFor(entry: string): string[] {
+  const slash = entry.indexOf("/");
+  return slash < 0 ? [] : [`${entry.slice(0, slash)}/*`, `*${entry.slice(slash)}`];
 }
 
-/** Validates a rule's resource patterns, and reports those that overlap with a wildcard. */
-function validateResources(resources: readonly string[], path: string): FieldError[] {
-  if (resources.length === 0) return [required(path)];
-  const errors = validateEachResource(resources, path);
-  if (resources.length > 1 && resources.includes("*/*"))
-    errors.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
-
-  // Of the patterns without a subresource, only the last one is checked against `*`.
-  const lastWithoutSubresource = resources.findLast((resource) => resource !== "" && !resource.includes("/"));
-  if (resources.includes("*") && lastWithoutSubresource !== "*")
-    errors.push(invalid(path, resources, "if '*' is present, must not specify other resources without subresources"));
+function validateResourcePatterns(entries: readonly string[], path: string): FieldError[] {
+  if (entries.length === 0) return [required(path)];
+  const earlier = new Set<string>();
+  const errors = validateEach(entries, path, (entry, at) => {
+    const covering = wildcardsFor(entry).filter((wildcard) => earlier.has(wildcard));
+    earlier.add(entry);
+    return entry ? covering.map((wildcard) => redundancy(at, entry, wildcard, entry)) : [required(at)];
+  });
+  if (entries.length > 1 && earlier.has("*/*")) errors.push(redundancy(path, entries, "*/*", "other resources"));
+  // Kubernetes overlooks the resources that precede a final `*`.
+  const plain = entries.filter((entry) => entry && !entry.includes("/"));
+  if (earlier.has("*") && plain.at(-1) !== "*")
+    errors.push(redundancy(path, entries, "*", "other resources without subresources"));
   return errors;
-}
-
-function validateRule(rule: RuleWithOperations, path: string): FieldError[] {
-  const { apiGroups = [], apiVersions = [], resources = [], scope } = rule;
-  const errors = apiGroups.length === 0 ? [required(`${path}.apiGroups`)] : [];
-  if (apiGroups.length > 1 && apiGroups.includes("*"))
-    errors.push(invalid(`${path}.apiGroups`, apiGroups, "if '*' is present, must not specify other API groups"));
-
-  if (apiVersions.length === 0) errors.push(required(`${path}.apiVersions`));
-  if (apiVersions.length > 1 && apiVersions.includes("*"))
-    errors.push(invalid(`${path}.apiVersions`, apiVersions, "if '*' is present, must not specify other API versions"));
-  for (const [i, version] of apiVersions.entries()) {
-    if (version === "") errors.push(required(`${path}.apiVersions[${i}]`));
-  }
-  return [
-    ...errors,
-    ...validateResources(resources, `${path}.resources`),
-    ...validateOneOf(scope, SCOPES, `${path}.scope`, false),
-  ];
 }
 
 export function validateRuleWithOperations(rule: RuleWithOperations, path: string): FieldError[] {
-  const { operations = [] } = rule;
-  const errors = operations.length === 0 ? [required(`${path}.operations`)] : [];
-  if (operations.length > 1 && operations.includes("*"))
-    errors.push(invalid(`${path}.operations`, operations, "if '*' is present, must not specify other operations"));
-  for (const [i, operation] of operations.entries()) {
-    if (!OPERATIONS.includes(operation)) errors.push(notSupported(`${path}.operations[${i}]`, operation, OPERATIONS));
-  }
-  return [...errors, ...validateRule(rule, path)];
+  const listErrors = WILDCARD_LISTS.flatMap(({ field, noun, entryRule }) => {
+    const entries: readonly string[] = rule[field] ?? [];
+    const at = `${path}.${field}`;
+    if (entries.length === 0) return [required(at)];
+    return [
+      ...(entries.length > 1 && entries.includes("*") ? [redundancy(at, entries, "*", `other ${noun}`)] : []),
+      ...(entryRule ? validateEach(entries, at, entryRule) : []),
+    ];
+  });
+  return [
+    ...listErrors,
+    ...validateResourcePatterns(rule.resources ?? [], `${path}.resources`),
+    ...validateOneOf(rule.scope, SCOPES, `${path}.scope`, false),
+  ];
 }
 
-function validateNamedRule(rule: NamedRuleWithOperations, path: string): FieldError[] {
-  const seen = new Set<string>();
-  const nameErrors = (rule.resourceNames ?? []).flatMap((name, i) => {
-    const errors = nameIsPathSegment(name, false).map((text) => invalid(`${path}.resourceNames[${i}]`, name, text));
-    if (seen.has(name)) errors.push(duplicate(`${path}.resourceNames[${i}]`, name));
-    seen.add(name);
-    return errors;
-  });
+function validatePolicyRule(rule: NamedRuleWithOperations, path: string): FieldError[] {
+  const isRepeat = flagDuplicates(rule.resourceNames ?? []);
+  const nameErrors = validateEach(rule.resourceNames, `${path}.resourceNames`, (name, at, i) => [
+    ...nameIsPathSegment(name, false).map((text) => invalid(at, name, text)),
+    ...(isRepeat[i] ? [duplicate(at, name)] : []),
+  ]);
   return [...nameErrors, ...validateRuleWithOperations(rule, path)];
 }
 
+export const SELECTOR_FIELDS = ["namespaceSelector", "objectSelector"] as const;
+
 export function validateMatchResources(match: MatchResources | null | undefined, path: string): FieldError[] {
   if (!match) return [];
-  const validateSelector = (name: "namespaceSelector" | "objectSelector"): FieldError[] =>
-    match[name] ? validateLabelSelector(match[name], {}, `${path}.${name}`) : [required(`${path}.${name}`)];
   return [
     ...validateOneOf(match.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, true),
-    ...validateSelector("namespaceSelector"),
-    ...validateSelector("objectSelector"),
-    ...(match.resourceRules ?? []).flatMap((rule, i) => validateNamedRule(rule, `${path}.resourceRules[${i}]`)),
-    ...(match.excludeResourceRules ?? []).flatMap((rule, i) =>
-      validateNamedRule(rule, `${path}.excludeResourceRules[${i}]`),
+    ...SELECTOR_FIELDS.flatMap((field) =>
+      match[field] ? validateLabelSelector(match[field], {}, `${path}.${field}`) : [required(`${path}.${field}`)],
     ),
+    ...validateEach(match.resourceRules, `${path}.resourceRules`, validatePolicyRule),
+    ...validateEach(match.excludeResourceRules, `${path}.excludeResourceRules`, validatePolicyRule),
   ];
 }
 
@@ -140,31 +127,22 @@ export function validateMatchConstraints(match: MatchResources | null | undefine
   ];
 }
 
-/** Validates match conditions. Their expressions are trimmed before they are compiled. */
 export function validateMatchConditions(
   conditions: readonly MatchCondition[] | null | undefined,
   available: AdmissionVariables,
   path: string,
 ): FieldError[] {
-  const list = conditions ?? [];
-  if (list.length === 0) return [];
-  const env = admissionEnvironment({ ...available, hasAuthorizer: true });
-  const names = new Set<string>();
-  const errors = list.length > MAX_MATCH_CONDITIONS ? [tooMany(path, list.length, MAX_MATCH_CONDITIONS)] : [];
-  for (const [i, condition] of list.entries()) {
-    const itemPath = `${path}[${i}]`;
-    const expression = (condition.expression ?? "").trim();
-    if (expression === "") errors.push(required(`${itemPath}.expression`));
-    else errors.push(...expressionErrors(env, expression, ["bool"], `${itemPath}.expression`));
-
-    const name = condition.name ?? "";
-    if (name === "") {
-      errors.push(required(`${itemPath}.name`));
-      continue;
-    }
-    errors.push(...isQualifiedName(name).map((text) => invalid(`${itemPath}.name`, name, text)));
-    if (names.has(name)) errors.push(duplicate(`${itemPath}.name`, name));
-    names.add(name);
-  }
-  return errors;
+  if (!conditions?.length) return [];
+  const environment = admissionEnvironment({ ...available, hasAuthorizer: true });
+  const validateExpression = (text: string | undefined, at: string): FieldError[] =>
+    text ? expressionErrors(environment, text, ["bool"], at) : [required(at)];
+  const isRepeat = flagDuplicates(conditions.map(({ name }) => name));
+  return [
+    ...(conditions.length > MAX_MATCH_CONDITIONS ? [tooMany(path, conditions.length, MAX_MATCH_CONDITIONS)] : []),
+    ...validateEach(conditions, path, ({ name, expression }, at, i) => [
+      ...validateExpression(expression?.trim(), `${at}.expression`),
+      ...validateRequired(name, isQualifiedName, `${at}.name`),
+      ...(name && isRepeat[i] ? [duplicate(`${at}.name`, name)] : []),
+    ]),
+  ];
 }

@@ -2,10 +2,13 @@
  * Validating and mutating webhook configurations. Source: pkg/apis/admissionregistration/validation
  * validate{Validating,Mutating}WebhookConfiguration.
  */
-import { duplicate, type FieldError, invalid, notSupported, required } from "../../machinery/field.js";
+
+import { duplicate, type FieldError, invalid, required } from "../../machinery/field.js";
+import { flagDuplicates } from "../../machinery/lists.js";
 import { isFullyQualifiedName, nameIsDNSSubdomain } from "../../machinery/names.js";
 import { knownReviewVersion, REVIEW_VERSIONS } from "../reviews.js";
 import type { MutatingWebhook, ValidatingWebhook } from "../schema/api/admissionregistration.v1.js";
+import { isPresent, validateEach } from "../validation/each.js";
 import { semanticEqual } from "../validation/equality.js";
 import { validateLabelSelector, validateObjectMeta } from "../validation/metadata.js";
 import { validateReviewVersions, validateWebhookClient } from "../validation/webhook.js";
@@ -13,6 +16,7 @@ import {
   FAILURE_POLICIES,
   MATCH_POLICIES,
   REINVOCATION_POLICIES,
+  SELECTOR_FIELDS,
   validateMatchConditions,
   validateOneOf,
   validateRuleWithOperations,
@@ -21,109 +25,84 @@ import type { WebhookConfiguration } from "./types.js";
 
 export type Webhook = ValidatingWebhook & MutatingWebhook;
 
-/** The strict checks to apply. An update skips any check that the stored configuration already fails. */
-interface WebhookStrictness {
-  readonly checksConditions: boolean;
-  readonly requiresNoSideEffects: boolean;
-  readonly requiresKnownReviewVersion: boolean;
-  readonly requiresUniqueNames: boolean;
-  readonly allowsInvalidSelectors: boolean;
-}
-
-const STRICT: WebhookStrictness = {
-  checksConditions: true,
-  requiresNoSideEffects: true,
-  requiresKnownReviewVersion: true,
-  requiresUniqueNames: true,
-  allowsInvalidSelectors: false,
-};
 const NO_REVIEW_VERSION_MESSAGE = `must specify one of ${REVIEW_VERSIONS.join(", ")}`;
 const SIDE_EFFECTS = ["None", "NoneOnDryRun", "Some", "Unknown"];
 const NO_SIDE_EFFECTS = ["None", "NoneOnDryRun"];
 
 const webhooksOf = (object: WebhookConfiguration): Webhook[] => object.webhooks ?? [];
 
-function strictnessFor(object: WebhookConfiguration, old: WebhookConfiguration): WebhookStrictness {
-  const webhooks = webhooksOf(object);
-  const oldWebhooks = webhooksOf(old);
-  const isInvalid = (selector: Webhook["namespaceSelector"]): boolean =>
-    validateLabelSelector(selector, {}, "").length > 0;
-  return {
-    checksConditions:
-      webhooks.length !== oldWebhooks.length ||
-      oldWebhooks.some((webhook, i) => !semanticEqual(webhooks[i]?.matchConditions, webhook.matchConditions)),
-    requiresNoSideEffects: oldWebhooks.every((webhook) => NO_SIDE_EFFECTS.includes(webhook.sideEffects ?? "")),
-    requiresKnownReviewVersion: oldWebhooks.every(
-      (webhook) =>
-        !webhook.admissionReviewVersions?.length || knownReviewVersion(webhook.admissionReviewVersions) !== undefined,
-    ),
-    requiresUniqueNames: new Set(oldWebhooks.map((webhook) => webhook.name)).size === oldWebhooks.length,
-    allowsInvalidSelectors: oldWebhooks.some(
-      (webhook) => isInvalid(webhook.namespaceSelector) || isInvalid(webhook.objectSelector),
-    ),
-  };
+/** A rule for one webhook. If a stored webhook breaks a rule, an update relaxes it for the whole configuration. */
+type WebhookRule = (hook: Webhook, path: string, index: number) => FieldError[];
+
+const choiceRule =
+  (field: "failurePolicy" | "matchPolicy" | "reinvocationPolicy", supported: readonly string[]): WebhookRule =>
+  (hook, path) =>
+    validateOneOf(hook[field], supported, `${path}.${field}`, false);
+
+function sideEffectsRule(stored: readonly Webhook[]): WebhookRule {
+  const supported = stored.every((hook) => NO_SIDE_EFFECTS.includes(hook.sideEffects ?? ""))
+    ? NO_SIDE_EFFECTS
+    : SIDE_EFFECTS;
+  return ({ sideEffects }, path) =>
+    isPresent(sideEffects)
+      ? validateOneOf(sideEffects, supported, `${path}.sideEffects`, true)
+      : [required(`${path}.sideEffects`, `must specify one of ${supported.join(", ")}`)];
 }
 
-function validateWebhook(
-  webhook: Webhook,
-  mutating: boolean,
-  strictness: WebhookStrictness,
-  path: string,
-): FieldError[] {
-  const errors = isFullyQualifiedName(`${path}.name`, webhook.name ?? "");
-  for (const [i, rule] of (webhook.rules ?? []).entries())
-    errors.push(...validateRuleWithOperations(rule, `${path}.rules[${i}]`));
-  errors.push(...validateOneOf(webhook.failurePolicy, FAILURE_POLICIES, `${path}.failurePolicy`, false));
-  errors.push(...validateOneOf(webhook.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, false));
-
-  const sideEffects = strictness.requiresNoSideEffects ? NO_SIDE_EFFECTS : SIDE_EFFECTS;
-  if (webhook.sideEffects === undefined || webhook.sideEffects === null)
-    errors.push(required(`${path}.sideEffects`, `must specify one of ${sideEffects.join(", ")}`));
-  else if (!sideEffects.includes(webhook.sideEffects))
-    errors.push(notSupported(`${path}.sideEffects`, webhook.sideEffects, sideEffects));
-
-  const { timeoutSeconds } = webhook;
-  if (typeof timeoutSeconds === "number" && (timeoutSeconds > 30 || timeoutSeconds < 1))
-    errors.push(
-      invalid(`${path}.timeoutSeconds`, timeoutSeconds, "the timeout value must be between 1 and 30 seconds"),
+function selectorsRule(stored: readonly Webhook[]): WebhookRule {
+  const validate = (hook: Webhook, path: string, allowInvalidLabelValueInSelector: boolean): FieldError[] =>
+    SELECTOR_FIELDS.flatMap((field) =>
+      validateLabelSelector(hook[field], { allowInvalidLabelValueInSelector }, `${path}.${field}`),
     );
-
-  const selectorOptions = { allowInvalidLabelValueInSelector: strictness.allowsInvalidSelectors };
-  errors.push(...validateLabelSelector(webhook.namespaceSelector, selectorOptions, `${path}.namespaceSelector`));
-  errors.push(...validateLabelSelector(webhook.objectSelector, selectorOptions, `${path}.objectSelector`));
-
-  if (mutating)
-    errors.push(
-      ...validateOneOf(webhook.reinvocationPolicy, REINVOCATION_POLICIES, `${path}.reinvocationPolicy`, false),
-    );
-  errors.push(...validateWebhookClient(webhook.clientConfig ?? {}, `${path}.clientConfig`));
-  if (strictness.checksConditions)
-    errors.push(...validateMatchConditions(webhook.matchConditions, {}, `${path}.matchConditions`));
-  return errors;
+  const isRelaxed = stored.some((hook) => validate(hook, "", false).length > 0);
+  return (hook, path) => validate(hook, path, isRelaxed);
 }
 
-function validateAll(object: WebhookConfiguration, mutating: boolean, strictness: WebhookStrictness): FieldError[] {
-  const names = new Set<string>();
-  return webhooksOf(object).flatMap((webhook, i) => {
-    const path = `webhooks[${i}]`;
-    const errors = [
-      ...validateWebhook(webhook, mutating, strictness, path),
-      ...validateReviewVersions(
-        webhook.admissionReviewVersions ?? [],
-        strictness.requiresKnownReviewVersion,
-        `${path}.admissionReviewVersions`,
-        NO_REVIEW_VERSION_MESSAGE,
-      ),
-    ];
-    if (strictness.requiresUniqueNames && webhook.name && names.has(webhook.name))
-      errors.push(duplicate(`${path}.name`, webhook.name));
-    names.add(webhook.name);
-    return errors;
-  });
+function conditionsRule(hooks: readonly Webhook[], stored: readonly Webhook[]): WebhookRule {
+  const isUnchanged =
+    hooks.length === stored.length &&
+    hooks.every((hook, i) => semanticEqual(hook.matchConditions, stored[i].matchConditions));
+  return (hook, path) =>
+    isUnchanged ? [] : validateMatchConditions(hook.matchConditions, {}, `${path}.matchConditions`);
+}
+
+function reviewVersionsRule(stored: readonly Webhook[]): WebhookRule {
+  const isStrict = stored.every(({ admissionReviewVersions: list }) => !list?.length || knownReviewVersion(list));
+  return ({ admissionReviewVersions: list }, path) =>
+    validateReviewVersions(list ?? [], isStrict, `${path}.admissionReviewVersions`, NO_REVIEW_VERSION_MESSAGE);
+}
+
+function uniqueNameRule(hooks: readonly Webhook[], stored: readonly Webhook[]): WebhookRule {
+  if (flagDuplicates(stored.map(({ name }) => name)).includes(true)) return () => [];
+  const isRepeat = flagDuplicates(hooks.map(({ name }) => name));
+  return ({ name }, path, i) => (name && isRepeat[i] ? [duplicate(`${path}.name`, name)] : []);
+}
+
+const validateTimeout: WebhookRule = ({ timeoutSeconds: seconds }, path) =>
+  isPresent(seconds) && (seconds < 1 || seconds > 30)
+    ? [invalid(`${path}.timeoutSeconds`, seconds, "the timeout value must be between 1 and 30 seconds")]
+    : [];
+
+function applyRules(hooks: readonly Webhook[], stored: readonly Webhook[], mutating: boolean): FieldError[] {
+  const rules: WebhookRule[] = [
+    (hook, path) => isFullyQualifiedName(`${path}.name`, hook.name ?? ""),
+    (hook, path) => validateEach(hook.rules, `${path}.rules`, validateRuleWithOperations),
+    choiceRule("failurePolicy", FAILURE_POLICIES),
+    choiceRule("matchPolicy", MATCH_POLICIES),
+    sideEffectsRule(stored),
+    validateTimeout,
+    selectorsRule(stored),
+    ...(mutating ? [choiceRule("reinvocationPolicy", REINVOCATION_POLICIES)] : []),
+    (hook, path) => validateWebhookClient(hook.clientConfig ?? {}, `${path}.clientConfig`),
+    conditionsRule(hooks, stored),
+    reviewVersionsRule(stored),
+    uniqueNameRule(hooks, stored),
+  ];
+  return validateEach(hooks, "webhooks", (hook, path, i) => rules.flatMap((rule) => rule(hook, path, i)));
 }
 
 export const validateWebhooks = (object: WebhookConfiguration, mutating: boolean): FieldError[] =>
-  validateAll(object, mutating, STRICT);
+  applyRules(webhooksOf(object), [], mutating);
 
 export const validateWebhooksUpdate = (
   object: WebhookConfiguration,
@@ -131,5 +110,5 @@ export const validateWebhooksUpdate = (
   mutating: boolean,
 ): FieldError[] => [
   ...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain),
-  ...validateAll(object, mutating, strictnessFor(object, old)),
+  ...applyRules(webhooksOf(object), webhooksOf(old), mutating),
 ];
