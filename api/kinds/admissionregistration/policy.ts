@@ -2,14 +2,16 @@
  * Validation and printing shared by validating and mutating admission policies. Source:
  * pkg/apis/admissionregistration/validation, apiserver pkg/admission/plugin/cel/composition.go.
  */
+
 import { type AdmissionVariables, admissionEnvironment } from "../../cel/admission.js";
 import type { Type } from "../../cel/index.js";
 import { DYN } from "../../cel/types.js";
-import { type FieldError, forbidden, invalid, notSupported, required } from "../../machinery/field.js";
-import { isDNS1035Label, isDNS1123Subdomain, nameIsPathSegment } from "../../machinery/names.js";
+import { type FieldError, forbidden, invalid, required } from "../../machinery/field.js";
+import { isDNS1035Label, isDNS1123Subdomain } from "../../machinery/names.js";
 import { builtInKind } from "../builtin.js";
 import type { Kind } from "../kind.js";
 import type { ParamKind, ParamRef, Variable } from "../schema/api/admissionregistration.v1.js";
+import { validateOneOf, validatePathSegment } from "../validation/core.js";
 import { semanticEqual } from "../validation/equality.js";
 import { validateLabelSelector } from "../validation/metadata.js";
 import { expressionErrors } from "./expressions.js";
@@ -29,30 +31,6 @@ export const admissionKind = (kind: string) =>
     allowUnconditionalUpdate: false,
   }) as const satisfies Partial<Kind>;
 
-/** Returns the group and version of an apiVersion, or undefined if it has too many parts. */
-function groupVersion(apiVersion: string): readonly [group: string, version: string] | undefined {
-  if (apiVersion === "" || apiVersion === "/") return ["", ""];
-  const parts = apiVersion.split("/");
-  if (parts.length === 1) return ["", apiVersion];
-  return parts.length === 2 ? [parts[0], parts[1]] : undefined;
-}
-
-function validateApiVersion(apiVersion: string, path: string): FieldError[] {
-  if (apiVersion === "") return [required(path)];
-  const parsed = groupVersion(apiVersion);
-  if (!parsed) return [invalid(path, apiVersion, `unexpected GroupVersion string: ${apiVersion}`)];
-
-  const [group, version] = parsed;
-  const errors: FieldError[] = [];
-  const groupErrors = group === "" ? [] : isDNS1123Subdomain(group);
-  if (groupErrors.length > 0) errors.push(invalid(path, group, groupErrors.join(",")));
-
-  if (version === "") return [...errors, invalid(path, apiVersion, "version must be specified")];
-  const versionErrors = isDNS1035Label(version);
-  if (versionErrors.length > 0) errors.push(invalid(path, version, versionErrors.join(",")));
-  return errors;
-}
-
 function validateKindName(kind: string, path: string): FieldError[] {
   if (kind === "") return [required(path)];
   const kindErrors = isDNS1035Label(kind.toLowerCase());
@@ -60,10 +38,25 @@ function validateKindName(kind: string, path: string): FieldError[] {
   return [invalid(path, kind, `may have mixed case, but should otherwise match: ${kindErrors.join(",")}`)];
 }
 
+function validateApiVersion(text: string | undefined, path: string): FieldError[] {
+  if (!text) return [required(path)];
+  const [version, group = "", excess] = text.split("/", 3).reverse();
+  if (excess !== undefined) return [invalid(path, text, `unexpected GroupVersion string: ${text}`)];
+  const findings: [value: string, messages: string[]][] = [
+    [group, group ? isDNS1123Subdomain(group) : []],
+    version ? [version, isDNS1035Label(version)] : [text, ["version must be specified"]],
+  ];
+  return findings.flatMap(([value, messages]) =>
+    messages.length > 0 ? [invalid(path, value, messages.join(","))] : [],
+  );
+}
+
 export function validateParamKind(paramKind: ParamKind | null | undefined, path: string): FieldError[] {
   if (!paramKind) return [];
-  const { apiVersion = "", kind = "" } = paramKind;
-  return [...validateApiVersion(apiVersion, `${path}.apiVersion`), ...validateKindName(kind, `${path}.kind`)];
+  return [
+    ...validateApiVersion(paramKind.apiVersion, `${path}.apiVersion`),
+    ...validateKindName(paramKind.kind ?? "", `${path}.kind`),
+  ];
 }
 
 const CEL_RESERVED_WORDS = new Set(
@@ -138,23 +131,17 @@ export const conditionsChanged = (object: PolicyObject, old: PolicyObject): bool
 
 export function validateParamRef(ref: ParamRef | null | undefined, path: string): FieldError[] {
   if (!ref) return [];
-  const { name = "", selector } = ref;
-  const errors: FieldError[] = [];
-  const exclusiveMessage = "name and selector are mutually exclusive";
-  if (name !== "") {
-    errors.push(...nameIsPathSegment(name, false).map((text) => invalid(`${path}.name`, name, text)));
-    if (selector) errors.push(forbidden(`${path}.name`, exclusiveMessage));
-  }
-  if (selector) {
-    errors.push(...validateLabelSelector(selector, {}, `${path}.selector`));
-    if (name !== "") errors.push(forbidden(`${path}.selector`, exclusiveMessage));
-  }
-  if (name === "" && !selector) errors.push(required(path, "one of name or selector must be specified"));
-  const action = ref.parameterNotFoundAction ?? "";
-  if (action === "") errors.push(required(`${path}.parameterNotFoundAction`));
-  else if (action !== "Deny" && action !== "Allow")
-    errors.push(notSupported(`${path}.parameterNotFoundAction`, action, ["Deny", "Allow"]));
-  return errors;
+  const { name, selector } = ref;
+  const conflictAt = (field: string): FieldError[] =>
+    name && selector ? [forbidden(`${path}.${field}`, "name and selector are mutually exclusive")] : [];
+  return [
+    ...(name ? validatePathSegment(name, `${path}.name`) : []),
+    ...conflictAt("name"),
+    ...validateLabelSelector(selector, {}, `${path}.selector`),
+    ...conflictAt("selector"),
+    ...(name || selector ? [] : [required(path, "one of name or selector must be specified")]),
+    ...validateOneOf(ref.parameterNotFoundAction, ["Deny", "Allow"], `${path}.parameterNotFoundAction`),
+  ];
 }
 
 export const paramKindCell = (object: PolicyObject): string => {

@@ -1,16 +1,19 @@
 /**
+ * Validates ValidatingAdmissionPolicies and compiles their expressions.
  * Source: pkg/apis/admissionregistration/validation ValidateValidatingAdmissionPolicy,
  * ValidateValidatingAdmissionPolicyUpdate and ValidateValidatingAdmissionPolicyStatusUpdate.
  */
+
 import { duplicate, type FieldError, invalid, PrintedValue, required } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import { byteLength, isQualifiedName, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type {
-  AuditAnnotation,
   ExpressionWarning,
   ValidatingAdmissionPolicy,
   Validation,
 } from "../../schema/api/admissionregistration.v1.js";
+import { validateEach } from "../../validation/each.js";
 import { jsonPathError } from "../../validation/jsonpath.js";
 import { validateConditions, validateObjectMeta } from "../../validation/metadata.js";
 import { conditionsChanged, PolicyCompiler, validateParamKind } from "../policy.js";
@@ -20,114 +23,91 @@ const REASONS = ["Forbidden", "Invalid", "RequestEntityTooLarge"];
 const MAX_AUDIT_ANNOTATIONS = 20;
 const MAX_VALUE_EXPRESSION_BYTES = 5 * 1024;
 
-function validateValidation(validation: Validation, compiler: PolicyCompiler, path: string): FieldError[] {
-  const { expression = "", message = "", messageExpression = "", reason } = validation;
-  const errors: FieldError[] = [];
-
-  if (expression.trim() === "") errors.push(required(`${path}.expression`, "expression is not specified"));
-  else errors.push(...compiler.validateExpression(expression, ["bool"], `${path}.expression`, {}));
-
-  if (messageExpression.trim() !== "")
-    errors.push(
-      ...compiler.validateExpression(messageExpression, ["string"], `${path}.messageExpression`, {
-        hasAuthorizer: false,
-      }),
-    );
-  else if (messageExpression !== "")
-    errors.push(invalid(`${path}.messageExpression`, messageExpression, "must be non-empty if specified"));
-
-  if (message !== "" && message.trim() === "")
-    errors.push(invalid(`${path}.message`, message, "must be non-empty if specified"));
-  else if (/[\n\r]/.test(message.trim()))
-    errors.push(invalid(`${path}.message`, message, "must not contain line breaks"));
-  return [...errors, ...validateOneOf(reason, REASONS, `${path}.reason`, false)];
+/** Applies a rule to a text that may be left out, but may not consist of whitespace. */
+function validateOptionalText(
+  text: string | undefined,
+  path: string,
+  rule: (text: string, path: string) => FieldError[],
+): FieldError[] {
+  if (!text) return [];
+  return text.trim() ? rule(text, path) : [invalid(path, text, "must be non-empty if specified")];
 }
 
-function validateAuditAnnotation(
-  policyName: string,
-  { key = "", valueExpression = "" }: AuditAnnotation,
-  compiler: PolicyCompiler,
-  path: string,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  // The annotation's key begins with the policy's name.
-  const fullKey = `${policyName}/${key}`;
-  if (policyName === "") errors.push(invalid(`${path}.key`, key, "requires metadata.name be non-empty"));
-  else errors.push(...isQualifiedName(fullKey).map((text) => invalid(`${path}.key`, fullKey, text)));
+const validateSingleLine = (text: string, path: string): FieldError[] =>
+  /[\r\n]/.test(text.trim()) ? [invalid(path, text, "must not contain line breaks")] : [];
 
-  const expression = valueExpression.trim();
-  const fieldPath = `${path}.valueExpression`;
-  if (expression === "") return [...errors, required(fieldPath, "valueExpression is not specified")];
-  if (byteLength(expression) > MAX_VALUE_EXPRESSION_BYTES)
-    return [...errors, required(fieldPath, `must not exceed ${MAX_VALUE_EXPRESSION_BYTES} bytes in length`)];
+const validateChecks = (checks: readonly Validation[] | undefined, compiler: PolicyCompiler): FieldError[] =>
+  validateEach(checks, "spec.validations", ({ expression, messageExpression, message, reason }, path) => [
+    ...(expression?.trim()
+      ? compiler.validateExpression(expression, ["bool"], `${path}.expression`)
+      : [required(`${path}.expression`, "expression is not specified")]),
+    ...validateOptionalText(messageExpression, `${path}.messageExpression`, (text, at) =>
+      compiler.validateExpression(text, ["string"], at, { hasAuthorizer: false }),
+    ),
+    ...validateOptionalText(message, `${path}.message`, validateSingleLine),
+    ...validateOneOf(reason, REASONS, `${path}.reason`, false),
+  ]);
+
+/** In an audit event, the key has the policy's name as its prefix. */
+function validateAuditKey(key: string, policyName: string | undefined, path: string): FieldError[] {
+  if (!policyName) return [invalid(path, key, "requires metadata.name be non-empty")];
+  const prefixed = `${policyName}/${key}`;
+  return isQualifiedName(prefixed).map((text) => invalid(path, prefixed, text));
+}
+
+function validateAuditValue(source: string, compiler: PolicyCompiler, path: string): FieldError[] {
+  const text = source.trim();
+  if (!text) return [required(path, "valueExpression is not specified")];
+  if (byteLength(text) > MAX_VALUE_EXPRESSION_BYTES)
+    return [required(path, `must not exceed ${MAX_VALUE_EXPRESSION_BYTES} bytes in length`)];
+  return compiler.validateExpression(text, ["string", "null_type"], path, {}, source);
+}
+
+function validateAuditing({ metadata, spec }: ValidatingAdmissionPolicy, compiler: PolicyCompiler): FieldError[] {
+  const path = "spec.auditAnnotations";
+  // The field names are those that the error about the whole list shows.
+  const entries = (spec?.auditAnnotations ?? []).map(({ key = "", valueExpression = "" }) => ({
+    Key: key,
+    ValueExpression: valueExpression,
+  }));
+  const isRepeat = flagDuplicates(entries.map((entry) => entry.Key));
+  const limitMessage = `must not have more than ${MAX_AUDIT_ANNOTATIONS} auditAnnotations`;
   return [
-    ...errors,
-    ...compiler.validateExpression(expression, ["string", "null_type"], fieldPath, {}, valueExpression),
+    ...(entries.length > MAX_AUDIT_ANNOTATIONS ? [invalid(path, new PrintedValue(goJson(entries)), limitMessage)] : []),
+    ...validateEach(entries, path, (entry, at, i) => [
+      ...validateAuditKey(entry.Key, metadata.name, `${at}.key`),
+      ...validateAuditValue(entry.ValueExpression, compiler, `${at}.valueExpression`),
+      ...(isRepeat[i] ? [duplicate(`${at}.key`, entry.Key)] : []),
+    ]),
   ];
 }
 
-function validateAuditAnnotations(
-  policyName: string,
-  auditAnnotations: readonly AuditAnnotation[],
-  compiler: PolicyCompiler,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  if (auditAnnotations.length > MAX_AUDIT_ANNOTATIONS) {
-    // The error shows the annotations with their Go field names.
-    const goValues = auditAnnotations.map((annotation) => ({
-      Key: annotation.key ?? "",
-      ValueExpression: annotation.valueExpression ?? "",
-    }));
-    const badValue = new PrintedValue(goJson(goValues));
-    errors.push(
-      invalid("spec.auditAnnotations", badValue, `must not have more than ${MAX_AUDIT_ANNOTATIONS} auditAnnotations`),
-    );
-  }
+const NO_EFFECT = "validations or auditAnnotations must contain at least one item";
 
-  const keys = new Set<string>();
-  for (const [i, annotation] of auditAnnotations.entries()) {
-    const itemPath = `spec.auditAnnotations[${i}]`;
-    errors.push(...validateAuditAnnotation(policyName, annotation, compiler, itemPath));
-    if (keys.has(annotation.key ?? "")) errors.push(duplicate(`${itemPath}.key`, annotation.key ?? ""));
-    keys.add(annotation.key ?? "");
-  }
-  return errors;
-}
-
-function validateSpec(
-  object: ValidatingAdmissionPolicy,
-  { checksConditions }: { checksConditions: boolean },
-): FieldError[] {
+function validateSpec(object: ValidatingAdmissionPolicy, old?: ValidatingAdmissionPolicy): FieldError[] {
   const spec = object.spec ?? {};
-  const { variables = [], validations = [], auditAnnotations = [] } = spec;
-  const hasParams = Boolean(spec.paramKind);
-  const compiler = new PolicyCompiler({ hasParams }, variables.length > 0);
-  const errors = [
+  const available = { hasParams: Boolean(spec.paramKind) };
+  const compiler = new PolicyCompiler(available, Boolean(spec.variables?.length));
+  const newConditions = !old || conditionsChanged(object, old) ? spec.matchConditions : [];
+  const hasEffect = spec.validations?.length || spec.auditAnnotations?.length;
+  return [
     ...validateOneOf(spec.failurePolicy, FAILURE_POLICIES, "spec.failurePolicy", true),
     ...validateParamKind(spec.paramKind, "spec.paramKind"),
     ...validateMatchConstraints(spec.matchConstraints, "spec.matchConstraints"),
-    ...(checksConditions ? validateMatchConditions(spec.matchConditions, { hasParams }, "spec.matchConditions") : []),
-    ...compiler.validateVariables(variables, "spec.variables"),
+    ...validateMatchConditions(newConditions, available, "spec.matchConditions"),
+    ...compiler.validateVariables(spec.variables, "spec.variables"),
+    ...(hasEffect ? [] : [required("spec.validations", NO_EFFECT), required("spec.auditAnnotations", NO_EFFECT)]),
+    ...validateChecks(spec.validations, compiler),
+    ...validateAuditing(object, compiler),
   ];
-  if (validations.length === 0 && auditAnnotations.length === 0) {
-    const text = "validations or auditAnnotations must contain at least one item";
-    return [...errors, required("spec.validations", text), required("spec.auditAnnotations", text)];
-  }
-  for (const [i, validation] of validations.entries())
-    errors.push(...validateValidation(validation, compiler, `spec.validations[${i}]`));
-  return [...errors, ...validateAuditAnnotations(object.metadata.name ?? "", auditAnnotations, compiler)];
 }
 
-export const validatePolicy = (object: ValidatingAdmissionPolicy): FieldError[] =>
-  validateSpec(object, { checksConditions: true });
+export const validatePolicy = (object: ValidatingAdmissionPolicy): FieldError[] => validateSpec(object);
 
 export const validatePolicyUpdate = (
   object: ValidatingAdmissionPolicy,
   old: ValidatingAdmissionPolicy,
-): FieldError[] => [
-  ...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain),
-  ...validateSpec(object, { checksConditions: conditionsChanged(object, old) }),
-];
+): FieldError[] => [...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain), ...validateSpec(object, old)];
 
 function validateWarning({ fieldRef = "", warning = "" }: ExpressionWarning, path: string): FieldError[] {
   const errors = warning === "" ? [required(`${path}.warning`)] : [];
