@@ -94,40 +94,6 @@ export class ExpressionGroup {
   }
 }
 
-/** The `variables` map. Each entry is evaluated on first use. */
-class CompositedVariables extends CelMap {
-  /** The cost of evaluating variables that has not yet been charged to the budget. */
-  unchargedCost = 0;
-
-  constructor(
-    private readonly expressions: ReadonlyMap<string, PolicyExpression>,
-    private readonly scope: ExpressionScope,
-  ) {
-    super();
-  }
-
-  /**
-   * Evaluates a variable on first use. An error is returned as a value, so that the calling expression can ignore it,
-   * as `true || error` does.
-   */
-  override get(name: CelValue): CelValue | undefined {
-    const cached = super.get(name);
-    if (cached !== undefined) return cached;
-    const expression = this.expressions.get(String(name));
-    if (!expression) return undefined;
-    const value = this.#compute(expression, `composited variable "${name}"`) as CelValue;
-    this.set(name, value);
-    return value;
-  }
-
-  #compute({ program }: PolicyExpression, errorPrefix: string): CelResult {
-    if ("error" in program) return new CelError(`${errorPrefix} fails to compile: ${program.error}`);
-    const result = program.run(this.scope);
-    this.unchargedCost += result.cost;
-    return "error" in result ? new CelError(`${errorPrefix} fails to evaluate: ${result.error}`) : result.value;
-  }
-}
-
 export class OutOfBudget extends Error {
   constructor() {
     super("validation failed due to running out of cost budget, no further validation rules will be run");
@@ -136,33 +102,51 @@ export class OutOfBudget extends Error {
 
 export type Evaluated = { readonly value: CelValue } | { readonly error: string };
 
-/**
- * A series of evaluations that share one cost budget and the cached values of the policy's variables. The constructor
- * replaces `scope.variables` with a fresh cache, if the policy has variables.
- */
-export class Round {
-  readonly #composited: CompositedVariables | undefined;
-
-  constructor(
-    private readonly scope: ExpressionScope,
-    variables: ReadonlyMap<string, PolicyExpression>,
-    public remainingBudget: number,
-  ) {
-    if (variables.size === 0) return;
-    this.#composited = new CompositedVariables(variables, scope);
-    scope.variables = this.#composited;
+/** A map that computes an entry when it is first read. */
+class OnDemandMap extends CelMap {
+  constructor(private readonly compute: (key: CelValue) => CelResult | undefined) {
+    super();
   }
 
-  /** Evaluates an expression and charges its cost. Throws OutOfBudget if the budget is exceeded. */
+  override get(key: CelValue): CelValue | undefined {
+    if (this.has(key)) return super.get(key);
+    // A CelError is stored like a value, so that it fails only the expressions that depend on it.
+    const value = this.compute(key) as CelValue | undefined;
+    if (value !== undefined) this.set(key, value);
+    return value;
+  }
+}
+
+/** Evaluations that share a cost budget and the values of the policy's variables. */
+export class Round {
+  constructor(
+    private readonly scope: ExpressionScope,
+    private readonly variables: ReadonlyMap<CelValue, PolicyExpression>,
+    public remainingBudget: number,
+  ) {
+    if (variables.size > 0) scope.variables = new OnDemandMap((name) => this.#computeVariable(name));
+  }
+
+  /** Throws OutOfBudget if the expression and the variables that it needs cost more than is left. */
   evaluate({ text, program }: PolicyExpression): Evaluated {
     if ("error" in program) return { error: `compilation error: ${program.error}` };
-    const result = program.run(this.scope);
-    this.remainingBudget -= result.cost;
-    if (this.#composited) {
-      this.remainingBudget -= this.#composited.unchargedCost;
-      this.#composited.unchargedCost = 0;
-    }
+    const result = this.#runAndCharge(program);
     if (this.remainingBudget < 0) throw new OutOfBudget();
     return "error" in result ? { error: `expression '${text}' resulted in error: ${result.error}` } : result;
+  }
+
+  #computeVariable(name: CelValue): CelResult | undefined {
+    const program = this.variables.get(name)?.program;
+    if (!program) return undefined;
+    const result = "error" in program ? program : this.#runAndCharge(program);
+    if ("value" in result) return result.value;
+    const stage = "error" in program ? "compile" : "evaluate";
+    return new CelError(`composited variable "${name}" fails to ${stage}: ${result.error}`);
+  }
+
+  #runAndCharge(program: CelProgram): Evaluated {
+    const result = program.run(this.scope);
+    this.remainingBudget -= result.cost;
+    return result;
   }
 }

@@ -17,40 +17,27 @@ export interface AdmissionSubject {
   readonly namespace: string;
 }
 
-const includesOrWildcard = (items: readonly string[] | null | undefined, wanted: string): boolean =>
-  items?.some((item) => item === "*" || item === wanted) === true;
+const covers = (pattern: string, value: string): boolean => pattern === "*" || pattern === value;
+const anyCovers = (patterns: readonly string[] | undefined, value: string): boolean =>
+  patterns?.some((pattern) => covers(pattern, value)) ?? false;
 
-const isNamespace = ({ group, version, resource }: AdmissionSubject): boolean =>
-  group === "" && version === "v1" && resource === "namespaces";
-
-function matchesScope(scope: string | null | undefined, subject: AdmissionSubject): boolean {
-  const inNamespace = !isNamespace(subject) && subject.namespace !== "";
-  if (scope === "Namespaced") return inNamespace;
-  if (scope === "Cluster") return !inNamespace;
-  return (scope ?? "*") === "*";
+function coversResource(pattern: string, { resource, subresource }: AdmissionSubject): boolean {
+  const slash = pattern.indexOf("/");
+  if (slash < 0) return subresource === "" && covers(pattern, resource);
+  return covers(pattern.slice(0, slash), resource) && covers(pattern.slice(slash + 1), subresource);
 }
 
-/**
- * Matches resource patterns. `pods` excludes subresources, `pods/*` includes them, and `*` matches every top-level
- * resource.
- */
-function matchesResource(
-  resources: readonly string[] | null | undefined,
-  { resource, subresource }: AdmissionSubject,
-): boolean {
-  return (resources ?? []).some((item) => {
-    const slash = item.indexOf("/");
-    const [name, sub] = slash < 0 ? [item, ""] : [item.slice(0, slash), item.slice(slash + 1)];
-    return (name === "*" || name === resource) && (sub === "*" || sub === subresource);
-  });
+function scopeOf({ group, version, resource, namespace }: AdmissionSubject): string {
+  const isNamespace = resource === "namespaces" && group === "" && version === "v1";
+  return namespace === "" || isNamespace ? "Cluster" : "Namespaced";
 }
 
 export const matchesRule = (rule: RuleWithOperations, subject: AdmissionSubject): boolean =>
-  matchesScope(rule.scope, subject) &&
-  includesOrWildcard(rule.operations, subject.operation) &&
-  includesOrWildcard(rule.apiGroups, subject.group) &&
-  includesOrWildcard(rule.apiVersions, subject.version) &&
-  matchesResource(rule.resources, subject);
+  anyCovers(rule.apiGroups, subject.group) &&
+  anyCovers(rule.apiVersions, subject.version) &&
+  anyCovers(rule.operations, subject.operation) &&
+  covers(rule.scope ?? "*", scopeOf(subject)) &&
+  (rule.resources?.some((pattern) => coversResource(pattern, subject)) ?? false);
 
 /** Matches the six kinds of webhook configurations, admission policies and policy bindings. */
 const EXEMPT = /^(?:(?:Validating|Mutating)(?:WebhookConfiguration|AdmissionPolicy(?:Binding)?))$/;
