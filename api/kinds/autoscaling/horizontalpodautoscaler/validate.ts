@@ -12,289 +12,255 @@ import type {
   CrossVersionObjectReference,
   HorizontalPodAutoscaler,
   HorizontalPodAutoscalerSpec,
-  HPAScalingPolicy,
   HPAScalingRules,
   MetricIdentifier,
   MetricSpec,
   MetricTarget,
 } from "../../schema/api/autoscaling.v2.js";
 import { validateDNS1123Label } from "../../validation/core.js";
+import { isPresent, validateEach } from "../../validation/each.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 
 const MAX_PERIOD_SECONDS = 1800;
 const MAX_WINDOW_SECONDS = 3600;
 
-/** Relaxes the validation of an object reference's apiVersion. */
-interface ReferenceOptions {
-  readonly allowEmptyGroup: boolean;
-  readonly allowInvalid: boolean;
-}
-interface AutoscalerValidationOptions {
-  /** The lowest allowed value of `spec.minReplicas`. */
-  readonly minReplicas: 0 | 1;
-  /** The options for `spec.scaleTargetRef`. */
-  readonly target: ReferenceOptions;
-  /** The options for the `describedObject` of Object metrics. */
-  readonly object: ReferenceOptions;
-}
-
-type PartialObjectReference = Partial<CrossVersionObjectReference> | undefined;
-
-function validateAPIVersion(
-  ref: PartialObjectReference,
-  { allowEmptyGroup, allowInvalid }: ReferenceOptions,
-): string | undefined {
-  if (allowInvalid) return undefined;
-  const text = ref?.apiVersion ?? "";
-  const parts = text.split("/");
-  if (parts.length > 2) return `unexpected GroupVersion string: ${text}`;
-  const group = parts.length === 2 ? parts[0] : "";
-  return group === "" && !allowEmptyGroup ? "apiVersion must specify API group" : undefined;
-}
-
 const validatePathSegment = (value: string | undefined, path: string, missingMessage = ""): FieldError[] =>
   value ? nameIsPathSegment(value, false).map((text) => invalid(path, value, text)) : [required(path, missingMessage)];
 
-function validateReference(ref: PartialObjectReference, path: string, options: ReferenceOptions): FieldError[] {
-  const error = validateAPIVersion(ref, options);
+const SELECT_POLICIES = ["Disabled", "Max", "Min"];
+
+const POLICY_TYPES = ["Percent", "Pods"];
+const TARGET_TYPES = ["Utilization", "Value", "AverageValue"];
+
+const isMalformed = (apiVersion = ""): boolean => apiVersion.indexOf("/") !== apiVersion.lastIndexOf("/");
+
+/** What a reference's apiVersion must have. */
+type ApiVersionDemand = "nothing" | "syntax" | "group";
+
+function validateReference(
+  reference: CrossVersionObjectReference | undefined,
+  demand: ApiVersionDemand,
+  path: string,
+): FieldError[] {
+  const { kind, name, apiVersion = "" } = reference ?? {};
+  const errors = [...validatePathSegment(kind, `${path}.kind`), ...validatePathSegment(name, `${path}.name`)];
+  const rejectVersion = (text: string): FieldError[] => [...errors, invalid(`${path}.apiVersion`, apiVersion, text)];
+  if (demand !== "nothing" && isMalformed(apiVersion))
+    return rejectVersion(`unexpected GroupVersion string: ${apiVersion}`);
+  return demand === "group" && apiVersion.indexOf("/") < 1
+    ? rejectVersion("apiVersion must specify API group")
+    : errors;
+}
+
+/** The fields of all metric sources. */
+interface AnyMetricSource {
+  readonly describedObject?: CrossVersionObjectReference;
+  readonly metric?: MetricIdentifier;
+  readonly name?: string;
+  readonly container?: string;
+  readonly target?: MetricTarget;
+}
+
+interface MetricSourceRules {
+  readonly type: string;
+  readonly field: Exclude<keyof MetricSpec, "type">;
+  /** The rules for the fields that say what is measured. */
+  readonly identity: readonly ((source: AnyMetricSource, path: string, demand: ApiVersionDemand) => FieldError[])[];
+  /** The fields of the target that apply to this source. */
+  readonly amounts: readonly (keyof MetricTarget)[];
+  readonly ifNone: readonly [field: keyof MetricTarget, message: string];
+  readonly ifBoth?: readonly [field: keyof MetricTarget, message: string];
+}
+
+const hasMetricName = ({ metric }: AnyMetricSource, path: string): FieldError[] =>
+  validatePathSegment(metric?.name, `${path}.metric.name`, "must specify a metric name");
+const hasResourceName = ({ name }: AnyMetricSource, path: string): FieldError[] =>
+  name ? [] : [required(`${path}.name`, "must specify a resource name")];
+
+const RESOURCE_TARGET = {
+  amounts: ["averageUtilization", "averageValue"],
+  ifNone: ["averageUtilization", "must set either a target raw value or a target utilization"],
+  ifBoth: ["averageValue", "may not set both a target raw value and a target utilization"],
+} as const;
+
+/** If a metric has several sources, only the first in this order is validated. */
+const SOURCES: readonly MetricSourceRules[] = [
+  {
+    type: "Object",
+    field: "object",
+    identity: [
+      (source, path, demand) => validateReference(source.describedObject, demand, `${path}.describedObject`),
+      hasMetricName,
+    ],
+    amounts: ["value", "averageValue"],
+    ifNone: ["averageValue", "must set either a target value or averageValue"],
+  },
+  {
+    type: "External",
+    field: "external",
+    identity: [hasMetricName],
+    amounts: ["value", "averageValue"],
+    ifNone: ["averageValue", "must set either a target value for metric or a per-pod target"],
+    ifBoth: ["value", "may not set both a target value for metric and a per-pod target"],
+  },
+  {
+    type: "Pods",
+    field: "pods",
+    identity: [hasMetricName],
+    amounts: ["averageValue"],
+    ifNone: ["averageValue", "must specify a positive target averageValue"],
+  },
+  { type: "Resource", field: "resource", identity: [hasResourceName], ...RESOURCE_TARGET },
+  {
+    type: "ContainerResource",
+    field: "containerResource",
+    identity: [
+      hasResourceName,
+      ({ name }, path) => (name ? validateContainerResourceName(name, `${path}.name`) : []),
+      ({ container }, path) =>
+        container
+          ? validateDNS1123Label(container, `${path}.container`)
+          : [required(`${path}.container`, "must specify a container")],
+    ],
+    ...RESOURCE_TARGET,
+  },
+];
+const SOURCE_TYPES = SOURCES.map(({ type }) => type).sort();
+
+const AMOUNT_MESSAGES = [
+  ["value", "must be positive"],
+  ["averageValue", "must be positive"],
+  ["averageUtilization", "must be greater than 0"],
+] as const;
+
+function validateTarget(
+  target: Partial<MetricTarget>,
+  { amounts, ifNone, ifBoth }: MetricSourceRules,
+  path: string,
+): FieldError[] {
+  const { type = "" } = target;
+  const errors = type ? [] : [required(`${path}.type`, "must specify a metric target type")];
+  if (!TARGET_TYPES.includes(type))
+    errors.push(invalid(`${path}.type`, printAsJson(type), "must be either Utilization, Value, or AverageValue"));
+  for (const [field, message] of AMOUNT_MESSAGES) {
+    const amount = target[field];
+    if (isPresent(amount) && signQuantity(String(amount)) <= 0)
+      errors.push(invalid(`${path}.${field}`, amount, message));
+  }
+  const count = amounts.filter((field) => isPresent(target[field])).length;
+  if (count === 0) errors.push(required(`${path}.${ifNone[0]}`, ifNone[1]));
+  if (count > 1 && ifBoth) errors.push(forbidden(`${path}.${ifBoth[0]}`, ifBoth[1]));
+  return errors;
+}
+
+function validateSource(
+  metric: MetricSpec,
+  rules: MetricSourceRules,
+  demand: ApiVersionDemand,
+  metricPath: string,
+): FieldError[] {
+  const source: AnyMetricSource = metric[rules.field] ?? {};
+  const path = `${metricPath}.${rules.field}`;
   return [
-    ...validatePathSegment(ref?.kind, `${path}.kind`),
-    ...validatePathSegment(ref?.name, `${path}.name`),
-    ...(error === undefined ? [] : [invalid(`${path}.apiVersion`, ref?.apiVersion ?? "", error)]),
+    ...rules.identity.flatMap((rule) => rule(source, path, demand)),
+    ...validateTarget(source.target ?? {}, rules, `${path}.target`),
   ];
 }
 
-type PartialMetricTarget = Partial<MetricTarget> | undefined;
+const validateChoice = (value: string | undefined, supported: readonly string[], path: string): FieldError[] =>
+  supported.includes(value ?? "") ? [] : [notSupported(path, value ?? "", supported)];
 
-function validateTarget(target: PartialMetricTarget, path: string): FieldError[] {
-  const { type = "", value, averageValue, averageUtilization } = target ?? {};
-  const errors: FieldError[] = [];
-  if (type === "") errors.push(required(`${path}.type`, "must specify a metric target type"));
-  if (!["Utilization", "Value", "AverageValue"].includes(type))
-    errors.push(invalid(`${path}.type`, printAsJson(type), "must be either Utilization, Value, or AverageValue"));
-  const requirePositive = (quantity: string | undefined, field: string): void => {
-    if (isPresent(quantity) && signQuantity(quantity) !== 1)
-      errors.push(invalid(`${path}.${field}`, quantity, "must be positive"));
-  };
-  requirePositive(value, "value");
-  requirePositive(averageValue, "averageValue");
-  if (isPresent(averageUtilization) && averageUtilization < 1)
-    errors.push(invalid(`${path}.averageUtilization`, averageUtilization, "must be greater than 0"));
-  return errors;
+function validateMetric(metric: MetricSpec, demand: ApiVersionDemand, path: string): FieldError[] {
+  const named = SOURCES.find(({ type }) => type === metric.type);
+  const given = SOURCES.filter(({ field }) => metric[field]);
+  const missing = named && !given.includes(named) ? [named] : [];
+  const surplus = given.length > 1 ? given.filter((source) => source !== named) : [];
+  return [
+    ...(metric.type ? [] : [required(`${path}.type`, "must specify a metric source type")]),
+    ...validateChoice(metric.type, SOURCE_TYPES, `${path}.type`),
+    ...(given.length > 0 ? validateSource(metric, given[0], demand, path) : []),
+    // Kubernetes reports an unknown type twice.
+    ...validateChoice(metric.type, SOURCE_TYPES, `${path}.type`),
+    ...missing.map(({ field }) =>
+      required(`${path}.${field}`, "must populate information for the given metric source"),
+    ),
+    ...surplus.map(({ field }) => forbidden(`${path}.${field}`, "must populate the given metric source only")),
+  ];
 }
 
-const isPresent = <T>(value: T | undefined | null): value is T => value !== undefined && value !== null;
-const has = (target: PartialMetricTarget, field: "value" | "averageValue" | "averageUtilization"): boolean =>
-  isPresent(target?.[field]);
-
-const validateIdentifier = (id: Partial<MetricIdentifier> | undefined, path: string): FieldError[] =>
-  validatePathSegment(id?.name, `${path}.name`, "must specify a metric name");
-
-/**
- * The validator of each metric source, by field name and in upstream's order. Only the first source that is set is
- * validated.
- */
-const SOURCE_VALIDATORS: Readonly<
-  Record<string, (source: NonNullable<unknown>, path: string, options: AutoscalerValidationOptions) => FieldError[]>
-> = {
-  object(source, path, options) {
-    const { describedObject, metric, target } = source as NonNullable<MetricSpec["object"]>;
-    const errors = [
-      ...validateReference(describedObject, `${path}.describedObject`, options.object),
-      ...validateIdentifier(metric, `${path}.metric`),
-      ...validateTarget(target, `${path}.target`),
-    ];
-    if (!has(target, "value") && !has(target, "averageValue"))
-      errors.push(required(`${path}.target.averageValue`, "must set either a target value or averageValue"));
-    return errors;
-  },
-  external(source, path) {
-    const { metric, target } = source as NonNullable<MetricSpec["external"]>;
-    const hasValue = has(target, "value");
-    const hasAverage = has(target, "averageValue");
-    const errors = [...validateIdentifier(metric, `${path}.metric`), ...validateTarget(target, `${path}.target`)];
-    if (!hasValue && !hasAverage)
-      errors.push(
-        required(`${path}.target.averageValue`, "must set either a target value for metric or a per-pod target"),
-      );
-    if (hasValue && hasAverage)
-      errors.push(forbidden(`${path}.target.value`, "may not set both a target value for metric and a per-pod target"));
-    return errors;
-  },
-  pods(source, path) {
-    const { metric, target } = source as NonNullable<MetricSpec["pods"]>;
-    const errors = [...validateIdentifier(metric, `${path}.metric`), ...validateTarget(target, `${path}.target`)];
-    if (!has(target, "averageValue"))
-      errors.push(required(`${path}.target.averageValue`, "must specify a positive target averageValue"));
-    return errors;
-  },
-  resource(source, path) {
-    const { name, target } = source as NonNullable<MetricSpec["resource"]>;
-    return [
-      ...(name ? [] : [required(`${path}.name`, "must specify a resource name")]),
-      ...validateResourceTarget(target, path),
-    ];
-  },
-  containerResource(source, path) {
-    const { name, container, target } = source as NonNullable<MetricSpec["containerResource"]>;
-    return [
-      ...(name
-        ? validateContainerResourceName(name, `${path}.name`)
-        : [required(`${path}.name`, "must specify a resource name")]),
-      ...(container
-        ? validateDNS1123Label(container, `${path}.container`)
-        : [required(`${path}.container`, "must specify a container")]),
-      ...validateResourceTarget(target, path),
-    ];
-  },
-};
-
-function validateResourceTarget(target: PartialMetricTarget, path: string): FieldError[] {
-  const hasUtilization = has(target, "averageUtilization");
-  const hasAverage = has(target, "averageValue");
-  const errors = validateTarget(target, `${path}.target`);
-  if (!hasUtilization && !hasAverage)
-    errors.push(
-      required(`${path}.target.averageUtilization`, "must set either a target raw value or a target utilization"),
-    );
-  if (hasUtilization && hasAverage)
-    errors.push(
-      forbidden(`${path}.target.averageValue`, "may not set both a target raw value and a target utilization"),
-    );
-  return errors;
+function validateRange(value: number, min: 0 | 1, max: number, path: string): FieldError[] {
+  if (value > max) return [invalid(path, value, `must be less than or equal to ${max}`)];
+  if (value >= min) return [];
+  return [invalid(path, value, min === 0 ? "must be greater than or equal to zero" : "must be greater than zero")];
 }
 
-const SOURCE_FIELD_BY_TYPE: Readonly<Record<string, string>> = {
-  ContainerResource: "containerResource",
-  External: "external",
-  Object: "object",
-  Pods: "pods",
-  Resource: "resource",
-};
-
-function validateMetric(metric: Partial<MetricSpec>, path: string, options: AutoscalerValidationOptions): FieldError[] {
-  const { type = "" } = metric;
-  const errors: FieldError[] = type === "" ? [required(`${path}.type`, "must specify a metric source type")] : [];
-  const expectedField = Object.hasOwn(SOURCE_FIELD_BY_TYPE, type) ? SOURCE_FIELD_BY_TYPE[type] : undefined;
-  const unsupportedTypeError = notSupported(`${path}.type`, type, Object.keys(SOURCE_FIELD_BY_TYPE));
-  if (expectedField === undefined) errors.push(unsupportedTypeError);
-
-  const presentSources = Object.keys(SOURCE_VALIDATORS).filter((field) => isPresent(metric[field as keyof MetricSpec]));
-  const [firstSource] = presentSources;
-  if (firstSource) {
-    const source = metric[firstSource as keyof MetricSpec] as object;
-    errors.push(...SOURCE_VALIDATORS[firstSource](source, `${path}.${firstSource}`, options));
-  }
-
-  // An unsupported type is reported a second time here.
-  if (expectedField === undefined) errors.push(unsupportedTypeError);
-  else if (!presentSources.includes(expectedField))
-    errors.push(required(`${path}.${expectedField}`, "must populate information for the given metric source"));
-
-  if (presentSources.length > 1) {
-    const extraSources = presentSources.filter((field) => field !== expectedField);
-    for (const field of extraSources)
-      errors.push(forbidden(`${path}.${field}`, "must populate the given metric source only"));
-  }
-  return errors;
-}
-
-function validatePolicy(policy: Partial<HPAScalingPolicy>, path: string): FieldError[] {
-  const { type = "", value = 0, periodSeconds = 0 } = policy;
-  const errors: FieldError[] = [];
-  if (type !== "Pods" && type !== "Percent") errors.push(notSupported(`${path}.type`, type, ["Percent", "Pods"]));
-  if (value <= 0) errors.push(invalid(`${path}.value`, value, "must be greater than zero"));
-  if (periodSeconds <= 0) errors.push(invalid(`${path}.periodSeconds`, periodSeconds, "must be greater than zero"));
-  if (periodSeconds > MAX_PERIOD_SECONDS)
-    errors.push(invalid(`${path}.periodSeconds`, periodSeconds, `must be less than or equal to ${MAX_PERIOD_SECONDS}`));
-  return errors;
-}
-
-const SELECT_POLICIES = ["Disabled", "Max", "Min"];
-
-function validateRules(rules: Partial<HPAScalingRules> | null | undefined, path: string): FieldError[] {
+function validateDirection(rules: HPAScalingRules | undefined, path: string): FieldError[] {
   if (!rules) return [];
-  const { stabilizationWindowSeconds: window, selectPolicy, policies, tolerance } = rules;
-  const errors: FieldError[] = [];
-  if (isPresent(window) && window < 0)
-    errors.push(invalid(`${path}.stabilizationWindowSeconds`, window, "must be greater than or equal to zero"));
-  if (isPresent(window) && window > MAX_WINDOW_SECONDS)
-    errors.push(
-      invalid(`${path}.stabilizationWindowSeconds`, window, `must be less than or equal to ${MAX_WINDOW_SECONDS}`),
-    );
-
-  if (isPresent(selectPolicy) && !SELECT_POLICIES.includes(selectPolicy))
-    errors.push(notSupported(`${path}.selectPolicy`, selectPolicy, SELECT_POLICIES));
-  if (!policies?.length) errors.push(required(`${path}.policies`, "must specify at least one Policy"));
-  for (const [i, policy] of (policies ?? []).entries())
-    errors.push(...validatePolicy(policy, `${path}.policies[${i}]`));
-  if (isPresent(tolerance) && isNegativeAmount(tolerance))
-    errors.push(invalid(`${path}.tolerance`, tolerance, NEGATIVE_VALUE_MESSAGE));
-  return errors;
+  const { stabilizationWindowSeconds, selectPolicy, policies, tolerance } = rules;
+  return [
+    ...validateRange(stabilizationWindowSeconds ?? 0, 0, MAX_WINDOW_SECONDS, `${path}.stabilizationWindowSeconds`),
+    ...(isPresent(selectPolicy) ? validateChoice(selectPolicy, SELECT_POLICIES, `${path}.selectPolicy`) : []),
+    ...(policies?.length ? [] : [required(`${path}.policies`, "must specify at least one Policy")]),
+    ...validateEach(policies, `${path}.policies`, (policy, at) => [
+      ...validateChoice(policy.type, POLICY_TYPES, `${at}.type`),
+      ...validateRange(policy.value ?? 0, 1, Infinity, `${at}.value`),
+      ...validateRange(policy.periodSeconds ?? 0, 1, MAX_PERIOD_SECONDS, `${at}.periodSeconds`),
+    ]),
+    ...(isPresent(tolerance) && isNegativeAmount(tolerance)
+      ? [invalid(`${path}.tolerance`, tolerance, NEGATIVE_VALUE_MESSAGE)]
+      : []),
+  ];
 }
 
-function validateSpec(object: HorizontalPodAutoscaler, options: AutoscalerValidationOptions): FieldError[] {
-  const spec: Partial<HorizontalPodAutoscalerSpec> = object.spec ?? {};
-  const { minReplicas: min, maxReplicas: max = 0, metrics = [] } = spec;
-  const errors: FieldError[] = [];
-  if (isPresent(min) && min < options.minReplicas)
-    errors.push(invalid("spec.minReplicas", min, `must be greater than or equal to ${options.minReplicas}`));
-  if (max === 0) errors.push(required("spec.maxReplicas", "must be set and greater than 0"));
-  else if (max < 0) errors.push(invalid("spec.maxReplicas", max, "must be greater than or equal to 1"));
-  if (isPresent(min) && max < min)
-    errors.push(invalid("spec.maxReplicas", max, "must be greater than or equal to `minReplicas`"));
+type PartialAutoscalerSpec = Partial<HorizontalPodAutoscalerSpec>;
 
-  errors.push(...validateReference(spec.scaleTargetRef, "spec.scaleTargetRef", options.target));
-  for (const [i, metric] of metrics.entries()) errors.push(...validateMetric(metric, `spec.metrics[${i}]`, options));
-  if (min === 0 && !metrics.some((spec) => spec.type === "Object" || spec.type === "External"))
-    errors.push(
-      forbidden(
-        "spec.metrics",
-        "must specify at least one Object or External metric to support scaling to zero replicas",
-      ),
-    );
-
-  errors.push(
-    ...validateRules(spec.behavior?.scaleUp, "spec.behavior.scaleUp"),
-    ...validateRules(spec.behavior?.scaleDown, "spec.behavior.scaleDown"),
-  );
-  return errors;
+function validateReplicaRange({ minReplicas, maxReplicas = 0 }: PartialAutoscalerSpec, floor: number): FieldError[] {
+  const atLeast = (field: string, value: number, bound: number, boundName = String(bound)): FieldError[] =>
+    value < bound ? [invalid(`spec.${field}`, value, `must be greater than or equal to ${boundName}`)] : [];
+  return [
+    ...atLeast("minReplicas", minReplicas ?? floor, floor),
+    ...(maxReplicas
+      ? atLeast("maxReplicas", maxReplicas, 1)
+      : [required("spec.maxReplicas", "must be set and greater than 0")]),
+    ...atLeast("maxReplicas", maxReplicas, minReplicas ?? -Infinity, "`minReplicas`"),
+  ];
 }
 
-/**
- * Returns the validation options. An update may keep a zero minReplicas, the target's apiVersion, or invalid object
- * references in metrics, if the stored autoscaler already has them.
- */
-function optionsFor(
+function scaleTargetDemand(
+  { scaleTargetRef: target }: PartialAutoscalerSpec,
+  stored?: PartialAutoscalerSpec,
+): ApiVersionDemand {
+  const isKept = (field: "apiVersion" | "kind"): boolean =>
+    (target?.[field] ?? "") === (stored?.scaleTargetRef?.[field] ?? "");
+  if (stored && isKept("apiVersion") && isKept("kind")) return "nothing";
+  return target?.kind === "ReplicationController" ? "syntax" : "group";
+}
+
+const NEEDS_PODLESS_METRIC = "must specify at least one Object or External metric to support scaling to zero replicas";
+
+function validateSpec(
+  spec: PartialAutoscalerSpec,
   { features }: Release,
-  object: HorizontalPodAutoscaler,
-  old?: HorizontalPodAutoscaler,
-): AutoscalerValidationOptions {
-  const ref: PartialObjectReference = object.spec?.scaleTargetRef;
-  const oldRef: PartialObjectReference = old?.spec?.scaleTargetRef;
-  const isTargetTypeUnchanged =
-    old !== undefined &&
-    (oldRef?.apiVersion ?? "") === (ref?.apiVersion ?? "") &&
-    (oldRef?.kind ?? "") === (ref?.kind ?? "");
-  const describedObjectOptions = { allowEmptyGroup: true, allowInvalid: false };
-  const hadInvalidObjectReference = (old?.spec?.metrics ?? []).some(
-    (spec) =>
-      spec.type === "Object" &&
-      spec.object &&
-      validateAPIVersion(spec.object.describedObject, describedObjectOptions) !== undefined,
+  stored?: PartialAutoscalerSpec,
+): FieldError[] {
+  const hasStoredFault = stored?.metrics?.some(
+    ({ type, object }) => type === "Object" && isMalformed(object?.describedObject?.apiVersion),
   );
-  return {
-    minReplicas: features.HPAScaleToZero || old?.spec?.minReplicas === 0 ? 0 : 1,
-    target: {
-      allowInvalid: isTargetTypeUnchanged,
-      allowEmptyGroup: !isTargetTypeUnchanged && ref?.kind === "ReplicationController",
-    },
-    object: { ...describedObjectOptions, allowInvalid: hadInvalidObjectReference },
-  };
+  const hasPodlessMetric = spec.metrics?.some(({ type }) => type === "Object" || type === "External");
+  return [
+    ...validateReplicaRange(spec, features.HPAScaleToZero || stored?.minReplicas === 0 ? 0 : 1),
+    ...validateReference(spec.scaleTargetRef, scaleTargetDemand(spec, stored), "spec.scaleTargetRef"),
+    ...validateEach(spec.metrics, "spec.metrics", (metric, at) =>
+      validateMetric(metric, hasStoredFault ? "nothing" : "syntax", at),
+    ),
+    ...(spec.minReplicas === 0 && !hasPodlessMetric ? [forbidden("spec.metrics", NEEDS_PODLESS_METRIC)] : []),
+    ...validateDirection(spec.behavior?.scaleUp, "spec.behavior.scaleUp"),
+    ...validateDirection(spec.behavior?.scaleDown, "spec.behavior.scaleDown"),
+  ];
 }
 
 export const validateAutoscaler = (object: HorizontalPodAutoscaler, release: Release): FieldError[] =>
-  validateSpec(object, optionsFor(release, object));
+  validateSpec(object.spec ?? {}, release);
 
 export const validateAutoscalerUpdate = (
   object: HorizontalPodAutoscaler,
@@ -302,7 +268,7 @@ export const validateAutoscalerUpdate = (
   release: Release,
 ): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-  ...validateSpec(object, optionsFor(release, object, old)),
+  ...validateSpec(object.spec ?? {}, release, old.spec ?? {}),
 ];
 
 export const validateAutoscalerStatusUpdate = (
