@@ -11,70 +11,53 @@ export type IndexInterval = readonly [first: number, last: number];
 /** Thrown for a malformed index list, with upstream's message. */
 export class IndexesError extends Error {}
 
-/**
- * Parses a decimal index with an optional sign, like Go's strconv.Atoi. Throws IndexesError if it is invalid or too
- * large.
- */
-function parseIndex(text: string, completions: number): number {
-  if (!/^[+-]?\d+$/.test(text) || parseInt64(text) === undefined)
-    throw new IndexesError(`cannot convert string to integer for index: ${quote(text)}`);
-  const index = Number(text);
-  if (index >= completions) throw new IndexesError(`too large index: ${quote(text)}`);
-  return index;
+const disorder = (previous: number, current: number): string =>
+  `non-increasing order, previous: ${previous}, current: ${current}`;
+
+/** Returns an index, or the reason why the text is none. */
+function readIndex(text: string, completions: number): number | string {
+  const index = parseInt64(text);
+  if (index === undefined) return `cannot convert string to integer for index: ${quote(text)}`;
+  return index < completions ? Number(index) : `too large index: ${quote(text)}`;
 }
 
-function parseInterval(text: string, completions: number): IndexInterval {
-  const parts = text.split("-");
-  if (parts.length > 2)
-    throw new IndexesError(
-      `the fragment ${quote(text)} violates the requirement that an index interval can have at most two parts separated by '-'`,
-    );
-  const first = parseIndex(parts[0], completions);
-  if (parts.length === 1) return [first, first];
-  const last = parseIndex(parts[1], completions);
-  if (first >= last) throw new IndexesError(`non-increasing order, previous: ${first}, current: ${last}`);
-  return [first, last];
-}
-
-/** Returns the number of indexes in a list. Throws IndexesError. */
-export function countIndexes(text: string, completions: number): number {
-  if (text === "") return 0;
-  let previous: number | undefined;
-  let total = 0;
-  for (const part of text.split(",")) {
-    const [first, last] = parseInterval(part, completions);
-    if (previous !== undefined && previous >= first)
-      throw new IndexesError(`non-increasing order, previous: ${previous}, current: ${first}`);
-    total += last - first + 1;
-    previous = last;
-  }
-  return total;
-}
-
-const parseValidIntervals = (text: string, completions: number): IndexInterval[] =>
-  text.split(",").flatMap((part) => {
-    try {
-      return [parseInterval(part, completions)];
-    } catch {
-      return [];
-    }
+/** Returns an interval or a fault for each comma-separated fragment. */
+function readFragments(text: string, completions: number): (IndexInterval | string)[] {
+  if (text === "") return [];
+  return text.split(",").map((fragment) => {
+    const bounds = fragment.split("-", 3).map((bound) => readIndex(bound, completions));
+    if (bounds.length > 2)
+      return `the fragment ${quote(fragment)} violates the requirement that an index interval can have at most two parts separated by '-'`;
+    const [first, last = first] = bounds;
+    if (typeof first === "string") return first;
+    if (typeof last === "string") return last;
+    return bounds.length === 1 || first < last ? [first, last] : disorder(first, last);
   });
+}
 
-/** Finds the first index that is both completed and failed. Skips malformed entries, which other checks report. */
+/** Counts the indexes of a list. Throws IndexesError unless they are ascending and below `completions`. */
+export function countIndexes(text: string, completions: number): number {
+  let count = 0;
+  let highest = -1;
+  for (const fragment of readFragments(text, completions)) {
+    if (typeof fragment === "string") throw new IndexesError(fragment);
+    const [first, last] = fragment;
+    if (first <= highest) throw new IndexesError(disorder(highest, first));
+    count += last - first + 1;
+    highest = last;
+  }
+  return count;
+}
+
+/** Returns the lowest index that two ascending lists share. Malformed fragments are ignored. */
 export function findFirstOverlap(completed: string, failed: string, completions: number): number | undefined {
-  if (completed === "" || failed === "") return undefined;
-  const completedIntervals = parseValidIntervals(completed, completions);
-  const failedIntervals = parseValidIntervals(failed, completions);
-
-  // Walk both sorted lists, always moving past the interval that starts first.
-  let i = 0;
-  let j = 0;
-  while (i < completedIntervals.length && j < failedIntervals.length) {
-    const [completedFirst, completedLast] = completedIntervals[i];
-    const [failedFirst, failedLast] = failedIntervals[j];
-    if (completedFirst <= failedLast && failedFirst <= completedLast) return Math.max(completedFirst, failedFirst);
-    if (completedFirst <= failedFirst) i++;
-    else j++;
+  const intervalsOf = (text: string): IndexInterval[] =>
+    readFragments(text, completions).filter((fragment) => typeof fragment !== "string");
+  const failures = intervalsOf(failed).values();
+  let failure = failures.next().value;
+  for (const [first, last] of intervalsOf(completed)) {
+    while (failure && failure[1] < first) failure = failures.next().value;
+    if (failure && failure[0] <= last) return Math.max(first, failure[0]);
   }
   return undefined;
 }
