@@ -2,6 +2,7 @@
  * podFailurePolicy, successPolicy and podReplacementPolicy. Source: pkg/apis/batch/validation validatePodFailurePolicy,
  * validateSuccessPolicy.
  */
+
 import {
   duplicate,
   type FieldError,
@@ -14,14 +15,15 @@ import {
   tooLong,
   tooMany,
 } from "../../../machinery/field.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import type {
   JobSpec,
   PodFailurePolicyOnExitCodesRequirement,
-  PodFailurePolicyOnPodConditionsPattern,
   PodFailurePolicyRule,
   SuccessPolicyRule,
 } from "../../schema/api/batch.v1.js";
-import { validateQualifiedName } from "../../validation/core.js";
+import { validateOneOf, validateQualifiedName } from "../../validation/core.js";
+import { isPresent, validateEach } from "../../validation/each.js";
 import { validateNonnegative } from "../../validation/metadata.js";
 import { countIndexes, IndexesError } from "./indexes.js";
 
@@ -37,95 +39,75 @@ const STATUSES = ["False", "True", "Unknown"];
 /** Lists the valid values for an error message. The format is that of upstream's %q: in brackets, without commas. */
 const validValues = (values: readonly string[]): string => `valid values: [${values.map(quote).join(" ")}]`;
 
-function validateExitCodeValues(codes: PodFailurePolicyOnExitCodesRequirement, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const values = codes.values ?? [];
-  if (values.length === 0) errors.push(invalid(`${path}.values`, codes.values, "at least one value is required"));
-  else if (values.length > MAX_EXIT_CODES) errors.push(tooMany(`${path}.values`, values.length, MAX_EXIT_CODES));
-
-  const seen = new Set<number>();
-  for (const [i, value] of values.entries()) {
-    if (codes.operator === "In" && value === 0)
-      errors.push(invalid(`${path}.values[${i}]`, value, "must not be 0 for the In operator"));
-    if (seen.has(value)) errors.push(duplicate(`${path}.values[${i}]`, value));
-    seen.add(value);
-  }
-
-  const isOutOfOrder = values.some((value, i) => i > 0 && values[i - 1] > value);
-  if (isOutOfOrder) errors.push(invalid(`${path}.values`, values, "must be ordered"));
-  return errors;
+function validateChoice(value: string | undefined, choices: readonly string[], path: string): FieldError[] {
+  return value ? validateOneOf(value, choices, path) : [required(path, validValues(choices))];
 }
 
-function validateOnExitCodes(
-  codes: PodFailurePolicyOnExitCodesRequirement,
+/** Validates the length of a list, and all of its items even if it is too long. */
+function validateCapped<T>(
+  list: readonly T[] | null | undefined,
+  max: number,
   path: string,
-  containers: ReadonlySet<string>,
+  rule: (item: T, itemPath: string, index: number) => FieldError[],
 ): FieldError[] {
-  const errors: FieldError[] = [];
-  if (!codes.operator) errors.push(required(`${path}.operator`, validValues(OPERATORS)));
-  else if (!OPERATORS.includes(codes.operator))
-    errors.push(notSupported(`${path}.operator`, codes.operator, OPERATORS));
-  if (codes.containerName !== undefined && !containers.has(codes.containerName))
-    errors.push(
-      invalid(
-        `${path}.containerName`,
-        codes.containerName,
-        "must be one of the container or initContainer names in the pod template",
-      ),
-    );
-  return [...errors, ...validateExitCodeValues(codes, path)];
+  return [...(list && list.length > max ? [tooMany(path, list.length, max)] : []), ...validateEach(list, path, rule)];
 }
 
-function validateOnPodConditions(
-  patterns: readonly PodFailurePolicyOnPodConditionsPattern[],
+function validateExitCodes(
+  { operator, values: codes }: PodFailurePolicyOnExitCodesRequirement,
   path: string,
 ): FieldError[] {
-  const errors = patterns.length > MAX_PATTERNS ? [tooMany(path, patterns.length, MAX_PATTERNS)] : [];
-  for (const [i, pattern] of patterns.entries()) {
-    const itemPath = `${path}[${i}]`;
-    errors.push(...validateQualifiedName(pattern.type ?? "", `${itemPath}.type`));
-    if (!pattern.status) errors.push(required(`${itemPath}.status`, validValues(STATUSES)));
-    else if (!STATUSES.includes(pattern.status))
-      errors.push(notSupported(`${itemPath}.status`, pattern.status, STATUSES));
-  }
-  return errors;
+  if (!codes?.length) return [invalid(path, codes, "at least one value is required")];
+  const isRepeat = flagDuplicates(codes);
+  const errors = validateCapped(codes, MAX_EXIT_CODES, path, (code, at, i) => [
+    ...(code === 0 && operator === "In" ? [invalid(at, code, "must not be 0 for the In operator")] : []),
+    ...(isRepeat[i] ? [duplicate(at, code)] : []),
+  ]);
+  return codes.some((code, i) => code > codes[i + 1]) ? [...errors, invalid(path, codes, "must be ordered")] : errors;
 }
 
-function validateAction({ action }: PodFailurePolicyRule, spec: JobSpec, path: string): FieldError[] {
-  if (!action) return [required(path, validValues(ACTIONS))];
-  if (!ACTIONS.includes(action)) return [notSupported(path, action, ACTIONS)];
-  if (action === "FailIndex" && spec.backoffLimitPerIndex === undefined)
-    return [invalid(path, printAsJson(action), "requires the backoffLimitPerIndex to be set")];
-  return [];
-}
+const UNKNOWN_CONTAINER = "must be one of the container or initContainer names in the pod template";
 
-function validateFailureRule(
-  rule: PodFailurePolicyRule,
-  spec: JobSpec,
+function validateExitTrigger(
+  trigger: PodFailurePolicyOnExitCodesRequirement | undefined,
+  containerNames: ReadonlySet<string>,
   path: string,
-  containers: ReadonlySet<string>,
 ): FieldError[] {
-  const errors = validateAction(rule, spec, `${path}.action`);
-  const conditions = rule.onPodConditions ?? [];
-  if (rule.onExitCodes) errors.push(...validateOnExitCodes(rule.onExitCodes, `${path}.onExitCodes`, containers));
-  if (conditions.length > 0) errors.push(...validateOnPodConditions(conditions, `${path}.onPodConditions`));
-  if (rule.onExitCodes && conditions.length > 0)
-    errors.push(invalidWithoutValue(path, "specifying both OnExitCodes and OnPodConditions is not supported"));
-  if (!rule.onExitCodes && conditions.length === 0)
-    errors.push(invalidWithoutValue(path, "specifying one of OnExitCodes and OnPodConditions is required"));
-  return errors;
+  if (!trigger) return [];
+  const { operator, containerName: name } = trigger;
+  return [
+    ...validateChoice(operator, OPERATORS, `${path}.operator`),
+    ...(isPresent(name) && !containerNames.has(name)
+      ? [invalid(`${path}.containerName`, name, UNKNOWN_CONTAINER)]
+      : []),
+    ...validateExitCodes(trigger, `${path}.values`),
+  ];
+}
+
+function validateSingleTrigger({ onExitCodes, onPodConditions }: PodFailurePolicyRule, path: string): FieldError[] {
+  if (Boolean(onExitCodes) !== Boolean(onPodConditions?.length)) return [];
+  const text = onExitCodes
+    ? "specifying both OnExitCodes and OnPodConditions is not supported"
+    : "specifying one of OnExitCodes and OnPodConditions is required";
+  return [invalidWithoutValue(path, text)];
 }
 
 export function validatePodFailurePolicy(spec: JobSpec, path: string): FieldError[] {
-  const rules = spec.podFailurePolicy?.rules ?? [];
   const pod = spec.template?.spec;
-  const containers = new Set(
-    [...(pod?.containers ?? []), ...(pod?.initContainers ?? [])].map((container) => container.name ?? ""),
+  const containerNames = new Set(
+    [...(pod?.containers ?? []), ...(pod?.initContainers ?? [])].map(({ name }) => name ?? ""),
   );
-  return [
-    ...(rules.length > MAX_RULES ? [tooMany(`${path}.rules`, rules.length, MAX_RULES)] : []),
-    ...rules.flatMap((rule, i) => validateFailureRule(rule, spec, `${path}.rules[${i}]`, containers)),
-  ];
+  return validateCapped(spec.podFailurePolicy?.rules, MAX_RULES, `${path}.rules`, (rule, at) => [
+    ...(rule.action === "FailIndex" && !isPresent(spec.backoffLimitPerIndex)
+      ? [invalid(`${at}.action`, printAsJson(rule.action), "requires the backoffLimitPerIndex to be set")]
+      : validateChoice(rule.action, ACTIONS, `${at}.action`)),
+    ...validateExitTrigger(rule.onExitCodes, containerNames, `${at}.onExitCodes`),
+    ...validateCapped(rule.onPodConditions, MAX_PATTERNS, `${at}.onPodConditions`, (pattern, patternPath) => [
+      ...validateQualifiedName(pattern.type ?? "", `${patternPath}.type`),
+      ...validateChoice(pattern.status, STATUSES, `${patternPath}.status`),
+    ]),
+    ...validateSingleTrigger(rule, at),
+  ]);
 }
 
 /** Validates `podReplacementPolicy`. If the Job has a podFailurePolicy, only "Failed" is allowed. */
@@ -136,59 +118,46 @@ export function validatePodReplacementPolicy(spec: JobSpec, path: string): Field
   return supported.includes(policy) ? [] : [notSupported(path, policy, supported)];
 }
 
-/** `indexCount` is the number of indexes in the rule's `succeededIndexes`, or undefined if that field is not set. */
-function validateSucceededCount(
-  count: number,
+/** Returns the errors of `succeededIndexes`, and the limit that it puts on `succeededCount`. */
+function readSucceededIndexes(
+  text: string | undefined,
   completions: number,
-  indexCount: number | undefined,
-  fieldPath: string,
-): FieldError[] {
-  const errors = validateNonnegative(count, fieldPath);
-  if (count > completions)
-    errors.push(
-      invalid(fieldPath, count, `must be less than or equal to ${completions} (the number of specified completions)`),
-    );
-  if (indexCount !== undefined && count > indexCount)
-    errors.push(
-      invalid(
-        fieldPath,
-        count,
-        `must be less than or equal to ${indexCount} (the number of indexes in the specified succeededIndexes field)`,
-      ),
-    );
-  return errors;
-}
-
-function validateSuccessRule(rule: SuccessPolicyRule, completions: number, path: string): FieldError[] {
-  const { succeededCount: count, succeededIndexes: indexes } = rule;
-  const errors: FieldError[] = [];
-  if (count === undefined && indexes === undefined)
-    errors.push(required(path, "at least one of succeededCount or succeededIndexes must be specified"));
-
-  let indexCount: number | undefined;
-  if (indexes !== undefined) {
-    if (indexes.length > MAX_INDEXES_LENGTH) errors.push(tooLong(`${path}.succeededIndexes`, MAX_INDEXES_LENGTH));
-    try {
-      indexCount = countIndexes(indexes, completions);
-    } catch (error) {
-      if (!(error instanceof IndexesError)) throw error;
-      errors.push(invalid(`${path}.succeededIndexes`, indexes, `error parsing succeededIndexes: ${error.message}`));
-      indexCount = 0;
-    }
+  path: string,
+): { errors: FieldError[]; limit: number } {
+  if (!isPresent(text)) return { errors: [], limit: Infinity };
+  const errors = text.length > MAX_INDEXES_LENGTH ? [tooLong(path, MAX_INDEXES_LENGTH)] : [];
+  try {
+    return { errors, limit: countIndexes(text, completions) };
+  } catch (error) {
+    if (!(error instanceof IndexesError)) throw error;
+    return { errors: [...errors, invalid(path, text, `error parsing succeededIndexes: ${error.message}`)], limit: 0 };
   }
-
-  if (count !== undefined)
-    errors.push(...validateSucceededCount(count, completions, indexCount, `${path}.succeededCount`));
-  return errors;
 }
 
-export function validateSuccessPolicy(spec: JobSpec, path: string): FieldError[] {
-  const rules = spec.successPolicy?.rules ?? [];
+function validateSuccessCriterion(
+  { succeededCount: count, succeededIndexes }: SuccessPolicyRule,
+  completions: number,
+  path: string,
+): FieldError[] {
+  if (!isPresent(count ?? succeededIndexes))
+    return [required(path, "at least one of succeededCount or succeededIndexes must be specified")];
+  const indexes = readSucceededIndexes(succeededIndexes, completions, `${path}.succeededIndexes`);
+  if (!isPresent(count)) return indexes.errors;
+  const at = `${path}.succeededCount`;
+  const atMost = (limit: number, counted: string): FieldError[] =>
+    count > limit ? [invalid(at, count, `must be less than or equal to ${limit} (the number of ${counted})`)] : [];
   return [
-    ...(rules.length === 0
-      ? [required(`${path}.rules`, "at least one rules must be specified when the successPolicy is specified")]
-      : []),
-    ...(rules.length > MAX_RULES ? [tooMany(`${path}.rules`, rules.length, MAX_RULES)] : []),
-    ...rules.flatMap((rule, i) => validateSuccessRule(rule, spec.completions ?? 0, `${path}.rules[${i}]`)),
+    ...indexes.errors,
+    ...validateNonnegative(count, at),
+    ...atMost(completions, "specified completions"),
+    ...atMost(indexes.limit, "indexes in the specified succeededIndexes field"),
   ];
+}
+
+export function validateSuccessPolicy({ successPolicy, completions }: JobSpec, path: string): FieldError[] {
+  if (!successPolicy?.rules?.length)
+    return [required(`${path}.rules`, "at least one rules must be specified when the successPolicy is specified")];
+  return validateCapped(successPolicy.rules, MAX_RULES, `${path}.rules`, (rule, at) =>
+    validateSuccessCriterion(rule, completions ?? 0, at),
+  );
 }
