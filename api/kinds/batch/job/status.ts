@@ -15,8 +15,9 @@ import {
 import { showInternal } from "../../core/pod/internal.js";
 import type { Job, JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
 import { timeOrNull } from "../../time.js";
+import { isPresent } from "../../validation/each.js";
 import { semanticEqual } from "../../validation/equality.js";
-import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
+import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateCounters } from "../../validation/numbers.js";
 import { isConditionFalse, isConditionTrue, isJobFinished } from "./conditions.js";
 import { countIndexes, findFirstOverlap, IndexesError } from "./indexes.js";
@@ -48,244 +49,233 @@ function validateIndexesFormat(text: string, completions: number): string | unde
   }
 }
 
-/** Determines which parts of the status an update changes. */
-function detectChanges(status: JobStatus, old: JobStatus) {
-  const hasConditionChanged = (type: string): boolean =>
-    isConditionTrue(status.conditions, type) !== isConditionTrue(old.conditions, type);
+/** Reduces a status to what the rules ask about. Capitalized facts say whether that condition is true. */
+function factsOf(status: JobStatus) {
+  const { conditions } = status;
   return {
-    finished: isJobFinished(status.conditions) !== isJobFinished(old.conditions),
-    complete: hasConditionChanged("Complete"),
-    failed: hasConditionChanged("Failed"),
-    failureTarget: hasConditionChanged("FailureTarget"),
-    successCriteriaMet: hasConditionChanged("SuccessCriteriaMet"),
-    completedIndexes: (status.completedIndexes ?? "") !== (old.completedIndexes ?? ""),
-    failedIndexes: status.failedIndexes !== old.failedIndexes,
-    active: (status.active ?? 0) !== (old.active ?? 0),
-    startTime: parseTime(status.startTime) !== parseTime(old.startTime),
-    completionTime: parseTime(status.completionTime) !== parseTime(old.completionTime),
-    uncounted: !semanticEqual(status.uncountedTerminatedPods, old.uncountedTerminatedPods),
-    ready: status.ready !== old.ready,
-    terminating: status.terminating !== old.terminating,
+    Complete: isConditionTrue(conditions, "Complete"),
+    Failed: isConditionTrue(conditions, "Failed"),
+    FailureTarget: isConditionTrue(conditions, "FailureTarget"),
+    SuccessCriteriaMet: isConditionTrue(conditions, "SuccessCriteriaMet"),
+    Suspended: isConditionTrue(conditions, "Suspended"),
+    finished: isJobFinished(conditions),
+    active: status.active ?? 0,
+    succeeded: status.succeeded ?? 0,
+    failed: status.failed ?? 0,
+    ready: status.ready,
+    terminating: status.terminating,
+    startTime: parseTime(status.startTime),
+    completionTime: parseTime(status.completionTime),
+    completedIndexes: status.completedIndexes ?? "",
+    failedIndexes: status.failedIndexes,
+    uncounted: status.uncountedTerminatedPods,
   };
 }
 
-type Changes = ReturnType<typeof detectChanges>;
+type JobStatusFacts = Readonly<ReturnType<typeof factsOf>>;
 
-function validateTimes(status: JobStatus, changed: Changes): FieldError[] {
-  const errors: FieldError[] = [];
-  const complete = isConditionTrue(status.conditions, "Complete");
-  if (changed.complete || changed.completionTime) {
-    if (status.completionTime && !complete)
-      errors.push(
-        invalid(
-          "status.completionTime",
-          timeOrNull(status.completionTime),
-          "cannot set completionTime when there is no Complete=True condition",
-        ),
-      );
-    if (!status.completionTime && complete)
-      errors.push(required("status.completionTime", "completionTime is required for Complete jobs"));
-  }
-
-  const start = parseTime(status.startTime);
-  const end = parseTime(status.completionTime);
-  if ((changed.startTime || changed.completionTime) && start !== undefined && end !== undefined && end < start)
-    errors.push(
-      invalid("status.completionTime", timeOrNull(status.completionTime), "must be equal to or after `startTime`"),
-    );
-  return errors;
+interface JobStatusChange {
+  readonly spec: JobSpec;
+  readonly status: JobStatus;
+  readonly was: JobStatusFacts;
 }
 
-function validateFinished(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
-  const errors: FieldError[] = [];
-  const active = status.active ?? 0;
-  if ((changed.finished || changed.active) && active > 0)
-    errors.push(invalid("status.active", active, "active>0 is invalid for finished job"));
-
-  const suspendedWithNothingToDo = spec.suspend === true && spec.completions === 0;
-  if ((changed.finished || changed.startTime) && !suspendedWithNothingToDo && !status.startTime)
-    errors.push(required("status.startTime", "startTime is required for finished job"));
-
-  const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
-  if ((changed.finished || changed.uncounted) && succeeded.length + failed.length > 0)
-    errors.push(
-      invalid(
-        "status.uncountedTerminatedPods",
-        showInternal("UncountedTerminatedPods", status.uncountedTerminatedPods),
-        "must be empty for finished job",
-      ),
-    );
-  return errors;
+interface JobStatusRule {
+  /** The rule applies only if one of these facts has changed. Without the list, it always applies. */
+  readonly watches?: readonly (keyof JobStatusFacts)[];
+  readonly check: (now: JobStatusFacts, change: JobStatusChange) => FieldError | false;
 }
 
-function validateIndexFormats(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
-  const { completions } = spec;
-  if (completions === undefined) return [];
+const timeError = (status: JobStatus, field: "startTime" | "completionTime", detail: string): FieldError =>
+  invalid(`status.${field}`, timeOrNull(status[field]), detail);
 
-  const errors: FieldError[] = [];
-  const { completedIndexes = "", failedIndexes } = status;
-  if (changed.completedIndexes) {
-    const error = validateIndexesFormat(completedIndexes, completions);
-    if (error)
-      errors.push(invalid("status.completedIndexes", completedIndexes, `error parsing completedIndexes: ${error}`));
-  }
-  if (changed.failedIndexes && spec.backoffLimitPerIndex !== undefined && failedIndexes !== undefined) {
-    const error = validateIndexesFormat(failedIndexes, completions);
-    if (error)
-      errors.push(invalid("status.failedIndexes", printAsJson(failedIndexes), `error parsing failedIndexes: ${error}`));
-  }
-  return errors;
-}
+const exclusive =
+  (a: "Complete" | "SuccessCriteriaMet", b: "Failed" | "FailureTarget"): JobStatusRule["check"] =>
+  (now) =>
+    now[a] && now[b] && conditionsError(`cannot set ${a}=True and ${b}=true conditions`);
 
-function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
-  const errors = validateIndexFormats(spec, status, changed);
-  const { completions } = spec;
-  const { completedIndexes = "", failedIndexes } = status;
-  if (changed.completedIndexes && completedIndexes !== "" && spec.completionMode !== "Indexed")
-    errors.push(
-      invalid(
-        "status.completedIndexes",
-        completedIndexes,
-        "cannot set non-empty completedIndexes when non-indexed completion mode",
-      ),
-    );
-  if (changed.failedIndexes && spec.backoffLimitPerIndex === undefined && failedIndexes !== undefined)
-    errors.push(
-      invalid(
-        "status.failedIndexes",
-        failedIndexes,
-        "cannot set non-null failedIndexes when backoffLimitPerIndex is null",
-      ),
-    );
-  if ((changed.failedIndexes || changed.completedIndexes) && completions !== undefined && failedIndexes !== undefined) {
-    const index = findFirstOverlap(completedIndexes, failedIndexes, completions);
-    if (index !== undefined)
-      errors.push(
-        invalid("status.failedIndexes", failedIndexes, `failedIndexes and completedIndexes overlap at index: ${index}`),
-      );
-  }
-  return errors;
-}
+const presupposes =
+  (outcome: "Complete" | "Failed", cause: "SuccessCriteriaMet" | "FailureTarget"): JobStatusRule["check"] =>
+  (now) =>
+    now[outcome] &&
+    !now[cause] &&
+    conditionsError(`cannot set ${outcome}=True condition without the ${cause}=true condition`);
 
-/** Tells which of the conditions that decide a Job's outcome are true. */
-const outcomeConditions = ({ conditions }: JobStatus) => ({
-  complete: isConditionTrue(conditions, "Complete"),
-  failed: isConditionTrue(conditions, "Failed"),
-  failureTarget: isConditionTrue(conditions, "FailureTarget"),
-  successCriteriaMet: isConditionTrue(conditions, "SuccessCriteriaMet"),
+const zeroWhenFinished = (field: "active" | "terminating"): JobStatusRule => ({
+  watches: [field, "finished"],
+  check: (now) =>
+    now.finished &&
+    (now[field] ?? 0) > 0 &&
+    invalid(`status.${field}`, now[field], `${field}>0 is invalid for finished job`),
 });
 
-function validateCompleteExcludesFailure(status: JobStatus, changed: Changes): FieldError[] {
-  const { complete, failed, failureTarget } = outcomeConditions(status);
-  const errors: FieldError[] = [];
-  if ((changed.complete || changed.failed) && complete && failed)
-    errors.push(conditionsError("cannot set Complete=True and Failed=true conditions"));
-  if ((changed.complete || changed.failureTarget) && complete && failureTarget)
-    errors.push(conditionsError("cannot set Complete=True and FailureTarget=true conditions"));
-  return errors;
+const terminal = (type: "Failed" | "Complete" | "FailureTarget"): JobStatusRule => ({
+  watches: [type],
+  check: (now) => !now[type] && conditionsError(`cannot disable the terminal ${type}=True condition`),
+});
+
+function indexesError(
+  field: "completedIndexes" | "failedIndexes",
+  { status, spec }: JobStatusChange,
+): FieldError | false {
+  const text = status[field] ?? "";
+  const fault = isPresent(spec.completions) && validateIndexesFormat(text, spec.completions);
+  if (!fault) return false;
+  return invalid(
+    `status.${field}`,
+    field === "failedIndexes" ? printAsJson(text) : text,
+    `error parsing ${field}: ${fault}`,
+  );
 }
 
-/** Each terminal condition requires the interim condition that precedes it. */
-function validateInterimConditions(status: JobStatus, changed: Changes): FieldError[] {
-  const { complete, failed, failureTarget, successCriteriaMet } = outcomeConditions(status);
-  const errors: FieldError[] = [];
-  if ((changed.failed || changed.failedIndexes) && failed && !failureTarget)
-    errors.push(conditionsError("cannot set Failed=True condition without the FailureTarget=true condition"));
-  if ((changed.complete || changed.successCriteriaMet) && complete && !successCriteriaMet)
-    errors.push(conditionsError("cannot set Complete=True condition without the SuccessCriteriaMet=true condition"));
-  return errors;
-}
+/** An elastic Job can be scaled down, and then forgets the successes of the indexes that it loses. */
+const isElastic = (spec: JobSpec): boolean =>
+  spec.completionMode === "Indexed" && spec.completions === spec.parallelism;
 
-function validatePodCounts(status: JobStatus, changed: Changes, isFinished: boolean): FieldError[] {
-  const errors: FieldError[] = [];
-  if ((changed.finished || changed.terminating) && (status.terminating ?? 0) > 0 && isFinished)
-    errors.push(invalid("status.terminating", status.terminating, "terminating>0 is invalid for finished job"));
-  if ((changed.ready || changed.active) && status.ready !== undefined && status.ready > (status.active ?? 0))
-    errors.push(invalid("status.ready", status.ready, "cannot set more ready pods than active"));
-  return errors;
-}
-
-function validateSuccessCriteria(spec: JobSpec, status: JobStatus): FieldError[] {
-  const { complete, failed, failureTarget, successCriteriaMet } = outcomeConditions(status);
-  const errors: FieldError[] = [];
-  if (successCriteriaMet && failed)
-    errors.push(conditionsError("cannot set SuccessCriteriaMet=True and Failed=true conditions"));
-  if (successCriteriaMet && failureTarget)
-    errors.push(conditionsError("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions"));
-  if (spec.successPolicy && !successCriteriaMet && complete)
-    errors.push(conditionsError("cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True"));
-  return errors;
-}
-
-function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
-  const { complete, failed } = outcomeConditions(status);
-  const isFinished = complete || failed;
-  return [
-    ...validateCounters(status as Record<string, unknown>, ["active", "succeeded", "failed"]),
-    ...(status.ready === undefined ? [] : validateNonnegative(status.ready, "status.ready")),
-    ...(status.terminating === undefined ? [] : validateNonnegative(status.terminating, "status.terminating")),
-    ...validateUncounted(status.uncountedTerminatedPods),
-    ...validateCompleteExcludesFailure(status, changed),
-    ...validateTimes(status, changed),
-    ...validateInterimConditions(status, changed),
-    ...(isFinished ? validateFinished(spec, status, changed) : []),
-    ...validateIndexes(spec, status, changed),
-    ...validatePodCounts(status, changed, isFinished),
-    ...validateSuccessCriteria(spec, status),
-  ];
-}
-
-const validateTerminalConditionsKept = (status: JobStatus, old: JobStatus): FieldError[] =>
-  ["Failed", "Complete", "FailureTarget"]
-    .filter((type) => isConditionTrue(old.conditions, type) && !isConditionTrue(status.conditions, type))
-    .map((type) => conditionsError(`cannot disable the terminal ${type}=True condition`));
-
-function validateCountersUpdate(spec: JobSpec, status: JobStatus, old: JobStatus): FieldError[] {
-  const forbidDecrease = (field: "failed" | "succeeded"): FieldError[] =>
-    (status[field] ?? 0) < (old[field] ?? 0)
-      ? [invalid(`status.${field}`, status[field] ?? 0, `cannot decrease the ${field} counter`)]
-      : [];
-  const errors = forbidDecrease("failed");
-  // An Indexed Job whose completions equal its parallelism can be scaled down, which may lower `succeeded`. For all
-  // other Jobs, that counter must not decrease.
-  if (spec.completionMode !== "Indexed" || spec.completions !== spec.parallelism)
-    errors.push(...forbidDecrease("succeeded"));
-  return errors;
-}
-
-function validateTimesUpdate(spec: JobSpec, status: JobStatus, old: JobStatus, changed: Changes): FieldError[] {
-  const errors: FieldError[] = [];
-  if (status.completionTime && old.completionTime && changed.completionTime)
-    errors.push(invalid("status.completionTime", timeOrNull(status.completionTime), FIELD_IS_IMMUTABLE));
-  const resumes = isConditionTrue(old.conditions, "Suspended") && isConditionFalse(status.conditions, "Suspended");
-  if (changed.startTime && !resumes && old.startTime && !spec.suspend)
-    errors.push(
-      invalid("status.startTime", timeOrNull(status.startTime), "field is immutable for unsuspended job once set"),
-    );
-  return errors;
-}
-
-function validateSuccessCriteriaUpdate(status: JobStatus, old: JobStatus): FieldError[] {
-  const before = outcomeConditions(old);
-  const after = outcomeConditions(status);
-  if (before.successCriteriaMet && !after.successCriteriaMet)
-    return [conditionsError("cannot disable the SuccessCriteriaMet=True condition")];
-  if (before.complete && !before.successCriteriaMet && after.successCriteriaMet)
-    return [conditionsError("cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions")];
-  return [];
-}
+/** The rules, in the order of their errors. */
+const RULES: readonly JobStatusRule[] = [
+  { watches: ["Complete", "Failed"], check: exclusive("Complete", "Failed") },
+  { watches: ["Complete", "FailureTarget"], check: exclusive("Complete", "FailureTarget") },
+  {
+    watches: ["completionTime", "Complete"],
+    check: (now, { status }) =>
+      status.completionTime
+        ? !now.Complete &&
+          timeError(status, "completionTime", "cannot set completionTime when there is no Complete=True condition")
+        : now.Complete && required("status.completionTime", "completionTime is required for Complete jobs"),
+  },
+  {
+    watches: ["completionTime", "startTime"],
+    check: ({ startTime = -Infinity, completionTime = Infinity }, { status }) =>
+      completionTime < startTime && timeError(status, "completionTime", "must be equal to or after `startTime`"),
+  },
+  // Kubernetes watches failedIndexes here, not FailureTarget.
+  { watches: ["Failed", "failedIndexes"], check: presupposes("Failed", "FailureTarget") },
+  { watches: ["Complete", "SuccessCriteriaMet"], check: presupposes("Complete", "SuccessCriteriaMet") },
+  zeroWhenFinished("active"),
+  {
+    watches: ["startTime", "finished"],
+    check: (now, { spec }) =>
+      now.finished &&
+      now.startTime === undefined &&
+      !(spec.suspend && spec.completions === 0) &&
+      required("status.startTime", "startTime is required for finished job"),
+  },
+  {
+    watches: ["uncounted", "finished"],
+    check: ({ finished, uncounted }) =>
+      finished &&
+      Boolean(uncounted?.succeeded?.length || uncounted?.failed?.length) &&
+      invalid(
+        "status.uncountedTerminatedPods",
+        showInternal("UncountedTerminatedPods", uncounted),
+        "must be empty for finished job",
+      ),
+  },
+  { watches: ["completedIndexes"], check: (_, change) => indexesError("completedIndexes", change) },
+  {
+    watches: ["failedIndexes"],
+    check: (_, change) => isPresent(change.spec.backoffLimitPerIndex) && indexesError("failedIndexes", change),
+  },
+  {
+    watches: ["completedIndexes"],
+    check: ({ completedIndexes: text }, { spec }) =>
+      text !== "" &&
+      spec.completionMode !== "Indexed" &&
+      invalid(
+        "status.completedIndexes",
+        text,
+        "cannot set non-empty completedIndexes when non-indexed completion mode",
+      ),
+  },
+  {
+    watches: ["failedIndexes"],
+    check: ({ failedIndexes: text }, { spec }) =>
+      isPresent(text) &&
+      !isPresent(spec.backoffLimitPerIndex) &&
+      invalid("status.failedIndexes", text, "cannot set non-null failedIndexes when backoffLimitPerIndex is null"),
+  },
+  {
+    watches: ["completedIndexes", "failedIndexes"],
+    check({ completedIndexes, failedIndexes }, { spec }) {
+      if (!failedIndexes || !spec.completions) return false;
+      const index = findFirstOverlap(completedIndexes, failedIndexes, spec.completions);
+      if (index === undefined) return false;
+      return invalid(
+        "status.failedIndexes",
+        failedIndexes,
+        `failedIndexes and completedIndexes overlap at index: ${index}`,
+      );
+    },
+  },
+  zeroWhenFinished("terminating"),
+  {
+    watches: ["ready", "active"],
+    check: ({ ready, active }) =>
+      isPresent(ready) && ready > active && invalid("status.ready", ready, "cannot set more ready pods than active"),
+  },
+  { check: exclusive("SuccessCriteriaMet", "Failed") },
+  { check: exclusive("SuccessCriteriaMet", "FailureTarget") },
+  {
+    check: (now, { spec }) =>
+      isPresent(spec.successPolicy) &&
+      now.Complete &&
+      !now.SuccessCriteriaMet &&
+      conditionsError("cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True"),
+  },
+  terminal("Failed"),
+  terminal("Complete"),
+  terminal("FailureTarget"),
+  {
+    check: ({ failed }, { was }) =>
+      failed < was.failed && invalid("status.failed", failed, "cannot decrease the failed counter"),
+  },
+  {
+    check: ({ succeeded }, { was, spec }) =>
+      succeeded < was.succeeded &&
+      !isElastic(spec) &&
+      invalid("status.succeeded", succeeded, "cannot decrease the succeeded counter"),
+  },
+  {
+    watches: ["completionTime"],
+    check: (now, { was, status }) =>
+      isPresent(was.completionTime) &&
+      isPresent(now.completionTime) &&
+      timeError(status, "completionTime", FIELD_IS_IMMUTABLE),
+  },
+  {
+    watches: ["startTime"],
+    check(_, { was, spec, status }) {
+      const isResumed = was.Suspended && isConditionFalse(status.conditions, "Suspended");
+      if (was.startTime === undefined || spec.suspend || isResumed) return false;
+      return timeError(status, "startTime", "field is immutable for unsuspended job once set");
+    },
+  },
+  {
+    watches: ["SuccessCriteriaMet"],
+    check: (now, { was }) =>
+      now.SuccessCriteriaMet
+        ? was.Complete &&
+          conditionsError("cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions")
+        : conditionsError("cannot disable the SuccessCriteriaMet=True condition"),
+  },
+];
 
 export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
-  const spec = job.spec;
-  const status: JobStatus = job.status ?? {};
-  const old: JobStatus = oldJob.status ?? {};
-  const changed = detectChanges(status, old);
-  return [
+  const status = job.status ?? {};
+  const errors = [
     ...validateKubeObjectMetaUpdate(job.metadata, oldJob.metadata),
-    ...validateStatus(spec, status, changed),
-    ...validateTerminalConditionsKept(status, old),
-    ...validateCountersUpdate(spec, status, old),
-    ...validateTimesUpdate(spec, status, old, changed),
-    ...validateSuccessCriteriaUpdate(status, old),
+    ...validateCounters(status, ["active", "succeeded", "failed", "ready", "terminating"]),
+    ...validateUncounted(status.uncountedTerminatedPods),
   ];
+  const now = factsOf(status);
+  const was = factsOf(oldJob.status ?? {});
+  const change = { spec: job.spec, status, was };
+  const hasChanged = (fact: keyof JobStatusFacts): boolean =>
+    fact === "uncounted" ? !semanticEqual(now.uncounted, was.uncounted) : now[fact] !== was[fact];
+  for (const { watches, check } of RULES) {
+    const error = (!watches || watches.some(hasChanged)) && check(now, change);
+    if (error) errors.push(error);
+  }
+  return errors;
 }
