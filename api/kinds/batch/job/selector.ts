@@ -14,54 +14,45 @@ export const JOB_NAME_LABEL = "batch.kubernetes.io/job-name";
 const LEGACY_CONTROLLER_UID = "controller-uid";
 const LEGACY_JOB_NAME = "job-name";
 
-/**
- * Labels the template with the Job's name and UID, and selects by the UID. Labels that the client set are kept;
- * validation rejects those that conflict. Writes into the template's own label map, which may also be the Job's (see
- * defaultJob).
- */
-export function generateSelector(job: Job): void {
-  const { name = "", uid = "" } = job.metadata;
-  job.spec.template.metadata ??= {};
-  job.spec.template.metadata.labels ??= {};
-  const labels: Record<string, string> = job.spec.template.metadata.labels;
-  for (const key of [LEGACY_JOB_NAME, JOB_NAME_LABEL]) labels[key] ??= name;
-  for (const key of [LEGACY_CONTROLLER_UID, CONTROLLER_UID_LABEL]) labels[key] ??= uid;
-  job.spec.selector ??= {};
-  job.spec.selector.matchLabels ??= {};
-  job.spec.selector.matchLabels[CONTROLLER_UID_LABEL] ??= uid;
+/** Ties a Job to its pods by its name and UID. Labels that the user has set are left for validation to judge. */
+export function generateSelector({ metadata: { name = "", uid = "" }, spec }: Job): void {
+  const generated = {
+    [LEGACY_JOB_NAME]: name,
+    [JOB_NAME_LABEL]: name,
+    [LEGACY_CONTROLLER_UID]: uid,
+    [CONTROLLER_UID_LABEL]: uid,
+  };
+  spec.template ??= {};
+  spec.template.metadata ??= {};
+  // The map is changed in place, because defaulting may have made it the Job's own labels too.
+  spec.template.metadata.labels ??= {};
+  for (const [key, value] of Object.entries(generated)) spec.template.metadata.labels[key] ??= value;
+
+  spec.selector ??= {};
+  spec.selector.matchLabels ??= {};
+  spec.selector.matchLabels[CONTROLLER_UID_LABEL] ??= uid;
 }
 
-function validateHasLabel(
-  labels: Readonly<Record<string, string>> | undefined,
-  key: string,
-  expected: string,
-  path: string,
+export function validateGeneratedSelector(
+  { metadata: { name = "", uid = "" }, spec }: Job,
+  requirePrefixedLabels: boolean,
 ): FieldError[] {
-  const actual = labels?.[key];
-  if (actual === undefined) return [required(`${path}.labels[${key}]`, `must be '${expected}'`)];
-  return actual === expected ? [] : [invalid(`${path}.labels[${key}]`, sortedMap(labels), `must be '${expected}'`)];
-}
-
-/**
- * Validates the generated selector and labels. Older Jobs lack the `batch.kubernetes.io/` labels, so those are checked
- * only if `requirePrefixedLabels` is set.
- */
-export function validateGeneratedSelector(job: Job, requirePrefixedLabels: boolean): FieldError[] {
-  const selector = job.spec?.selector;
-  if (job.spec?.manualSelector || !selector) return [];
-  const { name = "", uid = "" } = job.metadata;
+  if (spec.manualSelector || !spec.selector) return [];
   const expected: Record<string, string> = {
     [LEGACY_CONTROLLER_UID]: uid,
     [LEGACY_JOB_NAME]: name,
-    ...(requirePrefixedLabels ? { [CONTROLLER_UID_LABEL]: uid, [JOB_NAME_LABEL]: name } : {}),
+    ...(requirePrefixedLabels && { [CONTROLLER_UID_LABEL]: uid, [JOB_NAME_LABEL]: name }),
   };
-  const labels = job.spec.template?.metadata?.labels;
-  const errors = uid ? [] : [required("metadata.uid")];
-  for (const [key, value] of Object.entries(expected))
-    errors.push(...validateHasLabel(labels, key, value, "spec.template.metadata"));
-
-  const compiled = compileSelector(selector);
-  if (compiled && !compiled.matches(expected))
-    errors.push(invalid("spec.selector", showSelector(selector), "`selector` not auto-generated"));
-  return errors;
+  const labels = spec.template?.metadata?.labels ?? {};
+  const wrongKeys = Object.keys(expected).filter((key) => labels[key] !== expected[key]);
+  const isForeign = compileSelector(spec.selector)?.matches(expected) === false;
+  return [
+    ...(uid ? [] : [required("metadata.uid")]),
+    ...wrongKeys.map((key) => {
+      const path = `spec.template.metadata.labels[${key}]`;
+      const text = `must be '${expected[key]}'`;
+      return labels[key] === undefined ? required(path, text) : invalid(path, sortedMap(labels), text);
+    }),
+    ...(isForeign ? [invalid("spec.selector", showSelector(spec.selector), "`selector` not auto-generated")] : []),
+  ];
 }
