@@ -1,14 +1,14 @@
-/** Source: pkg/apis/batch/validation ValidateCronJobCreate, ValidateCronJobUpdate, validateTimeZone. */
+/** Validates CronJobs. Source: pkg/apis/batch/validation ValidateCronJobCreate, ValidateCronJobUpdate. */
 
 import { type FieldError, invalid, notSupported, printAsJson, required } from "../../../machinery/field.js";
 import { byteLength } from "../../../machinery/names.js";
 import { loadLocation, ZoneError } from "../../../machinery/time-zone.js";
 import { showSelector } from "../../core/pod/internal.js";
-import type { PodValidationOptions } from "../../core/pod/options.js";
 import { templateValidationOptions } from "../../core/podtemplate/workload.js";
 import type { Release } from "../../releases/types.js";
-import type { CronJob, CronJobSpec, JobTemplateSpec } from "../../schema/api/batch.v1.js";
+import type { CronJob, CronJobSpec, JobSpec } from "../../schema/api/batch.v1.js";
 import { validateOneOf } from "../../validation/core.js";
+import { isPresent } from "../../validation/each.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 import { validateJobTemplateParts } from "../job/spec.js";
 import { parseSchedule, ScheduleError } from "./schedule.js";
@@ -19,98 +19,68 @@ import { parseSchedule, ScheduleError } from "./schedule.js";
  */
 const MAX_NAME_LENGTH = 52;
 const CONCURRENCY_POLICIES = ["Allow", "Forbid", "Replace"];
-const ZONE_PART = /^[A-Za-z.\-_0-9+]{1,14}$/;
 
-/** Whether the text may appear between the slashes of a time zone name such as `Europe/Paris`. */
-const isValidZonePart = (part: string): boolean =>
-  part !== "." && part !== ".." && !part.startsWith("-") && ZONE_PART.test(part);
-
-function validateSchedule(schedule: string, allowsZoneInSchedule: boolean, timeZone: string | undefined): FieldError[] {
-  const path = "spec.schedule";
-  if (schedule === "") return [required(path)];
-  const errors: FieldError[] = [];
+/** Returns the message with which `parse` rejects a schedule or a time zone, if it does. */
+function parseFaults(parse: (text: string) => unknown, text: string): string[] {
   try {
-    parseSchedule(schedule);
+    parse(text);
+    return [];
   } catch (error) {
-    if (!(error instanceof ScheduleError)) throw error;
-    errors.push(invalid(path, schedule, error.message));
+    if (error instanceof ScheduleError || error instanceof ZoneError) return [error.message];
+    throw error;
   }
-
-  if (!schedule.includes("TZ")) return errors;
-  if (!allowsZoneInSchedule)
-    errors.push(invalid(path, schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"));
-  else if (timeZone !== undefined)
-    errors.push(invalid(path, schedule, "cannot use both timeZone field and TZ or CRON_TZ in schedule"));
-  return errors;
 }
 
-function validateTimeZone(name: string | undefined): FieldError[] {
-  const path = "spec.timeZone";
-  if (name === undefined) return [];
-  if (name === "") return [invalid(path, printAsJson(name), "timeZone must be nil or non-empty string")];
-  if (!name.split("/").every(isValidZonePart)) return [invalid(path, printAsJson(name), `unknown time zone ${name}`)];
-
-  const errors: FieldError[] = [];
-  if (name.toLowerCase() === "local")
-    errors.push(
-      invalid(
-        path,
-        printAsJson(name),
-        "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones",
-      ),
-    );
-  try {
-    loadLocation(name);
-  } catch (error) {
-    if (!(error instanceof ZoneError)) throw error;
-    errors.push(invalid(path, printAsJson(name), error.message));
-  }
-  return errors;
+/** Only a CronJob that already names a zone in its schedule may go on doing so. */
+function inlineZoneFaults({ schedule, timeZone }: CronJobSpec, stored?: CronJobSpec): string[] {
+  if (!schedule.includes("TZ")) return [];
+  if (!stored?.schedule?.includes("TZ")) return ["cannot use TZ or CRON_TZ in schedule, use timeZone field instead"];
+  return isPresent(timeZone) ? ["cannot use both timeZone field and TZ or CRON_TZ in schedule"] : [];
 }
 
-/** Validates a CronJob's job template. It may not have a selector, because one is generated for each Job. */
-function validateJobTemplate(template: JobTemplateSpec, path: string, options: PodValidationOptions): FieldError[] {
-  const spec = template.spec ?? ({} as NonNullable<JobTemplateSpec["spec"]>);
+function validateSchedule(spec: CronJobSpec, stored?: CronJobSpec): FieldError[] {
+  if (!spec.schedule) return [required("spec.schedule")];
+  const faults = [...parseFaults(parseSchedule, spec.schedule), ...inlineZoneFaults(spec, stored)];
+  return faults.map((text) => invalid("spec.schedule", spec.schedule, text));
+}
+
+/** A file name that the tz database allows. */
+const ZONE_NAME_PART = /^(?!-|\.\.?$)[\w.+-]{1,14}$/;
+const NOT_EXPLICIT = "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones";
+
+function zoneFaults(name: string): string[] {
+  if (name === "") return ["timeZone must be nil or non-empty string"];
+  if (!name.split("/").every((part) => ZONE_NAME_PART.test(part))) return [`unknown time zone ${name}`];
+  return [...(/^local$/i.test(name) ? [NOT_EXPLICIT] : []), ...parseFaults(loadLocation, name)];
+}
+
+function validateSpec(spec: CronJobSpec, release: Release, stored?: CronJobSpec): FieldError[] {
+  const { timeZone } = spec;
+  const newZoneFaults = isPresent(timeZone) && timeZone !== stored?.timeZone ? zoneFaults(timeZone) : [];
+  const job = spec.jobTemplate?.spec ?? ({} as JobSpec);
+  const jobPath = "spec.jobTemplate.spec";
   return [
-    ...validateJobTemplateParts(spec, `${path}.spec`, options),
-    ...(spec.selector
-      ? [invalid(`${path}.spec.selector`, showSelector(spec.selector), "`selector` will be auto-generated")]
-      : []),
-    ...(spec.manualSelector ? [notSupported(`${path}.spec.manualSelector`, true, ["nil", "false"])] : []),
-  ];
-}
-
-function validateSpec(spec: CronJobSpec, old: CronJobSpec | undefined, release: Release): FieldError[] {
-  const nonnegative = (
-    field: "startingDeadlineSeconds" | "successfulJobsHistoryLimit" | "failedJobsHistoryLimit",
-  ): FieldError[] => (spec[field] === undefined ? [] : validateNonnegative(spec[field], `spec.${field}`));
-  return [
-    // A time zone within the schedule is allowed only when the stored schedule has one already.
-    ...validateSchedule(spec.schedule ?? "", old?.schedule?.includes("TZ") ?? false, spec.timeZone),
-    ...nonnegative("startingDeadlineSeconds"),
-    ...(old && old.timeZone === spec.timeZone ? [] : validateTimeZone(spec.timeZone)),
+    ...validateSchedule(spec, stored),
+    ...validateNonnegative(spec.startingDeadlineSeconds ?? 0, "spec.startingDeadlineSeconds"),
+    ...newZoneFaults.map((text) => invalid("spec.timeZone", printAsJson(timeZone), text)),
     ...validateOneOf(spec.concurrencyPolicy, CONCURRENCY_POLICIES, "spec.concurrencyPolicy"),
-    ...validateJobTemplate(
-      spec.jobTemplate ?? {},
-      "spec.jobTemplate",
-      templateValidationOptions(release, old?.jobTemplate?.spec?.template),
-    ),
-    ...nonnegative("successfulJobsHistoryLimit"),
-    ...nonnegative("failedJobsHistoryLimit"),
+    ...validateJobTemplateParts(job, jobPath, templateValidationOptions(release, stored?.jobTemplate?.spec?.template)),
+    ...(job.selector
+      ? [invalid(`${jobPath}.selector`, showSelector(job.selector), "`selector` will be auto-generated")]
+      : []),
+    ...(job.manualSelector ? [notSupported(`${jobPath}.manualSelector`, true, ["nil", "false"])] : []),
+    ...validateNonnegative(spec.successfulJobsHistoryLimit ?? 0, "spec.successfulJobsHistoryLimit"),
+    ...validateNonnegative(spec.failedJobsHistoryLimit ?? 0, "spec.failedJobsHistoryLimit"),
   ];
 }
 
-export function validateCronJob(object: CronJob, release: Release): FieldError[] {
-  const { name = "" } = object.metadata;
-  return [
-    ...validateSpec(object.spec, undefined, release),
-    ...(byteLength(name) > MAX_NAME_LENGTH
-      ? [invalid("metadata.name", name, `must be no more than ${MAX_NAME_LENGTH} characters`)]
-      : []),
-  ];
+export function validateCronJob({ metadata: { name = "" }, spec }: CronJob, release: Release): FieldError[] {
+  const errors = validateSpec(spec, release);
+  if (byteLength(name) <= MAX_NAME_LENGTH) return errors;
+  return [...errors, invalid("metadata.name", name, `must be no more than ${MAX_NAME_LENGTH} characters`)];
 }
 
 export const validateCronJobUpdate = (object: CronJob, old: CronJob, release: Release): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-  ...validateSpec(object.spec, old.spec, release),
+  ...validateSpec(object.spec, release, old.spec),
 ];
