@@ -56,71 +56,54 @@ interface DerHeader {
   readonly contentOffset: number;
 }
 
-interface ParsedDerNumber {
-  readonly value: number;
-  /** The offset of the first byte after the number. */
-  readonly next: number;
+const HIGH_BIT = 0x80;
+
+/** A decoded number, and the offset that follows it. */
+type DerNumber = readonly [value: number, end: number];
+
+/** Reads a number with seven bits per byte, whose last byte lacks the high bit. Source: X.690 8.1.2.4, 8.19.2. */
+function readBase128(bytes: Buffer, start: number): DerNumber {
+  if (bytes[start] < HIGH_BIT) return [bytes[start], start + 1];
+  if (bytes[start] === HIGH_BIT) throw syntaxError("integer is not minimally encoded");
+  const window = bytes.subarray(start, start + MAX_BASE128_BYTES);
+  const size = window.findIndex((byte) => byte < HIGH_BIT) + 1;
+  if (size === 0 && bytes.length <= start + MAX_BASE128_BYTES) throw syntaxError("truncated base 128 integer");
+  const value = window.subarray(0, size).reduce((sum, byte) => sum * 128 + (byte % 128), 0);
+  if (size === 0 || value > MAX_INT32) throw structureError("base 128 integer too large");
+  return [value, start + size];
 }
 
-/**
- * Parses an integer with seven bits per byte. The high bit is set on every byte but the last. Source: parseBase128Int.
- */
-function parseBase128(bytes: Buffer, offset: number): ParsedDerNumber {
-  let value = 0;
-  for (let at = offset; at < bytes.length; at++) {
-    const byte = bytes[at];
-    if (at - offset === MAX_BASE128_BYTES) throw structureError("base 128 integer too large");
-    if (at === offset && byte === 0x80) throw syntaxError("integer is not minimally encoded");
-    value = value * 128 + (byte & 0x7f);
-    if (byte > 0x7f) continue;
-    if (value > MAX_INT32) throw structureError("base 128 integer too large");
-    return { value, next: at + 1 };
-  }
-  throw syntaxError("truncated base 128 integer");
+/** Source: X.690 8.1.2. */
+function readTag(bytes: Buffer, start: number): DerNumber {
+  const shortTag = bytes[start] & TAG_MASK;
+  if (shortTag < TAG_MASK) return [shortTag, start + 1];
+  const [tag, end] = readBase128(bytes, start + 1);
+  if (tag < TAG_MASK) throw syntaxError("non-minimal tag");
+  return [tag, end];
 }
 
-function parseTag(bytes: Buffer, offset: number): ParsedDerNumber {
-  const shortTag = bytes[offset] & TAG_MASK;
-  if (shortTag !== TAG_MASK) return { value: shortTag, next: offset + 1 };
+/** Source: X.690 8.1.3, 10.1. */
+function readLength(bytes: Buffer, start: number): DerNumber {
+  if (start >= bytes.length) throw syntaxError("truncated tag or length");
+  const digitCount = bytes[start] - HIGH_BIT;
+  if (digitCount < 0) return [bytes[start], start + 1];
+  if (digitCount === 0) throw syntaxError("indefinite length found (not DER)");
 
-  // A tag of all ones means that the real tag follows in base 128.
-  const longTag = parseBase128(bytes, offset + 1);
-  if (longTag.value < TAG_MASK) throw syntaxError("non-minimal tag");
-  return longTag;
+  const end = start + 1 + digitCount;
+  const digits = bytes.subarray(start + 1, end);
+  const length = digits.reduce((sum, digit) => sum * 256 + digit, 0);
+  if (digits[0] === 0) throw structureError("superfluous leading zeros in length");
+  if (length > MAX_INT32) throw structureError("length too large");
+  if (end > bytes.length) throw syntaxError("truncated tag or length");
+  if (length < HIGH_BIT) throw structureError("non-minimal length");
+  return [length, end];
 }
 
-function parseLength(bytes: Buffer, offset: number): ParsedDerNumber {
-  const first = bytes[offset];
-  if (first === undefined) throw syntaxError("truncated tag or length");
-  if (first < 0x80) return { value: first, next: offset + 1 };
-  if (first === 0x80) throw syntaxError("indefinite length found (not DER)");
-
-  // The long form: the low seven bits give the number of length bytes that follow.
-  const end = offset + 1 + (first & 0x7f);
-  let length = 0;
-  for (let at = offset + 1; at < end; at++) {
-    const byte = bytes[at];
-    if (byte === undefined) throw syntaxError("truncated tag or length");
-    if (length >= 1 << 23) throw structureError("length too large");
-    length = length * 256 + byte;
-    if (length === 0) throw structureError("superfluous leading zeros in length");
-  }
-  if (length < 0x80) throw structureError("non-minimal length");
-  return { value: length, next: end };
-}
-
-/** Parses an element's tag and length. Source: parseTagAndLength. */
 function parseHeader(bytes: Buffer, offset: number): DerHeader {
-  const identifierByte = bytes[offset];
-  const tag = parseTag(bytes, offset);
-  const length = parseLength(bytes, tag.next);
-  return {
-    class: identifierByte >> CLASS_SHIFT,
-    tag: tag.value,
-    compound: (identifierByte & COMPOUND_FLAG) !== 0,
-    length: length.value,
-    contentOffset: length.next,
-  };
+  const [tag, tagEnd] = readTag(bytes, offset);
+  const [length, contentOffset] = readLength(bytes, tagEnd);
+  const identifier = bytes[offset];
+  return { class: identifier >> CLASS_SHIFT, tag, compound: (identifier & COMPOUND_FLAG) !== 0, length, contentOffset };
 }
 
 /** Reads consecutive DER elements from a buffer. Source: parseField. */
@@ -149,21 +132,16 @@ export class DerReader {
     return this.#take(header);
   }
 
-  /**
-   * Reads all remaining elements, which must have `tag` if it is given. All headers are checked first. Source:
-   * parseSequenceOf.
-   */
+  /** Reads all remaining elements. With `tag`, each must be a compound element of that universal type. */
   readRemaining(tag?: number): DerElement[] {
-    for (let offset = this.#offset; offset < this.bytes.length; ) {
-      const header = parseHeader(this.bytes, offset);
-      if (tag !== undefined && (header.class !== UNIVERSAL || !header.compound || header.tag !== tag))
-        throw structureError("sequence tag mismatch");
-      offset = header.contentOffset + header.length;
-      if (offset > this.bytes.length) throw syntaxError("truncated sequence");
+    const elements: DerElement[] = [];
+    while (!this.atEnd) {
+      const header = parseHeader(this.bytes, this.#offset);
+      const isExpected = tag === undefined || (header.tag === tag && header.compound && header.class === UNIVERSAL);
+      if (!isExpected) throw structureError("sequence tag mismatch");
+      elements.push(this.#take(header, "truncated sequence"));
     }
-    const result: DerElement[] = [];
-    while (!this.atEnd) result.push(this.readAny());
-    return result;
+    return elements;
   }
 
   /** Reads an element with a context-specific tag. */
@@ -211,9 +189,9 @@ export class DerReader {
     return parseBoolean(this.#take(header).content);
   }
 
-  #take(header: DerHeader): DerElement {
+  #take(header: DerHeader, truncationMessage = "data truncated"): DerElement {
     const end = header.contentOffset + header.length;
-    if (end > this.bytes.length) throw syntaxError("data truncated");
+    if (end > this.bytes.length) throw syntaxError(truncationMessage);
     const encoded = this.bytes.subarray(this.#offset, end);
     this.#offset = end;
     return {
@@ -230,56 +208,46 @@ export class DerReader {
 const NO_PARAMETERS =
   "{optional:false explicit:false application:false private:false defaultValue:<nil> tag:<nil> stringType:0 timeType:0 set:false omitEmpty:false}";
 
-/** Decodes a DER boolean, which is the single byte 0x00 or 0xff. Source: parseBool. */
 export function parseBoolean(content: Buffer): boolean {
-  if (content.length !== 1 || (content[0] !== 0 && content[0] !== 0xff)) throw syntaxError("invalid boolean");
-  return content[0] === 0xff;
+  const hex = content.toString("hex", 0, 2);
+  if (hex !== "00" && hex !== "ff") throw syntaxError("invalid boolean");
+  return hex === "ff";
 }
 
-/** Checks that an integer is minimally encoded, and returns its bytes. Source: checkInteger. */
+/** Checks an integer's encoding, whose first nine bits may not all be equal. Source: X.690 8.3.2. */
 function parseInteger(content: Buffer): Buffer {
   if (content.length === 0) throw structureError("empty integer");
-  const first = content[0];
-  const second = content[1];
-  // A leading 0x00 or 0xff is redundant if the next byte has the same sign bit.
-  if (second !== undefined && ((first === 0 && second < 0x80) || (first === 0xff && second >= 0x80)))
-    throw structureError("integer not minimally-encoded");
+  const hasRedundantByte = content.length > 1 && content.readInt16BE(0) === content.readInt8(1);
+  if (hasRedundantByte) throw structureError("integer not minimally-encoded");
   return content;
 }
 
-/** Checks that an integer is minimally encoded and fits in 64 bits, and returns its bytes. Source: parseInt64. */
 export function parseInt64(content: Buffer): Buffer {
   if (parseInteger(content).length > 8) throw structureError("integer too large");
   return content;
 }
 
-/** Decodes a bit string and right-aligns it. Source: parseBitString, RightAlign. */
+/** Returns the bits, aligned to the right. The first byte counts the unused bits at the end. Source: X.690 8.6.2. */
 export function parseBitString(content: Buffer): Buffer {
-  // The first byte is the number of unused bits at the end, which must all be zero.
-  const padding = content[0];
-  if (padding === undefined) throw syntaxError("zero length BIT STRING");
-  const last = content[content.length - 1];
-  const paddingMask = (1 << padding) - 1;
-  if (padding > 7 || (content.length === 1 && padding > 0) || (last & paddingMask) !== 0)
-    throw syntaxError("invalid padding bits in BIT STRING");
-
-  const bits = content.subarray(1);
-  if (padding === 0) return bits;
-  // Shift each byte to the right, and fill it from the low bits of the byte before it.
-  return Buffer.from(bits.map((byte, i) => (byte >> padding) | ((bits[i - 1] ?? 0) << (8 - padding))));
+  if (content.length === 0) throw syntaxError("zero length BIT STRING");
+  const unused = content[0];
+  const data = content.subarray(1);
+  if (unused === 0) return data;
+  const isZeroPadded = unused < 8 && data.length > 0 && data[data.length - 1] % 2 ** unused === 0;
+  if (!isZeroPadded) throw syntaxError("invalid padding bits in BIT STRING");
+  return Buffer.from(data.map((byte, i) => (i === 0 ? byte : data.readUInt16BE(i - 1)) >> unused));
 }
 
-/** Decodes an object identifier to dotted notation. Source: parseObjectIdentifier. */
+/** Returns an object identifier in dotted notation. Its first number holds two arcs. Source: X.690 8.19.4. */
 export function parseOid(content: Buffer): string {
   if (content.length === 0) throw syntaxError("zero length OBJECT IDENTIFIER");
-  const parts: number[] = [];
+  const arcs: number[] = [];
   for (let offset = 0; offset < content.length; ) {
-    const { value, next } = parseBase128(content, offset);
-    parts.push(value);
-    offset = next;
+    const [arc, end] = readBase128(content, offset);
+    arcs.push(arc);
+    offset = end;
   }
-  const [first = 0, ...rest] = parts;
-  // The first number encodes two components as 40 * root + second, where the root is 0, 1 or 2.
-  const root = first < 80 ? Math.trunc(first / 40) : 2;
-  return [root, first - root * 40, ...rest].join(".");
+  const root = Math.min(Math.floor(arcs[0] / 40), 2);
+  arcs[0] -= root * 40;
+  return `${root}.${arcs.join(".")}`;
 }
