@@ -25,105 +25,87 @@ interface ChainVerifyOptions {
 /** The chain from the certificate to the authority, or why there is none. */
 type ChainVerifyResult = { readonly chain: readonly Certificate[] } | { readonly fault: string };
 
-export function verifyChain({
-  certificate,
-  intermediates,
-  authorities,
-  extendedKeyUsage,
-  now,
-}: ChainVerifyOptions): ChainVerifyResult {
-  const leafError = validateChainCertificate(certificate, [], now);
-  if (leafError) return { fault: leafError };
+const SIGNATURE_LIMIT_MESSAGE = "x509: signature check attempts limit reached while verifying certificate chain";
 
-  const search = new ChainSearch(intermediates, authorities, now);
-  const isLeaf = (authority: Certificate): boolean => authority.raw.equals(certificate.raw);
-  // A certificate that is itself a trusted authority is a complete chain.
-  const chains = authorities.some(isLeaf) ? [[certificate]] : search.buildChains([certificate]);
-  if (chains.length === 0)
-    return {
-      fault: search.isOverSignatureLimit
-        ? SIGNATURE_LIMIT_MESSAGE
-        : `x509: certificate signed by unknown authority${search.hint}`,
-    };
+const formatInstant = (time: number): string => new Date(time).toISOString().replace(/\.\d+Z$/, "Z");
 
-  const allowsPurpose = ({ extendedKeyUsages }: Certificate): boolean =>
-    extendedKeyUsages.length === 0 ||
-    extendedKeyUsages.includes(extendedKeyUsage) ||
-    extendedKeyUsages.includes(ANY_PURPOSE);
-  const chain = chains.find((candidate) => candidate.every(allowsPurpose));
+/** Returns what makes a certificate unusable in any chain. */
+function ownFault({ unhandledExtensions, notBefore, notAfter }: Certificate, now: number): string | undefined {
+  if (unhandledExtensions.length > 0) return "x509: unhandled critical extension";
+  if (now >= notBefore && now <= notAfter) return undefined;
+  const relation = now >= notBefore ? `after ${formatInstant(notAfter)}` : `before ${formatInstant(notBefore)}`;
+  return `x509: certificate has expired or is not yet valid: current time ${formatInstant(now)} is ${relation}`;
+}
+
+/** A proposal to extend a partial chain, which starts with the leaf. */
+interface ChainCandidate {
+  readonly links: readonly Certificate[];
+  readonly issuer: Certificate;
+  readonly isAuthority: boolean;
+}
+
+/** Whether the issuer has a key, and would not close a cycle. */
+const isFit = ({ links, issuer: { key, subject } }: ChainCandidate): boolean =>
+  key !== undefined && !links.some((link) => link.subject.equals(subject) && link.key?.equals(key));
+
+function rejectionOf({ links, issuer }: ChainCandidate, now: number): string | undefined {
+  if (!issuer.canSign) return "x509: invalid signature: parent certificate cannot sign this kind of certificate";
+  const isTooDeep = links.length - 1 > issuer.maxPathLength;
+  return (
+    verifySignature(links[links.length - 1], issuer.key, "no sha1") ??
+    ownFault(issuer, now) ??
+    (isTooDeep ? "x509: too many intermediates for path length constraint" : undefined)
+  );
+}
+
+function candidatesFor(
+  links: readonly Certificate[],
+  { authorities, intermediates }: ChainVerifyOptions,
+): ChainCandidate[] {
+  const isNamed = ({ subject }: Certificate): boolean => subject.equals(links[links.length - 1].issuer);
+  return [
+    ...authorities.filter(isNamed).map((issuer) => ({ links, issuer, isAuthority: true })),
+    ...intermediates
+      .filter((issuer) => issuer.isCA && isNamed(issuer))
+      .map((issuer) => ({ links, issuer, isAuthority: false })),
+  ];
+}
+
+/** Finds the chains that end at an authority. `fault` explains an empty result. */
+function searchChains(options: ChainVerifyOptions): { chains: Certificate[][]; fault: string } {
+  const chains: Certificate[][] = [];
+  const pending = [[options.certificate]];
+  let allowance = MAX_SIGNATURES;
+  let firstRejection: string | undefined;
+  for (let links = pending.shift(); links; links = pending.shift()) {
+    const candidates = candidatesFor(links, options);
+    const extensions: Certificate[][] = [];
+    for (const candidate of candidates.slice(0, allowance).filter(isFit)) {
+      const rejection = rejectionOf(candidate, options.now);
+      firstRejection ??= rejection;
+      if (rejection === undefined) (candidate.isAuthority ? chains : extensions).push([...links, candidate.issuer]);
+    }
+    allowance -= candidates.length;
+    if (allowance < 0) return { chains, fault: SIGNATURE_LIMIT_MESSAGE };
+    pending.unshift(...extensions);
+  }
+  const hint = firstRejection === undefined ? "" : ` (possibly because of ${JSON.stringify(firstRejection)})`;
+  return { chains, fault: `x509: certificate signed by unknown authority${hint}` };
+}
+
+function chooseByUsage(chains: readonly Certificate[][], usage: string): ChainVerifyResult {
+  const allowsUsage = ({ extendedKeyUsages: usages }: Certificate): boolean =>
+    usages.length === 0 || usages.includes(usage) || usages.includes(ANY_PURPOSE);
+  const chain = chains.find((links) => links.every(allowsUsage));
   return chain ? { chain } : { fault: "x509: certificate specifies an incompatible key usage" };
 }
 
-const SIGNATURE_LIMIT_MESSAGE = "x509: signature check attempts limit reached while verifying certificate chain";
-
-/** Checks whether a certificate may extend the chain. Does not check its signature. Source: isValid. */
-function validateChainCertificate(
-  { unhandledExtensions, notBefore, notAfter, maxPathLength }: Certificate,
-  chainSoFar: readonly Certificate[],
-  now: number,
-): string | undefined {
-  if (unhandledExtensions.length > 0) return "x509: unhandled critical extension";
-  const formatTime = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");
-  const messagePrefix = "x509: certificate has expired or is not yet valid: current time";
-  if (!(now >= notBefore)) return `${messagePrefix} ${formatTime(now)} is before ${formatTime(notBefore)}`;
-  if (!(now <= notAfter)) return `${messagePrefix} ${formatTime(now)} is after ${formatTime(notAfter)}`;
-  // The chain starts with the leaf, which does not count as an intermediate.
-  return chainSoFar.length - 1 > maxPathLength ? "x509: too many intermediates for path length constraint" : undefined;
+export function verifyChain(options: ChainVerifyOptions): ChainVerifyResult {
+  const { certificate, authorities, extendedKeyUsage, now } = options;
+  const leafFault = ownFault(certificate, now);
+  if (leafFault) return { fault: leafFault };
+  if (authorities.some(({ raw }) => raw.equals(certificate.raw)))
+    return chooseByUsage([[certificate]], extendedKeyUsage);
+  const { chains, fault } = searchChains(options);
+  return chains.length > 0 ? chooseByUsage(chains, extendedKeyUsage) : { fault };
 }
-
-class ChainSearch {
-  #signatures = 0;
-  #firstError: string | undefined;
-
-  constructor(
-    private readonly intermediates: readonly Certificate[],
-    private readonly authorities: readonly Certificate[],
-    private readonly now: number,
-  ) {}
-
-  get isOverSignatureLimit(): boolean {
-    return this.#signatures > MAX_SIGNATURES;
-  }
-
-  /**
-   * A suffix for the "unknown authority" message, which quotes the first error that was found while building chains.
-   */
-  get hint(): string {
-    return this.#firstError ? ` (possibly because of ${JSON.stringify(this.#firstError)})` : "";
-  }
-
-  /** Builds all chains that extend `chain` to a trusted CA. Source: buildChains. */
-  buildChains(chain: readonly Certificate[]): (readonly Certificate[])[] {
-    const findIssuers = (list: readonly Certificate[]) => list.filter((candidate) => this.#tryIssuer(candidate, chain));
-    const completeChains = findIssuers(this.authorities).map((authority) => [...chain, authority]);
-    const issuingIntermediates = findIssuers(this.intermediates.filter(({ isCA }) => isCA));
-    const longerChains = issuingIntermediates.flatMap((intermediate) => this.buildChains([...chain, intermediate]));
-    return [...completeChains, ...longerChains];
-  }
-
-  /** Whether `candidate` issued the chain's last certificate. Also counts the attempt, and records the first error. */
-  #tryIssuer(candidate: Certificate, chain: readonly Certificate[]): boolean {
-    const child = chain.at(-1) as Certificate;
-    if (!candidate.subject.equals(child.issuer)) return false;
-    this.#signatures++;
-    if (this.isOverSignatureLimit || !candidate.key || chain.some((link) => hasSameSubjectAndKey(link, candidate)))
-      return false;
-    const error = checkSignatureFrom(child, candidate) ?? validateChainCertificate(candidate, chain, this.now);
-    this.#firstError ??= error;
-    return error === undefined;
-  }
-}
-
-/**
- * Returns an error message unless the second certificate may sign certificates and has signed `child`. Source:
- * CheckSignatureFrom.
- */
-function checkSignatureFrom(child: Certificate, { canSign, key }: Certificate): string | undefined {
-  return canSign
-    ? verifySignature(child, key, "no sha1")
-    : "x509: invalid signature: parent certificate cannot sign this kind of certificate";
-}
-
-/** Whether two certificates have the same subject and key. A chain may not contain both. Source: alreadyInChain. */
-const hasSameSubjectAndKey = (a: Certificate, b: Certificate): boolean =>
-  a.subject.equals(b.subject) && a.key !== undefined && b.key !== undefined && a.key.equals(b.key);
