@@ -11,49 +11,45 @@ import { formatTime } from "../../time.js";
 import { certificateSigningRequestPrinter } from "./printer.js";
 import { validateCertificateSigningRequest, validateCertificateSigningRequestUpdate } from "./validate.js";
 
-type SigningCondition = Partial<CertificateSigningRequestCondition>;
+type SigningCondition = CertificateSigningRequestCondition;
 const conditionsOf = (object: CertificateSigningRequest): SigningCondition[] => object.status?.conditions ?? [];
 
-/**
- * Fills in the missing timestamps of conditions. A condition whose status has not changed keeps its stored transition
- * time. Source: populateConditionTimestamps.
- */
-function populateTimestamps(
-  object: CertificateSigningRequest,
-  old: CertificateSigningRequest,
-  { now }: PrepareContext,
-): void {
-  for (const condition of conditionsOf(object)) {
-    condition.lastUpdateTime ??= formatTime(now);
-    if (condition.lastTransitionTime) continue;
-    const existing = conditionsOf(old).find(
-      (oldCondition) =>
-        oldCondition.type === condition.type &&
-        oldCondition.status === condition.status &&
-        oldCondition.lastTransitionTime,
-    );
-    condition.lastTransitionTime = existing?.lastTransitionTime ?? formatTime(now);
+/** Undoes edits of the Approved and Denied conditions. Additions and removals stay, for validation to reject. */
+function withStoredDecisions(
+  sent: readonly SigningCondition[],
+  stored: readonly SigningCondition[],
+): SigningCondition[] {
+  const originals = new Map<string, SigningCondition[]>();
+  for (const type of ["Approved", "Denied"]) {
+    const [before, after] = [stored, sent].map((list) => list.filter((condition) => condition.type === type));
+    if (before.length === after.length) originals.set(type, before);
   }
+  return sent.map((condition) => originals.get(condition.type)?.shift() ?? condition);
 }
 
-/**
- * Replaces the conditions of one type with the stored ones. Does nothing if the update adds or removes such a
- * condition, so that validation can reject the update. Source: preserveConditionInstances.
- */
-function preserveConditions(object: CertificateSigningRequest, old: CertificateSigningRequest, type: string): void {
-  const storedConditions = conditionsOf(old).filter((condition) => condition.type === type);
-  const conditions = conditionsOf(object);
-  if (storedConditions.length !== conditions.filter((condition) => condition.type === type).length) return;
-  for (const [i, condition] of conditions.entries())
-    if (condition.type === type) conditions[i] = storedConditions.shift() as SigningCondition;
+/** Fills in missing times. A condition whose status is unchanged keeps its transition time. */
+function withTimes(
+  conditions: readonly SigningCondition[],
+  stored: readonly SigningCondition[],
+  { now }: PrepareContext,
+): SigningCondition[] {
+  const stateOf = (condition: SigningCondition): string => JSON.stringify([condition.type, condition.status]);
+  // The list is reversed so that the first of equal states wins.
+  const since = new Map([...stored].reverse().map((condition) => [stateOf(condition), condition.lastTransitionTime]));
+  const time = formatTime(now);
+  return conditions.map((condition) => ({
+    ...condition,
+    lastUpdateTime: condition.lastUpdateTime ?? time,
+    lastTransitionTime: condition.lastTransitionTime || since.get(stateOf(condition)) || time,
+  }));
 }
 
 const status = statusView<CertificateSigningRequest>({
   resetFields: [["spec"], ["status", "conditions"]],
   prepareForUpdate(object, old, ctx) {
-    preserveConditions(object, old, "Approved");
-    preserveConditions(object, old, "Denied");
-    populateTimestamps(object, old, ctx);
+    if (!object.status?.conditions) return;
+    const stored = conditionsOf(old);
+    object.status.conditions = withTimes(withStoredDecisions(conditionsOf(object), stored), stored, ctx);
   },
   validateUpdate: (object, old) => validateCertificateSigningRequestUpdate(object, old, { canSetCertificate: true }),
 });
@@ -64,11 +60,11 @@ const approval: ViewSubresource<CertificateSigningRequest> = {
   resetFields: [["spec"], ["status", "certificate"]],
   verbs: VIEW_VERBS,
   prepareForUpdate(object, old, ctx) {
-    populateTimestamps(object, old, ctx);
-    const conditions = object.status?.conditions;
+    const sent = object.status?.conditions;
     object.spec = old.spec;
-    object.status = { ...old.status, conditions };
-    if (conditions === undefined) delete object.status.conditions;
+    object.status = { ...old.status };
+    if (sent) object.status.conditions = withTimes(sent, conditionsOf(old), ctx);
+    else delete object.status.conditions;
   },
   validateUpdate: (object, old) => validateCertificateSigningRequestUpdate(object, old, { canSetApproval: true }),
 };

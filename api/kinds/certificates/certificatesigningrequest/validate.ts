@@ -2,6 +2,7 @@
  * Validation of CertificateSigningRequests. Source: pkg/apis/certificates/validation. Upstream tolerates some errors
  * for objects of older API versions; mockube serves no such version, so it does not.
  */
+
 import { X509Certificate } from "node:crypto";
 import {
   duplicate,
@@ -13,14 +14,17 @@ import {
   quote,
   required,
 } from "../../../machinery/field.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
 } from "../../schema/api/certificates.v1.js";
 import { validateOneOf } from "../../validation/core.js";
+import { isPresent, validateEach } from "../../validation/each.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateSignerName } from "../../validation/signer-name.js";
 import { DerReader } from "../der.js";
+import type { PemBlock } from "../pem.js";
 import { pemBlocks } from "../pem.js";
 import { CertificateRequestError, checkSignature, parseCertificateRequest } from "../request.js";
 
@@ -62,43 +66,53 @@ const OPPOSITE_CONDITION_TYPES = new Map([
 
 const conditionsOf = (object: CertificateSigningRequest): readonly Partial<CertificateSigningRequestCondition>[] =>
   object.status?.conditions ?? [];
-const countConditions = (object: CertificateSigningRequest, type: string): number =>
-  conditionsOf(object).filter((condition) => condition.type === type).length;
 
-function validateUsages(usages: readonly string[]): FieldError[] {
-  if (usages.length === 0) return [required("spec.usages")];
-  const errors: FieldError[] = [];
-  for (const [i, usage] of usages.entries()) {
-    if (!USAGES.includes(usage)) errors.push(notSupported(`spec.usages[${i}]`, usage, USAGES));
-  }
+function validateUsages(usages: readonly string[] | undefined, path: string): FieldError[] {
+  if (!usages?.length) return [required(path)];
+  const isRepeat = flagDuplicates(usages);
+  return [
+    ...validateEach(usages, path, (usage, at) => (USAGES.includes(usage) ? [] : [notSupported(at, usage, USAGES)])),
+    ...validateEach(usages, path, (usage, at, i) => (isRepeat[i] ? [duplicate(at, printAsJson(usage))] : [])),
+  ];
+}
 
-  const seen = new Set<string>();
-  for (const [i, usage] of usages.entries()) {
-    if (seen.has(usage)) errors.push(duplicate(`spec.usages[${i}]`, printAsJson(usage)));
-    seen.add(usage);
-  }
-  return errors;
+function validateConditionList(object: CertificateSigningRequest): FieldError[] {
+  const earlier = new Set<string | undefined>();
+  return validateEach(conditionsOf(object), CONDITIONS_PATH, ({ type = "", status }, at) => {
+    const statuses = FINAL_CONDITION_TYPES.includes(type) ? ["True"] : ["False", "True", "Unknown"];
+    const contradicts = earlier.has(OPPOSITE_CONDITION_TYPES.get(type));
+    const isRepeat = earlier.has(type);
+    earlier.add(type);
+    return [
+      ...(type ? [] : [required(`${at}.type`)]),
+      ...validateOneOf(status, statuses, `${at}.status`),
+      ...(contradicts ? [invalid(CONDITIONS_PATH, type, "Approved and Denied conditions are mutually exclusive")] : []),
+      ...(isRepeat ? [duplicate(`${at}.type`, printAsJson(type))] : []),
+    ];
+  });
 }
 
 export function validateCertificateSigningRequest(object: CertificateSigningRequest): FieldError[] {
   const { request, usages, signerName, expirationSeconds } = object.spec ?? {};
-  const requestError = validateCSR(request);
-  const errors = [
-    ...(requestError ? [invalid("spec.request", request, requestError)] : []),
-    ...validateUsages(usages ?? []),
+  const requestFault = validateCSR(request);
+  const isTooBrief = isPresent(expirationSeconds) && expirationSeconds < MIN_EXPIRATION_SECONDS;
+  return [
+    ...(requestFault === undefined ? [] : [invalid("spec.request", request, requestFault)]),
+    ...validateUsages(usages, "spec.usages"),
+    ...(signerName === LEGACY_SIGNER
+      ? [invalid("spec.signerName", signerName, "the legacy signerName is not allowed via this API version")]
+      : validateSignerName(signerName, "spec.signerName")),
+    ...(isTooBrief
+      ? [
+          invalid(
+            "spec.expirationSeconds",
+            expirationSeconds,
+            "may not specify a duration less than 600 seconds (10 minutes)",
+          ),
+        ]
+      : []),
+    ...validateConditionList(object),
   ];
-  if (signerName === LEGACY_SIGNER)
-    errors.push(invalid("spec.signerName", signerName, "the legacy signerName is not allowed via this API version"));
-  else errors.push(...validateSignerName(signerName, "spec.signerName"));
-  if (typeof expirationSeconds === "number" && expirationSeconds < MIN_EXPIRATION_SECONDS)
-    errors.push(
-      invalid(
-        "spec.expirationSeconds",
-        expirationSeconds,
-        "may not specify a duration less than 600 seconds (10 minutes)",
-      ),
-    );
-  return [...errors, ...validateConditions(conditionsOf(object))];
 }
 
 /** Returns an error message unless `request` is a certificate request with a valid signature. */
@@ -112,46 +126,6 @@ function validateCSR(request: string | undefined): string | undefined {
   }
 }
 
-function validateConditions(conditions: readonly Partial<CertificateSigningRequestCondition>[]): FieldError[] {
-  const errors: FieldError[] = [];
-  const seen = new Set<string>();
-  for (const [i, { type = "", status = "" }] of conditions.entries()) {
-    const path = `${CONDITIONS_PATH}[${i}]`;
-    if (type === "") errors.push(required(`${path}.type`));
-    const allowed = FINAL_CONDITION_TYPES.includes(type) ? ["True"] : ["False", "True", "Unknown"];
-    errors.push(...validateOneOf(status, allowed, `${path}.status`));
-
-    const oppositeType = OPPOSITE_CONDITION_TYPES.get(type);
-    if (oppositeType && seen.has(oppositeType))
-      errors.push(invalid(CONDITIONS_PATH, type, "Approved and Denied conditions are mutually exclusive"));
-    if (seen.has(type)) errors.push(duplicate(`${path}.type`, printAsJson(type)));
-    seen.add(type);
-  }
-  return errors;
-}
-
-/**
- * Returns an error message if `status.certificate` is set to anything but valid PEM certificates. Source:
- * validateCertificate.
- */
-function validateCertificate(certificate: string | undefined): string | undefined {
-  if (!certificate) return undefined;
-  const blocks = pemBlocks(certificate);
-  for (const { type, hasHeaders, bytes } of blocks) {
-    if (type !== "CERTIFICATE") return `only CERTIFICATE PEM blocks are allowed, found ${quote(type)}`;
-    if (hasHeaders) return "no PEM block headers are permitted";
-    try {
-      const reader = new DerReader(bytes);
-      if (reader.atEnd) return "found CERTIFICATE PEM block containing 0 certificates";
-      // The constructor throws if a certificate is malformed.
-      while (!reader.atEnd) new X509Certificate(reader.readAny().encoded);
-    } catch {
-      return "x509: malformed certificate";
-    }
-  }
-  return blocks.length ? undefined : "must contain at least one CERTIFICATE PEM block";
-}
-
 /** Which protected CSR fields an update may change. This depends on the subresource. */
 interface AllowedCsrChanges {
   /** Whether the Approved and Denied conditions may be added. */
@@ -160,49 +134,54 @@ interface AllowedCsrChanges {
   readonly canSetCertificate?: boolean;
 }
 
-function validateConditionsUpdate(
-  object: CertificateSigningRequest,
-  old: CertificateSigningRequest,
-  allowed: AllowedCsrChanges,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  for (const type of FINAL_CONDITION_TYPES) {
-    if (countConditions(object, type) < countConditions(old, type))
-      errors.push(forbidden(CONDITIONS_PATH, `updates may not remove a condition of type "${type}"`));
+function blockFault({ type, hasHeaders, bytes }: PemBlock): string | undefined {
+  if (type !== "CERTIFICATE") return `only CERTIFICATE PEM blocks are allowed, found ${quote(type)}`;
+  if (hasHeaders) return "no PEM block headers are permitted";
+  if (bytes.length === 0) return "found CERTIFICATE PEM block containing 0 certificates";
+  try {
+    const reader = new DerReader(bytes);
+    while (!reader.atEnd) new X509Certificate(reader.readAny().encoded);
+    return undefined;
+  } catch {
+    return "x509: malformed certificate";
   }
-  if (allowed.canSetApproval) return errors;
+}
 
-  // Only the approval subresource may add these conditions. Edits to existing ones need no check, because
-  // `preserveConditions` has already reverted them.
-  for (const type of ["Approved", "Denied"]) {
-    if (countConditions(object, type) > countConditions(old, type))
-      errors.push(forbidden(CONDITIONS_PATH, `updates may not add a condition of type "${type}"`));
-  }
-  return errors;
+function validateIssuedCertificate(data: string): FieldError[] {
+  const blocks = pemBlocks(data);
+  let fault = blocks.length === 0 ? "must contain at least one CERTIFICATE PEM block" : undefined;
+  for (const block of blocks) fault ??= blockFault(block);
+  return fault ? [invalid("status.certificate", "<certificate data>", fault)] : [];
+}
+
+/** Returns the types of which `a` has more conditions than `b`. */
+function surplusTypes(types: readonly string[], a: CertificateSigningRequest, b: CertificateSigningRequest): string[] {
+  const count = (object: CertificateSigningRequest, type: string): number =>
+    conditionsOf(object).filter((condition) => condition.type === type).length;
+  return types.filter((type) => count(a, type) > count(b, type));
 }
 
 export function validateCertificateSigningRequestUpdate(
   object: CertificateSigningRequest,
   old: CertificateSigningRequest,
-  allowed: AllowedCsrChanges,
+  { canSetApproval, canSetCertificate }: AllowedCsrChanges,
 ): FieldError[] {
-  const errors = [
+  const certificate = object.status?.certificate ?? "";
+  const issued = old.status?.certificate ?? "";
+  const isChanged = certificate !== issued;
+  const removed = surplusTypes(FINAL_CONDITION_TYPES, old, object);
+  const added = canSetApproval ? [] : surplusTypes(["Approved", "Denied"], object, old);
+  const refuse = (path: string, action: string): FieldError => forbidden(path, `updates may not ${action}`);
+  return [
     ...validateKubeObjectMeta(object.metadata, false, () => []),
     ...validateCertificateSigningRequest(object),
+    ...(isChanged && certificate ? validateIssuedCertificate(certificate) : []),
+    ...removed.map((type) => refuse(CONDITIONS_PATH, `remove a condition of type "${type}"`)),
+    ...added.map((type) => refuse(CONDITIONS_PATH, `add a condition of type "${type}"`)),
+    ...(isChanged && !canSetCertificate ? [refuse("status.certificate", "set certificate content")] : []),
+    ...(isChanged && canSetCertificate && issued
+      ? [refuse("status.certificate", "modify existing certificate content")]
+      : []),
+    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ];
-
-  const certificate = object.status?.certificate ?? "";
-  const oldCertificate = old.status?.certificate ?? "";
-  // An unchanged certificate is not validated again.
-  const error = certificate === oldCertificate ? undefined : validateCertificate(certificate);
-  if (error) errors.push(invalid("status.certificate", "<certificate data>", error));
-
-  errors.push(...validateConditionsUpdate(object, old, allowed));
-  if (certificate !== oldCertificate) {
-    if (!allowed.canSetCertificate)
-      errors.push(forbidden("status.certificate", "updates may not set certificate content"));
-    else if (oldCertificate !== "")
-      errors.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
-  }
-  return [...errors, ...validateKubeObjectMetaUpdate(object.metadata, old.metadata)];
 }
