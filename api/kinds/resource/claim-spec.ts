@@ -2,10 +2,9 @@
  * The spec of ResourceClaim and ResourceClaimTemplate. Sources: pkg/apis/resource/v1 defaults.go,
  * pkg/apis/resource/validation.
  */
-import { type FieldError, invalid, notSupported, required } from "../../machinery/field.js";
+
+import { type FieldError, invalid, notSupported, printAsJson, required } from "../../machinery/field.js";
 import type {
-  DeviceClaim,
-  DeviceClaimConfiguration,
   DeviceConstraint,
   DeviceRequest,
   DeviceSubRequest,
@@ -13,13 +12,9 @@ import type {
   ExactDeviceRequest,
   ResourceClaimSpec,
 } from "../schema/api/resource.v1.js";
-import { identity, validateSet, validateSlice } from "./lists.js";
-import {
-  validateCapacityNames,
-  validateDeviceClassName,
-  validateFullyQualifiedName,
-  validateLabelLike,
-} from "./names.js";
+import { isPresent, validateEach } from "../validation/each.js";
+import { byName, validateList } from "./lists.js";
+import { validateCapacityNames, validateDeviceClassName, validateLabelLike, validateQualifiedName } from "./names.js";
 import { validateConfiguration, validateSelectors, validateToleration } from "./selectors.js";
 
 /** The maximum number of requests in a claim, a constraint or a configuration. */
@@ -45,121 +40,100 @@ export function defaultClaimSpec(spec: ResourceClaimSpec | undefined): void {
   }
 }
 
-/** The names of the requests, each with the names of its alternatives: the subrequests in `firstAvailable`. */
-export type RequestNames = ReadonlyMap<string, ReadonlySet<string>>;
-
-const nameOf = (request: DeviceRequest | DeviceSubRequest): string => request.name ?? "";
-
-export const requestNamesOf = (claim: DeviceClaim | undefined): RequestNames =>
-  new Map((claim?.requests ?? []).map((request) => [nameOf(request), new Set(request.firstAvailable?.map(nameOf))]));
-
 const UNKNOWN_REQUEST_MESSAGE =
   "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 
-/** Validates a reference of the form `request` or `request/subrequest`. */
-export function validateRequestReference(name: string, path: string, names: RequestNames): FieldError[] {
-  const segments = name.split("/");
-  if (segments.length > 2) return [invalid(path, name, UNKNOWN_REQUEST_MESSAGE)];
-  const errors = segments.flatMap((segment) => validateLabelLike(segment, path));
-  const [request = "", alternative] = segments;
-  const subrequests = names.get(request);
-  if (!subrequests || (alternative !== undefined && !subrequests.has(alternative)))
-    errors.push(invalid(path, name, UNKNOWN_REQUEST_MESSAGE));
-  return errors;
-}
-
-/** Validates the request names in a constraint, configuration or allocation. */
-export const validateRequestReferences = (
-  requests: readonly string[] | undefined,
-  path: string,
-  names: RequestNames,
-): FieldError[] =>
-  validateSet(
-    requests,
-    MAX_REQUESTS,
-    (name, itemPath) => validateRequestReference(name, itemPath, names),
-    identity,
-    path,
-  );
-
-function validateAllocationMode(request: ExactDeviceRequest | DeviceSubRequest, path: string): FieldError[] {
-  const { allocationMode: mode = "", count = 0 } = request;
-  if (mode === "All")
-    return count === 0 ? [] : [invalid(`${path}.count`, count, "must not be specified when allocationMode is 'All'")];
-  if (mode === "ExactCount") return count > 0 ? [] : [invalid(`${path}.count`, count, "must be greater than zero")];
-  return [notSupported(`${path}.allocationMode`, mode, ["All", "ExactCount"])];
-}
-
-const validateExactRequest = (request: ExactDeviceRequest | DeviceSubRequest, path: string): FieldError[] => [
-  ...validateDeviceClassName(request.deviceClassName, `${path}.deviceClassName`),
-  ...validateSelectors(request.selectors, `${path}.selectors`),
-  ...validateAllocationMode(request, path),
-  ...(request.tolerations ?? []).flatMap((toleration, i) =>
-    validateToleration(toleration, `${path}.tolerations[${i}]`),
-  ),
-  ...validateCapacityNames(request.capacity?.requests, `${path}.capacity.requests`),
-];
-
-const validateAlternative = (alternative: DeviceSubRequest, fieldPath: string): FieldError[] => [
-  ...validateLabelLike(alternative.name, `${fieldPath}.name`),
-  ...validateExactRequest(alternative, fieldPath),
-];
-
 const ONE_OF = "exactly one of `exactly` or `firstAvailable` is required";
 
-function validateRequest(request: DeviceRequest, path: string): FieldError[] {
-  const errors = validateLabelLike(request.name, `${path}.name`);
-  const alternatives = request.firstAvailable ?? [];
-  if (alternatives.length > 0 && request.exactly)
-    errors.push(invalid(path, null, `${ONE_OF}, but multiple fields are set`));
-  else if (alternatives.length > 0)
-    errors.push(...validateSet(alternatives, MAX_ALTERNATIVES, validateAlternative, nameOf, `${path}.firstAvailable`));
-  else if (request.exactly) errors.push(...validateExactRequest(request.exactly, `${path}.exactly`));
-  else errors.push(required(path, ONE_OF));
-  return errors;
-}
+/** Validates references to the requests of one claim, which have the form `request[/subrequest]`. */
+export class RequestReferences {
+  readonly #subrequests: ReadonlyMap<string, ReadonlySet<string>>;
 
-function validateConstraint(constraint: DeviceConstraint, path: string, names: RequestNames): FieldError[] {
-  const errors = validateRequestReferences(constraint.requests, `${path}.requests`, names);
-  const { matchAttribute, distinctAttribute } = constraint;
-  if (typeof matchAttribute === "string")
-    errors.push(...validateFullyQualifiedName(matchAttribute, `${path}.matchAttribute`));
-  else if (typeof distinctAttribute === "string")
-    errors.push(...validateFullyQualifiedName(distinctAttribute, `${path}.distinctAttribute`));
-  // Neither field is set here. The message's "multiple fields are set" is upstream's mistake.
-  else
-    errors.push(
-      required(path, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set'),
+  constructor(spec: ResourceClaimSpec | undefined) {
+    this.#subrequests = new Map(
+      spec?.devices?.requests?.map((request) => [byName(request), new Set(request.firstAvailable?.map(byName))]),
     );
-  return errors;
+  }
+
+  validate(reference: string, path: string): FieldError[] {
+    const parts = reference.split("/", 3);
+    if (parts.length > 2) return [invalid(path, reference, UNKNOWN_REQUEST_MESSAGE)];
+    const errors = parts.flatMap((part) => validateLabelLike(part, path));
+    const subrequests = this.#subrequests.get(parts[0]);
+    const exists = subrequests && (parts.length === 1 || subrequests.has(parts[1]));
+    return exists ? errors : [...errors, invalid(path, reference, UNKNOWN_REQUEST_MESSAGE)];
+  }
+
+  /** Validates the `requests` to which a constraint or a configuration applies. */
+  validateScope({ requests }: { readonly requests?: readonly string[] }, path: string): FieldError[] {
+    return validateList(requests, `${path}.requests`, { max: MAX_REQUESTS, uniqueBy: String }, (reference, at) =>
+      this.validate(reference, at),
+    );
+  }
 }
 
-const validateClaimConfiguration = (
-  config: DeviceClaimConfiguration,
+/** What each allocation mode requires of the count. */
+const COUNT_RULES = new Map([
+  ["All", { allows: (count: number) => count === 0, message: "must not be specified when allocationMode is 'All'" }],
+  ["ExactCount", { allows: (count: number) => count > 0, message: "must be greater than zero" }],
+]);
+
+function validateDemand(demand: ExactDeviceRequest | DeviceSubRequest, path: string): FieldError[] {
+  const { allocationMode = "", count = 0 } = demand;
+  const countRule = COUNT_RULES.get(allocationMode);
+  return [
+    ...validateDeviceClassName(demand.deviceClassName, `${path}.deviceClassName`),
+    ...validateSelectors(demand.selectors, `${path}.selectors`),
+    ...(countRule ? [] : [notSupported(`${path}.allocationMode`, allocationMode, [...COUNT_RULES.keys()])]),
+    ...(countRule && !countRule.allows(Number(count)) ? [invalid(`${path}.count`, count, countRule.message)] : []),
+    ...validateEach(demand.tolerations, `${path}.tolerations`, validateToleration),
+    ...validateCapacityNames(demand.capacity?.requests, `${path}.capacity.requests`),
+  ];
+}
+
+/** Validates requests or subrequests, which have unique names. */
+function validateNamed<T extends { readonly name: string }>(
+  list: readonly T[] | null | undefined,
   path: string,
-  names: RequestNames,
-): FieldError[] => [
-  ...validateRequestReferences(config.requests, `${path}.requests`, names),
-  ...validateConfiguration(config, path),
-];
+  max: number,
+  rule: (item: T, path: string) => FieldError[],
+): FieldError[] {
+  return validateList(list, path, { max, uniqueBy: byName }, (item, at) => [
+    ...validateLabelLike(item.name, `${at}.name`),
+    ...rule(item, at),
+  ]);
+}
+
+function validateAlternatives({ exactly, firstAvailable }: DeviceRequest, path: string): FieldError[] {
+  if (!firstAvailable?.length) return exactly ? validateDemand(exactly, `${path}.exactly`) : [required(path, ONE_OF)];
+  if (exactly) return [invalid(path, null, `${ONE_OF}, but multiple fields are set`)];
+  return validateNamed(firstAvailable, `${path}.firstAvailable`, MAX_ALTERNATIVES, validateDemand);
+}
+
+/** Kubernetes uses this message although no field is set. */
+const NO_ATTRIBUTE = 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set';
+const NO_DOMAIN = "a fully qualified name must be a domain and a name separated by a slash";
+
+function validateConstrainedAttribute(constraint: DeviceConstraint, path: string): FieldError[] {
+  const field = isPresent(constraint.matchAttribute) ? "matchAttribute" : "distinctAttribute";
+  const name = constraint[field];
+  if (!isPresent(name)) return [required(path, NO_ATTRIBUTE)];
+  const errors = validateQualifiedName(name, `${path}.${field}`);
+  return name.includes("/") ? errors : [...errors, invalid(`${path}.${field}`, printAsJson(name), NO_DOMAIN)];
+}
 
 export function validateClaimSpec(spec: ResourceClaimSpec | undefined, path: string): FieldError[] {
-  const claim = spec?.devices ?? {};
-  const fieldPath = `${path}.devices`;
-  const names = requestNamesOf(claim);
+  const { requests, constraints, config } = spec?.devices ?? {};
+  const references = new RequestReferences(spec);
   return [
-    ...validateSet(claim.requests, MAX_REQUESTS, validateRequest, nameOf, `${fieldPath}.requests`),
-    ...validateSlice(
-      claim.constraints,
-      MAX_CONSTRAINTS,
-      (constraint, itemPath) => validateConstraint(constraint, itemPath, names),
-      `${fieldPath}.constraints`,
-    ),
-    ...validateSlice(
-      claim.config,
-      MAX_CONFIGURATIONS,
-      (configuration, itemPath) => validateClaimConfiguration(configuration, itemPath, names),
-      `${fieldPath}.config`,
-    ),
+    ...validateNamed(requests, `${path}.devices.requests`, MAX_REQUESTS, validateAlternatives),
+    ...validateList(constraints, `${path}.devices.constraints`, { max: MAX_CONSTRAINTS }, (constraint, at) => [
+      ...references.validateScope(constraint, at),
+      ...validateConstrainedAttribute(constraint, at),
+    ]),
+    ...validateList(config, `${path}.devices.config`, { max: MAX_CONFIGURATIONS }, (entry, at) => [
+      ...references.validateScope(entry, at),
+      ...validateConfiguration(entry, at),
+    ]),
   ];
 }

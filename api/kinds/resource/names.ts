@@ -1,6 +1,6 @@
 /** Names in resource.k8s.io. Source: pkg/apis/resource/validation. */
 
-import { type FieldError, invalid, printAsJson, quote, required, tooLong } from "../../machinery/field.js";
+import { type FieldError, invalid, quote, required, tooLong } from "../../machinery/field.js";
 import { byteLength, isCIdentifier, isValidLabelValue, nameIsDNSSubdomain } from "../../machinery/names.js";
 import { validateCSIDriverName } from "../core/pod/volume-sources.js";
 import { onlyWithFeature } from "../releases/revised-errors.js";
@@ -13,11 +13,15 @@ const MAX_POOL_NAME_LENGTH = 253;
 /** Validates a driver name by the CSI rule: a case-insensitive DNS subdomain of at most 63 bytes. */
 export const validateDriverName = validateCSIDriverName;
 
-/** Validates a pool name, which consists of DNS subdomains separated by slashes. */
+export const validateMaxBytes = (text: string | undefined, max: number, path: string): FieldError[] =>
+  byteLength(text ?? "") > max ? [tooLong(path, max)] : [];
+
 export function validatePoolName(name: string | undefined, path: string): FieldError[] {
   if (!name) return [required(path)];
-  const errors = byteLength(name) > MAX_POOL_NAME_LENGTH ? [tooLong(path, MAX_POOL_NAME_LENGTH)] : [];
-  return [...errors, ...name.split("/").flatMap((part) => validateDNS1123Subdomain(part, path))];
+  return [
+    ...validateMaxBytes(name, MAX_POOL_NAME_LENGTH, path),
+    ...name.split("/").flatMap((part) => validateDNS1123Subdomain(part, path)),
+  ];
 }
 
 /** Validates the name of a request, device, counter or counter set. */
@@ -33,22 +37,25 @@ export const validateNodeName = (name: string, path: string): FieldError[] =>
 export const validateLabelValue = (value: string, path: string): FieldError[] =>
   isValidLabelValue(value).map((text) => invalid(path, value, text));
 
-function validateIdentifier(id: string, path: string): FieldError[] {
-  const errors = byteLength(id) > MAX_ID_LENGTH ? [tooLong(path, MAX_ID_LENGTH)] : [];
-  return [...errors, ...isCIdentifier(id).map((text) => invalid(path, id, text))];
-}
+const validateIdentifier = (id: string, path: string): FieldError[] => [
+  ...validateMaxBytes(id, MAX_ID_LENGTH, path),
+  ...isCIdentifier(id).map((text) => invalid(path, id, text)),
+];
 
-/** Validates a `[domain/]identifier` name. Older versions accept names with more than one slash. */
+const NAME_PARTS = [
+  { noun: "domain", rule: validateDriverName },
+  { noun: "name", rule: validateIdentifier },
+];
+
+/** Validates the name of an attribute or a capacity, which is `[domain/]identifier`. */
 export function validateQualifiedName(name: string, path: string): FieldError[] {
-  const parts = name.split("/");
-  if (parts.length === 1) return validateIdentifier(name, path);
-  if (parts.length > 2)
+  if (!name.includes("/")) return validateIdentifier(name, path);
+  const parts = name.split("/", 3);
+  if (parts.length > NAME_PARTS.length)
     return onlyWithFeature("StricterDeviceValidation", [invalid(path, name, "must not contain more than one slash")]);
-  const [domain = "", id = ""] = parts;
-  return [
-    ...(domain ? validateDriverName(domain, path) : [invalid(path, "", "the domain must not be empty")]),
-    ...(id ? validateIdentifier(id, path) : [invalid(path, "", "the name must not be empty")]),
-  ];
+  return NAME_PARTS.flatMap(({ noun, rule }, i) =>
+    parts[i] ? rule(parts[i], path) : [invalid(path, "", `the ${noun} must not be empty`)],
+  );
 }
 
 /** Validates the names of requested or consumed capacities. */
@@ -57,16 +64,6 @@ export const validateCapacityNames = (amounts: object | undefined, path: string)
     "StricterDeviceValidation",
     Object.keys(amounts ?? {}).flatMap((name) => validateQualifiedName(name, path)),
   );
-
-/** Like `validateQualifiedName`, but the domain is required. */
-export function validateFullyQualifiedName(name: string, path: string): FieldError[] {
-  const errors = validateQualifiedName(name, path);
-  if (!name.includes("/"))
-    errors.push(
-      invalid(path, printAsJson(name), "a fully qualified name must be a domain and a name separated by a slash"),
-    );
-  return errors;
-}
 
 /** Returns google/uuid's parse error, or "" if valid. Accepts UUIDs with or without hyphens, in braces, or as URNs. */
 function uuidError(text: string): string {

@@ -2,8 +2,9 @@
  * The common parts of classes, claims and allocation results: selectors, configuration, tolerations, binding
  * conditions. Source: pkg/apis/resource/validation.
  */
+
 import { isRawObject } from "../../machinery/exact.js";
-import { duplicate, type FieldError, invalid, notSupported, required, tooLong } from "../../machinery/field.js";
+import { duplicate, type FieldError, invalid, required, tooLong } from "../../machinery/field.js";
 import { flagDuplicates } from "../../machinery/lists.js";
 import { byteLength } from "../../machinery/names.js";
 import { withFeatureRevision } from "../releases/revised-errors.js";
@@ -14,8 +15,9 @@ import type {
   OpaqueDeviceConfiguration,
 } from "../schema/api/resource.v1.js";
 import { validateOneOf } from "../validation/core.js";
+import { validateEach } from "../validation/each.js";
 import { validateLabelName } from "../validation/metadata.js";
-import { validateSlice } from "./lists.js";
+import { validateList } from "./lists.js";
 import { validateDriverName, validateLabelValue } from "./names.js";
 import { validateSelectorExpression } from "./selector-environment.js";
 
@@ -42,7 +44,7 @@ function validateSelector(selector: DeviceSelector, path: string): FieldError[] 
 }
 
 export const validateSelectors = (selectors: readonly DeviceSelector[] | undefined, path: string): FieldError[] =>
-  validateSlice(selectors, MAX_SELECTORS, validateSelector, path);
+  validateList(selectors, path, { max: MAX_SELECTORS }, validateSelector);
 
 /**
  * Checks that a RawExtension is a JSON object of at most `max` bytes. A negative `max` lifts the limit, for values that
@@ -71,19 +73,16 @@ export function validateConfiguration(
   ];
 }
 
-export function validateToleration(toleration: DeviceToleration, path: string): FieldError[] {
-  const { key, operator, value = "", effect } = toleration;
-  const errors = key ? validateLabelName(key, `${path}.key`) : [];
-  if (operator === "Exists") {
-    if (value) errors.push(invalid(`${path}.value`, value, "must be empty for operator `Exists`"));
-  } else if (operator === "Equal") errors.push(...validateLabelValue(value, `${path}.value`));
-  else
-    errors.push(
-      operator ? notSupported(`${path}.operator`, operator, ["Equal", "Exists"]) : required(`${path}.operator`),
-    );
-  if (effect && !EFFECTS.includes(effect)) errors.push(notSupported(`${path}.effect`, effect, EFFECTS));
-  return errors;
-}
+export const validateToleration = (
+  { key, operator, value = "", effect }: DeviceToleration,
+  path: string,
+): FieldError[] => [
+  ...(key ? validateLabelName(key, `${path}.key`) : []),
+  ...validateOneOf(operator, ["Equal", "Exists"], `${path}.operator`),
+  ...(operator === "Equal" ? validateLabelValue(value, `${path}.value`) : []),
+  ...(operator === "Exists" && value ? [invalid(`${path}.value`, value, "must be empty for operator `Exists`")] : []),
+  ...(effect ? validateOneOf(effect, EFFECTS, `${path}.effect`) : []),
+];
 
 export function validateTaint(taint: DeviceTaint, path: string): FieldError[] {
   const errors = validateLabelName(taint.key ?? "", `${path}.key`);
@@ -92,56 +91,33 @@ export function validateTaint(taint: DeviceTaint, path: string): FieldError[] {
   return errors;
 }
 
-/** Checks that no condition occurs twice, either within one list or across the two. */
-function validateDistinctConditions(
-  conditions: readonly string[],
-  failureConditions: readonly string[],
-  path: string,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  const isDuplicate = flagDuplicates(conditions);
-  for (const [i, name] of conditions.entries()) {
-    if (isDuplicate[i]) errors.push(duplicate(`${path}.bindingConditions[${i}]`, name));
-  }
+const BINDING_FIELDS = ["bindingConditions", "bindingFailureConditions"] as const;
 
-  const failurePath = `${path}.bindingFailureConditions`;
-  const isDuplicateFailure = flagDuplicates(failureConditions);
-  const conditionNames = new Set(conditions);
-  for (const [i, name] of failureConditions.entries()) {
-    if (isDuplicateFailure[i]) errors.push(duplicate(`${failurePath}[${i}]`, name));
-    if (conditionNames.has(name))
-      errors.push(
-        invalid(`${failurePath}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"),
-      );
-  }
-  return errors;
-}
-
-/** Validates binding conditions and binding failure conditions. Both lists must be set together, without duplicates. */
+/** The two lists must be used together, and a condition type may occur only once in them. */
 export function validateBindingConditions(
-  {
-    bindingConditions: conditions,
-    bindingFailureConditions: failureConditions,
-  }: { readonly bindingConditions?: string[]; readonly bindingFailureConditions?: string[] },
+  owner: { readonly bindingConditions?: string[]; readonly bindingFailureConditions?: string[] },
   path: string,
 ): FieldError[] {
-  const fieldPath = `${path}.bindingConditions`;
-  const failurePath = `${path}.bindingFailureConditions`;
-  const errors = [
-    ...validateSlice(conditions, MAX_CONDITIONS, validateLabelName, fieldPath),
-    ...validateSlice(failureConditions, MAX_CONDITIONS, validateLabelName, failurePath),
-    ...validateDistinctConditions(conditions ?? [], failureConditions ?? [], path),
+  const used = BINDING_FIELDS.filter((field) => owner[field]?.length);
+  if (used.length === 0) return [];
+  const unused = BINDING_FIELDS.filter((field) => !used.includes(field));
+  const successTypes = new Set(owner.bindingConditions);
+  const validateDistinct = (field: (typeof BINDING_FIELDS)[number]): FieldError[] => {
+    const isRepeat = flagDuplicates(owner[field] ?? []);
+    return validateEach(owner[field], `${path}.${field}`, (type, at, i) => [
+      ...(isRepeat[i] ? [duplicate(at, type)] : []),
+      ...(field !== "bindingConditions" && successTypes.has(type)
+        ? [invalid(at, type, `${field} must not overlap with bindingConditions`)]
+        : []),
+    ]);
+  };
+  return [
+    ...used.flatMap((field) =>
+      validateList(owner[field], `${path}.${field}`, { max: MAX_CONDITIONS }, validateLabelName),
+    ),
+    ...used.flatMap(validateDistinct),
+    ...unused.map((field) => invalid(`${path}.${field}`, owner[field], `${field} are required to use ${used[0]}`)),
   ];
-
-  const conditionCount = conditions?.length ?? 0;
-  const failureCount = failureConditions?.length ?? 0;
-  if (conditionCount === 0 && failureCount > 0)
-    errors.push(invalid(fieldPath, conditions, "bindingConditions are required to use bindingFailureConditions"));
-  if (failureCount === 0 && conditionCount > 0)
-    errors.push(
-      invalid(failurePath, failureConditions, "bindingFailureConditions are required to use bindingConditions"),
-    );
-  return errors;
 }
 
 export function validateSkippedOperations(operations: readonly string[] | undefined, path: string): FieldError[] {

@@ -10,7 +10,7 @@ import type { DeviceClass, DeviceClassSpec } from "../../schema/api/resource.v1.
 import { semanticEqual } from "../../validation/equality.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { MAX_CONFIGURATIONS } from "../claim-spec.js";
-import { validateSlice } from "../lists.js";
+import { validateList } from "../lists.js";
 import { validateConfiguration, validateSelectors } from "../selectors.js";
 
 /** Only the final name is validated, not the generateName. */
@@ -20,11 +20,8 @@ function validateSpec(spec: Partial<DeviceClassSpec>, old: Partial<DeviceClassSp
   const isConfigUnchanged = old !== undefined && semanticEqual(spec.config, old.config);
   const errors = [
     ...validateSelectors(spec.selectors, "spec.selectors"),
-    ...validateSlice(
-      spec.config,
-      MAX_CONFIGURATIONS,
-      (config, path) => validateConfiguration(config, path, isConfigUnchanged),
-      "spec.config",
+    ...validateList(spec.config, "spec.config", { max: MAX_CONFIGURATIONS }, (config, path) =>
+      validateConfiguration(config, path, isConfigUnchanged),
     ),
   ];
   const name = spec.extendedResourceName;

@@ -7,43 +7,32 @@ import {
   type FieldError,
   forbidden,
   invalid,
-  notSupported,
   PrintedValue,
   quote,
   required,
-  tooLong,
   tooMany,
 } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { ipText, parseCIDRSloppy } from "../../../machinery/ip.js";
-import { byteLength } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import { validateNodeSelector } from "../../core/pod/scheduling.js";
 import type { Features, Release } from "../../releases/types.js";
 import type {
   AllocatedDeviceStatus,
   AllocationResult,
-  DeviceAllocationConfiguration,
-  DeviceRequestAllocationResult,
-  NetworkDeviceData,
   ResourceClaim,
   ResourceClaimConsumerReference,
-  ResourceClaimStatus,
 } from "../../schema/api/resource.v1.js";
+import { validateOneOf } from "../../validation/core.js";
+import { isPresent, validateEach } from "../../validation/each.js";
 import { FIELD_IS_IMMUTABLE, validateConditions, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import {
-  MAX_CONFIGURATIONS,
-  MAX_REQUESTS,
-  type RequestNames,
-  requestNamesOf,
-  validateRequestReference,
-  validateRequestReferences,
-} from "../claim-spec.js";
-import { identity, validateSet, validateSlice } from "../lists.js";
+import { MAX_CONFIGURATIONS, MAX_REQUESTS, RequestReferences } from "../claim-spec.js";
+import { validateList } from "../lists.js";
 import {
   validateCapacityNames,
   validateDriverName,
   validateLabelLike,
+  validateMaxBytes,
   validatePoolName,
   validateUID,
 } from "../names.js";
@@ -55,7 +44,6 @@ import {
   validateToleration,
 } from "../selectors.js";
 
-const UNLIMITED = -1;
 const MAX_CONSUMERS = 256;
 const MAX_DEVICE_CONDITIONS = 8;
 const MAX_DATA_BYTES = 10 * 1024;
@@ -81,21 +69,18 @@ interface DeviceName {
 const deviceID = ({ driver = "", pool = "", device = "", shareID = "" }: DeviceName): string =>
   goJson({ Driver: driver, Pool: pool, Device: device, ShareID: shareID });
 
-const allocatedDevices = (allocation: AllocationResult | undefined): Set<string> =>
-  new Set((allocation?.devices?.results ?? []).map(deviceID));
+const allocatedIDs = ({ status }: ResourceClaim): Set<string> =>
+  new Set(status?.allocation?.devices?.results?.map(deviceID));
 
-/** Drops the statuses of the devices that this update deallocates, so that the client does not have to. */
+/** Removes the drivers' reports about the devices that an update takes from the claim. */
 export function dropDeallocatedDevices(object: ResourceClaim, old: ResourceClaim): void {
-  const status = object.status;
+  const { status } = object;
   if (!status?.devices) return;
-  const deallocated = allocatedDevices(old.status?.allocation);
-  for (const id of allocatedDevices(status.allocation)) deallocated.delete(id);
-  status.devices = status.devices.filter((device) => !deallocated.has(deviceID(device)));
+  const released = allocatedIDs(old);
+  for (const id of allocatedIDs(object)) released.delete(id);
+  status.devices = status.devices.filter((report) => !released.has(deviceID(report)));
   if (status.devices.length === 0) delete status.devices;
 }
-
-const validateConsumer = (consumer: ResourceClaimConsumerReference, path: string): FieldError[] =>
-  (["resource", "name", "uid"] as const).flatMap((field) => (consumer[field] ? [] : [required(`${path}.${field}`)]));
 
 /**
  * Validates that an address with a prefix length is in canonical form. Source: apimachinery util/validation
@@ -109,100 +94,6 @@ function validateInterfaceAddress(value: string, path: string): FieldError[] {
   const length = cidr.ip.is4 && cidr.prefixLength > 32 ? cidr.prefixLength - 96 : cidr.prefixLength;
   const canonical = `${ipText(cidr.ip)}/${length}`;
   return value === canonical ? [] : [invalid(path, value, `must be in canonical form (${quote(canonical)})`)];
-}
-
-function validateNetworkData(data: NetworkDeviceData | undefined, path: string): FieldError[] {
-  if (!data) return [];
-  const errors: FieldError[] = [];
-  if (byteLength(data.interfaceName ?? "") > MAX_INTERFACE_NAME_BYTES)
-    errors.push(tooLong(`${path}.interfaceName`, MAX_INTERFACE_NAME_BYTES));
-  if (byteLength(data.hardwareAddress ?? "") > MAX_HARDWARE_ADDRESS_BYTES)
-    errors.push(tooLong(`${path}.hardwareAddress`, MAX_HARDWARE_ADDRESS_BYTES));
-  return [...errors, ...validateSet(data.ips, MAX_IPS, validateInterfaceAddress, identity, `${path}.ips`)];
-}
-
-function validateDevice(device: AllocatedDeviceStatus, path: string, allocated: ReadonlySet<string>): FieldError[] {
-  const errors = [
-    ...validateDriverName(device.driver, `${path}.driver`),
-    ...validatePoolName(device.pool, `${path}.pool`),
-    ...validateLabelLike(device.device, `${path}.device`),
-  ];
-  if (typeof device.shareID === "string") errors.push(...validateUID(device.shareID, `${path}.shareID`));
-  if (!allocated.has(deviceID(device)))
-    errors.push(invalid(path, new PrintedValue(deviceID(device)), "must be an allocated device in the claim"));
-
-  const conditions = device.conditions ?? [];
-  if (conditions.length > MAX_DEVICE_CONDITIONS)
-    errors.push(tooMany(`${path}.conditions`, conditions.length, MAX_DEVICE_CONDITIONS));
-  errors.push(...validateConditions(conditions, `${path}.conditions`));
-
-  if (device.data !== undefined && device.data !== null)
-    errors.push(...validateRawObject(device.data, `${path}.data`, MAX_DATA_BYTES));
-  return [...errors, ...validateNetworkData(device.networkData, `${path}.networkData`)];
-}
-
-function validateResult(
-  result: DeviceRequestAllocationResult,
-  path: string,
-  names: RequestNames,
-  features: Features,
-): FieldError[] {
-  return [
-    ...validateRequestReference(result.request ?? "", `${path}.request`, names),
-    ...validateDriverName(result.driver, `${path}.driver`),
-    ...validatePoolName(result.pool, `${path}.pool`),
-    ...validateLabelLike(result.device, `${path}.device`),
-    ...validateBindingConditions(result, path),
-    ...validateSkippedOperations(result.skipNodeOperations, `${path}.skipNodeOperations`),
-    ...validateCapacityNames(result.consumedCapacity, `${path}.consumedCapacity`),
-    ...(features.RevisedDeviceValidation
-      ? (result.tolerations ?? []).flatMap((toleration, i) =>
-          validateToleration(toleration, `${path}.tolerations[${i}]`),
-        )
-      : []),
-    ...(typeof result.shareID === "string" ? validateUID(result.shareID, `${path}.shareID`) : []),
-  ];
-}
-
-function validateAllocatedConfiguration(
-  config: DeviceAllocationConfiguration,
-  path: string,
-  names: RequestNames,
-): FieldError[] {
-  const source = config.source ?? "";
-  const errors: FieldError[] = [];
-  if (!SOURCES.includes(source))
-    errors.push(source ? notSupported(`${path}.source`, source, SOURCES) : required(`${path}.source`));
-  return [
-    ...errors,
-    ...validateRequestReferences(config.requests, `${path}.requests`, names),
-    ...validateConfiguration(config, path),
-  ];
-}
-
-function validateAllocation(
-  allocation: AllocationResult,
-  path: string,
-  names: RequestNames,
-  features: Features,
-): FieldError[] {
-  const { results, config } = allocation.devices ?? {};
-  return [
-    ...validateSlice(
-      results,
-      MAX_REQUESTS,
-      (result, itemPath) => validateResult(result, itemPath, names, features),
-      `${path}.devices.results`,
-    ),
-    // The limit is doubled, because the list combines the class's and the claim's configurations.
-    ...validateSlice(
-      config,
-      2 * MAX_CONFIGURATIONS,
-      (item, itemPath) => validateAllocatedConfiguration(item, itemPath, names),
-      `${path}.devices.config`,
-    ),
-    ...(allocation.nodeSelector ? validateNodeSelector(allocation.nodeSelector, false, `${path}.nodeSelector`) : []),
-  ];
 }
 
 const consumerKey = (consumer: ResourceClaimConsumerReference): string =>
@@ -227,40 +118,106 @@ function validateReservations(object: ResourceClaim, old: ResourceClaim): FieldE
   ];
 }
 
-export function validateClaimStatusUpdate(
+const validateDeviceName = ({ driver, pool, device }: DeviceName, path: string): FieldError[] => [
+  ...validateDriverName(driver, `${path}.driver`),
+  ...validatePoolName(pool, `${path}.pool`),
+  ...validateLabelLike(device, `${path}.device`),
+];
+
+const validateShare = ({ shareID }: DeviceName, path: string): FieldError[] =>
+  isPresent(shareID) ? validateUID(shareID, `${path}.shareID`) : [];
+
+function validateReportContent(
+  { conditions, data, networkData: network }: AllocatedDeviceStatus,
+  path: string,
+): FieldError[] {
+  const count = conditions?.length ?? 0;
+  return [
+    ...(count > MAX_DEVICE_CONDITIONS ? [tooMany(`${path}.conditions`, count, MAX_DEVICE_CONDITIONS)] : []),
+    ...validateConditions(conditions ?? [], `${path}.conditions`),
+    ...(isPresent(data) ? validateRawObject(data, `${path}.data`, MAX_DATA_BYTES) : []),
+    ...validateMaxBytes(network?.interfaceName, MAX_INTERFACE_NAME_BYTES, `${path}.networkData.interfaceName`),
+    ...validateMaxBytes(network?.hardwareAddress, MAX_HARDWARE_ADDRESS_BYTES, `${path}.networkData.hardwareAddress`),
+    ...validateList(
+      network?.ips,
+      `${path}.networkData.ips`,
+      { max: MAX_IPS, uniqueBy: String },
+      validateInterfaceAddress,
+    ),
+  ];
+}
+
+function validateReports(claim: ResourceClaim): FieldError[] {
+  if (!claim.status?.devices) return [];
+  const allocated = allocatedIDs(claim);
+  const printID = (report: DeviceName): PrintedValue => new PrintedValue(deviceID(report));
+  return validateList(claim.status.devices, "status.devices", { uniqueBy: printID }, (report, at) => [
+    ...validateDeviceName(report, at),
+    ...validateShare(report, at),
+    ...(allocated.has(deviceID(report))
+      ? []
+      : [invalid(at, printID(report), "must be an allocated device in the claim")]),
+    ...validateReportContent(report, at),
+  ]);
+}
+
+/** An allocation is validated when it is set. After that, it can only be removed. */
+function validateAllocation(
+  { spec, status }: ResourceClaim,
+  stored: AllocationResult | undefined,
+  features: Features,
+): FieldError[] {
+  const path = "status.allocation";
+  const allocation = status?.allocation;
+  if (!allocation || (stored && internalEqual(ALLOCATION_TYPE, allocation, stored))) return [];
+  if (stored) return [invalid(path, showInternal(ALLOCATION_TYPE, allocation), FIELD_IS_IMMUTABLE)];
+
+  const { devices, nodeSelector } = allocation;
+  const references = new RequestReferences(spec);
+  return [
+    ...validateList(devices?.results, `${path}.devices.results`, { max: MAX_REQUESTS }, (result, at) => [
+      ...references.validate(result.request ?? "", `${at}.request`),
+      ...validateDeviceName(result, at),
+      ...validateBindingConditions(result, at),
+      ...validateSkippedOperations(result.skipNodeOperations, `${at}.skipNodeOperations`),
+      ...validateCapacityNames(result.consumedCapacity, `${at}.consumedCapacity`),
+      ...(features.RevisedDeviceValidation
+        ? validateEach(result.tolerations, `${at}.tolerations`, validateToleration)
+        : []),
+      ...validateShare(result, at),
+    ]),
+    ...validateList(
+      devices?.config,
+      `${path}.devices.config`,
+      { max: MAX_CONFIGURATIONS * SOURCES.length },
+      (entry, at) => [
+        ...validateOneOf(entry.source, SOURCES, `${at}.source`),
+        ...references.validateScope(entry, at),
+        ...validateConfiguration(entry, at),
+      ],
+    ),
+    ...(nodeSelector ? validateNodeSelector(nodeSelector, false, `${path}.nodeSelector`) : []),
+  ];
+}
+
+const validateConsumer = (consumer: ResourceClaimConsumerReference, path: string): FieldError[] =>
+  (["resource", "name", "uid"] as const)
+    .filter((field) => !consumer[field])
+    .map((field) => required(`${path}.${field}`));
+
+export const validateClaimStatusUpdate = (
   object: ResourceClaim,
   old: ResourceClaim,
   { features }: Release,
-): FieldError[] {
-  const status: ResourceClaimStatus = object.status ?? {};
-  const oldStatus: ResourceClaimStatus = old.status ?? {};
-  const allocated = allocatedDevices(status.allocation);
-  const errors = [
-    ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...validateSet(
-      status.reservedFor,
-      MAX_CONSUMERS,
-      validateConsumer,
-      (consumer) => consumer.uid ?? "",
-      "status.reservedFor",
-    ),
-    ...validateSet(
-      status.devices,
-      UNLIMITED,
-      (device, path) => validateDevice(device, path, allocated),
-      (device) => new PrintedValue(deviceID(device)),
-      "status.devices",
-    ),
-    ...validateReservations(object, old),
-  ];
-  if (!status.allocation) return errors;
-  // An allocation is validated only when it is added. After that it only has to stay unchanged, because an older server
-  // may have accepted it under weaker rules.
-  if (!oldStatus.allocation)
-    errors.push(
-      ...validateAllocation(status.allocation, "status.allocation", requestNamesOf(object.spec?.devices), features),
-    );
-  else if (!internalEqual(ALLOCATION_TYPE, status.allocation, oldStatus.allocation))
-    errors.push(invalid("status.allocation", showInternal(ALLOCATION_TYPE, status.allocation), FIELD_IS_IMMUTABLE));
-  return errors;
-}
+): FieldError[] => [
+  ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+  ...validateList(
+    object.status?.reservedFor,
+    "status.reservedFor",
+    { max: MAX_CONSUMERS, uniqueBy: ({ uid }) => uid ?? "" },
+    validateConsumer,
+  ),
+  ...validateReports(object),
+  ...validateReservations(object, old),
+  ...validateAllocation(object, old.status?.allocation, features),
+];
