@@ -2,6 +2,7 @@
  * The amounts of a capacity that a claim may request: discrete values or a range. Source: pkg/apis/resource/validation
  * validateRequestPolicy.
  */
+
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
 import { NEGATIVE_VALUE_MESSAGE } from "../../../machinery/names.js";
 import {
@@ -15,12 +16,9 @@ import {
   signQuantity,
 } from "../../../machinery/quantity.js";
 import type { Features } from "../../releases/types.js";
-import type {
-  CapacityRequestPolicy,
-  CapacityRequestPolicyRange,
-  DeviceCapacity,
-} from "../../schema/api/resource.v1.js";
-import { validateSet } from "../lists.js";
+import type { DeviceCapacity } from "../../schema/api/resource.v1.js";
+import { isPresent, validateEach } from "../../validation/each.js";
+import { validateList } from "../lists.js";
 
 const MAX_OPTIONS = 10;
 /** The decimal exponent of a quantity in thousandths. */
@@ -52,35 +50,6 @@ function validateInt64Range(quantity: string, path: string): FieldError[] {
     : [];
 }
 
-function validateOptions(
-  defaultValue: string,
-  capacity: string,
-  options: readonly string[],
-  path: string,
-  features: Features,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  for (let i = 1; i < options.length; i++) {
-    if (compareQuantity(options[i - 1], options[i]) > 0)
-      errors.push(invalid(`${path}[${i}]`, quantityText(options[i]), "values must be sorted in ascending order"));
-  }
-
-  const validateOption = (option: string, fieldPath: string): FieldError[] =>
-    compareQuantity(option, capacity) > 0
-      ? [invalid(fieldPath, quantityText(option), `option is larger than capacity value: ${quantityText(capacity)}`)]
-      : [];
-  const toKey = (option: string): string =>
-    features.DRAFractionalCapacityRange ? toDecimal(option) : String(quantityValue(option));
-  errors.push(...validateSet(options, MAX_OPTIONS, validateOption, toKey, path));
-
-  // If there are too many options, they are not searched, and the default is reported as invalid too.
-  const isDefaultAnOption =
-    options.length <= MAX_OPTIONS && options.some((option) => compareQuantity(option, defaultValue) === 0);
-  if (!isDefaultAnOption)
-    errors.push(invalid(path, quantityText(defaultValue), "default value is not valid according to the requestPolicy"));
-  return errors;
-}
-
 /** Checks that `value` is `min` plus a multiple of `step`, computing in units of 10^scale. */
 function validateStep(value: string, min: string, step: string, scale: number, path: string): FieldError[] {
   const stepUnits = scaledBigInt(step, scale);
@@ -102,18 +71,6 @@ interface CapacityRangeAmounts {
   readonly min: string;
   readonly max: string | undefined;
   readonly step: string | undefined;
-}
-
-function validateRange(
-  defaultValue: string,
-  capacity: string,
-  { min, max, step }: CapacityRequestPolicyRange,
-  path: string,
-  features: Features,
-): FieldError[] {
-  if (min === undefined || min === null) return [required(`${path}.min`, "required when validRange is defined")];
-  const amounts: CapacityRangeAmounts = { capacity, defaultValue, min, max: max ?? undefined, step: step ?? undefined };
-  return [...validateBounds(amounts, path, features), ...validateGranularity(amounts, path, features)];
 }
 
 /** Checks that min <= default <= max <= capacity. */
@@ -156,12 +113,12 @@ function validateGranularity(
   features: Features,
 ): FieldError[] {
   const values = Object.entries({ default: defaultValue, min, max, step });
-  const validateEach = (rule: typeof validateMilliValue): FieldError[] =>
+  const validateAmounts = (rule: typeof validateMilliValue): FieldError[] =>
     values.flatMap(([name, value]) => (value ? rule(value, `${path}.${name}`) : []));
 
   // Steps are checked with integer arithmetic. If fractions are allowed and used, the unit is one thousandth.
   const usesMilli = features.DRAFractionalCapacityRange && values.some(([, value]) => value && isFractional(value));
-  const milliErrors = usesMilli ? validateEach(validateMilliValue) : [];
+  const milliErrors = usesMilli ? validateAmounts(validateMilliValue) : [];
   if (milliErrors.length > 0 || step === undefined) return milliErrors;
   if (features.RevisedDeviceValidation && signQuantity(step) <= 0)
     return [invalid(`${path}.step`, quantityText(step), "must be greater than zero")];
@@ -176,7 +133,7 @@ function validateGranularity(
         `one step ${formatQuantity(firstStep)} is larger than capacity value: ${quantityText(capacity)}`,
       ),
     );
-  const rangeErrors = features.RevisedDeviceValidation && !usesMilli ? validateEach(validateInt64Range) : [];
+  const rangeErrors = features.RevisedDeviceValidation && !usesMilli ? validateAmounts(validateInt64Range) : [];
   if (rangeErrors.length > 0) return [...errors, ...rangeErrors];
 
   const scale = usesMilli ? MILLI_SCALE : 0;
@@ -185,37 +142,60 @@ function validateGranularity(
   return errors;
 }
 
-function validatePolicy(
-  capacity: string,
-  policy: CapacityRequestPolicy,
+function validateOptions(
+  options: readonly string[],
+  { capacity, defaultValue }: Pick<CapacityRangeAmounts, "capacity" | "defaultValue">,
   path: string,
   features: Features,
 ): FieldError[] {
-  const { validValues: options, validRange: range, default: defaultValue } = policy;
-  const hasValidValues = (options?.length ?? 0) > 0;
-  if (hasValidValues && range)
-    return [
-      forbidden(
-        path,
-        'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time',
-      ),
-    ];
-  if (!hasValidValues && !range) return [];
-  if (defaultValue === undefined || defaultValue === null)
-    return [required(`${path}.default`, `required when ${hasValidValues ? "validValues" : "validRange"} is defined`)];
-  return hasValidValues
-    ? validateOptions(defaultValue, capacity, options as string[], `${path}.validValues`, features)
-    : validateRange(defaultValue, capacity, range as CapacityRequestPolicyRange, `${path}.validRange`, features);
+  const uniqueBy = features.DRAFractionalCapacityRange ? toDecimal : (option: string) => String(quantityValue(option));
+  const offersDefault =
+    options.length <= MAX_OPTIONS && options.some((option) => compareQuantity(option, defaultValue) === 0);
+  return [
+    ...validateEach(options, path, (option, at, i) =>
+      i > 0 && compareQuantity(option, options[i - 1]) < 0
+        ? [invalid(at, quantityText(option), "values must be sorted in ascending order")]
+        : [],
+    ),
+    ...validateList(options, path, { max: MAX_OPTIONS, uniqueBy }, (option, at) =>
+      compareQuantity(option, capacity) > 0
+        ? [invalid(at, quantityText(option), `option is larger than capacity value: ${quantityText(capacity)}`)]
+        : [],
+    ),
+    ...(offersDefault
+      ? []
+      : [invalid(path, quantityText(defaultValue), "default value is not valid according to the requestPolicy")]),
+  ];
 }
 
-/** Validates a capacity's request policy. A policy is allowed only if several claims can share the device. */
+const TWO_POLICIES =
+  'exactly one policy can be specified, cannot specify "validValues" and "validRange" at the same time';
+
+/** `isShareable` says whether the device allows multiple allocations. */
 export function validateCapacity(
   { value, requestPolicy }: DeviceCapacity,
-  path: string,
   isShareable: boolean,
+  capacityPath: string,
   features: Features,
 ): FieldError[] {
   if (!requestPolicy) return [];
-  if (!isShareable) return [forbidden(`${path}.requestPolicy`, "allowMultipleAllocations must be true")];
-  return validatePolicy(value ?? "0", requestPolicy, `${path}.requestPolicy`, features);
+  const path = `${capacityPath}.requestPolicy`;
+  if (!isShareable) return [forbidden(path, "allowMultipleAllocations must be true")];
+  const { default: defaultValue, validValues, validRange } = requestPolicy;
+  if (!validValues?.length && !validRange) return [];
+  if (validValues?.length && validRange) return [forbidden(path, TWO_POLICIES)];
+
+  const form = validRange ? "validRange" : "validValues";
+  if (!isPresent(defaultValue)) return [required(`${path}.default`, `required when ${form} is defined`)];
+  const at = `${path}.${form}`;
+  const amounts = { capacity: value ?? "0", defaultValue };
+  if (!validRange) return validateOptions(validValues ?? [], amounts, at, features);
+  if (!isPresent(validRange.min)) return [required(`${at}.min`, `required when ${form} is defined`)];
+  const range = {
+    ...amounts,
+    min: validRange.min,
+    max: validRange.max ?? undefined,
+    step: validRange.step ?? undefined,
+  };
+  return [...validateBounds(range, at, features), ...validateGranularity(range, at, features)];
 }

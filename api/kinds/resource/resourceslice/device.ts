@@ -1,25 +1,22 @@
 /** One device of a slice. Source: pkg/apis/resource/validation validateDevice. */
 
-import { type FieldError, invalid, required, tooLong } from "../../../machinery/field.js";
+import { type FieldError, invalid, required, tooLong, tooMany } from "../../../machinery/field.js";
 import { byteLength } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
-import { validateNodeSelector } from "../../core/pod/scheduling.js";
-import { onlyWithFeature } from "../../releases/revised-errors.js";
 import type { Features } from "../../releases/types.js";
-import type { NodeSelector } from "../../schema/api/core.v1.js";
 import type {
-  Counter,
   CounterSet,
   Device,
   DeviceAttribute,
   DeviceCounterConsumption,
+  ResourceSliceSpec,
 } from "../../schema/api/resource.v1.js";
-import { type KeyRules, validateMap, validateSet, validateSlice } from "../lists.js";
-import { validateLabelLike, validateNodeName, validateQualifiedName } from "../names.js";
+import { validateList } from "../lists.js";
+import { validateLabelLike, validateQualifiedName } from "../names.js";
 import { validateBindingConditions, validateTaint } from "../selectors.js";
 import { validateCapacity } from "./capacity.js";
+import { validateDeviceNodes } from "./nodes.js";
 
-const UNLIMITED = -1;
 /** The limit on a device's attributes and capacities together. */
 const MAX_ENTRIES = 32;
 const MAX_ATTRIBUTE_VALUES = 48;
@@ -29,7 +26,6 @@ const MAX_COUNTERS = 32;
 const MAX_CONSUMPTIONS = 2;
 /** The maximum length of a `domain/identifier` name. */
 const MAX_NAME_LENGTH = 63 + 1 + 32;
-const MAX_LABEL_LENGTH = 63;
 
 const NUMBER = "(0|[1-9]\\d*)";
 const PRE_RELEASE = "(0|[1-9]\\d*|\\d*[a-zA-Z-][0-9a-zA-Z-]*)";
@@ -83,73 +79,6 @@ function validateAttribute(attribute: DeviceAttribute, path: string, features: F
   return errors;
 }
 
-const COUNTER_NAMES: KeyRules = {
-  maxEntries: MAX_COUNTERS,
-  maxKeyLength: MAX_LABEL_LENGTH,
-  validateKey: validateLabelLike,
-};
-const QUALIFIED_NAMES: KeyRules = {
-  maxEntries: UNLIMITED,
-  maxKeyLength: MAX_NAME_LENGTH,
-  validateKey: validateQualifiedName,
-};
-
-/** Accepts any counter, because decoding has already checked its quantity. */
-const acceptAnyCounter = (_: Counter): FieldError[] => [];
-
-function validateCounters(
-  name: string | undefined,
-  namePath: string,
-  counters: Record<string, Counter> | undefined,
-  path: string,
-): FieldError[] {
-  const errors = name ? validateLabelLike(name, namePath) : [required(namePath)];
-  if (Object.keys(counters ?? {}).length === 0) return [...errors, required(path)];
-  return [...errors, ...validateMap(counters, COUNTER_NAMES, acceptAnyCounter, path)];
-}
-
-export const validateCounterSet = (set: CounterSet, path: string): FieldError[] =>
-  validateCounters(set.name, `${path}.name`, set.counters, `${path}.counters`);
-
-const validateConsumption = (consumption: DeviceCounterConsumption, path: string): FieldError[] =>
-  validateCounters(consumption.counterSet, `${path}.counterSet`, consumption.counters, `${path}.counters`);
-
-export function validateSingleTerm({ nodeSelectorTerms: terms }: NodeSelector, path: string): FieldError[] {
-  if (terms?.length === 1) return [];
-  const value = showInternal("[]NodeSelectorTerm", terms);
-  return [invalid(`${path}.nodeSelectorTerms`, value, "must have exactly one node selector term")];
-}
-
-/** Validates a device's node selection, for slices with per-device node selection. */
-function validateDeviceNodes({ nodeName, nodeSelector, allNodes }: Device, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const specifiedFields: string[] = [];
-  if (nodeName) {
-    specifiedFields.push("`nodeName`");
-    errors.push(...validateNodeName(nodeName, `${path}.nodeName`));
-  } else if (isSet(nodeName)) errors.push(invalid(`${path}.nodeName`, "", "must not be empty"));
-
-  if (nodeSelector) {
-    specifiedFields.push("`nodeSelector`");
-    errors.push(...validateNodeSelector(nodeSelector, false, `${path}.nodeSelector`));
-    errors.push(
-      ...onlyWithFeature("StricterDeviceValidation", validateSingleTerm(nodeSelector, `${path}.nodeSelector`)),
-    );
-  }
-
-  if (allNodes) specifiedFields.push("`allNodes`");
-  else if (isSet(allNodes)) errors.push(invalid(`${path}.allNodes`, false, "must be either unset or set to true"));
-
-  const text =
-    "exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` is set to true in the ResourceSlice spec";
-  if (specifiedFields.length === 0) errors.push(required(path, text));
-  else if (specifiedFields.length > 1) errors.push(invalid(path, `{${specifiedFields.join(", ")}}`, text));
-  return errors;
-}
-
-const NOT_PER_DEVICE =
-  "`nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to true in the ResourceSlice spec";
-
 function validateEntryCounts(device: Device, path: string): FieldError[] {
   const errors: FieldError[] = [];
   const attributeCount = Object.keys(device.attributes ?? {}).length;
@@ -169,56 +98,79 @@ function validateEntryCounts(device: Device, path: string): FieldError[] {
   return errors;
 }
 
-/** Validates a device. `old` is the stored device with the same name. */
+/** Shortens an overlong name for use in a path, by cutting out its middle. */
+function abbreviate(name: string): string {
+  if (name.length <= MAX_NAME_LENGTH) return name;
+  const half = (MAX_NAME_LENGTH - "...".length) / 2;
+  return `${name.slice(0, Math.ceil(half))}...${name.slice(-Math.floor(half))}`;
+}
+
+/** Validates attributes or capacities, in the order of their names. */
+function validateNamedValues<T>(
+  values: Readonly<Record<string, T>> | undefined,
+  path: string,
+  rule: (value: T, path: string) => FieldError[],
+): FieldError[] {
+  if (!values) return [];
+  return Object.keys(values)
+    .sort()
+    .flatMap((name) => [...validateQualifiedName(name, path), ...rule(values[name], `${path}[${abbreviate(name)}]`)]);
+}
+
+function validateCounterNames(names: string[], path: string): FieldError[] {
+  if (names.length === 0) return [required(path)];
+  if (names.length > MAX_COUNTERS) return [tooMany(path, names.length, MAX_COUNTERS)];
+  return names.sort().flatMap((name) => validateLabelLike(name, path));
+}
+
+/** Validates the counter sets that a slice shares or a device consumes, which differ only in `nameField`. */
+export function validateCounterSets(
+  sets: readonly Partial<CounterSet & DeviceCounterConsumption>[] | undefined,
+  nameField: "name" | "counterSet",
+  max: number,
+  path: string,
+): FieldError[] {
+  return validateList(sets, path, { max, uniqueBy: (set) => set[nameField] ?? "" }, (set, at) => [
+    ...(set[nameField] ? validateLabelLike(set[nameField], `${at}.${nameField}`) : [required(`${at}.${nameField}`)]),
+    ...validateCounterNames(Object.keys(set.counters ?? {}), `${at}.counters`),
+  ]);
+}
+
+/** Returns the capacities and taints, without those that an update may keep unchecked. */
+function partsToCheck(
+  { capacity, taints }: Device,
+  stored: Device | undefined,
+  features: Features,
+): Pick<Device, "capacity" | "taints"> {
+  if (!stored) return { capacity, taints };
+  const mayKeepCapacity = features.RevisedDeviceValidation && !features.StricterDeviceValidation;
+  return {
+    capacity: mayKeepCapacity && internalEqual("{}DeviceCapacity", capacity, stored.capacity) ? undefined : capacity,
+    taints: internalEqual("[]DeviceTaint", taints, stored.taints) ? undefined : taints,
+  };
+}
+
 export function validateDevice(
   device: Device,
-  old: Device | undefined,
+  stored: Device | undefined,
+  slice: Partial<ResourceSliceSpec>,
   path: string,
-  perDeviceNodes: boolean,
   features: Features,
 ): FieldError[] {
-  const errors = validateLabelLike(device.name, `${path}.name`);
-  errors.push(...validateEntryCounts(device, path));
-  errors.push(
-    ...validateMap(
-      device.attributes,
-      QUALIFIED_NAMES,
-      (attribute, itemPath) => validateAttribute(attribute, itemPath, features),
-      `${path}.attributes`,
-    ),
-  );
-
+  const { capacity, taints } = partsToCheck(device, stored, features);
   const isShareable = device.allowMultipleAllocations === true;
-  const skipsUnchangedCapacity =
-    old &&
-    features.RevisedDeviceValidation &&
-    !features.StricterDeviceValidation &&
-    internalEqual("{}DeviceCapacity", device.capacity, old.capacity);
-  if (!skipsUnchangedCapacity)
-    errors.push(
-      ...validateMap(
-        device.capacity,
-        QUALIFIED_NAMES,
-        (capacity, itemPath) => validateCapacity(capacity, itemPath, isShareable, features),
-        `${path}.capacity`,
-      ),
-    );
-
-  const hasUnchangedTaints = old && internalEqual("[]DeviceTaint", device.taints, old.taints);
-  if (!hasUnchangedTaints) errors.push(...validateSlice(device.taints, MAX_TAINTS, validateTaint, `${path}.taints`));
-
-  errors.push(
-    ...validateSet(
-      device.consumesCounters,
-      MAX_CONSUMPTIONS,
-      validateConsumption,
-      (consumption) => consumption.counterSet ?? "",
-      `${path}.consumesCounters`,
+  return [
+    ...validateLabelLike(device.name, `${path}.name`),
+    ...validateEntryCounts(device, path),
+    ...validateNamedValues(device.attributes, `${path}.attributes`, (value, at) =>
+      validateAttribute(value, at, features),
     ),
-  );
-
-  if (perDeviceNodes) errors.push(...validateDeviceNodes(device, path));
-  else if ([device.nodeName, device.nodeSelector, device.allNodes].some(isSet))
-    errors.push(invalid(path, null, NOT_PER_DEVICE));
-  return [...errors, ...validateBindingConditions(device, path)];
+    ...validateNamedValues(capacity, `${path}.capacity`, (value, at) =>
+      validateCapacity(value, isShareable, at, features),
+    ),
+    ...validateList(taints, `${path}.taints`, { max: MAX_TAINTS }, validateTaint),
+    ...validateCounterSets(device.consumesCounters, "counterSet", MAX_CONSUMPTIONS, `${path}.consumesCounters`),
+    ...validateDeviceNodes(device, slice, path),
+    ...validateBindingConditions(device, path),
+  ];
 }

@@ -1,15 +1,15 @@
-/** Source: pkg/apis/resource/validation ValidateResourceSlice and its update. */
+/** Validates the spec of a ResourceSlice. Source: pkg/apis/resource/validation ValidateResourceSlice and its update. */
 
-import { type FieldError, invalid, required } from "../../../machinery/field.js";
+import { type FieldError, invalid } from "../../../machinery/field.js";
 import { internalEqual } from "../../core/pod/internal.js";
-import { validateNodeSelector } from "../../core/pod/scheduling.js";
 import type { Features } from "../../releases/types.js";
-import type { ResourcePool, ResourceSliceSpec } from "../../schema/api/resource.v1.js";
+import type { Device, ResourcePool, ResourceSliceSpec } from "../../schema/api/resource.v1.js";
 import { validateImmutableField, validateImmutableType } from "../../validation/metadata.js";
-import { validateSet } from "../lists.js";
-import { validateDriverName, validateNodeName, validatePoolName } from "../names.js";
+import { byName, validateList } from "../lists.js";
+import { validateDriverName, validatePoolName } from "../names.js";
 import { validateSkippedOperations } from "../selectors.js";
-import { listValuesOf, validateCounterSet, validateDevice, validateSingleTerm } from "./device.js";
+import { listValuesOf, validateCounterSets, validateDevice } from "./device.js";
+import { validateSliceNodes } from "./nodes.js";
 
 const MAX_COUNTER_SETS = 8;
 const MAX_DEVICES = 128;
@@ -18,43 +18,42 @@ const MAX_LARGE_DEVICES = 64;
 
 type PartialSliceSpec = Partial<ResourceSliceSpec>;
 
-function validatePool(pool: Partial<ResourcePool> | undefined, path: string): FieldError[] {
-  const { name, resourceSliceCount: count = 0, generation = 0 } = pool ?? {};
-  const errors = validatePoolName(name, `${path}.name`);
-  if (count <= 0) errors.push(invalid(`${path}.resourceSliceCount`, count, "must be greater than zero"));
-  if (generation < 0) errors.push(invalid(`${path}.generation`, generation, "must be greater than or equal to zero"));
-  return errors;
-}
+const validatePool = (
+  { name, resourceSliceCount: count = 0, generation = 0 }: Partial<ResourcePool>,
+  path: string,
+): FieldError[] => [
+  ...validatePoolName(name, `${path}.name`),
+  ...(count > 0 ? [] : [invalid(`${path}.resourceSliceCount`, count, "must be greater than zero")]),
+  ...(generation >= 0 ? [] : [invalid(`${path}.generation`, generation, "must be greater than or equal to zero")]),
+];
 
-const ONE_OF = "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
-const UNSET_OR_TRUE = "must be either unset or set to true";
-const isSet = (value: unknown): boolean => value !== undefined && value !== null;
+const validateSameOwner = (spec: PartialSliceSpec, old: PartialSliceSpec, path: string): FieldError[] => [
+  ...validateImmutableField(spec.pool?.name ?? "", old.pool?.name ?? "", `${path}.pool.name`),
+  ...validateImmutableField(spec.driver ?? "", old.driver ?? "", `${path}.driver`),
+  ...validateImmutableType(spec.nodeName, old.nodeName, `${path}.nodeName`),
+];
 
-/** Validates the nodes that can use the slice's devices. */
-function validateNodes(spec: PartialSliceSpec, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  const specifiedFields: string[] = [];
-  if (spec.nodeName) {
-    specifiedFields.push("`nodeName`");
-    errors.push(...validateNodeName(spec.nodeName, `${path}.nodeName`));
-  } else if (isSet(spec.nodeName))
-    errors.push(invalid(`${path}.nodeName`, "", "must be either unset or set to a non-empty string"));
+const isLarge = ({ taints, consumesCounters, attributes }: Device): boolean =>
+  Boolean(taints?.length || consumesCounters?.length) || Object.values(attributes ?? {}).some(listValuesOf);
 
-  if (spec.nodeSelector) {
-    specifiedFields.push("`nodeSelector`");
-    errors.push(...validateNodeSelector(spec.nodeSelector, false, `${path}.nodeSelector`));
-    errors.push(...validateSingleTerm(spec.nodeSelector, `${path}.nodeSelector`));
-  }
-
-  for (const field of ["allNodes", "perDeviceNodeSelection"] as const) {
-    if (spec[field]) specifiedFields.push(`\`${field}\``);
-    else if (isSet(spec[field])) errors.push(invalid(`${path}.${field}`, false, UNSET_OR_TRUE));
-  }
-
-  if (specifiedFields.length === 0) errors.push(required(path, ONE_OF));
-  else if (specifiedFields.length > 1)
-    errors.push(invalid(path, `{${specifiedFields.join(", ")}}`, `${ONE_OF}, but multiple fields are set`));
-  return errors;
+function validateDevices(
+  spec: PartialSliceSpec,
+  old: PartialSliceSpec | undefined,
+  path: string,
+  features: Features,
+): FieldError[] {
+  const isKept =
+    features.StricterDeviceValidation &&
+    old &&
+    old.perDeviceNodeSelection === spec.perDeviceNodeSelection &&
+    internalEqual("[]Device", spec.devices, old.devices);
+  if (isKept) return [];
+  // The list is reversed so that the first device of a name wins.
+  const stored = new Map(old?.devices?.map((device) => [byName(device), device] as const).reverse());
+  const max = spec.devices?.some(isLarge) ? MAX_LARGE_DEVICES : MAX_DEVICES;
+  return validateList(spec.devices, path, { max, uniqueBy: byName }, (device, at) =>
+    validateDevice(device, stored.get(byName(device)), spec, at, features),
+  );
 }
 
 export function validateSliceSpec(
@@ -63,48 +62,15 @@ export function validateSliceSpec(
   path: string,
   features: Features,
 ): FieldError[] {
-  const errors = [...validateDriverName(spec.driver, `${path}.driver`), ...validatePool(spec.pool, `${path}.pool`)];
-  if (old)
-    errors.push(
-      ...validateImmutableField(spec.pool?.name ?? "", old.pool?.name ?? "", `${path}.pool.name`),
-      ...validateImmutableField(spec.driver ?? "", old.driver ?? "", `${path}.driver`),
-      ...validateImmutableType(spec.nodeName, old.nodeName, `${path}.nodeName`),
-    );
-  errors.push(...validateNodes(spec, path));
-  if (isSet(spec.sharedCounters) && isSet(spec.devices))
-    errors.push(invalid(path, "", "only one of `sharedCounters` or `devices` is allowed"));
-
-  const devices = spec.devices ?? [];
-  const hasLargeDevices = devices.some(
-    (device) =>
-      (device.taints?.length ?? 0) > 0 ||
-      (device.consumesCounters?.length ?? 0) > 0 ||
-      Object.values(device.attributes ?? {}).some(listValuesOf),
-  );
-  // The list is reversed, so that the first of several devices with the same name wins.
-  const oldDevicesByName = new Map(old?.devices?.toReversed().map((device) => [device.name ?? "", device]));
-  const perDevice = spec.perDeviceNodeSelection === true;
-  const skipsDevices =
-    features.StricterDeviceValidation &&
-    old?.perDeviceNodeSelection === spec.perDeviceNodeSelection &&
-    internalEqual("[]Device", devices, old?.devices);
+  const isMixed = spec.devices && spec.sharedCounters;
   return [
-    ...errors,
-    ...validateSet(
-      skipsDevices ? [] : devices,
-      hasLargeDevices ? MAX_LARGE_DEVICES : MAX_DEVICES,
-      (device, itemPath) =>
-        validateDevice(device, oldDevicesByName.get(device.name ?? ""), itemPath, perDevice, features),
-      (device) => device.name ?? "",
-      `${path}.devices`,
-    ),
-    ...validateSet(
-      spec.sharedCounters,
-      MAX_COUNTER_SETS,
-      validateCounterSet,
-      (set) => set.name ?? "",
-      `${path}.sharedCounters`,
-    ),
+    ...validateDriverName(spec.driver, `${path}.driver`),
+    ...validatePool(spec.pool ?? {}, `${path}.pool`),
+    ...(old ? validateSameOwner(spec, old, path) : []),
+    ...validateSliceNodes(spec, path),
+    ...(isMixed ? [invalid(path, "", "only one of `sharedCounters` or `devices` is allowed")] : []),
+    ...validateDevices(spec, old, `${path}.devices`, features),
+    ...validateCounterSets(spec.sharedCounters, "name", MAX_COUNTER_SETS, `${path}.sharedCounters`),
     ...validateSkippedOperations(spec.skipNodeOperations, `${path}.skipNodeOperations`),
   ];
 }
