@@ -1,16 +1,16 @@
-/** Source: pkg/apis/flowcontrol/validation ValidatePriorityLevelConfiguration. */
+/** Validates priority levels. Source: pkg/apis/flowcontrol/validation ValidatePriorityLevelConfiguration. */
 
-import { type FieldError, forbidden, invalid, notSupported, printAsJson, required } from "../../../machinery/field.js";
+import { type FieldError, forbidden, invalid, printAsJson, required } from "../../../machinery/field.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type {
-  ExemptPriorityLevelConfiguration,
   LimitedPriorityLevelConfiguration,
   LimitResponse,
   PriorityLevelConfiguration,
   PriorityLevelConfigurationSpec,
   QueuingConfiguration,
 } from "../../schema/api/flowcontrol.v1.js";
+import { validateOneOf } from "../../validation/core.js";
 import { validateKubeObjectMeta } from "../../validation/metadata.js";
 import { MANDATORY_LEVELS } from "../bootstrap.js";
 import { validateFlowConditions } from "../status.js";
@@ -23,86 +23,67 @@ const MAX_QUEUES = 10_000_000;
  */
 const MAX_ENTROPY_BITS = 60;
 
-const validateShares = (shares: number, path: string): FieldError[] =>
-  shares < 0 ? [invalid(path, shares, "must be a non-negative integer")] : [];
+type LevelNumbers = Omit<LimitedPriorityLevelConfiguration, "limitResponse"> & QueuingConfiguration;
 
-function validatePercent(value: number | undefined, path: string): FieldError[] {
-  const isOutOfRange = typeof value === "number" && (value < 0 || value > 100);
-  return isOutOfRange ? [invalid(path, value, "must be between 0 and 100, inclusive")] : [];
+const positive = (value: number): string | false => value <= 0 && "must be positive";
+
+/** For each number, the message of the first requirement that it fails. */
+const NUMBER_FAULTS: Readonly<Record<keyof LevelNumbers, (value: number, siblings: LevelNumbers) => string | false>> = {
+  nominalConcurrencyShares: (shares) => shares < 0 && "must be a non-negative integer",
+  lendablePercent: (percent) => (percent < 0 || percent > 100) && "must be between 0 and 100, inclusive",
+  borrowingLimitPercent: (percent) => percent < 0 && "if specified, must be a non-negative integer",
+  queueLengthLimit: positive,
+  queues: (count) => positive(count) || (count > MAX_QUEUES && `must not be greater than ${MAX_QUEUES}`),
+  handSize: (size, { queues = 0 }) =>
+    positive(size) ||
+    (size > queues && `should not be greater than queues (${queues})`) ||
+    (Math.log2(queues) * size > MAX_ENTROPY_BITS &&
+      `required entropy bits of deckSize ${queues} and handSize ${size} should not be greater than ${MAX_ENTROPY_BITS}`),
+};
+
+const validateNumbers = (owner: LevelNumbers, path: string, fields: readonly (keyof LevelNumbers)[]): FieldError[] =>
+  fields.flatMap((field) => {
+    const value = owner[field] ?? 0;
+    const fault = NUMBER_FAULTS[field](value, owner);
+    return fault ? [invalid(`${path}.${field}`, value, fault)] : [];
+  });
+
+function validateOverflow({ type, queuing }: Partial<LimitResponse>, path: string): FieldError[] {
+  const at = `${path}.queuing`;
+  if (type === "Reject" && queuing) return [forbidden(at, "must be nil if limited.limitResponse.type is not Limited")];
+  if (type !== "Queue") return validateOneOf(type, ["Queue", "Reject"], `${path}.type`);
+  return queuing
+    ? validateNumbers(queuing, at, ["queueLengthLimit", "queues", "handSize"])
+    : [required(at, "must not be empty if limited.limitResponse.type is Limited")];
 }
 
-function findHandSizeProblem(handSize: number, queues: number): string | undefined {
-  if (handSize <= 0) return "must be positive";
-  if (handSize > queues) return `should not be greater than queues (${queues})`;
-  const entropyBits = Math.ceil(Math.log2(queues) * handSize);
-  if (entropyBits > MAX_ENTROPY_BITS)
-    return `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${MAX_ENTROPY_BITS}`;
-  return undefined;
-}
+const validateAsExempt = ({ exempt, limited }: PriorityLevelConfigurationSpec): FieldError[] => [
+  ...(limited ? [forbidden("spec.limited", "must be nil if the type is not Limited")] : []),
+  ...validateNumbers(exempt ?? {}, "spec.exempt", ["nominalConcurrencyShares", "lendablePercent"]),
+];
 
-function validateQueuing(queuing: QueuingConfiguration, path: string): FieldError[] {
-  const { queues = 0, handSize = 0, queueLengthLimit = 0 } = queuing;
-  const errors: FieldError[] = [];
-  if (queueLengthLimit <= 0) errors.push(invalid(`${path}.queueLengthLimit`, queueLengthLimit, "must be positive"));
-  if (queues <= 0) errors.push(invalid(`${path}.queues`, queues, "must be positive"));
-  else if (queues > MAX_QUEUES)
-    errors.push(invalid(`${path}.queues`, queues, `must not be greater than ${MAX_QUEUES}`));
-
-  const handSizeProblem = findHandSizeProblem(handSize, queues);
-  if (handSizeProblem) errors.push(invalid(`${path}.handSize`, handSize, handSizeProblem));
-  return errors;
-}
-
-function validateLimitResponse(response: LimitResponse, path: string): FieldError[] {
-  const { type = "", queuing } = response;
-  if (type === "Reject")
-    return queuing ? [forbidden(`${path}.queuing`, "must be nil if limited.limitResponse.type is not Limited")] : [];
-  if (type === "Queue")
-    return queuing
-      ? validateQueuing(queuing, `${path}.queuing`)
-      : [required(`${path}.queuing`, "must not be empty if limited.limitResponse.type is Limited")];
-  return type === "" ? [required(`${path}.type`)] : [notSupported(`${path}.type`, type, ["Queue", "Reject"])];
-}
-
-function validateLimited(limited: LimitedPriorityLevelConfiguration, path: string): FieldError[] {
-  const { nominalConcurrencyShares: shares = 0, limitResponse, lendablePercent, borrowingLimitPercent } = limited;
-  const errors = [
-    ...validateShares(shares, `${path}.nominalConcurrencyShares`),
-    ...validateLimitResponse(limitResponse ?? ({} as LimitResponse), `${path}.limitResponse`),
-    ...validatePercent(lendablePercent, `${path}.lendablePercent`),
-  ];
-  if (typeof borrowingLimitPercent === "number" && borrowingLimitPercent < 0)
-    errors.push(
-      invalid(`${path}.borrowingLimitPercent`, borrowingLimitPercent, "if specified, must be a non-negative integer"),
-    );
-  return errors;
-}
-
-function validateExempt(
-  { nominalConcurrencyShares: shares = 0, lendablePercent }: ExemptPriorityLevelConfiguration,
-  path: string,
-): FieldError[] {
+function validateAsLimited({ exempt, limited }: PriorityLevelConfigurationSpec): FieldError[] {
+  const errors = exempt ? [forbidden("spec.exempt", "must be nil if the type is Limited")] : [];
+  if (!limited) return [...errors, required("spec.limited", "must not be empty when type is Limited")];
   return [
-    ...validateShares(shares, `${path}.nominalConcurrencyShares`),
-    ...validatePercent(lendablePercent, `${path}.lendablePercent`),
+    ...errors,
+    ...validateNumbers(limited, "spec.limited", ["nominalConcurrencyShares"]),
+    ...validateOverflow(limited.limitResponse ?? {}, "spec.limited.limitResponse"),
+    ...validateNumbers(limited, "spec.limited", ["lendablePercent", "borrowingLimitPercent"]),
   ];
 }
 
 function validateSpec(spec: PriorityLevelConfigurationSpec, name: string): FieldError[] {
-  const { type = "", limited, exempt } = spec;
-  const errors: FieldError[] = [];
-  if ((name === "exempt") !== (type === "Exempt"))
-    errors.push(invalid("spec.type", printAsJson(type), "must be 'Exempt' if and only if `name` is 'exempt'"));
-
-  if (type === "Exempt") {
-    if (limited) errors.push(forbidden("spec.limited", "must be nil if the type is not Limited"));
-    if (exempt) errors.push(...validateExempt(exempt, "spec.exempt"));
-  } else if (type === "Limited") {
-    if (exempt) errors.push(forbidden("spec.exempt", "must be nil if the type is Limited"));
-    if (limited) errors.push(...validateLimited(limited, "spec.limited"));
-    else errors.push(required("spec.limited", "must not be empty when type is Limited"));
-  } else errors.push(type === "" ? required("spec.type") : notSupported("spec.type", type, ["Exempt", "Limited"]));
-  return errors;
+  const { type } = spec;
+  const suitsName = (type === "Exempt") === (name === "exempt");
+  return [
+    ...(suitsName
+      ? []
+      : [invalid("spec.type", printAsJson(type), "must be 'Exempt' if and only if `name` is 'exempt'")]),
+    ...validateOneOf(type, ["Exempt", "Limited"], "spec.type"),
+    ...(type === "Exempt" ? validateAsExempt(spec) : []),
+    ...(type === "Limited" ? validateAsLimited(spec) : []),
+  ];
 }
 
 /** Checks that a mandatory priority level keeps its fixed spec. Only `spec.exempt` of the level `exempt` may change. */
