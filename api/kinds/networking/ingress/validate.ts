@@ -1,4 +1,8 @@
-/** Source: pkg/apis/networking/validation ValidateIngressCreate, ValidateIngressUpdate, ValidateIngressStatusUpdate. */
+/**
+ * Validates Ingresses.
+ * Source: pkg/apis/networking/validation ValidateIngressCreate, ValidateIngressUpdate, ValidateIngressStatusUpdate.
+ */
+
 import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
 import { isValidIPForLegacyField, parseIPSloppy } from "../../../machinery/ip.js";
 import {
@@ -9,7 +13,6 @@ import {
   isWildcardDNS1123Subdomain,
   nameIsDNSSubdomain,
 } from "../../../machinery/names.js";
-import type { TypedLocalObjectReference } from "../../schema/api/core.v1.js";
 import type {
   HTTPIngressPath,
   Ingress,
@@ -17,9 +20,10 @@ import type {
   IngressLoadBalancerIngress,
   IngressRule,
   IngressSpec,
-  IngressTLS,
+  ServiceBackendPort,
 } from "../../schema/api/networking.v1.js";
 import { validateDNS1123Subdomain, validatePathSegment, validateRequired } from "../../validation/core.js";
+import { isPresent, validateEach } from "../../validation/each.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 export const CLASS_ANNOTATION = "kubernetes.io/ingress.class";
@@ -32,127 +36,104 @@ const toFieldErrors = (field: string, value: string, messages: readonly string[]
 const validateHost = (name: string, field: string): FieldError[] =>
   toFieldErrors(field, name, name.includes("*") ? isWildcardDNS1123Subdomain(name) : isDNS1123Subdomain(name));
 
-/** Validates a reference to an object in the same namespace. Source: validateIngressTypedLocalObjectReference. */
-function validateReference(ref: TypedLocalObjectReference, field: string): FieldError[] {
-  const group = ref.apiGroup ?? undefined;
+const validateOptionalSubdomain = (name: string | undefined, path: string): FieldError[] =>
+  isPresent(name) ? validateDNS1123Subdomain(name, path) : [];
+
+function validateBackendPort({ name, number }: ServiceBackendPort, backendPath: string): FieldError[] {
+  if (!name && !number) return [required(backendPath, "port name or number is required")];
+  if (name && number) return [invalid(backendPath, "", "cannot set both port name & port number")];
+  return name
+    ? validateRequired(name, isValidPortName, `${backendPath}.service.port.name`)
+    : validateRequired(number, isValidPortNum, `${backendPath}.service.port.number`);
+}
+
+function validateBackend({ service, resource }: IngressBackend, path: string): FieldError[] {
+  if (service && !resource)
+    return [
+      ...validateRequired(service.name, isDNS1123Label, `${path}.service.name`),
+      ...validateBackendPort(service.port ?? {}, path),
+    ];
+  if (resource && !service)
+    return [
+      ...validateOptionalSubdomain(resource.apiGroup, `${path}.resource.apiGroup`),
+      ...validatePathSegment(resource.kind, `${path}.resource.kind`),
+      ...validatePathSegment(resource.name, `${path}.resource.name`),
+    ];
+  const text = service ? "cannot set both resource and service backends" : "resource or service backend is required";
+  return [invalid(path, "", text)];
+}
+
+function urlPathFaults({ path = "", pathType }: HTTPIngressPath): string[] {
+  const faults = path.startsWith("/") ? [] : ["must be an absolute path"];
+  if (pathType === "ImplementationSpecific") return path ? faults : [];
   return [
-    ...(group === undefined ? [] : validateDNS1123Subdomain(group, `${field}.apiGroup`)),
-    ...validatePathSegment(ref.kind, `${field}.kind`),
-    ...validatePathSegment(ref.name, `${field}.name`),
+    ...faults,
+    ...BAD_SEQUENCES.filter((text) => path.includes(text)).map((text) => `must not contain '${text}'`),
+    ...BAD_SUFFIXES.filter((text) => path.endsWith(text)).map((text) => `cannot end with '${text}'`),
   ];
 }
 
-function validateBackend(backend: IngressBackend | undefined, field: string): FieldError[] {
-  const { service, resource } = backend ?? {};
-  if (service && resource) return [invalid(field, "", "cannot set both resource and service backends")];
-  if (resource) return validateReference(resource, `${field}.resource`);
-  if (!service) return [invalid(field, "", "resource or service backend is required")];
-
-  const fieldPath = `${field}.service`;
-  const errors = validateRequired(service.name, isDNS1123Label, `${fieldPath}.name`);
-  const { name, number } = service.port ?? {};
-  if (name && number) return [...errors, invalid(field, "", "cannot set both port name & port number")];
-  if (name) return [...errors, ...toFieldErrors(`${fieldPath}.port.name`, name, isValidPortName(name))];
-  if (number)
-    return [...errors, ...isValidPortNum(number).map((text) => invalid(`${fieldPath}.port.number`, number, text))];
-  return [...errors, required(field, "port name or number is required")];
+function validateRoutes({ http }: IngressRule, path: string): FieldError[] {
+  if (http && !http.paths?.length) return [required(`${path}.http.paths`)];
+  return validateEach(http?.paths, `${path}.http.paths`, (route, at) => {
+    if (!isPresent(route.pathType)) return [required(`${at}.pathType`, "pathType must be specified")];
+    const matchErrors = PATH_TYPES.includes(route.pathType)
+      ? toFieldErrors(`${at}.path`, route.path ?? "", urlPathFaults(route))
+      : [notSupported(`${at}.pathType`, route.pathType, PATH_TYPES)];
+    return [...matchErrors, ...validateBackend(route.backend ?? {}, `${at}.backend`)];
+  });
 }
 
-function validatePathText(path: string, type: string, field: string): FieldError[] {
-  const relativePathErrors = path.startsWith("/") ? [] : [invalid(field, path, "must be an absolute path")];
-  if (type === "ImplementationSpecific") return path ? relativePathErrors : [];
+function validateRuleHost({ host }: IngressRule, path: string): FieldError[] {
+  if (!host) return [];
   return [
-    ...relativePathErrors,
-    ...BAD_SEQUENCES.filter((bad) => path.includes(bad)).map((bad) =>
-      invalid(field, path, `must not contain '${bad}'`),
-    ),
-    ...BAD_SUFFIXES.filter((bad) => path.endsWith(bad)).map((bad) => invalid(field, path, `cannot end with '${bad}'`)),
+    ...(parseIPSloppy(host) ? [invalid(path, host, "must be a DNS name, not an IP address")] : []),
+    ...validateHost(host, path),
   ];
 }
 
-function validatePath(path: HTTPIngressPath, field: string): FieldError[] {
-  const type = path.pathType ?? undefined;
-  if (type === undefined) return [required(`${field}.pathType`, "pathType must be specified")];
+const hasWildcard = ({ host }: IngressRule): boolean => host?.includes("*") ?? false;
+
+function validateSpec(
+  { defaultBackend, rules, tls, ingressClassName }: IngressSpec = {},
+  stored?: IngressSpec,
+): FieldError[] {
+  // Two checks are waived for an Ingress that already fails them.
+  const waivesWildcardRoutes = stored?.rules?.some((rule) => hasWildcard(rule) && validateRoutes(rule, "").length > 0);
+  const waivesSecretNames = stored?.tls?.some(
+    ({ secretName }) => secretName && isDNS1123Subdomain(secretName).length > 0,
+  );
+  const isEmpty = !defaultBackend && !rules?.length;
   return [
-    ...(PATH_TYPES.includes(type)
-      ? validatePathText(path.path ?? "", type, `${field}.path`)
-      : [notSupported(`${field}.pathType`, type, PATH_TYPES)]),
-    ...validateBackend(path.backend, `${field}.backend`),
-  ];
-}
-
-function validateRuleValue(rule: IngressRule, field: string): FieldError[] {
-  if (!rule.http) return [];
-  const paths: readonly HTTPIngressPath[] = rule.http.paths ?? [];
-  if (paths.length === 0) return [required(`${field}.http.paths`)];
-  return paths.flatMap((path, i) => validatePath(path, `${field}.http.paths[${i}]`));
-}
-
-/** Options that let an update keep invalid values of the stored Ingress. */
-interface IngressValidationOptions {
-  readonly allowInvalidSecretNames: boolean;
-  readonly allowInvalidWildcardRules: boolean;
-}
-const STRICT: IngressValidationOptions = { allowInvalidSecretNames: false, allowInvalidWildcardRules: false };
-
-function optionsForUpdate(old: IngressSpec | undefined): IngressValidationOptions {
-  return {
-    allowInvalidSecretNames: (old?.tls ?? []).some(
-      (tls) => tls.secretName && nameIsDNSSubdomain(tls.secretName, false).length > 0,
-    ),
-    allowInvalidWildcardRules: (old?.rules ?? []).some(
-      (rule) => rule.host?.includes("*") && validateRuleValue(rule, "").length > 0,
-    ),
-  };
-}
-
-function validateRule(rule: IngressRule, field: string, options: IngressValidationOptions): FieldError[] {
-  const name = rule.host ?? "";
-  const errors: FieldError[] = [];
-  if (name) {
-    if (parseIPSloppy(name)) errors.push(invalid(`${field}.host`, name, "must be a DNS name, not an IP address"));
-    errors.push(...validateHost(name, `${field}.host`));
-  }
-  const skipsPaths = options.allowInvalidWildcardRules && name.includes("*");
-  return skipsPaths ? errors : [...errors, ...validateRuleValue(rule, field)];
-}
-
-const validateTLS = (tls: IngressTLS, field: string, options: IngressValidationOptions): FieldError[] => [
-  ...(tls.hosts ?? []).flatMap((name, i) => validateHost(name, `${field}.hosts[${i}]`)),
-  ...(tls.secretName && !options.allowInvalidSecretNames
-    ? validateDNS1123Subdomain(tls.secretName, `${field}.secretName`)
-    : []),
-];
-
-function validateSpec(spec: IngressSpec, options: IngressValidationOptions): FieldError[] {
-  const { rules = [], tls = [], defaultBackend } = spec;
-  const className = spec.ingressClassName ?? undefined;
-  return [
-    ...(rules.length === 0 && !defaultBackend
-      ? [invalid("spec", spec.rules ?? null, "either `defaultBackend` or `rules` must be specified")]
-      : []),
+    ...(isEmpty ? [invalid("spec", rules, "either `defaultBackend` or `rules` must be specified")] : []),
     ...(defaultBackend ? validateBackend(defaultBackend, "spec.defaultBackend") : []),
-    ...rules.flatMap((rule, i) => validateRule(rule, `spec.rules[${i}]`, options)),
-    ...tls.flatMap((entry, i) => validateTLS(entry, `spec.tls[${i}]`, options)),
-    ...(className === undefined ? [] : validateDNS1123Subdomain(className, "spec.ingressClassName")),
+    ...validateEach(rules, "spec.rules", (rule, at) => [
+      ...validateRuleHost(rule, `${at}.host`),
+      ...(waivesWildcardRoutes && hasWildcard(rule) ? [] : validateRoutes(rule, at)),
+    ]),
+    ...validateEach(tls, "spec.tls", ({ hosts, secretName }, at) => [
+      ...validateEach(hosts, `${at}.hosts`, validateHost),
+      ...(secretName && !waivesSecretNames ? validateDNS1123Subdomain(secretName, `${at}.secretName`) : []),
+    ]),
+    ...validateOptionalSubdomain(ingressClassName, "spec.ingressClassName"),
   ];
 }
 
-export function validateIngress(object: Ingress): FieldError[] {
-  const errors = validateSpec(object.spec ?? {}, STRICT);
-  const annotation = object.metadata.annotations?.[CLASS_ANNOTATION];
-  const className = object.spec?.ingressClassName ?? undefined;
-  if (annotation !== undefined && className !== undefined && annotation !== className)
-    errors.push(
-      invalid(`annotations.${CLASS_ANNOTATION}`, annotation, "must match `ingressClassName` when both are specified"),
-    );
-  return errors;
+export function validateIngress({ metadata, spec }: Ingress): FieldError[] {
+  const errors = validateSpec(spec);
+  const annotated = metadata.annotations?.[CLASS_ANNOTATION];
+  const className = spec?.ingressClassName ?? annotated;
+  if (annotated === undefined || annotated === className) return errors;
+  return [
+    ...errors,
+    invalid(`annotations.${CLASS_ANNOTATION}`, annotated, "must match `ingressClassName` when both are specified"),
+  ];
 }
 
 export const validateIngressUpdate = (object: Ingress, old: Ingress): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
-  ...validateSpec(object.spec ?? {}, optionsForUpdate(old.spec)),
+  ...validateSpec(object.spec, old.spec),
 ];
 
 /** Returns the load balancer's addresses in the status of an Ingress. */

@@ -1,5 +1,10 @@
-/** Source: pkg/apis/networking/validation ValidateNetworkPolicy(Update), pkg/registry/networking/networkpolicy. */
+/**
+ * Validates NetworkPolicies.
+ * Source: pkg/apis/networking/validation ValidateNetworkPolicy(Update), pkg/registry/networking/networkpolicy.
+ */
+
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
+import type { ParsedCIDR } from "../../../machinery/ip.js";
 import { cidrContains, isValidCIDRForLegacyField, parseCIDRSloppy, warningsForCIDR } from "../../../machinery/ip.js";
 import { isValidPortName, isValidPortNum } from "../../../machinery/names.js";
 import { withFeatureRevision } from "../../releases/revised-errors.js";
@@ -10,6 +15,7 @@ import type {
   NetworkPolicyPort,
   NetworkPolicySpec,
 } from "../../schema/api/networking.v1.js";
+import { validateEach } from "../../validation/each.js";
 import { validateKubeObjectMetaUpdate, validateLabelSelector } from "../../validation/metadata.js";
 
 const PROTOCOLS = ["TCP", "UDP", "SCTP"];
@@ -55,22 +61,26 @@ function validatePort(port: NetworkPolicyPort, field: string): FieldError[] {
   return [...errors, ...validatePortRange(startPort, endPort, field)];
 }
 
-function validateIPBlock(block: IPBlock, field: string, options: NetworkPolicyValidationOptions): FieldError[] {
-  if (!block.cidr) return [required(`${field}.cidr`)];
-  const errors = isValidCIDRForLegacyField(`${field}.cidr`, block.cidr, true, options.storedCidrs);
-  const cidr = parseCIDRSloppy(block.cidr);
-  if (!cidr) return errors;
-  for (const [i, text] of (block.except ?? []).entries()) {
-    const itemPath = `${field}.except[${i}]`;
-    errors.push(...isValidCIDRForLegacyField(itemPath, text, true, options.storedCidrs));
-    const except = parseCIDRSloppy(text);
-    if (!except) continue;
-    const startsInside =
-      cidr.addressBits === except.addressBits && cidrContains(cidr, { ...except.ip, bytes: except.network });
-    const isSmaller = except.prefixLength > cidr.prefixLength;
-    if (!startsInside || !isSmaller) errors.push(invalid(itemPath, text, "must be a strict subset of `cidr`"));
-  }
-  return errors;
+const isStrictSubnet = (inner: ParsedCIDR, outer: ParsedCIDR): boolean =>
+  inner.addressBits === outer.addressBits && inner.prefixLength > outer.prefixLength && cidrContains(outer, inner.ip);
+
+function validateIPBlock(
+  { cidr, except }: IPBlock,
+  field: string,
+  { storedCidrs }: NetworkPolicyValidationOptions,
+): FieldError[] {
+  if (!cidr) return [required(`${field}.cidr`)];
+  const validateRange = (text: string, path: string, within?: ParsedCIDR): FieldError[] => {
+    const errors = isValidCIDRForLegacyField(path, text, true, storedCidrs);
+    const range = within && parseCIDRSloppy(text);
+    if (!range || isStrictSubnet(range, within)) return errors;
+    return [...errors, invalid(path, text, "must be a strict subset of `cidr`")];
+  };
+  const whole = parseCIDRSloppy(cidr);
+  return [
+    ...validateRange(cidr, `${field}.cidr`),
+    ...(whole ? validateEach(except, `${field}.except`, (text, at) => validateRange(text, at, whole)) : []),
+  ];
 }
 
 function validatePeer(peer: NetworkPolicyPeer, field: string, options: NetworkPolicyValidationOptions): FieldError[] {
