@@ -32,17 +32,15 @@ const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 
 const endpointsOf = (object: EndpointSlice): Endpoint[] => object.endpoints ?? [];
 
-/**
- * Drops `deprecatedTopology`, which v1 clients cannot write. A node name from the stored topology moves to `nodeName`.
- */
+/** Clients of v1 cannot write `deprecatedTopology`. Of its content, only a stored node name survives, as `nodeName`. */
 function dropTopology(object: EndpointSlice, old?: EndpointSlice): void {
-  if (old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return;
-  const storedNodeNames = new Set(
-    (old ? endpointsOf(old) : []).flatMap((endpoint) => endpoint.deprecatedTopology?.[HOSTNAME_LABEL] ?? []),
-  );
-  for (const endpoint of endpointsOf(object)) {
-    const node = endpoint.deprecatedTopology?.[HOSTNAME_LABEL];
-    if (node !== undefined && storedNodeNames.has(node)) endpoint.nodeName ??= node;
+  const affected = endpointsOf(object).filter((endpoint) => endpoint.deprecatedTopology !== undefined);
+  if (affected.length === 0 || (old && internalEqual("[]Endpoint", object.endpoints, old.endpoints))) return;
+  const hostOf = (endpoint: Endpoint): string | undefined => endpoint.deprecatedTopology?.[HOSTNAME_LABEL];
+  const storedHosts = new Set(old?.endpoints?.map(hostOf));
+  for (const endpoint of affected) {
+    const host = hostOf(endpoint);
+    if (host !== undefined && storedHosts.has(host)) endpoint.nodeName ??= host;
     delete endpoint.deprecatedTopology;
   }
 }

@@ -1,4 +1,5 @@
 /** Validates new and updated EndpointSlices. Source: pkg/apis/discovery/validation. */
+
 import {
   duplicate,
   type FieldError,
@@ -10,6 +11,7 @@ import {
   tooMany,
 } from "../../../machinery/field.js";
 import { isIPv4String, isIPv6String, isValidIP, isValidIPForLegacyField } from "../../../machinery/ip.js";
+import { flagDuplicates } from "../../../machinery/lists.js";
 import { isFullyQualifiedDomainName, isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { ZONE_LABEL } from "../../core/node/labels.js";
 import { internalEqual } from "../../core/pod/internal.js";
@@ -23,6 +25,7 @@ import {
   validateOneOf,
   validateQualifiedName,
 } from "../../validation/core.js";
+import { validateEach } from "../../validation/each.js";
 import { validateImmutableType, validateKubeObjectMeta, validateLabels } from "../../validation/metadata.js";
 
 const ADDRESS_TYPES = ["FQDN", "IPv4", "IPv6"];
@@ -34,30 +37,20 @@ const MAX_HINTS = 8;
 
 const isSet = <T>(value: T | null | undefined): value is T => value !== undefined && value !== null;
 
+/** The syntax of each address type, and the test of an IP's family. */
+const ADDRESS_RULES = new Map<string, { syntax: typeof isValidIP; isOfFamily?: (address: string) => boolean }>([
+  ["FQDN", { syntax: isFullyQualifiedDomainName }],
+  ["IPv4", { syntax: (path, address) => isValidIPForLegacyField(path, address, true), isOfFamily: isIPv4String }],
+  ["IPv6", { syntax: isValidIP, isOfFamily: isIPv6String }],
+]);
+
 function validateAddress(addressType: string, address: string, listPath: string, i: number): FieldError[] {
+  const rules = ADDRESS_RULES.get(addressType);
   const path = `${listPath}[${i}]`;
-  switch (addressType) {
-    case "IPv4": {
-      const errors = isValidIPForLegacyField(path, address, true);
-      if (errors.length > 0) return errors;
-      return [
-        ...(isIPv4String(address) ? [] : [invalid(listPath, address, "must be an IPv4 address")]),
-        ...validateEndpointIP(address, path),
-      ];
-    }
-    case "IPv6": {
-      const errors = isValidIP(path, address);
-      if (errors.length > 0) return errors;
-      return [
-        ...(isIPv6String(address) ? [] : [invalid(listPath, address, "must be an IPv6 address")]),
-        ...validateEndpointIP(address, path),
-      ];
-    }
-    case "FQDN":
-      return isFullyQualifiedDomainName(path, address);
-    default:
-      return [];
-  }
+  const syntaxErrors = rules?.syntax(path, address) ?? [];
+  if (syntaxErrors.length > 0 || !rules?.isOfFamily) return syntaxErrors;
+  if (rules.isOfFamily(address)) return validateEndpointIP(address, path);
+  return [invalid(listPath, address, `must be an ${addressType} address`), ...validateEndpointIP(address, path)];
 }
 
 function validateNames(
@@ -107,40 +100,38 @@ function validateEndpoint(endpoint: Endpoint, addressType: string, path: string)
   return errors;
 }
 
-function validateEndpoints(endpoints: readonly Endpoint[], addressType: string): FieldError[] {
-  if (endpoints.length > MAX_ENDPOINTS) return [tooMany("endpoints", endpoints.length, MAX_ENDPOINTS)];
-  return endpoints.flatMap((endpoint, i) => validateEndpoint(endpoint, addressType, `endpoints[${i}]`));
+function validateProtocol(protocol: string | undefined, path: string): FieldError[] {
+  if (!isSet(protocol)) return [required(path)];
+  return PROTOCOLS.includes(protocol) ? [] : [notSupported(path, protocol, PROTOCOLS)];
 }
 
-function validatePorts(ports: readonly EndpointPort[]): FieldError[] {
+function validatePortList(ports: readonly EndpointPort[]): FieldError[] {
   if (ports.length > MAX_PORTS) return [tooMany("ports", ports.length, MAX_PORTS)];
-  const names = new Set<string>();
-  return ports.flatMap((port, i) => {
-    const path = `ports[${i}]`;
-    const errors: FieldError[] = [];
-    const name = port.name ?? "";
-    if (name) errors.push(...validateDNS1123Label(name, `${path}.name`));
-    if (names.has(name)) errors.push(duplicate(`${path}.name`, printAsJson(name)));
-    names.add(name);
-
-    if (!isSet(port.protocol)) errors.push(required(`${path}.protocol`));
-    else if (!PROTOCOLS.includes(port.protocol))
-      errors.push(notSupported(`${path}.protocol`, port.protocol, PROTOCOLS));
-    if (isSet(port.appProtocol)) errors.push(...validateQualifiedName(port.appProtocol, `${path}.appProtocol`));
-    return errors;
-  });
+  const isRepeat = flagDuplicates(ports.map(({ name }) => name ?? ""));
+  return validateEach(ports, "ports", ({ name, protocol, appProtocol }, at, i) => [
+    ...(name ? validateDNS1123Label(name, `${at}.name`) : []),
+    ...(isRepeat[i] ? [duplicate(`${at}.name`, printAsJson(name))] : []),
+    ...validateProtocol(protocol, `${at}.protocol`),
+    ...(isSet(appProtocol) ? validateQualifiedName(appProtocol, `${at}.appProtocol`) : []),
+  ]);
 }
 
-export function validateEndpointSlice(object: EndpointSlice, old?: EndpointSlice): FieldError[] {
-  const addressType: string = object.addressType ?? "";
-  const errors: FieldError[] = [];
-  errors.push(...replacedByTags(validateOneOf(addressType, ADDRESS_TYPES, "addressType")));
-  errors.push(...validatePorts(object.ports ?? []));
-  const endpointErrors = validateEndpoints(object.endpoints ?? [], addressType);
-  // Ignore errors in endpoints that the update leaves unchanged, because older servers had less strict rules.
-  if (endpointErrors.length > 0 && old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return errors;
-  return [...errors, ...endpointErrors];
+function validateEndpointList({ endpoints, addressType }: EndpointSlice, old?: EndpointSlice): FieldError[] {
+  if (!endpoints) return [];
+  const errors =
+    endpoints.length > MAX_ENDPOINTS
+      ? [tooMany("endpoints", endpoints.length, MAX_ENDPOINTS)]
+      : validateEach(endpoints, "endpoints", (endpoint, at) => validateEndpoint(endpoint, addressType, at));
+  // Comparing costs more than validating, so it comes last.
+  const isForgiven = errors.length > 0 && old && internalEqual("[]Endpoint", endpoints, old.endpoints);
+  return isForgiven ? [] : errors;
 }
+
+export const validateEndpointSlice = (object: EndpointSlice, old?: EndpointSlice): FieldError[] => [
+  ...replacedByTags(validateOneOf(object.addressType, ADDRESS_TYPES, "addressType")),
+  ...validatePortList(object.ports ?? []),
+  ...validateEndpointList(object, old),
+];
 
 export const validateEndpointSliceUpdate = (object: EndpointSlice, old: EndpointSlice): FieldError[] => [
   ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
