@@ -1,4 +1,7 @@
-/** Source: pkg/apis/apps/validation ValidateDaemonSet, ValidateDaemonSetUpdate, ValidateDaemonSetStatusUpdate. */
+/**
+ * Validates DaemonSets.
+ * Source: pkg/apis/apps/validation ValidateDaemonSet, ValidateDaemonSetUpdate, ValidateDaemonSetStatusUpdate.
+ */
 
 import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
 import { showInternal, showSelector } from "../../core/pod/internal.js";
@@ -27,29 +30,24 @@ import {
   validatePositiveIntOrPercent,
 } from "../../validation/numbers.js";
 
-function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): FieldError[] {
-  if (strategy.type === "OnDelete") return [];
-  if (strategy.type !== "RollingUpdate")
-    return [notSupported(path, showInternal("DaemonSetUpdateStrategy", strategy), ["RollingUpdate", "OnDelete"])];
-  const rolling = strategy.rollingUpdate;
-  if (!rolling) return [required(`${path}.rollingUpdate`)];
-
-  const fieldPath = `${path}.rollingUpdate`;
-  const { maxUnavailable = 0, maxSurge = 0 } = rolling;
-  const errors = [
-    ...validatePositiveIntOrPercent(maxUnavailable, `${fieldPath}.maxUnavailable`),
-    ...validatePositiveIntOrPercent(maxSurge, `${fieldPath}.maxSurge`),
-    ...validateAtMost100Percent(maxUnavailable, `${fieldPath}.maxUnavailable`),
-    ...validateAtMost100Percent(maxSurge, `${fieldPath}.maxSurge`),
-  ];
-
-  const allowsUnavailable = intOrPercentValue(maxUnavailable) !== 0;
-  const allowsSurge = intOrPercentValue(maxSurge) !== 0;
-  if (allowsUnavailable && allowsSurge)
-    errors.push(invalid(`${fieldPath}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero"));
-  if (!allowsUnavailable && !allowsSurge)
-    errors.push(required(`${fieldPath}.maxUnavailable`, "cannot be 0 when maxSurge is 0"));
+/** A rollout makes room either by stopping old pods or by starting extra ones, so exactly one amount is non-zero. */
+function validateRolloutAmounts(amounts: DaemonSetUpdateStrategy["rollingUpdate"], path: string): FieldError[] {
+  if (!amounts) return [required(path)];
+  const fields = ["maxUnavailable", "maxSurge"] as const;
+  const errors = [validatePositiveIntOrPercent, validateAtMost100Percent].flatMap((rule) =>
+    fields.flatMap((field) => rule(amounts[field] ?? 0, `${path}.${field}`)),
+  );
+  const nonZero = fields.filter((field) => intOrPercentValue(amounts[field]) !== 0);
+  if (nonZero.length === 0) errors.push(required(`${path}.maxUnavailable`, "cannot be 0 when maxSurge is 0"));
+  if (nonZero.length > 1)
+    errors.push(invalid(`${path}.maxSurge`, amounts.maxSurge, "may not be set when maxUnavailable is non-zero"));
   return errors;
+}
+
+function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): FieldError[] {
+  if (strategy.type === "RollingUpdate") return validateRolloutAmounts(strategy.rollingUpdate, `${path}.rollingUpdate`);
+  if (strategy.type === "OnDelete") return [];
+  return [notSupported(path, showInternal("DaemonSetUpdateStrategy", strategy), ["RollingUpdate", "OnDelete"])];
 }
 
 function validateSpec(spec: DaemonSetSpec, options: PodValidationOptions): FieldError[] {

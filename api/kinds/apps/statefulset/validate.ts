@@ -1,4 +1,7 @@
-/** Source: pkg/apis/apps/validation ValidateStatefulSet, ValidateStatefulSetUpdate, ValidateStatefulSetStatusUpdate. */
+/**
+ * Validates StatefulSets.
+ * Source: pkg/apis/apps/validation ValidateStatefulSet, ValidateStatefulSetUpdate, ValidateStatefulSetStatusUpdate.
+ */
 
 import { type FieldError, forbidden, invalid, notSupported, printAsJson, required } from "../../../machinery/field.js";
 import { validatePodAnnotations } from "../../core/pod/annotations.js";
@@ -18,6 +21,7 @@ import type { Release } from "../../releases/types.js";
 import type { RollingUpdateStatefulSetStrategy, StatefulSet, StatefulSetSpec } from "../../schema/api/apps.v1.js";
 import type { PodTemplateSpec, Volume } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label } from "../../validation/core.js";
+import { isPresent, validateEach } from "../../validation/each.js";
 import {
   FIELD_IS_IMMUTABLE,
   validateAnnotations,
@@ -33,39 +37,6 @@ import {
   validatePositiveIntOrPercent,
 } from "../../validation/numbers.js";
 
-/** Relaxed checks. Updates skip some, because the stored StatefulSet may have passed older rules. */
-interface StatefulSetOptions {
-  readonly allowRecreate: boolean;
-  readonly allowInvalidServiceName?: boolean;
-  readonly skipPodTemplate?: boolean;
-  readonly skipClaimTemplates?: boolean;
-}
-
-function validateRollingUpdate(rolling: RollingUpdateStatefulSetStrategy, path: string): FieldError[] {
-  const errors = validateNonnegative(rolling.partition ?? 0, `${path}.partition`);
-  const max = rolling.maxUnavailable;
-  if (max === undefined) return errors;
-  const fieldPath = `${path}.maxUnavailable`;
-  errors.push(...validatePositiveIntOrPercent(max, fieldPath));
-  if (intOrPercentValue(max) === 0) errors.push(invalid(fieldPath, max, "cannot be 0"));
-  return [...errors, ...validateAtMost100Percent(max, fieldPath)];
-}
-
-function validateUpdateStrategy(spec: StatefulSetSpec, path: string, allowRecreate: boolean): FieldError[] {
-  const strategy = spec.updateStrategy ?? {};
-  const { type, rollingUpdate } = strategy;
-  if (!type) return [required(path)];
-  if (type === "RollingUpdate")
-    return rollingUpdate ? validateRollingUpdate(rollingUpdate, `${path}.rollingUpdate`) : [];
-  if (type === "OnDelete" || (type === "Recreate" && allowRecreate)) {
-    if (!rollingUpdate) return [];
-    const value = showInternal("RollingUpdateStatefulSetStrategy", rollingUpdate);
-    return [invalid(`${path}.rollingUpdate`, value, "only allowed for updateStrategy 'RollingUpdate'")];
-  }
-  const types = allowRecreate ? "'RollingUpdate', 'OnDelete', or 'Recreate'" : "'RollingUpdate' or 'OnDelete'";
-  return [invalid(path, showInternal("StatefulSetUpdateStrategy", strategy), `must be ${types}`)];
-}
-
 function validateRetention(spec: StatefulSetSpec, path: string): FieldError[] {
   const policy = spec.persistentVolumeClaimRetentionPolicy;
   if (!policy) return [];
@@ -75,31 +46,12 @@ function validateRetention(spec: StatefulSetSpec, path: string): FieldError[] {
   );
 }
 
-/**
- * Returns the effective pod template. Claim templates replace volumes of the same name, and the controller sets the
- * hostname and subdomain.
- */
-function templateOfPods(spec: StatefulSetSpec): PodTemplateSpec {
-  const template = spec.template;
-  const claims = new Set((spec.volumeClaimTemplates ?? []).map((claim) => claim.metadata?.name ?? ""));
-  if (!template.spec || (claims.size === 0 && !template.spec.subdomain && !template.spec.hostname)) return template;
-  const volumes: Volume[] = Array.from(claims, (name) => ({ name, persistentVolumeClaim: { claimName: name } }));
-  const templateVolumes = (template.spec.volumes ?? []).filter((volume) => !claims.has(volume.name ?? ""));
-  return {
-    ...template,
-    spec: { ...template.spec, subdomain: undefined, hostname: undefined, volumes: [...volumes, ...templateVolumes] },
-  };
-}
-
 function validatePodManagementPolicy(spec: StatefulSetSpec, path: string): FieldError[] {
   const policy = spec.podManagementPolicy ?? "";
   if (policy === "") return [required(path)];
   if (policy === "OrderedReady" || policy === "Parallel") return [];
   return [invalid(path, printAsJson(policy), "must be 'OrderedReady' or 'Parallel'")];
 }
-
-const validateClaimTemplates = (spec: StatefulSetSpec, path: string): FieldError[] =>
-  (spec.volumeClaimTemplates ?? []).flatMap((claim, i) => validateClaimSpec(claim.spec ?? {}, `${path}[${i}].spec`));
 
 function validateSelector({ selector }: StatefulSetSpec, path: string): FieldError[] {
   if (!selector) return [required(path)];
@@ -109,57 +61,103 @@ function validateSelector({ selector }: StatefulSetSpec, path: string): FieldErr
   return [...errors, invalid(path, showSelector(selector), "empty selector is invalid for statefulset")];
 }
 
-/** Validates the pod template, and that the selector matches it. If the selector is invalid, reports only that. */
-function validateSelectedTemplate(
-  spec: StatefulSetSpec,
-  path: string,
-  options: PodValidationOptions,
-  relaxations: StatefulSetOptions,
-): FieldError[] {
-  const selector = compileSelector(spec.selector);
-  if (!selector) return [invalid(`${path}.selector`, showSelector(spec.selector), "")];
-
-  const template = templateOfPods(spec);
-  const fieldPath = `${path}.template`;
-  const annotations = template.metadata?.annotations;
+function validateRollout({ partition, maxUnavailable }: RollingUpdateStatefulSetStrategy, path: string): FieldError[] {
+  const errors = validateNonnegative(partition ?? 0, `${path}.partition`);
+  if (!isPresent(maxUnavailable)) return errors;
+  const at = `${path}.maxUnavailable`;
   return [
-    ...validateTemplateLabels(template, selector, fieldPath),
-    ...(relaxations.skipPodTemplate ? [] : validatePodTemplateSpec(template, fieldPath, options)),
-    // Like upstream, validate the labels and annotations a second time, under a different path. An invalid one is
-    // therefore reported twice.
-    ...validateLabels(template.metadata?.labels, `${fieldPath}.labels`),
-    ...validateAnnotations(annotations, `${fieldPath}.annotations`),
-    ...validatePodAnnotations(annotations, template.spec ?? { containers: [] }, `${fieldPath}.annotations`, options),
+    ...errors,
+    ...validatePositiveIntOrPercent(maxUnavailable, at),
+    ...(intOrPercentValue(maxUnavailable) === 0 ? [invalid(at, maxUnavailable, "cannot be 0")] : []),
+    ...validateAtMost100Percent(maxUnavailable, at),
   ];
 }
 
-function validateSpec(
-  spec: StatefulSetSpec,
-  path: string,
-  options: PodValidationOptions,
-  relaxations: StatefulSetOptions,
-): FieldError[] {
-  const { skipClaimTemplates, allowInvalidServiceName } = relaxations;
-  const { ordinals, serviceName } = spec;
+const BASIC_STRATEGIES = { types: ["RollingUpdate", "OnDelete"], message: "must be 'RollingUpdate' or 'OnDelete'" };
+const ALL_STRATEGIES = {
+  types: [...BASIC_STRATEGIES.types, "Recreate"],
+  message: "must be 'RollingUpdate', 'OnDelete', or 'Recreate'",
+};
+
+function validateStrategy({ updateStrategy: strategy }: StatefulSetSpec, known: typeof ALL_STRATEGIES): FieldError[] {
+  const path = "spec.updateStrategy";
+  if (!strategy?.type) return [required(path)];
+  const { type, rollingUpdate } = strategy;
+  if (!known.types.includes(type))
+    return [invalid(path, showInternal("StatefulSetUpdateStrategy", strategy), known.message)];
+  if (!rollingUpdate) return [];
+  if (type === "RollingUpdate") return validateRollout(rollingUpdate, `${path}.rollingUpdate`);
+  const shown = showInternal("RollingUpdateStatefulSetStrategy", rollingUpdate);
+  return [invalid(`${path}.rollingUpdate`, shown, "only allowed for updateStrategy 'RollingUpdate'")];
+}
+
+/** Returns the template as the controller will use it: it overwrites the pods' DNS names, and adds their claims. */
+function effectiveTemplate({ template, volumeClaimTemplates }: StatefulSetSpec): PodTemplateSpec {
+  if (!template?.spec) return template;
+  // Pod validation is cached by identity, so the template is only copied if it differs.
+  if (!volumeClaimTemplates?.length && !template.spec.hostname && !template.spec.subdomain) return template;
+  const claimNames = new Set(volumeClaimTemplates?.map(({ metadata }) => metadata?.name ?? ""));
+  const volumes: Volume[] = [
+    ...Array.from(claimNames, (name) => ({ name, persistentVolumeClaim: { claimName: name } })),
+    ...(template.spec.volumes ?? []).filter(({ name }) => !claimNames.has(name ?? "")),
+  ];
+  return { ...template, spec: { ...template.spec, hostname: undefined, subdomain: undefined, volumes } };
+}
+
+/** The circumstances in which a spec is validated. */
+interface StatefulSetWrite {
+  readonly isCreate: boolean;
+  readonly strategies: typeof ALL_STRATEGIES;
+  readonly podOptions: PodValidationOptions;
+  readonly skipsPodSpec?: boolean;
+}
+
+function describeWrite(release: Release, stored?: StatefulSetSpec): StatefulSetWrite {
+  const hasRecreate = release.features.StatefulSetRecreateStrategy || stored?.updateStrategy?.type === "Recreate";
+  return {
+    isCreate: !stored,
+    strategies: hasRecreate ? ALL_STRATEGIES : BASIC_STRATEGIES,
+    podOptions: templateValidationOptions(release, stored?.template),
+  };
+}
+
+function validatePods(spec: StatefulSetSpec, { podOptions, skipsPodSpec }: StatefulSetWrite): FieldError[] {
+  const selector = compileSelector(spec.selector);
+  if (!selector) return [invalid("spec.selector", showSelector(spec.selector), "")];
+  const path = "spec.template";
+  const template = effectiveTemplate(spec);
+  const { labels, annotations } = template?.metadata ?? {};
   return [
-    ...validatePodManagementPolicy(spec, `${path}.podManagementPolicy`),
-    ...validateUpdateStrategy(spec, `${path}.updateStrategy`, relaxations.allowRecreate),
-    ...validateRetention(spec, `${path}.persistentVolumeClaimRetentionPolicy`),
-    ...(skipClaimTemplates ? [] : validateClaimTemplates(spec, `${path}.volumeClaimTemplates`)),
-    ...validateNonnegative(spec.replicas ?? 0, `${path}.replicas`),
-    ...validateNonnegative(spec.minReadySeconds ?? 0, `${path}.minReadySeconds`),
-    ...(ordinals ? validateNonnegative(ordinals.start ?? 0, `${path}.ordinals.start`) : []),
-    ...(serviceName && !allowInvalidServiceName ? validateDNS1123Label(serviceName, `${path}.serviceName`) : []),
-    ...validateSelector(spec, `${path}.selector`),
-    ...validateSelectedTemplate(spec, path, options, relaxations),
-    ...validateLongRunningTemplate(spec.template, "StatefulSet", `${path}.template`),
+    ...validateTemplateLabels(template, selector, path),
+    ...(skipsPodSpec ? [] : validatePodTemplateSpec(template, path, podOptions)),
+    ...validateLabels(labels, `${path}.labels`),
+    ...validateAnnotations(annotations, `${path}.annotations`),
+    ...validatePodAnnotations(annotations, template?.spec ?? { containers: [] }, `${path}.annotations`, podOptions),
+  ];
+}
+
+function validateSpec(spec: StatefulSetSpec, write: StatefulSetWrite): FieldError[] {
+  // These fields are immutable, so an update could not correct them.
+  const { volumeClaimTemplates, serviceName }: Partial<StatefulSetSpec> = write.isCreate ? spec : {};
+  return [
+    ...validatePodManagementPolicy(spec, "spec.podManagementPolicy"),
+    ...validateStrategy(spec, write.strategies),
+    ...validateRetention(spec, "spec.persistentVolumeClaimRetentionPolicy"),
+    ...validateEach(volumeClaimTemplates, "spec.volumeClaimTemplates", (claim, at) =>
+      validateClaimSpec(claim.spec ?? {}, `${at}.spec`),
+    ),
+    ...validateNonnegative(spec.replicas ?? 0, "spec.replicas"),
+    ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
+    ...validateNonnegative(spec.ordinals?.start ?? 0, "spec.ordinals.start"),
+    ...(serviceName ? validateDNS1123Label(serviceName, "spec.serviceName") : []),
+    ...validateSelector(spec, "spec.selector"),
+    ...validatePods(spec, write),
+    ...validateLongRunningTemplate(spec.template, "StatefulSet", "spec.template"),
   ];
 }
 
 export const validateStatefulSet = (object: StatefulSet, release: Release): FieldError[] =>
-  validateSpec(object.spec, "spec", templateValidationOptions(release), {
-    allowRecreate: release.features.StatefulSetRecreateStrategy,
-  });
+  validateSpec(object.spec, describeWrite(release));
 
 const IMMUTABLE =
   "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
@@ -189,14 +187,12 @@ function validateImmutableFields(spec: StatefulSetSpec, old: StatefulSetSpec, re
 }
 
 export function validateStatefulSetUpdate(object: StatefulSet, old: StatefulSet, release: Release): FieldError[] {
-  const options = templateValidationOptions(release, old.spec?.template);
-  const allowRecreate = release.features.StatefulSetRecreateStrategy || old.spec.updateStrategy?.type === "Recreate";
-  const relaxed = { allowRecreate, allowInvalidServiceName: true, skipClaimTemplates: true };
-  // When the stored template is not valid by today's rules, updates do not validate the template.
-  const skipPodTemplate = validateSpec(old.spec, "", options, relaxed).length > 0;
+  const write = describeWrite(release, old.spec);
+  // A StatefulSet that is already invalid must stay editable.
+  const skipsPodSpec = validateSpec(old.spec, write).length > 0;
   return [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...validateSpec(object.spec, "spec", options, { ...relaxed, skipPodTemplate }),
+    ...validateSpec(object.spec, { ...write, skipsPodSpec }),
     ...validateImmutableFields(object.spec, old.spec, release),
   ];
 }
