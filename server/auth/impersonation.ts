@@ -250,7 +250,7 @@ function effectiveGroups(mode: ImpersonationMode, { name, groups }: UserInfo): r
  * Parses `system:serviceaccount:<namespace>:<name>`. Returns undefined for any other user name. Source:
  * serviceaccount.SplitUsername.
  */
-export function splitServiceAccountUsername(
+function splitServiceAccountUsername(
   username: string,
 ): { readonly namespace: string; readonly name: string } | undefined {
   const parts = username.split(":");
