@@ -232,6 +232,18 @@ describe("DNS kubernetes plugin", () => {
   ]);
 });
 
+describe("DNS CNAME chains", () => {
+  it.each([
+    [11, 12],
+    [12, 1],
+  ])("answers a chain of %i aliases with %i lines", (length, lines) => {
+    const aliases = Array.from({ length }, (_, i) =>
+      service(`hop${i + 1}`, { type: "ExternalName", externalName: i === 0 ? `api.${D}` : `hop${i}.${D}` }),
+    );
+    expect(queryZone(addToZone(cluster(), ...aliases), `hop${length}.${D}`)).toHaveLength(lines);
+  });
+});
+
 describe("DNS pod records", () => {
   const zone = addToZone(cluster(), {
     apiVersion: "v1",

@@ -178,6 +178,8 @@ describe("DNS rewrite plugin", () => {
       "1: plugin/rewrite: auto name answer rule cannot be combined with explicit name anwer rules",
       "rewrite name suffix a b answer auto answer name x y",
     ],
+    ["1: plugin/rewrite: type missing for answer rule for odd rule", "rewrite name Odd a b answer auto answer"],
+    ['1: plugin/rewrite: invalid type "ttl" for answer rule for exact rule', "rewrite name exact a b answer auto ttl"],
     ["1: plugin/rewrite: response rewrites must begin with a name rule", "rewrite answer name a b"],
     ["1: plugin/rewrite: type rules must have exactly two arguments", "rewrite type A"],
     ['1: plugin/rewrite: invalid type "NOPE"', "rewrite type A NOPE"],

@@ -123,6 +123,18 @@ describe("redis: ClusterView", () => {
     expect(view("a").slots.rangesFor("a")).toEqual([]);
   });
 
+  it.each([
+    ["a", 0, false, "b"],
+    ["a", 0, true, "a"],
+    ["c", 16_383, false, "c"],
+  ])("settles b's claim to %s's slot %i (importing: %s)", (_owner, slot, isImporting, expected) => {
+    const { view } = nodes(THREE);
+    if (isImporting) view("c").importing.set(slot, "a");
+    view("b").slots.assign(slot, "b");
+    view("c").onGossip({ ...view("b").buildGossip(), offset: 0, to: "c" }, 0);
+    expect(view("c").slots.ownerOf(slot)).toBe(expected);
+  });
+
   it("resolves a config epoch collision", () => {
     const { view } = nodes(THREE);
     view("a").updateNode("a", { epoch: 3 });

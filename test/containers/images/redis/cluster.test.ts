@@ -234,6 +234,23 @@ Waiting for the cluster to join
     end([...nodes, fourth]);
   });
 
+  it("assigns extra replicas, and plans a rebalance", async () => {
+    const { create, cli } = pods("rebalance");
+    const { nodes, out } = await create(7, 1);
+    expect(out.replace(/10\.244\.1\.|:6379/g, "").match(/^Adding .*/gm)).toEqual([
+      "Adding replica 6 to 2",
+      "Adding replica 7 to 3",
+      "Adding replica 8 to 4",
+      "Adding extra replicas...",
+      "Adding replica 5 to 2",
+    ]);
+    const rebalance = `--cluster rebalance ${nodes[0].address}:6379 --cluster-simulate`;
+    expect(await cli(nodes[0], rebalance)).toContain("All nodes are within the 2.00% threshold.");
+    expect(await cli(nodes[0], `${rebalance} --cluster-threshold 0`)).toContain(
+      "Total weight = 3.00\nMoving 1 slots from 10.244.1.3:6379 to 10.244.1.2:6379\n#",
+    );
+  });
+
   it("starts cluster nodes eagerly", () => {
     const natureOf = (...args: readonly string[]): string =>
       startTimeOf(cluster().containers.classifyCommand("docker.io/library/redis:7", undefined, args));
