@@ -74,10 +74,15 @@ function renderShortcuts(prompt: ActivePrompt | undefined, columns: number): rea
   );
 }
 
-/** The horizontal scroll offset that keeps the cursor visible on a long line. Source: nano, get_page_start */
-function pageStart(column: number, width: number): number {
-  if (column === 0 || column + 2 < width) return 0;
-  return width > 8 ? column - 6 - ((column - 6) % (width - 8)) : column - width + 2;
+/**
+ * The screen column at the window's left edge. The line scrolls by as few jumps as keep the cursor out of the right
+ * margin. Source: the behaviour of GNU nano 7.2.
+ */
+function horizontalScroll(column: number, width: number): number {
+  const jump = Math.max(width - 8, 1);
+  const marginCells = width > 8 ? 2 : 1;
+  const overshoot = column + 1 + marginCells - width;
+  return column > 0 && overshoot > 0 ? Math.ceil(overshoot / jump) * jump : 0;
 }
 
 /** Renders `width` columns of a line, from the screen column `start`. `<` and `>` mark text that is cut off. */
@@ -132,7 +137,7 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
   const margin = view.hasNumbers ? String(lines.length).length + 1 : 0;
   const width = Math.max(1, columns - margin);
   const cursorColumn = toScreenColumn(lines[cursor.line], cursor.column, tab);
-  const scrollOffset = pageStart(cursorColumn, width);
+  const scrollOffset = horizontalScroll(cursorColumn, width);
   const text = Array.from({ length: height }, (_, i) => {
     const line = view.top + i;
     if (line >= lines.length) return "";
