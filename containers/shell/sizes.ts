@@ -4,20 +4,11 @@ const UNITS = ["", "K", "M", "G", "T", "P", "E"];
 
 /** Formats a size with busybox's rounding, such as `512` or `4.0K`. */
 export function formatHumanSize(bytes: number): string {
-  let value = Math.floor(bytes);
-  let tenths = 0;
-  let unit = 0;
-  while (value >= 1024) {
-    // Convert the remainder to tenths of the next unit. Adding 512 rounds to the nearest.
-    tenths = Math.floor(((value % 1024) * 10 + 512) / 1024);
-    value = Math.floor(value / 1024);
-    unit++;
-  }
-  if (tenths >= 10) {
-    value++;
-    tenths = 0;
-  }
-  return unit === 0 ? String(value) : `${value}.${tenths}${UNITS[unit]}`;
+  const power = UNITS.findLastIndex((_, exponent) => bytes >= 1024 ** exponent);
+  if (power < 1) return String(Math.floor(bytes));
+  // Only whole multiples of the next smaller unit count.
+  const smallerUnits = Math.floor(bytes / 1024 ** (power - 1));
+  return (smallerUnits / 1024).toFixed(1) + UNITS[power];
 }
 
 /** Formats a size without a fraction, as busybox does: `512`, `4K`. */
