@@ -62,20 +62,6 @@ function parseField(
   return values;
 }
 
-/**
- * Prepares the two day fields for `isDue`, which accepts a day that is in either set. If only one field is restricted,
- * the other is emptied so that it does not match every day.
- */
-function combineDayFields(
-  days: ReadonlySet<number>,
-  weekdays: ReadonlySet<number>,
-): Pick<CronTimes, "days" | "weekdays"> {
-  const restrictsDays = days.size < DAY_VALUE_COUNT;
-  const restrictsWeekdays = weekdays.size < 7;
-  if (restrictsDays === restrictsWeekdays) return { days, weekdays };
-  return restrictsDays ? { days, weekdays: new Set() } : { days: new Set(), weekdays };
-}
-
 /** Parses the five time fields. An invalid field matches nothing, and is added to `invalidFields`. */
 function parseTimes([minute, hour, day, month, weekday]: readonly string[], invalidFields: string[]): CronTimes {
   const read = (field: string, count: number, first?: number, names?: readonly string[]): ReadonlySet<number> => {
@@ -88,7 +74,7 @@ function parseTimes([minute, hour, day, month, weekday]: readonly string[], inva
   const months = read(month, 12, 1, MONTHS);
   const days = read(day, DAY_VALUE_COUNT);
   const weekdays = read(weekday, 7, 0, WEEKDAYS);
-  return { minutes, hours, months, ...combineDayFields(days, weekdays) };
+  return { minutes, hours, months, days, weekdays };
 }
 
 /** Parses a schedule and a command. Returns undefined if the line is incomplete, or has an unknown `@name`. */
@@ -120,15 +106,21 @@ export function readCrontab(text: string): Crontab {
   return { jobs, invalidFields };
 }
 
+/** A day field that lists every value states no condition. Of two conditions, one is enough. Source: crontab(5). */
+function isScheduledDay({ days, weekdays }: CronTimes, date: Date): boolean {
+  const matches = [days.has(date.getUTCDate()), weekdays.has(date.getUTCDay())];
+  const hasTwoConditions = days.size < DAY_VALUE_COUNT && weekdays.size < WEEKDAYS.length;
+  return hasTwoConditions ? matches.some(Boolean) : matches.every(Boolean);
+}
+
 /** Whether a job is due in the minute that begins at this time. */
 export function isDue({ schedule }: CrontabJob, ms: number): boolean {
   if (!schedule) return false;
   const date = new Date(ms);
-  const isDay = schedule.days.has(date.getUTCDate()) || schedule.weekdays.has(date.getUTCDay());
   return (
-    isDay &&
     schedule.minutes.has(date.getUTCMinutes()) &&
     schedule.hours.has(date.getUTCHours()) &&
-    schedule.months.has(date.getUTCMonth() + 1)
+    schedule.months.has(date.getUTCMonth() + 1) &&
+    isScheduledDay(schedule, date)
   );
 }
