@@ -15,6 +15,16 @@ export interface AutoIncrementTarget {
   readonly rowCount?: number;
 }
 
+/** A batch of consecutive IDs, of which those in the inclusive range `from` to `to` are still free. */
+interface ReservedIds {
+  from: bigint;
+  readonly to: bigint;
+  /** The first row that the batch is not meant for. */
+  readonly endRow: number;
+  /** Which of the statement's batches this is, from 1. */
+  readonly ordinal: number;
+}
+
 /**
  * Generates the AUTO_INCREMENT values of one statement. InnoDB reserves them in batches, and unused ones leave a gap.
  * Source: handler::update_auto_increment and ha_innobase::get_auto_increment.
@@ -23,16 +33,9 @@ export class IdAllocator {
   /** The highest ID that is used or reserved. */
   private counter: bigint;
   private firstGenerated: bigint | undefined;
-  /** The highest ID that this statement has used. */
-  private highestUsed = 0n;
-  /** The last ID of the current batch. */
-  private batchEnd = 0n;
-  private batchCount = 0;
-  /**
-   * How many more rows the current batch was reserved for. If an explicit ID skips past the end of the batch, the next
-   * batch is reserved for this many rows.
-   */
-  private expectedRows = 0;
+  private batch: ReservedIds | undefined;
+  /** The number of the current row, from 1. */
+  private row = 0;
 
   constructor(
     private readonly connection: SqlConnection,
@@ -55,28 +58,32 @@ export class IdAllocator {
 
   /** Returns the next row's ID: `explicit` if the row has one, and otherwise a generated ID. */
   next(explicit: bigint | undefined): bigint {
-    const id = explicit ?? this.generate();
-    if (id > this.highestUsed) this.highestUsed = id;
+    this.row++;
+    const id = explicit ?? this.lowestFreeId();
+    if (explicit === undefined) this.firstGenerated ??= id;
+    if (this.batch && id >= this.batch.from) this.batch.from = id + 1n;
     if (id > this.counter) this.counter = id;
-    if (this.expectedRows > 0) this.expectedRows--;
     return id;
   }
 
-  private generate(): bigint {
-    if (this.highestUsed < this.batchEnd) return this.highestUsed + 1n;
-
-    // The current batch is used up, so reserve the next one.
-    const id = this.counter + 1n;
-    if (this.expectedRows === 0) this.expectedRows = this.nextBatchSize();
-    this.batchCount++;
-    this.counter += BigInt(this.expectedRows);
-    this.batchEnd = this.counter;
-    this.firstGenerated ??= id;
-    return id;
+  /** Reserves another batch if the latest one has no ID left. */
+  private lowestFreeId(): bigint {
+    if (this.batch && this.batch.from <= this.batch.to) return this.batch.from;
+    const size = this.nextBatchSize();
+    this.batch = {
+      from: this.counter + 1n,
+      to: this.counter + BigInt(size),
+      endRow: this.row + size,
+      ordinal: (this.batch?.ordinal ?? 0) + 1,
+    };
+    this.counter = this.batch.to;
+    return this.batch.from;
   }
 
   private nextBatchSize(): number {
-    if (this.batchCount === 0) return this.target.rowCount ?? 1;
-    return Math.min(2 ** this.batchCount, MAX_BATCH_SIZE);
+    if (!this.batch) return this.target.rowCount ?? 1;
+    // A batch runs out before its rows do if an explicit ID jumps ahead.
+    const unservedRows = this.batch.endRow - this.row;
+    return unservedRows > 0 ? unservedRows : Math.min(2 ** this.batch.ordinal, MAX_BATCH_SIZE);
   }
 }
