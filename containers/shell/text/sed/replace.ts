@@ -1,3 +1,4 @@
+/** Replaces the matches of a regular expression, for sed, awk and vi. */
 import { shouldYieldAfterMatching } from "../../../../api/regexp/limit.js";
 import type { Regex, RegexMatch } from "../regex.js";
 import type { CaseChange, ReplacementPart, Substitution } from "./script.js";
@@ -58,6 +59,13 @@ function expandReplacement(parts: readonly ReplacementPart[], { groups }: RegexM
   return result;
 }
 
+/** Finds the next match, other than an empty one that touches the given match. Source: POSIX, sed's `s` command. */
+function occurrenceAfter({ start, end }: RegexMatch, text: string, regex: Regex): RegexMatch | undefined {
+  if (end === text.length) return undefined;
+  const match = regex.find(text, Math.max(end, start + 1));
+  return match?.end === end ? regex.find(text, end + 1) : match;
+}
+
 /** The new text and the number of replacements, or undefined if nothing matched. */
 type SedReplacement = { readonly text: string; readonly count: number } | undefined;
 
@@ -75,30 +83,22 @@ export function* replaceInSteps(
   regex: Regex,
   { parts, isGlobal, nth }: Pick<Substitution, "parts" | "isGlobal" | "nth">,
 ): Generator<void, SedReplacement> {
-  let result = "";
-  let index = 0;
-  let matchCount = 0;
-  let previousMatchEnd = -1;
-  let replacedCount = 0;
-  while (index <= text.length) {
+  if (shouldYieldAfterMatching()) yield;
+  let match = regex.find(text, 0);
+  for (let ordinal = 1; match && ordinal < nth; ordinal++) {
     if (shouldYieldAfterMatching()) yield;
-    const match = regex.find(text, index);
-    if (!match) break;
-    const isEmpty = match.end === match.start;
-    result += text.slice(index, match.start);
-    // Ignore an empty match that starts where the previous match ended.
-    const isIgnored = isEmpty && match.start === previousMatchEnd;
-    if (!isIgnored) matchCount++;
-    if (!isIgnored && matchCount >= nth) {
-      result += expandReplacement(parts, match);
-      replacedCount++;
-    } else result += text.slice(match.start, match.end);
-
-    previousMatchEnd = match.end;
-    // After an empty match, copy one character, so that the search advances.
-    index = isEmpty ? match.end + 1 : match.end;
-    result += text.slice(match.end, index);
-    if (replacedCount > 0 && !isGlobal) break;
+    match = occurrenceAfter(match, text, regex);
   }
-  return replacedCount > 0 ? { text: result + text.slice(index), count: replacedCount } : undefined;
+  if (!match) return undefined;
+
+  let result = text.slice(0, match.start);
+  let count = 0;
+  while (match) {
+    if (shouldYieldAfterMatching()) yield;
+    const following: RegexMatch | undefined = isGlobal ? occurrenceAfter(match, text, regex) : undefined;
+    result += expandReplacement(parts, match) + text.slice(match.end, following?.start);
+    count++;
+    match = following;
+  }
+  return { text: result, count };
 }
