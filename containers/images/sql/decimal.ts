@@ -45,33 +45,32 @@ export function roundToward({ digits, scale }: SqlDecimal, direction: bigint): b
   return fraction * direction > 0n ? whole + direction : whole;
 }
 
-/**
- * Returns the leading digit of a number in base 10,000, which is how PostgreSQL stores numbers. The digit stands for
- * `value * 10000 ** weight`. For example, 123456 gives the value 12 and the weight 1.
- */
-function leadingDigit({ digits, scale }: SqlDecimal): { weight: number; value: number } {
-  const text = String(magnitude(digits));
-  // The power of ten of the first decimal digit. Four decimal digits make one digit in base 10,000.
-  const exponent = digits === 0n ? 0 : text.length - scale - 1;
-  const weight = Math.floor(exponent / 4);
-  const decimalDigitCount = exponent - 4 * weight + 1;
-  return { weight, value: Number(text.padEnd(4, "0").slice(0, decimalDigitCount)) };
-}
-
 /** Computes `a / b` with `scale` digits after the point, without rounding. */
 function truncatedQuotient(a: SqlDecimal, b: SqlDecimal, scale: number): SqlDecimal {
   return { digits: rescale(a, scale + b.scale).digits / b.digits, scale };
 }
 
+const POSTGRES_DIGITS_PER_GROUP = 4;
+/** The scale of a quotient whose operands are roughly equal. */
+const SCALE_OF_UNIT_RATIO = 20;
+
+const countGroups = (value: bigint): number => Math.ceil(String(magnitude(value)).length / POSTGRES_DIGITS_PER_GROUP);
+
+/** Drops the sign, and zeroes all groups of digits but the first: -12|3456 becomes 12|0000. */
+function roughMagnitude(value: bigint): bigint {
+  const unit = powerOfTen((countGroups(value) - 1) * POSTGRES_DIGITS_PER_GROUP);
+  return (magnitude(value) / unit) * unit;
+}
+
 /** The quotient gets at least 16 significant digits. Source: select_div_scale in numeric.c. */
 function divideAsPostgres(a: SqlDecimal, b: SqlDecimal): SqlDecimal {
-  const dividend = leadingDigit(a);
-  const divisor = leadingDigit(b);
-  let quotientWeight = dividend.weight - divisor.weight;
-  if (dividend.value <= divisor.value) quotientWeight--;
-
-  const scale = Math.max(16 - 4 * quotientWeight, a.scale, b.scale);
-  // Compute one extra digit, and round it away.
+  const operandScale = Math.max(a.scale, b.scale);
+  const commonScale = Math.ceil(operandScale / POSTGRES_DIGITS_PER_GROUP) * POSTGRES_DIGITS_PER_GROUP;
+  const roughA = roughMagnitude(rescale(a, commonScale).digits) || powerOfTen(commonScale);
+  const roughB = roughMagnitude(rescale(b, commonScale).digits);
+  // The logarithm of the rough ratio to the base 10,000, rounded up.
+  const order = roughA > roughB ? countGroups((roughA - 1n) / roughB) : 1 - countGroups(roughB / roughA);
+  const scale = Math.max(operandScale, SCALE_OF_UNIT_RATIO - order * POSTGRES_DIGITS_PER_GROUP);
   return rescale(truncatedQuotient(a, b, scale + 1), scale);
 }
 
