@@ -175,35 +175,28 @@ export class ClusterView {
 
   /** Records the slots that a master claims. Source: clusterUpdateSlotsConfigWith. */
   private applySlotClaims(report: RedisNodeReport): void {
-    const { id, main } = report;
-    if (main) return;
-    const shardMasterId = this.me.main ?? this.myId;
-    const previousOwners = this.assignClaimedSlots(report);
-    const hasLostSlot = previousOwners.has(shardMasterId);
+    if (report.main) return;
+    const shard = this.me.main ? this.master : this.me;
+    const shardHasSlots = (): boolean => shard !== undefined && this.slots.rangesFor(shard.id).length > 0;
+    const won = this.slotsWonBy(report);
+    const isShardAtRisk = won.length > 0 && shardHasSlots();
+    for (const slot of won) this.slots.assign(slot, report.id);
 
-    // If this node's shard has lost its last slot, replicate the slot's new owner. Otherwise, if this node's master has
-    // itself become a replica, replicate its new master.
-    const mastersMaster = this.master?.main;
-    if (hasLostSlot && this.slots.rangesFor(shardMasterId).length === 0) this.becomeReplicaOf(id);
-    else if (mastersMaster && mastersMaster !== this.myId) this.becomeReplicaOf(mastersMaster);
+    // Follow the node that took over this shard, or else the node that this node's master follows.
+    const leader = isShardAtRisk && !shardHasSlots() ? report.id : this.master?.main;
+    if (leader && leader !== this.myId) this.becomeReplicaOf(leader);
   }
 
-  /**
-   * Gives a master each slot that it claims with a higher epoch than the owner's. Returns the IDs of the replaced
-   * owners.
-   */
-  private assignClaimedSlots({ id, epoch, slots }: RedisNodeReport): Set<string> {
-    const previousOwners = new Set<string>();
+  /** The claimed slots that change their owner: those that no node defends with its epoch, unless being imported. */
+  private slotsWonBy({ id, epoch, slots }: RedisNodeReport): number[] {
+    const won: number[] = [];
     for (const [from, to] of slots) {
       for (let slot = from; slot <= to; slot++) {
-        if (this.slots.ownerOf(slot) === id) continue;
-        const owner = this.ownerOf(slot);
-        if (this.importing.has(slot) || (owner && owner.epoch >= epoch)) continue;
-        if (owner) previousOwners.add(owner.id);
-        this.slots.assign(slot, id);
+        const isContested = this.slots.ownerOf(slot) !== id && !this.importing.has(slot);
+        if (isContested && epoch > (this.ownerOf(slot)?.epoch ?? Number.NEGATIVE_INFINITY)) won.push(slot);
       }
     }
-    return previousOwners;
+    return won;
   }
 
   private becomeReplicaOf(id: string): void {
