@@ -1,6 +1,6 @@
 /** `redis-cli --cluster create`, `add-node` and `del-node`. Source: clusterManagerCommandCreate and its neighbours. */
 import { resolveAddresses } from "../../../shell/system/dns/resolver.js";
-import { SLOT_COUNT } from "../cluster/slots.js";
+import { SLOT_COUNT, type SlotRange } from "../cluster/slots.js";
 import { parseAddress } from "./address.js";
 import { check } from "./check.js";
 import { type ClusterManager, hostPortOf, type ManagedNode, ManagerError } from "./nodes.js";
@@ -9,63 +9,8 @@ const MIN_MASTERS = 3;
 
 /** Divides the slots evenly between the masters. */
 export function shareSlots(masters: number): readonly (readonly [from: number, to: number])[] {
-  const slotsPerMaster = SLOT_COUNT / masters;
-  let first = 0;
-  return Array.from({ length: masters }, (_, i) => {
-    const last = i === masters - 1 ? SLOT_COUNT - 1 : Math.round(slotsPerMaster * (i + 1) - 1);
-    const range = [first, last] as const;
-    first = last + 1;
-    return range;
-  });
-}
-
-/** Orders the nodes so that their hosts alternate. */
-function interleaveByHost(nodes: readonly ManagedNode[]): ManagedNode[] {
-  const byHost = new Map<string, ManagedNode[]>();
-  for (const node of nodes) byHost.set(node.host, [...(byHost.get(node.host) ?? []), node]);
-
-  const interleaved: ManagedNode[] = [];
-  for (let round = 0; interleaved.length < nodes.length; round++) {
-    for (const hostNodes of byHost.values()) {
-      if (round < hostNodes.length) interleaved.push(hostNodes[round]);
-    }
-  }
-  return interleaved;
-}
-
-/**
- * Plans the cluster by dividing the slots among the masters, and assigning each remaining node to a master as its
- * replica.
- */
-async function allocate(
-  manager: ClusterManager,
-  masters: readonly ManagedNode[],
-  others: readonly ManagedNode[],
-  replicasPerMaster: number,
-): Promise<void> {
-  for (const [i, [from, to]] of shareSlots(masters.length).entries()) {
-    await manager.print(`Master[${i}] -> Slots ${from} - ${to}\n`);
-    for (let slot = from; slot <= to; slot++) masters[i].slots.add(slot);
-  }
-
-  // Rotate the candidates by one, so that the first is assigned last.
-  const unassigned = [...others.slice(1), ...others.slice(0, 1)];
-  const assignReplica = async (master: ManagedNode): Promise<void> => {
-    // Prefer a replica on another host than its master. Otherwise, take the first.
-    const otherHostIndex = unassigned.findIndex(({ host }) => host !== master.host);
-    const [replica] = unassigned.splice(otherHostIndex < 0 ? 0 : otherHostIndex, 1);
-    if (!replica) return;
-    replica.masterId = master.id;
-    await manager.print(`Adding replica ${hostPortOf(replica)} to ${hostPortOf(master)}\n`);
-  };
-
-  for (const master of masters) {
-    for (let i = 0; i < replicasPerMaster; i++) await assignReplica(master);
-  }
-  if (unassigned.length > 0) await manager.print("Adding extra replicas...\n");
-  while (unassigned.length > 0) {
-    for (const master of masters) await assignReplica(master);
-  }
+  const boundary = (i: number): number => Math.round((i * SLOT_COUNT) / masters);
+  return Array.from({ length: masters }, (_, i) => [boundary(i), boundary(i + 1) - 1]);
 }
 
 const resolveHost = async ({ process }: ClusterManager, host: string): Promise<string> => {
@@ -95,36 +40,105 @@ async function formCluster(manager: ClusterManager): Promise<void> {
   await manager.load(first.host, first.port);
 }
 
+interface PlannedReplica {
+  readonly node: ManagedNode;
+  readonly master: ManagedNode;
+}
+
+interface ShardLayout {
+  readonly masters: readonly { readonly node: ManagedNode; readonly range: SlotRange }[];
+  readonly replicas: readonly PlannedReplica[];
+  /** The nodes that are left once each master has the requested number of replicas. */
+  readonly extraReplicas: readonly PlannedReplica[];
+}
+
+/** Ranks the first node of every host before the second of any, and so on. */
+function rankAcrossHosts(nodes: readonly ManagedNode[]): ManagedNode[] {
+  const hosts = nodes.map(({ host }) => host);
+  return nodes
+    .map((node, i) => ({
+      node,
+      earlierOnHost: hosts.slice(0, i).filter((host) => host === node.host).length,
+      hostRank: hosts.indexOf(node.host),
+    }))
+    .sort((a, b) => a.earlierOnHost - b.earlierOnHost || a.hostRank - b.hostRank)
+    .map(({ node }) => node);
+}
+
+/** Gives each node a role, with replicas away from their master's host if possible. Undefined if nodes are too few. */
+function planLayout(nodes: readonly ManagedNode[], replicasPerMaster: number): ShardLayout | undefined {
+  // With -1 replicas this is infinite, so every node is a master, however few there are.
+  const possibleShards = Math.floor(nodes.length / (replicasPerMaster + 1));
+  if (possibleShards < MIN_MASTERS) return undefined;
+  const masterCount = Math.min(nodes.length, possibleShards);
+
+  const ranked = rankAcrossHosts(nodes);
+  const others = ranked.slice(masterCount);
+  const regularCount = masterCount * replicasPerMaster;
+  // The best-ranked of the other nodes is the last choice.
+  const free = [...others.slice(1), ...others.slice(0, 1)];
+  const places = others.map((_, place): PlannedReplica => {
+    const master = ranked[place < regularCount ? Math.floor(place / replicasPerMaster) : place % masterCount];
+    const elsewhere = free.findIndex(({ host }) => host !== master.host);
+    const [node] = free.splice(Math.max(elsewhere, 0), 1);
+    return { node, master };
+  });
+  return {
+    masters: shareSlots(masterCount).map((range, i) => ({ node: ranked[i], range })),
+    replicas: places.slice(0, regularCount),
+    extraReplicas: places.slice(regularCount),
+  };
+}
+
+function formatLayout({ masters, replicas, extraReplicas }: ShardLayout): string {
+  const formatReplica = ({ node, master }: PlannedReplica): string =>
+    `Adding replica ${hostPortOf(node)} to ${hostPortOf(master)}\n`;
+  return [
+    ...masters.map(({ range: [from, to] }, i) => `Master[${i}] -> Slots ${from} - ${to}\n`),
+    ...replicas.map(formatReplica),
+    extraReplicas.length > 0 ? "Adding extra replicas...\n" : "",
+    ...extraReplicas.map(formatReplica),
+  ].join("");
+}
+
 /** Returns false if the command failed. It is not a failure if the user declines the proposed configuration. */
 export async function create(manager: ClusterManager, endpoints: readonly string[]): Promise<boolean> {
+  const nodes: ManagedNode[] = [];
   for (const endpoint of endpoints) {
-    const [host, port] = parseAddress([endpoint], `Invalid address format: ${endpoint}\n`);
-    manager.nodes.push(await manager.connectToEmptyNode(host, port));
+    const address = parseAddress([endpoint], `Invalid address format: ${endpoint}\n`);
+    nodes.push(await manager.connectToEmptyNode(...address));
   }
+  manager.nodes = nodes;
 
-  const { nodes } = manager;
-  const replicasPerMaster = Number(manager.option("replicas") ?? 0);
-  const masterCount = Math.floor(nodes.length / (replicasPerMaster + 1));
-  if (masterCount < MIN_MASTERS) {
-    const reason = `*** Redis Cluster requires at least 3 master nodes.\n*** This is not possible with ${nodes.length} nodes and ${replicasPerMaster} replicas per node.`;
-    await manager.log(
-      "error",
-      `*** ERROR: Invalid configuration for cluster creation.\n${reason}\n*** At least ${MIN_MASTERS * (replicasPerMaster + 1)} nodes are required.`,
-    );
+  // As with C's `atoi`, only leading digits count, and a word without them is 0.
+  const replicas = Number.parseInt(manager.option("replicas") ?? "", 10) || 0;
+  const layout = planLayout(nodes, replicas);
+  if (!layout) {
+    const lines = [
+      "*** ERROR: Invalid configuration for cluster creation.",
+      `*** Redis Cluster requires at least ${MIN_MASTERS} master nodes.`,
+      `*** This is not possible with ${nodes.length} nodes and ${replicas} replicas per node.`,
+      `*** At least ${MIN_MASTERS * (replicas + 1)} nodes are required.`,
+    ];
+    await manager.log("error", lines.join("\n"));
     return false;
   }
 
-  await manager.log("info", `>>> Performing hash slots allocation on ${nodes.length} nodes...`);
-  const order = interleaveByHost(nodes);
-  await allocate(manager, order.slice(0, masterCount), order.slice(masterCount), replicasPerMaster);
-  await manager.print(nodes.map((node) => manager.describe(node, "", true)).join(""));
-  if (manager.option("yes") === undefined) {
-    const answer = await manager.prompt("Can I set the above configuration? (type 'yes' to accept): ");
-    if (answer !== "yes") return true;
+  for (const {
+    node,
+    range: [from, to],
+  } of layout.masters) {
+    for (let slot = from; slot <= to; slot++) node.slots.add(slot);
   }
+  for (const { node, master } of [...layout.replicas, ...layout.extraReplicas]) node.masterId = master.id;
+  await manager.log("info", `>>> Performing hash slots allocation on ${nodes.length} nodes...`);
+  await manager.print(formatLayout(layout) + nodes.map((node) => manager.describe(node, "", true)).join(""));
 
-  await formCluster(manager);
-  await check(manager);
+  const question = "Can I set the above configuration? (type 'yes' to accept): ";
+  if (manager.option("yes") !== undefined || (await manager.prompt(question)) === "yes") {
+    await formCluster(manager);
+    await check(manager);
+  }
   return true;
 }
 

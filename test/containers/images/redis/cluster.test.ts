@@ -257,6 +257,12 @@ Waiting for the cluster to join
     expect([natureOf("redis-server", "--cluster-enabled", "yes"), natureOf("redis-server")]).toEqual(["acts", "waits"]);
   });
 
+  it("needs no minimum of masters with -1 replicas", async () => {
+    const { nodes, out } = await pods("few").create(2, -1);
+    expect(out).toContain("Master[1] -> Slots 8192 - 16383");
+    end(nodes);
+  });
+
   it("reports invalid commands and configurations", async () => {
     const { start, cli, run, folderOf } = pods("wrong");
     const nodes: Node[] = await Promise.all([start(0), start(1)]);
@@ -266,6 +272,11 @@ Waiting for the cluster to join
     expect(await cli(nodes[0], `--cluster create ${places} --cluster-replicas 1`)).toBe(
       "*** ERROR: Invalid configuration for cluster creation.\n*** Redis Cluster requires at least 3 master nodes.\n*** This is not possible with 2 nodes and 1 replicas per node.\n*** At least 6 nodes are required.",
     );
+    for (const [word, replicas] of Object.entries({ abc: 0, "1x": 1, "1.5": 1 })) {
+      expect(await cli(nodes[0], `--cluster create ${places} --cluster-replicas ${word}`)).toContain(
+        `with 2 nodes and ${replicas} replicas per node`,
+      );
+    }
     expect(await cli(nodes[0], "--cluster create redis-0")).toBe("Invalid address format: redis-0");
     expect(await cli(nodes[0], "--cluster create 10.244.1.99:6379")).toContain(
       "Could not connect to Redis at 10.244.1.99:6379: ",
