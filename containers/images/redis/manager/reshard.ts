@@ -130,68 +130,55 @@ export async function reshard(manager: ClusterManager, args: readonly string[]):
   return true;
 }
 
-interface SlotBalance {
-  readonly node: ManagedNode;
-  /** How many slots the node must give away. Negative if it must receive slots. */
-  surplus: number;
+interface SlotTransfer {
+  readonly source: ManagedNode;
+  readonly target: ManagedNode;
+  readonly slots: number[];
 }
 
-/**
- * Compares each node's slot count with `expected`. The result is sorted from the largest deficit to the largest
- * surplus.
- */
-function computeBalances(nodes: readonly ManagedNode[], expected: number): SlotBalance[] {
-  const balances = nodes.map((node) => ({ node, surplus: node.slots.size - expected }));
-  let leftoverSlots = balances.reduce((sum, { surplus }) => sum + surplus, 0);
-  // Rounding `expected` down leaves some slots over. Hand them out, one at a time, to the nodes without a surplus.
-  while (leftoverSlots > 0) {
-    for (const balance of balances) {
-      if (balance.surplus > 0 || leftoverSlots === 0) continue;
-      balance.surplus--;
-      leftoverSlots--;
-    }
-  }
-  return balances.sort((a, b) => a.surplus - b.surplus);
-}
+/** Pairs each slot beyond a node's fair share with a vacancy on another node. The largest imbalances come first. */
+function planTransfers(nodes: readonly ManagedNode[], fairShare: number): SlotTransfer[] {
+  const givers = nodes.filter(({ slots }) => slots.size > fairShare);
+  const receivers = nodes.filter(({ slots }) => slots.size <= fairShare);
+  const surplus = givers
+    .toReversed()
+    .sort((a, b) => b.slots.size - a.slots.size)
+    .flatMap((source) => {
+      const ascending = [...source.slots].sort((a, b) => a - b);
+      return ascending.slice(0, ascending.length - fairShare).map((slot) => ({ source, slot }));
+    });
+  const vacancies = receivers
+    .map((node, i) => {
+      const oddSlots = Math.ceil(((SLOT_COUNT % nodes.length) - i) / receivers.length);
+      return new Array<ManagedNode>(fairShare + oddSlots - node.slots.size).fill(node);
+    })
+    .sort((a, b) => b.length - a.length)
+    .flat();
 
-/** Moves slots from the largest surplus to the largest deficit, working inwards from both ends of the sorted list. */
-async function evenOutBalances(manager: ClusterManager, balances: readonly SlotBalance[]): Promise<void> {
-  let to = 0;
-  let from = balances.length - 1;
-  while (to < from) {
-    const target = balances[to];
-    const source = balances[from];
-    const count = Math.min(Math.abs(target.surplus), Math.abs(source.surplus));
-    if (count > 0) {
-      await manager.print(`Moving ${count} slots from ${hostPortOf(source.node)} to ${hostPortOf(target.node)}\n`);
-      for (const slotMove of planMoves([source.node], count)) {
-        if (manager.option("simulate") === undefined) await moveSlot(manager, slotMove, target.node, { isQuiet: true });
-        await manager.print("#");
-      }
-      await manager.print("\n");
-    }
-    target.surplus += count;
-    source.surplus -= count;
-    if (target.surplus === 0) to++;
-    if (source.surplus === 0) from--;
+  const transfers: SlotTransfer[] = [];
+  for (const [i, target] of vacancies.entries()) {
+    const { source, slot } = surplus[i];
+    const latest = transfers.at(-1);
+    if (latest?.source === source && latest.target === target) latest.slots.push(slot);
+    else transfers.push({ source, target, slots: [slot] });
   }
+  return transfers;
 }
 
 export async function rebalance(manager: ClusterManager, args: readonly string[]): Promise<boolean> {
   await manager.load(...parseAddress(args));
-  const involved = manager.masters.filter(
-    ({ slots }) => slots.size > 0 || manager.option("use-empty-masters") !== undefined,
-  );
   if (!(await check(manager, true))) {
     await manager.log("error", "*** Please fix your cluster problems before rebalancing");
     return false;
   }
 
-  const expected = Math.floor(SLOT_COUNT / involved.length);
+  const includesEmpty = manager.option("use-empty-masters") !== undefined;
+  const nodes = manager.masters.filter(({ slots }) => includesEmpty || slots.size > 0);
+  const fairShare = Math.floor(SLOT_COUNT / nodes.length);
   const threshold = Number(manager.option("threshold") ?? DEFAULT_THRESHOLD_PERCENT);
-  const exceedsThreshold = ({ slots }: ManagedNode): boolean =>
-    slots.size > 0 ? Math.abs(100 - (100 * expected) / slots.size) > threshold : expected > 1;
-  if (!involved.some(exceedsThreshold)) {
+  const isOutOfBalance = ({ slots: { size } }: ManagedNode): boolean =>
+    size === 0 ? fairShare > 1 : Math.abs(fairShare - size) * 100 > threshold * size;
+  if (!nodes.some(isOutOfBalance)) {
     await manager.log(
       "warning",
       `*** No rebalancing needed! All nodes are within the ${threshold.toFixed(2)}% threshold.`,
@@ -199,11 +186,15 @@ export async function rebalance(manager: ClusterManager, args: readonly string[]
     return true;
   }
 
-  const balances = computeBalances(involved, expected);
-  await manager.log(
-    "info",
-    `>>> Rebalancing across ${involved.length} nodes. Total weight = ${involved.length.toFixed(2)}`,
-  );
-  await evenOutBalances(manager, balances);
+  await manager.log("info", `>>> Rebalancing across ${nodes.length} nodes. Total weight = ${nodes.length}.00`);
+  const isSimulated = manager.option("simulate") !== undefined;
+  for (const { source, target, slots } of planTransfers(nodes, fairShare)) {
+    await manager.print(`Moving ${slots.length} slots from ${hostPortOf(source)} to ${hostPortOf(target)}\n`);
+    for (const slot of slots) {
+      if (!isSimulated) await moveSlot(manager, { source, slot }, target, { isQuiet: true });
+      await manager.print("#");
+    }
+    await manager.print("\n");
+  }
   return true;
 }
