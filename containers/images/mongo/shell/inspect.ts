@@ -5,27 +5,13 @@
 import { extendedJsonType, isDocument } from "../values.js";
 import { ScriptObject, type ScriptValue } from "./values.js";
 
-const MAX_LINE_WIDTH = 80;
-const LINE_MARGIN = 10;
-/** An object nested deeper than this is printed on several lines. */
-const MAX_INLINE_LEVELS = 3;
-const MAX_DEPTH = 6;
 const ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\\": "\\\\" };
 const SPECIAL_TYPE_FORMATTERS: Readonly<Record<string, (inner: ScriptValue) => string>> = {
   $oid: (inner) => `ObjectId('${String(inner)}')`,
   $date: (inner) => `ISODate('${String(inner)}')`,
   $numberLong: (inner) => `Long('${String(inner)}')`,
-  $timestamp: (inner) => `Timestamp(${format(inner, 0, 0).text})`,
+  $timestamp: (inner) => `Timestamp(${formatValue(inner)})`,
 };
-
-interface FormattedValue {
-  readonly text: string;
-  /**
-   * How many levels of objects or arrays the value contains. As in Node, only the last nested property at each level is
-   * counted.
-   */
-  readonly levels: number;
-}
 
 /** Quotes a string with the first of ', " and ` that it does not contain. */
 function quoted(text: string): string {
@@ -35,38 +21,49 @@ function quoted(text: string): string {
 
 const formatKey = (key: string): string => (/^[a-zA-Z_]\w*$/.test(key) ? key : quoted(key));
 
-function fitsOnOneLine(entries: readonly string[], indent: number): boolean {
-  // Node estimates the width from the indent, the opening bracket, the entries with their separators, and a margin.
-  const entriesWidth = entries.reduce((sum, entry) => sum + entry.length + ", ".length, 0);
-  const width = indent + "{".length + entriesWidth + LINE_MARGIN;
-  return width <= MAX_LINE_WIDTH && !entries.some((entry) => entry.includes("\n"));
+const MAX_DEPTH = 6;
+const INDENT = "  ";
+/** The limits for a collection on one line: its width with indentation, and its `tailDepth`. */
+const MAX_INLINE_WIDTH = 71;
+const MAX_INLINE_TAIL_DEPTH = 3;
+
+interface LaidOutValue {
+  readonly text: string;
+  /** 0 for an atom. For a collection, one more than for its last member that is a collection. */
+  readonly tailDepth: number;
 }
 
-function format(value: ScriptValue, depth: number, indent: number): FormattedValue {
-  if (typeof value === "string") return { text: quoted(value), levels: 0 };
-  if (typeof value === "function" || value instanceof ScriptObject) return { text: "[Function]", levels: 0 };
-  if (typeof value !== "object" || value === null) return { text: String(value), levels: 0 };
-  const type = isDocument(value) ? extendedJsonType(value) : undefined;
-  if (type) return { text: SPECIAL_TYPE_FORMATTERS[type](Object.values(value)[0]), levels: 0 };
+const atom = (text: string): LaidOutValue => ({ text, tailDepth: 0 });
 
-  const isList = Array.isArray(value);
-  const [open, close] = isList ? "[]" : "{}";
-  if (depth > MAX_DEPTH) return { text: isList ? "[Array]" : "[Object]", levels: 0 };
-  const inner = Object.entries(value).map(([key, item]) => {
-    const { text, levels } = format(item as ScriptValue, depth + 1, indent + 2);
-    return { text: isList ? text : `${formatKey(key)}: ${text}`, levels };
-  });
-  if (inner.length === 0) return { text: open + close, levels: 0 };
+function layOut(value: ScriptValue, depth: number): LaidOutValue {
+  if (typeof value === "string") return atom(quoted(value));
+  if (typeof value === "function" || value instanceof ScriptObject) return atom("[Function]");
+  if (typeof value !== "object" || value === null) return atom(String(value));
+  const specialType = isDocument(value) && extendedJsonType(value);
+  if (specialType) return atom(SPECIAL_TYPE_FORMATTERS[specialType](Object.values(value)[0]));
+  if (depth > MAX_DEPTH) return atom(Array.isArray(value) ? "[Array]" : "[Object]");
+  return layOutCollection(value, depth);
+}
 
-  const childLevels = inner.filter((item) => item.levels > 0).at(-1)?.levels ?? 0;
-  const levels = childLevels + 1;
-  const texts = inner.map(({ text }) => text);
-  if (childLevels < MAX_INLINE_LEVELS && fitsOnOneLine(texts, indent))
-    return { text: `${open} ${texts.join(", ")} ${close}`, levels };
-  const newline = `\n${" ".repeat(indent)}`;
-  return { text: `${open}${newline}  ${texts.join(`,${newline}  `)}${newline}${close}`, levels };
+function layOutCollection(collection: object, depth: number): LaidOutValue {
+  const isArray = Array.isArray(collection);
+  const [open, close] = isArray ? "[]" : "{}";
+  const members = Object.entries(collection).map(([key, member]) => ({ key, ...layOut(member, depth + 1) }));
+  if (members.length === 0) return atom(open + close);
+
+  const tailDepth = 1 + (members.findLast((member) => member.tailDepth > 0)?.tailDepth ?? 0);
+  const texts = members.map(({ key, text }) => (isArray ? text : `${formatKey(key)}: ${text}`));
+  const margin = INDENT.repeat(depth);
+  const inline = `${open} ${texts.join(", ")} ${close}`;
+  const fits = margin.length + inline.length <= MAX_INLINE_WIDTH && !inline.includes("\n");
+  if (fits && tailDepth <= MAX_INLINE_TAIL_DEPTH) return { text: inline, tailDepth };
+  const lines = texts.map((text) => margin + INDENT + text);
+  return { text: `${open}\n${lines.join(",\n")}\n${margin}${close}`, tailDepth };
+}
+
+function formatValue(value: ScriptValue): string {
+  return layOut(value, 0).text;
 }
 
 /** Formats a value for printing. A top-level string is not quoted. */
-export const inspectValue = (value: ScriptValue): string =>
-  typeof value === "string" ? value : format(value, 0, 0).text;
+export const inspectValue = (value: ScriptValue): string => (typeof value === "string" ? value : formatValue(value));
