@@ -1,8 +1,8 @@
 /**
- * Answers DNS questions about Services and pods. `matchZone` splits the name at its zone, `lookup` finds the addresses
- * or aliases behind it, and one function per record type builds the records. Throughout, undefined means that the name
- * does not exist (NXDOMAIN), and an empty list that it has no such records (NODATA).
+ * Answers DNS questions about Services and pods.
  */
+
+import { isInZone } from "../../corefile/zones.js";
 import { type DnsAddress, parseAddress, parseReverseName } from "../../wire/address.js";
 import {
   type DnsAnswer,
@@ -13,8 +13,9 @@ import {
   type RecordData,
   type ResourceRecord,
   TYPE,
+  withoutTrailingDot,
 } from "../../wire/records.js";
-import type { ZonePort, ZoneView } from "./zone.js";
+import type { ZonePort, ZoneService, ZoneView } from "./zone.js";
 
 /**
  * The settings for answers, as in CoreDNS's `kubernetes cluster.local in-addr.arpa ip6.arpa { pods insecure; ttl 5 }`.
@@ -43,18 +44,8 @@ export const DEFAULT_OPTIONS: AnswerOptions = {
 /** The version of the Kubernetes DNS specification, and the TTL of the `dns-version` TXT record that reports it. */
 const DNS_VERSION = "1.1.0";
 const DNS_VERSION_TTL = 28800;
-/** How many CNAME records are followed. */
-const MAX_CNAME_CHAIN = 10;
 /** The port number of a target without ports. */
 const NO_PORT = -1;
-
-/** The target of a name: either an IP address, with a host and port for SRV records, or a CNAME target. */
-type NameTarget =
-  | { readonly address: DnsAddress; readonly host: string; readonly port: number; readonly alias?: undefined }
-  | { readonly alias: string; readonly address?: undefined };
-
-/** The result for NXDOMAIN, which means that neither the name nor any name below it exists. */
-type NoSuchName = undefined;
 
 /** A query name split at its zone. */
 interface ZoneQuery {
@@ -65,11 +56,6 @@ interface ZoneQuery {
   readonly zone: string;
   /** All labels of a name under in-addr.arpa or ip6.arpa. Undefined for other names. */
   readonly reverseLabels: readonly string[] | undefined;
-}
-
-interface AnswerRecords {
-  readonly answers: readonly ResourceRecord[];
-  readonly additionals?: readonly ResourceRecord[];
 }
 
 const lower = (labels: readonly string[]): string[] => labels.map((l) => l.toLowerCase());
@@ -108,255 +94,6 @@ function matchZone(labels: readonly string[], options: AnswerOptions): ZoneQuery
 /** The zone into which PTR records point. */
 const primaryZone = (options: AnswerOptions): string => options.zones.find((zone) => !isReverse(zone)) ?? "";
 
-/** The parts of a name under `svc`. `host`, `port` and `protocol` are empty if the name does not restrict them. */
-interface ServiceNameParts {
-  readonly service: string;
-  readonly namespace: string;
-  /** Whether any labels precede the Service's name. */
-  readonly hasLeadingLabels: boolean;
-  /** The host name of one endpoint. */
-  readonly host: string;
-  readonly port: string;
-  readonly protocol: string;
-}
-
-const withoutUnderscore = (label: string): string => (label.startsWith("_") ? label.slice(1) : label);
-
-function parseServiceName({ base }: ZoneQuery): ServiceNameParts {
-  // The labels end with `<service>.<namespace>.svc`.
-  const [service, namespace] = base.slice(-3, -1);
-  const leadingLabels = base.slice(0, -3);
-  // One label before the Service names an endpoint. Two labels name a port and a protocol, with optional underscores.
-  const host = leadingLabels.length === 1 ? leadingLabels[0] : "";
-  const [port, protocol] = leadingLabels.length === 2 ? leadingLabels.map(withoutUnderscore) : ["", ""];
-  return { service, namespace, hasLeadingLabels: leadingLabels.length > 0, host, port, protocol };
-}
-
-const matchesPort = (candidate: ZonePort, { port, protocol }: ServiceNameParts): boolean =>
-  (port === "" || port === candidate.name) && (protocol === "" || protocol === candidate.protocol);
-
-function endpointTargets(parts: ServiceNameParts, zone: ZoneView, serviceDomain: string): NameTarget[] {
-  const targets: NameTarget[] = [];
-  for (const endpoint of zone.endpoints(parts.namespace, parts.service, parts.host)) {
-    for (const endpointPort of endpoint.ports) {
-      if (!matchesPort(endpointPort, parts)) continue;
-      targets.push(
-        endpoint.address
-          ? { address: endpoint.address, host: `${endpoint.host}.${serviceDomain}`, port: endpointPort.port }
-          : { alias: endpoint.alias },
-      );
-    }
-  }
-  return targets;
-}
-
-function clusterIpTargets(
-  parts: ServiceNameParts,
-  ports: readonly ZonePort[],
-  addresses: readonly DnsAddress[],
-  serviceDomain: string,
-): NameTarget[] {
-  const targets: NameTarget[] = [];
-  for (const servicePort of ports) {
-    if (!matchesPort(servicePort, parts)) continue;
-    for (const address of addresses) targets.push({ address, host: serviceDomain, port: servicePort.port });
-  }
-  return targets;
-}
-
-function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarget[] | NoSuchName {
-  const parts = parseServiceName(query);
-  const found = zone.service(parts.namespace, parts.service);
-  if (!found) return undefined;
-  // An ExternalName Service has no endpoint or port names, and an IP address cannot be a CNAME target.
-  if (found.kind === "ExternalName")
-    return parts.hasLeadingLabels || parseAddress(found.externalName) ? undefined : [{ alias: found.externalName }];
-
-  const serviceDomain = `${found.name}.${found.namespace}.svc.${query.zone}`;
-  const targets =
-    found.kind === "Headless" || parts.host !== ""
-      ? endpointTargets(parts, zone, serviceDomain)
-      : clusterIpTargets(parts, found.ports, found.addresses, serviceDomain);
-  return targets.length ? targets : undefined;
-}
-
-function findPodTargets(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): readonly NameTarget[] | NoSuchName {
-  if (options.pods === "disabled") return undefined;
-  // The labels end with `<dashed IP>.<namespace>.pod`. Any labels before those are ignored.
-  const [pod, namespace] = query.base.length === 2 ? ["", query.base[0]] : query.base.slice(-3, -1);
-  if (pod === "") return [];
-  // Dashes stand for the dots of an IPv4 address, or the colons of an IPv6 address.
-  const isIPv4 = pod.split("-").length === 4 && !pod.includes("--");
-  const address = parseAddress(pod.replaceAll("-", isIPv4 ? "." : ":"));
-  if (!address) return undefined;
-  if (options.pods === "verified" && !zone.hasPod(namespace, address.text)) return undefined;
-  return [{ address, host: `${pod}.${namespace}.pod.${query.zone}`, port: 0 }];
-}
-
-/**
- * Looks up a name of the form [endpoint | port.protocol].service.namespace.(svc|pod). Returns an empty list if the name
- * exists but has no targets (NODATA), and undefined if it does not exist. Source: CoreDNS plugin/kubernetes parse.go
- * and kubernetes.go (Records, findServices, findPods).
- */
-function lookup(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): readonly NameTarget[] | NoSuchName {
-  const { base } = query;
-  const kind = base.at(-1);
-  if (kind === undefined) return [];
-  if (kind !== "svc" && kind !== "pod") return undefined;
-  if (base.length === 1) return [];
-  // The longest form has five labels. The namespace is always second to last.
-  if (base.length > 5 || query.reverseLabels || !zone.hasNamespace(base[base.length - 2])) return undefined;
-  if (kind === "pod") return findPodTargets(query, zone, options);
-  return base.length === 2 ? [] : findServiceTargets(query, zone);
-}
-
-/**
- * Whether the name is `ns.dns.<zone>`, the name server listed in the SOA record. mockube gives it no address. As in
- * CoreDNS, it matches only if the query has the zone in lower case.
- */
-const isNameServer = (query: ZoneQuery): boolean =>
-  query.base.length === 2 &&
-  query.base[0] === "ns" &&
-  query.base[1] === "dns" &&
-  query.zone === query.zone.toLowerCase();
-
-/** Like `lookup`, except that the zone's name server exists too, without any targets. */
-const lookupIncludingNameServer = (
-  query: ZoneQuery,
-  zone: ZoneView,
-  options: AnswerOptions,
-): readonly NameTarget[] | NoSuchName => (isNameServer(query) ? [] : lookup(query, zone, options));
-
-/** Builds the CNAME record for an alias, followed by the alias's own records if it is in the same zone. */
-function followAlias(
-  query: ZoneQuery,
-  alias: string,
-  options: AnswerOptions,
-  resolve: (aliasQuery: ZoneQuery) => readonly ResourceRecord[] | NoSuchName,
-): ResourceRecord[] {
-  const labels = alias.split(".");
-  // Skip a CNAME that points to the name itself or below it, because resolving it would loop.
-  if (endsWith(lower(labels), lower(query.name.split(".")))) return [];
-
-  const record: ResourceRecord = { name: query.name, ttl: options.ttl, data: { type: TYPE.CNAME, target: alias } };
-  const aliasQuery = matchZone(labels, options);
-  // A target outside the zone is not resolved here.
-  if (!aliasQuery || aliasQuery.zone.toLowerCase() !== query.zone.toLowerCase()) return [record];
-  const aliasRecords = resolve(aliasQuery);
-  return aliasRecords?.length ? [record, ...aliasRecords] : [];
-}
-
-/**
- * Builds a name's A or AAAA records, following CNAMEs within the zone. A CNAME is omitted if its target is in the zone
- * but has no records. Source: CoreDNS plugin/backend_lookup.go A, AAAA.
- */
-function addressRecords(
-  query: ZoneQuery,
-  family: 4 | 6,
-  zone: ZoneView,
-  options: AnswerOptions,
-  followedAliases: readonly string[] = [],
-): readonly ResourceRecord[] | NoSuchName {
-  const targets = lookupIncludingNameServer(query, zone, options);
-  if (!targets) return undefined;
-  const records: ResourceRecord[] = [];
-  const seen = new Set<string>();
-  for (const target of targets) {
-    if (target.address) {
-      if (target.address.family !== family || seen.has(target.address.text)) continue;
-      seen.add(target.address.text);
-      records.push({
-        name: query.name,
-        ttl: options.ttl,
-        data: { type: family === 4 ? TYPE.A : TYPE.AAAA, address: target.address },
-      });
-      continue;
-    }
-
-    const alias = target.alias.replace(/\.$/, "");
-    if (followedAliases.length > MAX_CNAME_CHAIN || followedAliases.includes(alias)) continue;
-    const aliasRecords = followAlias(query, alias, options, (aliasQuery) =>
-      addressRecords(aliasQuery, family, zone, options, [...followedAliases, alias]),
-    );
-    records.push(...aliasRecords);
-  }
-  return records;
-}
-
-/**
- * Builds a name's SRV records, with their targets' addresses as additional records. The weights are computed over all
- * endpoint ports, before duplicates are removed. Source: CoreDNS plugin/backend_lookup.go SRV.
- */
-function srvRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
-  const targets = lookupIncludingNameServer(query, zone, options)?.filter((target) => target.address !== undefined);
-  if (!targets) return undefined;
-  // Each target gets an equal share of 100, but at least 1.
-  const weight = Math.floor((100 / (100 * targets.length)) * 100) || 1;
-  const answers: ResourceRecord[] = [];
-  const additionals: ResourceRecord[] = [];
-  const seen = new Set<string>();
-  /** Remembers a key, and returns whether it was new. */
-  const addIfNew = (key: string): boolean => {
-    if (seen.has(key)) return false;
-    seen.add(key);
-    return true;
-  };
-  for (const { address, host, port } of targets) {
-    if (port === NO_PORT) continue;
-    if (addIfNew(`${host} ${port}`))
-      answers.push({
-        name: query.name,
-        ttl: options.ttl,
-        data: { type: TYPE.SRV, priority: 0, weight, port, target: host },
-      });
-    if (addIfNew(`${host} @${address.text}`))
-      additionals.push({
-        name: host,
-        ttl: options.ttl,
-        data: { type: address.family === 4 ? TYPE.A : TYPE.AAAA, address },
-      });
-  }
-  return { answers, additionals };
-}
-
-function ptrRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
-  const address = query.reverseLabels && parseReverseName(query.reverseLabels);
-  // A name that does not encode an IP address has no PTR record. Look it up only to choose between NODATA and NXDOMAIN.
-  if (address === undefined) return lookup(query, zone, options) && { answers: [] };
-  const [service] = zone.servicesAt(address);
-  const names = service
-    ? [`${service.name}.${service.namespace}`]
-    : zone.endpointsAt(address).map((endpoint) => `${endpoint.host}.${endpoint.service}.${endpoint.namespace}`);
-  if (names.length === 0) return undefined;
-  return {
-    answers: Array.from(new Set(names), (name) => {
-      const data: RecordData = {
-        type: TYPE.PTR,
-        target: [name, "svc", primaryZone(options)].filter(Boolean).join("."),
-      };
-      return { name: query.name, ttl: options.ttl, data };
-    }),
-  };
-}
-
-function txtRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
-  if (query.base.length === 1 && query.base[0] === "dns-version") {
-    return { answers: [{ name: query.name, ttl: DNS_VERSION_TTL, data: { type: TYPE.TXT, texts: [DNS_VERSION] } }] };
-  }
-  // For TXT only, an intermediate name such as a namespace gets NXDOMAIN instead of NODATA.
-  return lookup(query, zone, options)?.length ? { answers: [] } : undefined;
-}
-
-function cnameRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
-  const targets = lookupIncludingNameServer(query, zone, options);
-  if (!targets) return undefined;
-  const alias = targets[0]?.alias?.replace(/\.$/, "");
-  return {
-    answers:
-      alias === undefined ? [] : [{ name: query.name, ttl: options.ttl, data: { type: TYPE.CNAME, target: alias } }],
-  };
-}
-
 function soaRecord(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): ResourceRecord {
   const data: RecordData = {
     type: TYPE.SOA,
@@ -371,35 +108,188 @@ function soaRecord(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): Re
   return { name: query.zone, ttl: Math.min(options.ttl, 300), data };
 }
 
-function findRecords(
-  type: number,
-  query: ZoneQuery,
-  zone: ZoneView,
-  options: AnswerOptions,
-): AnswerRecords | NoSuchName {
-  switch (type) {
-    case TYPE.A:
-    case TYPE.AAAA: {
-      const answers = addressRecords(query, type === TYPE.A ? 4 : 6, zone, options);
-      return answers && { answers };
-    }
-    case TYPE.SRV:
-      return srvRecords(query, zone, options);
-    case TYPE.PTR:
-      return ptrRecords(query, zone, options);
-    case TYPE.TXT:
-      return txtRecords(query, zone, options);
-    case TYPE.CNAME:
-      return cnameRecords(query, zone, options);
-    case TYPE.SOA:
-      // A SOA query never gets NXDOMAIN, so names below the apex need no lookup.
-      return { answers: query.base.length === 0 ? [soaRecord(query, zone, options)] : [] };
-    default:
-      return lookupIncludingNameServer(query, zone, options) && { answers: [] };
-  }
+const REFUSED = emptyAnswer(RCODE.REFUSED);
+
+/** What stays the same while a question is answered, even across aliases. */
+interface ZoneLookup {
+  readonly type: number;
+  readonly zone: ZoneView;
+  readonly options: AnswerOptions;
 }
 
-const REFUSED = emptyAnswer(RCODE.REFUSED);
+interface RecordSections {
+  readonly answers: readonly ResourceRecord[];
+  readonly additionals?: readonly ResourceRecord[];
+}
+
+type AddressEntry = { readonly address: DnsAddress; readonly host: string; readonly port: number };
+/** One thing that a name stands for. A string is an alias, without its trailing dot. */
+type NameEntry = AddressEntry | string;
+
+const NO_RECORDS: RecordSections = { answers: [] };
+const MAX_ALIAS_CHAIN = 11;
+
+const matchesPortLabel = (label: string, value: string): boolean =>
+  label === "_" || value === (label.startsWith("_") ? label.slice(1) : label);
+
+/** The entries of a Service. The labels in front of its name select nothing, an endpoint, or a port and protocol. */
+function serviceEntries(
+  service: ZoneService,
+  selector: readonly string[],
+  origin: string,
+  zone: ZoneView,
+): NameEntry[] {
+  const { namespace, name, kind, externalName, addresses } = service;
+  if (kind === "ExternalName")
+    return selector.length > 0 || parseAddress(externalName) ? [] : [withoutTrailingDot(externalName)];
+
+  const host = `${name}.${namespace}.svc.${origin}`;
+  const select = (ports: readonly ZonePort[]): readonly ZonePort[] =>
+    selector.length < 2
+      ? ports
+      : ports.filter(
+          (port) => matchesPortLabel(selector[0], port.name) && matchesPortLabel(selector[1], port.protocol),
+        );
+  const endpointName = selector.length === 1 ? selector[0] : undefined;
+  if (kind === "ClusterIP" && endpointName === undefined)
+    return select(service.ports).flatMap(({ port }) => addresses.map((address) => ({ address, host, port })));
+  return zone
+    .endpoints(namespace, name, endpointName)
+    .flatMap((endpoint) =>
+      select(endpoint.ports).map(({ port }) =>
+        endpoint.address
+          ? { address: endpoint.address, host: `${endpoint.host}.${host}`, port }
+          : withoutTrailingDot(endpoint.alias),
+      ),
+    );
+}
+
+function podEntries(
+  label: string,
+  namespace: string,
+  origin: string,
+  { zone, options }: ZoneLookup,
+): NameEntry[] | undefined {
+  const address = parseAddress(label.replaceAll("-", ".")) ?? parseAddress(label.replaceAll("-", ":"));
+  if (!address || (options.pods === "verified" && !zone.hasPod(namespace, address.text))) return undefined;
+  return [{ address, host: `${label}.${namespace}.pod.${origin}`, port: 0 }];
+}
+
+/** What a name stands for, or undefined if it does not exist. Source: the Kubernetes DNS specification. */
+function findEntries({ base, zone: origin, reverseLabels }: ZoneQuery, lookup: ZoneLookup): NameEntry[] | undefined {
+  const { type, zone, options } = lookup;
+  const [branch = "svc", namespace, name] = base.toReversed();
+  if (branch !== "svc" && branch !== "pod") {
+    const isNameServer = joinLabels(base) === "ns.dns" && origin === origin.toLowerCase() && type !== TYPE.PTR;
+    return isNameServer ? [] : undefined;
+  }
+  if (namespace === undefined) return [];
+
+  const selector = base.slice(0, -3);
+  const isDisabled = branch === "pod" && options.pods === "disabled";
+  if (isDisabled || reverseLabels || selector.length > 2 || !zone.hasNamespace(namespace)) return undefined;
+  if (name === undefined) return [];
+  if (branch === "pod") return podEntries(name, namespace, origin, lookup);
+  const service = zone.service(namespace, name);
+  const entries = service && serviceEntries(service, selector, origin, zone);
+  return entries?.length ? entries : undefined;
+}
+
+/** Keeps the first item for each key, and all items without a key. */
+function distinct<T>(items: readonly T[], keyOf: (item: T) => string | undefined): readonly T[] {
+  if (items.length < 2) return items;
+  const seen = new Set<string>();
+  return items.filter((item) => {
+    const key = keyOf(item);
+    return key === undefined || (!seen.has(key) && seen.add(key));
+  });
+}
+
+const addressData = (address: DnsAddress): RecordData => ({ type: address.family === 4 ? TYPE.A : TYPE.AAAA, address });
+
+/** The A or AAAA records of a name. `chain` has the aliases that led to it. */
+function addressRecords(
+  owner: ZoneQuery,
+  entries: readonly NameEntry[],
+  lookup: ZoneLookup,
+  chain: readonly string[],
+): ResourceRecord[] {
+  return distinct(entries, (entry) => (typeof entry === "string" ? undefined : entry.address.text)).flatMap((entry) => {
+    if (typeof entry === "string") return aliasRecords(owner, entry, lookup, chain);
+    const data = addressData(entry.address);
+    return data.type === lookup.type ? { name: owner.name, ttl: lookup.options.ttl, data } : [];
+  });
+}
+
+/** A CNAME record, followed by the target's addresses if it is in the same zone. A loop or a dead end gives nothing. */
+function aliasRecords(
+  owner: ZoneQuery,
+  target: string,
+  lookup: ZoneLookup,
+  chain: readonly string[],
+): ResourceRecord[] {
+  const isLoop = chain.includes(target) || isInZone(target.toLowerCase(), owner.name.toLowerCase());
+  if (isLoop || chain.length === MAX_ALIAS_CHAIN) return [];
+
+  const alias: ResourceRecord = { name: owner.name, ttl: lookup.options.ttl, data: { type: TYPE.CNAME, target } };
+  const query = matchZone(target.split("."), lookup.options);
+  if (query?.zone.toLowerCase() !== owner.zone.toLowerCase()) return [alias];
+  const records = addressRecords(query, findEntries(query, lookup) ?? [], lookup, [...chain, target]);
+  return records.length > 0 ? [alias, ...records] : [];
+}
+
+function srvRecords(name: string, entries: readonly NameEntry[], ttl: number): RecordSections {
+  const addressed = entries.filter((entry) => typeof entry !== "string");
+  const weight = Math.max(Math.floor(100 / addressed.length), 1);
+  const targets = addressed.filter(({ port }) => port !== NO_PORT);
+  const ports = distinct(targets, ({ host, port }) => `${host} ${port}`);
+  const addresses = distinct(targets, ({ host, address }) => `${host} ${address.text}`);
+  return {
+    answers: ports.map(({ host, port }) => ({
+      name,
+      ttl,
+      data: { type: TYPE.SRV, priority: 0, weight, port, target: host },
+    })),
+    additionals: addresses.map(({ host, address }) => ({ name: host, ttl, data: addressData(address) })),
+  };
+}
+
+/** Points to the Service that has the address, or else to all endpoints that have it. */
+function pointerRecords(name: string, address: string, { zone, options }: ZoneLookup): RecordSections | undefined {
+  const [owner] = zone.servicesAt(address);
+  const hosts = owner
+    ? [`${owner.name}.${owner.namespace}`]
+    : zone.endpointsAt(address).map(({ host, service, namespace }) => `${host}.${service}.${namespace}`);
+  if (hosts.length === 0) return undefined;
+  const suffix = withoutTrailingDot(`.svc.${primaryZone(options)}`);
+  return {
+    answers: [...new Set(hosts)].map((host) => ({
+      name,
+      ttl: options.ttl,
+      data: { type: TYPE.PTR, target: host + suffix },
+    })),
+  };
+}
+
+/** The records of the requested type, or undefined if the name does not exist. */
+function findRecords(query: ZoneQuery, lookup: ZoneLookup): RecordSections | undefined {
+  const { name, base, reverseLabels } = query;
+  const { type, zone, options } = lookup;
+  if (type === TYPE.SOA) return base.length === 0 ? { answers: [soaRecord(query, zone, options)] } : NO_RECORDS;
+  if (type === TYPE.TXT && joinLabels(base) === "dns-version")
+    return { answers: [{ name, ttl: DNS_VERSION_TTL, data: { type, texts: [DNS_VERSION] } }] };
+  const address = type === TYPE.PTR && reverseLabels && parseReverseName(reverseLabels);
+  if (address) return pointerRecords(name, address, lookup);
+
+  const entries = findEntries(query, lookup);
+  if (!entries || (type === TYPE.TXT && entries.length === 0)) return undefined;
+  if (type === TYPE.A || type === TYPE.AAAA) return { answers: addressRecords(query, entries, lookup, []) };
+  if (type === TYPE.SRV) return srvRecords(name, entries, options.ttl);
+  const [target] = entries;
+  if (type === TYPE.CNAME && typeof target === "string")
+    return { answers: [{ name, ttl: options.ttl, data: { type, target } }] };
+  return NO_RECORDS;
+}
 
 /**
  * Answers a question of class IN, like the kubernetes plugin of CoreDNS 1.15. Returns undefined for names outside the
@@ -409,14 +299,13 @@ export function answerFromZone(question: DnsQuestion, zone: ZoneView, options: A
   const query = matchZone(question.labels, options);
   if (!query) return undefined;
   if (question.type === TYPE.AXFR || question.type === TYPE.IXFR) return REFUSED;
-  const found = findRecords(question.type, query, zone, options);
-  if (found?.answers.length)
-    return { ...emptyAnswer(RCODE.NOERROR), aa: true, answers: found.answers, additionals: found.additionals ?? [] };
-  return {
-    ...emptyAnswer(found ? RCODE.NOERROR : RCODE.NXDOMAIN),
+
+  const sections = findRecords(query, { type: question.type, zone, options });
+  if (sections?.answers.length) return emptyAnswer(RCODE.NOERROR, { aa: true, ...sections });
+  return emptyAnswer(sections ? RCODE.NOERROR : RCODE.NXDOMAIN, {
     aa: true,
     authorities: [soaRecord(query, zone, options)],
-  };
+  });
 }
 
 /** Like `answerFromZone`, but refuses names outside the zones. */
