@@ -1,3 +1,4 @@
+/** The `forward` plugin, which passes queries to upstream servers. Source: CoreDNS plugin/forward. */
 import { isInZone } from "../../corefile/zones.js";
 import type { DnsHandler, DnsPlugin, DnsRequest } from "../../plugin.js";
 import type { DnsReply } from "../../wire/read.js";
@@ -120,137 +121,105 @@ function callsForNextForwarder(options: ForwardOptions, { rcode, answers }: DnsA
   return options.nextRcodes.includes(rcode) || (options.nextOnNodata && isNodata);
 }
 
-/**
- * Cycles through the servers in `order`, skipping those that are down. Ends only if all are down and `failfast` is set.
- */
-function* serversToTry(
-  order: readonly ForwardServer[],
-  options: ForwardOptions,
-  servers: ForwardContext,
-): Generator<ForwardServer, undefined> {
-  const { upstreams, random } = servers;
-  const isDown = ({ health }: ForwardServer): boolean =>
-    options.maxFails > 0 && health.consecutiveFailures > options.maxFails;
-  for (;;) {
-    let downCount = 0;
-    for (const server of order) {
-      if (isDown(server)) downCount++;
-      else yield server;
-    }
-    if (downCount < upstreams.length) continue;
+interface Forwarder {
+  readonly options: ForwardOptions;
+  readonly servers: ForwardContext;
+  readonly drawOrder: () => readonly ForwardServer[];
+  inFlight: number;
+}
 
+/** Yields the servers to ask, round after round. A server's health is judged only when its turn comes. */
+function* serversToAsk({ options: { maxFails, failfast }, servers, drawOrder }: Forwarder): Generator<ForwardServer> {
+  const order = drawOrder();
+  const isUp = ({ health }: ForwardServer): boolean => maxFails === 0 || health.consecutiveFailures <= maxFails;
+  for (;;) {
+    while (order.some(isUp)) {
+      for (const server of order) if (isUp(server)) yield server;
+    }
     servers.countAllDown();
-    if (options.failfast) return undefined;
-    // If all servers seem down, the health checks are probably wrong, so try a random server.
-    yield upstreams[Math.floor(random() * upstreams.length)];
+    if (failfast) return;
+    yield servers.upstreams[Math.floor(servers.random() * servers.upstreams.length)];
   }
 }
 
-/** Handles the queries of one `forward` directive. Source: CoreDNS plugin/forward/forward.go. */
-class DnsForwarder {
-  readonly #orderServers: () => readonly ForwardServer[];
-  #activeQueries = 0;
+/** Gets one server's reply, over TCP if `prefer_udp` caused a truncated one. Rejects if there is no readable reply. */
+async function exchange(
+  forwarder: Forwarder,
+  server: ForwardServer,
+  request: DnsRequest,
+  protocol: UpstreamProtocol,
+): Promise<DnsReply> {
+  const { options, servers } = forwarder;
+  const startedAt = servers.now();
+  const reply = await server.upstream.query(encodeUpstreamQuery(request, servers.random), protocol);
+  const isUdp = protocol === "udp";
+  if (reply.malformed && !(isUdp && reply.endsEarly)) throw new Error("dns: bad answer");
+  server.observe(rcodeOf(reply), (servers.now() - startedAt) / 1000);
+  return isUdp && options.preferUdp && isTruncated(reply) ? exchange(forwarder, server, request, "tcp") : reply;
+}
 
-  constructor(
-    private readonly options: ForwardOptions,
-    private readonly servers: ForwardContext,
-    /** Handles names outside this directive's zone, and queries whose response code is listed in the `next` option. */
-    private readonly nextForwarder: DnsForwarder | undefined,
-  ) {
-    this.#orderServers = createServerOrder(options.policy, servers.upstreams, servers.random);
-  }
-
-  serve(request: DnsRequest, next: DnsHandler): DnsAnswer | Promise<DnsAnswer> {
-    const { options, servers, nextForwarder } = this;
-    if (!this.#shouldForward(request.name)) return nextForwarder ? nextForwarder.serve(request, next) : next(request);
-    if (options.maxConcurrent > 0 && this.#activeQueries >= options.maxConcurrent) {
-      servers.countRejected();
-      return failure(RCODE.REFUSED, `concurrent queries exceeded maximum ${options.maxConcurrent}`);
-    }
-
-    this.#activeQueries++;
-    return this.#forwardQuery(request, next).finally(() => {
-      this.#activeQueries--;
-    });
-  }
-
-  #shouldForward(name: string): boolean {
-    const { zone, except } = this.options;
-    return isInZone(name, zone) && (name === zone || !except.some((zone) => isInZone(name, zone)));
-  }
-
-  /** Cycles through the healthy servers until one answers, or the time or the attempts run out. */
-  async #forwardQuery(request: DnsRequest, next: DnsHandler): Promise<DnsAnswer> {
-    const { options, servers } = this;
-    const order = this.#orderServers();
-    const candidates = serversToTry(order, options, servers);
-    const deadline = servers.now() + DEADLINE_MS;
-    // A value of 0 means no limit.
-    const maxAttempts = options.maxAttempts ?? ATTEMPTS_PER_SERVER * order.length;
-    let lastError = "no healthy proxies";
-    let failedAttempts = 0;
-    let failovers = 0;
-
-    while (servers.now() < deadline && (maxAttempts === 0 || failedAttempts < maxAttempts)) {
-      const server = candidates.next().value;
-      if (!server) break;
-
-      let reply: DnsReply;
-      try {
-        reply = await this.#queryServer(server, request);
-      } catch (reason) {
-        lastError = (reason as Error).message;
-        if (options.maxFails > 0) server.health.startChecking();
-        failedAttempts++;
-        continue;
-      }
+/** Asks one server after another, until an answer is final or the time or the attempts are used up. */
+async function askServers(forwarder: Forwarder, request: DnsRequest): Promise<DnsAnswer> {
+  const { options, servers } = forwarder;
+  const deadline = servers.now() + DEADLINE_MS;
+  let errorsLeft = (options.maxAttempts ?? ATTEMPTS_PER_SERVER * servers.upstreams.length) || Number.POSITIVE_INFINITY;
+  let failoversLeft = servers.upstreams.length - 1;
+  let reason = "no healthy proxies";
+  for (const server of serversToAsk(forwarder)) {
+    try {
+      const reply = await exchange(forwarder, server, request, chooseProtocol(options, request));
       if (!isReplyTo(reply, request)) return failure(RCODE.FORMERR);
-
-      const answer = toAnswer(reply);
-      if (options.failoverRcodes.includes(answer.rcode)) {
-        failovers++;
-        if (failovers < servers.upstreams.length) continue;
-      }
-      return this.#answerOrPassOn(answer, request, next);
+      if (failoversLeft === 0 || !options.failoverRcodes.includes(rcodeOf(reply))) return toAnswer(reply);
+      failoversLeft--;
+    } catch (error) {
+      reason = (error as Error).message;
+      errorsLeft--;
+      if (options.maxFails > 0) server.health.startChecking();
     }
-    return failure(RCODE.SERVFAIL, lastError);
+    if (errorsLeft === 0 || servers.now() >= deadline) break;
+  }
+  return failure(RCODE.SERVFAIL, reason);
+}
+
+const covers = ({ zone, except }: ForwardOptions, name: string): boolean =>
+  name === zone || (isInZone(name, zone) && !except.some((excluded) => isInZone(name, excluded)));
+
+/** Gives the query to the first directive that covers its name. */
+function route(forwarders: readonly Forwarder[], request: DnsRequest, next: DnsHandler): ReturnType<DnsHandler> {
+  const index = forwarders.findIndex(({ options }) => covers(options, request.name));
+  if (index < 0) return next(request);
+  const forwarder = forwarders[index];
+  const { options, servers } = forwarder;
+  if (options.maxConcurrent > 0 && forwarder.inFlight >= options.maxConcurrent) {
+    servers.countRejected();
+    return failure(RCODE.REFUSED, `concurrent queries exceeded maximum ${options.maxConcurrent}`);
   }
 
-  #answerOrPassOn(answer: DnsAnswer, request: DnsRequest, next: DnsHandler): DnsAnswer | Promise<DnsAnswer> {
-    const { options, nextForwarder } = this;
-    return nextForwarder && callsForNextForwarder(options, answer) ? nextForwarder.serve(request, next) : answer;
-  }
-
-  async #queryServer(server: ForwardServer, request: DnsRequest): Promise<DnsReply> {
-    const protocol = chooseProtocol(this.options, request);
-    const reply = await this.#queryOver(protocol, server, request);
-    // With `prefer_udp`, repeat a truncated query over TCP. Otherwise, the client gets the truncated reply.
-    const shouldRetry = isTruncated(reply) && this.options.preferUdp && protocol === "udp";
-    return shouldRetry ? this.#queryOver("tcp", server, request) : reply;
-  }
-
-  async #queryOver(transport: UpstreamProtocol, server: ForwardServer, request: DnsRequest): Promise<DnsReply> {
-    const { now, random } = this.servers;
-    const startedAt = now();
-    const reply = await server.upstream.query(encodeUpstreamQuery(request, random), transport);
-    // A UDP reply that was merely cut short is not an error. It is treated as truncated.
-    if (reply.malformed && (transport === "tcp" || !reply.endsEarly)) throw new Error("dns: bad answer");
-    server.observe(rcodeOf(reply), (now() - startedAt) / 1000);
-    return reply;
-  }
+  forwarder.inFlight++;
+  return askServers(forwarder, request)
+    .then((answer) => {
+      const isPassedOn =
+        index + 1 < forwarders.length && answer.isFromUpstream && callsForNextForwarder(options, answer);
+      return isPassedOn ? route(forwarders.slice(index + 1), request, next) : answer;
+    })
+    .finally(() => forwarder.inFlight--);
 }
 
 /** Chains all `forward` directives of a block into one plugin. */
 export function forward(
   directives: readonly { readonly options: ForwardOptions; readonly servers: ForwardContext }[],
 ): DnsPlugin {
-  const firstForwarder = directives.reduceRight<DnsForwarder | undefined>(
-    (nextForwarder, { options, servers }) => new DnsForwarder(options, servers, nextForwarder),
-    undefined,
+  const forwarders = directives.map(
+    ({ options, servers }): Forwarder => ({
+      options,
+      servers,
+      drawOrder: createServerOrder(options.policy, servers.upstreams, servers.random),
+      inFlight: 0,
+    }),
   );
   return {
     name: "forward",
-    serve: (request, next) => (firstForwarder ? firstForwarder.serve(request, next) : next(request)),
+    serve: (request, next) => route(forwarders, request, next),
     async stop() {
       for (const { servers } of directives) {
         for (const { upstream, health } of servers.upstreams) {
