@@ -1,9 +1,6 @@
+/** The `loadbalance` plugin, which varies the order of records. */
 import { type DnsPlugin, mapAnswer } from "../../plugin.js";
 import { RCODE, type ResourceRecord, TYPE } from "../../wire/records.js";
-
-const isAddress = ({ data }: ResourceRecord): boolean => data.type === TYPE.A || data.type === TYPE.AAAA;
-
-const isMail = ({ data }: ResourceRecord): boolean => data.type === TYPE.MX;
 
 /** Returns the items in random order. `random` must return a number in [0, 1). */
 function shuffle<T>(list: readonly T[], random: () => number): T[] {
@@ -15,18 +12,24 @@ function shuffle<T>(list: readonly T[], random: () => number): T[] {
   return shuffled;
 }
 
+const SECTION_ORDER = ["alias", "other", "address", "mail"] as const;
+const GROUP_BY_TYPE: Readonly<Partial<Record<number, (typeof SECTION_ORDER)[number]>>> = {
+  [TYPE.CNAME]: "alias",
+  [TYPE.A]: "address",
+  [TYPE.AAAA]: "address",
+  [TYPE.MX]: "mail",
+};
+
 /**
  * Sorts the records of a section as `loadbalance` does: aliases first, then the rest, then addresses and mail servers
  * in a random order. Source: CoreDNS plugin/loadbalance.
  */
 export function shuffleSection(records: readonly ResourceRecord[], random: () => number): readonly ResourceRecord[] {
   if (records.length < 2) return records;
-  const addresses = records.filter(isAddress);
-  if (addresses.length === records.length) return shuffle(addresses, random);
-  const aliases = records.filter((record) => record.data.type === TYPE.CNAME);
-  const mail = records.filter(isMail);
-  const rest = records.filter((record) => !isAddress(record) && record.data.type !== TYPE.CNAME && !isMail(record));
-  return [...aliases, ...rest, ...shuffle(addresses, random), ...shuffle(mail, random)];
+  return SECTION_ORDER.flatMap((group) => {
+    const members = records.filter(({ data }) => (GROUP_BY_TYPE[data.type] ?? "other") === group);
+    return group === "address" || group === "mail" ? shuffle(members, random) : members;
+  });
 }
 
 /** Marks successful answers for shuffling when they are sent, so that cached responses vary too. */
