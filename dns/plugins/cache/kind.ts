@@ -1,3 +1,4 @@
+/** Decides whether a response may be cached, as what, and for how long. */
 import {
   CLASS_ANY,
   CLASS_IN,
@@ -39,52 +40,35 @@ function isSignatureOutOfDate({ data }: ResourceRecord, now: number): boolean {
 const hasType = (records: readonly ResourceRecord[], type: number): boolean =>
   records.some(({ data }) => typeOf(data) === type);
 
-/** The lower-case name at the end of a CNAME chain, or undefined if the chain loops or forks. */
-function followCnames(answers: readonly ResourceRecord[], from: string): string | undefined {
-  const seen = new Set<string>();
-  let name = from;
-  for (;;) {
-    if (seen.has(name)) return undefined;
-    seen.add(name);
-    const targets = new Set<string>();
-    for (const record of answers) {
-      if (record.data.type === TYPE.CNAME && record.name.toLowerCase() === name)
-        targets.add(record.data.target.toLowerCase());
-    }
-    if (targets.size > 1) return undefined;
-    const [target] = targets;
-    if (target === undefined) return name;
-    name = target;
+/** The name at the end of the CNAMEs that lead on from `name`. Undefined if they loop or fork. */
+function canonicalName(records: readonly ResourceRecord[], name: string): string | undefined {
+  const targets = new Map<string, Set<string>>();
+  for (const record of records) {
+    if (record.data.type !== TYPE.CNAME) continue;
+    const owner = record.name.toLowerCase();
+    targets.set(owner, (targets.get(owner) ?? new Set<string>()).add(record.data.target.toLowerCase()));
   }
+  // The iteration also visits the names that it adds, so it only runs out in a loop.
+  const path = new Set([name]);
+  for (const step of path) {
+    const [target, rival] = targets.get(step) ?? [];
+    if (target === undefined) return step;
+    if (rival !== undefined) break;
+    path.add(target);
+  }
+  return undefined;
 }
 
-/**
- * Whether the answers contain the requested type, at the end of the CNAME chain (RFC 1034, section 3.6.2). `name` must
- * be lower case.
- */
-function answersQuestion(
-  { rcode, answers: allAnswers }: DnsAnswer,
-  name: string,
-  { type, class: queryClass }: DnsQuestion,
-): boolean {
-  if (rcode !== RCODE.NOERROR) return false;
-  const answers = allAnswers.filter((record) => queryClass === CLASS_ANY || (record.class ?? CLASS_IN) === queryClass);
-  const hasRecord = (owner: string, matchesType: (type: number) => boolean): boolean =>
-    answers.some((record) => record.name.toLowerCase() === owner && matchesType(typeOf(record.data)));
-  if (type === ANY) return hasRecord(name, () => true);
-  if (type === TYPE.CNAME)
-    return hasRecord(name, (actual) => actual === TYPE.CNAME) && followCnames(answers, name) !== undefined;
-  const canonicalName = followCnames(answers, name);
-  return canonicalName !== undefined && hasRecord(canonicalName, (actual) => actual === type);
-}
-
-/** Classifies a response whose code is NOERROR. */
-function classifyNoError(answer: DnsAnswer, name: string, question: DnsQuestion): ResponseKind {
-  const { answers, authorities } = answer;
-  const hasSoa = hasType(authorities, TYPE.SOA);
-  if (answers.length > 0) return hasSoa && !answersQuestion(answer, name, question) ? "nodata" : "success";
-  if (hasSoa) return "nodata";
-  return hasType(authorities, TYPE.NS) ? "delegation" : "success";
+/** Whether the answer section has what was asked for. Source: RFC 1034, section 3.6.2. */
+function isComplete({ answers }: DnsAnswer, name: string, question: DnsQuestion): boolean {
+  const records = answers.filter(
+    (record) => question.class === CLASS_ANY || (record.class ?? CLASS_IN) === question.class,
+  );
+  const owner = question.type === ANY ? name : canonicalName(records, name);
+  if (question.type === TYPE.CNAME) return owner !== undefined && owner !== name;
+  return records.some(
+    (record) => record.name.toLowerCase() === owner && (question.type === ANY || typeOf(record.data) === question.type),
+  );
 }
 
 /**
@@ -102,11 +86,14 @@ export function classifyResponse(
   if (question.type === TYPE.AXFR || question.type === TYPE.IXFR) return "other";
   if (dnssecOk && [...answers, ...authorities, ...additionals].some((record) => isSignatureOutOfDate(record, now)))
     return "other";
+
+  const isEmpty = answers.length === 0;
   switch (rcode) {
     case RCODE.NOERROR:
-      return classifyNoError(answer, name, question);
+      if (hasType(authorities, TYPE.SOA)) return isComplete(answer, name, question) ? "success" : "nodata";
+      return isEmpty && hasType(authorities, TYPE.NS) ? "delegation" : "success";
     case RCODE.NXDOMAIN:
-      return answers.length > 0 ? "other" : "nxdomain";
+      return isEmpty ? "nxdomain" : "other";
     case RCODE.SERVFAIL:
     case RCODE.NOTIMP:
       return "failure";
@@ -117,11 +104,10 @@ export function classifyResponse(
 
 /** Whether an answer may be cached. Source: CoreDNS plugin/cache key. */
 export function isCacheable(answer: DnsAnswer, kind: ResponseKind, name: string, question: DnsQuestion): boolean {
-  if (answer.tc || kind === "other") return false;
-  // A negative answer takes its TTL from the SOA record (RFC 2308, section 5). Without one, neither a missing name nor
-  // a CNAME with a missing target can be cached.
-  if (kind === "nxdomain") return hasType(answer.authorities, TYPE.SOA);
-  return kind !== "success" || answer.answers.length === 0 || answersQuestion(answer, name, question);
+  if (answer.tc) return false;
+  if (kind === "success") return answer.answers.length === 0 || isComplete(answer, name, question);
+  // A denial takes its lifetime from the SOA record (RFC 2308, section 5).
+  return kind === "nxdomain" ? hasType(answer.authorities, TYPE.SOA) : kind !== "other";
 }
 
 /**
