@@ -1,3 +1,5 @@
+/** Splits the text of a Corefile into words and quoted strings. */
+
 /** A Corefile token. */
 export interface CorefileToken {
   readonly text: string;
@@ -5,84 +7,49 @@ export interface CorefileToken {
   readonly line: number;
 }
 
-const SPACE = /^\p{White_Space}$/u;
-const BYTE_ORDER_MARK = /^\u{feff}/u;
+const NOT_WHITESPACE = /\P{White_Space}/gu;
+const LINE_END = /\n/g;
+/** A carriage return is ignored, so it does not end a word. */
+const WORD_END = /(?!\r)\p{White_Space}/gu;
 
-/** A token to which the lexer is still adding characters. */
-interface PartialCorefileToken {
-  text: string;
-  readonly line: number;
+export const countLineBreaks = (text: string): number => text.split("\n").length - 1;
+
+function searchFrom(text: string, start: number, pattern: RegExp): number {
+  pattern.lastIndex = start;
+  return pattern.exec(text)?.index ?? text.length;
 }
 
-class CorefileLexer {
-  readonly #tokens: CorefileToken[] = [];
-  #line = 1;
-  #current: PartialCorefileToken | undefined;
-  #inQuotes = false;
-  #afterBackslash = false;
-  #inComment = false;
-
-  read(char: string): void {
-    if (this.#inQuotes && this.#current) {
-      this.#readQuoted(char, this.#current);
-    } else if (SPACE.test(char)) {
-      this.#readWhitespace(char);
-    } else if (this.#inComment || char === "#") {
-      this.#inComment = true;
-    } else if (this.#current) {
-      this.#current.text += char;
-    } else {
-      this.#inQuotes = char === '"';
-      this.#current = { text: this.#inQuotes ? "" : char, line: this.#line };
-    }
+/** Reads the whitespace, comment, word or quoted string at `start`. Only the last two give a token. */
+function readSpan(text: string, start: number): { readonly end: number; readonly token?: string | undefined } {
+  const visible = searchFrom(text, start, NOT_WHITESPACE);
+  if (visible > start) return { end: visible };
+  if (text[start] === "#") return { end: searchFrom(text, start, LINE_END) };
+  if (text[start] !== '"') {
+    const end = searchFrom(text, start, WORD_END);
+    return { end, token: text.slice(start, end).replace(/\r|#.*/gs, "") };
   }
 
-  /** Ends the input and returns all tokens. */
-  finish(): CorefileToken[] {
-    // An unclosed quote extends to the end of the file. Drop the token if it is empty.
-    if (this.#current?.text) this.#endToken(this.#current);
-    return this.#tokens;
-  }
-
-  #readQuoted(char: string, token: PartialCorefileToken): void {
-    if (char === "\n") this.#line++;
-
-    if (this.#afterBackslash) {
-      token.text += char === '"' ? char : `\\${char}`;
-      this.#afterBackslash = false;
-    } else if (char === "\\") {
-      this.#afterBackslash = true;
-    } else if (char === '"') {
-      this.#endToken(token);
-    } else {
-      token.text += char;
-    }
-  }
-
-  #readWhitespace(char: string): void {
-    // A carriage return does not separate tokens.
-    if (char === "\r") return;
-    if (char === "\n") {
-      this.#line++;
-      this.#inComment = false;
-    }
-    if (this.#current) this.#endToken(this.#current);
-  }
-
-  #endToken(token: CorefileToken): void {
-    this.#tokens.push(token);
-    this.#current = undefined;
-    this.#inQuotes = false;
-    this.#inComment = false;
-  }
+  let close = start + 1;
+  while (close < text.length && text[close] !== '"') close += text[close] === "\\" ? 2 : 1;
+  const token = text
+    .slice(start + 1, close)
+    .replace(/\\(.?)/gs, (pair, char: string) => (char === '"' || char === "" ? char : pair));
+  return { end: close + 1, token: token === "" && close >= text.length ? undefined : token };
 }
 
 /**
  * Splits a Corefile into tokens. A token ends at whitespace or, if quoted, at the closing quote. A backslash escapes
- * only a quote. Outside quotes, `#` starts a comment even in the middle of a token. Source: Caddy caddyfile/lexer.go.
+ * only a quote. Outside quotes, `#` starts a comment, or drops the rest of a word. Source: Caddy caddyfile/lexer.go.
  */
 export function lex(text: string): CorefileToken[] {
-  const lexer = new CorefileLexer();
-  for (const char of text.replace(BYTE_ORDER_MARK, "")) lexer.read(char);
-  return lexer.finish();
+  const tokens: CorefileToken[] = [];
+  let line = 1;
+  let start = text.startsWith("\uFEFF") ? 1 : 0;
+  while (start < text.length) {
+    const { end, token } = readSpan(text, start);
+    if (token !== undefined) tokens.push({ text: token, line });
+    line += countLineBreaks(text.slice(start, end));
+    start = end;
+  }
+  return tokens;
 }
