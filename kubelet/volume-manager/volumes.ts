@@ -104,66 +104,61 @@ export interface VolumeFailure {
 
 const PVC_PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
 
-/** Returns an error message if a claim is missing, being deleted or unbound. Source: getPVCExtractPV. */
-function validateClaim(name: string, claim: PersistentVolumeClaim | undefined): string | undefined {
-  if (!claim) return `failed to fetch PVC from API server: persistentvolumeclaims "${name}" not found`;
-  const { deletionTimestamp, finalizers = [] } = claim.metadata;
-  if (deletionTimestamp && !finalizers.includes(PVC_PROTECTION_FINALIZER)) return "PVC is being deleted";
-  if (claim.status?.phase !== "Bound") return "PVC is not bound";
-  return claim.spec?.volumeName ? undefined : "PVC has empty pvc.Spec.VolumeName";
-}
-
-/** Returns an error message if a volume is missing, or not bound to the claim. Source: getPVSpec. */
-function validateBinding(
-  name: string,
-  volume: PersistentVolume | undefined,
-  claimUID: string | undefined,
-): string | undefined {
-  if (!volume) return `failed to fetch PV ${name} from API server: persistentvolumes "${name}" not found`;
-  const { claimRef } = volume.spec;
-  if (!claimRef)
-    return `found PV object ${name} but it has a nil pv.Spec.ClaimRef indicating it is not yet bound to the claim`;
-  return claimRef.uid === claimUID
-    ? undefined
-    : `found PV object ${name} but its pv.Spec.ClaimRef.UID ${claimRef.uid} does not point to claim.UID ${claimUID}`;
-}
-
-/** Returns the reason why the node cannot start mounting a volume, if any. Source: createVolumeSpec. */
-function validateVolume(
+/** The first reason why the pod cannot use the claim of this volume. */
+function findClaimProblem(
   pod: Pod,
-  podVolume: core.Volume,
-  { mounts, devices }: VolumeUses,
+  { name, ephemeral }: core.Volume,
+  claimName: string,
+  uses: VolumeUses,
   lookup: VolumeLookup,
 ): string | undefined {
-  const name = claimOf(pod, podVolume);
-  if (name === undefined) return undefined;
+  const { namespace, uid: podUid, name: podName } = pod.metadata;
+  const prefix = `error processing PVC ${namespace}/${claimName}:`;
+  const claim = lookup.claim(claimName);
+  if (!claim) return `${prefix} failed to fetch PVC from API server: persistentvolumeclaims "${claimName}" not found`;
 
-  const { namespace, name: podName, uid } = pod.metadata;
-  const claim = lookup.claim(name);
-  const claimError = validateClaim(name, claim);
-  if (!claim || claimError !== undefined) return `error processing PVC ${namespace}/${name}: ${claimError}`;
-  if (podVolume.ephemeral && !claim.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === uid))
-    return `PVC ${namespace}/${name} was not created for pod ${namespace}/${podName} (pod is not owner)`;
-
-  const volumeName = claim.spec?.volumeName ?? "";
-  const volume = lookup.volume(volumeName);
-  const bindingError = validateBinding(volumeName, volume, claim.metadata.uid);
-  if (bindingError !== undefined) return `error processing PVC ${namespace}/${name}: ${bindingError}`;
-
-  const mode = volume?.spec.volumeMode ?? "Filesystem";
-  if (mounts.has(podVolume.name) && mode !== "Filesystem")
-    return `volume ${podVolume.name} has volumeMode ${mode}, but is specified in volumeMounts`;
-  if (devices.has(podVolume.name) && mode !== "Block")
-    return `volume ${podVolume.name} has volumeMode ${mode}, but is specified in volumeDevices`;
-  return undefined;
+  const { uid, deletionTimestamp, finalizers, ownerReferences } = claim.metadata;
+  const pvName = claim.spec?.volumeName;
+  const pv = pvName ? lookup.volume(pvName) : undefined;
+  const claimRef = pv?.spec?.claimRef;
+  const mode = pv?.spec?.volumeMode ?? "Filesystem";
+  const isOwned = ownerReferences?.some((owner) => owner.controller && owner.uid === podUid);
+  const problems: readonly (readonly [applies: unknown, message: string])[] = [
+    [deletionTimestamp && !finalizers?.includes(PVC_PROTECTION_FINALIZER), `${prefix} PVC is being deleted`],
+    [claim.status?.phase !== "Bound", `${prefix} PVC is not bound`],
+    [!pvName, `${prefix} PVC has empty pvc.Spec.VolumeName`],
+    [
+      ephemeral && !isOwned,
+      `PVC ${namespace}/${claimName} was not created for pod ${namespace}/${podName} (pod is not owner)`,
+    ],
+    [!pv, `${prefix} failed to fetch PV ${pvName} from API server: persistentvolumes "${pvName}" not found`],
+    [
+      !claimRef,
+      `${prefix} found PV object ${pvName} but it has a nil pv.Spec.ClaimRef indicating it is not yet bound to the claim`,
+    ],
+    [
+      claimRef?.uid !== uid,
+      `${prefix} found PV object ${pvName} but its pv.Spec.ClaimRef.UID ${claimRef?.uid} does not point to claim.UID ${uid}`,
+    ],
+    [
+      uses.mounts.has(name) && mode !== "Filesystem",
+      `volume ${name} has volumeMode ${mode}, but is specified in volumeMounts`,
+    ],
+    [
+      uses.devices.has(name) && mode !== "Block",
+      `volume ${name} has volumeMode ${mode}, but is specified in volumeDevices`,
+    ],
+  ];
+  return problems.find(([applies]) => applies)?.[1];
 }
 
 /** Finds the volumes that the node cannot begin to mount, in the order of the pod's spec. */
 export function findUnmountableVolumes(pod: Pod, lookup: VolumeLookup): VolumeFailure[] {
   if (claimsOf(pod).length === 0) return [];
   const uses = collectVolumeUses(pod);
-  return usedVolumes(pod).flatMap((volume) => {
-    const message = validateVolume(pod, volume, uses, lookup);
+  return findFallibleVolumes(pod).flatMap((volume) => {
+    const claimName = claimOf(pod, volume);
+    const message = claimName === undefined ? undefined : findClaimProblem(pod, volume, claimName, uses, lookup);
     return message === undefined ? [] : [{ volume: volume.name, message }];
   });
 }
