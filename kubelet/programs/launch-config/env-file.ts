@@ -10,50 +10,51 @@ export interface EnvFileValue {
   readonly fault?: string;
 }
 
-/** A value and the number of the line on which it ends, or else a syntax error. */
-type ParsedEnvValue = { readonly text: string; readonly lastLine: number } | { readonly fault: string };
+/** Matches any entry, even a malformed one, without backtracking. Comments and blank lines have no `name`. */
+const ENTRY =
+  /[ \t]*(?:#[^\n]*|\n|$|(?<name>[^=\n]*)(?<equals>=)?(?:'(?<value>[^']*)(?<closingQuote>')?)?(?<rest>[^\n]*))/g;
 
-const invalid = (line: number, cause: string): { readonly fault: string } => ({
-  fault: `invalid environment variable format at line ${line}: ${cause}`,
-});
-
-/** Parses the text after `=` on the line `startLine`, counted from 1. A quoted value may continue on later lines. */
-function parseValue(text: string, lines: readonly string[], startLine: number): ParsedEnvValue {
-  // Whitespace after `=` makes the value empty, as in a shell, which would read the rest of the line as a command.
-  if (/^[ \t]/.test(text)) return { text: "", lastLine: startLine };
-  if (!text.startsWith("'")) return invalid(startLine, "value must be enclosed in single quotes");
-
-  let rest = text.slice(1);
-  let lastLine = startLine;
-  while (!rest.includes("'")) {
-    if (lastLine === lines.length)
-      return { fault: `invalid environment variable format starting at line ${startLine}: unclosed single quote` };
-    lastLine++;
-    rest += `\n${lines[lastLine - 1]}`;
-  }
-
-  // Only a comment may follow the closing quote.
-  const close = rest.indexOf("'");
-  if (!/^[ \t]*(#|$)/.test(rest.slice(close + 1))) return invalid(lastLine, "unexpected content after closing quote");
-  return { text: rest.slice(0, close), lastLine };
+interface EnvSyntaxRule {
+  readonly cause: string;
+  /** Gets the groups of `ENTRY`. */
+  isBroken(entry: Readonly<Record<string, string | undefined>>): boolean;
+  readonly preposition?: string;
+  /** Whether the message names the entry's last line instead of its first. */
+  readonly isAtEnd?: boolean;
 }
 
+/** In order of precedence. */
+const SYNTAX_RULES: readonly EnvSyntaxRule[] = [
+  { cause: "missing '='", isBroken: ({ equals }) => !equals },
+  { cause: "empty variable name", isBroken: ({ name = "" }) => name.trim() === "" },
+  { cause: "whitespace before '=' is not allowed", isBroken: ({ name = "" }) => /[ \t]$/.test(name) },
+  // As in a shell, a blank after `=` makes the value empty.
+  {
+    cause: "value must be enclosed in single quotes",
+    isBroken: ({ value, rest = "" }) => value === undefined && !/^[ \t]/.test(rest),
+  },
+  {
+    cause: "unclosed single quote",
+    isBroken: ({ value, closingQuote }) => value !== undefined && !closingQuote,
+    preposition: "starting at",
+  },
+  {
+    cause: "unexpected content after closing quote",
+    isBroken: ({ value, rest = "" }) => value !== undefined && /^[ \t]*[^ \t#]/.test(rest),
+    isAtEnd: true,
+  },
+];
+
 export function readEnvFileValue(content: string, key: string): EnvFileValue {
-  const lines = content.replace(/\n$/, "").split(/\r?\n/);
-  for (let lineNumber = 1; lineNumber <= lines.length; lineNumber++) {
-    const line = lines[lineNumber - 1].replace(/^[ \t]+/, "");
-    if (line === "" || line.startsWith("#")) continue;
-
-    const equals = line.indexOf("=");
-    if (equals < 0) return invalid(lineNumber, "missing '='");
-    const name = line.slice(0, equals);
-    if (name.trim() === "") return invalid(lineNumber, "empty variable name");
-    if (/[ \t]$/.test(name)) return invalid(lineNumber, "whitespace before '=' is not allowed");
-
-    const value = parseValue(line.slice(equals + 1), lines, lineNumber);
-    if ("fault" in value) return value;
-    if (name === key) return { text: value.text };
-    lineNumber = value.lastLine;
+  const text = content.replace(/\n$/, "").replaceAll("\r\n", "\n");
+  for (const { 0: source, index, groups: entry = {} } of text.matchAll(ENTRY)) {
+    if (entry.name === undefined) continue;
+    const rule = SYNTAX_RULES.find(({ isBroken }) => isBroken(entry));
+    if (rule) {
+      const line = text.slice(0, rule.isAtEnd ? index + source.length : index).split("\n").length;
+      return { fault: `invalid environment variable format ${rule.preposition ?? "at"} line ${line}: ${rule.cause}` };
+    }
+    if (entry.name === key) return { text: entry.value ?? "" };
   }
   return { text: "" };
 }
