@@ -21,47 +21,40 @@ const REFERENCE = new RegExp(
 /** Number of hex digits by algorithm. Source: opencontainers/go-digest. */
 const DIGEST_LENGTHS: Readonly<Record<string, number>> = { sha256: 64, sha384: 96, sha512: 128 };
 
-/**
- * Splits off the registry host. The first segment is a host if it is `localhost` or has a dot, colon or capital letter.
- * Source: normalize.go splitDockerDomain.
- */
-function splitDomain(image: string): [domain: string, rest: string] {
-  const slash = image.indexOf("/");
-  if (slash < 0) return [DOCKER_HUB, `library/${image}`];
-  const first = image.slice(0, slash);
-  const isDomain = first === "localhost" || /[.:]/.test(first) || first !== first.toLowerCase();
-  const domain = !isDomain || first === "index.docker.io" ? DOCKER_HUB : first;
-  const rest = isDomain ? image.slice(slash + 1) : image;
-  return [domain, domain === DOCKER_HUB && !rest.includes("/") ? `library/${rest}` : rest];
+const MAX_PATH_LENGTH = 255;
+/** A first component that cannot be part of a path: `localhost`, or one with a dot, a colon or a capital. */
+const STARTS_WITH_REGISTRY = /^(?=[^/]*\/)(?:localhost\/|[^/]*[.:\p{Changes_When_Lowercased}])/u;
+
+const hasCapitals = (text: string): boolean => text !== text.toLowerCase();
+
+/** Spells out what a short name implies: Docker Hub, and there the namespace of the official images. */
+function qualify(image: string): string {
+  const name = STARTS_WITH_REGISTRY.test(image) ? image : `${DOCKER_HUB}/${image}`;
+  return name.replace(/^index\.(?=docker\.io\/)/, "").replace(/^docker\.io\/(?=[^/]*$)/, "$&library/");
 }
 
-/** Returns an error message if the digest is invalid. */
-function validateDigest(digest: string): string | undefined {
-  const [algorithm = "", hex = ""] = digest.split(":");
+function findDigestProblem(digest: string): string | undefined {
+  const [algorithm, hex] = digest.split(":");
   const length = DIGEST_LENGTHS[algorithm];
   if (length === undefined) return "unsupported digest algorithm";
   if (hex.length !== length) return "invalid checksum digest length";
-  return /^[a-f0-9]+$/.test(hex) ? undefined : "invalid checksum digest format";
+  return hasCapitals(hex) ? "invalid checksum digest format" : undefined;
 }
 
 /** Parses an image name, or returns upstream's error. Source: normalize.go ParseNormalizedNamed. */
 export function parseReference(image: string): ImageReference | string {
   if (/^[a-f0-9]{64}$/.test(image))
     return `invalid repository name (${image}), cannot specify 64-byte hexadecimal strings`;
-  const [domain, rest] = splitDomain(image);
-  const [repository = ""] = rest.split(":", 1);
-  if (repository !== repository.toLowerCase())
-    return `invalid reference format: repository name (${repository}) must be lowercase`;
-  const [matched, , path = "", tag, digest] = REFERENCE.exec(`${domain}/${rest}`) ?? [];
-  if (matched === undefined)
-    return REFERENCE.test(`${domain}/${rest}`.toLowerCase())
-      ? "repository name must be lowercase"
-      : "invalid reference format";
-  if (path.length > 255) return "repository name must not be more than 255 characters";
+  const name = qualify(image);
+  const [repository] = name.slice(name.indexOf("/") + 1).split(":", 1);
+  if (hasCapitals(repository)) return `invalid reference format: repository name (${repository}) must be lowercase`;
 
-  const digestError = digest === undefined ? undefined : validateDigest(digest);
-  if (digestError) return digestError;
-  return { domain, path, ...(tag === undefined ? {} : { tag }), ...(digest === undefined ? {} : { digest }) };
+  const [, domain, path, tag, digest] = REFERENCE.exec(name) ?? [];
+  if (path === undefined)
+    return REFERENCE.test(name.toLowerCase()) ? "repository name must be lowercase" : "invalid reference format";
+  if (path.length > MAX_PATH_LENGTH) return `repository name must not be more than ${MAX_PATH_LENGTH} characters`;
+  const reference: ImageReference = tag === undefined ? { domain, path } : { domain, path, tag };
+  return digest === undefined ? reference : (findDigestProblem(digest) ?? { ...reference, digest });
 }
 
 /** The name with which a runtime pulls the image. A digest replaces the tag. Source: normalize.go ParseDockerRef. */
