@@ -121,7 +121,7 @@ function callsForNextForwarder(options: ForwardOptions, { rcode, answers }: DnsA
   return options.nextRcodes.includes(rcode) || (options.nextOnNodata && isNodata);
 }
 
-interface Forwarder {
+interface DnsForwarder {
   readonly options: ForwardOptions;
   readonly servers: ForwardContext;
   readonly drawOrder: () => readonly ForwardServer[];
@@ -129,7 +129,11 @@ interface Forwarder {
 }
 
 /** Yields the servers to ask, round after round. A server's health is judged only when its turn comes. */
-function* serversToAsk({ options: { maxFails, failfast }, servers, drawOrder }: Forwarder): Generator<ForwardServer> {
+function* serversToAsk({
+  options: { maxFails, failfast },
+  servers,
+  drawOrder,
+}: DnsForwarder): Generator<ForwardServer> {
   const order = drawOrder();
   const isUp = ({ health }: ForwardServer): boolean => maxFails === 0 || health.consecutiveFailures <= maxFails;
   for (;;) {
@@ -144,7 +148,7 @@ function* serversToAsk({ options: { maxFails, failfast }, servers, drawOrder }: 
 
 /** Gets one server's reply, over TCP if `prefer_udp` caused a truncated one. Rejects if there is no readable reply. */
 async function exchange(
-  forwarder: Forwarder,
+  forwarder: DnsForwarder,
   server: ForwardServer,
   request: DnsRequest,
   protocol: UpstreamProtocol,
@@ -159,7 +163,7 @@ async function exchange(
 }
 
 /** Asks one server after another, until an answer is final or the time or the attempts are used up. */
-async function askServers(forwarder: Forwarder, request: DnsRequest): Promise<DnsAnswer> {
+async function askServers(forwarder: DnsForwarder, request: DnsRequest): Promise<DnsAnswer> {
   const { options, servers } = forwarder;
   const deadline = servers.now() + DEADLINE_MS;
   let errorsLeft = (options.maxAttempts ?? ATTEMPTS_PER_SERVER * servers.upstreams.length) || Number.POSITIVE_INFINITY;
@@ -185,7 +189,7 @@ const covers = ({ zone, except }: ForwardOptions, name: string): boolean =>
   name === zone || (isInZone(name, zone) && !except.some((excluded) => isInZone(name, excluded)));
 
 /** Gives the query to the first directive that covers its name. */
-function route(forwarders: readonly Forwarder[], request: DnsRequest, next: DnsHandler): ReturnType<DnsHandler> {
+function route(forwarders: readonly DnsForwarder[], request: DnsRequest, next: DnsHandler): ReturnType<DnsHandler> {
   const index = forwarders.findIndex(({ options }) => covers(options, request.name));
   if (index < 0) return next(request);
   const forwarder = forwarders[index];
@@ -210,7 +214,7 @@ export function forward(
   directives: readonly { readonly options: ForwardOptions; readonly servers: ForwardContext }[],
 ): DnsPlugin {
   const forwarders = directives.map(
-    ({ options, servers }): Forwarder => ({
+    ({ options, servers }): DnsForwarder => ({
       options,
       servers,
       drawOrder: createServerOrder(options.policy, servers.upstreams, servers.random),
