@@ -84,7 +84,7 @@ export class NodePortPool {
 
   #madeUpPort(): number {
     if (this.#highestClaimed === undefined) return FIRST_DRY_RUN_PORT;
-    const next = Math.max(0, this.#highestClaimed + 1);
+    const next = Math.max(0, this.#highestClaimed) + 1;
     return this.#findFree(next, DRY_RUN_SEARCH_END, 0) ?? next;
   }
 }

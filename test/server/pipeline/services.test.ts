@@ -224,6 +224,12 @@ describe("node ports", () => {
   const operation = (taken: number[] = [], dryRun = false, random = 0) =>
     new NodePortPool([30000, 32767], taken, () => random, dryRun);
 
+  it("are positive in a dry run that has requested a negative one", () => {
+    const pool = operation([], true);
+    pool.claim(-1);
+    expect(pool.claimAny()).toBe(1);
+  });
+
   it("are allocated above the static band first", () => {
     expect([
       staticBand([30000, 32767]),
