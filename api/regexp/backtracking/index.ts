@@ -43,6 +43,21 @@ function findPrefixes(node: BacktrackingNode, flags: string): string[][] {
   return startsWithGroup ? findPrefixes(terms[0], flags) : [leaves];
 }
 
+/**
+ * Returns the character class whose unbounded repeat begins every match, as in `.*error`. If a match fails at the start
+ * of such a run, it fails everywhere in it. Skipping the run makes these common patterns linear instead of quadratic.
+ */
+function findLeadingRun(node: BacktrackingNode | undefined, flags: string): string | undefined {
+  if (node?.kind === "capture") return findLeadingRun(node.body, flags);
+  if (node?.kind === "sequence") return findLeadingRun(node.nodes[0], flags);
+  if (node?.kind === "choice") {
+    const runs = node.nodes.map((child) => findLeadingRun(child, flags));
+    return runs.every((run) => run === runs[0]) ? runs[0] : undefined;
+  }
+  if (node?.kind !== "repeat" || node.max !== Infinity) return undefined;
+  return node.body.kind === "character" && node.body.flags === flags ? node.body.source : undefined;
+}
+
 export class LimitedRegExp {
   private readonly groupNames: readonly (string | undefined)[];
   private readonly native: RegExp;
@@ -51,6 +66,8 @@ export class LimitedRegExp {
   private readonly emptyRegisters: readonly number[];
   /** Skips to the next position at which a match could start. */
   private readonly prefix: RegExp;
+  /** Finds the end of the leading run. */
+  private readonly runEnd: RegExp | undefined;
 
   /** Takes the flags `i`, `m`, `s` and `u`. Throws SyntaxError. */
   constructor(source: string, flags = "") {
@@ -71,6 +88,9 @@ export class LimitedRegExp {
     const length = Math.floor(MAX_PREFIX_LEAVES / prefixes.length);
     const alternatives = new Set(prefixes.map((leaves) => leaves.slice(0, length).join("")));
     this.prefix = new RegExp([...alternatives].join("|"), `${flags}g`);
+    // With a backreference, the rest of a match can depend on where it began.
+    const run = /\\[1-9k]/.test(source) ? undefined : findLeadingRun(root, flags);
+    this.runEnd = run === undefined ? undefined : new RegExp(`(?!${run})[^]`, `${flags}g`);
   }
 
   get groupCount(): number {
@@ -92,7 +112,7 @@ export class LimitedRegExp {
         search.position = start;
         search.registers = this.emptyRegisters;
         if (search.run(this.first)) return this.toMatch(text, [start, search.position, ...search.registers.slice(2)]);
-        start = this.findCandidate(text, start + 1);
+        start = this.findCandidate(text, this.skipLeadingRun(text, start) + 1);
       }
       return undefined;
     });
@@ -107,6 +127,12 @@ export class LimitedRegExp {
     const offsets: number[] = [];
     for (const range of ranges) offsets.push(range?.[0] ?? -1, range?.[1] ?? -1);
     return this.toMatch(text, offsets);
+  }
+
+  private skipLeadingRun(text: string, start: number): number {
+    if (!this.runEnd) return start;
+    this.runEnd.lastIndex = start;
+    return this.runEnd.exec(text)?.index ?? text.length;
   }
 
   private findCandidate(text: string, from: number): number | undefined {

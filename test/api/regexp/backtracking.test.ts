@@ -46,6 +46,10 @@ describe("the backtracking matcher", () => {
     }
   });
 
+  it.each([".*error.*", "(.+?)=(.*)", ".*warn|.*error", "\\w+="])("searches a long line for %s", (source) => {
+    expect(new LimitedRegExp(source).find(`${"x".repeat(100_000)}\nerror=1`)?.start).toBe(100_001);
+  });
+
   it("matches a long text", () => {
     expect(new LimitedRegExp("(?<=x)(.*)(?:ab)+$").find(`x${"ab".repeat(500_000)}`)?.end).toBe(1_000_001);
   });
