@@ -22,6 +22,7 @@ import { deriveJoinCodes } from "./codes.js";
 import { type ClassRound, type Enrollment, enroll, type LearnerAccess } from "./enrollment.js";
 import type { ClassCourse, ClassRules, LearnerSeat } from "./learner.js";
 import { createCheckLimiter } from "./limits.js";
+import { describeLostFiles } from "./lost-files.js";
 import { assignLearnerIds, type LearnerName } from "./names.js";
 import { assignPorts } from "./ports.js";
 import { type Roster, readRoster, writeRoster } from "./roster.js";
@@ -169,6 +170,9 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
     isSelfPaced: roster?.isSelfPaced ?? false,
     ...withholding,
   };
+  const losses = learnerNames
+    .filter(({ id }) => roster?.ports.some((known) => known.id === id))
+    .flatMap(({ id, name }) => describeLostFiles(name, path.join(folder, "learners", id)));
   const allLearners = await enrollAll(settings, learnerNames, ports.clusters, firstRound, { link, course });
   // `allLearners` has everyone. `started` and `learners` have only those whose cluster is running.
   const started = allLearners.flatMap((learner) => (learner.access ? { learner, ...learner.access } : []));
@@ -219,7 +223,7 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
     await saveRoster(lab, firstRound.number, course);
     return {
       lab,
-      problems,
+      problems: [...problems, ...losses.map((loss) => [loss])],
       url: url(),
       boardLink: link(teacherToken) ?? "",
       learners: started.map(({ learner: { id, name }, token, port, kubeconfig }, i) => ({

@@ -4,11 +4,12 @@ import { open, readdir, readFile, rename, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import { getRelease, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
+import { hasFiles } from "../../../client/helpers/disk-folders.js";
 import { assertDiskRoom } from "../../../client/helpers/disk-headroom.js";
 import { parseJsonRecord } from "../../../client/helpers/json-record.js";
 import { syncCatalogueWithCrds } from "../../../server/definitions.js";
 import { bareInternalError } from "../../../server/errors.js";
-import { isDiskFullError, openStore, type Store } from "../../../storage/index.js";
+import { hasStorageCode, isDiskFullError, openStore, type Store } from "../../../storage/index.js";
 import { syncFile, syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
 import { flushCopy } from "../../state/flush.js";
 import { assertFolderOwned } from "../../state/store.js";
@@ -38,6 +39,30 @@ async function readSummary(folder: string, name: string): Promise<SnapshotSummar
   const { mtime } = await stat(path.dirname(file));
   const problem = `${file} is damaged or unreadable, so the snapshot's time is that of its folder`;
   return { revision: 0, created: mtime.toISOString(), name, problem };
+}
+
+const damagedError = (folder: string, reason: string): Error =>
+  bareInternalError(`the snapshot in ${folder} is damaged: ${reason}`);
+
+async function listFilledVolumes(folder: string): Promise<string[]> {
+  const volumes = path.join(folder, "volumes");
+  return (await listFolderNames(volumes)).filter((name) => hasFiles(path.join(volumes, name)));
+}
+
+/** Restoring an incomplete copy of a snapshot would empty the cluster's volumes. Earlier releases did not list them. */
+async function assertVolumesExist(folder: string): Promise<void> {
+  const { volumes } = parseJsonRecord(await readFile(path.join(folder, "snapshot.json"), "utf8").catch(() => "")) ?? {};
+  const missing = Array.isArray(volumes) && volumes.find((name) => !hasFiles(path.join(folder, `volumes/${name}`)));
+  if (missing) throw damagedError(folder, `its volumes/${missing} is missing, empty or unreadable`);
+}
+
+function openSnapshotStore(folder: string): Store {
+  try {
+    return openStore({ file: path.join(folder, "store.db") });
+  } catch (error) {
+    // The store's own advice is for a cluster's folder.
+    throw hasStorageCode(error, "corrupt") ? damagedError(folder, "its store.db cannot be read") : error;
+  }
 }
 
 /** Removes the incomplete snapshots that a killed process has left. */
@@ -97,7 +122,11 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
         if (store.fsync) flushCopy(plane.folder, partialFolder);
 
         const { revision, created } = summary;
-        await writeFileAtomic(path.join(partialFolder, "snapshot.json"), `${JSON.stringify({ revision, created })}\n`);
+        const volumes = await listFilledVolumes(partialFolder);
+        await writeFileAtomic(
+          path.join(partialFolder, "snapshot.json"),
+          `${JSON.stringify({ revision, created, volumes })}\n`,
+        );
         await flushToDisk(path.join(partialFolder, "store.db"));
 
         await rename(partialFolder, snapshotFolder(summary));
@@ -108,13 +137,11 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
       }
     },
     async open(summary) {
-      const diskStore = openStore({ file: path.join(snapshotFolder(summary), "store.db") });
+      await assertVolumesExist(snapshotFolder(summary));
+      const diskStore = openSnapshotStore(snapshotFolder(summary));
       try {
         // A missing or truncated file opens as an empty store, and restoring that would delete every object.
-        if (diskStore.count("") === 0)
-          throw bareInternalError(
-            `the snapshot in ${snapshotFolder(summary)} is damaged: its store.db is missing or empty`,
-          );
+        if (diskStore.count("") === 0) throw damagedError(snapshotFolder(summary), "its store.db is missing or empty");
         const snapshotStore = diskStore.fork();
         return {
           revision: summary.revision,

@@ -53,6 +53,7 @@ async function startDatabase(fsync: boolean): Promise<void> {
     name: "db",
     image: "postgres:16",
     env: [{ name: "POSTGRES_PASSWORD", value: "a" }],
+    readinessProbe: { exec: { command: ["pg_isready", "-h", "127.0.0.1"] }, periodSeconds: 1 },
     volumeMounts: [{ name: "data", mountPath: "/var/lib/postgresql/data" }],
   };
   const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }];
@@ -69,8 +70,10 @@ async function startDatabase(fsync: boolean): Promise<void> {
   await cluster.wait("pod/db", "ready");
   expect(await sql(cluster, "create table t (a int)")).toBe("CREATE TABLE\n");
 }
-const sql = async (target: Cluster, statement: string) =>
-  (await target.exec("pod/db", ["psql", "-U", "postgres", "-c", statement])).stdout;
+async function sql(target: Cluster, statement: string): Promise<string> {
+  const { stdout, stderr } = await target.exec("pod/db", ["psql", "-U", "postgres", "-c", statement]);
+  return stdout + stderr;
+}
 
 describe("fsync", () => {
   it("flushes a data directory, its commits, its clone, its snapshot and its restored copy", async () => {
@@ -103,7 +106,7 @@ describe("fsync", () => {
     });
     syncBuiltinESMExports();
     expect(await sql(await cluster.fork(), "insert into t values (1)")).toBe("INSERT 0 1\n");
-    expect(await sql(cluster, "insert into t values (1)")).toBe("");
+    expect(await sql(cluster, "insert into t values (1)")).toMatch(/^ERROR/);
   });
 
   it("is off by default", async () => {
@@ -137,6 +140,14 @@ describe("a state folder", () => {
     expect((await control("POST", "snapshots/restore?name=b")).message).toContain(at("snapshots/b"));
     await control("DELETE", "snapshots?name=b");
     expect(fs.readdirSync(at("snapshots"))).toEqual(["a"]);
+  });
+
+  it("does not restore a snapshot that has lost a volume", async () => {
+    await startDatabase(false);
+    await control("POST", "snapshots?name=a");
+    fs.rmSync(at("snapshots/a/volumes"), { recursive: true });
+    expect((await control("POST", "snapshots/restore?name=a")).message).toContain("is damaged: its volumes/pvc-");
+    expect(await sql(cluster, "insert into t values (1)")).toBe("INSERT 0 1\n");
   });
 
   it("rolls back a restore whose list of added files is damaged", async () => {

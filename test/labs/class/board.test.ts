@@ -263,6 +263,15 @@ async function restartWithNotes(changes: Record<string, object>, settings?: Sett
 }
 
 describe("an exam in a class", () => {
+  it("warns about a learner's lost store and credentials", async () => {
+    await open("quiz", ["ana", "ben"]);
+    await opened.stop();
+    const files = ["store.db", "credentials.json"].map((name) => learnerFile("ana", name));
+    for (const file of files) writeFileSync(file, "");
+    await resume();
+    expect(opened.problems).toEqual(files.map((file) => [expect.stringContaining(`${file} was missing or empty`)]));
+  });
+
   it("names damaged notes instead of restarting the clock, and starts the other learners", async () => {
     await open("quiz", ["ana", "ben"]);
     await restartWithNotes({ ana: { hasCome: true, sitting: { usedMs: 300_000 } } });
