@@ -1,4 +1,6 @@
 /** Small HTTP servers from tutorials. Most respond with details that show which pod handled the request. */
+
+import { fromHeaderBytes } from "../../api/http/headers.js";
 import { executable, folder } from "../files/layer.js";
 import type { Process, Program } from "../program.js";
 import { reportServer } from "../supervision/servers.js";
@@ -23,7 +25,7 @@ const logLine = (process: Process, text: string): Promise<void> =>
 const canonicalHeaders = ({ headers }: WebRequest): (readonly [string, string])[] =>
   Object.entries(headers).map(([name, value]) => [
     name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()),
-    String(value),
+    fromHeaderBytes(String(value)),
   ]);
 
 /** The exit code of Go's runtime after a signal that the program does not handle. */
@@ -120,7 +122,7 @@ const serveEcho: Program = (process) =>
       "Request Headers:",
       ...Object.entries(headers)
         .sort()
-        .map(([name, value]) => `\t${name}=${value}`),
+        .map(([name, value]) => `\t${name}=${fromHeaderBytes(String(value))}`),
       "",
       "Request Body:",
       body.length > 0 ? body.toString() : "\t-no body in request-",

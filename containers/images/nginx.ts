@@ -120,7 +120,11 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
 
 /** Formats a line of the access log in the `main` format of the default configuration. */
 function accessLogEntry({ request, process }: NginxRequest, status: number, bodySize: number): string {
-  const headerOrDash = (name: string): string => String(request.headers[name] ?? "-");
+  const headerOrDash = (name: string): string =>
+    String(request.headers[name] ?? "-").replace(
+      /[\x80-\xff]/g,
+      (byte) => `\\x${byte.charCodeAt(0).toString(16).toUpperCase()}`,
+    );
   const clientFields = `"${headerOrDash("referer")}" "${headerOrDash("user-agent")}" "${headerOrDash("x-forwarded-for")}"`;
   const bytesSent = request.method === "HEAD" ? 0 : bodySize;
   return `${accessLine(request, process.now(), status, bytesSent)} ${clientFields}\n`;

@@ -1,5 +1,5 @@
 /** HTTP requests to programs in pods, over the simulated network. */
-import type { Duplex, Readable } from "node:stream";
+import { Duplex, type Readable } from "node:stream";
 import { connect as connectTls } from "node:tls";
 import {
   canonicalHeaderName,
@@ -9,7 +9,6 @@ import {
   UnsendableError,
 } from "../../api/http/headers.js";
 import { escapeNonAscii, sendHttpRequest } from "../../api/http/outgoing.js";
-import { UnknownTargetError } from "./dial.js";
 
 export interface ProbeRequest {
   /** Uses TLS. The kubelet does not verify the certificate. */
@@ -96,6 +95,23 @@ export function probeHeaders({ address, port, headers, agent }: ProbeRequest): M
   return all;
 }
 
+/**
+ * The kubelet sends a space in a query as it is, which Node refuses. So this writes the request itself, and returns a
+ * connection on which Node only reads the response.
+ */
+function sendMalformedGet(connection: Duplex, target: string, headers: ReadonlyMap<string, string[]>): Duplex {
+  const lines = [...headers].flatMap(([name, values]) => values.map((value) => `${name}: ${value}\r\n`));
+  const wire = new Duplex({ read() {}, write: (_chunk, _encoding, done) => done() });
+  const end = (): void => void wire.push(null);
+  connection
+    .on("data", (chunk) => wire.push(chunk))
+    .on("end", end)
+    .on("close", end)
+    .on("error", end);
+  connection.write(`GET ${toHeaderBytes(target)} HTTP/1.1\r\n${lines.join("")}Connection: close\r\n\r\n`, "latin1");
+  return wire;
+}
+
 async function readBodyStart(response: Readable): Promise<string> {
   let body = Buffer.alloc(0);
   for await (const chunk of response) {
@@ -111,12 +127,12 @@ export async function sendHttpGet(socket: Duplex, request: ProbeRequest, signal:
   signal.addEventListener("abort", () => socket.destroy(), { once: true });
   try {
     const headers = probeHeaders(request);
-    // With a space in the query, the kubelet sends a malformed request line, which Node cannot.
-    if (request.path.includes(" ")) throw new UnknownTargetError();
     const path = escapeNonAscii(request.path);
     if (request.isSecure) connection = await startTls(socket);
+    const wire = request.path.includes(" ") ? sendMalformedGet(connection, request.path, headers) : connection;
     // Go's client accepts lines that end with a bare LF, as scripts around `nc` often send them.
-    const { response } = await sendHttpRequest({ connection, path, headers, signal, insecureHTTPParser: true }).reply;
+    const { response } = await sendHttpRequest({ connection: wire, path, headers, signal, insecureHTTPParser: true })
+      .reply;
     return {
       status: response.statusCode ?? 0,
       location: response.headers.location,

@@ -1,6 +1,6 @@
 /** Passes the response of a proxied server to the client. */
 import type { IncomingMessage } from "node:http";
-import { Readable } from "node:stream";
+import { finished, Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { fromHeaderBytes, toHeaderBytes } from "../../api/http/headers.js";
 import { flushHead, writeResponseHead } from "../../api/http/outgoing.js";
@@ -68,7 +68,7 @@ export function sendProxyResponse(
   });
   flushHead(response);
   // abort the connection, so that the client notices the truncated response
-  body.on("error", stop);
+  finished(body, (error) => error && stop());
   body.on("end", () => {
     const trailerFields = trailers();
     if (Object.keys(trailerFields).length > 0) response.addTrailers(trailerFields);

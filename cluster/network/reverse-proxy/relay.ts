@@ -1,6 +1,6 @@
 /** Relays one HTTP exchange, or an upgraded connection, to a backend. Ingresses and Gateways share this. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Duplex } from "node:stream";
+import { type Duplex, finished } from "node:stream";
 import { flushHead, writeResponseHead } from "../../../api/http/outgoing.js";
 import { errorMessage } from "../../../client/errors.js";
 import { hasBodyHeaders } from "../../../server/http/receive-body.js";
@@ -72,7 +72,8 @@ function relayResponse(
   editHeaders(responseHeaders);
   writeResponseHead(response, upstreamResponse.statusCode ?? 502, responseHeaders);
   flushHead(response);
-  upstreamResponse.on("error", () => response.destroy());
+  // The backend may have closed the connection already.
+  finished(upstreamResponse, (error) => error && response.destroy());
   upstreamResponse.pipe(response);
 }
 

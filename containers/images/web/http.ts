@@ -147,6 +147,13 @@ function respondInChildProcess(
   }
 }
 
+/** Node's own response ends with a reset, which a proxy cannot tell from a truncated body. */
+function refuseMalformedRequest({ code = "" }: NodeJS.ErrnoException, connection: Duplex): void {
+  if (!code.startsWith("HPE_") || !connection.writable) return void connection.destroy();
+  const status = code === "HPE_HEADER_OVERFLOW" ? "431 Request Header Fields Too Large" : "400 Bad Request";
+  connection.end(`HTTP/1.1 ${status}\r\nConnection: close\r\n\r\n`);
+}
+
 export type WebUpgradeHandler = (request: IncomingMessage, connection: Duplex, head: Buffer) => void;
 
 interface WebServerOptions {
@@ -174,6 +181,7 @@ export function serveHttp(
     respondInChildProcess(process, handler, message, response),
   );
   server.keepAliveTimeout = 0;
+  server.on("clientError", refuseMalformedRequest);
   if (onUpgrade) server.on("upgrade", onUpgrade);
   const acceptPlain = (connection: Duplex): void => void server.emit("connection", connection);
   const onPlaintext = allowsPlaintext ? acceptPlain : undefined;

@@ -123,6 +123,13 @@ describe("a Gateway that is not programmed", () => {
 });
 
 describe("an Ingress", () => {
+  it("completes the response to a request that its rewrite has made invalid", async () => {
+    const broken = ingress("site", 80);
+    broken.metadata.annotations = { "nginx.ingress.kubernetes.io/rewrite-target": "noslash" };
+    await cluster.apply(broken);
+    expect((await send(ports.Ingress, "http://site.example/")).status).toBe(400);
+  });
+
   it("finds a Service's port by its targetPort", async () => {
     await cluster.apply(ingress("echo", 3000));
     expect((await send(ports.Ingress, "http://echo.example/")).status).toBe(200);
@@ -181,6 +188,13 @@ describe.each(["probe", "hook"])("an HTTP %s", (kind) => {
     }));
     await cluster.wait(`pod/${await start({ httpHeaders })}`, "ready");
     expect([received[0].headers.get("x-note"), received[0].headers.get("trailer")]).toEqual([`${BYTES}, b`, null]);
+  });
+
+  it("gets 400 for a space in its query, which only a hook accepts", async () => {
+    const name = `pod/${await start({ path: "/?a=b c" })}`;
+    if (kind === "hook") await cluster.wait(name, "ready");
+    else await expect.poll(async () => JSON.stringify(await cluster.why(name))).toContain("statuscode: 400");
+    expect(received).toEqual([]);
   });
 
   it("fails with the name of an invalid header", async () => {
