@@ -259,9 +259,9 @@ function filterByVolumeLimits(state: CycleState, node: NodeInfo, features: Featu
   return undefined;
 }
 
-function filterByTopologySpread({ info, spread }: CycleState, node: NodeInfo): Rejection | undefined {
+function filterByTopologySpread({ spread }: CycleState, node: NodeInfo): Rejection | undefined {
   if (!spread) return undefined;
-  const verdict = checkSpread(spread, info.pod, node);
+  const verdict = checkSpread(spread, node);
   if (verdict === "no-label")
     return unresolvableRejection(
       "PodTopologySpread",

@@ -1,6 +1,5 @@
 /**
- * Checks required inter-pod affinity and anti-affinity. A "topology pair" is a node label, written as `key=value`, that
- * identifies a domain such as a zone. Source: pkg/scheduler/framework/plugins/interpodaffinity.
+ * Checks required inter-pod affinity and anti-affinity. Source: pkg/scheduler/framework/plugins/interpodaffinity.
  */
 import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
 import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
@@ -36,67 +35,55 @@ export function affinityTerm(term: PodAffinityTerm, owner: Pod, namespaceLabels:
   };
 }
 
-const pairOf = (key: string, value: string): string => `${key}=${value}`;
+/** Topology domains: for each node label, a set of its values. */
+class DomainSet {
+  private readonly valuesByKey = new Map<string, Set<string>>();
+
+  get isEmpty(): boolean {
+    return this.valuesByKey.size === 0;
+  }
+
+  /** Adds the node's domain for this key, if it is in one. */
+  add({ labels }: NodeInfo, key: string): void {
+    if (labels[key] !== undefined)
+      this.valuesByKey.set(key, (this.valuesByKey.get(key) ?? new Set<string>()).add(labels[key]));
+  }
+
+  has({ labels }: NodeInfo, key: string): boolean {
+    return this.valuesByKey.get(key)?.has(labels[key]) ?? false;
+  }
+
+  hasAny({ labels }: NodeInfo): boolean {
+    for (const [key, values] of this.valuesByKey) if (values.has(labels[key])) return true;
+    return false;
+  }
+}
+
+function hostsMatch(node: NodeInfo, terms: readonly AffinityTerm[]): boolean {
+  for (const { pod } of node.pods.values()) if (terms.every((term) => term.matches(pod))) return true;
+  return false;
+}
+
+/** For each group of terms, finds their domains that have a pod which the whole group selects. */
+function occupiedDomains(groups: readonly (readonly AffinityTerm[])[], cluster: ClusterInfo): DomainSet {
+  const domains = new DomainSet();
+  for (const terms of groups.filter((group) => group.length > 0)) {
+    for (const node of cluster.nodes) {
+      if (!hostsMatch(node, terms)) continue;
+      for (const { topologyKey } of terms) domains.add(node, topologyKey);
+    }
+  }
+  return domains;
+}
 
 export interface AffinityState {
-  readonly affinity: readonly AffinityTerm[];
-  readonly antiAffinity: readonly AffinityTerm[];
-  /** For each topology pair, the number of existing pods that match all of the affinity terms. */
-  readonly affinityCounts: ReadonlyMap<string, number>;
-  /** For each topology pair, the number of matches between existing pods and individual anti-affinity terms. */
-  readonly antiAffinityCounts: ReadonlyMap<string, number>;
-  /** The topology pairs in which existing pods' anti-affinity rejects the incoming pod. */
-  readonly existingAntiAffinityCounts: ReadonlyMap<string, number>;
-  /** Whether the pod matches its own affinity terms, which lets it be scheduled before any matching pod exists. */
-  readonly matchesOwnAffinity: boolean;
-}
-
-const incrementDomain = (counts: Map<string, number>, node: NodeInfo, key: string): void => {
-  const value = node.labels[key];
-  if (value !== undefined) counts.set(pairOf(key, value), (counts.get(pairOf(key, value)) ?? 0) + 1);
-};
-
-/** For each topology pair, counts the anti-affinity terms of existing pods that match the incoming pod. */
-function countExistingAntiAffinity(
-  incomingPod: Pod,
-  cluster: ClusterInfo,
-  namespaceLabels: NamespaceLabels,
-): Map<string, number> {
-  const counts = new Map<string, number>();
-  for (const { node, info: other } of cluster.podsWithAntiAffinity.values()) {
-    for (const termSpec of other.requiredAntiAffinity) {
-      const term = affinityTerm(termSpec, other.pod, namespaceLabels);
-      if (term.matches(incomingPod)) incrementDomain(counts, node, term.topologyKey);
-    }
-  }
-  return counts;
-}
-
-/** For each topology pair, counts the existing pods that match all of the terms. */
-function countAffinityMatches(terms: readonly AffinityTerm[], cluster: ClusterInfo): Map<string, number> {
-  const counts = new Map<string, number>();
-  if (terms.length === 0) return counts;
-  for (const node of cluster.nodes) {
-    for (const { pod } of node.pods.values()) {
-      if (!terms.every((term) => term.matches(pod))) continue;
-      for (const term of terms) incrementDomain(counts, node, term.topologyKey);
-    }
-  }
-  return counts;
-}
-
-/** For each topology pair, counts the matches between existing pods and individual terms. */
-function countAntiAffinityMatches(terms: readonly AffinityTerm[], cluster: ClusterInfo): Map<string, number> {
-  const counts = new Map<string, number>();
-  if (terms.length === 0) return counts;
-  for (const node of cluster.nodes) {
-    for (const { pod } of node.pods.values()) {
-      for (const term of terms) {
-        if (term.matches(pod)) incrementDomain(counts, node, term.topologyKey);
-      }
-    }
-  }
-  return counts;
+  readonly requiredKeys: readonly string[];
+  /** The domains that meet the pod's affinity. Any domain does for the first pod of a group that selects itself. */
+  readonly wanted: DomainSet | "any";
+  /** The domains that the pod's own anti-affinity rules out. */
+  readonly avoided: DomainSet;
+  /** The domains from which placed pods ban the pod. */
+  readonly banned: DomainSet;
 }
 
 /** Computes the PreFilter state for inter-pod affinity. Returns undefined if no affinity applies. */
@@ -105,59 +92,37 @@ export function affinityState(
   cluster: ClusterInfo,
   namespaceLabels: NamespaceLabels,
 ): AffinityState | undefined {
-  const existingAntiAffinityCounts = countExistingAntiAffinity(info.pod, cluster, namespaceLabels);
-  if (
-    existingAntiAffinityCounts.size === 0 &&
-    info.requiredAffinity.length === 0 &&
-    info.requiredAntiAffinity.length === 0
-  )
-    return undefined;
+  const { pod, requiredAffinity, requiredAntiAffinity } = info;
+  const hasTerms = requiredAffinity.length + requiredAntiAffinity.length > 0;
+  if (!hasTerms && cluster.podsWithAntiAffinity.size === 0) return undefined;
 
-  const affinity = info.requiredAffinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
-  const antiAffinity = info.requiredAntiAffinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
+  const banned = new DomainSet();
+  for (const { info: placed, node } of cluster.podsWithAntiAffinity.values()) {
+    for (const term of placed.requiredAntiAffinity) {
+      if (affinityTerm(term, placed.pod, namespaceLabels).matches(pod)) banned.add(node, term.topologyKey);
+    }
+  }
+  if (!hasTerms && banned.isEmpty) return undefined;
+
+  const attracting = requiredAffinity.map((term) => affinityTerm(term, pod, namespaceLabels));
+  const repelling = requiredAntiAffinity.map((term) => [affinityTerm(term, pod, namespaceLabels)]);
+  const withPartner = occupiedDomains([attracting], cluster);
   return {
-    affinity,
-    antiAffinity,
-    affinityCounts: countAffinityMatches(affinity, cluster),
-    antiAffinityCounts: countAntiAffinityMatches(antiAffinity, cluster),
-    existingAntiAffinityCounts,
-    matchesOwnAffinity: affinity.every((term) => term.matches(info.pod)),
+    requiredKeys: attracting.map(({ topologyKey }) => topologyKey),
+    wanted: withPartner.isEmpty && attracting.every((term) => term.matches(pod)) ? "any" : withPartner,
+    avoided: occupiedDomains(repelling, cluster),
+    banned,
   };
-}
-
-function satisfiesAffinity(state: AffinityState, node: NodeInfo): boolean {
-  let hasMatchingPods = true;
-  for (const term of state.affinity) {
-    const value = node.labels[term.topologyKey];
-    if (value === undefined) return false;
-    if (!state.affinityCounts.get(pairOf(term.topologyKey, value))) hasMatchingPods = false;
-  }
-  const isFirstOfItsGroup = state.affinityCounts.size === 0 && state.matchesOwnAffinity;
-  return hasMatchingPods || isFirstOfItsGroup;
-}
-
-function violatesAntiAffinity(state: AffinityState, node: NodeInfo): boolean {
-  for (const term of state.antiAffinity) {
-    const value = node.labels[term.topologyKey];
-    if (value !== undefined && state.antiAffinityCounts.get(pairOf(term.topologyKey, value))) return true;
-  }
-  return false;
-}
-
-function violatesExistingAntiAffinity(state: AffinityState, node: NodeInfo): boolean {
-  if (state.existingAntiAffinityCounts.size === 0) return false;
-  for (const [key, value] of Object.entries(node.labels)) {
-    if (state.existingAntiAffinityCounts.get(pairOf(key, value))) return true;
-  }
-  return false;
 }
 
 /** Names the rule that rejects a node. "existing" is the anti-affinity of a pod that is already scheduled. */
 type AffinityVerdict = "fits" | "affinity" | "anti-affinity" | "existing";
 
+export const meetsAffinity = ({ wanted }: AffinityState, node: NodeInfo, key: string): boolean =>
+  wanted === "any" ? node.labels[key] !== undefined : wanted.has(node, key);
+
 export function checkAffinity(state: AffinityState, node: NodeInfo): AffinityVerdict {
-  if (!satisfiesAffinity(state, node)) return "affinity";
-  if (violatesAntiAffinity(state, node)) return "anti-affinity";
-  if (violatesExistingAntiAffinity(state, node)) return "existing";
-  return "fits";
+  if (!state.requiredKeys.every((key) => meetsAffinity(state, node, key))) return "affinity";
+  if (state.avoided.hasAny(node)) return "anti-affinity";
+  return state.banned.hasAny(node) ? "existing" : "fits";
 }

@@ -15,7 +15,7 @@ import { AllocationError } from "./allocator/requests.js";
 import type { CycleState, SchedulingContext } from "./filters.js";
 import { filterNode, fitResources, isPortTaken, preFilter, UNSCHEDULABLE_TAINT } from "./filters.js";
 import { type NodeInfo, podInfo } from "./node-info.js";
-import { type AffinityState, affinityTerm, checkAffinity } from "./pod-affinity.js";
+import { affinityTerm, meetsAffinity } from "./pod-affinity.js";
 import { amountOf, formatAmount } from "./resources.js";
 import { checkSpread } from "./spread.js";
 import { chooseVolumes, type PodClaims } from "./volumes.js";
@@ -76,42 +76,49 @@ const describeVolumes: Describer = function* ({ claims = NO_CLAIMS, volumes }, n
   }
 };
 
-const describeSpread: Describer = function* ({ info, spread = { constraints: [], domains: [] } }, node) {
-  for (const [i, constraint] of spread.constraints.entries()) {
-    const { topologyKey: key, maxSkew, minDomains } = constraint;
-    const counts = spread.domains[i];
-    const verdict = checkSpread({ constraints: [constraint], domains: [counts] }, info.pod, node);
+const describeSpread: Describer = function* ({ spread = [] }, node) {
+  for (const occupancy of spread) {
+    const verdict = checkSpread([occupancy], node);
     if (verdict === "fits") continue;
-    const fewest = counts.size < minDomains ? 0 : Math.min(...counts.values());
-    const skew = say`${counts.get(node.labels[key]) ?? 0} in ${node.labels[key]} against ${fewest} elsewhere`;
-    const needed = `${key} (maxSkew: ${maxSkew}${minDomains > 1 ? `, minDomains: ${minDomains}` : ""})`;
-    yield { rule: "topologySpreadConstraint", needed, found: verdict === "skew" ? skew : formatLabel(node, key) };
+    const { topologyKey, maxSkew, minDomains } = occupancy.constraint;
+    const domain = node.labels[topologyKey];
+    const count = occupancy.podsByDomain.get(domain) ?? 0;
+    yield {
+      rule: "topologySpreadConstraint",
+      needed: `${topologyKey} (maxSkew: ${maxSkew}${minDomains > 1 ? `, minDomains: ${minDomains}` : ""})`,
+      found:
+        verdict === "skew"
+          ? say`${count} in ${domain} against ${occupancy.fewest} elsewhere`
+          : formatLabel(node, topologyKey),
+    };
   }
 };
 
+const formatTerm = ({ labelSelector, topologyKey }: PodAffinityTerm): string =>
+  `${formatLabelSelector(labelSelector)} (${topologyKey})`;
+const shareDomain = (a: NodeInfo, b: NodeInfo, key: string): boolean =>
+  a.labels[key] !== undefined && a.labels[key] === b.labels[key];
+
 const describePodAffinity: Describer = function* ({ info, affinity }, node, { cluster, namespaceLabels }) {
   if (!affinity) return;
-  const verdictOf = (terms: Partial<AffinityState>) =>
-    checkAffinity({ ...affinity, affinity: [], antiAffinity: [], ...terms }, node);
-  const format = (term: PodAffinityTerm): string => `${formatLabelSelector(term.labelSelector)} (${term.topologyKey})`;
-  for (const [i, term] of info.requiredAffinity.entries()) {
-    const found = term.topologyKey in node.labels ? say`no matching pod there` : formatLabel(node, term.topologyKey);
-    if (verdictOf({ affinity: [affinity.affinity[i]] }) === "affinity")
-      yield { rule: "podAffinity", needed: format(term), found };
+  for (const term of info.requiredAffinity) {
+    const key = term.topologyKey;
+    if (meetsAffinity(affinity, node, key)) continue;
+    const found = node.labels[key] === undefined ? formatLabel(node, key) : say`no matching pod there`;
+    yield { rule: "podAffinity", needed: formatTerm(term), found };
   }
-  const own = affinity.antiAffinity.findIndex((term) => verdictOf({ antiAffinity: [term] }) === "anti-affinity");
-  if (own >= 0)
-    yield {
-      rule: "podAntiAffinity",
-      needed: format(info.requiredAntiAffinity[own]),
-      found: say`a matching pod is there`,
-    };
-  if (own >= 0 || verdictOf({}) !== "existing") return;
-  for (const { node: otherNode, info: other } of cluster.podsWithAntiAffinity.values()) {
-    const term = other.requiredAntiAffinity
-      .filter(({ topologyKey: key }) => key in node.labels && node.labels[key] === otherNode.labels[key])
-      .find((candidate) => affinityTerm(candidate, other.pod, namespaceLabels).matches(info.pod));
-    if (term) return yield { rule: "podAntiAffinity", needed: format(term), found: say`required by ${other.key}` };
+
+  const ownTerm = info.requiredAntiAffinity.find(({ topologyKey }) => affinity.avoided.has(node, topologyKey));
+  if (ownTerm) yield { rule: "podAntiAffinity", needed: formatTerm(ownTerm), found: say`a matching pod is there` };
+  if (ownTerm || !affinity.banned.hasAny(node)) return;
+  for (const { info: placed, node: host } of cluster.podsWithAntiAffinity.values()) {
+    const objection = placed.requiredAntiAffinity.find(
+      (term) =>
+        shareDomain(node, host, term.topologyKey) && affinityTerm(term, placed.pod, namespaceLabels).matches(info.pod),
+    );
+    if (!objection) continue;
+    yield { rule: "podAntiAffinity", needed: formatTerm(objection), found: say`required by ${placed.key}` };
+    return;
   }
 };
 

@@ -11,7 +11,7 @@ import type { SchedulingContext } from "./filters.js";
 import type { PodsByNode } from "./matching-pods.js";
 import { matchesNodeAffinity } from "./node-affinity.js";
 import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
-import { hasTopologyLabels, isNodeIncluded, selectedPods, spreadConstraints } from "./spread.js";
+import { hasTopologyLabels, spreadConstraints } from "./spread.js";
 
 const DEFAULT_CONSTRAINTS = [
   { topologyKey: HOSTNAME_LABEL, maxSkew: 3 },
@@ -30,8 +30,7 @@ interface ScoredConstraint {
 function explicitConstraints(pod: Pod, cluster: ClusterInfo, features: Features): ScoredConstraint[] {
   return spreadConstraints(pod, "ScheduleAnyway", features).map((constraint) => ({
     ...constraint,
-    pods: selectedPods(constraint, pod, cluster),
-    includes: (node) => isNodeIncluded(constraint, pod, node),
+    pods: constraint.countPods(cluster),
   }));
 }
 
