@@ -148,14 +148,13 @@ const MAX_SUBREQUESTS = 8;
 
 /** Scores device choices, favouring earlier `firstAvailable` alternatives. Source: computeScore. */
 export function scoreDevices(choices: readonly ClaimChoice[]): number {
-  let score = 0;
-  for (const { claim, allocation = claim.status?.allocation } of choices) {
-    const chosen = new Set(allocation?.devices?.results?.map(({ request }) => request));
-    for (const { name, firstAvailable = [] } of claim.spec.devices?.requests ?? []) {
-      for (const [rank, alternative] of firstAvailable.entries()) {
-        if (chosen.has(`${name}/${alternative.name}`)) score += MAX_SUBREQUESTS - rank;
-      }
-    }
-  }
-  return score;
+  return choices
+    .flatMap(({ claim, allocation = claim.status?.allocation }) => {
+      const isServed = (name: string): boolean =>
+        allocation?.devices?.results?.some(({ request }) => request === name) ?? false;
+      return (claim.spec.devices?.requests ?? []).flatMap(({ name, firstAvailable = [] }) =>
+        firstAvailable.map((alternative, i) => (isServed(`${name}/${alternative.name}`) ? MAX_SUBREQUESTS - i : 0)),
+      );
+    })
+    .reduce((sum, score) => sum + score, 0);
 }

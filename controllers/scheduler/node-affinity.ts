@@ -10,15 +10,12 @@ import type { NodeInfo } from "./node-info.js";
 /** Whether a node satisfies both the pod's nodeSelector and its required node affinity. */
 export const matchesNodeAffinity = (pod: Pod, node: NodeInfo): boolean => fitsNodeAffinity(pod.spec, node);
 
-/** Returns the node names that meet all of the term's name requirements, or undefined if it has none. */
-function namesAllowedByTerm(term: NodeSelectorTerm): Set<string> | undefined {
-  let names: Set<string> | undefined;
-  for (const field of term.matchFields ?? []) {
-    if (field.key !== "metadata.name" || field.operator !== "In") continue;
-    const values = new Set(field.values ?? []);
-    names = names ? new Set([...names].filter((name) => values.has(name))) : values;
-  }
-  return names;
+/** The names that meet all of a term's name requirements, or undefined if it has none. */
+function namesAllowedBy({ matchFields = [] }: NodeSelectorTerm): string[] | undefined {
+  const lists = matchFields
+    .filter(({ key, operator }) => key === "metadata.name" && operator === "In")
+    .map(({ values = [] }) => values);
+  return lists.at(0)?.filter((name) => lists.every((list) => list.includes(name)));
 }
 
 /**
@@ -26,17 +23,10 @@ function namesAllowedByTerm(term: NodeSelectorTerm): Set<string> | undefined {
  * those requirements contradict each other. Returns undefined if the affinity does not restrict nodes by name.
  */
 export function requiredNodeNames(pod: Pod): ReadonlySet<string> | undefined {
-  const terms =
-    pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
-  if (terms.length === 0) return undefined;
-  // A node needs to match only one of the terms.
-  const allowedNames = new Set<string>();
-  for (const term of terms) {
-    const termNames = namesAllowedByTerm(term);
-    if (!termNames) return undefined;
-    for (const name of termNames) allowedNames.add(name);
-  }
-  return allowedNames;
+  const terms = pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
+  if (!terms?.length) return undefined;
+  const namesByTerm = terms.map(namesAllowedBy);
+  return namesByTerm.every((names) => names !== undefined) ? new Set(namesByTerm.flat()) : undefined;
 }
 
 /** The sum of the weights of the preferred terms that a node matches. */

@@ -68,43 +68,10 @@ export function addResources(a: SchedulerResources, b: SchedulerResources, sign:
   }
 }
 
-/** Raises each amount in `a` to at least the amount in `b`, in place. */
-function maxInto(a: SchedulerResources, b: SchedulerResources): void {
-  a.cpu = Math.max(a.cpu, b.cpu);
-  a.memory = Math.max(a.memory, b.memory);
-  a.ephemeralStorage = Math.max(a.ephemeralStorage, b.ephemeralStorage);
-  for (const [name, value] of b.scalars) a.scalars.set(name, Math.max(a.scalars.get(name) ?? 0, value));
-}
-
-const copy = (resources: SchedulerResources): SchedulerResources => ({
-  cpu: resources.cpu,
-  memory: resources.memory,
-  ephemeralStorage: resources.ephemeralStorage,
-  scalars: new Map(resources.scalars),
-});
-
 const isSidecar = (container: Container): boolean => container.restartPolicy === "Always";
 
 const isResizeInfeasible = ({ status }: Pod): boolean =>
   status?.conditions?.find((condition) => condition.type === "PodResizePending")?.reason === "Infeasible";
-
-/**
- * The requests of a container. During a resize, this is the maximum of the desired, allocated and actual amounts,
- * ignoring an infeasible resize. Source: component-helpers resource determineEffectiveRequests.
- */
-function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
-  const wanted = fromResourceList(container.resources?.requests);
-  const statuses = [
-    ...(pod.status?.containerStatuses ?? []),
-    ...(isSidecar(container) ? (pod.status?.initContainerStatuses ?? []) : []),
-  ];
-  const status = statuses.find((candidate) => candidate.name === container.name);
-  if (!status?.resources) return wanted;
-  const result = isResizeInfeasible(pod) ? noResources() : wanted;
-  maxInto(result, fromResourceList(status.resources.requests));
-  maxInto(result, fromResourceList(status.allocatedResources));
-  return result;
-}
 
 /** The parts of a pod's status on which its requests depend. */
 export function resizeState(pod: Pod): unknown {
@@ -150,39 +117,71 @@ function applyPodLevelRequests(total: SchedulerResources, { spec }: Pod): void {
   }
 }
 
-/** The total requests of a pod. With `nonZero`, missing CPU and memory requests get the scoring defaults. */
-export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
-  const { spec } = pod;
-  const requestsOf = (container: Container): SchedulerResources => {
-    const result = effectiveRequests(container, pod);
-    if (nonZero) {
-      if (container.resources?.requests?.cpu === undefined) result.cpu = DEFAULT_CPU;
-      if (container.resources?.requests?.memory === undefined) result.memory = DEFAULT_MEMORY;
-    }
-    return result;
-  };
+/** Raises each resource of `a` to at least that of `b`, in place. */
+function raiseResources(a: SchedulerResources, b: SchedulerResources): void {
+  a.cpu = Math.max(a.cpu, b.cpu);
+  a.memory = Math.max(a.memory, b.memory);
+  a.ephemeralStorage = Math.max(a.ephemeralStorage, b.ephemeralStorage);
+  for (const [name, value] of b.scalars) a.scalars.set(name, Math.max(a.scalars.get(name) ?? 0, value));
+}
 
-  const total = noResources();
-  for (const container of spec.containers ?? []) addResources(total, requestsOf(container));
+const statusesWithResources = (
+  statuses: readonly ContainerStatus[] | undefined,
+): ReadonlyMap<string, ContainerStatus> | undefined =>
+  statuses && new Map(statuses.filter(({ resources }) => resources).map((status) => [status.name, status]));
 
-  // An init container runs alongside all sidecars declared before it, so their requests add up.
-  const sidecars = noResources();
-  const initPeak = noResources();
-  for (const container of spec.initContainers ?? []) {
-    const requests = requestsOf(container);
-    if (isSidecar(container)) {
-      addResources(total, requests);
-      addResources(sidecars, requests);
-      maxInto(initPeak, sidecars);
-    } else {
-      const peak = copy(sidecars);
-      addResources(peak, requests);
-      maxInto(initPeak, peak);
+/** During a resize, a container needs the most of what it has, was granted, and may still be granted. */
+function containerNeeds(
+  pod: Pod,
+  { resources }: Container,
+  status: ContainerStatus | undefined,
+  nonZero: boolean,
+): SchedulerResources {
+  const requests = resources?.requests;
+  const needs = status && isResizeInfeasible(pod) ? noResources() : fromResourceList(requests);
+  if (status) {
+    raiseResources(needs, fromResourceList(status.resources?.requests));
+    raiseResources(needs, fromResourceList(status.allocatedResources));
+  }
+  if (nonZero && requests?.cpu === undefined) needs.cpu = DEFAULT_CPU;
+  if (nonZero && requests?.memory === undefined) needs.memory = DEFAULT_MEMORY;
+  return needs;
+}
+
+/**
+ * Turns the needs of the containers into the peak over the pod's life, in place. Going back in time, a sidecar runs
+ * beside all that follows it, and any other init container runs instead of it.
+ */
+function includeInitContainers(total: SchedulerResources, pod: Pod, nonZero: boolean): void {
+  const statuses = statusesWithResources(pod.status?.initContainerStatuses);
+  const steps = (pod.spec.initContainers ?? []).map((container) => {
+    const keepsRunning = isSidecar(container);
+    return {
+      keepsRunning,
+      needs: containerNeeds(pod, container, keepsRunning ? statuses?.get(container.name) : undefined, nonZero),
+    };
+  });
+  // Explanations list the scalars in the order of the spec, with those of sidecars first.
+  for (const { needs } of steps.toSorted((a, b) => Number(b.keepsRunning) - Number(a.keepsRunning))) {
+    for (const [name, value] of needs.scalars) {
+      if (value === 0) needs.scalars.delete(name);
+      else if (!total.scalars.has(name)) total.scalars.set(name, 0);
     }
   }
-  maxInto(total, initPeak);
+  for (const { keepsRunning, needs } of steps.toReversed()) {
+    if (keepsRunning) addResources(total, needs);
+    else raiseResources(total, needs);
+  }
+}
 
+/** The total requests of a pod. With `nonZero`, missing CPU and memory requests get the scoring defaults. */
+export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
+  const total = noResources();
+  const statuses = statusesWithResources(pod.status?.containerStatuses);
+  for (const container of pod.spec.containers ?? [])
+    addResources(total, containerNeeds(pod, container, statuses?.get(container.name), nonZero));
+  if (pod.spec.initContainers?.length) includeInitContainers(total, pod, nonZero);
   applyPodLevelRequests(total, pod);
-  if (spec.overhead) addResources(total, fromResourceList(spec.overhead));
+  if (pod.spec.overhead) addResources(total, fromResourceList(pod.spec.overhead));
   return total;
 }
