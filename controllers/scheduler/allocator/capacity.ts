@@ -20,44 +20,6 @@ import type { SharedDevice } from "./allocated.js";
 import type { DeviceCandidate } from "./pools.js";
 import type { RequestOption } from "./requests.js";
 
-/** Rounds a request up to the next amount that the range allows. */
-function roundUp(wanted: string, { min = "0", step }: CapacityRequestPolicyRange, scale: number): string {
-  if (compareQuantity(wanted, min) < 0) return min;
-  if (!step) return wanted;
-  const [wantedValue, minValue, stepValue] = [wanted, min, step].map((amount) => scaledBigInt(amount, scale));
-  if (stepValue === 0n) return wanted;
-  const unscaled = minValue + stepValue * ((wantedValue - minValue + stepValue - 1n) / stepValue);
-  return formatQuantity({ unscaled, scale, format: scale === 0 ? "BinarySI" : parseQuantity(step).format });
-}
-
-/**
- * Returns the amount that a request consumes, rounded up as the device's policy requires. A request without an amount
- * gets the policy's default, or else the whole capacity.
- */
-function consumedAmount(wanted: string | undefined, { value, requestPolicy }: DeviceCapacity, scale: number): string {
-  if (wanted === undefined) return requestPolicy?.default ?? value;
-  if (requestPolicy?.validRange?.min !== undefined) return roundUp(wanted, requestPolicy.validRange, scale);
-  return requestPolicy?.validValues?.find((valid) => compareQuantity(wanted, valid) <= 0) ?? wanted;
-}
-
-function violatesPolicy(
-  amount: string,
-  { default: defaultValue, validRange, validValues }: CapacityRequestPolicy,
-  scale: number,
-): boolean {
-  if (defaultValue !== undefined && compareQuantity(amount, defaultValue) === 0) return false;
-  if (!validRange) {
-    if (validValues === undefined || validValues.length === 0) return false;
-    return !validValues.some((valid) => compareQuantity(amount, valid) === 0);
-  }
-
-  const { min = "0", max, step } = validRange;
-  if (max !== undefined && compareQuantity(amount, max) > 0) return true;
-  if (step === undefined) return false;
-  const [value, minValue, stepValue] = [amount, min, step].map((quantity) => scaledBigInt(quantity, scale));
-  return stepValue === 0n || (value - minValue) % stepValue !== 0n;
-}
-
 /** Renames the requested capacities to the device's spelling, which may have the driver's domain or omit it. */
 function resolveNames(
   requests: Readonly<Record<string, string>>,
@@ -70,6 +32,47 @@ function resolveNames(
   );
 }
 
+const gridScale = (features: Features): number => (features.DRAFractionalCapacityRange ? -3 : 0);
+
+/** The distance from an amount up to the next `min + k × step`, in units of 10^scale. Undefined without a step. */
+function gapToGrid(
+  amount: string,
+  { min = "0", step = "0" }: Partial<CapacityRequestPolicyRange>,
+  scale: number,
+): bigint | undefined {
+  const [value, origin, spacing] = [amount, min, step].map((quantity) => scaledBigInt(quantity, scale));
+  return spacing === 0n ? undefined : (((origin - value) % spacing) + spacing) % spacing;
+}
+
+/** The least amount that the policy offers and that covers the request. */
+function chargeFor(
+  asked: string | undefined,
+  { value, requestPolicy = {} }: DeviceCapacity,
+  features: Features,
+): string {
+  if (asked === undefined) return requestPolicy.default ?? value;
+  const { validRange: range, validValues } = requestPolicy;
+  if (range?.min === undefined) return validValues?.find((offer) => compareQuantity(offer, asked) >= 0) ?? asked;
+  if (compareQuantity(asked, range.min) < 0) return range.min;
+
+  const scale = gridScale(features);
+  const gap = gapToGrid(asked, range, scale);
+  if (gap === undefined) return asked;
+  const format = features.DRAFractionalCapacityRange ? parseQuantity(range.step ?? "0").format : "BinarySI";
+  return formatQuantity({ unscaled: scaledBigInt(asked, scale) + gap, scale, format });
+}
+
+function isPermitted(charge: string, policy: CapacityRequestPolicy, features: Features): boolean {
+  const { validRange: range, validValues = [] } = policy;
+  const equalsCharge = (offer: string | undefined): boolean =>
+    offer !== undefined && compareQuantity(offer, charge) === 0;
+  const isOffered = range
+    ? compareQuantity(charge, range.max ?? charge) <= 0 &&
+      (range.step === undefined || gapToGrid(charge, range, gridScale(features)) === 0n)
+    : validValues.length === 0 || validValues.some(equalsCharge);
+  return isOffered || equalsCharge(policy.default);
+}
+
 /**
  * Computes how much of each capacity of a device a request would consume. Returns undefined if the device cannot
  * satisfy the request, for example because the existing `shares` leave too little.
@@ -80,24 +83,21 @@ export function consumedCapacity(
   shares: readonly (SharedDevice | undefined)[],
   features: Features,
 ): Record<string, string> | undefined {
-  const { capacity = {} } = candidate.device;
-  const wanted = request.capacity?.requests ?? {};
-  const requests = features.RevisedCapacityRequests ? resolveNames(wanted, candidate) : wanted;
-  // Ranges are computed in thousandths, or else in whole units.
-  const scale = features.DRAFractionalCapacityRange ? -3 : 0;
-  if (Object.keys(requests).some((name) => capacity[name] === undefined)) return undefined;
+  const { capacity: capacities = {} } = candidate.device;
+  const written = request.capacity?.requests ?? {};
+  const asked = features.RevisedCapacityRequests ? resolveNames(written, candidate) : written;
+  if (Object.keys(asked).some((name) => capacities[name] === undefined)) return undefined;
 
-  const result: Record<string, string> = {};
-  for (const [name, deviceCapacity] of Object.entries(capacity)) {
-    const amount = consumedAmount(requests[name], deviceCapacity, scale);
-    result[name] = amount;
-    if (adminAccess && features.RevisedCapacityRequests) {
-      if (compareQuantity(requests[name] ?? "0", deviceCapacity.value) > 0) return undefined;
-      continue;
-    }
-    if (deviceCapacity.requestPolicy && violatesPolicy(amount, deviceCapacity.requestPolicy, scale)) return undefined;
-    const total = shares.reduce((sum, share) => addQuantity(sum, share?.usedOf(name) ?? "0"), addQuantity(amount, "0"));
-    if (compareQuantity(total, deviceCapacity.value) > 0) return undefined;
+  const onlyObserves = adminAccess && features.RevisedCapacityRequests;
+  const charges: Record<string, string> = {};
+  for (const [name, capacity] of Object.entries(capacities)) {
+    const charge = chargeFor(asked[name], capacity, features);
+    const load = onlyObserves
+      ? (asked[name] ?? "0")
+      : shares.reduce((sum, share) => addQuantity(sum, share?.usedOf(name) ?? "0"), parseQuantity(charge));
+    if (compareQuantity(load, capacity.value) > 0) return undefined;
+    if (!onlyObserves && !isPermitted(charge, capacity.requestPolicy ?? {}, features)) return undefined;
+    charges[name] = charge;
   }
-  return result;
+  return charges;
 }

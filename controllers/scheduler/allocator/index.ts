@@ -4,10 +4,11 @@ import type { SelectableNode } from "../../../client/helpers/nodes.js";
 import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
 import type { Node } from "../../volume/api.js";
 import { skipsNodeOperations } from "../features.js";
+import { DeviceLedger, type DeviceSearchInput } from "./ledger.js";
 import { gatherPools, type SliceLister } from "./pools.js";
 import { UnusablePoolError } from "./requests.js";
 import { buildAllocation } from "./result.js";
-import { DeviceSearch, type DeviceSearchInput, type SearchBudget } from "./search.js";
+import { DeviceSearch, type SearchBudget, startClaimSearch } from "./search.js";
 
 export type AllocationNode = SelectableNode & { readonly node?: Node };
 
@@ -29,10 +30,11 @@ export function allocateDevices(
   budget: SearchBudget,
 ): readonly AllocationResult[] | string {
   const pools = gatherPools(node, input.slices);
-  const target = { name: node.name, skipsNodeOperations: skipsNodeOperations(node.node) };
-  const search = new DeviceSearch(target, pools, claims, input, budget);
+  const searches = claims.map((claim) => startClaimSearch(claim, input.classes));
+  const ledger = new DeviceLedger(input, skipsNodeOperations(node.node));
   try {
-    if (search.run()) return search.claims.map((claim) => buildAllocation(claim, node.name, input.newId));
+    if (new DeviceSearch(node.name, pools, ledger, budget).solve(searches))
+      return searches.map((search) => buildAllocation(search, node.name, () => input.newId()));
   } catch (error) {
     if (error instanceof UnusablePoolError && input.features.UnusablePoolRejectsNode) return error.message;
     throw error;

@@ -43,15 +43,6 @@ function selectsNode({ nodeName, allNodes, nodeSelector }: NodeChoice, node: Sel
   return allNodes === true || (nodeSelector !== undefined && nodeSelectorMatches(nodeSelector, node));
 }
 
-const hasSharedCounters = ({ spec }: ResourceSlice): boolean => (spec.sharedCounters?.length ?? 0) > 0;
-
-function isRelevant(slice: ResourceSlice, node: SelectableNode): boolean {
-  if (hasSharedCounters(slice)) return true;
-  return slice.spec.perDeviceNodeSelection
-    ? (slice.spec.devices ?? []).some((device) => selectsNode(device, node))
-    : selectsNode(slice.spec, node);
-}
-
 /**
  * Whether two devices or two counter sets have the same name, or a device uses a counter that the pool does not have.
  */
@@ -73,43 +64,6 @@ function isInvalid(nodeSlices: readonly ResourceSlice[], poolSlices: readonly Re
   return poolSlices.some(({ spec }) => spec.devices?.some((device) => device.consumesCounters?.some(isUnknown)));
 }
 
-function poolStateOf(nodeSlices: readonly ResourceSlice[], poolSlices: readonly ResourceSlice[]): DevicePool["state"] {
-  if (poolSlices.length !== nodeSlices[0].spec.pool.resourceSliceCount) return "incomplete";
-  return isInvalid(nodeSlices, poolSlices) ? "invalid" : "usable";
-}
-
-/**
- * Builds a pool from those of its slices that are relevant to the node. Returns undefined if a newer generation of the
- * pool has replaced these slices.
- */
-function buildPool(
-  nodeSlices: readonly ResourceSlice[],
-  node: SelectableNode,
-  lister: SliceLister,
-): DevicePool | undefined {
-  const { driver, pool } = nodeSlices[0].spec;
-  let poolSlices = nodeSlices;
-  if (nodeSlices.length !== pool.resourceSliceCount) {
-    const published = lister.forPool(driver, pool.name);
-    if (published.some(({ spec }) => spec.pool.generation > pool.generation)) return undefined;
-    poolSlices = published.filter(({ spec }) => spec.pool.generation === pool.generation);
-  }
-
-  const state = poolStateOf(nodeSlices, poolSlices);
-  const devices: DeviceCandidate[] = [];
-  const devicePool: DevicePool = { driver, name: pool.name, state, devices, slices: poolSlices };
-  if (state !== "usable") return devicePool;
-
-  // The devices are added last, because each one refers to its pool.
-  for (const slice of [...nodeSlices].sort(byName)) {
-    for (const device of slice.spec.devices ?? []) {
-      if (slice.spec.perDeviceNodeSelection && !selectsNode(device, node)) continue;
-      devices.push({ id: deviceId(driver, pool.name, device.name), device, slice, pool: devicePool });
-    }
-  }
-  return devicePool;
-}
-
 const hasBindingConditions = (pool: DevicePool): boolean =>
   pool.devices.some(({ device }) => device.bindingConditions !== undefined);
 
@@ -119,18 +73,48 @@ function comparePools(a: DevicePool, b: DevicePool): number {
   return a.driver < b.driver ? -1 : 1;
 }
 
+function isVisible({ spec }: ResourceSlice, node: SelectableNode): boolean {
+  if (spec.sharedCounters?.length) return true;
+  return spec.perDeviceNodeSelection
+    ? (spec.devices ?? []).some((device) => selectsNode(device, node))
+    : selectsNode(spec, node);
+}
+
+const generationOf = ({ spec }: ResourceSlice): number => spec.pool.generation ?? 0;
+
+/** Builds a pool from the slices that the node sees. Returns undefined if a newer generation has left the node. */
+function toPool(visible: readonly ResourceSlice[], node: SelectableNode, lister: SliceLister): DevicePool | undefined {
+  const generation = Math.max(...visible.map(generationOf));
+  const isCurrent = (slice: ResourceSlice): boolean => generationOf(slice) === generation;
+  const current = visible.filter(isCurrent);
+  const { driver } = current[0].spec;
+  const { name, resourceSliceCount } = current[0].spec.pool;
+  const published = current.length === resourceSliceCount ? current : lister.forPool(driver, name);
+  if (published.some((slice) => generationOf(slice) > generation)) return undefined;
+
+  const slices = published.filter(isCurrent);
+  const devices: DeviceCandidate[] = [];
+  const pool: DevicePool = { driver, name, state: "usable", devices, slices };
+  if (slices.length !== resourceSliceCount) return { ...pool, state: "incomplete" };
+  if (isInvalid(current, slices)) return { ...pool, state: "invalid" };
+  for (const slice of current.sort(byName)) {
+    for (const device of slice.spec.devices ?? []) {
+      if (!slice.spec.perDeviceNodeSelection || selectsNode(device, node))
+        devices.push({ id: deviceId(driver, name, device.name), device, slice, pool });
+    }
+  }
+  return pool;
+}
+
 /** Collects the pools available to a node, sorted by driver and name. Pools with binding conditions come last. */
 export function gatherPools(node: SelectableNode, lister: SliceLister): readonly DevicePool[] {
-  const slicesByPool = new Map<string, ResourceSlice[]>();
+  const visibleByPool = new Map<string, ResourceSlice[]>();
   for (const slice of lister.forNode(node.name)) {
-    if (!isRelevant(slice, node)) continue;
-    const { driver, pool } = slice.spec;
-    const key = `${driver}/${pool.name}`;
-    const existing = slicesByPool.get(key);
-    // Keep only the slices of each pool's newest generation.
-    if (!existing || pool.generation > existing[0].spec.pool.generation) slicesByPool.set(key, [slice]);
-    else if (pool.generation === existing[0].spec.pool.generation) existing.push(slice);
+    if (!isVisible(slice, node)) continue;
+    const key = `${slice.spec.driver}/${slice.spec.pool.name}`;
+    const siblings = visibleByPool.get(key);
+    if (siblings) siblings.push(slice);
+    else visibleByPool.set(key, [slice]);
   }
-  const pools = [...slicesByPool.values()].flatMap((slices) => buildPool(slices, node, lister) ?? []);
-  return pools.sort(comparePools);
+  return [...visibleByPool.values()].flatMap((slices) => toPool(slices, node, lister) ?? []).sort(comparePools);
 }

@@ -8,8 +8,8 @@ import type {
   DeviceAllocationConfiguration,
   DeviceRequestAllocationResult,
 } from "../../../api/kinds/schema/api/resource.v1.js";
+import type { ChosenDevice, ClaimSearch } from "./ledger.js";
 import type { RequestOption } from "./requests.js";
-import type { ChosenDevice, ClaimSearch } from "./search.js";
 
 function buildDeviceResult(
   { option, candidate, consumedCapacity: share }: ChosenDevice,
@@ -77,15 +77,11 @@ function collectConfig({ claim, chosen, requests }: ClaimSearch): DeviceAllocati
   return [...configFromClasses(chosenOptions), ...configFromClaim(claim, chosenOptions)];
 }
 
-const isSameRequirement = (a: NodeSelectorRequirement, b: NodeSelectorRequirement): boolean =>
-  a.key === b.key &&
-  a.operator === b.operator &&
-  [...(a.values ?? [])].sort().join() === [...(b.values ?? [])].sort().join();
-
-function addMissingRequirements(to: NodeSelectorRequirement[], from: readonly NodeSelectorRequirement[] = []): void {
-  for (const requirement of from) {
-    if (!to.some((other) => isSameRequirement(requirement, other))) to.push(requirement);
-  }
+function withoutRepeats(requirements: readonly NodeSelectorRequirement[]): NodeSelectorRequirement[] {
+  const identities = requirements.map(({ key, operator, values = [] }) =>
+    JSON.stringify([key, operator, values.toSorted()]),
+  );
+  return requirements.filter((_, i) => identities.indexOf(identities[i]) === i);
 }
 
 /**
@@ -93,27 +89,17 @@ function addMissingRequirements(to: NodeSelectorRequirement[], from: readonly No
  * the node.
  */
 function buildNodeSelector(chosen: readonly ChosenDevice[], node: string): NodeSelector | undefined {
-  const fields: NodeSelectorRequirement[] = [];
-  const expressions: NodeSelectorRequirement[] = [];
-  for (const { candidate } of chosen) {
-    const { device, slice } = candidate;
-    const { nodeName, nodeSelector } = slice.spec.perDeviceNodeSelection ? device : slice.spec;
-    if (nodeName !== undefined || device.bindsToNode)
-      return { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] }] };
-    const term = nodeSelector?.nodeSelectorTerms?.[0];
-    addMissingRequirements(fields, term?.matchFields);
-    addMissingRequirements(expressions, term?.matchExpressions);
-  }
+  const reaches = chosen.map(({ candidate: { device, slice } }) =>
+    slice.spec.perDeviceNodeSelection ? device : slice.spec,
+  );
+  if (reaches.some(({ nodeName }) => nodeName) || chosen.some(({ candidate }) => candidate.device.bindsToNode))
+    return { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] }] };
 
-  if (fields.length + expressions.length === 0) return undefined;
-  return {
-    nodeSelectorTerms: [
-      {
-        ...(expressions.length ? { matchExpressions: expressions } : {}),
-        ...(fields.length ? { matchFields: fields } : {}),
-      },
-    ],
-  };
+  const terms = reaches.flatMap(({ nodeSelector }) => nodeSelector?.nodeSelectorTerms?.[0] ?? []);
+  const lists = (["matchExpressions", "matchFields"] as const)
+    .map((field) => [field, withoutRepeats(terms.flatMap((term) => term[field] ?? []))] as const)
+    .filter(([, requirements]) => requirements.length > 0);
+  return lists.length > 0 ? { nodeSelectorTerms: [Object.fromEntries(lists)] } : undefined;
 }
 
 /** `newId` generates the ID of each share of a shared device. */
