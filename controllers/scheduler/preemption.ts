@@ -2,7 +2,7 @@
  * Selects preemption victims for an unschedulable pod. Pods are removed from a node only temporarily, for the check.
  * Source: pkg/scheduler/framework/preemption, plugins/defaultpreemption.
  */
-import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
+import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type { PodDisruptionBudget } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
@@ -34,6 +34,11 @@ interface PreemptionCandidate {
   readonly violations: number;
 }
 
+interface VictimSearchFailure {
+  readonly reasons: readonly string[];
+  readonly plugin?: SchedulerPlugin;
+}
+
 export type Preemption =
   | PreemptionCandidate
   /**
@@ -45,78 +50,30 @@ export type Preemption =
 const lowerPriorityPods = (info: PodInfo, node: NodeInfo): PodInfo[] =>
   [...node.pods.values()].filter((other) => other.priority < info.priority);
 
-const isPreempted = (pod: Pod): boolean => {
-  const condition = podCondition(pod, "DisruptionTarget");
-  return !!pod.metadata.deletionTimestamp && condition?.status === "True" && condition.reason === PREEMPTED;
-};
-
 /** Whether an earlier preemption is still making room on the node. */
 export const hasTerminatingVictim = (info: PodInfo, node: NodeInfo): boolean =>
-  lowerPriorityPods(info, node).some((other) => isPreempted(other.pod));
+  lowerPriorityPods(info, node).some(({ pod }) => {
+    const condition = pod.metadata.deletionTimestamp ? podCondition(pod, "DisruptionTarget") : undefined;
+    return condition?.status === "True" && condition.reason === PREEMPTED;
+  });
 
-/** Returns the reason why the pod may not preempt others now, if there is one. Source: PodEligibleToPreemptOthers. */
-function ineligibilityReason(
-  info: PodInfo,
-  rejected: ReadonlyMap<NodeInfo, Rejection>,
-  context: SchedulingContext,
-): string | undefined {
-  if (info.pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
-  const name = context.nominations.nodeOf(info.key);
-  const node = name === undefined ? undefined : context.cluster.node(name);
-  // If preemption can no longer help on the nominated node, the pod may preempt on another node.
-  const canPreemptionHelp = node && rejected.get(node)?.unresolvable === false;
-  if (!canPreemptionHelp) return undefined;
-  return hasTerminatingVictim(info, node) ? "not eligible due to a terminating pod on the nominated node." : undefined;
-}
-
-interface BudgetAllowance {
-  readonly budget: PodDisruptionBudget;
-  readonly selector: Selector;
-  /** The number of disruptions that remain. Negative once the budget is exceeded. */
-  allowed: number;
-}
-
-/** Subtracts a pod's eviction from every budget that covers the pod. Returns whether one of them is now exceeded. */
-function chargeEviction(pod: Pod, allowances: readonly BudgetAllowance[]): boolean {
-  const { namespace, name = "", labels = {} } = pod.metadata;
-  let isExceeded = false;
-  for (const allowance of allowances) {
-    const { budget, selector } = allowance;
-    const coversPod = budget.metadata.namespace === namespace && selector.matches(labels);
-    if (!coversPod) continue;
-    // A pod in `disruptedPods` has already been subtracted from the budget's allowed disruptions.
-    if (budget.status?.disruptedPods?.[name] !== undefined) continue;
-    allowance.allowed--;
-    if (allowance.allowed < 0) isExceeded = true;
-  }
-  return isExceeded;
-}
-
-/**
- * Splits pods by whether their eviction would violate a disruption budget, preserving their order. Source:
- * filterPodsWithPDBViolation.
- */
-function splitByBudget(
+/** The pods that a budget covers, apart from the first few, whose disruption it allows. */
+function podsProtectedBy(
+  { metadata, spec, status }: PodDisruptionBudget,
   pods: readonly PodInfo[],
-  { budgets, features }: SchedulingContext,
-): readonly [violating: PodInfo[], others: PodInfo[]] {
-  const allowances = budgets()
-    .map((budget) => ({
-      budget,
-      selector: labelSelectorAsSelector(budget.spec?.selector),
-      allowed: budget.status?.disruptionsAllowed ?? 0,
-    }))
-    .filter(({ selector }) => features.PreemptionRespectsEmptySelector || !selector.isEmpty);
-  const violating: PodInfo[] = [];
-  const nonViolating: PodInfo[] = [];
-  for (const info of pods) {
-    const exceedsBudget = chargeEviction(info.pod, allowances);
-    const { labels = {} } = info.pod.metadata;
-    const isProtectable = features.PreemptionRespectsEmptySelector || Object.keys(labels).length > 0;
-    if (exceedsBudget && isProtectable) violating.push(info);
-    else nonViolating.push(info);
-  }
-  return [violating, nonViolating];
+  { PreemptionRespectsEmptySelector: respectsEmpty }: SchedulingContext["features"],
+): PodInfo[] {
+  const inNamespace = pods.filter(({ pod }) => pod.metadata.namespace === metadata.namespace);
+  if (inNamespace.length === 0) return [];
+  const selector = labelSelectorAsSelector(spec?.selector);
+  if (selector.isEmpty && !respectsEmpty) return [];
+  return inNamespace
+    .filter(
+      ({ pod }) =>
+        selector.matches(pod.metadata.labels) && !Object.hasOwn(status?.disruptedPods ?? {}, pod.metadata.name ?? ""),
+    )
+    .slice(Math.max(status?.disruptionsAllowed ?? 0, 0))
+    .filter(({ pod }) => respectsEmpty || Object.keys(pod.metadata.labels ?? {}).length > 0);
 }
 
 /**
@@ -128,41 +85,38 @@ export function selectVictims(
   node: NodeInfo,
   context: SchedulingContext,
   filter = (): Rejection | undefined => rerunFilters(info, node, context),
-): PreemptionCandidate | { readonly reasons: readonly string[]; readonly plugin?: SchedulerPlugin } {
-  const { cluster } = context;
-  const potentialVictims = lowerPriorityPods(info, node).sort(byImportance);
-  if (potentialVictims.length === 0)
+): PreemptionCandidate | VictimSearchFailure {
+  const lower = lowerPriorityPods(info, node).sort(byImportance);
+  if (lower.length === 0)
     return { reasons: [`No preemption victims found for ${info.pod.spec.nodeName ? "pod resize" : "incoming pod"}`] };
 
-  const removed = new Set(potentialVictims);
-  for (const { key } of potentialVictims) cluster.removePod(key);
-  const putBack = (other: PodInfo): void => {
-    cluster.setPod(other, node.name);
-    removed.delete(other);
+  const { cluster, features } = context;
+  const absent = new Set<PodInfo>();
+  const setPresent = (other: PodInfo, isPresent: boolean): void => {
+    if (isPresent) {
+      absent.delete(other);
+      cluster.setPod(other, node.name);
+    } else {
+      absent.add(other);
+      cluster.removePod(other.key);
+    }
   };
   try {
-    const rejectionWithoutVictims = filter();
-    if (rejectionWithoutVictims) return rejectionWithoutVictims;
+    for (const other of lower) setPresent(other, false);
+    const rejection = filter();
+    if (rejection) return rejection;
 
-    const [violating, nonViolating] = splitByBudget(potentialVictims, context);
-    const victims: PodInfo[] = [];
-    let violations = 0;
-    // The incoming pod fits now that all lower-priority pods are removed. Put them back one by one, starting with those
-    // that a budget protects. Each pod whose return stops the incoming pod from fitting is a victim.
-    for (const other of [...violating, ...nonViolating]) {
-      putBack(other);
-      const stillFits = !filter();
-      if (stillFits) continue;
-      cluster.removePod(other.key);
-      removed.add(other);
-      victims.push(other);
-      if (violating.includes(other)) violations++;
+    const protectedPods = new Set(context.budgets().flatMap((budget) => podsProtectedBy(budget, lower, features)));
+    const byRightToStay = lower.toSorted((a, b) => Number(protectedPods.has(b)) - Number(protectedPods.has(a)));
+    for (const other of byRightToStay) {
+      setPresent(other, true);
+      if (filter()) setPresent(other, false);
     }
-    return victims.length > 0
-      ? { node, victims: victims.sort(byImportance), violations }
-      : { reasons: [`expected at least one victim pod on node "${node.name}"`] };
+    const victims = lower.filter((other) => absent.has(other));
+    if (victims.length === 0) return { reasons: [`expected at least one victim pod on node "${node.name}"`] };
+    return { node, victims, violations: victims.filter((victim) => protectedPods.has(victim)).length };
   } finally {
-    for (const other of [...removed]) putBack(other);
+    for (const other of absent) setPresent(other, true);
   }
 }
 
@@ -194,6 +148,24 @@ export function formatReasonCounts(reasons: ReadonlyMap<string, number>): string
     .join(", ");
 }
 
+const notEligible = (cause: string): Preemption => ({
+  message: `preemption: not eligible due to ${cause}.`,
+  nomination: "stays",
+  plugins: [],
+});
+
+/** `failures` has one entry for each node that was worth trying. */
+function summarizeFailures(failures: readonly VictimSearchFailure[], nodeCount: number): Preemption {
+  const counts = new Map<string, number>();
+  for (const { reasons } of failures) for (const reason of reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+  if (nodeCount > failures.length) counts.set("Preemption is not helpful for scheduling", nodeCount - failures.length);
+  return {
+    message: `preemption: 0/${nodeCount} nodes are available: ${formatReasonCounts(counts)}.`,
+    nomination: "ends",
+    plugins: failures.map(({ plugin }) => plugin).filter((plugin) => plugin !== undefined),
+  };
+}
+
 /**
  * Chooses a node and victims for preemption. Considers only the nodes in `rejected`, which holds their filter failures.
  */
@@ -203,34 +175,23 @@ export function planPreemption(
   rejected: ReadonlyMap<NodeInfo, Rejection>,
   context: SchedulingContext,
 ): Preemption {
-  const ineligibility = ineligibilityReason(info, rejected, context);
-  if (ineligibility) return { message: `preemption: ${ineligibility}`, nomination: "stays", plugins: [] };
+  if (info.pod.spec.preemptionPolicy === "Never") return notEligible("preemptionPolicy=Never");
+  const nodes = [...rejected.keys()].filter((node) => !rejected.get(node)?.unresolvable);
+  const nominated = context.nominations.nodeOf(info.key);
+  if (nodes.some((node) => node.name === nominated && hasTerminatingVictim(info, node)))
+    return notEligible("a terminating pod on the nominated node");
 
-  const potentialNodes = [...rejected].flatMap(([node, { unresolvable }]) => (unresolvable ? [] : [node]));
-  const maxCandidates = Math.min(
-    potentialNodes.length,
-    Math.max(MIN_CANDIDATE_NODES, Math.floor((potentialNodes.length * MIN_CANDIDATE_NODES_PERCENTAGE) / 100)),
-  );
+  const enough = Math.max(MIN_CANDIDATE_NODES, Math.floor((nodes.length * MIN_CANDIDATE_NODES_PERCENTAGE) / 100));
   const candidates: PreemptionCandidate[] = [];
-  const nodeCountByReason = new Map<string, number>();
-  const plugins: SchedulerPlugin[] = [];
-  for (const node of potentialNodes) {
-    const result = selectVictims(info, node, context);
-    if ("reasons" in result) {
-      if (result.plugin) plugins.push(result.plugin);
-      for (const reason of result.reasons) nodeCountByReason.set(reason, (nodeCountByReason.get(reason) ?? 0) + 1);
-    } else {
-      candidates.push(result);
-    }
-    if (candidates.length >= maxCandidates && candidates.some((candidate) => candidate.violations === 0)) break;
+  const failures: VictimSearchFailure[] = [];
+  let canRespectBudgets = false;
+  for (const node of nodes) {
+    const outcome = selectVictims(info, node, context);
+    if ("victims" in outcome) {
+      candidates.push(outcome);
+      canRespectBudgets ||= outcome.violations === 0;
+    } else failures.push(outcome);
+    if (canRespectBudgets && candidates.length >= enough) break;
   }
-  if (candidates.length > 0) return cheapest(candidates);
-
-  if (nodeCount > potentialNodes.length)
-    nodeCountByReason.set("Preemption is not helpful for scheduling", nodeCount - potentialNodes.length);
-  return {
-    message: `preemption: 0/${nodeCount} nodes are available: ${formatReasonCounts(nodeCountByReason)}.`,
-    nomination: "ends",
-    plugins,
-  };
+  return candidates.length > 0 ? cheapest(candidates) : summarizeFailures(failures, nodeCount);
 }
