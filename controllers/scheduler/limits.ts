@@ -24,9 +24,6 @@ export interface VolumeLimitListers {
   attachments(node: string): readonly VolumeAttachment[];
 }
 
-/** Maps unique volume names to their drivers. */
-type CountedVolumes = Map<string, string>;
-
 /**
  * The in-tree plugins whose volumes count toward the limit of the CSI driver that replaces the plugin. Source: utils.go
  * isCSIMigrationOn.
@@ -60,138 +57,87 @@ function inTreeVolume(
 export const mayNeedAttaching = (pod: Pod, volume: core.Volume): boolean =>
   claimNameOf(pod, volume) !== undefined || inTreeVolume(volume) !== undefined;
 
-const uniqueVolumeName = (driver: string, handle: string): string => `${driver}/${handle}`;
-
-/** Counts an in-tree volume toward its CSI driver, unless the node has no CSINode. */
-function addInTreeVolume(
-  source: core.PersistentVolumeSpec | core.Volume,
-  hasCsiNode: boolean,
-  counted: CountedVolumes,
-): void {
-  const inTree = hasCsiNode && inTreeVolume(source);
-  if (!inTree) return;
-  const [plugin, volumeId] = inTree;
-  const driver = migratedDriver(plugin);
-  if (driver) counted.set(uniqueVolumeName(driver, volumeId), driver);
+/** A volume as it counts toward a limit. */
+interface CountedVolume {
+  readonly driver: string;
+  /** Unique within the driver. */
+  readonly id: string;
+  /** Set for the volume of an in-tree plugin, which counts only on a node that has a CSINode. */
+  readonly isMigrated?: true;
 }
 
-/**
- * Returns the CSI driver toward whose limit a claim without a PersistentVolume counts, according to its StorageClass.
- */
-function driverOfUnboundClaim(
-  claim: PersistentVolumeClaim,
-  hasCsiNode: boolean,
-  listers: VolumeListers,
-): string | undefined {
+const idOfHandle = (handle: string): string => `handle ${handle}`;
+
+function countedInTree(source: core.PersistentVolumeSpec | core.Volume): CountedVolume | undefined {
+  const inTree = inTreeVolume(source);
+  const driver = inTree && migratedDriver(inTree[0]);
+  return driver ? { driver, id: idOfHandle(inTree[1]), isMigrated: true } : undefined;
+}
+
+/** A claim counts as its volume, or else as the volume that its class will provision. */
+function countedClaim(claim: PersistentVolumeClaim, listers: VolumeListers): CountedVolume | undefined {
+  const spec = claim.spec.volumeName ? listers.volume(claim.spec.volumeName)?.spec : undefined;
+  if (spec) return spec.csi ? { driver: spec.csi.driver, id: idOfHandle(spec.csi.volumeHandle) } : countedInTree(spec);
+
   const provisioner = listers.storageClass(claimClass(claim))?.provisioner;
   if (!provisioner) return undefined;
-  const replacementDriver = migratedDriver(provisioner);
-  if (!replacementDriver) return provisioner;
-  // A claim with an in-tree provisioner counts only if attach limits apply to that plugin and the node has a CSINode.
-  return hasCsiNode && COUNTED_PLUGINS.has(provisioner) ? replacementDriver : undefined;
+  const id = `claim ${claim.metadata.namespace}/${claim.metadata.name}`;
+  const driver = migratedDriver(provisioner);
+  if (!driver) return { driver: provisioner, id };
+  return COUNTED_PLUGINS.has(provisioner) ? { driver, id, isMigrated: true } : undefined;
 }
 
-function addClaimVolume(
-  claim: PersistentVolumeClaim,
-  hasCsiNode: boolean,
-  listers: VolumeListers,
-  counted: CountedVolumes,
-): void {
-  const volume = claim.spec.volumeName ? listers.volume(claim.spec.volumeName) : undefined;
-  if (!volume) {
-    const driver = driverOfUnboundClaim(claim, hasCsiNode, listers);
-    if (driver) counted.set(`claim ${claim.metadata.namespace}/${claim.metadata.name}`, driver);
-    return;
-  }
-  const { csi } = volume.spec;
-  if (csi) counted.set(uniqueVolumeName(csi.driver, csi.volumeHandle), csi.driver);
-  else addInTreeVolume(volume.spec, hasCsiNode, counted);
+function countedVolumes(pod: Pod, listers: VolumeListers): CountedVolume[] {
+  return (pod.spec.volumes ?? [])
+    .map((volume) => {
+      const name = claimNameOf(pod, volume);
+      if (name === undefined) return countedInTree(volume);
+      const claim = listers.claim(pod.metadata.namespace ?? "", name);
+      return claim && (!volume.ephemeral || claimIsForPod(pod, claim)) ? countedClaim(claim, listers) : undefined;
+    })
+    .filter((volume) => volume !== undefined);
+}
+
+const idsFor = (driver: string, volumes: readonly CountedVolume[]): Set<string> =>
+  new Set(volumes.filter((volume) => volume.driver === driver).map(({ id }) => id));
+
+function attachedIds(driver: string, attachments: readonly VolumeAttachment[], listers: VolumeListers): string[] {
+  return attachments.flatMap(({ spec }) => {
+    const csi = spec.attacher === driver && listers.volume(spec.source.persistentVolumeName ?? "")?.spec.csi;
+    return csi ? idOfHandle(csi.volumeHandle) : [];
+  });
 }
 
 /** The driver toward whose limit a claim counts on a node that has a CSINode. */
 export function driverOfClaim(claim: PersistentVolumeClaim, listers: VolumeListers): string | undefined {
-  const counted: CountedVolumes = new Map();
-  addClaimVolume(claim, true, listers, counted);
-  return [...counted.values()][0];
-}
-
-/**
- * Adds the pod's attachable volumes to `counted`. Skips a claim that is missing or belongs to another pod, because
- * other plugins reject the pod in those cases.
- */
-function addPodVolumes(pod: Pod, hasCsiNode: boolean, listers: VolumeListers, counted: CountedVolumes): void {
-  for (const volume of pod.spec.volumes ?? []) {
-    const claimName = claimNameOf(pod, volume);
-    if (claimName === undefined) {
-      addInTreeVolume(volume, hasCsiNode, counted);
-      continue;
-    }
-    const claim = listers.claim(pod.metadata.namespace ?? "", claimName);
-    if (!claim) continue;
-    const belongsToOtherPod = volume.ephemeral && !claimIsForPod(pod, claim);
-    if (!belongsToOtherPod) addClaimVolume(claim, hasCsiNode, listers, counted);
-  }
-}
-
-function addAttachedVolumes(
-  attachments: readonly VolumeAttachment[],
-  listers: VolumeListers,
-  counted: CountedVolumes,
-): void {
-  for (const { spec } of attachments) {
-    const volumeName = spec.source.persistentVolumeName;
-    const csi = volumeName ? listers.volume(volumeName)?.spec.csi : undefined;
-    if (csi && spec.attacher) counted.set(uniqueVolumeName(spec.attacher, csi.volumeHandle), spec.attacher);
-  }
-}
-
-const countForDriver = (volumes: CountedVolumes, driver: string): number =>
-  [...volumes.values()].filter((d) => d === driver).length;
-
-/** The maximum number of attached volumes on a node, by driver. Drivers without a limit are omitted. */
-function volumeLimits(csiNode: CSINode | undefined): ReadonlyMap<string, number> {
-  const limits = new Map<string, number>();
-  for (const { name, allocatable } of csiNode?.spec.drivers ?? [])
-    if (allocatable?.count !== undefined) limits.set(name, allocatable.count);
-  return limits;
+  return countedClaim(claim, listers)?.driver;
 }
 
 /** Whether the pod's volumes, with those already on the node, exceed the limit of a driver. */
 export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeListers): boolean {
-  if (!pod.spec.volumes?.length) return false;
-  const csiNode = listers.csiNode(node.name);
-  const limits = volumeLimits(csiNode);
-  if (limits.size === 0) return false;
-
-  const neededVolumes: CountedVolumes = new Map();
-  addPodVolumes(pod, csiNode !== undefined, listers, neededVolumes);
-  if (neededVolumes.size === 0) return false;
+  const drivers = listers.csiNode(node.name)?.spec.drivers;
+  if (!drivers?.some(({ allocatable }) => allocatable?.count !== undefined)) return false;
+  const wanted = countedVolumes(pod, listers);
+  if (wanted.length === 0) return false;
 
   const attachments = listers.attachments(node.name);
-  // Skip the exact count if even an overestimate of the node's volumes is within the lowest limit.
-  if (node.volumeCountUpperBound + attachments.length + neededVolumes.size <= Math.min(...limits.values()))
-    return false;
-
-  const attached: CountedVolumes = new Map();
-  for (const other of node.pods.values()) addPodVolumes(other.pod, csiNode !== undefined, listers, attached);
-  for (const name of attached.keys()) neededVolumes.delete(name);
-  // A volume that no pod uses any more still counts toward the limit until it is detached.
-  addAttachedVolumes(attachments, listers, attached);
-
-  return [...new Set(neededVolumes.values())].some((driver) => {
-    const limit = limits.get(driver);
-    return limit !== undefined && countForDriver(attached, driver) + countForDriver(neededVolumes, driver) > limit;
+  const upperBound = node.volumeCountUpperBound + attachments.length + wanted.length;
+  let inUse: readonly CountedVolume[] | undefined;
+  return drivers.some(({ name, allocatable }) => {
+    const limit = allocatable?.count ?? Number.POSITIVE_INFINITY;
+    if (upperBound <= limit || !wanted.some(({ driver }) => driver === name)) return false;
+    inUse ??= [...node.pods.values()].flatMap((other) => countedVolumes(other.pod, listers));
+    const used = idsFor(name, inUse);
+    const added = [...idsFor(name, wanted)].filter((id) => !used.has(id)).length;
+    return added > 0 && added + new Set([...used, ...attachedIds(name, attachments, listers)]).size > limit;
   });
 }
 
 /** Finds a CSI driver that the pod needs, that the node lacks, and that sets `preventPodSchedulingIfMissing`. */
 export function findMissingDriver(pod: Pod, node: NodeInfo, listers: VolumeListers): string | undefined {
   const csiNode = listers.csiNode(node.name);
-  const neededVolumes: CountedVolumes = new Map();
-  addPodVolumes(pod, csiNode !== undefined, listers, neededVolumes);
-  return [...neededVolumes.values()].find(
-    (driver) =>
-      listers.driver(driver)?.spec.preventPodSchedulingIfMissing &&
-      !csiNode?.spec.drivers?.some(({ name }) => name === driver),
-  );
+  return countedVolumes(pod, listers).find(({ driver, isMigrated }) => {
+    const isMissing = csiNode ? !csiNode.spec.drivers?.some(({ name }) => name === driver) : !isMigrated;
+    return isMissing && listers.driver(driver)?.spec.preventPodSchedulingIfMissing;
+  })?.driver;
 }
