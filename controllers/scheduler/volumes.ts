@@ -211,61 +211,46 @@ function topologyAllows(storageClass: StorageClass, labels: Readonly<Record<stri
   });
 }
 
-/** Returns the reason for the first bound claim whose volume is missing or does not fit the node, if there is one. */
-function boundVolumeFailure(claims: PodClaims, node: NodeInfo, listers: VolumeListers): string | undefined {
-  for (const claim of claims.bound) {
-    const volume = listers.volume(claim.spec.volumeName ?? "");
-    if (!volume) return VOLUME_MISSING;
-    if (!volumeFitsNode(volume, node.labels)) return NODE_CONFLICT;
+function findBoundProblem(bound: PodClaims["bound"], node: NodeInfo, listers: VolumeListers): string | undefined {
+  for (const { spec } of bound) {
+    const volume = listers.volume(spec.volumeName ?? "");
+    if (!volume || !volumeFitsNode(volume, node.labels)) return volume ? NODE_CONFLICT : VOLUME_MISSING;
   }
   return undefined;
 }
 
-/**
- * Matches the delayed claims to existing volumes, and leaves the others to be provisioned. Returns undefined if another
- * node is already selected for one of the claims.
- */
-function matchDelayedClaims(claims: PodClaims, node: NodeInfo, listers: VolumeListers): VolumeChoice | undefined {
-  const bindings: { claim: PersistentVolumeClaim; volume: PersistentVolume }[] = [];
-  const provisions: PersistentVolumeClaim[] = [];
-  const claimsToMatch: PersistentVolumeClaim[] = [];
-  for (const claim of claims.delayed) {
-    const selectedNode = annotation(claim, SELECTED_NODE_ANNOTATION);
-    if (selectedNode === undefined) claimsToMatch.push(claim);
-    else if (selectedNode === node.name) provisions.push(claim);
-    else return undefined;
-  }
-
-  // Match the smallest claims first, so that each gets the smallest sufficient volume.
-  claimsToMatch.sort((a, b) => quantityToNumber(requestedStorage(a)) - quantityToNumber(requestedStorage(b)));
-  const chosenVolumes = new Set<string>();
-  for (const claim of claimsToMatch) {
-    const volume = findMatchingVolume(claim, listers.volumesFor(claim), {
-      node: node.node,
-      excluded: chosenVolumes,
-      delayBinding: true,
-    });
-    if (volume) {
-      chosenVolumes.add(volume.metadata.name ?? "");
-      bindings.push({ claim, volume });
-    } else provisions.push(claim);
-  }
-  return { bindings, provisions };
-}
-
-/** Returns the reason for the first claim that cannot be provisioned on the node, if there is one. */
-function provisioningFailure(
-  provisions: readonly PersistentVolumeClaim[],
-  node: NodeInfo,
+function findProvisioningProblem(
+  { provisions }: VolumeChoice,
+  { labels }: NodeInfo,
   listers: VolumeListers,
 ): string | undefined {
   for (const claim of provisions) {
     const storageClass = listers.storageClass(claimClass(claim));
-    if (!storageClass?.provisioner || storageClass.provisioner === NO_PROVISIONER) return BIND_CONFLICT;
-    if (!topologyAllows(storageClass, withDriverZones(node.labels))) return BIND_CONFLICT;
-    if (!hasEnoughCapacity(claim, storageClass, node.labels, listers)) return NOT_ENOUGH_STORAGE;
+    const canProvision = storageClass?.provisioner && storageClass.provisioner !== NO_PROVISIONER;
+    if (!canProvision || !topologyAllows(storageClass, withDriverZones(labels))) return BIND_CONFLICT;
+    if (!hasEnoughCapacity(claim, storageClass, labels, listers)) return NOT_ENOUGH_STORAGE;
   }
   return undefined;
+}
+
+const isBeingProvisioned = (claim: PersistentVolumeClaim): boolean => hasAnnotation(claim, SELECTED_NODE_ANNOTATION);
+const byRequest = (a: PersistentVolumeClaim, b: PersistentVolumeClaim): number =>
+  quantityToNumber(requestedStorage(a)) - quantityToNumber(requestedStorage(b));
+
+/** Hands out the existing volumes, to the smallest request first. */
+function assignVolumes(delayed: PodClaims["delayed"], { node }: NodeInfo, listers: VolumeListers): VolumeChoice {
+  if (delayed.length === 0) return NO_CHOICE;
+  const bindings: VolumeChoice["bindings"][number][] = [];
+  const provisions = delayed.filter(isBeingProvisioned);
+  const excluded = new Set<string>();
+  for (const claim of delayed.filter((other) => !isBeingProvisioned(other)).sort(byRequest)) {
+    const volume = findMatchingVolume(claim, listers.volumesFor(claim), { node, excluded, delayBinding: true });
+    if (volume) {
+      bindings.push({ claim, volume });
+      excluded.add(volume.metadata.name ?? "");
+    } else provisions.push(claim);
+  }
+  return { bindings, provisions };
 }
 
 /** The VolumeBinding filter: returns the volumes to bind or provision on a node, or the reasons why it does not fit. */
@@ -274,16 +259,14 @@ export function chooseVolumes(
   node: NodeInfo,
   listers: VolumeListers,
 ): VolumeChoice | { readonly reasons: string[] } {
-  const reasons: string[] = [];
-  const boundFailure = boundVolumeFailure(claims, node, listers);
-  if (boundFailure !== undefined) reasons.push(boundFailure);
-
-  const choice = matchDelayedClaims(claims, node, listers);
-  if (!choice) return { reasons: [...reasons, BIND_CONFLICT] };
-
-  const failure = provisioningFailure(choice.provisions, node, listers);
-  if (failure !== undefined) reasons.push(failure);
-  return reasons.length > 0 ? { reasons } : choice;
+  const boundProblem = findBoundProblem(claims.bound, node, listers);
+  const isPromisedElsewhere = claims.delayed.some(
+    (claim) => (annotation(claim, SELECTED_NODE_ANNOTATION) ?? node.name) !== node.name,
+  );
+  const choice = isPromisedElsewhere ? NO_CHOICE : assignVolumes(claims.delayed, node, listers);
+  const delayedProblem = isPromisedElsewhere ? BIND_CONFLICT : findProvisioningProblem(choice, node, listers);
+  if (!boundProblem && !delayedProblem) return choice;
+  return { reasons: [boundProblem, delayedProblem].filter((reason) => reason !== undefined) };
 }
 
 export const ZONE_LABELS = [ZONE_LABEL, REGION_LABEL, BETA_ZONE_LABEL, BETA_REGION_LABEL] as const;

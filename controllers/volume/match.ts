@@ -3,7 +3,7 @@
  * pkg/controller/volume/persistentvolume/index.go.
  */
 
-import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
+import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type { Features } from "../../api/kinds/releases/types.js";
 import { compareQuantity } from "../../api/machinery/quantity.js";
 import type { Shortfall } from "../../client/component/refusals.js";
@@ -60,25 +60,17 @@ const isTooSmall = (volume: PersistentVolume, requestedBytes: number): boolean =
 const hasSameClass = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean =>
   volumeClass(volume) === claimClass(claim);
 
-/** Checks the requirements that every volume must meet, even one that is pre-bound to the claim. */
-function isCandidate(volume: PersistentVolume, claim: PersistentVolumeClaim, requestedBytes: number): boolean {
-  if (isReservedForOther(claim, volume) || isTooSmall(volume, requestedBytes)) return false;
-  if (volumeModeMismatch(claim, volume) || !hasSameAttributesClass(claim, volume)) return false;
-  return !volume.metadata.deletionTimestamp;
-}
-
-/** Checks the additional requirements for a volume that is not pre-bound to the claim. */
-function isAvailableFor(
-  volume: PersistentVolume,
-  claim: PersistentVolumeClaim,
-  selector: Selector | undefined,
-  { node, delayBinding }: MatchOptions,
-): boolean {
-  if (!node && delayBinding) return false;
-  if (volume.status?.phase !== "Available") return false;
-  if (selector && !selector.matches(volume.metadata.labels ?? {})) return false;
-  if (!hasSameClass(claim, volume)) return false;
-  return !node || hasAccessModes(claim, volume);
+/** The first of the smallest suitable volumes. Only a volume that would be an improvement is tested. */
+function smallestVolume(
+  volumes: readonly PersistentVolume[],
+  isSuitable: (volume: PersistentVolume) => boolean,
+): PersistentVolume | undefined {
+  let best: { readonly volume: PersistentVolume; readonly bytes: number } | undefined;
+  for (const volume of volumes) {
+    const bytes = quantityToNumber(volumeCapacity(volume));
+    if ((!best || bytes < best.bytes) && isSuitable(volume)) best = { volume, bytes };
+  }
+  return best?.volume;
 }
 
 /**
@@ -90,24 +82,33 @@ export function findMatchingVolume(
   volumes: readonly PersistentVolume[],
   options: MatchOptions = {},
 ): PersistentVolume | undefined {
+  const { node, excluded, delayBinding } = options;
   const requestedBytes = quantityToNumber(requestedStorage(claim));
-  const selector = claim.spec.selector ? labelSelectorAsSelector(claim.spec.selector) : undefined;
-  const labels = options.node?.metadata.labels ?? {};
+  const isCompatible = (volume: PersistentVolume): boolean =>
+    !volume.metadata.deletionTimestamp &&
+    !excluded?.has(volume.metadata.name ?? "") &&
+    !volumeModeMismatch(claim, volume) &&
+    hasSameAttributesClass(claim, volume) &&
+    !isTooSmall(volume, requestedBytes);
+  const isReachable = (volume: PersistentVolume): boolean =>
+    !node || volumeFitsNode(volume, node.metadata.labels ?? {});
 
-  let smallest: PersistentVolume | undefined;
-  let smallestSize = 0;
-  for (const volume of volumes) {
-    if (options.excluded?.has(volume.metadata.name ?? "") || !isCandidate(volume, claim, requestedBytes)) continue;
-    const fitsNode = !options.node || volumeFitsNode(volume, labels);
-    if (isVolumeBoundToClaim(volume, claim)) return fitsNode ? volume : undefined;
-    if (!fitsNode || !isAvailableFor(volume, claim, selector, options)) continue;
-    const size = quantityToNumber(volumeCapacity(volume));
-    if (!smallest || size < smallestSize) {
-      smallest = volume;
-      smallestSize = size;
-    }
-  }
-  return smallest;
+  const preBound = volumes.find((volume) => isVolumeBoundToClaim(volume, claim) && isCompatible(volume));
+  if (preBound) return isReachable(preBound) ? preBound : undefined;
+  if (delayBinding && !node) return undefined;
+
+  const selector = claim.spec.selector && labelSelectorAsSelector(claim.spec.selector);
+  return smallestVolume(
+    volumes,
+    (volume) =>
+      !volume.spec.claimRef &&
+      volume.status?.phase === "Available" &&
+      hasSameClass(claim, volume) &&
+      isCompatible(volume) &&
+      (!selector || selector.matches(volume.metadata.labels)) &&
+      (!node || hasAccessModes(claim, volume)) &&
+      isReachable(volume),
+  );
 }
 
 /**
@@ -119,20 +120,16 @@ export function findBestMatch(
   volumes: readonly PersistentVolume[],
   delayBinding: boolean,
 ): PersistentVolume | undefined {
-  const volumesByAccessModes = new Map<string, PersistentVolume[]>();
-  for (const volume of volumes) {
-    if (!hasAccessModes(claim, volume)) continue;
-    const modes = [...new Set(volume.spec.accessModes ?? [])].sort().join(",");
-    const group = volumesByAccessModes.get(modes);
-    if (group) group.push(volume);
-    else volumesByAccessModes.set(modes, [volume]);
-  }
-
-  const countModes = (modes: string): number => modes.split(",").length;
-  const ordered = [...volumesByAccessModes].sort(([a], [b]) => countModes(a) - countModes(b) || (a < b ? -1 : 1));
-  for (const [, group] of ordered) {
-    const found = findMatchingVolume(claim, group, { delayBinding });
-    if (found) return found;
+  const usable = volumes.filter((volume) => hasAccessModes(claim, volume));
+  // There are fewer than ten access modes, so these ranks sort as text.
+  const ranks = usable.map(({ spec }) => {
+    const modes = [...new Set(spec.accessModes)].sort();
+    return `${modes.length} ${modes}`;
+  });
+  for (const rank of [...new Set(ranks)].sort()) {
+    const peers = usable.filter((_, i) => ranks[i] === rank);
+    const match = findMatchingVolume(claim, peers, { delayBinding });
+    if (match) return match;
   }
   return undefined;
 }
