@@ -16,6 +16,7 @@ import {
   EXTERNAL_FINALIZER,
   hasAnnotation,
   IN_TREE_FINALIZER,
+  keyOf,
   MIGRATED_TO_ANNOTATION,
   migratedDriver,
   type PersistentVolume,
@@ -57,112 +58,6 @@ export type ClaimAction =
   /** Writes an Event and tries again later. */
   | { readonly do: "fail"; readonly event: BinderEvent; readonly error: string };
 
-/** Whether the claim's class binds volumes only once a pod uses the claim. False for a missing class. */
-const delaysBinding = (
-  claim: PersistentVolumeClaim,
-  storageClass: (name: string) => StorageClass | undefined,
-): boolean => {
-  const name = claimClass(claim);
-  return name !== "" && storageClass(name)?.volumeBindingMode === "WaitForFirstConsumer";
-};
-
-const waitingEvent = (pods: readonly string[]): BinderEvent => {
-  if (pods.length === 0)
-    return {
-      type: "Normal",
-      reason: "WaitForFirstConsumer",
-      message: "waiting for first consumer to be created before binding",
-    };
-  return {
-    type: "Normal",
-    reason: "WaitForPodScheduled",
-    message: `waiting for pod${pods.length > 1 ? "s" : ""} ${pods.join(",")} to be scheduled`,
-  };
-};
-
-function planUnbound(claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction {
-  const { volumeName } = claim.spec;
-  return volumeName ? planForRequestedVolume(claim, volumeName, input) : planForAnyVolume(claim, input);
-}
-
-/** Plans for an unbound claim without `spec.volumeName`. An existing volume is preferred to provisioning a new one. */
-function planForAnyVolume(claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction {
-  const waitsForConsumer = delaysBinding(claim, input.storageClass);
-  const found = findBestMatch(claim, input.candidates(), waitsForConsumer);
-  if (found) return { do: "bind", volume: found };
-
-  if (!claimHasClass(claim)) {
-    const defaultStorageClass = defaultClass(input.classes());
-    if (defaultStorageClass) return { do: "assign-class", storageClass: defaultStorageClass.metadata.name ?? "" };
-  }
-  if (waitsForConsumer && !hasAnnotation(claim, SELECTED_NODE_ANNOTATION))
-    return { do: "pending", event: waitingEvent(input.waitingPods()) };
-
-  const className = claimClass(claim);
-  if (className !== "") return { do: "provision", storageClass: input.storageClass(className), className };
-  return {
-    do: "pending",
-    event: {
-      type: "Normal",
-      reason: "FailedBinding",
-      message: "no persistent volumes available for this claim and no storage class is set",
-    },
-  };
-}
-
-/** Plans for an unbound claim that names a volume in `spec.volumeName`. */
-function planForRequestedVolume(
-  claim: PersistentVolumeClaim,
-  requestedVolumeName: string,
-  input: ClaimPlanInput,
-): ClaimAction {
-  const volume = input.volume(requestedVolumeName);
-  if (!volume) return { do: "pending" };
-  if (!volume.spec.claimRef) {
-    const mismatch = volumeMismatch(volume, claim, input.features);
-    if (mismatch === undefined) return { do: "bind", volume };
-    return {
-      do: "pending",
-      event: {
-        type: "Warning",
-        reason: "VolumeMismatch",
-        message: `Cannot bind to requested volume "${volume.metadata.name}": ${mismatch}`,
-      },
-    };
-  }
-  if (isVolumeBoundToClaim(volume, claim)) return { do: "bind", volume };
-
-  const event: BinderEvent = {
-    type: "Warning",
-    reason: "FailedBinding",
-    message: `volume "${volume.metadata.name}" already bound to a different claim.`,
-  };
-  // The requested volume belongs to another claim. If the user requested it, this claim stays Pending. If the
-  // controller chose it, a client must have removed this claim's bind-completed annotation, so report an error.
-  if (!hasAnnotation(claim, BOUND_BY_CONTROLLER)) return { do: "pending", event };
-  const { namespace, name } = volume.spec.claimRef;
-  const key = `${claim.metadata.namespace}/${claim.metadata.name}`;
-  return {
-    do: "fail",
-    event,
-    error: `invalid binding of claim "${key}" to volume "${requestedVolumeName}": volume already claimed by "${namespace}/${name}"`,
-  };
-}
-
-const lost = (reason: string, message: string): ClaimAction => ({
-  do: "lost",
-  event: { type: "Warning", reason, message },
-});
-
-function planBound(claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction {
-  if (!claim.spec.volumeName)
-    return lost("ClaimLost", "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!");
-  const volume = input.volume(claim.spec.volumeName);
-  if (!volume) return lost("ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!");
-  if (!volume.spec.claimRef || volume.spec.claimRef.uid === claim.metadata.uid) return { do: "bind", volume };
-  return lost("ClaimMisbound", "Two claims are bound to the same volume, this one is bound incorrectly");
-}
-
 /**
  * Whether a volume's claimRef or access modes have changed. Either change affects the claim that was bound to the
  * volume.
@@ -176,9 +71,87 @@ export function affectsBoundClaim({ spec }: PersistentVolume, { spec: old }: Per
   );
 }
 
+export const normalEvent = (reason: string, message: string): BinderEvent => ({ type: "Normal", reason, message });
+export const warningEvent = (reason: string, message: string): BinderEvent => ({ type: "Warning", reason, message });
+
+const REFERENCE_LOST = warningEvent(
+  "ClaimLost",
+  "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!",
+);
+const VOLUME_LOST = warningEvent("ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!");
+const MISBOUND = warningEvent(
+  "ClaimMisbound",
+  "Two claims are bound to the same volume, this one is bound incorrectly",
+);
+const NO_SUPPLY = normalEvent(
+  "FailedBinding",
+  "no persistent volumes available for this claim and no storage class is set",
+);
+
+function waitingEvent(pods: readonly string[]): BinderEvent {
+  if (pods.length === 0)
+    return normalEvent("WaitForFirstConsumer", "waiting for first consumer to be created before binding");
+  return normalEvent(
+    "WaitForPodScheduled",
+    `waiting for ${pods.length > 1 ? "pods" : "pod"} ${pods.join(",")} to be scheduled`,
+  );
+}
+
+/** Plans where a claim that names no volume gets one from. */
+function planSupply(claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction {
+  const className = claimClass(claim);
+  const storageClass = className ? input.storageClass(className) : undefined;
+  const isDelayed = storageClass?.volumeBindingMode === "WaitForFirstConsumer";
+  const volume = findBestMatch(claim, input.candidates(), isDelayed);
+  if (volume) return { do: "bind", volume };
+
+  if (className === "") {
+    const fallback = claimHasClass(claim) ? undefined : defaultClass(input.classes());
+    return fallback
+      ? { do: "assign-class", storageClass: fallback.metadata.name ?? "" }
+      : { do: "pending", event: NO_SUPPLY };
+  }
+  const lacksNode = isDelayed && !hasAnnotation(claim, SELECTED_NODE_ANNOTATION);
+  return lacksNode
+    ? { do: "pending", event: waitingEvent(input.waitingPods()) }
+    : { do: "provision", storageClass, className };
+}
+
+/** What to do instead if a claim cannot keep the volume to which it was bound. */
+const objectToBinding = (claim: PersistentVolumeClaim, { spec }: PersistentVolume): ClaimAction | undefined =>
+  spec.claimRef && spec.claimRef.uid !== claim.metadata.uid ? { do: "lost", event: MISBOUND } : undefined;
+
+/** What to do instead if a claim cannot get the volume that it asks for. */
+function objectToRequest(
+  claim: PersistentVolumeClaim,
+  volume: PersistentVolume,
+  features: Features,
+): ClaimAction | undefined {
+  if (isVolumeBoundToClaim(volume, claim)) return undefined;
+  const subject = `volume "${claim.spec.volumeName}"`;
+  const rival = volume.spec.claimRef;
+  if (rival) {
+    const event = warningEvent("FailedBinding", `${subject} already bound to a different claim.`);
+    const error = `invalid binding of claim "${keyOf(claim)}" to ${subject}: volume already claimed by "${rival.namespace}/${rival.name}"`;
+    return hasAnnotation(claim, BOUND_BY_CONTROLLER) ? { do: "fail", event, error } : { do: "pending", event };
+  }
+  const mismatch = volumeMismatch(volume, claim, features);
+  if (!mismatch) return undefined;
+  return { do: "pending", event: warningEvent("VolumeMismatch", `Cannot bind to requested ${subject}: ${mismatch}`) };
+}
+
 /** Plans the binder's next action for a claim. Source: syncClaim. */
-export const planClaim = (claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction =>
-  hasAnnotation(claim, BIND_COMPLETED_ANNOTATION) ? planBound(claim, input) : planUnbound(claim, input);
+export const planClaim = (claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction => {
+  const { volumeName = "" } = claim.spec;
+  const isCompleted = hasAnnotation(claim, BIND_COMPLETED_ANNOTATION);
+  if (!volumeName && !isCompleted) return planSupply(claim, input);
+
+  const volume = volumeName ? input.volume(volumeName) : undefined;
+  if (!volume)
+    return isCompleted ? { do: "lost", event: volumeName ? VOLUME_LOST : REFERENCE_LOST } : { do: "pending" };
+  const objection = isCompleted ? objectToBinding(claim, volume) : objectToRequest(claim, volume, input.features);
+  return objection ?? { do: "bind", volume };
+};
 
 export type VolumeAction =
   | { readonly do: "phase"; readonly phase: "Available" | "Bound" }
@@ -189,38 +162,49 @@ export type VolumeAction =
   | { readonly do: "reclaim" }
   | { readonly do: "unbind" };
 
+/** How a volume relates to the claim in its claimRef. */
+type VolumeStanding = "free" | "orphaned" | "bound" | "passed-over" | "offered" | "incompatible";
+
+function standingOf(volume: PersistentVolume, claim: PersistentVolumeClaim | undefined): VolumeStanding {
+  const uid = volume.spec.claimRef?.uid;
+  if (!uid) return "free";
+  if (claim?.metadata.uid !== uid) return "orphaned";
+  if (claim.spec.volumeName) return claim.spec.volumeName === volume.metadata.name ? "bound" : "passed-over";
+  return volumeModeMismatch(claim, volume) ? "incompatible" : "offered";
+}
+
 /**
  * Plans the binder's action for a volume. `claim` is the claim named by claimRef, even if its UID differs. Source:
  * syncVolume.
  */
 export function planVolume(volume: PersistentVolume, claim: PersistentVolumeClaim | undefined): VolumeAction {
-  const ref = volume.spec.claimRef;
-  // A claimRef without a UID only reserves the volume; it is not bound yet.
-  if (!ref?.uid) return { do: "phase", phase: "Available" };
-  // The bound claim was deleted, or replaced by one with the same name.
-  if (!claim || claim.metadata.uid !== ref.uid) return { do: "reclaim" };
-  const volumeName = volume.metadata.name;
-  if (!claim.spec.volumeName) {
-    if (!volumeModeMismatch(claim, volume)) return { do: "sync-claim" };
-    return {
-      do: "mismatch",
-      volumeEvent: {
-        type: "Warning",
-        reason: "VolumeMismatch",
-        message: `Cannot bind PersistentVolume to requested PersistentVolumeClaim "${claim.metadata.name}" due to incompatible volumeMode.`,
-      },
-      claimEvent: {
-        type: "Warning",
-        reason: "VolumeMismatch",
-        message: `Cannot bind PersistentVolume "${volumeName}" to requested PersistentVolumeClaim due to incompatible volumeMode.`,
-      },
-    };
+  switch (standingOf(volume, claim)) {
+    case "free":
+      return { do: "phase", phase: "Available" };
+    case "bound":
+      return { do: "phase", phase: "Bound" };
+    case "orphaned":
+      return { do: "reclaim" };
+    case "passed-over": {
+      const isDisposable =
+        hasAnnotation(volume, PROVISIONED_BY) && volume.spec.persistentVolumeReclaimPolicy === "Delete";
+      return { do: isDisposable ? "reclaim" : "unbind" };
+    }
+    case "offered":
+      return { do: "sync-claim" };
+    case "incompatible":
+      return {
+        do: "mismatch",
+        volumeEvent: warningEvent(
+          "VolumeMismatch",
+          `Cannot bind PersistentVolume to requested PersistentVolumeClaim "${claim?.metadata.name}" due to incompatible volumeMode.`,
+        ),
+        claimEvent: warningEvent(
+          "VolumeMismatch",
+          `Cannot bind PersistentVolume "${volume.metadata.name}" to requested PersistentVolumeClaim due to incompatible volumeMode.`,
+        ),
+      };
   }
-  if (claim.spec.volumeName === volumeName) return { do: "phase", phase: "Bound" };
-  // The claim is bound to a different volume, so this one is no longer needed for it.
-  if (hasAnnotation(volume, PROVISIONED_BY) && volume.spec.persistentVolumeReclaimPolicy === "Delete")
-    return { do: "reclaim" };
-  return { do: "unbind" };
 }
 
 /**
@@ -228,10 +212,8 @@ export function planVolume(volume: PersistentVolume, claim: PersistentVolumeClai
  * isVolumeReleased.
  */
 export function isVolumeReleased(volume: PersistentVolume, claim: PersistentVolumeClaim | undefined): boolean {
-  const ref = volume.spec.claimRef;
-  if (!ref?.uid) return false;
-  if (claim?.metadata.uid !== ref.uid) return true;
-  return !!claim.spec.volumeName && claim.spec.volumeName !== volume.metadata.name;
+  const standing = standingOf(volume, claim);
+  return standing === "orphaned" || standing === "passed-over";
 }
 
 /**
@@ -243,22 +225,16 @@ export function migrationAnnotations(
   object: { metadata: { annotations?: Record<string, string> } },
   kind: "claim" | "volume",
 ): Record<string, string> | undefined {
-  const annotations = object.metadata.annotations;
-  if (!annotations) return undefined;
+  const { annotations = {} } = object.metadata;
   const provisioner =
-    kind === "claim"
-      ? (annotations[STORAGE_PROVISIONER_ANNOTATION] ?? annotations[BETA_STORAGE_PROVISIONER])
-      : annotations[PROVISIONED_BY];
+    kind === "volume"
+      ? annotations[PROVISIONED_BY]
+      : (annotations[STORAGE_PROVISIONER_ANNOTATION] ?? annotations[BETA_STORAGE_PROVISIONER]);
   if (provisioner === undefined) return undefined;
-
-  const driver = migratedDriver(provisioner);
-  if (driver !== undefined)
-    return annotations[MIGRATED_TO_ANNOTATION] === driver
-      ? undefined
-      : { ...annotations, [MIGRATED_TO_ANNOTATION]: driver };
-  if (!annotations[MIGRATED_TO_ANNOTATION]) return undefined;
-  const { [MIGRATED_TO_ANNOTATION]: _, ...rest } = annotations;
-  return rest;
+  const driver = migratedDriver(provisioner) ?? "";
+  if (driver === (annotations[MIGRATED_TO_ANNOTATION] ?? "")) return undefined;
+  const { [MIGRATED_TO_ANNOTATION]: _, ...others } = annotations;
+  return driver ? { ...annotations, [MIGRATED_TO_ANNOTATION]: driver } : others;
 }
 
 /**
@@ -267,21 +243,17 @@ export function migrationAnnotations(
  */
 export function deletionFinalizers(volume: PersistentVolume): string[] | undefined {
   const provisioner = annotation(volume, PROVISIONED_BY);
-  if (provisioner === undefined) return undefined;
-  const current = volume.metadata.finalizers ?? [];
-  const hasInTreeFinalizer = current.includes(IN_TREE_FINALIZER);
-  const without = (name: string, from: string[]): string[] => from.filter((f) => f !== name);
-  if (migratedDriver(provisioner) !== undefined)
-    return hasInTreeFinalizer ? without(IN_TREE_FINALIZER, current) : undefined;
-  if (!provisioner.startsWith("kubernetes.io/")) return undefined;
-
+  if (!provisioner?.startsWith("kubernetes.io/")) return undefined;
+  const { finalizers = [] } = volume.metadata;
   const policy = volume.spec.persistentVolumeReclaimPolicy;
-  let next = current;
-  if (policy === "Delete" && !hasInTreeFinalizer) next = [...next, IN_TREE_FINALIZER];
-  else if ((policy === "Retain" || policy === "Recycle") && hasInTreeFinalizer) next = without(IN_TREE_FINALIZER, next);
-  if (next.includes(EXTERNAL_FINALIZER)) next = without(EXTERNAL_FINALIZER, next);
-  // Each change above creates a new array, so the same array means that nothing changed.
-  return next === current ? undefined : next;
+  const isMigrated = migratedDriver(provisioner) !== undefined;
+  const isObsolete = new Map([
+    [IN_TREE_FINALIZER, isMigrated || policy === "Retain" || policy === "Recycle"],
+    [EXTERNAL_FINALIZER, !isMigrated],
+  ]);
+  const kept = finalizers.filter((finalizer) => !isObsolete.get(finalizer));
+  if (!isMigrated && policy === "Delete" && !kept.includes(IN_TREE_FINALIZER)) return [...kept, IN_TREE_FINALIZER];
+  return kept.length < finalizers.length ? kept : undefined;
 }
 
 /**
