@@ -31,9 +31,6 @@ type VolumeObjectChange<T> = (latest: T) => T | undefined;
 
 type VolumeClaimStatus = NonNullable<PersistentVolumeClaim["status"]>;
 
-/** The fields of a claim's status that are copied from its volume. */
-const FIELDS_FROM_VOLUME = ["accessModes", "capacity", "currentVolumeAttributesClassName"] as const;
-
 const withAnnotations = <T extends { metadata: { annotations?: Record<string, string> } }>(
   object: T,
   addedAnnotations: Record<string, string>,
@@ -42,15 +39,25 @@ const withAnnotations = <T extends { metadata: { annotations?: Record<string, st
   metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, ...addedAnnotations } },
 });
 
-/** Copies the volume's capacity into a claim's status, unless the status already has the same amount. */
-function copyCapacity(volume: PersistentVolume, status: VolumeClaimStatus): void {
-  // While a file system must still be expanded, the claim keeps its earlier capacity.
-  const capacity = annotation(volume, PRE_RESIZE_CAPACITY) ?? volume.spec.capacity?.storage;
-  if (capacity === undefined)
+/** The capacity of a claim that enters a phase. A file system that still awaits its expansion has the earlier size. */
+function capacityFromVolume({ capacity }: VolumeClaimStatus, volume: PersistentVolume): VolumeClaimStatus["capacity"] {
+  const storage = annotation(volume, PRE_RESIZE_CAPACITY) ?? volume.spec.capacity?.storage;
+  if (storage === undefined)
     throw new Error(`PersistentVolume "${volume.metadata.name}" is without a storage capacity`);
-  const oldCapacity = status.capacity?.storage;
-  if (oldCapacity === undefined || quantityToNumber(oldCapacity) !== quantityToNumber(capacity))
-    status.capacity = { ...volume.spec.capacity, storage: capacity };
+  const isCurrent = capacity?.storage !== undefined && quantityToNumber(capacity.storage) === quantityToNumber(storage);
+  return isCurrent ? capacity : { ...volume.spec.capacity, storage };
+}
+
+/** The status fields that describe the volume. Once the claim is bound, the resizer owns all but the access modes. */
+function fieldsFromVolume(old: VolumeClaimStatus, phase: string, volume: PersistentVolume): VolumeClaimStatus {
+  const isFirstBinding = old.phase === "Pending" && phase === "Bound";
+  return {
+    accessModes: volume.spec.accessModes,
+    capacity: old.phase === phase ? old.capacity : capacityFromVolume(old, volume),
+    currentVolumeAttributesClassName: isFirstBinding
+      ? volume.spec.volumeAttributesClassName
+      : old.currentVolumeAttributesClassName,
+  };
 }
 
 /**
@@ -62,27 +69,17 @@ function claimWithStatus(
   phase: string,
   volume: PersistentVolume | undefined,
 ): PersistentVolumeClaim | undefined {
-  const latest = claim.status ?? {};
-  const next: VolumeClaimStatus = { ...latest, phase };
-  const changesPhase = latest.phase !== phase;
-
-  if (!volume) {
-    const staleFields = FIELDS_FROM_VOLUME.filter((field) => next[field] !== undefined);
-    for (const field of staleFields) delete next[field];
-    return changesPhase || staleFields.length > 0 ? { ...claim, status: next } : undefined;
-  }
-
-  const { accessModes, volumeAttributesClassName } = volume.spec;
-  const changesAccessModes = JSON.stringify(latest.accessModes) !== JSON.stringify(accessModes);
-  if (!changesPhase && !changesAccessModes) return undefined;
-
-  if (changesAccessModes) next.accessModes = accessModes;
-  // Copy the capacity only when the claim becomes Bound. Later it may differ from the volume's during an expansion.
-  if (changesPhase) copyCapacity(volume, next);
-  const isFirstBinding = latest.phase === "Pending" && phase === "Bound";
-  if (isFirstBinding && latest.currentVolumeAttributesClassName !== volumeAttributesClassName)
-    next.currentVolumeAttributesClassName = volumeAttributesClassName;
-  return { ...claim, status: next };
+  const old: VolumeClaimStatus = claim.status ?? {};
+  const { accessModes, capacity, currentVolumeAttributesClassName: attributesClass, ...others } = old;
+  const fields = volume ? fieldsFromVolume(old, phase, volume) : {};
+  const isUnchanged =
+    old.phase === phase &&
+    fields.accessModes?.join() === accessModes?.join() &&
+    fields.capacity === capacity &&
+    fields.currentVolumeAttributesClassName === attributesClass;
+  if (isUnchanged) return undefined;
+  const present = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return { ...claim, status: { ...others, phase, ...Object.fromEntries(present) } };
 }
 
 /** Modifies an object, and throws if it was replaced after planning. `kind` names it in the error message. */

@@ -39,8 +39,10 @@ import {
   deletionFinalizers,
   isVolumeReleased,
   migrationAnnotations,
+  normalEvent,
   planClaim,
   planVolume,
+  warningEvent,
 } from "./plan.js";
 
 interface BinderInformers {
@@ -83,6 +85,64 @@ function missingDeleterError(volume: PersistentVolume): string | undefined {
   if (plugin?.canDelete) return undefined;
   const cause = plugin ? "no deletable volume plugin matched" : "no volume plugin matched";
   return `error getting deleter volume plugin for volume "${volume.metadata.name ?? ""}": ${cause}`;
+}
+
+/** Returns the claim with the annotations that name its provisioner. */
+function withProvisioner(claim: PersistentVolumeClaim, provisioner: string): PersistentVolumeClaim {
+  const named = {
+    ...claim.metadata.annotations,
+    [BETA_STORAGE_PROVISIONER]: provisioner,
+    [STORAGE_PROVISIONER_ANNOTATION]: provisioner,
+  };
+  const annotations = migrationAnnotations({ metadata: { annotations: named } }, "claim") ?? named;
+  return { ...claim, metadata: { ...claim.metadata, annotations } };
+}
+
+function withoutSelectedNode(claim: PersistentVolumeClaim): PersistentVolumeClaim {
+  const { [SELECTED_NODE_ANNOTATION]: _, ...annotations } = claim.metadata.annotations ?? {};
+  return { ...claim, metadata: { ...claim.metadata, annotations } };
+}
+
+/** Why the host-path plugin cannot serve a claim: the `message` of the Event, and the `error` of the sync. */
+interface HostPathRefusal {
+  readonly message: string;
+  readonly error: string;
+  /** Whether the scheduler is asked to select a node again. */
+  readonly reschedules?: boolean;
+}
+
+function findHostPathRefusal(
+  claim: PersistentVolumeClaim,
+  { metadata, mountOptions }: StorageClass,
+  hasNode: (name: string) => boolean,
+): HostPathRefusal | undefined {
+  const wrap = (context: string, error: string): HostPathRefusal => ({ message: `${context}: ${error}`, error });
+  const node = annotation(claim, SELECTED_NODE_ANNOTATION);
+  if (mountOptions?.length)
+    return {
+      message: `Mount options are not supported by the provisioner but StorageClass "${metadata.name}" has mount options [${mountOptions.join(" ")}]`,
+      error: `provisioner "${HOST_PATH_PLUGIN}" doesn't support mount options`,
+    };
+  if (node !== undefined && !hasNode(node)) return wrap("Failed to get target node", `node "${node}" not found`);
+  if (claim.spec.volumeMode !== "Block") return undefined;
+  const error = `${HOST_PATH_PLUGIN} does not support block volume provisioning`;
+  return {
+    ...wrap(`Failed to provision volume with StorageClass "${metadata.name}"`, error),
+    reschedules: node !== undefined,
+  };
+}
+
+/** What the reclaim policy asks of the binder, or the Event with which the volume fails. */
+function planReclaim(volume: PersistentVolume): "nothing" | "delete" | "recycle" | BinderEvent {
+  const policy = volume.spec.persistentVolumeReclaimPolicy;
+  const isLeftToOthers =
+    annotation(volume, MIGRATED_TO_ANNOTATION) || (policy === "Delete" && hasExternalDeleter(volume));
+  if (isLeftToOthers || policy === "Retain") return "nothing";
+  if (policy === "Recycle") return "recycle";
+  if (policy !== "Delete")
+    return warningEvent("VolumeUnknownReclaimPolicy", "Volume has unrecognized PersistentVolumeReclaimPolicy");
+  const error = missingDeleterError(volume);
+  return error ? warningEvent("VolumeFailedDelete", error) : "delete";
 }
 
 export class Binder {
@@ -245,9 +305,6 @@ export class Binder {
   private recordVolumeEvent(volume: PersistentVolume, event: BinderEvent): void {
     this.events.event(withVolumeGvk(volume), event.type, event.reason, event.message);
   }
-  private recordProvisioningFailure(claim: PersistentVolumeClaim, message: string): void {
-    this.recordClaimEvent(claim, { type: "Warning", reason: "ProvisioningFailed", message });
-  }
 
   /**
    * Provisions a hostPath volume directly. If the class has an external provisioner, only writes that provisioner's
@@ -259,186 +316,118 @@ export class Binder {
     className: string,
   ): Promise<void> {
     if (!storageClass)
-      return this.recordProvisioningFailure(claim, `storageclass.storage.k8s.io "${className}" not found`);
-    const { provisioner } = storageClass;
+      return this.reportProvisioningFailure(claim, `storageclass.storage.k8s.io "${className}" not found`);
+    const provisioner = migratedDriver(storageClass.provisioner) ?? storageClass.provisioner;
     if (provisioner === HOST_PATH_PLUGIN) return this.provisionHostPath(claim, storageClass);
-    const driver = migratedDriver(provisioner);
-    if (driver === undefined && provisioner.startsWith("kubernetes.io/")) {
-      const text = `no volume plugin matched name: ${provisioner}`;
-      this.claimNotes.record(keyOf(claim), [explainClaimFailure(claim, text)]);
-      return this.recordProvisioningFailure(claim, text);
+    if (provisioner.startsWith("kubernetes.io/")) {
+      const message = `no volume plugin matched name: ${provisioner}`;
+      this.claimNotes.record(keyOf(claim), [explainClaimFailure(claim, message)]);
+      return this.reportProvisioningFailure(claim, message);
     }
 
-    const name = driver ?? provisioner;
-    this.claimNotes.record(keyOf(claim), [explainProvisionerWait(claim, name)]);
-    const annotated = await this.setProvisioner(claim, name);
-    this.recordClaimEvent(annotated, {
-      type: "Normal",
-      reason: "ExternalProvisioning",
-      message: `Waiting for a volume to be created either by the external provisioner '${name}' or manually by the system administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.`,
-    });
+    this.claimNotes.record(keyOf(claim), [explainProvisionerWait(claim, provisioner)]);
+    const message = `Waiting for a volume to be created either by the external provisioner '${provisioner}' or manually by the system administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.`;
+    this.recordClaimEvent(await this.annotate(claim, provisioner), normalEvent("ExternalProvisioning", message));
   }
 
-  private setProvisioner(claim: PersistentVolumeClaim, provisioner: string): Promise<PersistentVolumeClaim> {
-    if (annotation(claim, STORAGE_PROVISIONER_ANNOTATION) === provisioner) return Promise.resolve(claim);
-    return this.writer.updateClaim(claim, (latest) => {
-      const annotations: Record<string, string> = {
-        ...latest.metadata.annotations,
-        [BETA_STORAGE_PROVISIONER]: provisioner,
-        [STORAGE_PROVISIONER_ANNOTATION]: provisioner,
-      };
-      return {
-        ...latest,
-        metadata: {
-          ...latest.metadata,
-          annotations: migrationAnnotations({ metadata: { annotations } }, "claim") ?? annotations,
-        },
-      };
-    });
+  private reportProvisioningFailure(claim: PersistentVolumeClaim, message: string): void {
+    this.recordClaimEvent(claim, warningEvent("ProvisioningFailed", message));
   }
 
-  private async provisionHostPath(originalClaim: PersistentVolumeClaim, storageClass: StorageClass): Promise<void> {
-    if (originalClaim.spec.dataSource) {
-      const text = `plugin "${HOST_PATH_PLUGIN}" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource`;
-      this.recordProvisioningFailure(originalClaim, text);
-      throw new Error(text);
+  private async annotate(claim: PersistentVolumeClaim, provisioner: string): Promise<PersistentVolumeClaim> {
+    if (annotation(claim, STORAGE_PROVISIONER_ANNOTATION) === provisioner) return claim;
+    return this.writer.updateClaim(claim, (latest) => withProvisioner(latest, provisioner));
+  }
+
+  private async refuse(claim: PersistentVolumeClaim, { message, error, reschedules }: HostPathRefusal): Promise<never> {
+    if (reschedules) await this.writer.updateClaim(claim, withoutSelectedNode);
+    this.reportProvisioningFailure(claim, message);
+    throw new Error(error);
+  }
+
+  private async provisionHostPath(planned: PersistentVolumeClaim, storageClass: StorageClass): Promise<void> {
+    if (planned.spec.dataSource) {
+      const error = `plugin "${HOST_PATH_PLUGIN}" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource`;
+      return this.refuse(planned, { message: error, error });
     }
-    const claim = await this.setProvisioner(originalClaim, HOST_PATH_PLUGIN);
+    const claim = await this.annotate(planned, HOST_PATH_PLUGIN);
     const name = `pvc-${claim.metadata.uid}`;
-    // An earlier sync may already have created the volume.
     if (this.informers.volumes.get("", name)) return;
+    const hasNode = (node: string): boolean => this.ctx.informers.informer<Node>(NODES).get("", node) !== undefined;
+    const refusal = findHostPathRefusal(claim, storageClass, hasNode);
+    if (refusal) return this.refuse(claim, refusal);
 
-    if (storageClass.mountOptions?.length) {
-      const options = storageClass.mountOptions.join(" ");
-      this.recordProvisioningFailure(
-        claim,
-        `Mount options are not supported by the provisioner but StorageClass "${storageClass.metadata.name}" has mount options [${options}]`,
-      );
-      throw new Error(`provisioner "${HOST_PATH_PLUGIN}" doesn't support mount options`);
-    }
-    const node = annotation(claim, SELECTED_NODE_ANNOTATION);
-    if (node !== undefined && !this.ctx.informers.informer<Node>(NODES).get("", node)) {
-      this.recordProvisioningFailure(claim, `Failed to get target node: node "${node}" not found`);
-      throw new Error(`node "${node}" not found`);
-    }
-    if (claim.spec.volumeMode === "Block") {
-      // Clear the selected node, so that the scheduler chooses again.
-      if (node !== undefined)
-        await this.writer.updateClaim(claim, (latest) => {
-          const { [SELECTED_NODE_ANNOTATION]: _, ...annotations } = latest.metadata.annotations ?? {};
-          return { ...latest, metadata: { ...latest.metadata, annotations } };
-        });
-      const text = `${HOST_PATH_PLUGIN} does not support block volume provisioning`;
-      this.recordProvisioningFailure(
-        claim,
-        `Failed to provision volume with StorageClass "${storageClass.metadata.name}": ${text}`,
-      );
-      throw new Error(text);
-    }
-
-    const path = await this.directories.create(name);
+    const volume = hostPathVolume(claim, storageClass, name, await this.directories.create(name));
     try {
-      await this.client
-        .resource<PersistentVolume>(PERSISTENT_VOLUMES)
-        .create("", hostPathVolume(claim, storageClass, name, path));
+      await this.client.resource<PersistentVolume>(PERSISTENT_VOLUMES).create("", volume);
     } catch (error) {
       if (isAlreadyExists(error)) return;
-      this.recordProvisioningFailure(
+      this.reportProvisioningFailure(
         claim,
         `Error creating provisioned PV object for claim ${keyOf(claim)}: ${errorMessage(error)}. Deleting the volume.`,
       );
       await this.directories.remove(name);
       throw error;
     }
-    this.recordClaimEvent(claim, {
-      type: "Normal",
-      reason: "ProvisioningSucceeded",
-      message: `Successfully provisioned volume ${name} using ${HOST_PATH_PLUGIN}`,
-    });
+    this.recordClaimEvent(
+      claim,
+      normalEvent("ProvisioningSucceeded", `Successfully provisioned volume ${name} using ${HOST_PATH_PLUGIN}`),
+    );
   }
 
   private async reclaim(volume: PersistentVolume): Promise<void> {
-    // A migrated volume is left to its CSI driver.
-    if (annotation(volume, MIGRATED_TO_ANNOTATION)) return;
-    switch (volume.spec.persistentVolumeReclaimPolicy) {
-      case "Retain":
-        return;
-      case "Recycle":
-        return this.recycle(volume);
-      case "Delete":
-        return this.deleteVolume(volume);
-      default:
-        await this.markFailed(
-          volume,
-          "VolumeUnknownReclaimPolicy",
-          "Volume has unrecognized PersistentVolumeReclaimPolicy",
-        );
-    }
-  }
-
-  /** Marks the volume as Failed. Records an Event only if the status changed. */
-  private async markFailed(volume: PersistentVolume, reason: string, text: string): Promise<void> {
-    const { volume: updated, changed } = await this.writer.setVolumePhase(volume, "Failed", text);
-    if (changed) this.recordVolumeEvent(updated, { type: "Warning", reason, message: text });
-  }
-
-  /** Applies the Delete reclaim policy: deletes the volume's files, and then the PersistentVolume. */
-  private async deleteVolume(volume: PersistentVolume): Promise<void> {
-    const name = volume.metadata.name ?? "";
-    if (hasExternalDeleter(volume)) return;
-    const deleterError = missingDeleterError(volume);
-    if (deleterError) return this.markFailed(volume, "VolumeFailedDelete", deleterError);
-
-    // Recheck with the latest objects, because the volume may have been bound again.
-    const latest = this.informers.volumes.get("", name);
+    const plan = planReclaim(volume);
+    if (plan === "nothing") return;
+    if (typeof plan === "object") return this.markFailed(volume, plan);
+    // Both remaining plans destroy data, so they need the latest state.
+    const latest = this.informers.volumes.get("", volume.metadata.name ?? "");
     if (!latest || !isVolumeReleased(latest, this.claimOf(latest))) return;
-    try {
-      await deleteHostPath(latest, this.directories);
-    } catch (error) {
-      await this.markFailed(latest, "VolumeFailedDelete", errorMessage(error));
-      throw error;
-    }
+    return plan === "delete" ? this.deleteVolume(latest) : this.recycle(latest);
+  }
 
+  private async markFailed(planned: PersistentVolume, event: BinderEvent): Promise<void> {
+    const { volume, changed } = await this.writer.setVolumePhase(planned, "Failed", event.message);
+    if (changed) this.recordVolumeEvent(volume, event);
+  }
+
+  private async deleteVolume(volume: PersistentVolume): Promise<void> {
+    await deleteHostPath(volume, this.directories).catch(async (error: unknown) => {
+      await this.markFailed(volume, warningEvent("VolumeFailedDelete", errorMessage(error)));
+      throw error;
+    });
+    const { name = "", uid } = volume.metadata;
     try {
-      if (hasFinalizer(latest, IN_TREE_FINALIZER))
-        await this.writer.updateVolume(latest, (current) => withoutFinalizer(current, IN_TREE_FINALIZER));
-      await this.client.resource(PERSISTENT_VOLUMES).delete("", name, { preconditions: { uid: latest.metadata.uid } });
+      if (hasFinalizer(volume, IN_TREE_FINALIZER))
+        await this.writer.updateVolume(volume, (latest) => withoutFinalizer(latest, IN_TREE_FINALIZER));
+      await this.client.resource<PersistentVolume>(PERSISTENT_VOLUMES).delete("", name, { preconditions: { uid } });
     } catch (error) {
       if (!isNotFound(error)) throw error;
     }
   }
 
-  /** Applies the Recycle reclaim policy: erases the volume's files, and unbinds it. */
+  /** A Normal Event postpones the recycling, and a Warning fails the volume. */
+  private findRecycleObstacle(volume: PersistentVolume): BinderEvent | undefined {
+    const reason = "VolumeFailedRecycle";
+    const { claimRef, nfs } = volume.spec;
+    // If a claim of that name exists, the pods use that claim's volume instead.
+    const pods = this.claimOf(volume)
+      ? []
+      : this.informers.pods.byIndex(PODS_BY_CLAIM, `${claimRef?.namespace}/${claimRef?.name}`);
+    const users = new Set(pods.filter((pod) => !isPodTerminal(pod)).map(keyOf));
+    if (users.size > 0) return normalEvent(reason, `Volume is used by pods: ${[...users].sort().join(",")}`);
+    if (!inTreePlugin(volume)?.canRecycle) return warningEvent(reason, "No recycler plugin found for the volume!");
+    if (nfs && this.directories.disks.find(volume)?.path)
+      return warningEvent(reason, "mockube does not recycle an NFS export inside another one");
+    return undefined;
+  }
+
   private async recycle(volume: PersistentVolume): Promise<void> {
-    const latest = this.informers.volumes.get("", volume.metadata.name ?? "");
-    const ref = latest?.spec.claimRef;
-    if (!latest || !ref || !isVolumeReleased(latest, this.claimOf(latest))) return;
-
-    const activePods = this.informers.pods
-      .byIndex(PODS_BY_CLAIM, `${ref.namespace}/${ref.name}`)
-      .filter((pod) => !isPodTerminal(pod));
-    // Pods refer to claims by name. If a claim with that name exists, they use that claim and not this released volume.
-    if (activePods.length > 0 && !this.claimOf(latest)) {
-      const names = [...new Set(activePods.map(keyOf))].sort().join(",");
-      return this.recordVolumeEvent(latest, {
-        type: "Normal",
-        reason: "VolumeFailedRecycle",
-        message: `Volume is used by pods: ${names}`,
-      });
-    }
-
-    if (!inTreePlugin(latest)?.canRecycle)
-      return this.markFailed(latest, "VolumeFailedRecycle", "No recycler plugin found for the volume!");
-    const { nfs, hostPath } = latest.spec;
-    if (nfs && this.directories.disks.find(latest)?.path)
-      return this.markFailed(
-        latest,
-        "VolumeFailedRecycle",
-        "mockube does not recycle an NFS export inside another one",
-      );
-
-    if (nfs || (hostPath && this.directories.contains(hostPath.path))) await this.directories.scrub(latest);
-    this.recordVolumeEvent(latest, { type: "Normal", reason: "VolumeRecycled", message: "Volume recycled" });
-    await this.writer.unbindVolume(latest);
+    const obstacle = this.findRecycleObstacle(volume);
+    if (obstacle)
+      return obstacle.type === "Warning" ? this.markFailed(volume, obstacle) : this.recordVolumeEvent(volume, obstacle);
+    const { nfs, hostPath } = volume.spec;
+    if (nfs || (hostPath && this.directories.contains(hostPath.path))) await this.directories.scrub(volume);
+    this.recordVolumeEvent(volume, normalEvent("VolumeRecycled", "Volume recycled"));
+    await this.writer.unbindVolume(volume);
   }
 }
