@@ -41,42 +41,7 @@ export type ResizePlan =
   /** `isNewSize` is true if the size differs from the last attempt, which resets the resize status. */
   | { readonly do: "resize"; readonly size: string; readonly isNewSize: boolean };
 
-/**
- * Returns the size to request from the driver, or undefined if the expansion is waiting for a node. If the user changes
- * the requested size during an expansion, that expansion finishes first. If the expansion has definitely failed, the
- * new size applies instead, so that a user can lower a request that was too large.
- */
-function chooseTargetSize(
-  claim: PersistentVolumeClaim,
-  volume: PersistentVolume,
-  retryState: ResizeRetryState,
-): string | undefined {
-  const requestedSize = requestedStorage(claim);
-  const lastAttemptedSize = lastAttemptedSizeOf(claim);
-  const sizeInProgress = lastAttemptedSize ?? requestedSize;
-  const capacity = quantityToNumber(volumeCapacity(volume));
-  const state = resizeState(claim);
-  const isWaitingForNode = state === "NodeResizePending" || state === "NodeResizeInProgress";
-
-  if (capacity < quantityToNumber(requestedSize)) {
-    if (isWaitingForNode) return capacity >= quantityToNumber(sizeInProgress) ? undefined : sizeInProgress;
-    if (state === "NodeResizeInfeasible") return sizeInProgress;
-    if (state === "ControllerResizeInProgress" && !retryState.isFinalError) return sizeInProgress;
-    return requestedSize;
-  }
-
-  // The volume is already large enough, so only the node expansion or the status update remains.
-  if (isWaitingForNode) return undefined;
-  if (!state && lastAttemptedSize === undefined && isFileSystemPending(claim)) return undefined;
-  // The driver may have rounded a finished expansion up to the new request. external-resizer then repeats the finished
-  // one, which never brings the claim to its request.
-  const isFinished = quantityToNumber(sizeInProgress) <= quantityToNumber(claimCapacity(claim));
-  return isFinished ? requestedSize : sizeInProgress;
-}
-
-/** The size that the last resize attempt requested from the driver. */
-const lastAttemptedSizeOf = (claim: PersistentVolumeClaim): string | undefined =>
-  claim.status?.allocatedResources?.storage;
+const isLess = (a: string, b: string): boolean => quantityToNumber(a) < quantityToNumber(b);
 
 /** Plans the next resize step. */
 export function planResize(
@@ -84,10 +49,27 @@ export function planResize(
   volume: PersistentVolume,
   retryState: ResizeRetryState,
 ): ResizePlan {
-  const size = chooseTargetSize(claim, volume, retryState);
-  if (size === undefined) return { do: "nothing" };
-  const lastAttemptedSize = lastAttemptedSizeOf(claim);
-  const isNewSize = lastAttemptedSize === undefined || quantityToNumber(lastAttemptedSize) !== quantityToNumber(size);
+  const state = resizeState(claim);
+  const requested = requestedStorage(claim);
+  const allocated = claim.status?.allocatedResources?.storage;
+  const begun = allocated ?? requested;
+  const isShort = isLess(volumeCapacity(volume), requested);
+
+  const isWithNode = state === "NodeResizePending" || state === "NodeResizeInProgress";
+  const isDriverDone = isWithNode
+    ? !isShort || !isLess(volumeCapacity(volume), begun)
+    : !isShort && !state && allocated === undefined && isFileSystemPending(claim);
+  if (isDriverDone) return { do: "nothing" };
+
+  const isCommitted =
+    isWithNode ||
+    state === "NodeResizeInfeasible" ||
+    (state === "ControllerResizeInProgress" && !retryState.isFinalError);
+  // A driver may have rounded a finished expansion up to the new request. external-resizer would repeat that expansion
+  // for ever; here the claim moves on once it has the allocated size.
+  const mustFinishBegun = isShort ? isCommitted : isLess(claimCapacity(claim), begun);
+  const size = mustFinishBegun ? begun : requested;
+  const isNewSize = allocated === undefined || quantityToNumber(allocated) !== quantityToNumber(size);
   return !isNewSize && retryState.isRetryDelayed ? { do: "wait" } : { do: "resize", size, isNewSize };
 }
 

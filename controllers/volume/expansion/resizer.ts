@@ -39,7 +39,6 @@ import {
   markResizeFailed,
   markResizeStarted,
   planResize,
-  type ResizePlan,
   wantsExpansion,
 } from "./plan.js";
 import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "./slow-set.js";
@@ -80,128 +79,136 @@ interface ResizerInformers {
   readonly attributesClasses: Informer<AttributesClass>;
 }
 
+interface ResizeAttempt {
+  readonly key: string;
+  /** The claim, already marked as resizing. */
+  readonly claim: PersistentVolumeClaim;
+  readonly volume: PersistentVolume;
+  readonly driver: Expander;
+  readonly size: string;
+  readonly oldCapacity: string;
+}
+
 export class Resizer {
   private readonly client: Client;
   private readonly writer: VolumeWriter;
   private readonly backoff = exponentialBackoff(RETRY_START_MS, RETRY_MAX_MS);
-  /** The keys of claims whose last error was final, meaning that the driver is no longer working on the request. */
-  private readonly claimsWithFinalError = new Set<string>();
-  /** Delays the retries of requests that the driver rejected as infeasible. */
-  private readonly infeasibleDelays: SlowSet;
-  /** The keys of claims that the driver refused to expand while a pod uses them. */
-  private readonly offlineOnlyClaims = new Set<string>();
+  private readonly delays: SlowSet;
+  /** The error of the last driver call, for each claim whose last call failed. */
+  private readonly lastErrors = new Map<string, unknown>();
 
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: ResizerInformers,
     private readonly drivers: VolumeDriverLookup,
   ) {
-    this.infeasibleDelays = new SlowSet(ctx.clock);
     this.client = ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer");
     this.writer = createWriter(this.client);
+    this.delays = new SlowSet(ctx.clock);
   }
 
   /** Forgets a claim that is gone. */
   forget(key: string): void {
     this.backoff.forget(key);
-    this.claimsWithFinalError.delete(key);
-    this.infeasibleDelays.end(key);
-    this.offlineOnlyClaims.delete(key);
+    this.delays.end(key);
+    this.lastErrors.delete(key);
   }
 
   async syncClaim(key: string): Promise<ReconcileResult> {
     const { namespace, name } = splitKey(key);
     const claim = this.informers.claims.get(namespace, name);
-    const volume = claim?.spec.volumeName ? this.informers.volumes.get("", claim.spec.volumeName) : undefined;
-    const driver = claim && volume && resizerOf(this.drivers, claim, volume);
-    if (!claim || !volume || !driver || !canExpand(driver)) return undefined;
-
-    const hasObsoleteAnnotation = clearPreResizeCapacity(volume, claim) !== undefined;
-    if (hasObsoleteAnnotation)
-      await this.writer.updateVolume(volume, (current) => clearPreResizeCapacity(current, claim));
+    let volume = claim && this.informers.volumes.get("", claim.spec.volumeName ?? "");
+    if (!claim || !volume) return undefined;
+    const driver = resizerOf(this.drivers, claim, volume);
+    if (!driver || !canExpand(driver)) return undefined;
+    if (clearPreResizeCapacity(volume, claim))
+      volume = await this.writer.updateVolume(volume, (latest) => clearPreResizeCapacity(latest, claim));
     if (!wantsExpansion(claim, volume)) return undefined;
 
-    const delayMs = this.infeasibleDelays.remainingMs(key);
-    if (resizeState(claim) === "ControllerResizeInfeasible") this.infeasibleDelays.begin(key);
+    const delayMs = this.delays.remainingMs(key);
+    if (resizeState(claim) === "ControllerResizeInfeasible") this.delays.begin(key);
     const plan = planResize(claim, volume, {
-      isFinalError: this.claimsWithFinalError.has(key),
+      isFinalError: DriverError.isFinal(this.lastErrors.get(key)),
       isRetryDelayed: delayMs > 0,
     });
-    if (plan.do === "nothing") return undefined;
-    if (plan.do === "wait") return { requeueAfterMs: delayMs };
+    if (plan.do !== "resize") return plan.do === "wait" ? { requeueAfterMs: delayMs } : undefined;
 
-    const outcome = await this.resize(key, claim, volume, driver, plan);
-    if (outcome === "failed") return { requeueAfterMs: this.backoff.nextDelayMs(key) };
+    const started = await this.writer.updateClaimStatus(claim, (latest) =>
+      markResizeStarted(latest, plan, this.currentTimestamp()),
+    );
+    return this.run({ key, claim: started, volume, driver, size: plan.size, oldCapacity: claimCapacity(claim) });
+  }
+
+  private async run(attempt: ResizeAttempt): Promise<ReconcileResult> {
+    const { key, volume, driver } = attempt;
+    const lastError = this.lastErrors.get(key);
+    const isOfflineOnly = lastError instanceof DriverError && lastError.code === "FailedPrecondition";
+    if (isOfflineOnly && this.isInUse(key))
+      return this.retryLater(
+        attempt,
+        `Unable to expand ${key} because CSI driver ${driver.name} only supports offline expansion and volume is currently in-use`,
+      );
+
+    this.report(attempt, "Normal", "Resizing", `External resizer is resizing volume ${volume.metadata.name}`);
+    return this.callDriver(attempt).then(
+      (result) => this.recordSuccess(attempt, result),
+      (error: unknown) => this.recordFailure(attempt, error),
+    );
+  }
+
+  private async callDriver({ volume, driver, size }: ResizeAttempt): Promise<ExpandResult> {
+    await requireSecret(this.client, volume.spec.csi?.controllerExpandSecretRef);
+    return driver.expand({ volume, size, parameters: this.parametersOf(volume) });
+  }
+
+  private async recordSuccess(
+    attempt: ResizeAttempt,
+    { capacity, needsNodeExpansion }: ExpandResult,
+  ): Promise<undefined> {
+    const { key, claim, volume, oldCapacity } = attempt;
+    this.lastErrors.delete(key);
+    this.delays.end(key);
+    // The volume comes first, so that a crash in between only repeats an idempotent call.
+    await this.writer.updateVolume(volume, (latest) =>
+      expandedVolume(latest, capacity, oldCapacity, needsNodeExpansion),
+    );
+    await this.writer.updateClaimStatus(claim, (latest) =>
+      needsNodeExpansion
+        ? markNodeResizePending(latest, this.currentTimestamp())
+        : markControllerResizeDone(latest, capacity),
+    );
+    if (needsNodeExpansion)
+      this.report(attempt, "Normal", "FileSystemResizeRequired", "Require file system resize of volume on node");
+    else this.report(attempt, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
     this.backoff.forget(key);
-    return undefined;
+  }
+
+  private async recordFailure(attempt: ResizeAttempt, error: unknown): Promise<ReconcileResult> {
+    const { key, claim, volume, driver } = attempt;
+    const cause = errorMessage(error);
+    const isInfeasible = DriverError.isInfeasible(error);
+    this.lastErrors.set(key, error);
+    if (!isInfeasible) this.delays.end(key);
+    if (DriverError.isFinal(error))
+      await this.writer.updateClaimStatus(claim, (latest) =>
+        markResizeFailed(latest, cause, isInfeasible, this.currentTimestamp()),
+      );
+    return this.retryLater(
+      attempt,
+      `resize volume "${volume.metadata.name}" by resizer "${driver.name}" failed: ${cause}`,
+    );
+  }
+
+  private retryLater(attempt: ResizeAttempt, message: string): ReconcileResult {
+    this.report(attempt, "Warning", "VolumeResizeFailed", message);
+    return { requeueAfterMs: this.backoff.nextDelayMs(attempt.key) };
+  }
+
+  private report({ claim, driver }: ResizeAttempt, type: "Normal" | "Warning", reason: string, message: string): void {
+    this.ctx.recorder(`external-resizer ${driver.name}`).event(withClaimGvk(claim), type, reason, message);
   }
 
   private currentTimestamp = (): string => formatTimestamp(this.ctx.clock.now());
-
-  /** Asks the driver to expand the claim's volume, and records the result in the volume, the claim and an Event. */
-  private async resize(
-    key: string,
-    originalClaim: PersistentVolumeClaim,
-    volume: PersistentVolume,
-    driver: Expander,
-    plan: ResizePlan & { do: "resize" },
-  ): Promise<"succeeded" | "failed"> {
-    const events = this.ctx.recorder(`external-resizer ${driver.name}`);
-    const claim = await this.writer.updateClaimStatus(originalClaim, (current) =>
-      markResizeStarted(current, plan, this.currentTimestamp()),
-    );
-    const recordEvent = (type: "Normal" | "Warning", reason: string, message: string): void =>
-      events.event(withClaimGvk(claim), type, reason, message);
-
-    if (this.offlineOnlyClaims.has(key) && this.isInUse(key)) {
-      const text = `Unable to expand ${key} because CSI driver ${driver.name} only supports offline expansion and volume is currently in-use`;
-      recordEvent("Warning", "VolumeResizeFailed", text);
-      return "failed";
-    }
-
-    recordEvent("Normal", "Resizing", `External resizer is resizing volume ${volume.metadata.name}`);
-    this.offlineOnlyClaims.delete(key);
-    let expanded: ExpandResult;
-    try {
-      await requireSecret(this.client, volume.spec.csi?.controllerExpandSecretRef);
-      expanded = await driver.expand({ volume, size: plan.size, parameters: this.parametersOf(volume) });
-    } catch (error) {
-      await this.recordFailure(key, claim, error);
-      const text = `resize volume "${volume.metadata.name}" by resizer "${driver.name}" failed: ${errorMessage(error)}`;
-      recordEvent("Warning", "VolumeResizeFailed", text);
-      return "failed";
-    }
-    this.claimsWithFinalError.delete(key);
-    this.infeasibleDelays.end(key);
-
-    // Write the volume first. After a crash at this point, the resizer only repeats an idempotent driver call.
-    await this.writer.updateVolume(volume, (current) =>
-      expandedVolume(current, expanded.capacity, claimCapacity(originalClaim), expanded.needsNodeExpansion),
-    );
-    if (expanded.needsNodeExpansion) {
-      await this.writer.updateClaimStatus(claim, (current) => markNodeResizePending(current, this.currentTimestamp()));
-      recordEvent("Normal", "FileSystemResizeRequired", "Require file system resize of volume on node");
-    } else {
-      await this.writer.updateClaimStatus(claim, (current) => markControllerResizeDone(current, expanded.capacity));
-      recordEvent("Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
-    }
-    return "succeeded";
-  }
-
-  private async recordFailure(key: string, claim: PersistentVolumeClaim, error: unknown): Promise<void> {
-    if (error instanceof DriverError && error.code === "FailedPrecondition") this.offlineOnlyClaims.add(key);
-    if (!DriverError.isFinal(error)) {
-      this.infeasibleDelays.end(key);
-      this.claimsWithFinalError.delete(key);
-      return;
-    }
-    this.claimsWithFinalError.add(key);
-    const isInfeasible = DriverError.isInfeasible(error);
-    if (!isInfeasible) this.infeasibleDelays.end(key);
-    await this.writer.updateClaimStatus(claim, (current) =>
-      markResizeFailed(current, errorMessage(error), isInfeasible, this.currentTimestamp()),
-    );
-  }
 
   private parametersOf = (volume: PersistentVolume): DriverParameters => ({
     ...this.informers.classes.get("", volumeClass(volume))?.parameters,
