@@ -65,6 +65,10 @@ interface CloneSource {
 const requestedBytesOf = (claim: PersistentVolumeClaim): number => Math.ceil(quantityToNumber(requestedStorage(claim)));
 const modeOf = (spec: { volumeMode?: string }): string => spec.volumeMode ?? "Filesystem";
 
+function demand(requirement: unknown, message: string): asserts requirement {
+  if (!requirement) throw new Error(message);
+}
+
 /**
  * Checks that the source claim can be cloned, and returns its volume. Otherwise throws the error that
  * external-provisioner would report. Source: getPVCSource.
@@ -74,34 +78,33 @@ export function requireCloneSource(
   { provisioner }: StorageClass,
   cloneSource: CloneSource,
 ): ContentSource {
-  const { claim: sourceClaim, volume } = cloneSource;
+  const { claim: source, volume } = cloneSource;
   const name = dataSourceOf(claim)?.name;
-  if (!sourceClaim)
-    throw new Error(
-      `error getting PVC ${name} (namespace "${claim.metadata.namespace}") from api server: persistentvolumeclaim "${name}" not found`,
-    );
-  if (sourceClaim.status?.phase !== "Bound")
-    throw new Error(`the PVC DataSource ${name} must have a status of Bound.  Got ${formatGoStatus(sourceClaim)}`);
-  if (sourceClaim.metadata.deletionTimestamp) throw new Error(`the PVC DataSource ${name} is currently being deleted`);
-  if (sourceClaim.spec.storageClassName === undefined)
-    throw new Error(`the source PVC (${name}) storageclass cannot be empty`);
+  demand(
+    source,
+    `error getting PVC ${name} (namespace "${claim.metadata.namespace}") from api server: persistentvolumeclaim "${name}" not found`,
+  );
 
-  const requestedBytes = requestedBytesOf(claim);
-  const sourceBytes = requestedBytesOf(sourceClaim);
-  if (requestedBytes < sourceBytes)
-    throw new Error(
-      `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${requestedBytes} but source is ${sourceBytes}`,
-    );
-
+  const [wanted, size] = [claim, source].map(requestedBytesOf);
   const isUsable =
-    volume?.spec.csi?.driver === provisioner &&
-    volume.status?.phase === "Bound" &&
-    isVolumeBoundToClaim(volume, sourceClaim);
-  if (!volume || !isUsable) throw new Error("claim in dataSource not bound or invalid");
-  if (modeOf(volume.spec) !== modeOf(claim.spec))
-    throw new Error(
-      `the source PVC and destination PVCs must have the same volume mode for cloning.  Source is ${modeOf(volume.spec)}, but new PVC requested ${modeOf(claim.spec)}`,
-    );
+    volume?.status?.phase === "Bound" &&
+    volume.spec.csi?.driver === provisioner &&
+    isVolumeBoundToClaim(volume, source);
+  demand(
+    source.status?.phase === "Bound",
+    `the PVC DataSource ${name} must have a status of Bound.  Got ${formatGoStatus(source)}`,
+  );
+  demand(!source.metadata.deletionTimestamp, `the PVC DataSource ${name} is currently being deleted`);
+  demand(source.spec.storageClassName !== undefined, `the source PVC (${name}) storageclass cannot be empty`);
+  demand(
+    size <= wanted,
+    `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${wanted} but source is ${size}`,
+  );
+  demand(isUsable, "claim in dataSource not bound or invalid");
+  demand(
+    modeOf(volume.spec) === modeOf(claim.spec),
+    `the source PVC and destination PVCs must have the same volume mode for cloning.  Source is ${modeOf(volume.spec)}, but new PVC requested ${modeOf(claim.spec)}`,
+  );
   return { volume };
 }
 
@@ -119,34 +122,32 @@ export function requireSnapshotSource(
   snapshot: VolumeSnapshot,
   content: VolumeSnapshotContent | undefined,
 ): ContentSource {
-  const { name } = snapshot.metadata;
-  if (snapshot.metadata.deletionTimestamp) throw new Error(`snapshot ${name} is being deleted`);
-  const contentName = snapshot.status?.boundVolumeSnapshotContentName;
-  if (contentName === undefined) throw new Error(`snapshot ${name} not bound`);
-  if (!content) throw new Error(`error getting snapshotcontent ${contentName} for snapshot ${name}`);
-  if (!isContentOf(content, snapshot))
-    throw new Error(`snapshotcontent ${contentName} for snapshot ${name} is bound to a different snapshot`);
-  if (content.spec.driver !== provisioner)
-    throw new Error(
-      `snapshotcontent ${contentName} for snapshot ${name} is not handled by CSI driver of StorageClass ${metadata.name}`,
-    );
+  const { name, deletionTimestamp } = snapshot.metadata;
+  const { boundVolumeSnapshotContentName: contentName, readyToUse, restoreSize } = snapshot.status ?? {};
+  const subject = `snapshotcontent ${contentName} for snapshot ${name}`;
+  const handle = content?.status?.snapshotHandle;
+  const wanted = requestedBytesOf(claim);
+  const size = Math.ceil(quantityToNumber(restoreSize ?? "0"));
+  const modeError = content && modeChangeError(claim, content);
 
-  if (!snapshot.status?.readyToUse) throw new Error(`snapshot ${name} is not Ready`);
-  const handle = content.status?.snapshotHandle;
-  if (handle === undefined) throw new Error(`snapshot handle ${name} is not available`);
-
-  const requestedBytes = requestedBytesOf(claim);
-  const sourceBytes = Math.ceil(quantityToNumber(snapshot.status.restoreSize));
-  if (requestedBytes < sourceBytes)
-    throw new Error(
-      `requested volume size ${requestedBytes} is less than the size ${sourceBytes} for the source snapshot ${name}`,
-    );
-
-  const modeError = modeChangeError(claim, content);
-  if (modeError !== undefined)
-    throw new Error(
-      `requested volume ${keyOf(claim)} modifies the mode of the source volume but does not have permission to do so. ${modeError}`,
-    );
+  demand(!deletionTimestamp, `snapshot ${name} is being deleted`);
+  demand(contentName !== undefined, `snapshot ${name} not bound`);
+  demand(content, `error getting ${subject}`);
+  demand(isContentOf(content, snapshot), `${subject} is bound to a different snapshot`);
+  demand(
+    content.spec.driver === provisioner,
+    `${subject} is not handled by CSI driver of StorageClass ${metadata.name}`,
+  );
+  demand(readyToUse, `snapshot ${name} is not Ready`);
+  demand(handle !== undefined, `snapshot handle ${name} is not available`);
+  demand(
+    size <= wanted,
+    `requested volume size ${wanted} is less than the size ${size} for the source snapshot ${name}`,
+  );
+  demand(
+    !modeError,
+    `requested volume ${keyOf(claim)} modifies the mode of the source volume but does not have permission to do so. ${modeError}`,
+  );
   return { snapshot: handle };
 }
 
