@@ -54,54 +54,55 @@ export interface SidecarParameters {
 }
 
 /**
- * Reads the templates for a Secret's name and namespace, under their current or deprecated parameter names. Source:
- * verifyAndGetSecretNameAndNamespaceTemplate.
- */
-function findTemplates(use: SecretUse, parameters: DriverParameters): SecretName | undefined {
-  const valuesOf = (part: "Name" | "Namespace"): string[] => {
-    const keys = [`${PREFIX}${SECRET_USES[use]}secret-${part.toLowerCase()}`];
-    if (USES_WITH_DEPRECATED_NAMES.includes(use)) keys.push(`csi${use}Secret${part}`);
-    return keys.flatMap((key) => parameters[key] ?? []);
-  };
-  const names = valuesOf("Name");
-  const namespaces = valuesOf("Namespace");
-
-  const invalid = (reason: string): Error =>
-    new Error(`failed to get ${use === "Default" ? "default " : ""}name and namespace template from params: ${reason}`);
-  if (names.length > 1 || namespaces.length > 1)
-    throw invalid(`${use} secrets specified in parameters with both "csi" and "${PREFIX}" keys`);
-  if (names.length !== namespaces.length)
-    throw invalid(`either name and namespace for ${use} secrets specified, Both must be specified`);
-  if (names.length === 0) return undefined;
-  if (!names[0] || !namespaces[0])
-    throw invalid(`${use} secrets specified in parameters but value of either namespace or name is empty`);
-  return { name: names[0], namespace: namespaces[0] };
-}
-
-/**
  * Substituted values are truncated to this length, which is longer than any valid name. Without a limit, a template
  * that repeats a large annotation could produce a huge string.
  */
 const MAX_TOKEN_LENGTH = 256;
 
-/** Replaces tokens such as `${pvc.name}`, and validates the result. Source: resolveTemplate. */
-function resolveTemplate(template: string, tokens: ReadonlyMap<string, string>, kind: "secret" | "namespace"): string {
-  const missing = new Set<string>();
-  // Matches `${token}` and `$token`.
-  const resolved = template.replace(/\$(?:\{([^${}]+)\}|(\w+))/g, (_, braced?: string, bare?: string) => {
-    const token = braced ?? bare ?? "";
-    if (!tokens.has(token)) missing.add(token);
-    return tokens.get(token)?.slice(0, MAX_TOKEN_LENGTH) ?? "";
+const TOKEN = /\$\{([^${}]+)\}|\$(\w+)/g;
+const NAME_VALIDATORS = { namespace: isDNS1123Label, secret: isDNS1123Subdomain };
+
+/** The templates that the parameters give for this very use, if any. */
+function readTemplates(use: SecretUse, parameters: DriverParameters): SecretName | undefined {
+  const parts = ["Name", "Namespace"].map((part) => {
+    const current = parameters[`${PREFIX}${SECRET_USES[use]}secret-${part.toLowerCase()}`];
+    const deprecated = USES_WITH_DEPRECATED_NAMES.includes(use) ? parameters[`csi${use}Secret${part}`] : undefined;
+    return [current, deprecated].filter((value) => value !== undefined);
   });
-  if (missing.size > 0)
+  if (parts.every((values) => values.length === 0)) return undefined;
+
+  const rules: readonly (readonly [isBroken: (values: readonly string[]) => boolean, message: string])[] = [
+    [(values) => values.length > 1, `${use} secrets specified in parameters with both "csi" and "${PREFIX}" keys`],
+    [(values) => values.length === 0, `either name and namespace for ${use} secrets specified, Both must be specified`],
+    [
+      ([value]) => value === "",
+      `${use} secrets specified in parameters but value of either namespace or name is empty`,
+    ],
+  ];
+  const problem = rules.find(([isBroken]) => parts.some(isBroken))?.[1];
+  if (problem)
     throw new Error(
-      `error resolving value ${quote(template)}: invalid tokens: [${[...missing].sort().map(quote).join(" ")}]`,
+      `failed to get ${use === "Default" ? "default " : ""}name and namespace template from params: ${problem}`,
+    );
+  const [[name], [namespace]] = parts;
+  return { name, namespace };
+}
+
+/** Fills in a template. Throws unless that gives a valid name. */
+function renderName(kind: keyof typeof NAME_VALIDATORS, template: string, values: ReadonlyMap<string, string>): string {
+  const tokens = new Set(Array.from(template.matchAll(TOKEN), ([, braced, bare]) => braced ?? bare));
+  const unknown = [...tokens].filter((token) => !values.has(token)).sort();
+  if (unknown.length > 0)
+    throw new Error(
+      `error resolving value ${quote(template)}: invalid tokens: [${unknown.map((token) => quote(token)).join(" ")}]`,
     );
 
-  const nameErrors = kind === "secret" ? isDNS1123Subdomain(resolved) : isDNS1123Label(resolved);
-  if (nameErrors.length === 0) return resolved;
-  const subject = resolved === template ? quote(template) : `${quote(template)} resolved to ${quote(resolved)} which`;
-  throw new Error(`${subject} is not a valid ${kind} name`);
+  const name = template.replace(TOKEN, (_, braced: string | undefined, bare: string) =>
+    (values.get(braced ?? bare) ?? "").slice(0, MAX_TOKEN_LENGTH),
+  );
+  if (NAME_VALIDATORS[kind](name).length === 0) return name;
+  const resolution = name === template ? "" : ` resolved to ${quote(name)} which`;
+  throw new Error(`${quote(template)}${resolution} is not a valid ${kind} name`);
 }
 
 function findSecret(
@@ -110,18 +111,23 @@ function findSecret(
   volumeName: string,
   { metadata: { name = "", namespace = "", annotations = {} } }: PersistentVolumeClaim,
 ): SecretName | undefined {
-  const templates = findTemplates(use, parameters) ?? findTemplates("Default", parameters);
+  const templates = readTemplates(use, parameters) ?? readTemplates("Default", parameters);
   if (!templates) return undefined;
-
-  // The namespace template cannot use the claim's name or annotations. Otherwise, the claim's author could choose the
-  // Secret's namespace.
-  const trustedTokens = new Map(Object.entries({ "pv.name": volumeName, "pvc.namespace": namespace }));
-  const allTokens = new Map(trustedTokens).set("pvc.name", name);
-  for (const [key, value] of Object.entries(annotations)) allTokens.set(`pvc.annotations['${key}']`, value);
-  return {
-    namespace: resolveTemplate(templates.namespace, trustedTokens, "namespace"),
-    name: resolveTemplate(templates.name, allTokens, "secret"),
-  };
+  // The author of a claim must not be able to choose the Secret's namespace.
+  const trusted = new Map([
+    ["pv.name", volumeName],
+    ["pvc.namespace", namespace],
+  ]);
+  const fromAnnotations = Object.entries(annotations).map(
+    ([key, value]) => [`pvc.annotations['${key}']`, value] as const,
+  );
+  const secretNamespace = renderName("namespace", templates.namespace, trusted);
+  const secretName = renderName(
+    "secret",
+    templates.name,
+    new Map([...trusted, ["pvc.name", name], ...fromAnnotations]),
+  );
+  return { name: secretName, namespace: secretNamespace };
 }
 
 /** Parses the sidecar's StorageClass parameters. Throws the provisioner's error if they are invalid. */
