@@ -63,29 +63,144 @@ const fail = (reason: string, message: string, { keepsReadiness = false } = {}):
   keepsReadiness,
 });
 
+const CONTENT_MISSING = fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
+
+/** The volume of which the snapshot is to be taken, or the reason why there is none. */
+function findSourceVolume({ spec }: VolumeSnapshot, input: SnapshotPlanInput): PersistentVolume | string {
+  const claimName = spec.source.persistentVolumeClaimName ?? "";
+  const claim = input.claim(claimName);
+  const volumeName = claim?.spec.volumeName ?? "";
+  const volume = input.volume(volumeName);
+  if (!claim)
+    return `failed to retrieve PVC ${claimName} from the lister: ${quote(`persistentvolumeclaim "${claimName}" not found`)}`;
+  if (claim.status?.phase !== "Bound")
+    return `the PVC ${claimName} is not yet bound to a PV, will not attempt to take a snapshot`;
+  if (!volume)
+    return `failed to retrieve PV ${volumeName} from the API server: ${quote(`persistentvolumes "${volumeName}" not found`)}`;
+  return isVolumeBoundToClaim(volume, claim) ? volume : "claim in dataSource not bound or invalid";
+}
+
+function planDefaultClass(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
+  const refuse = (cause: string): SnapshotAction =>
+    fail("SetDefaultSnapshotClassFailed", `Failed to set default snapshot class with error ${cause}`, {
+      keepsReadiness: true,
+    });
+  const volume = findSourceVolume(snapshot, input);
+  if (typeof volume === "string") return refuse(volume);
+  const { csi } = volume.spec;
+  if (!csi) return refuse(`snapshotting non-CSI volumes is not supported, snapshot:${keyOf(snapshot)}`);
+
+  const defaults = input
+    .classes()
+    .filter(
+      ({ driver, metadata }) => driver === csi.driver && metadata.annotations?.[DEFAULT_SNAPSHOT_CLASS] === "true",
+    );
+  if (defaults.length === 1) return { do: "set-class", className: defaults[0].metadata.name ?? "" };
+  return refuse(
+    defaults.length === 0
+      ? "cannot find default snapshot class"
+      : `${defaults.length} default snapshot classes were found`,
+  );
+}
+
+/** Fails a snapshot whose content is of the other sort, or belongs to another snapshot. */
+function rejectContent(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): SnapshotAction | undefined {
+  const isImported = snapshot.spec.source.volumeSnapshotContentName !== undefined;
+  const { source, volumeSnapshotRef: ref } = content.spec;
+  const { name } = content.metadata;
+  const [handle, mismatch] = isImported
+    ? [source.snapshotHandle, "is dynamically provisioned while expecting a pre-provisioned one"]
+    : [source.volumeHandle, `${name} is pre-provisioned while expecting a dynamically provisioned one`];
+  if (handle === undefined) return fail("SnapshotContentMismatch", `VolumeSnapshotContent ${mismatch}`);
+
+  const isReservedByName = isImported && !ref.uid && `${ref.namespace}/${ref.name}` === keyOf(snapshot);
+  if (isReservedByName || isContentOf(content, snapshot)) return undefined;
+  return fail("SnapshotContentMisbound", `VolumeSnapshotContent [${name}] is bound to a different snapshot`);
+}
+
+/** The steps that both sorts of snapshots share. Returns undefined if the snapshot only lacks its content. */
+function planUpkeep(
+  snapshot: VolumeSnapshot,
+  content: VolumeSnapshotContent | undefined,
+  input: SnapshotPlanInput,
+): SnapshotAction | undefined {
+  const urgent = (content && rejectContent(snapshot, content)) ?? planFinalizers(snapshot, content);
+  if (urgent) return urgent;
+  const { readyToUse, boundVolumeSnapshotContentName: boundName } = snapshot.status ?? {};
+  if (!readyToUse || !boundName) return content && planBinding(snapshot, content);
+
+  const bound = input.content(boundName);
+  if (!bound) return CONTENT_MISSING;
+  return isContentOf(bound, snapshot)
+    ? { do: "nothing" }
+    : fail("SnapshotMisbound", "VolumeSnapshotContent is not bound to the VolumeSnapshot correctly");
+}
+
+/** Plans to protect the source claim, and then to create the content. */
+function planCreation(
+  snapshot: VolumeSnapshot,
+  { deletionPolicy, driver }: VolumeSnapshotClass,
+  claim: PersistentVolumeClaim | undefined,
+  input: SnapshotPlanInput,
+): SnapshotAction {
+  const refuse = (cause: string): SnapshotAction =>
+    fail("SnapshotContentCreationFailed", `Failed to create snapshot content with error ${cause}`);
+  const { namespace, name, uid, resourceVersion } = snapshot.metadata;
+  if (!claim)
+    return refuse(`snapshot controller failed to update ${name} on API server: cannot get claim from snapshot`);
+  if (!hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION)) {
+    if (!claim.metadata.deletionTimestamp) return { do: "protect-claim", claim };
+    return refuse(
+      `snapshot controller failed to update ${claim.metadata.name} on API server: cannot add finalizer on claim because it is being deleted`,
+    );
+  }
+
+  const volume = findSourceVolume(snapshot, input);
+  if (typeof volume === "string")
+    return refuse(`failed to get input parameters to create snapshot ${name}: ${quote(volume)}`);
+  const { csi, volumeMode } = volume.spec;
+  if (!csi) return refuse(`cannot find CSI PersistentVolumeSource for volume ${volume.metadata.name}`);
+  const spec: VolumeSnapshotContent["spec"] = {
+    volumeSnapshotRef: {
+      kind: "VolumeSnapshot",
+      namespace,
+      name,
+      uid,
+      apiVersion: `${SNAPSHOT_GROUP}/v1`,
+      resourceVersion,
+    },
+    source: { volumeHandle: csi.volumeHandle },
+    volumeSnapshotClassName: snapshot.spec.volumeSnapshotClassName,
+    deletionPolicy,
+    driver,
+    ...(volumeMode && { sourceVolumeMode: volumeMode }),
+  };
+  return { do: "create-content", content: { metadata: { name: contentNameOf(snapshot) }, spec } };
+}
+
 export function planSnapshot(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
-  const { metadata, spec } = snapshot;
-  const claimName = spec.source.persistentVolumeClaimName;
-  const claim = claimName === undefined ? undefined : input.claim(claimName);
-  if (claim && hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION) && !input.hasPendingSnapshot(claim.metadata.name ?? ""))
+  const { source, volumeSnapshotClassName: className } = snapshot.spec;
+  const claimName = source.persistentVolumeClaimName ?? "";
+  const claim = input.claim(claimName);
+  if (claim && hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION) && !input.hasPendingSnapshot(claimName))
     return { do: "release-claim", claim };
-  if (metadata.deletionTimestamp) return planDeletion(snapshot, input);
+  if (snapshot.metadata.deletionTimestamp) return planDeletion(snapshot, input);
 
-  const classAction = planClass(snapshot, input);
-  if (classAction) return classAction;
+  const snapshotClass = input.classes().find(({ metadata }) => metadata.name === className);
+  if (className !== undefined && !snapshotClass)
+    return fail(
+      "GetSnapshotClassFailed",
+      `Failed to get snapshot class with error volumesnapshotclass.${SNAPSHOT_GROUP} "${className}" not found`,
+      { keepsReadiness: true },
+    );
 
-  const isPreprovisioned = spec.source.volumeSnapshotContentName !== undefined;
-  const content = isPreprovisioned ? findPreprovisionedContent(snapshot, input) : findDynamicContent(snapshot, input);
-  // The lookup returns a failure action if the content does not match the snapshot.
-  if (content && "do" in content) return content;
-
-  const finalizerAction = planFinalizers(snapshot, content);
-  if (finalizerAction) return finalizerAction;
-
-  if (snapshot.status?.readyToUse && snapshot.status.boundVolumeSnapshotContentName) return planReady(snapshot, input);
-  if (content) return planBinding(snapshot, content);
-  if (isPreprovisioned) return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
-  return planContentCreation(snapshot, claim, input);
+  if (source.volumeSnapshotContentName !== undefined)
+    return planUpkeep(snapshot, input.content(source.volumeSnapshotContentName), input) ?? CONTENT_MISSING;
+  if (!snapshotClass) return planDefaultClass(snapshot, input);
+  return (
+    planUpkeep(snapshot, input.content(contentNameOf(snapshot)), input) ??
+    planCreation(snapshot, snapshotClass, claim, input)
+  );
 }
 
 /** Plans to add the snapshot's missing finalizers. Returns undefined if none is missing. */
@@ -103,156 +218,6 @@ function planFinalizers(
 
 /** The name of the VolumeSnapshotContent that the controller creates for a snapshot. */
 const contentNameOf = ({ metadata }: VolumeSnapshot): string => `snapcontent-${metadata.uid}`;
-
-/**
- * Checks that the snapshot's class exists, or assigns the driver's default class. Returns undefined if no action is
- * needed. Source: checkAndUpdateSnapshotClass.
- */
-function planClass(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction | undefined {
-  const { volumeSnapshotClassName: name, source } = snapshot.spec;
-  if (name !== undefined) {
-    if (input.classes().some(({ metadata }) => metadata.name === name)) return undefined;
-    return fail(
-      "GetSnapshotClassFailed",
-      `Failed to get snapshot class with error volumesnapshotclass.${SNAPSHOT_GROUP} "${name}" not found`,
-      { keepsReadiness: true },
-    );
-  }
-  if (source.volumeSnapshotContentName !== undefined) return undefined;
-  return planDefaultClass(snapshot, input);
-}
-
-function planDefaultClass(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
-  const failed = (cause: string): SnapshotAction =>
-    fail("SetDefaultSnapshotClassFailed", `Failed to set default snapshot class with error ${cause}`, {
-      keepsReadiness: true,
-    });
-  const volume = findSourceVolume(snapshot, input);
-  if (typeof volume === "string") return failed(volume);
-  const driver = volume.spec.csi?.driver;
-  if (driver === undefined) return failed(`snapshotting non-CSI volumes is not supported, snapshot:${keyOf(snapshot)}`);
-
-  const defaults = input
-    .classes()
-    .filter(
-      (snapshotClass) =>
-        snapshotClass.metadata.annotations?.[DEFAULT_SNAPSHOT_CLASS] === "true" && snapshotClass.driver === driver,
-    );
-  if (defaults.length === 0) return failed("cannot find default snapshot class");
-  if (defaults.length > 1) return failed(`${defaults.length} default snapshot classes were found`);
-  return { do: "set-class", className: defaults[0].metadata.name ?? "" };
-}
-
-/**
- * Finds the volume behind the snapshot's source claim. Returns an error message if there is none. Source:
- * getVolumeFromVolumeSnapshot.
- */
-function findSourceVolume(snapshot: VolumeSnapshot, input: SnapshotPlanInput): PersistentVolume | string {
-  const name = snapshot.spec.source.persistentVolumeClaimName ?? "";
-  const claim = input.claim(name);
-  if (!claim)
-    return `failed to retrieve PVC ${name} from the lister: ${quote(`persistentvolumeclaim "${name}" not found`)}`;
-  if (claim.status?.phase !== "Bound")
-    return `the PVC ${name} is not yet bound to a PV, will not attempt to take a snapshot`;
-  const volumeName = claim.spec.volumeName ?? "";
-  const volume = input.volume(volumeName);
-  if (!volume)
-    return `failed to retrieve PV ${volumeName} from the API server: ${quote(`persistentvolumes "${volumeName}" not found`)}`;
-  return isVolumeBoundToClaim(volume, claim) ? volume : "claim in dataSource not bound or invalid";
-}
-
-const misbound = (name: string | undefined): SnapshotAction =>
-  fail("SnapshotContentMisbound", `VolumeSnapshotContent [${name}] is bound to a different snapshot`);
-
-/**
- * Finds the VolumeSnapshotContent that the controller created for the snapshot. Returns a failure action if it does not
- * match the snapshot. Source: getDynamicallyProvisionedContentFromStore.
- */
-function findDynamicContent(
-  snapshot: VolumeSnapshot,
-  input: SnapshotPlanInput,
-): VolumeSnapshotContent | SnapshotAction | undefined {
-  const content = input.content(contentNameOf(snapshot));
-  if (!content) return undefined;
-  const { name } = content.metadata;
-  if (content.spec.source.volumeHandle === undefined)
-    return fail(
-      "SnapshotContentMismatch",
-      `VolumeSnapshotContent ${name} is pre-provisioned while expecting a dynamically provisioned one`,
-    );
-  return isContentOf(content, snapshot) ? content : misbound(name);
-}
-
-/**
- * Finds the pre-provisioned VolumeSnapshotContent that the snapshot names. Returns a failure action if it does not
- * match the snapshot. Source: getPreprovisionedContentFromStore.
- */
-function findPreprovisionedContent(
-  snapshot: VolumeSnapshot,
-  input: SnapshotPlanInput,
-): VolumeSnapshotContent | SnapshotAction | undefined {
-  const content = input.content(snapshot.spec.source.volumeSnapshotContentName ?? "");
-  if (!content) return undefined;
-  if (content.spec.source.snapshotHandle === undefined)
-    return fail(
-      "SnapshotContentMismatch",
-      "VolumeSnapshotContent is dynamically provisioned while expecting a pre-provisioned one",
-    );
-  const ref = content.spec.volumeSnapshotRef;
-  const isOurs =
-    ref.name === snapshot.metadata.name &&
-    ref.namespace === snapshot.metadata.namespace &&
-    (!ref.uid || ref.uid === snapshot.metadata.uid);
-  return isOurs ? content : misbound(content.metadata.name);
-}
-
-/**
- * Plans the creation of the VolumeSnapshotContent, which tells the driver's sidecar to take the snapshot. Source:
- * createSnapshotContent.
- */
-function planContentCreation(
-  snapshot: VolumeSnapshot,
-  claim: PersistentVolumeClaim | undefined,
-  input: SnapshotPlanInput,
-): SnapshotAction {
-  const failed = (cause: string): SnapshotAction =>
-    fail("SnapshotContentCreationFailed", `Failed to create snapshot content with error ${cause}`);
-  const updateFailed = (name: string | undefined, cause: string): SnapshotAction =>
-    failed(`snapshot controller failed to update ${name} on API server: ${cause}`);
-
-  const { name, namespace, uid, resourceVersion } = snapshot.metadata;
-  if (!claim) return updateFailed(name, "cannot get claim from snapshot");
-  if (!hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION)) {
-    if (!claim.metadata.deletionTimestamp) return { do: "protect-claim", claim };
-    return updateFailed(claim.metadata.name, "cannot add finalizer on claim because it is being deleted");
-  }
-
-  const volume = findSourceVolume(snapshot, input);
-  if (typeof volume === "string")
-    return failed(`failed to get input parameters to create snapshot ${name}: ${quote(volume)}`);
-  const { csi, volumeMode: sourceVolumeMode } = volume.spec;
-  if (!csi) return failed(`cannot find CSI PersistentVolumeSource for volume ${volume.metadata.name}`);
-  const { volumeSnapshotClassName } = snapshot.spec;
-  const snapshotClass = input.classes().find(({ metadata }) => metadata.name === volumeSnapshotClassName);
-  if (!snapshotClass) return { do: "nothing" };
-
-  const spec = {
-    volumeSnapshotRef: {
-      kind: "VolumeSnapshot",
-      namespace,
-      name,
-      uid,
-      apiVersion: `${SNAPSHOT_GROUP}/v1`,
-      resourceVersion,
-    },
-    source: { volumeHandle: csi.volumeHandle },
-    volumeSnapshotClassName,
-    deletionPolicy: snapshotClass.deletionPolicy,
-    driver: snapshotClass.driver,
-    ...(sourceVolumeMode && { sourceVolumeMode }),
-  };
-  return { do: "create-content", content: { metadata: { name: contentNameOf(snapshot) }, spec } };
-}
 
 /**
  * Plans to bind the VolumeSnapshotContent to the snapshot. Once it is bound, plans to copy its status to the snapshot.
@@ -299,15 +264,6 @@ function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): S
 function formatNanoseconds(nanoseconds: number | bigint): string {
   const milliseconds = Number(BigInt(nanoseconds) / 1_000_000n);
   return `${new Date(milliseconds).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length)}Z`;
-}
-
-/** Checks that a ready snapshot's VolumeSnapshotContent still exists and is bound to it. Source: syncReadySnapshot. */
-function planReady(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
-  const content = input.content(snapshot.status?.boundVolumeSnapshotContentName ?? "");
-  if (!content) return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
-  return isContentOf(content, snapshot)
-    ? { do: "nothing" }
-    : fail("SnapshotMisbound", "VolumeSnapshotContent is not bound to the VolumeSnapshot correctly");
 }
 
 /**
