@@ -51,6 +51,19 @@ describe("controller runtime: adoption", () => {
     expect(names).toEqual(["mine"]);
     expect(cluster.calls).toEqual([]);
   });
+  it.each([
+    ["NotFound", "mine"],
+    ["Invalid", "orphan failed"],
+    ["Conflict", "[strayed failed, orphan failed]"],
+  ])("handles patches that fail with %s", async (reason, expected) => {
+    const patch = (_namespace: string, name: string) =>
+      Promise.reject(Object.assign(new Error(`${name} failed`), { status: { reason } }));
+    const outcome = await run({ resource: { patch } }).then(
+      ({ names }) => names.join(),
+      (error: Error) => error.message,
+    );
+    expect(outcome).toBe(expected);
+  });
   it("refuses to adopt for an owner that was just deleted or replaced", async () => {
     const gone = { ...owner, metadata: { ...owner.metadata, deletionTimestamp: "2024-01-01T00:00:00Z" } };
     await expect(run({ getLatestOwner: async () => gone })).rejects.toThrow(

@@ -239,6 +239,22 @@ describe("unified diff", () => {
     );
   });
 
+  it.each([
+    ["omits a count of one", "a", "b", "@@ -1 +1 @@\n-a\n+b\n"],
+    ["keeps the earliest old line", "a\nb", "b\na", "@@ -1,2 +1,2 @@\n+b\n a\n-b\n"],
+    ["keeps the longest run", "a\nb\nc", "b\nc\na", "@@ -1,3 +1,3 @@\n-a\n b\n c\n+a\n"],
+  ])("%s", (_title, from, to, expected) => {
+    expect(unifiedDiff(from, to)).toBe(expected);
+  });
+
+  it.each([
+    [6, 1],
+    [7, 2],
+  ])("prints changes %i lines apart in %i hunks", (gap, hunks) => {
+    const between = "same\n".repeat(gap);
+    expect(unifiedDiff(`a\n${between}b`, `c\n${between}d`).match(/^@@/gm)).toHaveLength(hunks);
+  });
+
   it("does not match on very frequent lines", () => {
     // 210 lines, "x" far above 1% of them: the block of x alone is no match, so the whole tail is replaced.
     const head = Array.from({ length: 5 }, (_, i) => `h${i}`);
