@@ -4,6 +4,7 @@
  */
 
 const MAX_NAME_LENGTH = 255;
+const IMAGE_ID = /^[a-f0-9]{64}$/;
 const PATH = "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*";
 const DOMAIN =
   "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])(?:\\.(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9]))*";
@@ -16,7 +17,7 @@ const REFERENCE = new RegExp(
 /** Returns an image's tag. It is "latest" without a tag or digest, and "" for digest-only or invalid references. */
 export function imageTag(image: string): string {
   // A bare image ID is not a valid reference.
-  if (/^[a-f0-9]{64}$/.test(image)) return "";
+  if (IMAGE_ID.test(image)) return "";
   const match = REFERENCE.exec(image);
   if (!match) return "";
   const [, name, tag, digest] = match;
@@ -24,26 +25,34 @@ export function imageTag(image: string): string {
   return tag ?? (digest ? "" : "latest");
 }
 
-/** Adds the default registry, and `library/` for its official images. Returns the registry and the rest. */
-function splitRegistry(reference: string): readonly [registry: string, rest: string] {
-  const [, first = "", afterFirst = ""] = /^([^/]*)\/(.*)$/s.exec(reference) ?? [];
-  const hasRegistry = first === "localhost" || /[.:A-Z]/.test(first);
-  const registry = hasRegistry && first !== "index.docker.io" ? first : "docker.io";
-  const rest = hasRegistry ? afterFirst : reference;
-  return [registry, registry === "docker.io" && !rest.includes("/") ? `library/${rest}` : rest];
+/** Captures a first component that is a registry: `localhost`, or one with a dot, a colon or a capital letter. */
+const REGISTRY_PREFIX = /^(?=localhost\/|[^/]*[.:A-Z])([^/]+)\//;
+const DOCKER_HUB = "docker.io";
+
+/** Spells out what a reference to Docker Hub may omit. */
+function fullFormOf(text: string): { registry: string; rest: string } {
+  const [prefix, registry] = REGISTRY_PREFIX.exec(text) ?? ["", DOCKER_HUB];
+  const rest = text.slice(prefix.length);
+  if (registry !== DOCKER_HUB && registry !== `index.${DOCKER_HUB}`) return { registry, rest };
+  return { registry: DOCKER_HUB, rest: rest.includes("/") ? rest : `library/${rest}` };
 }
 
 /** Parses a reference that must be written out in full. Source: distribution/reference ParseNamed. */
 export function parseCanonicalReference(text: string): { error?: string; tag?: string; digest?: string } {
-  if (/^[a-f0-9]{64}$/.test(text))
-    return { error: `invalid repository name (${text}), cannot specify 64-byte hexadecimal strings` };
-  const [registry, rest] = splitRegistry(text);
-  const [repository] = rest.split(":");
-  if (repository !== repository.toLowerCase())
-    return { error: `invalid reference format: repository name (${repository}) must be lowercase` };
-  const [full, name, tag, digest] = REFERENCE.exec(`${registry}/${rest}`) ?? [];
-  if (!name) return { error: "invalid reference format" };
-  if (name.length - registry.length - 1 > MAX_NAME_LENGTH)
-    return { error: `repository name must not be more than ${MAX_NAME_LENGTH} characters` };
-  return full === text ? { tag, digest } : { error: "repository name must be canonical" };
+  const { registry, rest } = fullFormOf(text);
+  const fullForm = `${registry}/${rest}`;
+  const [untagged] = rest.split(":", 1);
+  const [, name = "", tag, digest] = REFERENCE.exec(fullForm) ?? [];
+  const rules: [isBroken: boolean, error: string][] = [
+    [IMAGE_ID.test(text), `invalid repository name (${text}), cannot specify 64-byte hexadecimal strings`],
+    [untagged !== untagged.toLowerCase(), `invalid reference format: repository name (${untagged}) must be lowercase`],
+    [name === "", "invalid reference format"],
+    [
+      name.length - `${registry}/`.length > MAX_NAME_LENGTH,
+      `repository name must not be more than ${MAX_NAME_LENGTH} characters`,
+    ],
+    [text !== fullForm, "repository name must be canonical"],
+  ];
+  const [, error] = rules.find(([isBroken]) => isBroken) ?? [];
+  return error ? { error } : { tag, digest };
 }
