@@ -12,27 +12,14 @@ const PATH = "spec.cidrs";
 const ONE_OF_EACH = "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64";
 const cidrsOf = (object: ServiceCIDR): readonly string[] => object.spec?.cidrs ?? [];
 
-function validateCIDRs(cidrs: readonly string[]): FieldError[] {
-  if (cidrs.length === 0) return [required(PATH, "at least one CIDR required")];
-  // the error prints the spec in its internal form
-  if (cidrs.length > 2) return [invalid(PATH, { CIDRs: cidrs }, "may only hold up to 2 values")];
-  const errors = cidrs.flatMap((cidr, i) => isValidCIDR(`${PATH}[${i}]`, cidr));
-  const [first, second] = cidrs.map((cidr) => parseCIDRSloppy(cidr));
-  const areSameFamily = first && second && first.ip.is4 === second.ip.is4;
-  if (areSameFamily) errors.push(invalid(PATH, cidrs, ONE_OF_EACH));
-  return errors;
-}
-
-function validateUpdate(object: ServiceCIDR, old: ServiceCIDR): FieldError[] {
-  const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
-  const cidrs = cidrsOf(object);
-  const oldCidrs = cidrsOf(old);
-  const checkUnchanged = (i: number): FieldError[] =>
-    cidrs[i] === oldCidrs[i] ? [] : [invalid(`${PATH}[${i}]`, cidrs[i], FIELD_IS_IMMUTABLE)];
-  if (cidrs.length === oldCidrs.length) return [...errors, ...oldCidrs.flatMap((_, i) => checkUnchanged(i))];
-  // The only allowed change is to add a second CIDR of the other IP family.
-  if (oldCidrs.length === 1 && cidrs.length === 2) return [...errors, ...checkUnchanged(0), ...validateCIDRs(cidrs)];
-  return [...errors, invalid(PATH, object.spec?.cidrs ?? null, FIELD_IS_IMMUTABLE)];
+/** Reports each malformed CIDR, and then an IP family that occurs twice. */
+function contentErrors(cidrs: readonly string[]): FieldError[] {
+  const families = cidrs.flatMap((text) => parseCIDRSloppy(text)?.ip.is4 ?? []);
+  const repeatsFamily = new Set(families).size < families.length;
+  return [
+    ...cidrs.flatMap((text, index) => isValidCIDR(`${PATH}[${index}]`, text)),
+    ...(repeatsFamily ? [invalid(PATH, cidrs, ONE_OF_EACH)] : []),
+  ];
 }
 
 const CIDRS_TEXT =
@@ -41,8 +28,29 @@ const CIDRS_TEXT =
 export const serviceCIDR: Kind<ServiceCIDR> = {
   ...builtInKind("networking.k8s.io/v1", "ServiceCIDR"),
   namespaced: false,
-  validate: (object) => validateCIDRs(cidrsOf(object)),
-  validateUpdate,
+  validate(object) {
+    const cidrs = cidrsOf(object);
+    if (cidrs.length === 0) return [required(PATH, "at least one CIDR required")];
+    // The message shows the spec in its internal form.
+    return cidrs.length > 2 ? [invalid(PATH, { CIDRs: cidrs }, "may only hold up to 2 values")] : contentErrors(cidrs);
+  },
+  validateUpdate(object, old) {
+    const cidrs = cidrsOf(object);
+    const stored = cidrsOf(old);
+    // The only change that is allowed is a second CIDR after the first.
+    const becomesDualStack = stored.length === 1 && cidrs.length === 2;
+    const isResized = cidrs.length !== stored.length && !becomesDualStack;
+    const edits = isResized
+      ? [{ path: PATH, value: object.spec?.cidrs ?? null }]
+      : stored.flatMap((text, index) =>
+          text === cidrs[index] ? [] : [{ path: `${PATH}[${index}]`, value: cidrs[index] }],
+        );
+    return [
+      ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+      ...edits.map(({ path, value }) => invalid(path, value, FIELD_IS_IMMUTABLE)),
+      ...(becomesDualStack ? contentErrors(cidrs) : []),
+    ];
+  },
   status: statusView({
     ...FIXED_METADATA,
     validateUpdate: (object, old) => validateKubeObjectMetaUpdate(object.metadata, old.metadata),
