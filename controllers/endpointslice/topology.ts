@@ -44,6 +44,13 @@ const sumOverZones = (counts: ReadonlyMap<string, number>): number => [...counts
  */
 const minEndpointsFor = (desired: number): number => Math.ceil(desired * (1 / (1 + MAX_OVERLOAD)));
 
+const zoneMinimums = (shares: ZoneShares, total: number): CountsByZone =>
+  mapZones(shares, (share) => minEndpointsFor(share * total));
+
+/** Whether every zone has its minimum. A zone without an entry falls short even of 0. */
+const covers = (counts: ReadonlyMap<string, number>, minimums: CountsByZone): boolean =>
+  [...minimums].every(([zone, minimum]) => (counts.get(zone) ?? -Infinity) >= minimum);
+
 /** The cached topology hints of a Service. */
 export class HintState {
   constructor(
@@ -73,15 +80,8 @@ export class HintState {
 
   /** Whether a zone has too few endpoints for its current share of the CPUs. Source: serviceOverloaded. */
   isOverloaded(shares: ZoneShares | undefined): boolean {
-    return [...this.zones.values()].some((perZone) => {
-      if (perZone.size === 0) return false;
-      if (!shares) return true;
-      const total = sumOverZones(perZone);
-      return [...shares].some(([zone, share]) => {
-        const allocated = perZone.get(zone);
-        return allocated === undefined || allocated < minEndpointsFor(total * share);
-      });
-    });
+    const allocations = [...this.zones.values()].filter(({ size }) => size > 0);
+    return !allocations.every((counts) => shares && covers(counts, zoneMinimums(shares, sumOverZones(counts))));
   }
 }
 
@@ -217,7 +217,7 @@ export function hintsByTopology(
   const figures = `(${total} endpoints, ${shares.size} zones)`;
   if (shares.size > total) return { message: `Insufficient number of endpoints ${figures}` };
 
-  const minimums = mapZones(shares, (share) => minEndpointsFor(share * total));
+  const minimums = zoneMinimums(shares, total);
   const spare = total - sumOverZones(minimums);
   if (spare < 0)
     return {
