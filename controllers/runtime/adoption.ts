@@ -6,10 +6,11 @@
 import type { Selector } from "../../api/kinds/labels.js";
 import type { ApiObject, Gvk } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
-import { aggregateErrors, errorMessage, ignoreErrors, isInvalid, isNotFound } from "../../client/errors.js";
+import { aggregateErrors, errorMessage, isInvalid, isNotFound } from "../../client/errors.js";
 import { controllerOf, controllerRef } from "../../client/helpers/pod-template.js";
 
 const INDEX = "controller";
+const STRATEGIC_MERGE = "application/strategic-merge-patch+json";
 const orphanIndexKey = (namespace: string): string => `orphans/${namespace}`;
 
 /**
@@ -47,24 +48,75 @@ interface ClaimObjectsOptions<T extends ApiObject> {
   getLatestOwner(): Promise<ApiObject>;
 }
 
-function matchesOwner<T extends ApiObject>({ selector, filter }: ClaimObjectsOptions<T>, object: T): boolean {
-  return selector.matches(object.metadata.labels) && (!filter || filter(object));
+interface TransferRule {
+  patchFor(
+    request: Pick<ClaimObjectsOptions<ApiObject>, "owner" | "ownerGvk" | "finalizer">,
+    uid: string | undefined,
+  ): object;
+  isHarmless(error: unknown): boolean;
 }
 
-function chooseClaimAction<T extends ApiObject>(
-  request: ClaimObjectsOptions<T>,
-  object: T,
-): "keep" | "release" | "adopt" | "ignore" {
-  const { owner } = request;
-  const isOwnerDeleting = Boolean(owner.metadata.deletionTimestamp);
-  const controller = controllerOf(object);
-  if (!controller) {
-    const canAdopt = !isOwnerDeleting && matchesOwner(request, object) && !object.metadata.deletionTimestamp;
-    return canAdopt ? "adopt" : "ignore";
+/** The two ways in which an object changes hands. */
+const TRANSFERS: Record<"adopt" | "release", TransferRule> = {
+  adopt: {
+    patchFor: ({ owner, ownerGvk, finalizer }, uid) => adoptionPatch(owner, ownerGvk, uid, finalizer),
+    isHarmless: isNotFound,
+  },
+  release: {
+    patchFor: ({ owner, finalizer }, uid) => ({
+      metadata: {
+        uid,
+        ownerReferences: [{ $patch: "delete", uid: owner.metadata.uid }],
+        ...(finalizer ? { "$deleteFromPrimitiveList/finalizers": [finalizer] } : {}),
+      },
+    }),
+    // The UID makes the patch invalid for a successor with the same name.
+    isHarmless: (error) => isNotFound(error) || isInvalid(error),
+  },
+};
+
+interface OwnershipPlan<T> {
+  /** By position, the candidates that the owner keeps. Adoptions fill in their own positions. */
+  readonly managed: (T | undefined)[];
+  readonly transfers: { direction: keyof typeof TRANSFERS; object: T; position: number }[];
+}
+
+/** Compares what the owner has with what it wants. An owner that is being deleted leaves the differences alone. */
+function planClaims<T extends ApiObject>({
+  owner,
+  candidates,
+  selector,
+  filter,
+}: ClaimObjectsOptions<T>): OwnershipPlan<T> {
+  const transfers: OwnershipPlan<T>["transfers"] = [];
+  const managed = candidates.map((object, position) => {
+    const controller = controllerOf(object);
+    const isOwned = controller !== undefined && controller.uid === owner.metadata.uid;
+    const isAvailable = !controller && !object.metadata.deletionTimestamp;
+    const shouldOwn =
+      (isOwned || isAvailable) && selector.matches(object.metadata.labels) && (!filter || filter(object));
+    if (isOwned !== shouldOwn) transfers.push({ direction: shouldOwn ? "adopt" : "release", object, position });
+    return isOwned && shouldOwn ? object : undefined;
+  });
+  return { managed, transfers: owner.metadata.deletionTimestamp ? [] : transfers };
+}
+
+/**
+ * Returns why the owner must not adopt, if there is a reason. The cache may still hold a deleted owner, and the garbage
+ * collector would delete whatever that adopts (kubernetes #42639).
+ */
+async function objectionToAdopting<T extends ApiObject>(request: ClaimObjectsOptions<T>): Promise<string | undefined> {
+  const { namespace = "", name = "", uid } = request.owner.metadata;
+  const key = `${namespace}/${name}`;
+  const unconfirmed = "can't recheck DeletionTimestamp";
+  try {
+    const { uid: latestUid, deletionTimestamp } = (await request.getLatestOwner()).metadata;
+    if (latestUid !== uid)
+      return `${unconfirmed}: original ${request.ownerGvk.kind} ${key} is gone: got uid ${latestUid}, wanted ${uid}`;
+    return deletionTimestamp ? `${key} has just been deleted at ${deletionTimestamp}` : undefined;
+  } catch (error) {
+    return `${unconfirmed}: ${errorMessage(error)}`;
   }
-  if (controller.uid !== owner.metadata.uid) return "ignore";
-  if (matchesOwner(request, object)) return "keep";
-  return isOwnerDeleting ? "ignore" : "release";
 }
 
 /**
@@ -72,63 +124,29 @@ function chooseClaimAction<T extends ApiObject>(
  * owned objects that no longer match. Throws if a patch fails, except with NotFound.
  */
 export async function claimObjects<T extends ApiObject>(request: ClaimObjectsOptions<T>): Promise<T[]> {
-  const claimed: T[] = [];
-  const errors: unknown[] = [];
-  let ownerCheck: Promise<void> | undefined;
-  for (const object of request.candidates) {
-    try {
-      const action = chooseClaimAction(request, object);
-      if (action === "keep") claimed.push(object);
-      else if (action === "release") await release(request, object);
-      else if (action === "adopt") {
-        ownerCheck ??= recheckDeletionTimestamp(request);
-        claimed.push(await adopt(request, object, ownerCheck));
+  const { managed, transfers } = planClaims(request);
+  const failures: unknown[] = [];
+  let objection: Promise<string | undefined> | undefined;
+  for (const { direction, object, position } of transfers) {
+    const { namespace = "", name = "", uid } = object.metadata;
+    if (direction === "adopt") {
+      objection ??= objectionToAdopting(request);
+      const reason = await objection;
+      if (reason) {
+        failures.push(new Error(`can't adopt ${request.candidateKind} ${namespace}/${name} (${uid}): ${reason}`));
+        continue;
       }
+    }
+    const { patchFor, isHarmless } = TRANSFERS[direction];
+    try {
+      const patched = await request.resource.patch(namespace, name, STRATEGIC_MERGE, patchFor(request, uid));
+      if (direction === "adopt") managed[position] = patched;
     } catch (error) {
-      if (!isNotFound(error)) errors.push(error);
+      if (!isHarmless(error)) failures.push(error);
     }
   }
-  const failure = aggregateErrors(errors);
-  if (failure) throw failure;
-  return claimed;
-}
-
-/** Prevents adoptions by an owner that is being deleted or has been replaced (kubernetes #42639). */
-async function recheckDeletionTimestamp(
-  request: Pick<ClaimObjectsOptions<ApiObject>, "owner" | "ownerGvk" | "getLatestOwner">,
-): Promise<void> {
-  let fresh: ApiObject;
-  const { namespace, name, uid } = request.owner.metadata;
-  try {
-    fresh = await request.getLatestOwner();
-  } catch (error) {
-    throw new Error(`can't recheck DeletionTimestamp: ${errorMessage(error)}`);
-  }
-  if (fresh.metadata.uid !== uid) {
-    const goneMessage = `original ${request.ownerGvk.kind} ${namespace}/${name} is gone: got uid ${fresh.metadata.uid}, wanted ${uid}`;
-    throw new Error(`can't recheck DeletionTimestamp: ${goneMessage}`);
-  }
-  if (fresh.metadata.deletionTimestamp)
-    throw new Error(`${namespace}/${name} has just been deleted at ${fresh.metadata.deletionTimestamp}`);
-}
-
-async function adopt<T extends ApiObject>(
-  request: ClaimObjectsOptions<T>,
-  object: T,
-  ownerCheck: Promise<void>,
-): Promise<T> {
-  const { namespace = "", name = "", uid } = object.metadata;
-  try {
-    await ownerCheck;
-  } catch (error) {
-    throw new Error(`can't adopt ${request.candidateKind} ${namespace}/${name} (${uid}): ${errorMessage(error)}`);
-  }
-  return request.resource.patch(
-    namespace,
-    name,
-    "application/strategic-merge-patch+json",
-    adoptionPatch(request.owner, request.ownerGvk, uid, request.finalizer),
-  );
+  if (failures.length > 0) throw aggregateErrors(failures);
+  return managed.filter((object) => object !== undefined);
 }
 
 /**
@@ -138,16 +156,3 @@ async function adopt<T extends ApiObject>(
 export const adoptionPatch = (owner: ApiObject, gvk: Gvk, uid: string | undefined, finalizer?: string): object => ({
   metadata: { ownerReferences: [controllerRef(owner, gvk)], uid, ...(finalizer ? { finalizers: [finalizer] } : {}) },
 });
-
-async function release<T extends ApiObject>(
-  { resource, owner, finalizer }: ClaimObjectsOptions<T>,
-  object: T,
-): Promise<void> {
-  const { namespace = "", name = "", uid } = object.metadata;
-  const finalizers = finalizer ? { "$deleteFromPrimitiveList/finalizers": [finalizer] } : {};
-  const patch = { metadata: { uid, ownerReferences: [{ $patch: "delete", uid: owner.metadata.uid }], ...finalizers } };
-  // Ignore the error if the object was deleted, replaced or already released.
-  await resource
-    .patch(namespace, name, "application/strategic-merge-patch+json", patch)
-    .catch(ignoreErrors(isNotFound, isInvalid));
-}
