@@ -5,7 +5,7 @@ import { clusterRole } from "../../../api/kinds/rbac/clusterrole/index.js";
 import { clusterRoleBinding } from "../../../api/kinds/rbac/clusterrolebinding/index.js";
 import { role } from "../../../api/kinds/rbac/role/index.js";
 import { roleBinding } from "../../../api/kinds/rbac/rolebinding/index.js";
-import type { PolicyRule, RoleBinding, RoleRef, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
+import type { PolicyRule, Role, RoleBinding, RoleRef, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { StoreView } from "../../../storage/store.js";
 import { decodeEntry } from "../../pipeline/objects.js";
@@ -24,47 +24,41 @@ export interface MissingRole {
 export type ResolvedRule =
   { readonly rule: PolicyRule; readonly binding: RoleBinding; readonly subject: Subject } | MissingRole;
 
-const SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:";
+const ROLE_KINDS: Record<MissingRole["missing"], Kind<Role>> = { Role: role, ClusterRole: clusterRole };
+
+/** Selects the user's bindings of a kind, and then joins them with their roles. */
+function grantsOf(store: StoreView, kind: Kind<RoleBinding>, user: UserInfo, namespace: string): ResolvedRule[] {
+  const isUser = (subject: Subject): boolean => appliesTo(subject, user, namespace);
+  const { entries } = store.list(storagePrefix(kind) + (namespace ? `${namespace}/` : ""));
+  const held: { binding: RoleBinding; subject: Subject }[] = [];
+  for (const entry of entries) {
+    const binding = decodeEntry(entry, kind);
+    const subject = binding.subjects?.find(isUser);
+    if (subject) held.push({ binding, subject });
+  }
+  return held.flatMap<ResolvedRule>(({ binding, subject }) => {
+    const rules = getRoleReferenceRules(store, binding.roleRef, namespace);
+    return "missing" in rules ? rules : rules.map((rule) => ({ rule, binding, subject }));
+  });
+}
 
 /** Returns the rules that ClusterRoleBindings grant to the user, in the order of the bindings' names. */
 export const clusterRules = (store: StoreView, user: UserInfo): ResolvedRule[] =>
-  resolveBindings(store, clusterRoleBinding, user, "");
+  grantsOf(store, clusterRoleBinding, user, "");
 
 /** Returns the rules that a namespace's RoleBindings grant to the user. */
 export const namespaceRules = (store: StoreView, user: UserInfo, namespace: string): ResolvedRule[] =>
-  resolveBindings(store, roleBinding, user, namespace);
+  grantsOf(store, roleBinding, user, namespace);
 
-function resolveBindings(store: StoreView, kind: Kind<RoleBinding>, user: UserInfo, namespace: string): ResolvedRule[] {
-  const result: ResolvedRule[] = [];
-  for (const entry of store.list(storagePrefix(kind) + (namespace ? `${namespace}/` : "")).entries) {
-    const binding = decodeEntry(entry, kind);
-    const subject = (binding.subjects ?? []).find((subject) => appliesTo(subject, user, namespace));
-    if (!subject) continue;
-    const rules = getRoleReferenceRules(store, binding.roleRef, namespace);
-    if (Array.isArray(rules)) {
-      for (const rule of rules) result.push({ rule, binding, subject });
-    } else {
-      result.push(rules as MissingRole);
-    }
-  }
-  return result;
+/** Returns the name under which a subject authenticates, if it is a single user. */
+function userNameOf({ kind, name, namespace }: Subject, defaultNamespace: string): string | undefined {
+  if (kind === "ServiceAccount") return `system:serviceaccount:${namespace || defaultNamespace}:${name}`;
+  return kind === "User" ? name : undefined;
 }
 
+/** Whether a subject of a binding in `namespace` stands for the user. */
 export function appliesTo(subject: Subject, user: Pick<UserInfo, "name" | "groups">, namespace: string): boolean {
-  switch (subject.kind) {
-    case "User":
-      return user.name === subject.name;
-    case "Group":
-      return user.groups.includes(subject.name);
-    case "ServiceAccount":
-      // an account without a namespace is in the binding's namespace
-      return (
-        user.name.startsWith(SERVICE_ACCOUNT_PREFIX) &&
-        user.name === `${SERVICE_ACCOUNT_PREFIX}${subject.namespace || namespace}:${subject.name}`
-      );
-    default:
-      return false;
-  }
+  return subject.kind === "Group" ? user.groups.includes(subject.name) : userNameOf(subject, namespace) === user.name;
 }
 
 /** Returns the rules of the role that a binding in `namespace` ("" for a ClusterRoleBinding) refers to. */
@@ -73,9 +67,9 @@ export function getRoleReferenceRules(
   { kind, name }: RoleRef,
   namespace: string,
 ): readonly PolicyRule[] | MissingRole {
-  const roleKind = kind === "Role" ? role : clusterRole;
-  const entry = store.get(storageKey(roleKind, namespace, name));
-  return entry ? (decodeEntry(entry, roleKind).rules ?? []) : { missing: kind as MissingRole["missing"], name };
+  const target = kind === "Role" ? "Role" : "ClusterRole";
+  const entry = store.get(storageKey(ROLE_KINDS[target], namespace, name));
+  return entry ? (decodeEntry(entry, ROLE_KINDS[target]).rules ?? []) : { missing: target, name };
 }
 
 /** Describes a binding, as in `RoleBinding "reader/default" of Role "reader" to User "ann"`. */
