@@ -13,15 +13,16 @@ import { WebhookSelectors } from "./matching.js";
 
 /** A webhook in a configuration, with its compiled parts. */
 export class WebhookAccessor extends WebhookSelectors {
+  /** Identifies the webhook among those of its kind. Validation keeps names unique within a configuration. */
+  readonly uid: string;
   #conditions: MatchConditions | undefined;
 
   constructor(
     readonly configurationName: string,
-    /** Distinguishes webhooks with the same name. */
-    readonly uid: string,
     readonly webhook: Webhook,
   ) {
     super(webhook);
+    this.uid = `${configurationName}/${webhook.name}`;
   }
 
   get name(): string {
@@ -46,16 +47,7 @@ export function createWebhookSource(store: Store, kind: Kind<WebhookConfiguratio
   return cacheUntilChange(store, [kind], () =>
     store.list(storagePrefix(kind)).entries.flatMap((entry) => {
       const { metadata, webhooks } = decodeEntry(entry, kind);
-      return createAccessors(metadata.name ?? "", webhooks ?? []);
+      return (webhooks ?? []).map((webhook) => new WebhookAccessor(metadata.name ?? "", webhook));
     }),
   );
-}
-
-function createAccessors(configuration: string, webhooks: readonly Webhook[]): WebhookAccessor[] {
-  const countByName = new Map<string, number>();
-  return webhooks.map((webhook) => {
-    const duplicateIndex = countByName.get(webhook.name) ?? 0;
-    countByName.set(webhook.name, duplicateIndex + 1);
-    return new WebhookAccessor(configuration, `${configuration}/${webhook.name}/${duplicateIndex}`, webhook);
-  });
 }
