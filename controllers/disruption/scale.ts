@@ -8,8 +8,9 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import type { TypedResource } from "../../client/api.js";
 import { DEPLOYMENTS, type OwnerReference, type Pod, REPLICA_SETS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
-import { isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
+import { sumBy } from "../runtime/collections.js";
 import type { ServedResources } from "../runtime/served-resources.js";
 
 interface ExpectedScale {
@@ -19,69 +20,71 @@ interface ExpectedScale {
   readonly unmanaged: readonly string[];
 }
 
-interface ControllerScale {
-  readonly uid: string;
-  readonly replicas: number;
+interface ControlledPod {
+  readonly namespace: string;
+  readonly name: string;
+  readonly controller: OwnerReference;
 }
 
-async function ignoreNotFound<T>(run: () => Promise<T>): Promise<T | undefined> {
-  try {
-    return await run();
-  } catch (error) {
-    if (isNotFound(error)) return undefined;
-    throw error;
+/** A Deployment, or the Scale of any other controller. */
+interface ScaledWorkload {
+  readonly metadata: { readonly uid?: string };
+  readonly spec?: { readonly replicas?: number };
+}
+
+const DEPLOYMENT_GROUPS = new Set(["apps", "extensions"]);
+const ignoreNotFound = ignoreErrors(isNotFound);
+
+/** Sets the unmanaged pods apart. Of the pods with the same controller reference, the first stands for all. */
+function classifyPods(pods: readonly Pod[]): { managed: ControlledPod[]; unmanaged: string[] } {
+  const byReference = new Map<string, ControlledPod>();
+  const unmanaged: string[] = [];
+  for (const pod of pods) {
+    const { namespace = "", name = "" } = pod.metadata;
+    const controller = controllerOf(pod);
+    if (!controller) {
+      unmanaged.push(name);
+      continue;
+    }
+    const key = JSON.stringify([controller.apiVersion, controller.kind, controller.name, controller.uid]);
+    if (!byReference.has(key)) byReference.set(key, { namespace, name, controller });
   }
+  return { managed: [...byReference.values()], unmanaged };
 }
 
-const refersToAppsKind = (ref: OwnerReference, kind: string): boolean =>
-  ref.kind === kind && ["apps", "extensions"].includes(groupOf(ref.apiVersion));
-
-/** Fetches the object of an owner reference. Returns undefined if it is missing or has another UID. */
-async function getOwner<T extends ApiObject>(
-  client: Client,
-  resource: TypedResource<T>,
-  namespace: string,
-  { name, uid }: OwnerReference,
-): Promise<T | undefined> {
-  const found = await ignoreNotFound(() => client.resource(resource).get(namespace, name));
-  return found?.metadata.uid === uid ? found : undefined;
+/** Reads the Deployment that controls a pod through a ReplicaSet, if both references are intact. */
+async function readDeployment(client: Client, pod: ControlledPod): Promise<ScaledWorkload | undefined> {
+  async function follow<T extends ApiObject>(
+    reference: OwnerReference | undefined,
+    kind: string,
+    resource: TypedResource<T>,
+  ): Promise<T | undefined> {
+    if (reference?.kind !== kind || !DEPLOYMENT_GROUPS.has(groupOf(reference.apiVersion))) return undefined;
+    const owner = await client.resource(resource).get(pod.namespace, reference.name).catch(ignoreNotFound);
+    return owner?.metadata.uid === reference.uid ? owner : undefined;
+  }
+  const replicaSet = await follow(pod.controller, "ReplicaSet", REPLICA_SETS);
+  return replicaSet && follow(controllerOf(replicaSet), "Deployment", DEPLOYMENTS);
 }
 
-/** The scale of the Deployment that owns a ReplicaSet, if there is one. */
-async function owningDeploymentScale(
-  client: Client,
-  ref: OwnerReference,
-  namespace: string,
-): Promise<ControllerScale | undefined> {
-  if (!refersToAppsKind(ref, "ReplicaSet")) return undefined;
-  const set = await getOwner(client, REPLICA_SETS, namespace, ref);
-  const ownerRef = set && controllerOf(set);
-  if (!ownerRef || !refersToAppsKind(ownerRef, "Deployment")) return undefined;
-  const deployment = await getOwner(client, DEPLOYMENTS, namespace, ownerRef);
-  return deployment && { uid: ownerRef.uid, replicas: deployment.spec?.replicas ?? 0 };
-}
-
-async function readScaleSubresource(
-  client: Client,
-  served: ServedResources,
-  ref: OwnerReference,
-  namespace: string,
-): Promise<ControllerScale | undefined> {
-  const group = groupOf(ref.apiVersion);
-  const version = ref.apiVersion.slice(group ? group.length + 1 : 0);
-  const resource = served.list().find((resource) => resource.group === group && resource.kind === ref.kind);
+/** Reads the Scale of a pod's controller, or throws an error that says why there is none. */
+async function readScale(client: Client, served: ServedResources, pod: ControlledPod): Promise<ScaledWorkload> {
+  const { apiVersion, kind, name, uid } = pod.controller;
+  const group = groupOf(apiVersion);
+  const resource = served.list().find((candidate) => candidate.group === group && candidate.kind === kind);
   if (!resource)
-    throw new Error(
-      `no matches for kind ${JSON.stringify(ref.kind)} in version ${JSON.stringify(group ? `${group}/${version}` : version)}`,
-    );
+    throw new Error(`no matches for kind ${JSON.stringify(kind)} in version ${JSON.stringify(apiVersion)}`);
 
-  const scale = await ignoreNotFound(() => client.resource(resource).getScale(namespace, ref.name));
-  if (scale) return scale.metadata.uid === ref.uid ? { uid: ref.uid, replicas: scale.spec?.replicas ?? 0 } : undefined;
+  const controllers = client.resource(resource);
+  const scale = await controllers.getScale(pod.namespace, name).catch(ignoreNotFound);
+  if (scale && scale.metadata.uid === uid) return scale;
 
-  // NotFound is ambiguous here, so check whether the object is missing or its kind has no scale subresource.
-  if (!(await ignoreNotFound(() => client.resource(resource).get(namespace, ref.name)))) return undefined;
+  // NotFound can refer to the object or to its subresource.
+  const lacksSubresource = !scale && (await controllers.get(pod.namespace, name).catch(ignoreNotFound));
   throw new Error(
-    `${group ? `${resource.resource}.${group}` : resource.resource} does not implement the scale subresource`,
+    lacksSubresource
+      ? `${resource.resource}${group && `.${group}`} does not implement the scale subresource`
+      : `found no controllers for pod ${JSON.stringify(pod.name)}`,
   );
 }
 
@@ -90,19 +93,13 @@ export function createScaleFinder(
   served: ServedResources,
 ): (pods: readonly Pod[]) => Promise<ExpectedScale> {
   return async (pods) => {
-    const scales = new Map<string, number>();
-    const unmanaged: string[] = [];
-    for (const pod of pods) {
-      const ref = controllerOf(pod);
-      if (!ref) unmanaged.push(pod.metadata.name ?? "");
-      if (!ref || scales.has(ref.uid)) continue;
-      const namespace = pod.metadata.namespace ?? "";
-      const found =
-        (await owningDeploymentScale(client, ref, namespace)) ??
-        (await readScaleSubresource(client, served, ref, namespace));
-      if (!found) throw new Error(`found no controllers for pod ${JSON.stringify(pod.metadata.name)}`);
-      scales.set(found.uid, found.replicas);
+    const { managed, unmanaged } = classifyPods(pods);
+    const workloads = new Map<string | undefined, ScaledWorkload>();
+    for (const pod of managed) {
+      if (workloads.has(pod.controller.uid)) continue;
+      const workload = (await readDeployment(client, pod)) ?? (await readScale(client, served, pod));
+      workloads.set(workload.metadata.uid, workload);
     }
-    return { total: [...scales.values()].reduce((sum, n) => sum + n, 0), unmanaged };
+    return { total: sumBy([...workloads.values()], ({ spec }) => spec?.replicas ?? 0), unmanaged };
   };
 }
