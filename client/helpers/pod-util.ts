@@ -81,19 +81,13 @@ export function nextAvailabilityCheck(pods: readonly Pod[], minReadySeconds: num
   return shortest;
 }
 
+const highestRestartCount = (statuses: readonly { readonly restartCount?: number }[] | undefined): number =>
+  statuses?.reduce((highest, { restartCount }) => Math.max(highest, restartCount ?? 0), 0) ?? 0;
+
 /** Returns the highest restart count of a container, for regular containers and sidecars. */
 export function maxRestarts(pod: Pod): { regular: number; sidecar: number } {
-  let regular = 0;
-  for (const status of pod.status?.containerStatuses ?? []) regular = Math.max(regular, status.restartCount ?? 0);
-
-  const sidecars = new Set(
-    (pod.spec.initContainers ?? [])
-      .filter((container) => container.restartPolicy === "Always")
-      .map((container) => container.name),
+  const sidecars = pod.status?.initContainerStatuses?.filter(({ name }) =>
+    pod.spec.initContainers?.some((container) => container.name === name && container.restartPolicy === "Always"),
   );
-  let sidecar = 0;
-  for (const status of pod.status?.initContainerStatuses ?? []) {
-    if (sidecars.has(status.name)) sidecar = Math.max(sidecar, status.restartCount ?? 0);
-  }
-  return { regular, sidecar };
+  return { regular: highestRestartCount(pod.status?.containerStatuses), sidecar: highestRestartCount(sidecars) };
 }

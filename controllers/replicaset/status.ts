@@ -6,9 +6,22 @@ import type { Pod, ReplicaSet } from "../../client/api.js";
 import { errorMessage } from "../../client/errors.js";
 import { isPodAvailable, isPodReady } from "../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
+import { sumBy } from "../runtime/collections.js";
 import { canonicalJson } from "../runtime/hash.js";
 
 const REPLICA_FAILURE = "ReplicaFailure";
+
+type ReplicaCountRule = readonly [
+  field: keyof ReplicaSetStatus & `${string}Replicas`,
+  includes: (pod: Pod, set: ReplicaSet, now: number) => boolean,
+];
+
+/** The status fields that count some of the active pods. */
+const POD_COUNTS: readonly ReplicaCountRule[] = [
+  ["fullyLabeledReplicas", (pod, set) => matchesLabelSet(set.spec.template?.metadata?.labels, pod.metadata.labels)],
+  ["readyReplicas", isPodReady],
+  ["availableReplicas", (pod, set, now) => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now)],
+];
 
 /**
  * Computes the status, in Go's field order and without the zero values that Go omits. `failure` is any error from
@@ -21,27 +34,16 @@ export function calculateStatus(
   failure: unknown,
   now: number,
 ): ReplicaSetStatus {
-  const minReadySeconds = set.spec.minReadySeconds ?? 0;
-  const labels = set.spec.template?.metadata?.labels;
-  let fullyLabeled = 0;
-  let ready = 0;
-  let available = 0;
-  for (const pod of active) {
-    if (matchesLabelSet(labels, pod.metadata.labels)) fullyLabeled++;
-    if (!isPodReady(pod)) continue;
-    ready++;
-    if (isPodAvailable(pod, minReadySeconds, now)) available++;
+  const status: ReplicaSetStatus = { replicas: active.length };
+  for (const [field, includes] of POD_COUNTS) {
+    const count = sumBy(active, (pod) => Number(includes(pod, set, now)));
+    if (count > 0) status[field] = count;
   }
+  if (terminating !== undefined) status.terminatingReplicas = terminating;
+  if (set.metadata.generation) status.observedGeneration = set.metadata.generation;
   const conditions = nextConditions(set, active.length, failure, now);
-  return {
-    replicas: active.length,
-    ...(fullyLabeled ? { fullyLabeledReplicas: fullyLabeled } : {}),
-    ...(ready ? { readyReplicas: ready } : {}),
-    ...(available ? { availableReplicas: available } : {}),
-    ...(terminating === undefined ? {} : { terminatingReplicas: terminating }),
-    ...(set.metadata.generation ? { observedGeneration: set.metadata.generation } : {}),
-    ...(conditions.length ? { conditions } : {}),
-  };
+  if (conditions.length > 0) status.conditions = conditions;
+  return status;
 }
 
 /** Adds or removes the ReplicaFailure condition. An existing condition keeps its message. */

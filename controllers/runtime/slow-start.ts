@@ -1,3 +1,5 @@
+/** Runs many similar writes, with a concurrency that grows while they succeed. */
+
 /** The maximum number of writes in a batch. Source: pkg/controller/statefulset MaxBatchSize. */
 const MAX_BATCH = 500;
 
@@ -9,16 +11,13 @@ export async function slowStartBatch(
   count: number,
   run: (index: number) => Promise<void>,
 ): Promise<{ successes: number; errors: unknown[] }> {
-  let successes = 0;
-  let startedCount = 0;
-  let batchSize = Math.min(1, count);
-  while (batchSize > 0) {
-    const results = await Promise.allSettled(Array.from({ length: batchSize }, (_, i) => run(startedCount + i)));
-    startedCount += batchSize;
-    const errors = results.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
-    successes += batchSize - errors.length;
-    if (errors.length > 0) return { successes, errors };
-    batchSize = Math.min(2 * batchSize, count - startedCount, MAX_BATCH);
+  let started = 0;
+  let errors: unknown[] = [];
+  while (started < count && errors.length === 0) {
+    // A batch is one larger than all earlier batches together: 1, 2, 4 and so on.
+    const length = Math.min(started + 1, MAX_BATCH, count - started);
+    const outcomes = await Promise.allSettled(Array.from({ length }, () => run(started++)));
+    errors = outcomes.filter((outcome) => outcome.status === "rejected").map(({ reason }) => reason);
   }
-  return { successes, errors: [] };
+  return { successes: started - errors.length, errors };
 }
