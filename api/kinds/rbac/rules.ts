@@ -44,23 +44,6 @@ export function pathCovers(pattern: string, path: string): boolean {
   return path.startsWith(pattern.slice(0, prefixLength));
 }
 
-/** Merges rules that differ only in their verbs. */
-function compact(parts: readonly PolicyRule[]): PolicyRule[] {
-  const rules: PolicyRule[] = [];
-  const resourceRulesByKey = new Map<string, PolicyRule>();
-  for (const part of parts) {
-    if (part.nonResourceURLs?.length) {
-      rules.push(part);
-      continue;
-    }
-    const key = JSON.stringify([part.apiGroups, part.resources, part.resourceNames]);
-    const existing = resourceRulesByKey.get(key);
-    if (existing) existing.verbs?.push(...(part.verbs ?? []));
-    else resourceRulesByKey.set(key, { ...part, verbs: [...(part.verbs ?? [])] });
-  }
-  return [...rules, ...resourceRulesByKey.values()];
-}
-
 /** Formats a rule for error messages, as in `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`. */
 function formatRule(rule: PolicyRule): string {
   const fields = {
@@ -80,5 +63,17 @@ export const quoteAll = (list: readonly string[]): string => `[${list.map(quote)
 const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
 /** Formats the missing permissions, one per line, for a privilege escalation error. */
-export const describeMissingRules = (missing: readonly PolicyRule[]): string =>
-  [...new Set(compact(missing).map(formatRule))].sort(byBytes).join("\n");
+export function describeMissingRules(missing: readonly PolicyRule[]): string {
+  const lines = new Map<string, PolicyRule & { verbs: string[] }>();
+  for (const [index, rule] of missing.entries()) {
+    // Rules about the same objects share a line. A rule about a URL never does, so its key is unique.
+    const key = JSON.stringify(
+      rule.nonResourceURLs?.length ? index : [rule.apiGroups, rule.resources, rule.resourceNames],
+    );
+    const line = lines.get(key) ?? { ...rule, verbs: [] as string[] };
+    line.verbs.push(...(rule.verbs ?? []));
+    lines.set(key, line);
+  }
+  const texts = new Set(Array.from(lines.values(), formatRule));
+  return [...texts].sort(byBytes).join("\n");
+}

@@ -15,24 +15,30 @@ export const splitFieldPath = (path: string): string[] => path.replace(/^\./, ""
 /** A nested field's value, or the error that apimachinery's accessors return. */
 type Nested = { readonly value: unknown } | { readonly fault: string };
 
-function readNested(object: JsonMap, path: string, type: "int64" | "string"): Nested {
-  const parts = splitFieldPath(path);
-  let value: unknown = object;
-  for (const [i, part] of parts.entries()) {
-    if (value === null || value === undefined) return { value: undefined };
-    if (!isMap(value)) return { fault: accessorError(parts.slice(0, i + 1), value, "map[string]interface{}") };
-    if (!hasDefinedKey(value, part)) return { value: undefined };
-    value = value[part];
-  }
-  const hasExpectedType = type === "string" ? typeof value === "string" : isInt(value);
-  return hasExpectedType ? { value } : { fault: accessorError(parts, value, type) };
-}
-
 const accessorError = (parts: readonly string[], value: unknown, type: string): string =>
   `.${parts.join(".")} accessor error: ${formatGoValue(value)} is of the type ${goTypeOf(value) ?? "<nil>"}, expected ${type}`;
 
-export const nestedNumber = (object: JsonMap, path: string): Nested => readNested(object, path, "int64");
-export const nestedText = (object: JsonMap, path: string): Nested => readNested(object, path, "string");
+const TYPE_TESTS = { int64: isInt, string: (value: unknown): boolean => typeof value === "string" };
+
+/** Follows the path for as long as it leads through maps, and then judges the value at which it stopped. */
+function readTypedField(object: JsonMap, path: string, type: keyof typeof TYPE_TESTS): Nested {
+  const keys = splitFieldPath(path);
+  let value: unknown = object;
+  let depth = 0;
+  while (depth < keys.length && isMap(value) && hasDefinedKey(value, keys[depth])) value = value[keys[depth++]];
+
+  if (depth === keys.length) return TYPE_TESTS[type](value) ? { value } : { fault: accessorError(keys, value, type) };
+  if (value === null || isMap(value)) return { value: undefined };
+  return { fault: accessorError(keys.slice(0, depth + 1), value, "map[string]interface{}") };
+}
+
+export function nestedNumber(object: JsonMap, path: string): Nested {
+  return readTypedField(object, path, "int64");
+}
+
+export function nestedText(object: JsonMap, path: string): Nested {
+  return readTypedField(object, path, "string");
+}
 
 function validateReplicas(object: JsonMap, path: string): FieldError[] {
   const found = nestedNumber(object, path);

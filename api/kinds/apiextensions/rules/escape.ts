@@ -26,14 +26,9 @@ export function escapeName(name: string): string | undefined {
 /** Converts an escaped CEL name back to a property name. Returns undefined for an invalid escape. */
 export function unescapeName(name: string): string | undefined {
   if (!name.includes("__")) return name;
-  let isValid = true;
-  const unescaped = name.replace(/__[^_]+__/g, (sequence) => {
-    const char = CHARACTERS_BY_ESCAPE.get(sequence);
-    if (char !== undefined) return char;
-    // Any other sequence must be a reserved word that makes up the whole name, such as `__namespace__`.
-    const word = sequence.slice(2, -2);
-    if (!RESERVED.has(word) || sequence.length !== name.length) isValid = false;
-    return word;
-  });
-  return isValid ? unescaped : undefined;
+  const word = name.slice(2, -2);
+  if (RESERVED.has(word) && name === `__${word}__`) return word;
+  // Literal text and escapes alternate, because the separator is captured.
+  const pieces = name.split(/(__[^_]+__)/).map((piece, index) => (index % 2 ? CHARACTERS_BY_ESCAPE.get(piece) : piece));
+  return pieces.includes(undefined) ? undefined : pieces.join("");
 }
