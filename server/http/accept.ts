@@ -1,3 +1,5 @@
+/** Reads the media types that a client accepts. */
+
 /** One clause of an Accept header. */
 export interface AcceptClause {
   readonly type: string;
@@ -7,38 +9,43 @@ export interface AcceptClause {
   readonly params: Readonly<Record<string, string>>;
 }
 
-/** Trims spaces, but not tabs. */
-const trim = (text: string): string => text.replace(/^ +| +$/g, "");
+/** Trims spaces, but not tabs. The lookbehind keeps the time linear for a long run of inner spaces. */
+const trim = (text: string): string => (text.includes(" ") ? text.replace(/^ +|(?<! ) +$/g, "") : text);
 
-function parseClause(part: string): AcceptClause | undefined {
-  const [range = "", ...rawParams] = trim(part).split(";");
-  const [first = "", subtype = "", ...extraParts] = range.split("/");
-  const type = trim(first);
-  const hasExtraParts = extraParts.join("/") !== "";
-  // A bare `*` is short for `*/*`.
-  const lacksSubtype = subtype === "" && type !== "*";
-  if (hasExtraParts || lacksSubtype) return undefined;
+/** `type/subtype` and `name=value`. Both tolerate a second separator at the end. */
+const MEDIA_RANGE = /^([^/]*)\/([^/]+)\/?$/;
+const PARAMETER = /^([^=]*)=([^=]+)=?$/;
+/** A star without a subtype, which is short for the full wildcard. */
+const LONE_STAR = /^\* *\/{0,2}$/;
 
+function parseClause(text: string): AcceptClause | undefined {
+  const [range, ...parameters] = trim(text).split(";");
+  const media = MEDIA_RANGE.exec(LONE_STAR.test(range) ? "*/*" : range);
+  if (!media) return undefined;
   const params: Record<string, string> = Object.create(null);
-  let q = 1;
-  for (const param of rawParams) {
-    const [name = "", value = "", ...rest] = param.split("=");
-    if (value === "" || rest.join("=") !== "") continue;
-    if (trim(name) === "q") q = Number(value) || 0;
-    else params[trim(name)] = trim(value);
+  for (const parameter of parameters) {
+    const pair = PARAMETER.exec(parameter);
+    if (pair) params[trim(pair[1])] = trim(pair[2]);
   }
-  return { type, subtype: subtype === "" ? "*" : trim(subtype), q, params };
+  const q = Number(params.q ?? 1);
+  delete params.q;
+  return { type: trim(media[1]), subtype: trim(media[2]), q: Number.isNaN(q) ? 0 : q, params };
 }
 
-const countWildcards = (clause: AcceptClause): number => Number(clause.type === "*") + Number(clause.subtype === "*");
+const countWildcards = ({ type, subtype }: AcceptClause): number => Number(type === "*") + Number(subtype === "*");
+
+const byPreference = (a: AcceptClause, b: AcceptClause): number => b.q - a.q || countWildcards(a) - countWildcards(b);
 
 /**
  * Parses an Accept header, sorted by quality and then specificity. Invalid clauses are ignored. Source:
  * goautoneg.ParseAccept.
  */
 export function parseAccept(header: string): AcceptClause[] {
-  const clauses = header.split(",").flatMap((part) => parseClause(part) ?? []);
-  return clauses.sort((a, b) => b.q - a.q || countWildcards(a) - countWildcards(b));
+  return header
+    .split(",")
+    .map(parseClause)
+    .filter((clause) => clause !== undefined)
+    .sort(byPreference);
 }
 
 /**

@@ -19,49 +19,47 @@ export type ParsedPath =
   | { readonly type: "resource"; readonly path: ResourcePath }
   | { readonly type: "other"; readonly parts: readonly string[] };
 
-const NAMESPACE_SUBRESOURCES = new Set(["status", "finalize"]);
+/** The index of the version among the segments of `api/VERSION` and `apis/GROUP/VERSION`. */
+const VERSION_POSITIONS: ReadonlyMap<string, number> = new Map([
+  ["api", 1],
+  ["apis", 2],
+]);
 
-/** The lookbehind keeps matching linear: only the first slash of a run can start a match. */
-const TRAILING_SLASHES = /(?<!\/)\/+$/;
+const isNamespaceSubresource = (segment: string): boolean => segment === "status" || segment === "finalize";
 
-/** Splits a path into its percent-decoded segments, ignoring trailing slashes. */
-function splitPath(pathname: string): string[] {
-  const relativePath = pathname.slice(1);
-  const trimmedPath = pathname.endsWith("/") ? relativePath.replace(TRAILING_SLASHES, "") : relativePath;
-  const segments = trimmedPath.split("/");
+/** Splits a path into at least one segment, ignoring trailing slashes. An escaped slash does not separate. */
+function decodeSegments(pathname: string): string[] {
+  let end = pathname.length;
+  while (pathname[end - 1] === "/") end--;
+  const segments = pathname.slice(1, end).split("/");
   return pathname.includes("%") ? segments.map(decodeURIComponent) : segments;
 }
 
 /** Parses the path of a URL, without its query. Throws URIError on a malformed escape. */
 export function parsePath(pathname: string): ParsedPath {
-  // A path that starts with two slashes is never a resource path.
-  if (pathname.startsWith("//")) return { type: "other", parts: [""] };
-  const parts = splitPath(pathname);
+  const parts = pathname.startsWith("//") ? [""] : decodeSegments(pathname);
+  const versionAt = VERSION_POSITIONS.get(parts[0]);
+  const last = parts.length - 1;
+  if (versionAt === undefined || versionAt >= last) return { type: "other", parts };
 
-  // The prefix is `api/<version>` for the core group, and `apis/<group>/<version>` for the others.
-  const isCoreGroup = parts[0] === "api";
-  const prefixLength = isCoreGroup ? 2 : 3;
-  if ((!isCoreGroup && parts[0] !== "apis") || parts.length <= prefixLength) return { type: "other", parts };
-  const group = isCoreGroup ? "" : parts[1];
-  const version = parts[prefixLength - 1];
-
-  // The rest is `[watch/][namespaces/<namespace>/]<resource>[/<name>[/<subresource>[/<trailing path>]]]`.
-  let tail = parts.slice(prefixLength);
-  const isLegacyWatch = tail[0] === "watch" && tail.length > 1;
-  if (isLegacyWatch) tail = tail.slice(1);
-  let namespace = "";
-  let inNamespace = false;
-  if (tail[0] === "namespaces" && tail.length > 2 && !NAMESPACE_SUBRESOURCES.has(tail[2])) {
-    namespace = tail[1];
-    inNamespace = true;
-    tail = tail.slice(2);
-  }
-  const [resource = "", name = "", subresource = ""] = tail;
-  const trailingPath = tail.length > 3 ? tail.slice(3).join("/") : "";
-  return {
-    type: "resource",
-    path: { group, version, namespace, inNamespace, resource, name, subresource, trailingPath, isLegacyWatch },
+  // `watch` and `namespaces/NAME` are prefixes only if a segment remains for the resource.
+  const isLegacyWatch = versionAt + 2 <= last && parts[versionAt + 1] === "watch";
+  const scopeAt = versionAt + (isLegacyWatch ? 2 : 1);
+  const inNamespace =
+    scopeAt + 2 <= last && parts[scopeAt] === "namespaces" && !isNamespaceSubresource(parts[scopeAt + 2]);
+  const resourceAt = inNamespace ? scopeAt + 2 : scopeAt;
+  const path: ResourcePath = {
+    group: parts[0] === "apis" ? parts[1] : "",
+    version: parts[versionAt],
+    namespace: inNamespace ? parts[scopeAt + 1] : "",
+    inNamespace,
+    resource: parts[resourceAt],
+    name: parts[resourceAt + 1] ?? "",
+    subresource: parts[resourceAt + 2] ?? "",
+    trailingPath: resourceAt + 3 <= last ? parts.slice(resourceAt + 3).join("/") : "",
+    isLegacyWatch,
   };
+  return { type: "resource", path };
 }
 
 /** A URL without its query. */
