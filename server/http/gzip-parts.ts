@@ -54,39 +54,43 @@ export function joinGzipParts(parts: readonly GzipPart[]): Buffer {
   return Buffer.concat([HEADER, ...parts.map((part) => part.deflated), trailer]);
 }
 
-/** The polynomial of CRC-32, bits reversed. */
-const POLYNOMIAL = 0xedb88320;
+/** The lengths of the runs of zero bytes that can be skipped in one step. Each is a multiple of the one before. */
+const STRIDE_RATIO = 8;
+const STRIDES = Array.from({ length: 11 }, (_, level) => STRIDE_RATIO ** level);
 
-/** Multiplies two polynomials over GF(2), modulo the CRC polynomial. */
-function multiply(a: number, b: number): number {
-  let product = 0;
-  let factor = b;
-  for (let bit = 0x80000000; bit !== 0; bit >>>= 1) {
-    if (a & bit) product ^= factor;
-    factor = factor & 1 ? (factor >>> 1) ^ POLYNOMIAL : factor >>> 1;
-  }
-  return product >>> 0;
+/** For each stride, what becomes of each of the 16 values of the register's 8 hex digits. Filled on first use. */
+const digitTables: Int32Array[] = [];
+
+/** Returns the CRC register after `STRIDES[level]` zero bytes. Its hex digits contribute independently. */
+function skipZeros(register: number, level: number): number {
+  digitTables[level] ??= buildDigitTable(level);
+  const table = digitTables[level];
+  let result = 0;
+  for (let place = 0; place < 8; place++) result ^= table[place * 16 + ((register >>> (place * 4)) & 15)];
+  return result;
 }
 
-/** Entry k is the polynomial x^(8·2^k). Multiplying a CRC by it has the effect of appending 2^k zero bytes. */
-const POWERS: number[] = [];
-{
-  // Start with x^8, which stands for one zero byte. The bits are reversed, so the highest bit is x^0.
-  let power = 0x00800000;
-  for (let bit = 0; bit < 32; bit++) {
-    POWERS.push(power);
-    power = multiply(power, power);
-  }
+/** Observes what Node's CRC does with one zero byte, or repeats the next shorter stride. */
+function buildDigitTable(level: number): Int32Array {
+  return Int32Array.from({ length: 8 * 16 }, (_, index) => {
+    const place = Math.floor(index / 16);
+    let register = (index % 16) << (place * 4);
+    // A CRC is the inverse of the register.
+    if (level === 0) return ~zlib.crc32("\0", ~register >>> 0);
+    for (let step = 0; step < STRIDE_RATIO; step++) register = skipZeros(register, level - 1);
+    return register;
+  });
 }
 
 /**
- * Computes the CRC of two concatenated buffers from their individual CRCs. Source: the algebra of zlib's crc32_combine.
+ * Computes the CRC of two concatenated buffers from their individual CRCs.
  */
 function combineCrc32(first: number, second: number, secondLength: number): number {
-  // Advance the first CRC over `secondLength` zero bytes, one power of two at a time.
-  let shifted = first;
-  for (let k = 0, rest = secondLength; rest > 0; k++, rest = Math.floor(rest / 2)) {
-    if (rest & 1) shifted = multiply(POWERS[k], shifted);
+  // The CRC is linear (RFC 1952, section 8), so the second buffer affects `first` just as that many zeros would.
+  let register = first;
+  let remaining = secondLength;
+  for (let level = STRIDES.length - 1; level >= 0; level--) {
+    for (; remaining >= STRIDES[level]; remaining -= STRIDES[level]) register = skipZeros(register, level);
   }
-  return (shifted ^ second) >>> 0;
+  return (register ^ second) >>> 0;
 }
