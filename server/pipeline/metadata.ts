@@ -27,12 +27,12 @@ export function wipeSystemFields(input: ApiObject, { kind, namespace }: RequestT
 
 /** Fills in or checks metadata.namespace. Source: rest.EnsureObjectNamespaceMatchesRequestNamespace. */
 export function ensureNamespace(object: ApiObject, kind: Kind, namespace: string): void {
-  const expected = kind.namespaced ? namespace : "";
-  const actual = object.metadata.namespace ?? "";
-  if (actual === expected) return;
-  if (actual === "") object.metadata.namespace = expected;
-  else if (expected === "") object.metadata.namespace = undefined;
-  else throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
+  const required = kind.namespaced && namespace ? namespace : undefined;
+  const stated = object.metadata.namespace || undefined;
+  if (stated === required) return;
+  if (stated && required)
+    throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
+  object.metadata.namespace = required;
 }
 
 /** Throws unless the object's name and namespace match the URL. Source: handlers.checkName. */

@@ -40,6 +40,16 @@ function formatUrl(url: GoURL, input: string): string {
   return `${scheme}${authority}${isAmbiguous ? "./" : ""}${urlPath}${query}${encodedFragment && `#${encodedFragment}`}`;
 }
 
+/** Makes a link relative to the client's origin, unless it already names the host that the client uses. */
+const withClientOrigin = (url: GoURL, requestHost: string): GoURL =>
+  url.host && url.host === requestHost ? url : { ...url, scheme: "", host: "" };
+
+function withPathPrefix(url: GoURL, prefix: string): GoURL {
+  if (url.path.startsWith(prefix)) return url;
+  const joined = path.posix.join(prefix, url.path);
+  return { ...url, path: joined, rawPath: escapePath(joined) };
+}
+
 /**
  * Rewrites a URL to go through the proxy, unless it points to another host. Returns an error object for an invalid URL.
  */
@@ -49,13 +59,8 @@ export function rewriteUrl(
 ): string | { readonly error: string } {
   const url = parseURL(text);
   if ("error" in url) return url;
-  const isOtherHost = url.host !== "" && url.host !== host && url.host !== requestHost;
-  // URLs such as `mailto:` have no path
-  if (url.scheme && !url.host && !url.path) return text;
-  if (isOtherHost || !url.path.startsWith("/")) return formatUrl(url, text);
-  // Only a URL that names the API server's host stays absolute.
-  const baseUrl = url.host !== "" && url.host === requestHost ? url : { ...url, scheme: "", host: "" };
-  if (url.path.startsWith(prefix)) return formatUrl(baseUrl, text);
-  const joined = path.posix.join(prefix, url.path);
-  return formatUrl({ ...baseUrl, path: joined, rawPath: escapePath(joined) }, text);
+  const isOpaque = url.scheme && !url.host && !url.path;
+  if (isOpaque) return text;
+  const leadsToBackend = url.path.startsWith("/") && ["", host, requestHost].includes(url.host);
+  return formatUrl(leadsToBackend ? withPathPrefix(withClientOrigin(url, requestHost), prefix) : url, text);
 }
