@@ -1,3 +1,4 @@
+/** The controller that keeps the status of PodDisruptionBudgets current. */
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { PodDisruptionBudgetStatus } from "../../api/kinds/schema/api/policy.v1.js";
 import {

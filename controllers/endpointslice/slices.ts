@@ -1,3 +1,4 @@
+/** Compares EndpointSlices and their endpoints, and describes the writes that change them. */
 import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";

@@ -1,3 +1,4 @@
+/** Sets and checks the metadata that the API server controls. */
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
 import { badRequest } from "../errors.js";
