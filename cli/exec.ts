@@ -11,10 +11,10 @@ import { type DefaultedFlags, FLAG_DEFAULTS } from "../cluster/options/flags/def
 import type { FlagValues } from "../cluster/options/flags/types.js";
 import { overrideFlags } from "../cluster/options/flags/values.js";
 import { shortestStopFor } from "../cluster/options/index.js";
-import { findOuterIds, withIds } from "../cluster/run/namespaces/user-ids.js";
-import { withWatchdog } from "../cluster/run/watchdog.js";
 import { makeFolder } from "../cluster/state/make-folder.js";
-import { createTemporaryFolder, keepFolder, removeTemporaryFolder } from "../cluster/state/temporary/index.js";
+import { createTemporaryFolder, keepFolder, removeTemporaryFolder } from "../runtimes/host/temporary/index.js";
+import { findOuterIds, withIds } from "../runtimes/host/user-ids.js";
+import { withWatchdog } from "../runtimes/local/watchdog.js";
 import { quoteForHostShell } from "../testing/process/shell-quote.js";
 import { addClusterFlags, anonymousAccessWarning, commandLineFlags } from "./cluster-flags.js";
 import { exportOnExit } from "./data/export-on-exit.js";

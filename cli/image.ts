@@ -2,11 +2,12 @@ import { Command } from "commander";
 import type { Node, Pod } from "../api/kinds/schema/api/core.v1.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
-import { describeMapping, matchesImage } from "../cluster/run/mapping.js";
 import type { MappingSummary } from "../containers/container.js";
 import { findImageName } from "../containers/own/index.js";
 import { canonicalImage, imageID, imageSize } from "../kubelet/identity.js";
 import { parseReference } from "../kubelet/images/reference.js";
+import { matchesImage } from "../runtimes/host/image-names.js";
+import { describeMapping } from "../runtimes/local/mapping.js";
 import { print, printJson, printStderr, warn } from "./print.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 

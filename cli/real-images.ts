@@ -4,7 +4,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import path from "node:path";
 import type { FlagValues } from "../cluster/options/flags/types.js";
-import { createTemporaryFolder } from "../cluster/state/temporary/index.js";
+import { createTemporaryFolder } from "../runtimes/host/temporary/index.js";
 import { whenOrphaned } from "../testing/envtest/parent.js";
 import { forwardSignals } from "./forward-signals.js";
 
@@ -30,7 +30,7 @@ export async function rerunInUserNamespace(
   config: FlagValues | undefined,
 ): Promise<void> {
   const parentPid = process.ppid;
-  const { spawnInUserNamespace } = await import("../cluster/real-images/user-namespace.js");
+  const { spawnInUserNamespace } = await import("../runtimes/oci/user-namespace.js");
   const configFile = config && path.join(createTemporaryFolder(), "config.json");
   if (configFile) writeFileSync(configFile, JSON.stringify(config));
   const argv = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];

@@ -2,6 +2,7 @@
 import type { AddressInfo } from "node:net";
 import { systemClock } from "../client/clock/clock.js";
 import { assertNoListener } from "../client/helpers/host-ports.js";
+import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
 import type { HttpOptions } from "../server/apiserver.js";
 import { PRIVILEGED_GROUP } from "../server/auth/authorizer.js";
 import type { KeyAndCert } from "../server/auth/ca.js";
@@ -17,7 +18,6 @@ import { launcherSettings } from "./launcher-settings.js";
 import { createRemoteKubeletRuntime } from "./network/remote-kubelets/index.js";
 import { BACKLOG } from "./network/tcp-listener.js";
 import { apiServerFlags, FRONT_PROXY_FLAGS } from "./options/apiserver-flags.js";
-import type { ShutdownStack } from "./shutdown-stack.js";
 import { isSkipping } from "./time/skipping/clock.js";
 import type { ControlPlane } from "./types.js";
 

@@ -9,6 +9,7 @@ export type { Process as PodProcess } from "../containers/program.js";
 export type { CheckReport } from "../diagnosis/check.js";
 export type { Finding } from "../diagnosis/finding.js";
 export type { NodePool } from "../kubelet/index.js";
+export type { ImageMapping } from "../runtimes/local/mapping.js";
 export type { AuditEvent, AuditPolicy } from "../server/audit/index.js";
 export type { FaultFrequency } from "../server/faults/check.js";
 export type { DnsFaultOptions } from "../server/faults/dns-and-claims.js";
@@ -53,6 +54,5 @@ export {
   IMAGE_MODES,
   PACES,
 } from "./options/index.js";
-export type { ImageMapping } from "./run/mapping.js";
 export { startCluster } from "./start.js";
 export { startClusterInThread, type ThreadCluster, type ThreadOptions } from "./worker/index.js";

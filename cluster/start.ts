@@ -4,6 +4,8 @@ import path from "node:path";
 import { manualClock, systemClock } from "../client/clock/clock.js";
 import { steadyClock } from "../client/clock/steady-clock.js";
 import type { Clock } from "../client/component/types.js";
+import { createDeferred } from "../client/helpers/deferred.js";
+import { createShutdownStack, type ShutdownStack } from "../client/helpers/shutdown-stack.js";
 import { createClient } from "../client/index.js";
 import {
   type AdminConnection,
@@ -14,6 +16,7 @@ import {
 import { UserError } from "../client/user-error.js";
 import { defaultCorefile } from "../dns/corefile/default.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "../dns/domain.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../runtimes/host/temporary/index.js";
 import type { OpenedStore, Store } from "../storage/index.js";
 import { openAudit } from "./audit/log.js";
 import { adminConnection, type Cluster, createClusterHandle } from "./cluster.js";
@@ -30,7 +33,6 @@ import { forkCluster } from "./copies/fork/index.js";
 import { importStartObjects, readStartObjects, type StartObjects } from "./copies/import-export/start.js";
 import { removeStaging, rollBackFiles } from "./copies/snapshots/staging.js";
 import { describeUnsavedData } from "./copies/unsaved-data.js";
-import { createDeferred } from "./deferred.js";
 import { listen } from "./http-server.js";
 import { kubeconfigDestinations } from "./identity/kubeconfig-file.js";
 import { launcherSettings } from "./launcher-settings.js";
@@ -41,7 +43,6 @@ import { validateClusterOptions } from "./options/validate.js";
 import { attachConfiguredMappings } from "./run/configured.js";
 import { withdrawStaleReadiness } from "./run/stale-readiness.js";
 import { type ClusterSettings, resolveSettings, withCredentials } from "./shared-config.js";
-import { createShutdownStack, type ShutdownStack } from "./shutdown-stack.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
 import { readClusterDomain, writeClusterDomain } from "./state/domain-file.js";
@@ -51,7 +52,6 @@ import { isSnapshotPending, setPendingSnapshot } from "./state/pending-snapshot.
 import { writeProcessFile } from "./state/process-file.js";
 import { assertRealImagesFit, recordRealImages } from "./state/real-images-file.js";
 import { assertFolderOwned, openClusterStore } from "./state/store.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "./state/temporary/index.js";
 import { hasCluster } from "./state/up-options.js";
 import { beginUpgrade, type Upgrade, upgradeObjects } from "./state/upgrade.js";
 import { refuseDowngrade, resolveRelease, writeVersionFile } from "./state/version-file.js";
@@ -155,7 +155,7 @@ class ClusterStartup {
       this.onNotice(`${from} contains no objects, so nothing was imported`);
     try {
       const { realImages = [] } = this.options;
-      const runtime = realImages.length > 0 ? await import("./real-images/index.js") : undefined;
+      const runtime = realImages.length > 0 ? await import("./run/real-images.js") : undefined;
       this.attachRealImages = await runtime?.openRealImages(realImages, this.shutdown);
       const state = await this.openState();
       const server = await this.startApiServer(state);

@@ -2,6 +2,7 @@
 
 import type { Clock, ControllerContext } from "../client/component/types.js";
 import type { DeferredInitialSync } from "../client/deferred-initial-sync.js";
+import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
 import type { Client, Informers } from "../client/index.js";
 import type { Limiter } from "../client/limiter.js";
 import type { CheckContext } from "../diagnosis/context.js";
@@ -25,7 +26,6 @@ import type { IngressPorts } from "./network/ingress/types.js";
 import type { InProcessListener } from "./network/pod-network.js";
 import type { Random } from "./random.js";
 import type { SharedClusterConfig } from "./shared-config.js";
-import type { ShutdownStack } from "./shutdown-stack.js";
 import type { ManualTime } from "./time/settle.js";
 
 /** The options for creating the control plane of a cluster or fork. */

@@ -1,9 +1,9 @@
 /** The part of `kind load` for images that really run: it makes sure that Podman's store has them. */
 import { execFile } from "node:child_process";
 import { UserError } from "../../client/user-error.js";
-import { storeNames } from "../../cluster/real-images/names.js";
-import { matchesImage } from "../../cluster/run/mapping.js";
 import { canonicalImage } from "../../kubelet/identity.js";
+import { matchesImage } from "../../runtimes/host/image-names.js";
+import { storeNames } from "../../runtimes/oci/names.js";
 import { withTemporaryArchive } from "./temporary-archive.js";
 
 export interface RealImageLoaderOptions {

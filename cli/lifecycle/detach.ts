@@ -8,8 +8,8 @@ import { randomBytes } from "node:crypto";
 import { closeSync, existsSync, openSync, readFileSync, renameSync, rmSync, writeSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
+import { createDeferred } from "../../client/helpers/deferred.js";
 import { UserError } from "../../client/user-error.js";
-import { createDeferred } from "../../cluster/deferred.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { LOG_FILE } from "../../cluster/state/cleanup.js";
 import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
@@ -154,7 +154,7 @@ async function runUntilReady(
     stdio: ["ignore", logFd, logFd, "ipc"],
     env: { ...process.env, [LOG_VARIABLE]: logPath, NO_COLOR: "1", FORCE_COLOR: undefined },
   };
-  const namespace = needsUserNamespace(flags) ? await import("../../cluster/real-images/user-namespace.js") : undefined;
+  const namespace = needsUserNamespace(flags) ? await import("../../runtimes/oci/user-namespace.js") : undefined;
   const child = namespace
     ? await namespace.spawnInUserNamespace([process.execPath, ...nodeArgs], options)
     : spawn(process.execPath, nodeArgs, options);

@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { describeMapping } from "../../cluster/run/mapping.js";
+import { describeMapping } from "../../runtimes/local/mapping.js";
 import { dim, print, printJson, printStderr } from "../print.js";
 import { findCluster } from "./find.js";
 import { addLifecycleFlags, type LifecycleFlags } from "./flags.js";

@@ -1,4 +1,4 @@
-import { createDeferred } from "../../cluster/deferred.js";
+import { createDeferred } from "../../client/helpers/deferred.js";
 import type { Cluster, ClusterOptions } from "../../cluster/index.js";
 import { whenExited, whenOrphaned } from "../../testing/envtest/parent.js";
 import { untilBrokenPipe } from "../broken-pipe.js";

@@ -1,9 +1,9 @@
 import { Readable } from "node:stream";
+import { createDeferred } from "../../client/helpers/deferred.js";
 import { ContainerNotFoundError } from "../../kubelet/serving.js";
 import { badRequest } from "../../server/errors.js";
 import { isRunning } from "../../server/streams/containers.js";
 import { collectOutput } from "../../server/streams/output.js";
-import { createDeferred } from "../deferred.js";
 import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import { explainLostNode, findContainer } from "./container.js";
 import type { CallContext } from "./context.js";

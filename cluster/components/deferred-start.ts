@@ -6,11 +6,11 @@
 
 import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
 import { DeferredInitialSync } from "../../client/deferred-initial-sync.js";
+import { createDeferred } from "../../client/helpers/deferred.js";
+import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { forEachYielding, scheduleTask } from "../../server/cooperative-tasks.js";
 import { decodeEntry } from "../../server/pipeline/objects.js";
 import type { Store } from "../../storage/index.js";
-import { createDeferred } from "../deferred.js";
-import type { ShutdownStack } from "../shutdown-stack.js";
 import type { ControlPlane, DeferredStart } from "../types.js";
 import { componentStartSteps } from "./start.js";
 

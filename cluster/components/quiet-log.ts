@@ -1,5 +1,5 @@
 import type { Logger } from "../../client/component/types.js";
-import type { ShutdownStack } from "../shutdown-stack.js";
+import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 
 /**
  * Returns the logger for components that are started after this call. Once they have stopped, their warnings are debug

@@ -23,6 +23,7 @@ import type { KubeletEnvironment, ProgramOptions } from "../../kubelet/programs/
 import { createStreamingRuntime } from "../../kubelet/serving.js";
 import { TerminationCounts } from "../../kubelet/status-manager/terminations.js";
 import type { UsageProvider } from "../../kubelet/usage.js";
+import { MappedImages } from "../../runtimes/local/mapped-images.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 import type { Gateways } from "../network/gateway/index.js";
 import type { KubeletServer, KubeletServerOptions } from "../network/kubelet-server.js";
@@ -30,7 +31,6 @@ import { createNodeServers, type NodeServers } from "../network/node-servers.js"
 import { createPodDnsFactory } from "../network/pod-dns.js";
 import { createNetwork, type InProcessListener } from "../network/pod-network.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../options/heap-limits.js";
-import { MappedImages } from "../run/mapped-images.js";
 import { API_ADDRESS, dnsAddress } from "./bootstrap.js";
 import type { StartupGate } from "./startup-gate.js";
 

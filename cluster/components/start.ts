@@ -1,5 +1,6 @@
 import { isManual } from "../../client/clock/clock.js";
 import type { Controller, RunningController } from "../../client/component/types.js";
+import { createShutdownStack, type ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { createPlaceholderSecretController } from "../../controllers/placeholder-secrets/index.js";
 import { createStaticPodController } from "../../controllers/static-pods/index.js";
 import { rememberDeletedPods } from "../../diagnosis/deleted-pods.js";
@@ -8,7 +9,6 @@ import { signRequest } from "../../server/auth/sign.js";
 import { certificateClock } from "../identity/credential-clock.js";
 import { launcherSettings } from "../launcher-settings.js";
 import { seededRandom } from "../random.js";
-import { createShutdownStack, type ShutdownStack } from "../shutdown-stack.js";
 import { flushCopy } from "../state/flush.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import { startSkipping } from "../time/skipping/index.js";

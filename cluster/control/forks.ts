@@ -1,12 +1,12 @@
 /** Forks for HTTP and gRPC clients. Forks expire when idle, because a client may be killed before it deletes them. */
 
+import { createShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { renderKubeconfig } from "../../client/kubeconfig/index.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import { createFork, type Fork } from "../copies/fork/index.js";
 import type { ForkInfo } from "../copies/fork/types.js";
-import { createShutdownStack } from "../shutdown-stack.js";
 import type { ControlPlane } from "../types.js";
 import { formatHostPort } from "./address.js";
 import { FORK_PATH_PREFIX } from "./fork-paths.js";

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
+import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";
-import type { ShutdownStack } from "../shutdown-stack.js";
 import type { ControlPlane } from "../types.js";
 
 /**

@@ -1,7 +1,7 @@
 /** Keeps the processes of mapped images from writing to their volumes while a fork or snapshot copies them. */
 import { setTimeout as delay } from "node:timers/promises";
+import type { MappedImages } from "../../runtimes/local/mapped-images.js";
 import { bareInternalError } from "../../server/errors.js";
-import type { MappedImages } from "../run/mapped-images.js";
 import type { ControlPlane } from "../types.js";
 
 /** docs/reference/programs.md states it. */

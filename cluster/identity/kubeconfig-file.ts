@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { ContextChange } from "../../client/kubeconfig/edit.js";
-import { processTempFolder } from "../state/temporary/index.js";
+import { processTempFolder } from "../../runtimes/host/temporary/index.js";
 
 /**
  * Returns the kubeconfig files to which a cluster with these options is written. A state folder always has one, for

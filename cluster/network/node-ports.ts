@@ -11,8 +11,8 @@ import type { Informer, Informers } from "../../client/client.js";
 import type { Datagrams } from "../../containers/container.js";
 import { ConnectError } from "../../containers/kernel/attempts.js";
 import { internalAddress } from "../../kubelet/addresses.js";
+import { pipeBothWays } from "../../runtimes/host/pipe.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
-import { pipeBothWays } from "./pipe.js";
 import { type ListeningPort, listenTcp } from "./tcp-listener.js";
 import { type DatagramFlow, listenUdp } from "./udp-listener.js";
 

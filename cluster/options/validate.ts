@@ -15,7 +15,6 @@ import { ADMISSION_PLUGIN_NAMES, unimplementedPlugins } from "../../server/pipel
 import type { AuditSettings } from "../audit/log.js";
 import type { RequestRecordingOptions } from "../audit/request-recorder.js";
 import { parsePublishedListener } from "../network/gateway/published-ports.js";
-import { findMappingProblems, isImageName } from "../run/mapping.js";
 import {
   AUTHORIZATION_MODES,
   type ClusterOptions,
@@ -25,6 +24,7 @@ import {
   PACES,
   WEBHOOKS_MODES,
 } from "./index.js";
+import { findMappingProblems, isImageName } from "./mappings.js";
 import { validateNodePools } from "./node-pools.js";
 import {
   findOptionProblems,

@@ -16,6 +16,7 @@ import { createControllerContext, silentLog } from "../../client/component/conte
 import { createJournal } from "../../client/component/journal.js";
 import type { Clock, Logger, RunningController } from "../../client/component/types.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import { createShutdownStack, type ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
 import { createRemoteClient, createRemoteInformers, type RemoteInformers } from "../../client/remote/index.js";
 import { createTransport, type RestTransport } from "../../client/remote/transport.js";
@@ -30,7 +31,6 @@ import { type Sharing, shareByLeases } from "../../kubelet/sharing/index.js";
 import { createOwnNodes, type OwnNodes } from "../../kubelet/sharing/own-nodes.js";
 import { createUsageProvider } from "../../kubelet/usage.js";
 import { createSimulatedPods } from "../components/simulated-pods.js";
-import { createShutdownStack, type ShutdownStack } from "../shutdown-stack.js";
 import { reachableAddress } from "./address.js";
 import { apiEndpoints, createApiServerProxy } from "./api-server-proxy.js";
 import { createKubeletAuth } from "./auth.js";

@@ -3,11 +3,11 @@ import path from "node:path";
 import { findImageName } from "../../containers/own/index.js";
 import type { Programs } from "../../containers/own/types.js";
 import { canonicalImage } from "../../kubelet/identity.js";
+import { findOuterIds } from "../../runtimes/host/user-ids.js";
+import type { ProcessLauncher } from "../../runtimes/local/launcher/index.js";
+import type { ImageMapping } from "../../runtimes/local/mapping.js";
+import { resolveProgram } from "../../runtimes/local/resolve-program.js";
 import type { ControlPlane } from "../types.js";
-import type { ProcessLauncher } from "./launcher/index.js";
-import type { ImageMapping } from "./mapping.js";
-import { findOuterIds } from "./namespaces/user-ids.js";
-import { resolveProgram } from "./resolve-program.js";
 
 interface MappingTarget {
   readonly isFork: boolean;
@@ -52,7 +52,7 @@ export function attachConfiguredMappings(plane: ControlPlane, { isFork, server }
     const cwd = path.resolve(mapping.cwd ?? "");
     if (!isFork) for (const problem of checkMapping(mapping, cwd, plane.config.options.programs)) warn(problem);
     const createLauncher = async (): Promise<ProcessLauncher> => {
-      const { localProgramBackend, ProcessLauncher } = await import("./launcher/index.js");
+      const { localProgramBackend, ProcessLauncher } = await import("../../runtimes/local/launcher/index.js");
       const settings = { ...mapping, cwd, server: server(), warn, outerIds: findOuterIds(plane.config.options) };
       return new ProcessLauncher(localProgramBackend(settings), link.directTransport());
     };

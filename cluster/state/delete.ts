@@ -33,7 +33,7 @@ export async function deleteCluster(folder: string, kubeconfigs: readonly string
   let cleaned: ClusterDeletion["kubeconfigs"];
   try {
     if (hasRealOwners(folder) && process.platform === "linux" && process.getuid?.() !== 0) {
-      const { takeOwnership } = await import("../real-images/user-namespace.js");
+      const { takeOwnership } = await import("../../runtimes/oci/user-namespace.js");
       takeOwnership(readdirSync(folder).flatMap((name) => (isClusterFile(name) ? path.resolve(folder, name) : [])));
     }
     cleaned = await removeAllButStore(folder, [...(await rememberedKubeconfigs(folder)), ...kubeconfigs]);

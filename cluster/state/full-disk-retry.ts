@@ -1,7 +1,7 @@
 /** Lets a cluster start although its disk is too full for the writes of the startup. */
 import type { Logger } from "../../client/component/types.js";
+import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { isDiskFullError } from "../../storage/index.js";
-import type { ShutdownStack } from "../shutdown-stack.js";
 
 const RETRY_MS = 1000;
 

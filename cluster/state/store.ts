@@ -3,6 +3,7 @@ import { rmSync } from "node:fs";
 import path from "node:path";
 import { event } from "../../api/kinds/core/event/index.js";
 import { storagePrefix } from "../../api/kinds/kind.js";
+import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import {
   hasStorageCode,
   type OpenedStore,
@@ -11,7 +12,6 @@ import {
   type Store,
   type StoreOptions,
 } from "../../storage/index.js";
-import type { ShutdownStack } from "../shutdown-stack.js";
 import { describeLockHolder, readProcessFile, removeProcessFile, writeProcessFile } from "./process-file.js";
 
 /**

@@ -5,8 +5,8 @@
  */
 import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../runtimes/host/temporary/index.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../state/temporary/index.js";
 import {
   type CallbackHandle,
   type CallbackRequest,

@@ -1,10 +1,11 @@
 /** One learner: a cluster, the lab in it, and the page that shows both. */
+
+import { createShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { renderKubeconfig } from "../../client/kubeconfig/render.js";
 import { UserError } from "../../client/user-error.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import type { LauncherOptions } from "../../cluster/launcher-settings.js";
-import { createShutdownStack } from "../../cluster/shutdown-stack.js";
 import type { ExamClock, Kit, Withholding } from "../../ui/class/state.js";
 import { learnerToken } from "../../ui/class/tokens.js";
 import { createClusterSite, pageToken } from "../../ui/server/index.js";

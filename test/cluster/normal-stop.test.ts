@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
+import { createShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { quietAfterStop } from "../../cluster/components/quiet-log.js";
 import { startCluster } from "../../cluster/index.js";
-import { createShutdownStack } from "../../cluster/shutdown-stack.js";
 import { HttpClient } from "../support/http.js";
 
 it("logs no error or warning when a stop cuts off clients and controllers", async () => {

@@ -45,9 +45,17 @@ describe("links to headings", () => {
 
 describe("files and folders", () => {
   const top = new Set(files.map((file) => file.split("/")[0]));
-  const folderPages = ["api", "cluster", "containers", "controllers", "diagnosis", "labs", "server", "test"].map(
-    (folder) => `${folder}/README.md`,
-  );
+  const folderPages = [
+    "api",
+    "cluster",
+    "containers",
+    "controllers",
+    "diagnosis",
+    "labs",
+    "runtimes",
+    "server",
+    "test",
+  ].map((folder) => `${folder}/README.md`);
   it.each(["ARCHITECTURE.md", "CONTRIBUTING.md", "docs/one-apply.md", ...folderPages])("named in %s exist", (page) => {
     // such as `api/kinds/registry.ts`, and not `api/kinds/<group>/`
     const named = [...read(page).matchAll(/`([\w.-]+\/[\w./-]*)`/g)]

@@ -9,7 +9,7 @@ const LAYERS = [
   ["labs"],
   ["testing", "ui"],
   ["cluster"],
-  ["diagnosis"],
+  ["diagnosis", "runtimes"],
   ["controllers", "kubelet", "dns"],
   ["client"],
   ["server", "containers"],

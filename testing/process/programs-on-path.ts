@@ -1,5 +1,5 @@
 import path from "node:path";
-import { findProgram } from "../../cluster/run/namespaces/tools.js";
+import { findProgram } from "../../runtimes/host/tools.js";
 
 /** Lists the programs of this name on the user's PATH, in order. As in a shell, a folder may be relative. */
 export function programsOnPath(name: string): string[] {

@@ -3,11 +3,11 @@ import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
-import { pipeBothWays } from "../../cluster/network/pipe.js";
-import type { RunSettings } from "../../cluster/run/launcher/description.js";
-import { type LaunchObserver, localProgramBackend, ProcessLauncher } from "../../cluster/run/launcher/index.js";
-import { exchangeMessages, type FromProcess, type ToProcess } from "../../cluster/run/messages.js";
-import { resolveProgram } from "../../cluster/run/resolve-program.js";
+import { pipeBothWays } from "../../runtimes/host/pipe.js";
+import type { RunSettings } from "../../runtimes/local/launcher/description.js";
+import { type LaunchObserver, localProgramBackend, ProcessLauncher } from "../../runtimes/local/launcher/index.js";
+import { exchangeMessages, type FromProcess, type ToProcess } from "../../runtimes/local/messages.js";
+import { resolveProgram } from "../../runtimes/local/resolve-program.js";
 import { type OpenConnection, upgradeConnector } from "./connection.js";
 
 export interface RunCommandOptions extends Omit<RunSettings, "cwd" | "server" | "warn"> {

@@ -3,9 +3,9 @@
  * are created during the test. The user's cluster is also hidden from hooks and from tests without a cluster.
  */
 import { readFileSync } from "node:fs";
+import { realProcess } from "../../client/helpers/real-process.js";
 import { CLUSTER_ENV_VARIABLES, pointToKubeconfig } from "../../cluster/identity/environment.js";
 import { lazyKubeconfigFile } from "../../cluster/identity/kubeconfig-file.js";
-import { realProcess } from "../../cluster/identity/process.js";
 import { warnAboutEarlyClient } from "./early-client.js";
 import { currentRedirect } from "./redirect.js";
 

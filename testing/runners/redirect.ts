@@ -2,8 +2,9 @@
  * Selects what the address of `mockube/register` serves: the cluster of the running test, or else of the innermost
  * suite, or else a default one. The preload reports the running tests, and the helpers their clusters.
  */
+
+import { realProcess } from "../../client/helpers/real-process.js";
 import { pointToKubeconfig } from "../../cluster/identity/environment.js";
-import { realProcess } from "../../cluster/identity/process.js";
 import type { ServedEndpoint, StallNotice, TargetSelection } from "../redirect/messages.js";
 import { type ForwarderThread, selectInThread } from "../redirect/thread.js";
 

@@ -4,10 +4,10 @@
  */
 import path from "node:path";
 import { fileURLToPath } from "node:url";
+import { realProcess } from "../../client/helpers/real-process.js";
 import { renderKubeconfig } from "../../client/kubeconfig/render.js";
 import { bypassProxy, pointToKubeconfig } from "../../cluster/identity/environment.js";
 import { lazyKubeconfigFile } from "../../cluster/identity/kubeconfig-file.js";
-import { realProcess } from "../../cluster/identity/process.js";
 import { startForwarderThread } from "../redirect/thread.js";
 import { detectRunner, needsOwnAddress, ownerVariables } from "./detect-runner.js";
 import { oncePerProcess } from "./per-process.js";

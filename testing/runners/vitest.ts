@@ -2,7 +2,7 @@
 import { type Cluster, type ClusterOptions, startCluster, startClusterInThread, type ThreadCluster } from "mockube";
 import { afterAll, test as base, beforeAll, type TestAPI, type TestContext } from "vitest";
 import { validateOptionsStrictly } from "../../cluster/options/validate.js";
-import { removeProcessTempFolder } from "../../cluster/state/temporary/process-folder.js";
+import { removeProcessTempFolder } from "../../runtimes/host/temporary/process-folder.js";
 import { createBaseClusterCache } from "./base-clusters.js";
 import { createHookLayers, requestedFixture, type Suite, THREAD_ADVICE } from "./before-all.js";
 import { exposeCluster } from "./expose.js";

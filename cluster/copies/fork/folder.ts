@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { copyTree } from "../../../controllers/volume/provisioner/copy-tree.js";
-import { removeTemporaryFolder, reserveTempPath } from "../../state/temporary/index.js";
+import { removeTemporaryFolder, reserveTempPath } from "../../../runtimes/host/temporary/index.js";
 
 /** The folders that pods write to: logs, volumes and the disks of nodes. */
 export const POD_DATA_FOLDERS = ["logs", "nodes", "pods", "volumes"];

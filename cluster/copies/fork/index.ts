@@ -8,7 +8,9 @@
 import type { Server } from "node:http";
 import { isManual, type ManualClock, manualClock, systemClock } from "../../../client/clock/clock.js";
 import type { Clock } from "../../../client/component/types.js";
+import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { createClient } from "../../../client/index.js";
+import { removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
 import { createForkAuditLog } from "../../audit/log.js";
 import { adminConnection, type Cluster, createClusterHandle } from "../../cluster.js";
 import { reconcileApiEndpoints } from "../../components/bootstrap.js";
@@ -18,8 +20,6 @@ import { listenControlGrpc } from "../../control/grpc-listener.js";
 import { createControlPlane } from "../../control-plane.js";
 import { attachConfiguredMappings, reportForkNotices } from "../../run/configured.js";
 import { withdrawStaleReadiness } from "../../run/stale-readiness.js";
-import { createShutdownStack, type ShutdownStack } from "../../shutdown-stack.js";
-import { removeTemporaryFolder } from "../../state/temporary/index.js";
 import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
 import { whenCopyable } from "../local-processes.js";

@@ -1,9 +1,9 @@
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
+import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { routeForkRequests } from "../../control/fork-paths.js";
 import { httpServerOptions } from "../../http-server.js";
 import { listenTcp } from "../../network/tcp-listener.js";
-import type { ShutdownStack } from "../../shutdown-stack.js";
 import { isSkipping } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
 

@@ -1,8 +1,8 @@
 import { storageKey } from "../../../api/kinds/kind.js";
+import { createDeferred } from "../../../client/helpers/deferred.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { isEndpointsKind } from "../../components/bootstrap.js";
 import { startComponents } from "../../components/start.js";
-import { createDeferred } from "../../deferred.js";
 import type { ControlPlane } from "../../types.js";
 import { clusterStoppedError } from "../fork/child-forks.js";
 import { describeUnsavedData } from "../unsaved-data.js";

@@ -1,6 +1,6 @@
 /** Takes snapshots of a cluster. `cluster/copies/snapshots/restore.ts` restores them. */
 
-import { removeTemporaryFolder } from "../../state/temporary/index.js";
+import { removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
 import type { ControlPlane } from "../../types.js";
 import { copyPodDataToTemp } from "../fork/folder.js";
 import { whenCopyable } from "../local-processes.js";

@@ -1,11 +1,11 @@
 /** Lets code on the host connect to pods, whose addresses exist only in the simulated network. */
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { pipeBothWays } from "../../../runtimes/host/pipe.js";
 import { badRequest } from "../../../server/errors.js";
 import { assertRunning } from "../../calls/stopped.js";
 import { isSkipping } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
-import { pipeBothWays } from "../pipe.js";
 import { type ListeningPort, listenTcp } from "../tcp-listener.js";
 import { networkError, resolveHost } from "./resolve.js";
 

@@ -1,11 +1,12 @@
 /** Validates the content of a config file, and converts it to flag values. */
 import { didYouMean } from "../../../api/kinds/nearest.js";
-import { findMappingProblems, type ImageMapping } from "../../run/mapping.js";
+import type { ImageMapping } from "../../../runtimes/local/mapping.js";
 import { createControllerFilter } from "../controller-names.js";
 import { FLAGS } from "../flags/definitions.js";
 import type { FlagKey, FlagValues, ValueSchema } from "../flags/types.js";
 import { resolveConfigPath } from "../flags/value-types.js";
 import { activeKeys, areInConflict, isFlagKey, resolveFlagPaths } from "../flags/values.js";
+import { findMappingProblems } from "../mappings.js";
 import { validateNodePools } from "../node-pools.js";
 import { formatOptionValue, isNonEmptyString, isObject, joinWithOr } from "../rules.js";
 

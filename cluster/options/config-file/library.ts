@@ -1,8 +1,8 @@
 /** Implements the library's `config` option. */
 
+import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { openAuditLog } from "../../audit/flags.js";
 import { launcherSettings } from "../../launcher-settings.js";
-import type { ShutdownStack } from "../../shutdown-stack.js";
 import { hasPendingSnapshot } from "../../state/pending-snapshot.js";
 import { hasCluster } from "../../state/up-options.js";
 import { toClusterOptions } from "../flags/cluster-options.js";

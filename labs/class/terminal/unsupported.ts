@@ -5,7 +5,6 @@
 import path from "node:path";
 import { systemClock } from "../../../client/clock/clock.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../cluster/state/temporary/index.js";
 import { listPrograms } from "../../../containers/images/classify.js";
 import { laptopImage } from "../../../containers/images/laptop.js";
 import { isNotSimulatedError, unsimulatedStub } from "../../../containers/kernel/unsimulated.js";
@@ -13,6 +12,7 @@ import type { Program } from "../../../containers/program.js";
 import { createContainers } from "../../../containers/runtime.js";
 import { isBuiltin } from "../../../containers/shell/language/builtins/index.js";
 import { parseScript, type ShellCommand } from "../../../containers/syntax.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
 import { shellOf } from "../../engine/commands.js";
 import { makeHome } from "./home.js";
 import { DISCARD, nxdomain } from "./laptop.js";

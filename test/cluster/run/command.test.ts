@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { planCommand } from "../../../cluster/run/launcher/command.js";
-import { findMappingProblems } from "../../../cluster/run/mapping.js";
-import type { RunImage } from "../../../cluster/run/messages.js";
+import { findMappingProblems } from "../../../cluster/options/mappings.js";
+import { planCommand } from "../../../runtimes/local/launcher/command.js";
+import type { RunImage } from "../../../runtimes/local/messages.js";
 
 describe("the command line of a mapped image", () => {
   it.each([

@@ -1,8 +1,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
-import { createResolver } from "../../../cluster/run/launcher/dns.js";
-import { argumentsOf, prefixMountPaths, processEnv } from "../../../cluster/run/launcher/plan.js";
-import { linkVolumes, writeVolume } from "../../../cluster/run/launcher/volumes.js";
+import { linkVolumes, writeVolume } from "../../../runtimes/host/volumes.js";
+import { createResolver } from "../../../runtimes/local/launcher/dns.js";
+import { argumentsOf, prefixMountPaths, processEnv } from "../../../runtimes/local/launcher/plan.js";
 import { scratch } from "../../storage/helpers.js";
 import { HOSTS } from "../../support/hosts.js";
 
@@ -62,7 +62,7 @@ describe("the environment for mockube run", () => {
 });
 
 describe("a volume on this machine", () => {
-  const file = (path: string, text: string) => ({ path, mode: 0o644, content: Buffer.from(text).toString("base64") });
+  const file = (path: string, text: string) => ({ path, mode: 0o644, content: text });
 
   it("is replaced atomically, and confines paths with .. to itself", () => {
     const volume = folder.path("volume");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createInformers } from "../../../client/index.js";
-import { watchClusterPorts } from "../../../cluster/run/ports.js";
+import { watchClusterPorts } from "../../../runtimes/local/ports.js";
 import { createPipeline } from "../../server/pipeline/test-pipeline.js";
 
 const service = (name: string, port: number) => ({ metadata: { name }, spec: { ports: [{ port }] } });

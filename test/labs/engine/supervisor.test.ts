@@ -1,7 +1,7 @@
 import { EventEmitter } from "node:events";
 import { describe, expect, it, vi } from "vitest";
 import type { Logger } from "../../../client/component/types.js";
-import { createShutdownStack } from "../../../cluster/shutdown-stack.js";
+import { createShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { LabSupervisor } from "../../../labs/engine/supervisor.js";
 import { scheduleTask } from "../../../server/cooperative-tasks.js";
 import { reportToBoundary } from "../../../server/error-boundary.js";

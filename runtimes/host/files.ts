@@ -1,0 +1,33 @@
+/** Creates and reads the files in the temporary folder of a start. */
+import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { readHead } from "../../client/helpers/read-head.js";
+import { UserError } from "../../client/user-error.js";
+import { copyTree } from "../../controllers/volume/provisioner/copy-tree.js";
+import type { GeneratedFile } from "./description.js";
+
+/** Source: pkg/kubelet/container/runtime.go MaxContainerTerminationMessageLength. */
+const MAX_TERMINATION_MESSAGE_BYTES = 4096;
+/** Linux reads no more of a script's `#!` line. */
+const MAX_SHEBANG_BYTES = 256;
+
+/** The kernel takes a carriage return as part of the interpreter's name, and then reports the script as missing. */
+export function refuseCrlfScript(file: string, name = file): void {
+  if (process.platform !== "win32" && /^#! *\S+\r\n/.test(readHead(file, MAX_SHEBANG_BYTES)))
+    throw new UserError(`${name} has CRLF line endings, so its interpreter is not found. Save it with LF.`, 127);
+}
+
+export const terminationLogIn = (folder: string): string => path.join(folder, "termination-log");
+export const readTerminationMessage = (folder: string): string =>
+  readHead(terminationLogIn(folder), MAX_TERMINATION_MESSAGE_BYTES);
+
+export function createFiles(files: readonly GeneratedFile[]): void {
+  for (const { path: file, text, linkTo, copyOf, mode } of files) {
+    mkdirSync(path.dirname(file), { recursive: true });
+    if (text !== undefined) writeFileSync(file, text);
+    else if (linkTo !== undefined) symlinkSync(linkTo, file);
+    else mkdirSync(file, { recursive: true });
+    if (mode !== undefined) chmodSync(file, mode);
+    if (copyOf !== undefined) copyTree(copyOf, file);
+  }
+}

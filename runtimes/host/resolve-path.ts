@@ -1,0 +1,51 @@
+/** Follows links as a container would, so that an absolute one leads to the container's files and not to the host's. */
+import { readlinkSync } from "node:fs";
+import path from "node:path";
+import { isWithin } from "../../api/machinery/paths.js";
+import { UserError } from "../../client/user-error.js";
+import type { PlannedMount } from "./description.js";
+
+/** Source: path_resolution(7). */
+const MAX_LINKS = 40;
+
+type MountLocation = Pick<PlannedMount, "path" | "source">;
+
+/** The innermost mount that has the path. */
+export const findMount = <T extends MountLocation>(mounts: readonly T[], file: string): T | undefined =>
+  mounts
+    .filter((mount) => mount.path === "/" || isWithin(file, mount.path))
+    .sort((a, b) => a.path.length - b.path.length)
+    .at(-1);
+
+/** Returns the host's path for a container's path without links. */
+function toHostPath(mounts: readonly MountLocation[], file: string): string {
+  const mount = findMount(mounts, file);
+  return mount ? path.join(mount.source, path.relative(mount.path, file)) : file;
+}
+
+function readLink(file: string): string | undefined {
+  try {
+    return readlinkSync(file);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns a container's path without links. It need not exist. */
+export function resolveInContainer(mounts: readonly MountLocation[], file: string): string {
+  const remaining = file.split("/");
+  let resolved = "/";
+  let links = 0;
+  for (let name = remaining.shift(); name !== undefined; name = remaining.shift()) {
+    const next = path.join(resolved, name);
+    const target = next === resolved ? undefined : readLink(toHostPath(mounts, next));
+    if (target === undefined) {
+      resolved = next;
+      continue;
+    }
+    if (++links > MAX_LINKS) throw new UserError(`${file}: too many levels of symbolic links`);
+    if (path.isAbsolute(target)) resolved = "/";
+    remaining.unshift(...target.split("/"));
+  }
+  return resolved;
+}

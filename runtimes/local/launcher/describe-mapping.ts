@@ -1,0 +1,94 @@
+/** Describes the process of a container whose image is mapped to a local program. */
+import path from "node:path";
+import { isWithin } from "../../../api/machinery/paths.js";
+import { UserError } from "../../../client/user-error.js";
+import { refuseCrlfScript } from "../../host/files.js";
+import { findProgram } from "../../host/tools.js";
+import { DATA_VARIABLES, type RunImage } from "../messages.js";
+import { planCommand } from "./command.js";
+import type { LocalDescription, LocalStart } from "./description.js";
+import {
+  imageFolder,
+  type MachineView,
+  reachUsersCommand,
+  viewForManifestCommand,
+  viewForUsersCommand,
+} from "./machine-view.js";
+import { describePodContext, isInVolume, rewriteVolumePaths, volumeFile } from "./pod-context.js";
+import { describePrivateFiles } from "./private-files.js";
+
+/** The PATH begins with the program's folder, which has tools such as `initdb`. */
+const searchPathFor = ({ argv: [program] }: LocalStart): string =>
+  [path.dirname(program), process.env.PATH].join(path.delimiter);
+
+/** The user's command leaves its folder only for a volume, or for the image's data folder. */
+function viewForMappedCommand(start: LocalStart, image: RunImage): MachineView {
+  const view = viewForUsersCommand(start, { wantsOwnTmp: true });
+  if (!image.isDataFolder && !isInVolume(start, image.workingDir)) return view;
+  const workingDir = imageFolder(start, "data", image.workingDir);
+  return { ...view, workingDir: workingDir.path, files: [...view.files, ...workingDir.files] };
+}
+
+function chooseCommand(start: LocalStart, image: RunImage): { readonly argv: string[]; readonly view: MachineView } {
+  const { container, settings, volumes } = start;
+  const [mappedProgram] = start.argv;
+  const plan = planCommand(
+    mappedProgram,
+    settings.args === false ? { ...container, command: [], args: [] } : container,
+  );
+  const args = plan.args.map((word) => rewriteVolumePaths(start, word, { mayBeScript: true }));
+  if (plan.source === "mapping") {
+    const view = viewForMappedCommand(start, image);
+    return { view, argv: [...reachUsersCommand(start, view), ...args] };
+  }
+  if (plan.source === "volume") {
+    for (const volume of volumes.filter((candidate) => isWithin(plan.program, candidate.path)))
+      refuseCrlfScript(path.join(volume.source, plan.program.slice(volume.path.length)), plan.program);
+    return {
+      view: viewForManifestCommand(start, image, mappedProgram),
+      argv: [volumeFile(start, plan.program), ...args],
+    };
+  }
+  const program = findProgram(plan.program, searchPathFor(start));
+  if (!program)
+    throw new UserError(
+      `the container runs ${plan.program}, which is neither next to ${mappedProgram} nor on the PATH. If your program stands for it, name it ${plan.program}, or pass --no-args (args: false)`,
+    );
+  const view = viewForManifestCommand(start, image, program);
+  return { view, argv: [view.paths.reach(program), ...args] };
+}
+
+export function describeMapping(start: LocalStart, image: RunImage): LocalDescription {
+  const { argv, view } = chooseCommand(start, image);
+  const hostEnv = view.paths.reachInVariables({ ...process.env, PATH: searchPathFor(start) });
+  // controller-runtime looks for its certificates below the temporary folder, which must be the container's.
+  if (start.hasMounts) delete hostEnv.TMPDIR;
+  if (view.home !== undefined) {
+    hostEnv.HOME = view.home;
+    // These would lead back to the user's home.
+    for (const name of Object.keys(hostEnv)) if (/^XDG_\w+_HOME$/.test(name)) delete hostEnv[name];
+  }
+  for (const name of DATA_VARIABLES) delete hostEnv[name];
+  const dataFolders = Object.entries(image.dataFolders ?? {}).map(([name, file]) => ({
+    name,
+    ...imageFolder(start, name, file),
+  }));
+  for (const { name, path: file } of dataFolders) hostEnv[name] = file;
+
+  const pod = describePodContext(start, image.namespace, hostEnv);
+  const parts = [view, describePrivateFiles(start.folder, image), ...dataFolders, pod];
+  return {
+    argv,
+    env: pod.env,
+    workingDir: view.workingDir,
+    stdin: image.hasStdin ? "pipe" : "ignore",
+    user: image.user ?? start.settings.outerIds,
+    files: parts.flatMap(({ files }) => files),
+    mounts: parts.flatMap(({ mounts }) => mounts),
+    machineAccess: view.machineAccess,
+    isolatesProcesses: true,
+    needsFreePorts: true,
+    keptFolders: view.keptFolders,
+    notice: view.notice,
+  };
+}

@@ -1,0 +1,224 @@
+/** Carries out the description of a local process: creates its files, namespaces and network. */
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import type { Socket } from "node:net";
+import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
+import { UserError } from "../../../client/user-error.js";
+import { createFiles, readTerminationMessage, refuseCrlfScript } from "../../host/files.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
+import { findTools } from "../../host/tools.js";
+import { withIds } from "../../host/user-ids.js";
+import { linkMountedVolumes, linkVolumes, listStoredVolumes, placeVolumes, updateVolume } from "../../host/volumes.js";
+import { decodeFiles, decodeMount, type RequestedPort, type RunContainer, type RunFile } from "../messages.js";
+import { resolveProgram } from "../resolve-program.js";
+import { waitForAbandonedProcesses } from "../watchdog.js";
+import { trackAddedFiles } from "./added-files.js";
+import { describeMapping } from "./describe-mapping.js";
+import { describeWorkload } from "./describe-workload.js";
+import type { LocalDescription, LocalStart, RunSettings } from "./description.js";
+import { forbiddenNamespacesError, type MountNamespaces, NoNamespacesError, openMountNamespaces } from "./mounts.js";
+import { ownFileOnHost } from "./pod-context.js";
+import {
+  type ClusterNetworkAccess,
+  connectToMachine,
+  openPodNetwork,
+  type PodNetwork,
+  readListeningPorts,
+} from "./pod-network.js";
+import { MAX_LISTED_WRITES } from "./private-writes.js";
+import { type OutputHandler, startProcess, type UserProcess } from "./process.js";
+
+export interface RunEnvironment {
+  start(onOutput: OutputHandler): Promise<UserProcess>;
+  readonly network: Omit<PodNetwork, "close"> | undefined;
+  /** Connects to the process at a port of the pod; undefined if it does not listen there. */
+  connect(requested: RequestedPort): Promise<Socket | undefined>;
+  /** The pod's ports on which the process is known to listen. */
+  listeningPorts(): Promise<number[]>;
+  /** Replaces a volume's files. `mount` is an index into the container's mounts. */
+  updateFiles(mount: number, files: readonly RunFile[]): void;
+  readTerminationMessage(): string;
+  close(): Promise<void>;
+}
+
+async function connectLocally(port: number): Promise<Socket | undefined> {
+  const socket = connectToMachine(port);
+  return once(socket, "connect").then(
+    () => socket,
+    () => undefined,
+  );
+}
+
+/**
+ * Finds pod ports that another host program already listens on. Forwarding to them would make probes succeed against
+ * the wrong program.
+ */
+async function findAndReportTakenPorts(
+  { container: { ports }, settings }: LocalStart,
+  { needsFreePorts }: LocalDescription,
+): Promise<number[]> {
+  const hostPort = (port: number): number => settings.ports?.[port] ?? port;
+  const sockets = await Promise.all(ports.map((port) => connectLocally(hostPort(port))));
+  for (const socket of sockets) socket?.destroy();
+  const taken = ports.filter((_, i) => sockets[i]);
+  for (const port of taken) {
+    const problem = `port ${hostPort(port)} is in use on this machine`;
+    if (needsFreePorts) throw new UserError(`${problem}. Stop the program that has it, or use the pod's network`);
+    settings.warn(
+      `${problem}. Use --network pod, or let the program listen on another port and pass --port ${port}=PORT`,
+    );
+  }
+  return taken;
+}
+
+const PRIVATE_WRITES_POLL_MS = 1000;
+
+/** Names the first changes that a process has made to its private view of the user's files. */
+function reportPrivateWrites(
+  { container, settings }: LocalStart,
+  { privateWrites }: MountNamespaces,
+  cleanup: ShutdownStack,
+): void {
+  let hasReported = false;
+  const report = (): void => {
+    const files = hasReported ? [] : privateWrites.list();
+    if (files.length === 0) return;
+    hasReported = true;
+    const list = files.join(", ") + (files.length === MAX_LISTED_WRITES ? ", …" : "");
+    settings.warn(
+      `a command of pod ${container.pod} wrote to ${list}. These changes are private, and end with its container. To keep them, write to a volume, or make it the mapping's own command`,
+    );
+  };
+  const timer = setInterval(report, PRIVATE_WRITES_POLL_MS).unref();
+  cleanup.add(() => {
+    clearInterval(timer);
+    report();
+    privateWrites.close();
+  });
+}
+
+async function openNamespaces(
+  start: LocalStart,
+  description: LocalDescription,
+  cluster: ClusterNetworkAccess,
+  cleanup: ShutdownStack,
+): Promise<MountNamespaces & { readonly network?: PodNetwork }> {
+  const { container, settings, folder } = start;
+  const hasNetwork = settings.network === "pod";
+  const tools = findTools(hasNetwork ? ["umount", "ip"] : ["umount"]);
+  if (typeof tools === "string")
+    throw new NoNamespacesError(
+      `namespaces need these programs from util-linux and iproute2, not from BusyBox: ${tools}`,
+    );
+  const namespaces = await openMountNamespaces(tools, folder, description, hasNetwork ? container.hostname : undefined);
+  cleanup.add(trackAddedFiles(namespaces.root, description.keptFolders ?? [], settings.warn));
+  cleanup.add(() => namespaces.close());
+  reportPrivateWrites(start, namespaces, cleanup);
+  if (namespaces.readOnlyInstead.includes(settings.cwd))
+    settings.warn(
+      `${settings.cwd} is read-only for the commands of manifests, because this machine cannot mount an overlay on it`,
+    );
+  if (!hasNetwork) return namespaces;
+
+  const network = await openPodNetwork(tools, namespaces.holderPid, container, cluster).catch(
+    (error: NodeJS.ErrnoException) => Promise.reject(error.syscall ? error : forbiddenNamespacesError(error)),
+  );
+  cleanup.add(() => network.close());
+  return { ...namespaces, network };
+}
+
+async function carryOut(
+  start: LocalStart,
+  description: LocalDescription,
+  cluster: ClusterNetworkAccess,
+  cleanup: ShutdownStack,
+): Promise<RunEnvironment> {
+  const { container, settings, folder, volumes, hasMounts } = start;
+  const { argv, env, stdin, workingDir, isolatesProcesses, notice } = description;
+  createFiles(description.files);
+  (hasMounts ? linkMountedVolumes : linkVolumes)(ownFileOnHost(folder, "root"), volumes);
+  const namespaces = hasMounts ? await openNamespaces(start, description, cluster, cleanup) : undefined;
+  const network = namespaces?.network;
+  const taken = network ? [] : await findAndReportTakenPorts(start, description);
+  if (notice) settings.warn(notice);
+  const launch = {
+    argv: namespaces ? [...namespaces.commandPrefix, ...argv] : withIds(argv, settings.outerIds),
+    env,
+    cwd: namespaces ? settings.cwd : workingDir,
+    stdin,
+    temporaryFolder: folder,
+    volumes: listStoredVolumes(container.mounts),
+    pidNamespace:
+      namespaces && isolatesProcesses ? { init: namespaces.holderPid, kill: () => void namespaces.close() } : undefined,
+  };
+  return {
+    start: (onOutput) => startProcess(launch, onOutput),
+    network,
+    async connect(requested) {
+      const mappedPort = settings.ports?.[requested.port];
+      const port = mappedPort ?? requested.port;
+      if (network) return network.connect({ ...requested, port });
+      // Forward only ports that the container or a Service declares, or that the user has mapped. They must also have
+      // been free at startup. Otherwise pods could reach unrelated programs on this machine.
+      const mayForward = (requested.isNamed || mappedPort !== undefined) && !taken.includes(requested.port);
+      return mayForward ? connectLocally(port) : undefined;
+    },
+    async listeningPorts() {
+      if (network) return network.listeningPorts();
+      const open = await readListeningPorts();
+      return container.ports.filter((port) => open.includes(settings.ports?.[port] ?? port));
+    },
+    updateFiles: (mount, files) => updateVolume(folder, container.mounts, mount, decodeFiles(files)),
+    readTerminationMessage: () => readTerminationMessage(folder),
+    close: () => cleanup.unwind(),
+  };
+}
+
+/** Gives `prepare` a temporary folder, once the container's volumes are free. A failure unwinds the stack. */
+async function withStartFolder<T>(
+  { mounts }: RunContainer,
+  prepare: (folder: string, cleanup: ShutdownStack) => Promise<T>,
+): Promise<T> {
+  await waitForAbandonedProcesses(listStoredVolumes(mounts));
+  const cleanup = createShutdownStack();
+  const folder = createTemporaryFolder();
+  cleanup.add(() => removeTemporaryFolder(folder));
+  try {
+    return await prepare(folder, cleanup);
+  } catch (error) {
+    await cleanup.unwind();
+    throw error;
+  }
+}
+
+export async function prepareRunEnvironment(
+  container: RunContainer,
+  settings: RunSettings,
+  cluster: ClusterNetworkAccess,
+): Promise<RunEnvironment> {
+  if (!existsSync(settings.cwd)) throw new UserError(`the folder ${settings.cwd} does not exist`);
+  const argv = resolveProgram(settings.command, settings.cwd);
+  refuseCrlfScript(argv[0]);
+  // Files such as the pod's resolv.conf apply only on its network.
+  const unused = container.mounts.filter(({ kind }) => kind === "file" && settings.network !== "pod");
+  const prepare = ({ hasMounts }: Pick<LocalStart, "hasMounts">): Promise<RunEnvironment> =>
+    withStartFolder(container, (folder, cleanup) => {
+      const volumes = placeVolumes(folder, container.mounts.map(decodeMount)).filter(
+        ({ path }) => !unused.some((mount) => mount.path === path),
+      );
+      const start = { container, settings, folder, argv, volumes, hasMounts };
+      const description = container.image ? describeMapping(start, container.image) : describeWorkload(start);
+      return carryOut(start, description, cluster, cleanup);
+    });
+
+  if (settings.mounts === false) return prepare({ hasMounts: false });
+  try {
+    if (process.platform !== "linux") throw forbiddenNamespacesError(new Error("namespaces require Linux"));
+    return await prepare({ hasMounts: true });
+  } catch (error) {
+    if (!(error instanceof NoNamespacesError)) throw error;
+    if (settings.network === "pod") throw new UserError(`--network pod does not work here: ${error.message}`);
+    settings.warn(`the volumes are under $MOCKUBE_ROOT instead of their mount paths: ${error.message}`);
+    return prepare({ hasMounts: false });
+  }
+}

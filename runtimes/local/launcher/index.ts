@@ -1,0 +1,189 @@
+/**
+ * Starts, signals and connects to local processes, as the cluster's messages request (`../messages.ts`). It runs in
+ * `mockube run`, and in the cluster's process for the `run` option.
+ */
+import type { Socket } from "node:net";
+import { createDeferred } from "../../../client/helpers/deferred.js";
+import { createLimiter, type Limiter } from "../../../client/limiter.js";
+import { suspendProcesses } from "../../host/process-tree.js";
+import type { LauncherTransport } from "../link.js";
+import type { RunContainer, ToProcess } from "../messages.js";
+import type { RunSettings } from "./description.js";
+import { prepareRunEnvironment, type RunEnvironment } from "./environment.js";
+import { Launch } from "./launch.js";
+import type { ClusterNetworkAccess } from "./pod-network.js";
+
+/** Lets `mockube run` report on the processes. */
+export interface LaunchObserver {
+  onStart(container: RunContainer): void;
+  onOutput(container: RunContainer, stream: "stdout" | "stderr", bytes: Buffer): void;
+  /** `outcome` is the exit code, or why the process did not start. Returns whether `mockube run` exits with it. */
+  onExit(launch: Launch, outcome: number | Error): boolean;
+}
+
+interface LaunchServices {
+  readonly cluster: ClusterNetworkAccess;
+  /** Prints each text only once. */
+  readonly warn: RunSettings["warn"];
+  readonly outsidePause: Limiter;
+}
+
+/** What a launcher starts for its containers. */
+export interface LauncherBackend extends Pick<RunSettings, "warn"> {
+  prepare(container: RunContainer, services: LaunchServices): Promise<RunEnvironment>;
+}
+
+export const localProgramBackend = (settings: RunSettings): LauncherBackend => ({
+  warn: settings.warn,
+  prepare: (container, { cluster, warn }) => prepareRunEnvironment(container, { ...settings, warn }, cluster),
+});
+
+export class ProcessLauncher {
+  readonly launches = new Map<number, Launch>();
+  private readonly pendingDnsQueries = new Map<number, (response: Buffer | undefined) => void>();
+  private readonly warnings = new Set<string>();
+  /** Keeps a process from starting, and a second pause from beginning, during a pause. */
+  private readonly exclusively = createLimiter();
+  private pause: { count: number; readonly begun: Promise<void>; end(): void } | undefined;
+  private clusterPorts: readonly number[] = [];
+  private lastDnsQueryId = 0;
+
+  constructor(
+    private readonly backend: LauncherBackend,
+    private readonly transport: LauncherTransport,
+    private readonly observer?: LaunchObserver,
+  ) {}
+
+  receive(message: ToProcess): void {
+    // Before 1.4, a cluster does not name the process in every message, because there is only one.
+    const launch = "start" in message ? this.launches.get(message.start) : [...this.launches.values()].at(-1);
+    switch (message.type) {
+      case "start":
+        this.start(message.start, message.container);
+        break;
+      case "signal":
+        launch?.signal(message.signal);
+        break;
+      case "input":
+        launch?.writeInput(message.bytes === undefined ? undefined : Buffer.from(message.bytes, "base64"));
+        break;
+      case "files":
+        launch?.update((environment) => environment.updateFiles(message.mount, message.files));
+        break;
+      case "siblings":
+        launch?.update((environment) => environment.network?.setSiblingPorts(message.ports));
+        break;
+      case "ports":
+        this.clusterPorts = message.ports;
+        for (const each of this.launches.values()) each.update((environment) => environment.network?.updatePorts());
+        break;
+      case "connect":
+        void this.accept(message.id, launch?.connect(message));
+        break;
+      case "answer":
+        this.pendingDnsQueries.get(message.id)?.(message.message ? Buffer.from(message.message, "base64") : undefined);
+        this.pendingDnsQueries.delete(message.id);
+        break;
+      case "pause":
+        this.beginPause(message.id);
+        break;
+      case "resume":
+        if (this.pause && --this.pause.count === 0) this.endPause();
+        break;
+      case "notice":
+        this.warnOnce(message.text);
+    }
+  }
+
+  /** Kills all processes, and waits until they have exited. */
+  async killAll(): Promise<void> {
+    this.endPause();
+    for (const launch of this.launches.values()) launch.signal("SIGKILL");
+    await this.whenExited();
+  }
+
+  async whenExited(): Promise<void> {
+    await Promise.all([...this.launches.values()].map(({ ended }) => ended));
+  }
+
+  private warnOnce(text: string): void {
+    if (!this.warnings.has(text)) this.backend.warn(text);
+    this.warnings.add(text);
+  }
+
+  private start(start: number, container: RunContainer): void {
+    const { transport, observer } = this;
+    // A process that is being killed may still hold ports and volumes that the new one needs.
+    const predecessors = [...this.launches.values()].filter(({ isKilled }) => isKilled).map(({ ended }) => ended);
+    const cluster: ClusterNetworkAccess = {
+      ports: () => this.clusterPorts,
+      connect: (address, port) => transport.connect(start, address, port),
+      queryDns: (query) => this.queryDns(start, query),
+    };
+    const warn = (text: string): void => this.warnOnce(text);
+    const launch: Launch = new Launch(container, {
+      after: Promise.all(predecessors),
+      outsidePause: this.exclusively,
+      prepare: () => this.backend.prepare(container, { cluster, warn, outsidePause: this.exclusively }),
+      warn,
+      onStart() {
+        observer?.onStart(container);
+        // A cluster before 1.4, which has no mapped images, takes an unknown message for an exit.
+        if (container.image) void transport.send({ type: "started", start });
+      },
+      onListening: (ports) => void transport.send({ type: "listening", start, ports }),
+      onOutput(stream, bytes) {
+        observer?.onOutput(container, stream, bytes);
+        return transport.send({ type: "output", start, stream, bytes: bytes.toString("base64") });
+      },
+      onExit: (exit, error) => {
+        this.launches.delete(start);
+        const isLast = observer?.onExit(launch, error ?? exit.code) ?? false;
+        void transport.send({ type: "exit", start, ...exit, isLast });
+      },
+    });
+    this.launches.set(start, launch);
+  }
+
+  private queryDns(start: number, query: Buffer): Promise<Buffer | undefined> {
+    const id = ++this.lastDnsQueryId;
+    return new Promise((resolve) => {
+      this.pendingDnsQueries.set(id, resolve);
+      void this.transport.send({ type: "ask", start, id, message: query.toString("base64") });
+    });
+  }
+
+  /** Completes an incoming connection to the pod, or reports it as refused. */
+  private async accept(id: number, connecting: Promise<Socket | undefined> | undefined): Promise<void> {
+    const socket = await connecting;
+    const refuse = (): void => {
+      socket?.destroy();
+      void this.transport.send({ type: "refused", id });
+    };
+    if (!socket) return refuse();
+    // A server may close its side before the client is joined.
+    socket.allowHalfOpen = true;
+    socket.setNoDelay().on("error", () => {});
+    await this.transport.accept(id, socket).catch(refuse);
+  }
+
+  private beginPause(id: number): void {
+    if (!this.pause) {
+      const [begun, ended] = [createDeferred(), createDeferred()];
+      this.pause = { count: 0, begun: begun.promise, end: ended.fulfill };
+      this.exclusively(async () => {
+        const resume = await suspendProcesses([...this.launches.values()].flatMap(({ roots }) => roots));
+        begun.fulfill();
+        await ended.promise;
+        resume();
+      }).catch((error: Error) => this.backend.warn(error.message));
+    }
+    this.pause.count++;
+    void this.pause.begun.then(() => this.transport.send({ type: "paused", id }));
+  }
+
+  private endPause(): void {
+    this.pause?.end();
+    this.pause = undefined;
+  }
+}

@@ -1,0 +1,145 @@
+/** One start of a local process, from preparing its environment to removing it. */
+import type { Socket } from "node:net";
+import { createLimiter, type Limiter } from "../../../client/limiter.js";
+import type { ProcessRoots } from "../../host/process-tree.js";
+import { SIGKILL_EXIT_CODE } from "../link.js";
+import type { ProcessExit, RequestedPort, RunContainer } from "../messages.js";
+import type { RunEnvironment } from "./environment.js";
+import type { OutputHandler, UserProcess } from "./process.js";
+
+/** Source: pkg/kubelet/kuberuntime minimumGracePeriodInSeconds. */
+const MIN_GRACE_MS = 2000;
+/** The process's ports are polled at growing intervals, because a server opens them soon after its start. */
+const PORT_POLL_MS = { first: 20, last: 1000, factor: 1.3 };
+
+interface LaunchContext {
+  /** The process starts once this has resolved. */
+  readonly after: Promise<unknown>;
+  /** Runs a task when the launcher's processes are not paused. */
+  readonly outsidePause: Limiter;
+  prepare(): Promise<RunEnvironment>;
+  warn(line: string): void;
+  readonly onOutput: OutputHandler;
+  onStart(): void;
+  onListening(ports: readonly number[]): void;
+  /** `error` is what kept the process from starting, or made mockube stop it. */
+  onExit(exit: ProcessExit, error: Error | undefined): void;
+}
+
+export class Launch {
+  /** Resolves when the process has exited and its environment is removed. */
+  readonly ended: Promise<void>;
+  /** Whether the process has been asked to stop. */
+  isStopped = false;
+  isKilled = false;
+  /** Keeps the steps of the start and the cluster's requests in order. */
+  private readonly serialize = createLimiter();
+  private readonly spawned: Promise<unknown>;
+  private environment: RunEnvironment | undefined;
+  private process: UserProcess | undefined;
+  private failure: Error | undefined;
+
+  constructor(
+    readonly container: RunContainer,
+    private readonly context: LaunchContext,
+  ) {
+    const spawning = this.spawn();
+    this.spawned = spawning.catch(() => {});
+    this.ended = this.awaitExit(spawning);
+  }
+
+  get stopSignal(): NodeJS.Signals {
+    return this.container.image?.stopSignal ?? "SIGTERM";
+  }
+
+  get roots(): readonly ProcessRoots[] {
+    return this.process?.roots() ?? [];
+  }
+
+  private async spawn(): Promise<void> {
+    const { container, context } = this;
+    const environment = await this.serialize(async () => {
+      await context.after;
+      if (!this.isKilled) this.environment = await context.prepare();
+      return this.environment;
+    });
+    // The updates that have arrived meanwhile come first, so that the process finds its pod's other containers.
+    await this.serialize(async () => {});
+    await context.outsidePause(async () => {
+      if (!environment || this.isKilled) return;
+      this.process = await environment.start(context.onOutput);
+      context.onStart();
+      if (container.image) this.pollPorts("", PORT_POLL_MS.first);
+    });
+  }
+
+  private async awaitExit(spawning: Promise<void>): Promise<void> {
+    let exit: ProcessExit;
+    try {
+      await spawning;
+      const code = (await this.process?.exited) ?? SIGKILL_EXIT_CODE;
+      exit = { code, terminationMessage: this.failure?.message ?? this.environment?.readTerminationMessage() };
+    } catch (error) {
+      this.failure = error as Error;
+      exit = { code: SIGKILL_EXIT_CODE, startError: this.failure.message };
+    }
+    const { environment } = this;
+    this.process = undefined;
+    this.environment = undefined;
+    await this.serialize(async () => environment?.close()).catch((error: Error) => this.context.warn(error.message));
+    this.context.onExit(exit, this.failure);
+  }
+
+  private pollPorts(before: string, delayMs: number): void {
+    const { last, factor } = PORT_POLL_MS;
+    const poll = async (environment: RunEnvironment): Promise<void> => {
+      const ports = await environment.listeningPorts();
+      if (ports.join() !== before) this.context.onListening(ports);
+      this.pollPorts(ports.join(), Math.min(delayMs * factor, last));
+    };
+    setTimeout(() => this.update(poll), delayMs).unref();
+  }
+
+  /** Runs a task on the environment, once it exists. A failure stops the process. */
+  update(task: (environment: RunEnvironment) => unknown): void {
+    this.serialize(async () => this.environment && task(this.environment)).catch((error: Error) => {
+      this.failure ??= error;
+      this.kill();
+    });
+  }
+
+  async connect(requested: RequestedPort): Promise<Socket | undefined> {
+    await this.spawned;
+    return this.environment?.connect(requested);
+  }
+
+  writeInput(bytes: Buffer | undefined): void {
+    void this.spawned.then(() => (bytes ? this.process?.stdin?.write(bytes) : this.process?.stdin?.end()));
+  }
+
+  /** Handles a signal of the container. The stop signal is sent once, because a second often aborts a shutdown. */
+  signal(signal: NodeJS.Signals): void {
+    if (signal === "SIGKILL") this.kill();
+    else if (signal === this.stopSignal) this.stop();
+    else this.deliver(signal);
+  }
+
+  /** Sends a signal to the process as it is. */
+  deliver(signal: NodeJS.Signals): void {
+    void this.spawned.then(() => this.process?.signal(signal));
+  }
+
+  private stop(): void {
+    if (!this.isStopped) this.deliver(this.stopSignal);
+    this.isStopped = true;
+  }
+
+  /** A process that has had no grace period, as when the cluster stops, gets a short one to save its data. */
+  private kill(): void {
+    if (this.isKilled) return;
+    this.isKilled = true;
+    const graceMs = this.container.image && this.isStopped ? 0 : MIN_GRACE_MS;
+    this.stop();
+    setTimeout(() => this.deliver("SIGKILL"), graceMs).unref();
+  }
+}

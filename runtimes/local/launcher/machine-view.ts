@@ -1,0 +1,191 @@
+/**
+ * What a command sees of this machine. The user's own command works on the user's files. One that a manifest chose was
+ * written for a container, where it may delete whatever it finds, so its writes are private.
+ */
+import { accessSync, constants, existsSync, readdirSync, realpathSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { isWithin } from "../../../api/machinery/paths.js";
+import type { GeneratedFile, MountAccess } from "../../host/description.js";
+import { entryExists } from "../../host/volumes.js";
+import type { RunImage } from "../messages.js";
+import type { LocalDescription, LocalStart } from "./description.js";
+import { fromMachine, listCommandFiles, listUsedTmpEntries, MachinePaths } from "./machine-paths.js";
+import { isInVolume, ownFile, ownFileOnHost, volumeFile } from "./pod-context.js";
+
+export interface MachineView
+  extends Pick<LocalDescription, "machineAccess" | "files" | "mounts" | "workingDir" | "keptFolders" | "notice"> {
+  readonly paths: MachinePaths;
+  /** Replaces the user's HOME. */
+  readonly home?: string | undefined;
+}
+
+/** A folder as the process finds it, and what it takes to put it there. */
+type ProvidedFolder = Pick<MachineView, "files" | "mounts"> & { readonly path: string };
+
+const existing = (file: string): ProvidedFolder => ({ path: file, files: [], mounts: [] });
+
+function emptyFolder({ folder }: LocalStart, name: string, at: string, access: MountAccess): ProvidedFolder {
+  const source = path.join(folder, name);
+  return { path: at, files: [{ path: source }], mounts: [{ path: at, source, access }] };
+}
+
+/** A folder of the image. Unless a volume has it, an empty one at another path stands in for it. */
+export const imageFolder = (start: LocalStart, name: string, file: string): ProvidedFolder =>
+  isInVolume(start, file)
+    ? existing(volumeFile(start, file))
+    : { path: ownFile(start, name), files: [{ path: ownFileOnHost(start.folder, name) }], mounts: [] };
+
+const combine = (...parts: readonly (Pick<MachineView, "files" | "mounts"> | undefined)[]) => ({
+  files: parts.flatMap((part) => part?.files ?? []),
+  mounts: parts.flatMap((part) => part?.mounts ?? []),
+});
+
+/** The mount paths that can hide the user's files. Those in /tmp are dealt with entry by entry. */
+const listCovered = ({ volumes, settings, hasMounts }: LocalStart): string[] =>
+  volumes.map((volume) => volume.path).filter((file) => hasMounts && (file !== "/tmp" || settings.cwd === "/tmp"));
+
+/** Links, unlike mounts, let a command empty its /tmp without removing the user's files. `tmp` is that folder on the host. */
+const linkTmpEntries = (tmp: string, entries: readonly string[], paths: MachinePaths, ownPaths: readonly string[]) =>
+  entries
+    .filter((entry) => !ownPaths.some((file) => isWithin(file, entry)))
+    .map((entry): GeneratedFile => ({ path: path.join(tmp, path.basename(entry)), linkTo: paths.reach(entry) }))
+    .filter((link) => !entryExists(link.path));
+
+/** A folder that lacks a mount point is recreated (see root-folder.ts), so its new entries must be copied back. */
+function describeMissingMountPoints(
+  start: LocalStart,
+  paths: MachinePaths,
+): Pick<MachineView, "keptFolders" | "notice"> {
+  const folders = [start.settings.cwd, os.homedir()].filter(
+    (folder) => folder !== "/" && !isWithin(folder, "/tmp") && paths.reach(folder) === folder,
+  );
+  const missing = listCovered(start).filter(
+    (file) => folders.some((folder) => isWithin(file, folder)) && !existsSync(file),
+  );
+  if (missing.length === 0) return {};
+  return {
+    keptFolders: folders.filter(existsSync).map((folder) => realpathSync(folder)),
+    notice: `files that your command adds to the folders above a missing mount point are saved only when its container ends. To save them at once, create ${missing.join(", ")}`,
+  };
+}
+
+/** With `wantsOwnTmp`, or a volume at /tmp, the command sees only the entries of the machine's /tmp that it uses. */
+export function viewForUsersCommand(start: LocalStart, { wantsOwnTmp }: { wantsOwnTmp: boolean }): MachineView {
+  const { settings, folder, volumes } = start;
+  const tmpVolume = start.hasMounts ? volumes.find((volume) => volume.path === "/tmp") : undefined;
+  const linked = tmpVolume ? listUsedTmpEntries(start) : [];
+  const paths = new MachinePaths(
+    [...listCovered(start), ...linked],
+    [settings.cwd, os.homedir(), ...listCommandFiles(start), ...linked],
+  );
+  const links = tmpVolume ? linkTmpEntries(tmpVolume.source, linked, paths, listCovered(start)) : [];
+  const hasOwnTmp = isInVolume(start, "/tmp") || (wantsOwnTmp && settings.cwd !== "/tmp");
+  const shared = hasOwnTmp ? listUsedTmpEntries(start).filter((entry) => !linked.includes(entry)) : ["/tmp"];
+  // Mount points may be created in /tmp. Otherwise it would have to be recreated, and new files would not be shared.
+  const sharedMounts = shared
+    .flatMap((entry) => fromMachine(entry, "write"))
+    .map((mount) => ({ ...mount, isUsers: false }));
+  // The volumes' own folders may be in /tmp too, where a cleanup would find them.
+  const volumeFolders = [folder, ...volumes.map(({ source }) => source).filter((source) => !isWithin(source, folder))];
+  const isExposed = (source: string): boolean =>
+    shared.some((entry) => isWithin(source, entry)) &&
+    !listCovered(start).some((covered) => isWithin(source, covered)) &&
+    listFolder(source) !== undefined;
+  return {
+    paths,
+    machineAccess: "write",
+    workingDir: paths.reach(settings.cwd),
+    ...describeMissingMountPoints(start, paths),
+    ...combine(
+      hasOwnTmp ? emptyFolder(start, "tmp", "/tmp", "write") : undefined,
+      { files: links, mounts: [...sharedMounts, ...paths.mounts("write")] },
+      ...volumeFolders.filter(isExposed).map((source) => emptyFolder(start, "empty", source, "read")),
+    ),
+  };
+}
+
+function listFolder(folder: string): string[] | undefined {
+  try {
+    accessSync(folder, constants.X_OK);
+    return readdirSync(folder);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Links let the command read the project, while emptying its working directory removes only those. */
+function viewWithoutMounts(start: LocalStart, image: RunImage): MachineView {
+  const { cwd } = start.settings;
+  const hasWorkingDir = image.hasWorkingDir || image.isDataFolder || isInVolume(start, image.workingDir);
+  const workingDir = hasWorkingDir ? imageFolder(start, "data", image.workingDir) : existing(cwd);
+  const linked = image.hasWorkingDir && !isInVolume(start, image.workingDir) ? readdirSync(cwd) : [];
+  const links = linked.map((name) => ({ path: path.join(workingDir.path, name), linkTo: path.join(cwd, name) }));
+  const home = image.home === undefined ? undefined : imageFolder(start, "home", image.home);
+  return {
+    paths: new MachinePaths([], []),
+    machineAccess: "write",
+    workingDir: workingDir.path,
+    home: home?.path,
+    notice: `without mounts, the commands and scripts of manifests can change or delete your files, such as those in ${cwd} and /tmp`,
+    ...combine(workingDir, home, { files: links, mounts: [] }),
+  };
+}
+
+/** `program` is the path of the program that the manifest names. */
+export function viewForManifestCommand(start: LocalStart, image: RunImage, program: string): MachineView {
+  if (!start.hasMounts) return viewWithoutMounts(start, image);
+  const { settings, folder, volumes, argv } = start;
+  const project = realpathSync(settings.cwd);
+  const machineAccess = image.isRootReadOnly ? "read" : "private";
+  const ownAccess = image.isRootReadOnly ? "read" : "write";
+
+  /** A folder that has files on the machine, such as /usr, must not be replaced. */
+  const provide = (file: string, replacement: ProvidedFolder): ProvidedFolder => {
+    if (isInVolume(start, file) || !path.isAbsolute(file) || /^\/(?:tmp|var\/tmp|dev(?:\/.*)?)?$/.test(file))
+      return existing(file);
+    const hasFiles = !isWithin(file, "/tmp") && listFolder(file)?.length;
+    return hasFiles ? { ...existing(file), mounts: fromMachine(file, machineAccess) } : replacement;
+  };
+  const home =
+    image.home === undefined ? undefined : provide(image.home, emptyFolder(start, "home", image.home, ownAccess));
+  const projectAt = (file: string): ProvidedFolder => ({
+    ...existing(file),
+    mounts: fromMachine(project, machineAccess, file),
+  });
+  let workingDir: ProvidedFolder | undefined;
+  if (image.hasWorkingDir || isInVolume(start, image.workingDir))
+    workingDir = provide(image.workingDir, projectAt(image.workingDir));
+  // An image declares its data folder as a VOLUME, which stays writable.
+  else if (image.isDataFolder) workingDir = emptyFolder(start, "data", image.workingDir, "write");
+
+  const tmpEntries = project === "/tmp" ? [project] : listUsedTmpEntries(start);
+  const paths = new MachinePaths(
+    [...listCovered(start), ...tmpEntries, ...(image.isDataFolder ? [image.workingDir] : [])],
+    [settings.cwd, os.homedir(), argv[0], program, ...tmpEntries],
+  );
+  const ownPaths = ["/tmp", image.workingDir, image.home ?? "", ...volumes.map((volume) => volume.path)];
+  const tmpLinks = linkTmpEntries(path.join(folder, "tmp"), tmpEntries, paths, ownPaths);
+  // The user may write to these, although not to the folders above them.
+  const usersFolders = ["/var/tmp", os.homedir(), project]
+    .filter((file) => !isInVolume(start, paths.reach(file)))
+    .flatMap((file) => fromMachine(file, machineAccess, paths.reach(file)));
+  return {
+    paths,
+    machineAccess,
+    workingDir: workingDir?.path ?? paths.reach(project),
+    home: home?.path,
+    ...combine(
+      { files: tmpLinks, mounts: [...paths.mounts(machineAccess), ...usersFolders] },
+      emptyFolder(start, "tmp", "/tmp", ownAccess),
+      home,
+      workingDir,
+    ),
+  };
+}
+
+/** The user's command, with the paths at which the process finds its files. */
+export function reachUsersCommand(start: LocalStart, { paths }: MachineView): string[] {
+  const files = listCommandFiles(start);
+  return start.argv.map((word) => (files.includes(word) ? paths.reach(word) : word));
+}

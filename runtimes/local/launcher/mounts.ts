@@ -1,0 +1,130 @@
+/** Creates the Linux namespaces of a local process, and makes its mounts in them. */
+import { mkdirSync, realpathSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { UserError } from "../../../client/user-error.js";
+import type { PlannedMount } from "../../host/description.js";
+import { HOLD_AS_INIT, type NamespaceHolder, startNamespaceHolder } from "../../host/holder.js";
+import type { NamespaceTools } from "../../host/tools.js";
+import type { LocalDescription } from "./description.js";
+import { MachinePaths } from "./machine-paths.js";
+import { PrivateWrites } from "./private-writes.js";
+import { RootFolder } from "./root-folder.js";
+
+const MOUNT_FAILED = "cannot mount ";
+const LAYERS_FD = 9;
+
+/**
+ * The setup script. PIPES is set in a new PID namespace, and is the folder for the output pipes. Where /proc is partly
+ * masked, as in Docker, the kernel refuses a new one, and the host's stays. The script uses pivot_root because chroot
+ * would forbid nested user namespaces, and then detaches the old root.
+ *
+ * The new root is in the temporary folder, so it must be unbindable while that folder is bound into it. Otherwise the
+ * host's folders would appear again below /tmp. Only the process of a workload, which is no script, may do without.
+ */
+const SETUP = `
+read -r pid _ </proc/self/stat
+[ -z "$POD_HOSTNAME" ] || hostname "$POD_HOSTNAME" 2>/dev/null || true
+cd "$FOLDER"
+mount --bind -o "$ROOT_OPTIONS" root root
+mount --make-unbindable root || [ -z "$PIPES" ]
+[ "$LAYERS" != memory ] || (cd layers && mount -t tmpfs tmpfs "$FOLDER/layers" && cp -a . "$FOLDER/layers")
+exec ${LAYERS_FD}<layers
+error=$(cd layers && mount --all --fstab "$FOLDER/fstab" 2>&1) || { printf '%s' "${MOUNT_FAILED}\${error#mount: }" >&2; exit 1; }
+mount --make-private root
+cd root
+if [ -n "$PIPES" ]; then
+  mkfifo "$PIPES/stdout" "$PIPES/stderr"
+  mount -t proc proc proc 2>/dev/null || true
+  mount -t devpts -o ptmxmode=0666 devpts dev/pts 2>/dev/null || true
+fi
+pivot_root . .old
+error=$("/.old$UMOUNT" -n -l /.old 2>&1) || { printf '%s' "${MOUNT_FAILED}a volume over this machine's libraries: $error" >&2; exit 1; }
+echo "$pid"
+${HOLD_AS_INIT}`;
+
+/** Where the private layers are, in the order of trial. Not every file system can hold them, and Linux before 5.11 has none. */
+const LAYER_PLACES = ["disk", "memory", "none"] as const;
+
+/** The machine has no namespaces for this user, as opposed to a mount that has failed. */
+export class NoNamespacesError extends Error {}
+
+export const forbiddenNamespacesError = ({ message }: Error): NoNamespacesError =>
+  new NoNamespacesError(`this machine does not allow you to create namespaces (${message})`);
+
+export interface MountNamespaces extends Pick<NamespaceHolder, "close">, Pick<RootFolder, "root" | "readOnlyInstead"> {
+  /** The process that keeps the namespaces alive. */
+  readonly holderPid: number;
+  /** Runs a command in the namespaces, with the description's user and working directory. */
+  readonly commandPrefix: readonly string[];
+  /** The caller must close it. */
+  readonly privateWrites: PrivateWrites;
+}
+
+/** Creates the namespaces, with their files below `folder`. With a `hostname`, they include the network. */
+export async function openMountNamespaces(
+  { nsenter, unshare, umount }: NamespaceTools<"umount">,
+  folder: string,
+  { mounts, machineAccess, isolatesProcesses, workingDir, user }: LocalDescription,
+  hostname = "",
+): Promise<MountNamespaces> {
+  const flags = ["--mount", ...(hostname ? ["--net", "--uts"] : []), ...(isolatesProcesses ? ["--pid", "--ipc"] : [])];
+  const command = [unshare, "--map-root-user", ...flags, ...(isolatesProcesses ? ["--fork"] : []), "sh", "-euc", SETUP];
+  // unshare runs inside the new root, where a volume may hide it.
+  const innerUnshare: PlannedMount = { path: "/.mockube/unshare", source: unshare, access: "read" };
+  const isHidden =
+    new MachinePaths(
+      mounts.flatMap((mount) => (mount.path === mount.source ? [] : mount.path)),
+      [unshare],
+    ).reach(unshare) !== unshare;
+
+  const open = async ([place, ...fallbacks]: readonly string[]): Promise<[RootFolder, NamespaceHolder]> => {
+    const attempt = path.join(realpathSync(folder), `mounts-${place}`);
+    mkdirSync(path.join(attempt, "root/.old"), { recursive: true });
+    const layout = new RootFolder(
+      attempt,
+      isHidden ? [...mounts, innerUnshare] : mounts,
+      machineAccess,
+      place !== "none",
+    );
+    writeFileSync(path.join(attempt, "fstab"), layout.fstab.join(""));
+    const env = {
+      FOLDER: attempt,
+      LAYERS: place,
+      ROOT_OPTIONS: layout.options,
+      POD_HOSTNAME: hostname,
+      PIPES: isolatesProcesses ? folder : "",
+      UMOUNT: realpathSync(umount),
+    };
+    try {
+      return [layout, await startNamespaceHolder(command, env)];
+    } catch (caught) {
+      const error = caught as NodeJS.ErrnoException;
+      // A failed system call, as when memory is short, says nothing about namespaces. Nor does a later attempt.
+      if (error.syscall) throw error;
+      if (place === LAYER_PLACES[0] && !error.message.startsWith(MOUNT_FAILED)) throw forbiddenNamespacesError(error);
+      if (layout.layers.length > 0) return open(fallbacks);
+      throw new UserError(error.message.replaceAll(layout.root, ""));
+    }
+  };
+  const [{ root, layers, readOnlyInstead }, { firstOutputLine, close }] = await open(LAYER_PLACES);
+  const holderPid = Number(firstOutputLine);
+  // The user is root in those namespaces. A nested user namespace gives the process its IDs.
+  const { uid = process.getuid?.(), gid = process.getgid?.() } = user ?? {};
+  return {
+    holderPid,
+    close,
+    root,
+    readOnlyInstead,
+    privateWrites: new PrivateWrites(`/proc/${holderPid}/fd/${LAYERS_FD}`, layers),
+    commandPrefix: [
+      ...[nsenter, `--target=${holderPid}`, "--user", ...flags, "--preserve-credentials"],
+      ...[
+        isHidden ? innerUnshare.path : unshare,
+        `--map-user=${uid}`,
+        `--map-group=${gid}`,
+        `--wd=${workingDir}`,
+        "--",
+      ],
+    ],
+  };
+}

@@ -1,0 +1,118 @@
+/** Starts and signals the user's program. */
+import { once } from "node:events";
+import { closeSync, constants as fileFlags, openSync } from "node:fs";
+import { constants } from "node:os";
+import path from "node:path";
+import type { Readable, Writable } from "node:stream";
+import spawn from "cross-spawn";
+import { listGroupMembers, type ProcessRoots, signalIfAlive } from "../../host/process-tree.js";
+import { type WatchedFiles, withWatchdog } from "../watchdog.js";
+
+interface ProcessLaunch extends WatchedFiles {
+  readonly argv: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  readonly cwd: string;
+  readonly stdin: "inherit" | "pipe" | "ignore";
+  /**
+   * Set if `argv` enters a PID namespace. The process is then nsenter, which waits for the program.
+   * The temporary folder has the named pipes `stdout` and `stderr`: Node's own pipes are sockets, which /dev/stdout cannot reopen.
+   */
+  readonly pidNamespace?:
+    | {
+        /** The PID of its process 1. */
+        readonly init: number;
+        /** Kills every process in the namespace. */
+        kill(): void;
+      }
+    | undefined;
+}
+
+/** If it returns a promise, no further output of that stream is read until it resolves. */
+export type OutputHandler = (stream: "stdout" | "stderr", bytes: Buffer) => Promise<void> | undefined;
+
+export interface UserProcess {
+  /** Where all its processes are found. */
+  roots(): readonly ProcessRoots[];
+  readonly stdin: Writable | null;
+  /** Resolves to the exit code once all output has been read. */
+  readonly exited: Promise<number>;
+  /** Signals the process and its descendants, such as the binary that `go run` starts. */
+  signal(signal: NodeJS.Signals): void;
+}
+
+/** How long descendants may take to stop after the main process exits. */
+const DESCENDANT_GRACE_MS = 10_000;
+/** Without a PID namespace, a daemon can escape the kill and keep the output open. It is read for this much longer. */
+const LAST_OUTPUT_MS = 2000;
+const OUTPUT_STREAMS = ["stdout", "stderr"] as const;
+
+/** Reads the pipe through `cat`. If a socket took the descriptor over, a worker thread would close it again on exit. */
+function openNamedPipe(file: string): { readonly reader: Readable | null; readonly writer: number } {
+  const fd = openSync(file, fileFlags.O_RDONLY | fileFlags.O_NONBLOCK);
+  try {
+    const writer = openSync(file, fileFlags.O_WRONLY);
+    const cat = spawn("cat", [], { cwd: "/", stdio: [fd, "pipe", "ignore"], detached: true });
+    return { writer, reader: cat.on("error", () => {}).stdout };
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** Starts the process. Rejects if the system cannot. */
+export async function startProcess(launch: ProcessLaunch, onOutput: OutputHandler): Promise<UserProcess> {
+  const { argv, env, cwd, stdin, pidNamespace } = launch;
+  const hasGroups = process.platform !== "win32";
+  const pipes = pidNamespace && OUTPUT_STREAMS.map((name) => openNamedPipe(path.join(launch.temporaryFolder, name)));
+  const stdio = [stdin, ...OUTPUT_STREAMS.map((_, i) => pipes?.[i].writer ?? ("pipe" as const))];
+  // Use a separate process group. Otherwise the process would get Ctrl-C from both the terminal and mockube, and a
+  // second signal aborts controller-runtime's graceful shutdown.
+  const start = () => {
+    try {
+      return spawn(argv[0], argv.slice(1), { env, cwd, stdio, detached: hasGroups });
+    } finally {
+      for (const { writer } of pipes ?? []) closeSync(writer);
+    }
+  };
+  const child = withWatchdog(start, { isGroupLeader: true, files: launch });
+  child.stdin?.on("error", () => {});
+  await once(child, "spawn");
+  const pid = child.pid as number;
+
+  const outputRead = Promise.allSettled(
+    OUTPUT_STREAMS.map(async (stream, i) => {
+      for await (const bytes of pipes?.[i].reader ?? child[stream] ?? []) await onOutput(stream, bytes);
+    }),
+  );
+  const signal = (name: NodeJS.Signals): void => {
+    if (name === "SIGKILL") pidNamespace?.kill();
+    // nsenter must survive to report the program's exit code. It is alone only before it has started the program.
+    const members = pidNamespace ? listGroupMembers(pid) : [];
+    for (const target of members.length > 0 ? members : [hasGroups ? -pid : pid]) signalIfAlive(target, name);
+  };
+
+  let isSignalled = false;
+  const exited = once(child, "exit").then(async ([code, exitSignal]) => {
+    // As in a container, descendants end with the main process. After a signal they get a grace period, because
+    // `go run` or a shell exits while the real program is still cleaning up.
+    const graceMs = isSignalled ? DESCENDANT_GRACE_MS : 0;
+    const closeOutput = (): void => {
+      for (const stream of OUTPUT_STREAMS) child[stream]?.destroy();
+    };
+    const timers = [setTimeout(signal, graceMs, "SIGKILL"), setTimeout(closeOutput, graceMs + LAST_OUTPUT_MS)];
+    await outputRead;
+    for (const timer of timers) clearTimeout(timer);
+    signal("SIGKILL");
+    // As in a shell, a process that a signal ended has the exit code 128 plus the signal's number.
+    return code ?? 128 + constants.signals[exitSignal as NodeJS.Signals];
+  });
+
+  return {
+    roots: () => [{ leader: pid, init: pidNamespace?.init }],
+    stdin: child.stdin,
+    exited,
+    signal(name) {
+      isSignalled = true;
+      signal(name);
+    },
+  };
+}

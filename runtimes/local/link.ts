@@ -1,0 +1,189 @@
+/**
+ * The cluster's end of the exchange with a launcher (`launcher/index.ts`), which runs either in `mockube run` or in this
+ * process.
+ */
+
+import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
+import { createDeferred } from "../../client/helpers/deferred.js";
+import type { FromProcess, ProcessExit, RequestedPort, RunContainer, ToProcess } from "./messages.js";
+
+export const SIGKILL_EXIT_CODE = 128 + 9;
+
+/** What the container does for its process. */
+export interface ProcessHandlers {
+  onStarted(): void;
+  onListening(ports: readonly number[]): void;
+  onOutput(stream: "stdout" | "stderr", bytes: Buffer): void;
+  onExit(exit: ProcessExit): void;
+  connect(address: string, port: number): Promise<Duplex>;
+  queryDns(query: Buffer): Promise<Uint8Array | undefined>;
+}
+
+/** The launcher's connection to the cluster. */
+export interface LauncherTransport {
+  /** Returns a promise if the sender should wait before it sends more output. */
+  send(message: FromProcess): Promise<void> | undefined;
+  /** Connects a process to an address in the cluster. Resolves to undefined if that is refused. */
+  connect(start: number, address: string, port: number): Promise<Duplex | undefined>;
+  /** Joins a connection to a process with the client that has asked for it. */
+  accept(id: number, socket: Socket): Promise<void>;
+}
+
+interface LauncherLinkOptions {
+  send(message: ToProcess): void;
+  /** Returns the ports to which a process may connect, as the same array until they change. Absent on the host's network. */
+  clusterPorts?(): readonly number[];
+  onClose(): void;
+}
+
+interface StartedProcess {
+  readonly handlers: ProcessHandlers;
+  readonly exited: ReturnType<typeof createDeferred>;
+}
+
+export class LauncherLink {
+  readonly send: (message: ToProcess) => void;
+  /** The processes that have not exited, by their `start` ID. */
+  private readonly processes = new Map<number, StartedProcess>();
+  /** A callback for each client that waits to connect to a process. Passing undefined refuses the client. */
+  private readonly pendingConnections = new Map<number, (tunnel: Duplex | undefined) => void>();
+  private readonly pendingPauses = new Map<number, () => void>();
+  private lastId = 0;
+  private lastStart = 0;
+  private sentPorts: readonly number[] | undefined;
+  isClosed = false;
+  /** Set when the launcher is about to exit, and starts no further process. */
+  isDetaching = false;
+
+  constructor(private readonly options: LauncherLinkOptions) {
+    this.send = options.send;
+  }
+
+  /** The transport of a launcher in this process. */
+  directTransport(): LauncherTransport {
+    return {
+      send: (message) => void this.receive(message),
+      connect: (start, address, port) => this.connectFrom(start, address, port),
+      accept: async (id, socket) => this.takeTunnelCallback(id)?.(socket),
+    };
+  }
+
+  get processCount(): number {
+    return this.processes.size;
+  }
+
+  /** Asks for a process, and returns the ID that messages about it carry. */
+  start(container: RunContainer, handlers: ProcessHandlers): number {
+    const start = ++this.lastId;
+    this.lastStart = start;
+    this.processes.set(start, { handlers, exited: createDeferred() });
+    this.sendPorts();
+    this.send({ type: "start", start, container });
+    return start;
+  }
+
+  /** Connects to a port of a process. Resolves to undefined if it is refused. */
+  connectTo(start: number, requested: RequestedPort): Promise<Duplex | undefined> {
+    const id = ++this.lastId;
+    return new Promise((resolve) => {
+      this.pendingConnections.set(id, resolve);
+      this.send({ type: "connect", start, id, ...requested });
+    });
+  }
+
+  /** Connects a process to an address in the cluster. Before 1.4, `mockube run` names no process, because it has one. */
+  async connectFrom(start: number | undefined, address: string, port: number): Promise<Duplex | undefined> {
+    const handlers = this.processes.get(start ?? this.lastStart)?.handlers;
+    return handlers?.connect(address, port).catch(() => undefined);
+  }
+
+  /** Returns the callback that completes `connectTo`, once. Returns undefined for an unknown ID. */
+  takeTunnelCallback(id: number): ((tunnel: Duplex | undefined) => void) | undefined {
+    const callback = this.pendingConnections.get(id);
+    this.pendingConnections.delete(id);
+    return callback;
+  }
+
+  /** Suspends all processes, and delays new ones, until `resume` is called. Pauses may overlap. */
+  pause(): { readonly paused: Promise<void>; resume(): void } {
+    const id = ++this.lastId;
+    const paused = new Promise<void>((resolve) => this.pendingPauses.set(id, resolve));
+    this.send({ type: "pause", id });
+    return {
+      paused,
+      resume: () => {
+        this.pendingPauses.delete(id);
+        this.send({ type: "resume" });
+      },
+    };
+  }
+
+  /** Resolves once the current processes have exited. */
+  async whenExited(): Promise<void> {
+    await Promise.all([...this.processes.values()].map(({ exited }) => exited.promise));
+  }
+
+  sendPorts(): void {
+    const ports = this.options.clusterPorts?.();
+    if (ports && ports !== this.sentPorts) this.send({ type: "ports", ports });
+    this.sentPorts = ports;
+  }
+
+  /** Handles a message of the launcher. Those about a process that has exited are ignored. */
+  receive(message: FromProcess): void {
+    const handlers = "start" in message ? this.processes.get(Number(message.start))?.handlers : undefined;
+    switch (message.type) {
+      case "refused":
+        this.takeTunnelCallback(message.id)?.(undefined);
+        break;
+      case "paused":
+        this.pendingPauses.get(message.id)?.();
+        break;
+      case "detach":
+        this.isDetaching = true;
+        break;
+      case "ask":
+        void this.answerDnsQuery(message.start ?? this.lastStart, message.id, Buffer.from(message.message, "base64"));
+        break;
+      case "started":
+        handlers?.onStarted();
+        break;
+      case "listening":
+        handlers?.onListening(message.ports);
+        break;
+      case "output":
+        handlers?.onOutput(message.stream, Buffer.from(message.bytes, "base64"));
+        break;
+      case "exit":
+        // Messages are not validated, so force the code to be an integer.
+        if (message.isLast) this.close(message.code | 0);
+        else this.reportExit(message.start, { ...message, code: message.code | 0 });
+    }
+  }
+
+  private reportExit(start: number, exit: ProcessExit): void {
+    const started = this.processes.get(start);
+    this.processes.delete(start);
+    started?.handlers.onExit(exit);
+    started?.exited.fulfill();
+  }
+
+  private async answerDnsQuery(start: number, id: number, query: Buffer): Promise<void> {
+    const handlers = this.processes.get(start)?.handlers;
+    const response = await handlers?.queryDns(query).catch(() => undefined);
+    // Send the ports first, because the process connects as soon as it receives the DNS answer.
+    this.sendPorts();
+    this.send({ type: "answer", id, message: response && Buffer.from(response).toString("base64") });
+  }
+
+  /** Ends the containers of all processes with this code. The kubelet restarts them as simulated ones. */
+  close(code = SIGKILL_EXIT_CODE): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.options.onClose();
+    for (const refuse of this.pendingConnections.values()) refuse(undefined);
+    for (const resolve of this.pendingPauses.values()) resolve();
+    for (const start of this.processes.keys()) this.reportExit(start, { code });
+  }
+}

@@ -1,0 +1,22 @@
+/** The `run` option, which maps images to local programs. */
+
+/** A program of this machine that runs in place of an image. */
+export interface ImageMapping {
+  /** The image's name. Without a registry or a tag, it matches any. */
+  readonly image: string;
+  /** The program and its first arguments. No shell interprets them. */
+  readonly command: readonly string[];
+  /** With `pod`, each container has a process with its pod's address (Linux only). Default: `host`. */
+  readonly network?: "host" | "pod";
+  /** The folder in which `command` is resolved and runs. Default: that of the config file, or else the current one. */
+  readonly cwd?: string;
+  /** If false, the container's `command` and `args` are ignored. */
+  readonly args?: boolean;
+  /** If false, volumes are under `$MOCKUBE_ROOT` instead of their mount paths. */
+  readonly mounts?: boolean;
+  /** Maps ports of the pod to those on which the program listens. */
+  readonly ports?: Readonly<Record<number, number>>;
+}
+
+export const describeMapping = ({ command, network = "host" }: ImageMapping): string =>
+  `runs ${command.join(" ") || "a local program"} on the ${network}'s network`;

@@ -1,0 +1,145 @@
+/** The protocol between a launcher of local processes and the cluster. For `mockube run`, it is newline-delimited JSON. */
+
+import { createInterface } from "node:readline";
+import type { Duplex } from "node:stream";
+import type { VolumeFile } from "../../containers/container.js";
+import type { VolumeMount } from "../host/volumes.js";
+
+/** A file of a volume. `content` is in base64. */
+export interface RunFile {
+  readonly path: string;
+  readonly mode: number;
+  readonly content: string;
+  readonly uid?: number | undefined;
+}
+
+export type RunMount = VolumeMount<RunFile>;
+
+export const decodeFiles = (files: readonly RunFile[]): VolumeFile[] =>
+  files.map((file) => ({ ...file, content: Buffer.from(file.content, "base64") }));
+
+export const decodeMount = (mount: RunMount): VolumeMount =>
+  mount.kind === "files" ? { ...mount, files: decodeFiles(mount.files) } : mount;
+
+/** The variables with which built-in images name their own folders. The user's shell may have them for the user's data. */
+export const DATA_VARIABLES = ["PGDATA", "HTTPD_PREFIX"];
+
+/** What only the container of a mapped image passes on to its process. */
+export interface RunImage {
+  readonly namespace: string;
+  readonly container: string;
+  /** Set if the container has `runAsUser`. */
+  readonly user?: { readonly uid: number; readonly gid: number; readonly name: string } | undefined;
+  readonly workingDir: string;
+  /** Whether the container's spec has the working directory. */
+  readonly hasWorkingDir?: boolean;
+  /** HOME, if the spec or a built-in image determines it. */
+  readonly home?: string | undefined;
+  /** The image's values of `DATA_VARIABLES`. */
+  readonly dataFolders?: Readonly<Record<string, string>>;
+  readonly isRootReadOnly?: boolean | undefined;
+  /** Whether the working directory is one that the image declares, and where its server writes. */
+  readonly isDataFolder: boolean;
+  /** Whether the first of `args` is known to be a program of the image. */
+  readonly startsWithProgram: boolean;
+  readonly stopSignal: NodeJS.Signals;
+  readonly terminationMessagePath: string;
+  readonly hasStdin: boolean;
+}
+
+/** The container that the process replaces. */
+export interface RunContainer {
+  readonly pod: string;
+  readonly command: readonly string[];
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly hostname: string;
+  readonly address: string;
+  readonly mounts: readonly RunMount[];
+  /** The TCP port numbers that the container's spec mentions in `ports`, in probes or in lifecycle hooks. */
+  readonly ports: readonly number[];
+  readonly image?: RunImage | undefined;
+  /** The container's `RunContainerState`. Only for a real image, whose launcher is in the cluster's process. */
+  readonly realState?: object | undefined;
+}
+
+export interface ProcessExit {
+  readonly code: number;
+  /** Why the process could not start. */
+  readonly startError?: string;
+  readonly terminationMessage?: string | undefined;
+}
+
+export interface RequestedPort {
+  readonly port: number;
+  /** Whether the container or a Service declares the port. */
+  readonly isNamed: boolean;
+  /** The connection comes from inside the pod, as with port forwarding, so it may reach 127.0.0.1. */
+  readonly isLocal: boolean;
+  /** The client's address, unless it is local. */
+  readonly from?: string | undefined;
+}
+
+/**
+ * Messages from the cluster to the launcher. The `start` field identifies one start of a process, so that late
+ * messages about an earlier one can be ignored.
+ */
+export type ToProcess =
+  /** The first message. `run` is the session's ID. */
+  | { readonly type: "hello"; readonly run: string }
+  | { readonly type: "start"; readonly start: number; readonly container: RunContainer }
+  /** A volume's files have changed. `mount` is an index into the container's `mounts`. */
+  | { readonly type: "files"; readonly start: number; readonly mount: number; readonly files: readonly RunFile[] }
+  | { readonly type: "signal"; readonly start: number; readonly signal: NodeJS.Signals }
+  /** Standard input in base64; absent at its end. */
+  | { readonly type: "input"; readonly start: number; readonly bytes?: string }
+  /** The ports on which the other containers of the process's pod listen. */
+  | { readonly type: "siblings"; readonly start: number; readonly ports: readonly number[] }
+  /** The launcher replies with `paused`. The processes continue when each pause has had a `resume`. */
+  | { readonly type: "pause"; readonly id: number }
+  | { readonly type: "resume" }
+  | { readonly type: "notice"; readonly text: string }
+  /** A client is connecting to a pod port. `mockube run` replies with a `run/accept` request or a `refused` message. */
+  | ({ readonly type: "connect"; readonly start: number; readonly id: number } & RequestedPort)
+  /** The ports in the cluster to which a process may connect. */
+  | { readonly type: "ports"; readonly ports: readonly number[] }
+  /** A DNS response in base64; absent if there was none. */
+  | { readonly type: "answer"; readonly id: number; readonly message?: string | undefined };
+
+/** Messages from the launcher to the cluster. */
+export type FromProcess =
+  | { readonly type: "started"; readonly start: number }
+  | { readonly type: "listening"; readonly start: number; readonly ports: readonly number[] }
+  | { readonly type: "paused"; readonly id: number }
+  /** The launcher is about to exit, and starts no further process. */
+  | { readonly type: "detach" }
+  /** `bytes` is in base64. */
+  | { readonly type: "output"; readonly start: number; readonly stream: "stdout" | "stderr"; readonly bytes: string }
+  /** The process exited. `isLast` is true if `mockube run` is exiting too. */
+  | ({ readonly type: "exit"; readonly start: number; readonly isLast: boolean } & ProcessExit)
+  | { readonly type: "refused"; readonly id: number }
+  /** A DNS query in base64. */
+  | { readonly type: "ask"; readonly start?: number; readonly id: number; readonly message: string };
+
+/**
+ * Exchanges JSON messages over a connection, and returns the send function. A message that cannot be handled closes the
+ * connection.
+ */
+export function exchangeMessages<In, Out>(
+  connection: Duplex,
+  onMessage: (message: In) => void,
+): (message: Out) => void {
+  const lines = createInterface({ input: connection });
+  lines.on("error", () => connection.destroy());
+  lines.on("close", () => connection.destroy());
+  lines.on("line", (line) => {
+    try {
+      onMessage(JSON.parse(line));
+    } catch {
+      connection.destroy();
+    }
+  });
+  return (message) => {
+    if (connection.writable) connection.write(`${JSON.stringify(message)}\n`);
+  };
+}

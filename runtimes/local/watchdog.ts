@@ -1,0 +1,96 @@
+/**
+ * Stops a child process when mockube dies without a chance to do so, as after `kill -9`. Node has no access to Linux's
+ * parent-death signal.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { createHash } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { listCommandLines } from "../host/process-tree.js";
+
+/**
+ * The watchdog script. It reads a line with the PID and an optional process group, and exits if a second line arrives.
+ * If its input closes instead, mockube has died. The script then sends SIGTERM, and SIGKILL after the kubelet's minimum
+ * grace period. Each process gets SIGTERM only once, because a second one often aborts a graceful shutdown. Last, it
+ * removes the temporary folder, which has copies of Secrets.
+ */
+const SCRIPT = `
+read -r pid group || exit
+read -r dismissed && exit
+tree() {
+  echo "$1"
+  for child in $(cat /proc/"$1"/task/*/children || pgrep -P "$1"); do tree "$child"; done
+}
+pids=$(tree "$pid")
+kill -s TERM -- \${group:-$pids}
+is_running() {
+  for each in $group $pids; do kill -s 0 -- "$each" && return; done
+}
+wait_tenths() {
+  left=$1
+  while [ $((left -= 1)) -ge 0 ] && is_running; do sleep 0.1; done
+}
+wait_tenths 20
+kill -s KILL -- $group $pids
+wait_tenths 10
+[ -z "$MOCKUBE_WATCHED_FOLDER" ] || { chmod -R u+rwX "$MOCKUBE_WATCHED_FOLDER"; rm -rf "$MOCKUBE_WATCHED_FOLDER"; }
+`;
+const NAME = "mockube-watchdog";
+const ABANDONED_TIMEOUT_MS = 30_000;
+
+export interface WatchedFiles {
+  readonly temporaryFolder: string;
+  /** The folders that the process may write to until it has ended. */
+  readonly volumes: readonly string[];
+}
+
+/** A watchdog's command line has the PID of its parent, and this tag for each volume. */
+const tagOf = (volume: string): string => createHash("sha256").update(volume).digest("hex").slice(0, 16);
+
+/** Waits until the processes that a killed mockube has left on these volumes have ended. */
+export async function waitForAbandonedProcesses(volumes: readonly string[]): Promise<void> {
+  if (volumes.length === 0 || process.platform === "win32") return;
+  const tags = volumes.map(tagOf);
+  const isStopping = ({ parent, words }: { parent: number; words: readonly string[] }): boolean =>
+    words.includes(NAME) &&
+    Number(words[words.indexOf(NAME) + 1]) !== parent &&
+    tags.some((tag) => words.includes(tag));
+  const deadline = performance.now() + ABANDONED_TIMEOUT_MS;
+  while (listCommandLines().some(isStopping)) {
+    if (performance.now() > deadline) throw new Error("a process of a mockube that was killed still has its volumes");
+    await sleep(50);
+  }
+}
+
+/**
+ * Starts a process with a watchdog, which stops it and its descendants if mockube dies. The watchdog is dismissed when
+ * the process has exited and closed its output. Set `isGroupLeader` if the process is spawned with `detached`. Windows
+ * needs no watchdog, because libuv's job object ends children with their parent.
+ */
+export function withWatchdog<T extends ChildProcess>(
+  start: () => T,
+  { isGroupLeader, files }: { readonly isGroupLeader?: boolean; readonly files?: WatchedFiles } = {},
+): T {
+  if (process.platform === "win32") return start();
+  // Detach the watchdog, so that a signal to mockube's process group does not reach it.
+  const watchdog = spawn("/bin/sh", ["-c", SCRIPT, NAME, String(process.pid), ...(files?.volumes.map(tagOf) ?? [])], {
+    env: { PATH: process.env.PATH, MOCKUBE_WATCHED_FOLDER: files?.temporaryFolder },
+    cwd: "/",
+    stdio: ["pipe", "ignore", "ignore"],
+    detached: true,
+  });
+  // If there is no shell, as in a distroless image, ignore the error and run the process without a watchdog.
+  watchdog.on("error", () => {}).unref();
+  watchdog.stdin.on("error", () => {});
+
+  let child: T | undefined;
+  try {
+    child = start();
+  } finally {
+    if (child?.pid === undefined) watchdog.stdin.end();
+  }
+  if (child.pid !== undefined) {
+    watchdog.stdin.write(isGroupLeader ? `${child.pid} -${child.pid}\n` : `${child.pid}\n`);
+    child.once("close", () => watchdog.stdin.end("\n"));
+  }
+  return child;
+}

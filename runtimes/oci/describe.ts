@@ -1,0 +1,99 @@
+/** Describes the process of a real image. Nothing in it comes from the host. */
+import { statSync } from "node:fs";
+import path from "node:path";
+import { isWithin } from "../../api/machinery/paths.js";
+import { readHead } from "../../client/helpers/read-head.js";
+import { UserError } from "../../client/user-error.js";
+import { DEFAULT_PATH } from "../../containers/kernel/find.js";
+import type { GeneratedFile, PlannedMount, ProcessDescription } from "../host/description.js";
+import { terminationLogIn } from "../host/files.js";
+import { findMount, resolveInContainer } from "../host/resolve-path.js";
+import type { RunContainerState } from "../local/container.js";
+import { type ContainerUser, resolveUser } from "./account.js";
+import type { ImageConfig } from "./store.js";
+
+const MAX_ACCOUNT_FILE_BYTES = 1024 * 1024;
+
+export interface ImageDescription extends ProcessDescription {
+  readonly user: ContainerUser;
+}
+
+interface ImageStart extends Pick<RunContainerState, "pod" | "container" | "config"> {
+  readonly image: ImageConfig;
+  /** The folder with the image's files. */
+  readonly imageRoot: string;
+  /** The temporary folder of this start. */
+  readonly folder: string;
+  readonly volumes: readonly PlannedMount[];
+  /** The pod's /dev/shm. */
+  readonly sharedMemory: string;
+}
+
+/** `command` replaces both ENTRYPOINT and CMD, and `args` only CMD. Source: the API reference of Container. */
+function chooseCommand({ config: { command, args }, image }: ImageStart): string[] {
+  // Docker clears an entry point by setting it to [""].
+  const entrypoint = image.Entrypoint?.join("") ? image.Entrypoint : [];
+  const argv = command ? [...command, ...(args ?? [])] : [...entrypoint, ...(args ?? image.Cmd ?? [])];
+  if (argv.length === 0) throw new UserError("no command specified");
+  return argv;
+}
+
+/** The kubelet makes the mount points in the volumes that it writes, because they are mounted read-only. */
+function listNestedMountPoints({ volumes, folder }: ImageStart): GeneratedFile[] {
+  return volumes.flatMap((volume) => {
+    const outer = findMount(volumes, path.dirname(volume.path));
+    if (!outer || !isWithin(outer.source, folder) || !statSync(volume.source).isDirectory()) return [];
+    return { path: path.join(outer.source, path.relative(outer.path, volume.path)) };
+  });
+}
+
+export function describeImage(start: ImageStart): ImageDescription {
+  const { pod, container, config, image, imageRoot, folder, volumes } = start;
+  const inImage = (file: string): string =>
+    path.join(imageRoot, resolveInContainer([{ path: "/", source: imageRoot }], file));
+  const [passwd, group] = ["/etc/passwd", "/etc/group"].map((file) => readHead(inImage(file), MAX_ACCOUNT_FILE_BYTES));
+  const imageEnv = (image.Env ?? []).map((entry) => entry.split(/=(.*)/s, 2));
+
+  const isFree = (file: string): boolean => !volumes.some((volume) => volume.path === file);
+  // As with containerd, a VOLUME starts with the image's files, and ends with the container.
+  const imageVolumes = Object.keys(image.Volumes ?? {})
+    .map((file) => path.resolve("/", file))
+    .filter(isFree)
+    .map((file, i) => ({ path: file, source: path.join(folder, `image-volume-${i}`) }));
+  const runtimeMounts = [
+    ...imageVolumes,
+    { path: "/dev/shm", source: start.sharedMemory },
+    {
+      path: path.resolve("/", config.terminationMessagePath ?? "/dev/termination-log"),
+      source: terminationLogIn(folder),
+    },
+  ];
+  return {
+    argv: chooseCommand(start),
+    // runc adds HOME from /etc/passwd.
+    env: {
+      PATH: DEFAULT_PATH,
+      HOSTNAME: config.hostname,
+      ...(container.tty && { TERM: "xterm" }),
+      ...Object.fromEntries([...imageEnv, ...config.env]),
+    },
+    workingDir: path.resolve("/", config.workingDir || image.WorkingDir || ""),
+    stdin: container.stdin ? "pipe" : "ignore",
+    user: resolveUser(
+      { user: image.User ?? "", passwd, group },
+      config,
+      pod.spec.securityContext?.supplementalGroupsPolicy,
+    ),
+    files: [
+      { path: terminationLogIn(folder), text: "", mode: 0o666 },
+      ...imageVolumes.map((volume) => ({ path: volume.source, mode: 0o755, copyOf: inImage(volume.path) })),
+      ...listNestedMountPoints(start),
+    ],
+    mounts: [
+      ...runtimeMounts
+        .filter((mount) => isFree(mount.path))
+        .map((mount): PlannedMount => ({ ...mount, access: "write" })),
+      ...volumes,
+    ],
+  };
+}

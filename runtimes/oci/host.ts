@@ -1,0 +1,67 @@
+/** Checks that this machine can run real images, and names the remedy if not. */
+import { readFileSync } from "node:fs";
+import { UserError } from "../../client/user-error.js";
+import { findProgram, findTools, type NamespaceTools, TOOL_PATH } from "../host/tools.js";
+
+export type ImageTools = NamespaceTools<"podman" | "runc" | "nft" | "ip" | "setpriv">;
+
+/** The IDs from `first` on that a user namespace has. */
+export interface IdRange {
+  readonly first: number;
+  readonly count: number;
+}
+
+export interface ImageHost {
+  readonly tools: ImageTools;
+  readonly uids: readonly IdRange[];
+  readonly gids: readonly IdRange[];
+}
+
+const missingToolsError = (names: string): UserError =>
+  new UserError(
+    `real images need programs that are not on the PATH: ${names}. On Debian or Ubuntu, run: sudo apt install podman runc uidmap nftables iproute2`,
+  );
+
+export function requireTools(): ImageTools {
+  if (process.platform !== "linux")
+    throw new UserError(
+      "real images need Linux. Run mockube in a Linux virtual machine, or map the image to a local program",
+    );
+  const tools = findTools(["podman", "runc", "nft", "ip", "setpriv"]);
+  if (typeof tools === "string") throw missingToolsError(tools);
+  if (process.getuid?.() !== 0 && !findProgram("newuidmap", TOOL_PATH)) throw missingToolsError("newuidmap");
+  return tools;
+}
+
+/** Source: user_namespaces(7). */
+const readRanges = (file: string): IdRange[] =>
+  [...readFileSync(file, "utf8").matchAll(/(\d+) +\d+ +(\d+)/g)].map(([, first, count]) => ({
+    first: Number(first),
+    count: Number(count),
+  }));
+
+export const hasId = (ranges: readonly IdRange[], id: number): boolean =>
+  ranges.some(({ first, count }) => id >= first && id < first + count);
+
+/** A test runner's worker has a command line of its own, which the user has never typed. */
+function describeOwnCommand({ env, argv0, execArgv, argv }: NodeJS.Process): string {
+  if (env.npm_lifecycle_event && env.npm_lifecycle_event !== "npx") return `npm run ${env.npm_lifecycle_event}`;
+  if (env.VITEST) return "npx vitest run";
+  if (env.JEST_WORKER_ID) return "npx jest";
+  const quote = (word: string): string => (/^[\w./:=@+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+  return [argv0, ...execArgv, ...argv.slice(1)].map(quote).join(" ");
+}
+
+export function requireImageHost(): ImageHost {
+  const tools = requireTools();
+  if (process.getuid?.() !== 0)
+    throw new UserError(
+      `realImages needs Podman's user namespace, which a running Node process cannot enter. Run: podman unshare ${describeOwnCommand(process)}`,
+    );
+  const [uids, gids] = [readRanges("/proc/self/uid_map"), readRanges("/proc/self/gid_map")];
+  if (!hasId(uids, 1) || !hasId(gids, 1))
+    throw new UserError(
+      "real images need a range of IDs in /etc/subuid and /etc/subgid. Choose a free one, and run: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER && podman system migrate",
+    );
+  return { tools, uids, gids };
+}

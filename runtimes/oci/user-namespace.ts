@@ -1,0 +1,51 @@
+/** Lets an unprivileged command work in Podman's user namespace, where the user is root and has a range of IDs. */
+import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { readlink } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
+import { UserError } from "../../client/user-error.js";
+import { startNamespaceHolder } from "../host/holder.js";
+import { requireTools } from "./host.js";
+
+/** These tell a later Podman that it is in the namespace already, and whose store to use. */
+const PODMAN_VARIABLE = /^(_?CONTAINERS_\w+|XDG_RUNTIME_DIR)=(.*)/s;
+
+/**
+ * Starts a command in the namespace. `podman unshare` only opens it, because as the parent it would not pass signals
+ * on. Unless it is detached, the command is killed with this process.
+ */
+export async function spawnInUserNamespace(argv: readonly string[], options: SpawnOptions): Promise<ChildProcess> {
+  const { podman, nsenter, setpriv } = requireTools();
+  const command = [podman, "--log-level=error", "unshare", "sh", "-c", "echo $$; read -r _"];
+  const holder = await startNamespaceHolder(command, process.env).catch((error: Error) => {
+    throw new UserError(`real images need \`podman unshare\`, which failed: ${error.message}`);
+  });
+  const pid = Number(holder.firstOutputLine);
+  const env = { ...options.env };
+  for (const entry of readFileSync(`/proc/${pid}/environ`, "utf8").split("\0")) {
+    const [, name, value] = PODMAN_VARIABLE.exec(entry) ?? [];
+    if (name) env[name] = value;
+  }
+  // Entering a mount namespace changes the working directory.
+  const changeFolder = ["sh", "-c", 'cd "$0" && exec "$@"', process.cwd()];
+  const endWithParent = options.detached ? [] : [setpriv, "--pdeathsig=KILL"];
+  const enter = [`--target=${pid}`, "--user", "--mount", "--preserve-credentials"];
+  const child = spawn(nsenter, [...enter, ...endWithParent, ...changeFolder, ...argv], { ...options, env });
+  void untilEntered(child).then(() => holder.close());
+  return child;
+}
+
+async function untilEntered({ pid }: ChildProcess): Promise<void> {
+  const own = await readlink("/proc/self/ns/user");
+  while ((await readlink(`/proc/${pid}/ns/user`).catch(() => undefined)) === own) await sleep(10);
+}
+
+/** Gives the files of containers to the user, who can then delete them. No link below `paths` is followed. */
+export function takeOwnership(paths: readonly string[]): void {
+  const args = ["unshare", "find", "-H", ...paths, "!", "-user", "0", "-exec", "chown", "-h", "0", "{}", "+"];
+  const { status, stderr, error } = spawnSync("podman", args, { encoding: "utf8" });
+  if (status !== 0)
+    throw new UserError(
+      `deleting the files of real images needs \`podman unshare\`, which failed: ${error?.message ?? stderr.trim()}`,
+    );
+}

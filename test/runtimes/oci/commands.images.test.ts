@@ -1,0 +1,96 @@
+import { execFile } from "node:child_process";
+import { chmodSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { promisify } from "node:util";
+import { describe, expect, it } from "vitest";
+import { buildOnce } from "../../cli/mockube.js";
+import { countProcesses, DATA_MOUNT, DATA_VOLUME, ONCE, pod } from "../../cluster/run/fixtures.js";
+import { SERVING } from "./fixtures.js";
+
+const HOME = path.join(process.env.MOCKUBE_TEST_IMAGES ?? "", "nobody");
+const READY = "kubectl wait --for=condition=Ready pod/app --timeout=90s >/dev/null";
+
+/** Runs a script as the user for whom isolate.sh has prepared a store. Returns its output and its errors. */
+async function asUser(script: string): Promise<string> {
+  const { CONTAINERS_REGISTRIES_CONF, MOCKUBE_CODE_CACHE, KUBECTL_REMOTE_COMMAND_WEBSOCKETS, PATH } = process.env;
+  chmodSync(path.dirname(buildOnce()), 0o755);
+  const env = {
+    ...{ HOME, CONTAINERS_REGISTRIES_CONF, MOCKUBE_CODE_CACHE, KUBECTL_REMOTE_COMMAND_WEBSOCKETS },
+    PATH: `${buildOnce()}:${PATH}`,
+    CONTAINERS_STORAGE_CONF: `${HOME}/storage.conf`,
+    CONTAINERS_CONF: `${HOME}/containers.conf`,
+    XDG_RUNTIME_DIR: `${HOME}/run`,
+    TMPDIR: `${HOME}/tmp`,
+    KUBECONFIG: `${HOME}/state/kubeconfig`,
+  };
+  const args = [
+    "--reuid=nobody",
+    "--regid=nogroup",
+    "--clear-groups",
+    "bash",
+    "-c",
+    `exec 2>&1; mkdir -p tmp; ${script}; true`,
+  ];
+  return (await promisify(execFile)("setpriv", args, { env, cwd: HOME })).stdout;
+}
+
+const save = (name: string, object: object): void => writeFileSync(path.join(HOME, name), JSON.stringify(object));
+
+describe("real images for an unprivileged user", () => {
+  it("keep their data through kill -9, leave nothing behind, and can be deleted", async () => {
+    save("app.json", pod("app", { ...SERVING, ...DATA_MOUNT }, DATA_VOLUME));
+    const up = "mockube up --detach --json --state state --port 0 --dns-port 0 --no-page --pace instant";
+    const { pid } = JSON.parse(await asUser(`${up} --real-images small --from app.json`));
+    expect(
+      await asUser(
+        `${READY}; kubectl exec app -- sh -c 'mkdir -m 700 /data/own; echo kept >/data/own/file'; mockube snapshot save a --state state`,
+      ),
+    ).toBe("a saved\n");
+
+    expect(await asUser("mockube image load small:2 --state state")).toContain("must be in Podman's store");
+
+    process.kill(pid, "SIGKILL");
+    await expect.poll(() => countProcesses("httpd -p 80")).toBe(0);
+    await expect.poll(() => asUser("ls tmp | grep mockube-; podman unshare podman image mount")).toBe("");
+    expect(await asUser(up)).toContain("Start mockube with --real-images 'small'");
+    expect(await asUser(`${up} --real-images small >/dev/null; ${READY}; kubectl exec app -- cat /data/own/file`)).toBe(
+      "kept\n",
+    );
+    expect(await asUser("mockube down --state state --delete --yes >/dev/null; test -e state || echo gone")).toBe(
+      "gone\n",
+    );
+  });
+
+  it("leave the user's IDs to exec's command and to local programs, and name an ID beyond the range", async () => {
+    save("config.json", { realImages: ["small"], run: [{ image: "app", command: ["id", "-u"] }] });
+    save("local.json", pod("local", {}, ONCE));
+    save("beyond.json", pod("beyond", SERVING, { securityContext: { runAsUser: 1_000_000 } }));
+    const steps = `id -u; { kubectl create -f local.json -f beyond.json; kubectl wait --timeout=90s pod/local --for=jsonpath={..terminated.reason}
+      kubectl wait --timeout=90s pod/beyond --for=jsonpath={..waiting.message}; } >/dev/null; kubectl logs local; kubectl get pod beyond -o jsonpath={..waiting.message}; exit 9`;
+    expect(await asUser(`mockube exec --config <(cat config.json) -- sh -c '${steps}'; echo " $?"`)).toBe(
+      "65534\n65534\nuser ID 1000000 is beyond your range in /etc/subuid 9\n",
+    );
+  });
+
+  it.each([
+    { event: "SIGTERM", end: "kill $!; wait" },
+    { event: "kill -9", end: "kill -9 $!" },
+    { event: "the end of the parent", end: "exit" },
+  ])("stop after $event", async ({ end }) => {
+    const up = "mockube up --memory --port 0 --dns-port 0 --no-page --end-with-parent --real-images ending";
+    expect(await asUser(`rm -f out; mkfifo out; exec 3<>out; ${up} --json >&3 2>&3 & head -1 out; ${end}`)).toContain(
+      "running",
+    );
+    await expect.poll(() => countProcesses("--real-images ending")).toBe(0);
+  });
+
+  it("make the library name the command to use", async () => {
+    const library = path.join(buildOnce(), "../dist/cluster/index.js");
+    writeFileSync(
+      path.join(HOME, "start.mjs"),
+      `import { startCluster } from "${library}"; await (await startCluster({ realImages: ["small"] })).stop()`,
+    );
+    const [, command] = /Run: (podman unshare node .*)/.exec(await asUser("node start.mjs")) ?? [];
+    expect(await asUser(`${command} && echo works`)).toBe("works\n");
+  });
+});
