@@ -252,6 +252,7 @@ function createClusterPods(
     volumeOwners: options.realImages?.length ? REAL_OWNERS : SIMULATED_OWNERS,
     serviceCidr: serviceRanges.clusterIPs,
     clusterDomain: config.clusterDomain,
+    omitsKubeDns: config.environment === "none" || options.dnsPort === false,
     dns: () => getPlane().dns,
     apiListener: () => getPlane().apiListener,
     gateways: parts.gateways,

@@ -237,6 +237,8 @@ export interface NetworkStack {
    * the cluster has no DNS.
    */
   serveNames?(options: PodNamesOptions): Promise<PodNames | string | undefined>;
+  /** The full name of the kube-dns Service, if mockube's options have left it or its DNS server out. */
+  readonly omittedDnsService?: string;
   /**
    * Accepts connections until the returned function is called. `"others"` listens on every port of the pod that has no
    * other listener. `hosts` are the addresses to bind, by default all: a listener on `localhost`, `127.0.0.1` or `::1`

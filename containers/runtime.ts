@@ -41,6 +41,7 @@ export interface ContainersOptions extends VirtualNetworkOptions {
   ask(message: Uint8Array, from: string, onDenied?: OnDenied): ReturnType<NetworkStack["ask"]>;
   /** Creates the DNS server for a pod that runs CoreDNS. */
   readonly serveNames?: NetworkStack["serveNames"];
+  readonly omittedDnsService?: NetworkStack["omittedDnsService"];
   /** Called when a container becomes busy or idle. */
   readonly activity?: KernelOptions["activity"];
   /** How many bytes the programs of all containers may buffer together; unlimited when absent. */
@@ -73,6 +74,7 @@ export function createContainers({
   volumeOwners,
   ask,
   serveNames,
+  omittedDnsService,
   activity = noopTracker,
   programs,
   laptopCommands,
@@ -127,6 +129,7 @@ export function createContainers({
           return close;
         },
         ...(serveNames ? { serveNames } : {}),
+        ...(omittedDnsService ? { omittedDnsService } : {}),
       };
       return startContainer(
         config,

@@ -50,6 +50,8 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   readonly clusterDomain: string;
   /** The cluster DNS address for pods. Default: the tenth address of the Service CIDR. */
   readonly nameServer?: string;
+  /** Whether the options have left out the kube-dns Service or the DNS server. */
+  readonly omitsKubeDns?: boolean;
   /** Returns the informers. They are resolved lazily because they are created after the pods. */
   informers(): Informers;
   /** The random source for choosing a Service endpoint. */
@@ -263,6 +265,7 @@ export function createSimulatedPods({
       nodeServers.findHandler(address, port) ??
       gateways?.findServer(address, port),
     serveNames: createPodDnsFactory(dns),
+    omittedDnsService: options.omitsKubeDns ? `kube-dns.kube-system.svc.${clusterDomain}` : undefined,
     isFolderLost: options.isFolderLost,
     hasDiskRoom,
     flushFile: options.flushFile,

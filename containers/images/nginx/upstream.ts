@@ -14,7 +14,7 @@ import {
   OperationTimeoutError,
   withTimeout,
 } from "../../shell/system/connection.js";
-import { isAddress, resolveAddresses } from "../../shell/system/dns/resolver.js";
+import { isAddress, resolveAddresses, resolverConfig, searchCandidates } from "../../shell/system/dns/resolver.js";
 import { type HttpResponse, sendRequest } from "../../shell/system/http.js";
 import { readResponseBody } from "../web/client.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
@@ -88,7 +88,11 @@ async function resolveUpstreamBlock(process: Process, block: readonly NginxDirec
 async function checkResolvers(process: Process, directives: readonly NginxDirective[]): Promise<void> {
   for (const { args, sourceLocation } of directives.filter(({ name }) => name === "resolver")) {
     for (const host of args.filter((arg) => /^[\w-]+\.[\w-]+\.svc([.:]|$)/.test(arg))) {
-      const addresses = await resolveAddresses(process, host.split(":")[0]);
+      const [name] = host.split(":");
+      // A real cluster would have this Service, so its absence is no fault of the manifest.
+      const omitted = process.machine.network.omittedDnsService;
+      if (omitted && searchCandidates(name, resolverConfig(process.files)).includes(omitted)) continue;
+      const addresses = await resolveAddresses(process, name);
       if (addresses.length === 0)
         throw new NginxConfigError(`host not found in resolver "${host}" in ${sourceLocation}`);
     }

@@ -20,4 +20,23 @@ describe("nginx's resolver", () => {
       'host not found in resolver "coredns.kube-system.svc.cluster.local" in /etc/nginx/conf.d/dns.conf:1',
     );
   });
+
+  it.each([{ environment: "none", dnsPort: 0 }, { dnsPort: false }] as const)(
+    "may name the kube-dns that %j leaves out",
+    async (options) => {
+      const cluster = await start(options);
+      await cluster.apply([WORKING, nginxWith("broken", "kube-dns.kube-system.svc.other.local")]);
+      await cluster.time.advance(60_000);
+      expect((await cluster.get("pod/working")).status?.phase).toBe("Running");
+      expect((await cluster.get("pod/broken")).status?.phase).toBe("Failed");
+    },
+  );
+
+  it("may not name a kube-dns that the user has deleted", async () => {
+    const cluster = await start({ dnsPort: 0 });
+    await cluster.delete("service/kube-dns", { namespace: "kube-system" });
+    await cluster.apply(WORKING);
+    await cluster.time.advance(60_000);
+    expect(await cluster.logs("pod/working")).toContain("host not found in resolver");
+  });
 });
