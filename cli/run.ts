@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { UserError } from "../client/user-error.js";
+import { CWD_ACCESS_MODES } from "../runtimes/local/mapping.js";
 import type { RunCommandOptions } from "../testing/run/run.js";
 import { integerParser } from "./flags.js";
 import { print, warn } from "./print.js";
@@ -47,6 +48,12 @@ export function runCommand(): Command {
         parsePortMapping,
       ),
     )
+    .addOption(
+      new Option(
+        "--cwd-access <mode>",
+        "with --image: how the scripts of manifests see this folder. read and write show it live (default: private)",
+      ).choices(CWD_ACCESS_MODES),
+    )
     .option("--no-args", "ignore the container's command and args")
     .option(
       "--no-mounts",
@@ -81,6 +88,8 @@ Examples:
         throw new UserError(`put the command after --: mockube run ${image ? "--image " : ""}${target} -- COMMAND`);
       if (image !== undefined && argv.length > process.argv.length - separator - 1)
         throw new UserError(`--image cannot be used with a workload (${argv[0]})`);
+      if (image === undefined && flags.cwdAccess)
+        throw new UserError("--cwd-access needs --image: a workload's program always works on your files");
 
       const { runImage, runWorkload } = await import("../testing/run/run.js");
       const run = image === undefined ? runWorkload : runImage;

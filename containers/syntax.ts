@@ -2,7 +2,7 @@
 import { ShellParser } from "./shell/language/parser.js";
 import type { CommandList } from "./shell/language/tree.js";
 
-export type { CommandList, Pipeline, ShellCommand } from "./shell/language/tree.js";
+export type { CommandList, Pipeline, ShellCommand, WordPart } from "./shell/language/tree.js";
 
 const MAX_SCRIPT_LENGTH = 20_000;
 

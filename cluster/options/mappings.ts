@@ -1,7 +1,7 @@
 /** Validates the `run` option. */
 import { isRecord } from "../../api/machinery/exact.js";
 import { parseReference } from "../../kubelet/images/reference.js";
-import type { ImageMapping } from "../../runtimes/local/mapping.js";
+import { CWD_ACCESS_MODES, type ImageMapping } from "../../runtimes/local/mapping.js";
 import { findOptionProblems, flag, isNonEmptyString, isPort, type OptionRule, oneOf } from "./rules.js";
 
 export const isImageName = (value: unknown): boolean =>
@@ -16,6 +16,7 @@ const RULES: Readonly<Record<keyof ImageMapping, OptionRule>> = {
   },
   network: oneOf(["host", "pod"]),
   cwd: { expected: "a folder", isValid: isNonEmptyString },
+  cwdAccess: oneOf(CWD_ACCESS_MODES),
   args: flag,
   mounts: flag,
   ports: {

@@ -10,6 +10,11 @@ export interface ImageMapping {
   readonly network?: "host" | "pod";
   /** The folder in which `command` is resolved and runs. Default: that of the config file, or else the current one. */
   readonly cwd?: string;
+  /**
+   * How the commands and scripts of manifests see `cwd`. `read` and `write` show your edits at once, and `write` lets
+   * them change or delete your files. Default: `private`, where their writes end with the container.
+   */
+  readonly cwdAccess?: "private" | "read" | "write";
   /** If false, the container's `command` and `args` are ignored. */
   readonly args?: boolean;
   /** If false, volumes are under `$MOCKUBE_ROOT` instead of their mount paths. */
@@ -17,6 +22,8 @@ export interface ImageMapping {
   /** Maps ports of the pod to those on which the program listens. */
   readonly ports?: Readonly<Record<number, number>>;
 }
+
+export const CWD_ACCESS_MODES = ["private", "read", "write"] as const;
 
 export const describeMapping = ({ command, network = "host" }: ImageMapping): string =>
   `runs ${command.join(" ") || "a local program"} on the ${network}'s network`;

@@ -4,6 +4,7 @@ import type { ImageMapping, NodePool } from "../../cluster/index.js";
 import { FLAG_DEFAULTS, FLAGS } from "../../cluster/options/flags/definitions.js";
 import type { FlagKey, FlagValues } from "../../cluster/options/flags/types.js";
 import { flagKeys } from "../../cluster/options/flags/values.js";
+import { CWD_ACCESS_MODES } from "../../runtimes/local/mapping.js";
 
 const string = { type: "string" };
 const listOf = (properties: object, required: readonly string[]): object => ({
@@ -35,6 +36,7 @@ const IMAGE_MAPPING: Readonly<Record<keyof ImageMapping, object>> = {
   command: { type: "array", items: string, minItems: 1 },
   network: { enum: ["host", "pod"] },
   cwd: string,
+  cwdAccess: { enum: CWD_ACCESS_MODES },
   args: { type: "boolean" },
   mounts: { type: "boolean" },
   ports: { type: "object", additionalProperties: FLAGS.port.type.schema },

@@ -2,6 +2,8 @@
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
 import type { RunContainer } from "../messages.js";
+import { suppliesCode } from "./interpreters.js";
+import { findSingleCommand } from "./single-command.js";
 
 /** The program that a container runs, followed by `args`. */
 type CommandPlan = { readonly args: readonly string[] } & (
@@ -13,8 +15,12 @@ type CommandPlan = { readonly args: readonly string[] } & (
 );
 
 const SHELL = /^(?:(?:\/usr)?\/bin\/)?(?:ba|da)?sh$/;
+const WRAPPER = /^(?:env|nice|timeout|npx|uv|poetry|pipenv|bundle)$/;
 /** A name without a folder, or a file in a `bin` folder. Any other program is taken to be the image's own. */
 const INSTALLED_PROGRAM = /^[^/]+$|\/s?bin\/[^/]+$/;
+
+const isMounted = (mounts: RunContainer["mounts"], file: string): boolean =>
+  mounts.some((mount) => isWithin(file, path.posix.resolve("/", mount.path)));
 
 export function planCommand(
   mappedProgram: string,
@@ -26,8 +32,7 @@ export function planCommand(
   if (SHELL.test(program)) return { source: "machine", program: name, args: rest };
 
   const file = path.posix.resolve(image?.workingDir ?? "/", program);
-  const isInVolume =
-    program.includes("/") && mounts.some((mount) => isWithin(file, path.posix.resolve("/", mount.path)));
+  const isInVolume = program.includes("/") && isMounted(mounts, file);
   const isMappedProgram = !isInVolume && !program.startsWith("-") && name === path.basename(mappedProgram);
   if (isMappedProgram) return { source: "mapping", args: rest };
   if (command.length === 0 && !image?.startsWithProgram) return { source: "mapping", args };
@@ -35,4 +40,26 @@ export function planCommand(
   return INSTALLED_PROGRAM.test(program)
     ? { source: "machine", program: name, args: rest }
     : { source: "mapping", args: rest };
+}
+
+/** Whether a plan runs only code that the user chose with `usersCommand`, and so may work on the user's files. */
+export function isUsersCommand(
+  plan: CommandPlan,
+  usersCommand: readonly string[],
+  { mounts, image, env }: Pick<RunContainer, "mounts" | "image" | "env">,
+): boolean {
+  const isInVolume = (file: string): boolean => isMounted(mounts, path.posix.resolve(image?.workingDir ?? "/", file));
+  const sources = { isInVolume, hasStdin: image?.hasStdin ?? false };
+  if (plan.source === "mapping") return !suppliesCode(usersCommand, plan.args, sources);
+  if (plan.source === "volume" || !SHELL.test(plan.program)) return false;
+
+  const [program, ...args] = findSingleCommand(plan.program, plan.args, env) ?? [];
+  if (program === undefined || (program.includes("/") && isInVolume(program))) return false;
+  if (path.posix.basename(program) !== path.basename(usersCommand[0])) return false;
+  // With a wrapper such as `env` as the program, the script's arguments could be any command.
+  if (WRAPPER.test(path.posix.basename(program))) {
+    const repeatsUsersCommand = usersCommand.slice(1).every((word, i) => word === args[i]);
+    return repeatsUsersCommand && !suppliesCode(usersCommand, args.slice(usersCommand.length - 1), sources);
+  }
+  return !suppliesCode([program], args, sources);
 }

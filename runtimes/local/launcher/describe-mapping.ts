@@ -5,7 +5,7 @@ import { UserError } from "../../../client/user-error.js";
 import { refuseCrlfScript } from "../../host/files.js";
 import { findProgram } from "../../host/tools.js";
 import { DATA_VARIABLES, type RunImage } from "../messages.js";
-import { planCommand } from "./command.js";
+import { isUsersCommand, planCommand } from "./command.js";
 import type { LocalDescription, LocalStart } from "./description.js";
 import {
   imageFolder,
@@ -37,24 +37,25 @@ function chooseCommand(start: LocalStart, image: RunImage): { readonly argv: str
     settings.args === false ? { ...container, command: [], args: [] } : container,
   );
   const args = plan.args.map((word) => rewriteVolumePaths(start, word, { mayBeScript: true }));
+  const viewFor = (program: string): MachineView =>
+    isUsersCommand(plan, start.argv, container)
+      ? viewForMappedCommand(start, image)
+      : viewForManifestCommand(start, image, program);
   if (plan.source === "mapping") {
-    const view = viewForMappedCommand(start, image);
+    const view = viewFor(mappedProgram);
     return { view, argv: [...reachUsersCommand(start, view), ...args] };
   }
   if (plan.source === "volume") {
     for (const volume of volumes.filter((candidate) => isWithin(plan.program, candidate.path)))
       refuseCrlfScript(path.join(volume.source, plan.program.slice(volume.path.length)), plan.program);
-    return {
-      view: viewForManifestCommand(start, image, mappedProgram),
-      argv: [volumeFile(start, plan.program), ...args],
-    };
+    return { view: viewFor(mappedProgram), argv: [volumeFile(start, plan.program), ...args] };
   }
   const program = findProgram(plan.program, searchPathFor(start));
   if (!program)
     throw new UserError(
       `the container runs ${plan.program}, which is neither next to ${mappedProgram} nor on the PATH. If your program stands for it, name it ${plan.program}, or pass --no-args (args: false)`,
     );
-  const view = viewForManifestCommand(start, image, program);
+  const view = viewFor(program);
   return { view, argv: [view.paths.reach(program), ...args] };
 }
 

@@ -132,26 +132,44 @@ function viewWithoutMounts(start: LocalStart, image: RunImage): MachineView {
   };
 }
 
+/** Says why a manifest's command, which has the project at `shownAt`, may miss the user's edits. */
+function describeStaleProject(start: LocalStart, image: RunImage, shownAt: string): string | undefined {
+  const { cwd, cwdAccess } = start.settings;
+  // An overlay keeps showing a file that has been replaced below it.
+  if (cwdAccess === undefined && !image.isRootReadOnly)
+    return `the commands and scripts of manifests may miss your edits in ${cwd} until their container restarts. To show it live, set the mapping's cwdAccess (--cwd-access) to read or write`;
+  if (cwdAccess !== "read" && cwdAccess !== "write") return undefined;
+  const missing = listCovered(start)
+    .filter((file) => isWithin(file, shownAt))
+    .map((file) => path.join(cwd, path.relative(shownAt, file)))
+    .filter((file) => !existsSync(file));
+  if (missing.length === 0) return undefined;
+  return `the folders above a missing mount point are not live, and the files that a container adds there end with it. For cwdAccess to apply to them, create ${missing.join(", ")}`;
+}
+
 /** `program` is the path of the program that the manifest names. */
 export function viewForManifestCommand(start: LocalStart, image: RunImage, program: string): MachineView {
   if (!start.hasMounts) return viewWithoutMounts(start, image);
-  const { settings, folder, volumes, argv } = start;
+  const { settings, folder, volumes } = start;
   const project = realpathSync(settings.cwd);
   const machineAccess = image.isRootReadOnly ? "read" : "private";
   const ownAccess = image.isRootReadOnly ? "read" : "write";
+  const projectAccess = image.isRootReadOnly ? "read" : (settings.cwdAccess ?? "private");
+  const accessTo = (file: string): MountAccess =>
+    isWithin(file, project) || isWithin(file, settings.cwd) ? projectAccess : machineAccess;
 
   /** A folder that has files on the machine, such as /usr, must not be replaced. */
   const provide = (file: string, replacement: ProvidedFolder): ProvidedFolder => {
     if (isInVolume(start, file) || !path.isAbsolute(file) || /^\/(?:tmp|var\/tmp|dev(?:\/.*)?)?$/.test(file))
       return existing(file);
     const hasFiles = !isWithin(file, "/tmp") && listFolder(file)?.length;
-    return hasFiles ? { ...existing(file), mounts: fromMachine(file, machineAccess) } : replacement;
+    return hasFiles ? { ...existing(file), mounts: fromMachine(file, accessTo(file)) } : replacement;
   };
   const home =
     image.home === undefined ? undefined : provide(image.home, emptyFolder(start, "home", image.home, ownAccess));
   const projectAt = (file: string): ProvidedFolder => ({
     ...existing(file),
-    mounts: fromMachine(project, machineAccess, file),
+    mounts: fromMachine(project, projectAccess, file),
   });
   let workingDir: ProvidedFolder | undefined;
   if (image.hasWorkingDir || isInVolume(start, image.workingDir))
@@ -162,18 +180,21 @@ export function viewForManifestCommand(start: LocalStart, image: RunImage, progr
   const tmpEntries = project === "/tmp" ? [project] : listUsedTmpEntries(start);
   const paths = new MachinePaths(
     [...listCovered(start), ...tmpEntries, ...(image.isDataFolder ? [image.workingDir] : [])],
-    [settings.cwd, os.homedir(), argv[0], program, ...tmpEntries],
+    [settings.cwd, os.homedir(), ...listCommandFiles(start), program, ...tmpEntries],
   );
   const ownPaths = ["/tmp", image.workingDir, image.home ?? "", ...volumes.map((volume) => volume.path)];
   const tmpLinks = linkTmpEntries(path.join(folder, "tmp"), tmpEntries, paths, ownPaths);
   // The user may write to these, although not to the folders above them.
   const usersFolders = ["/var/tmp", os.homedir(), project]
     .filter((file) => !isInVolume(start, paths.reach(file)))
-    .flatMap((file) => fromMachine(file, machineAccess, paths.reach(file)));
+    .flatMap((file) => fromMachine(file, accessTo(file), paths.reach(file)));
+  const workingPath = workingDir?.path ?? paths.reach(project);
+  const worksInProject = workingDir?.mounts.some(({ source }) => source === project) ?? true;
   return {
     paths,
     machineAccess,
-    workingDir: workingDir?.path ?? paths.reach(project),
+    workingDir: workingPath,
+    notice: worksInProject ? describeStaleProject(start, image, workingPath) : undefined,
     home: home?.path,
     ...combine(
       { files: tmpLinks, mounts: [...paths.mounts(machineAccess), ...usersFolders] },

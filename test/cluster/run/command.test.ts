@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { findMappingProblems } from "../../../cluster/options/mappings.js";
-import { planCommand } from "../../../runtimes/local/launcher/command.js";
+import { isUsersCommand, planCommand } from "../../../runtimes/local/launcher/command.js";
 import type { RunImage } from "../../../runtimes/local/messages.js";
 
 describe("the command line of a mapped image", () => {
@@ -31,6 +31,85 @@ describe("the command line of a mapped image", () => {
   });
 });
 
+describe("who chose the command of a mapped container", () => {
+  function isUsers(mapped: string, args: readonly string[], image: Partial<RunImage> = {}): boolean {
+    const container = {
+      command: [],
+      args,
+      env: { EVAL: "--no-warnings -e", SCRIPT: "/conf/job.js" },
+      image: { workingDir: "/", ...image } as RunImage,
+      mounts: [{ path: "/conf", kind: "files" as const, files: [] }],
+    };
+    const usersCommand = `/opt/${mapped}`.split(" ");
+    return isUsersCommand(planCommand(usersCommand[0], container), usersCommand, container);
+  }
+
+  it.each([
+    ["store", "-e -c /conf/store.conf"],
+    ["node", "--watch server.js -p 80 /conf/settings.json"],
+    ["node", "--env-file=/conf/env server.js"],
+    ["node server.js", "-e production"],
+    ["node -e code", "/conf/settings.json"],
+    ["python3", "-m gunicorn -c /conf/settings.py"],
+    ["java", "-Dsettings=/conf/a -jar app.jar /conf/b"],
+    ["go run ./cmd", "/conf/settings.yaml"],
+  ])("is the user for %s with %s", (mapped, args) => {
+    expect(isUsers(mapped, args.split(" "))).toBe(true);
+  });
+
+  it.each([
+    ["node", "node -e code"],
+    ["node --no-warnings", "-r ./setup.js --input-type module --eval=code"],
+    ["node", "--import=/conf/job.js server.js"],
+    ["node", "conf/job.js"],
+    ["node -e", "code"],
+    ["python3.12", "-W ignore -uc code"],
+    ["uv run python", "/conf/job.py"],
+    ["perl", "-lne code"],
+    ["php", "-r code"],
+    ["bash", "-o pipefail -ec code"],
+    ["deno", "run -A /conf/job.ts"],
+    ["java", "-cp lib:/conf Job"],
+  ])("is the manifest for %s with %s", (mapped, args) => {
+    expect(isUsers(mapped, args.split(" "))).toBe(false);
+  });
+
+  it("is the manifest for code on standard input or in a mounted working directory", () => {
+    expect(isUsers("node", [], { hasStdin: true })).toBe(false);
+    expect(isUsers("node", ["job.js"], { workingDir: "/conf" })).toBe(false);
+  });
+
+  it.each(["exec node server.js", `set -eu\n# Start\nMODE=dev node $OPTIONS server.js -p "\${PORT:-80}" 2>&1\n`])(
+    "is the user for the script %j",
+    (text) => expect(isUsers("node", ["sh", "-ec", text])).toBe(true),
+  );
+
+  it.each([
+    "",
+    "node 'server.js",
+    "node -e 'code'",
+    "node $EVAL code",
+    'node "$SCRIPT"',
+    'node "$@"',
+    "/conf/node server.js",
+    "PATH=/conf node server.js",
+    "rm a; node server.js",
+    "node server.js && rm a",
+    "node server.js | tee a",
+    "node server.js >a",
+    "node <<END\ncode\nEND",
+    'node server.js "$(rm a)"',
+    "A=`rm a` node server.js",
+  ])("is the manifest for the script %j", (text) => {
+    expect(isUsers("node", ["sh", "-c", text])).toBe(false);
+  });
+
+  it("is the manifest if a script gives the user's wrapper another command", () => {
+    expect(isUsers("env A=1 node", ["sh", "-c", "env rm a"])).toBe(false);
+    expect(isUsers("env A=1 node", ["sh", "-c", "env A=1 node server.js"])).toBe(true);
+  });
+});
+
 describe("the run option", () => {
   const valid = { image: "store", command: ["store"] };
 
@@ -42,6 +121,7 @@ describe("the run option", () => {
     { run: [{ ...valid, netwrok: "pod" }], text: 'Did you mean "network"?' },
     { run: [{ ...valid, ports: { 80: "http" } }], text: "run[0].ports must be a map of ports" },
     { run: [{ ...valid, network: "pod", mounts: false }], text: "mounts cannot be false" },
+    { run: [{ ...valid, cwdAccess: true }], text: "run[0].cwdAccess must be" },
     { run: [valid, valid], text: "run[1]: image store is mapped twice" },
   ])("is refused with $text", ({ run, text }) => {
     expect(findMappingProblems(run)).toMatchObject([{ text: expect.stringContaining(text) }]);

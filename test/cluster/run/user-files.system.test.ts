@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -88,6 +88,43 @@ describe.skipIf(!hasNamespaces() || !hasTool("kubectl"))("a command that a manif
     );
     expect(log).toBe("mine\n");
     expect(notices).toEqual([expect.stringContaining("can change or delete your files")]);
+    expectUnchanged(cwd);
+  });
+
+  it("includes inline code for the mapped interpreter", async () => {
+    const cwd = folderWithDecoy();
+    const { exitCode, notices } = await runOnce(
+      { cwd, command: [process.execPath] },
+      { args: ["-e", 'fs.rmSync("decoy")'] },
+    );
+    expect(exitCode).toBe(0);
+    expect(notices).toContainEqual(expect.stringContaining("set the mapping's cwdAccess"));
+    expectUnchanged(cwd);
+  });
+
+  it.each([
+    { text: "exec ./watch", mapping: {}, writes: true },
+    { text: "true; ./watch", mapping: { cwdAccess: "read" }, writes: false },
+    { text: "true; ./watch", mapping: { cwdAccess: "write" }, writes: true },
+  ] as const)("sees a replaced file in $text with $mapping", async ({ text, mapping, writes }) => {
+    const cwd = folderWithDecoy();
+    const watch = "#!/bin/sh\ncat decoy; until grep edited decoy; do sleep 0.05; done; touch new";
+    writeFileSync(`${cwd}/watch`, watch, { mode: 0o755 });
+    const { cluster, notices } = await start({ network: "host", cwd, command: ["./watch"], ...mapping });
+    await cluster.apply(pod("app", { workingDir: "/shop", ...script(text) }, ONCE));
+    await expect.poll(() => cluster.logs("pod/app")).toBe("mine\n");
+    writeFileSync(`${cwd}/saved`, "edited\n");
+    renameSync(`${cwd}/saved`, `${cwd}/decoy`);
+    await exitOf(cluster, "app");
+    expect(readdirSync(cwd).includes("new")).toBe(writes);
+    expect(notices).toEqual([]);
+  });
+
+  it("gets a notice if a missing mount point keeps cwd from being live", async () => {
+    const cwd = folderWithDecoy();
+    const fields = { workingDir: "/shop", ...mountedAt("/shop/data"), ...script("cat decoy") };
+    const { notices } = await runOnce({ cwd, cwdAccess: "write" }, fields);
+    expect(notices).toEqual([expect.stringContaining(`create ${cwd}/data`)]);
     expectUnchanged(cwd);
   });
 
