@@ -69,7 +69,7 @@ export interface SharedClusterConfig extends ClusterSettings {
   /** The code that serves Gateways. It is loaded only for the `gatewayApi` option. */
   readonly gatewayModule: typeof import("./network/gateway/index.js") | undefined;
   /** Set only for the `realImages` option. */
-  readonly attachRealImages?: import("./run/real-images.js").AttachRealImages | undefined;
+  readonly realImages?: import("./run/real-images.js").RealImages | undefined;
   /** The stand-in for cert-manager. It is loaded only for the `certManager` option. */
   readonly certManagerModule: typeof import("./cert-manager/index.js") | undefined;
 }

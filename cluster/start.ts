@@ -41,6 +41,7 @@ import { publishNodePorts } from "./network/node-ports.js";
 import type { ClusterOptions } from "./options/index.js";
 import { validateClusterOptions } from "./options/validate.js";
 import { attachConfiguredMappings } from "./run/configured.js";
+import { notify } from "./run/notices.js";
 import { withdrawStaleReadiness } from "./run/stale-readiness.js";
 import { type ClusterSettings, resolveSettings, withCredentials } from "./shared-config.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
@@ -129,7 +130,7 @@ class ClusterStartup {
   private readonly componentsStarted = createDeferred();
   private readonly ready = createDeferred();
   private isReady = false;
-  private attachRealImages: ControlPlane["config"]["attachRealImages"];
+  private realImages: ControlPlane["config"]["realImages"];
   private lostFolderError: Error | undefined;
   /** The upgrade to commit after a successful start, or to roll back after a failed one. */
   private upgrade: Upgrade | undefined;
@@ -154,9 +155,7 @@ class ClusterStartup {
     if (from !== undefined && !this.hasObjectsToImport)
       this.onNotice(`${from} contains no objects, so nothing was imported`);
     try {
-      const { realImages = [] } = this.options;
-      const runtime = realImages.length > 0 ? await import("./run/real-images.js") : undefined;
-      this.attachRealImages = await runtime?.openRealImages(realImages, this.shutdown);
+      await this.openRealImages();
       const state = await this.openState();
       const server = await this.startApiServer(state);
       await this.startComponents(server);
@@ -169,14 +168,36 @@ class ClusterStartup {
     }
   }
 
+  private async openRealImages(): Promise<void> {
+    const { options, settings, shutdown } = this;
+    if (!options.realImages?.length) return;
+    const { openRealImages } = await import("./run/real-images.js");
+    this.realImages = await openRealImages(
+      {
+        names: options.realImages,
+        stateFolder: options.state && path.resolve(options.state),
+        log: settings.log,
+        notify: (notice) => notify(options, notice),
+      },
+      shutdown,
+    );
+  }
+
+  /** Creates the folder for the pods' files of a cluster in memory. */
+  private async createDataFolder(): Promise<string> {
+    const reserved = this.realImages?.reservePath();
+    if (reserved) await mkdir(reserved);
+    const folder = reserved ?? createTemporaryFolder();
+    this.shutdown.add(() => removeTemporaryFolder(folder));
+    return folder;
+  }
+
   private async openState(): Promise<OpenedClusterState> {
     const { options, shutdown } = this;
     this.onProgress("Opening the store");
     const folder = options.state === undefined ? undefined : path.resolve(options.state);
-    const dataFolder = folder ?? createTemporaryFolder();
     const removeNewFiles = folder === undefined ? undefined : prepareStateCleanup(folder);
     if (folder) await mkdir(folder, { recursive: true });
-    else shutdown.add(() => removeTemporaryFolder(dataFolder));
     const savedClock = folder === undefined ? undefined : clockFile(folder);
     const clock = await createClock(options.clock ?? "real", savedClock);
 
@@ -198,6 +219,8 @@ class ClusterStartup {
       await this.applyRelease(folder, store);
     }
     await this.restoreSnapshot(folder, store);
+    await this.realImages?.openWorkFolder();
+    const dataFolder = folder ?? (await this.createDataFolder());
 
     const isFirstStart = store.count("/registry/namespaces/default") === 0;
     return { folder, dataFolder, store, clock, savedClock, clusterDomain, isFirstStart };
@@ -261,7 +284,7 @@ class ClusterStartup {
     const deferredStart =
       isLargeCluster(store) && !this.hasObjectsToImport ? createDeferredStart(store, whenReady, shutdown) : undefined;
     const plane = createControlPlane(
-      { ...config, attachRealImages: this.attachRealImages },
+      { ...config, realImages: this.realImages },
       {
         whenReady,
         ensureStarted: deferredStart?.whenStarted,

@@ -176,20 +176,12 @@ export interface MappingSummary {
   readonly network: "host" | "pod";
 }
 
-/** A container that runs its real image. Only its streams and its place in the network are simulated. */
-export interface RealContainer extends Pick<ProcessSession, "resize"> {
-  /** The fields of its pod that have no effect. */
-  readonly ignoredFields: readonly string[];
-  exec(command: readonly string[], streams: ProcessStreams, terminal?: WindowSize): ContainerCommand;
-}
-
 /** Creates a program that runs instead of the image's. */
 export interface StandIn {
   (config: ContainerConfig, image: StandInImage): Program;
-  /** Set if the program stands for the process of a mapped or real image. It must call `ContainerConfig.onLaunched`. */
+  /** Set if the program stands for the process of a mapped image. It must call `ContainerConfig.onLaunched`. */
   readonly isMappedImage?: boolean;
   readonly mapping?: MappingSummary;
-  readonly real?: RealContainer;
   /** False while the process is known to have no TCP port. */
   mayListen?(): boolean;
 }
@@ -209,6 +201,9 @@ export type OnSkipped = (missing: string | undefined, failure?: string) => void;
  * tables and scripts follow it.
  */
 export const INCOMPLETE_DATA_PREFIX = "loading the rows of ";
+
+/** Source: pkg/kubelet/container/runtime.go MaxContainerTerminationMessageLength. */
+export const MAX_TERMINATION_MESSAGE_BYTES = 4096;
 
 /** The sysctl that holds the lowest port that a process may bind without NET_BIND_SERVICE. */
 export const LOWEST_PORT_SYSCTL = "net.ipv4.ip_unprivileged_port_start";
@@ -313,7 +308,7 @@ export interface ContainerConfig {
   onAbandoned?(): void;
   /** Called for each lookup, connection, login or other attempt of the container's command. */
   readonly onAttempt?: OnAttempt;
-  /** Called when the local process of a mapped image has started, or with the reason why it cannot. */
+  /** Called when the process of a mapped or real image has started, or with the reason why it cannot. */
   onLaunched?(error?: string): void;
   /** Called when a program opens a TCP port. */
   onListen?(): void;
@@ -431,13 +426,13 @@ export interface RunningContainer {
   /** Whether a timer of a program, such as a `sleep`, is due by this time. */
   wakesUpBy?(time: number): boolean;
   /** Stops the clock of the programs at an earlier time, or returns it to the current time. */
-  backdate(time: number | undefined): void;
+  backdate?(time: number | undefined): void;
   /** Marks the log as read, so that it is not replayed to the first client that attaches. */
   markLogRead(): void;
-  /** Reads the first bytes of a file. Returns undefined if the file cannot be read. */
-  readFileHead(path: string, length: number): Uint8Array | undefined;
+  /** Returns the end of the file at `terminationMessagePath`, or "" if it cannot be read. */
+  readTerminationMessage(): string;
   /** Returns how many bytes the container has written outside its volumes. */
-  rootFsUsedBytes(): number;
+  rootFsUsedBytes?(): number;
 }
 
 /** What is certain about a program that has no effect outside its log until a client accesses its container. */
@@ -556,6 +551,10 @@ export interface Containers {
    * immediately if the packets would be dropped.
    */
   dial(address: string, port: number, from: string): Promise<Connected>;
+  /** The network as the pod at an address sees it. */
+  networkStackOf(address: string): NetworkStack;
+  /** Returns where the mount of a folder is on the host, after its links and its subPath. Throws SystemError. */
+  resolveMount(mount: Mount): string | undefined;
   /** Lists the TCP sockets of a pod's started programs. Undefined if it may accept connections on other ports too. */
   findListeners(address: string): readonly NetworkAddress[] | undefined;
   /** Binds an ephemeral UDP port at an address that belongs to no container. */

@@ -2,7 +2,7 @@
 import type { Containers } from "./container.js";
 import { FileSystemSetUpError } from "./errors.js";
 import { Disks, type HasDiskRoom } from "./files/disks.js";
-import { changeVolumeGroup, folderVolume } from "./files/mounts.js";
+import { changeVolumeGroup, folderVolume, resolveHostPath } from "./files/mounts.js";
 import { FileQuota } from "./files/quota.js";
 import { resetSharedFile } from "./files/shared-file.js";
 import type { VolumeOwners } from "./files/volume-owners.js";
@@ -103,6 +103,8 @@ export function createContainers({
   const findUserImage = programs && createUserImageLookup(programs);
   const workstationImage = laptopCommands && laptopImage(laptopCommands);
   const resolveImage = (name: string): Image => workstationImage ?? findUserImage?.(name) ?? ourImageOf(name);
+  const networkStackOf = (address: string, ports?: readonly number[]): NetworkStack =>
+    podNetwork.createStack(address, (message, onDenied) => ask(message, address, onDenied), ports);
 
   return {
     classifyCommand(name, command, args, context = {}) {
@@ -119,8 +121,7 @@ export function createContainers({
     portsOf: (name) => resolveImage(name).idleServer?.ports ?? [],
     lookUpFolder: (image, path) => lookUpFolder(resolveImage(image).layer, path),
     start(config) {
-      const { address, ports } = config;
-      const stack = podNetwork.createStack(address, (message, onDenied) => ask(message, address, onDenied), ports);
+      const stack = networkStackOf(config.address, config.ports);
       const networkStack: NetworkStack = {
         ...(config.wrapNetwork?.(stack) ?? stack),
         listen(...args) {
@@ -168,6 +169,8 @@ export function createContainers({
     },
     connect: (address, port, from) => podNetwork.connect(address, port, from),
     dial: (address, port, from) => podNetwork.dial(address, port, from),
+    networkStackOf,
+    resolveMount: (mount) => resolveHostPath(mount, disks),
     findListeners: (address) => podNetwork.findListeners(address),
     bindUdp: (address, onMessage) => podNetwork.bindUdp(address, onMessage),
   };

@@ -23,7 +23,7 @@ export type WaitVerdict = true | { readonly because: string; readonly isUnreacha
 export interface CheckContext
   extends Pick<
     ContainerAccess,
-    "configAtStart" | "evidence" | "findListeners" | "refusals" | "skippedCommands" | "standInOf"
+    "configAtStart" | "evidence" | "findListeners" | "realRunOf" | "refusals" | "skippedCommands" | "standInOf"
   > {
   readonly kinds: KindCatalogue;
   readonly client: Client;

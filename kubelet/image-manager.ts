@@ -18,7 +18,8 @@ import {
 import { resolveImage } from "./identity.js";
 import { parseReference } from "./images/reference.js";
 import { PerNode } from "./per-node.js";
-import { isPulling, pullRealImage, type RealImageRuntime, type RealPull } from "./real-pulls.js";
+import { isPulling, pullRealImage, type RealPull } from "./real-pulls.js";
+import type { RealRuntime } from "./real-runtime.js";
 import type { ContainerRuntime } from "./runtime-manager/runtime.js";
 
 interface ImageManagerOptions {
@@ -30,7 +31,7 @@ interface ImageManagerOptions {
    * is the fully qualified name.
    */
   isLoaded(node: string, image: string): boolean;
-  realImagesFor?(pod: Pod, container: ContainerRuntime["spec"]): RealImageRuntime | undefined;
+  realImagesFor?(pod: Pod, container: ContainerRuntime["spec"]): RealRuntime | undefined;
   recordEvents?(pod: Pod, events: readonly PodEvent[]): void;
   /** Called when the pull of a real image has ended. */
   onPulled?(pod: Pod): void;

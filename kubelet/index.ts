@@ -70,6 +70,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       hasResumed: (uid) => inside?.hasResumed(uid) ?? false,
       hasSlowServer: () => inside?.hasSlowServer() ?? false,
       standInOf: (uid, name) => inside?.standInOf(uid, name),
+      realRunOf: (uid, name) => inside?.realRunOf(uid, name),
       skippedCommands: (uid, name) => inside?.skippedCommands(uid, name) ?? [],
       configAtStart: (uid, name) => inside?.configAtStart(uid, name),
       evidence: (uid, name) => inside?.evidence(uid, name),

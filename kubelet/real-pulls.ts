@@ -1,28 +1,10 @@
 /** Looks up and pulls real images. That takes real time, during which the sync of the pod waits. */
-import type { Pod } from "../client/api.js";
+
 import { type ImagePullResult, imageNeverPullError } from "./behaviour.js";
 import { alreadyPresentEvent, type PodEvent, pullingEvent, pullSucceededEvent } from "./events.js";
 import { canonicalImage } from "./identity.js";
-import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/runtime.js";
-
-export interface StoredImage {
-  /** The name with its digest, as in the `imageID` of a container status. */
-  readonly id: string;
-  readonly sizeBytes: number;
-  readonly user: number | string;
-}
-
-export interface ImageStore {
-  find(image: string): Promise<StoredImage | undefined>;
-  pull(image: string): Promise<StoredImage>;
-}
-
-/** What the kubelet needs for a container that runs its real image. */
-export interface RealImageRuntime {
-  readonly store: ImageStore;
-  /** Returns an error message if the container cannot be created. */
-  checkSupport(pod: Pod, container: ContainerSpec): string | undefined;
-}
+import type { ImageStore, StoredImage } from "./real-runtime.js";
+import type { ContainerRuntime } from "./runtime-manager/runtime.js";
 
 export interface RealPull {
   /** The image's name in the spec. */

@@ -185,7 +185,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
     checkContext,
     streamingRuntime: pods?.streamingRuntime,
     runsLocalProcess: (uid) => pods?.hasStandIn(uid) ?? false,
-    hasMappedProcesses: () => pods?.mappedImages.hasProcesses ?? false,
+    hasMappedProcesses: () => pods?.hasProcesses() ?? false,
     pendingWaits: plane.pendingWaits,
     recordedRequests: () => (plane.requestRecorder.isRecording ? plane.requestRecorder() : []),
     childForks: plane.childForks,

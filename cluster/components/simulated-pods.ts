@@ -1,4 +1,5 @@
 /** The simulated pods: the kubelets, the programs in their containers, and the connections to them. */
+
 import path from "node:path";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
@@ -24,6 +25,8 @@ import { createStreamingRuntime } from "../../kubelet/serving.js";
 import { TerminationCounts } from "../../kubelet/status-manager/terminations.js";
 import type { UsageProvider } from "../../kubelet/usage.js";
 import { MappedImages } from "../../runtimes/local/mapped-images.js";
+import type { ClusterServices } from "../../runtimes/oci/context.js";
+import type { OciRuntime } from "../../runtimes/oci/runtime.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 import type { Gateways } from "../network/gateway/index.js";
 import type { KubeletServer, KubeletServerOptions } from "../network/kubelet-server.js";
@@ -45,6 +48,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   /** Makes a file or folder of the host survive a power failure. Default: nothing is flushed. */
   readonly flushFile?: (path: string) => void;
   readonly volumeOwners?: VolumeOwners;
+  readonly createRealRuntime?: ((cluster: ClusterServices) => OciRuntime) | undefined;
   /** The Service CIDR. */
   readonly serviceCidr: string;
   readonly clusterDomain: string;
@@ -109,9 +113,14 @@ export interface SimulatedPods {
    */
   registerStandIn(find: FindStandIn): () => void;
   readonly mappedImages: MappedImages;
-  /** Connects on behalf of a pod. */
-  readonly network: Pick<Containers, "dial" | "connect">;
-  /** Whether a mapped image, or a callback that is still registered, has replaced a program of the pod with this UID. */
+  /** Set only for the `realImages` option. */
+  readonly realRuntime: OciRuntime | undefined;
+  /** Returns undefined unless the container runs its real image. A mapping or a module takes precedence. */
+  realImagesFor(pod: Pod, container: Container): OciRuntime | undefined;
+  /** Whether a mapped or real image has a process, which works in real time. */
+  hasProcesses(): boolean;
+  readonly reportedForkNotices: Set<string>;
+  /** Whether a mapped or real image, or a callback that is still registered, serves the pod with this UID. */
   hasStandIn(uid: string): boolean;
   /** Clears the cached state of volume, pod and node folders after the folders are replaced. */
   forgetDisks(): void;
@@ -289,7 +298,20 @@ export function createSimulatedPods({
   };
   const terminations = new TerminationCounts();
   const standIns = new ProgramStandInRegistry();
-  const mappedImages = new MappedImages(informers, containers.hasUserProgram);
+  const mappedImages = new MappedImages(informers);
+  const realRuntime = options.createRealRuntime?.({
+    clock,
+    informers,
+    containers,
+    localPrograms: mappedImages,
+    podFolder: (uid) => kubeletEnvironment.folders.path("pod", uid),
+  });
+  const realImagesFor: SimulatedPods["realImagesFor"] = (pod, container) => {
+    const { image = "" } = container;
+    if (!realRuntime?.matches(pod, image) || mappedImages.isMapped(image)) return undefined;
+    const isReplaced = containers.hasUserProgram(resolveImage(image).canonicalName) || standIns.find(pod, container);
+    return isReplaced ? undefined : realRuntime;
+  };
   let lostData: readonly UnsavedData[] = [];
   const onStopped = (unsaved: readonly UnsavedData[]): void => {
     lostData = unsaved;
@@ -304,10 +326,7 @@ export function createSimulatedPods({
       environment: kubeletEnvironment,
       standInFor: (pod, container) => standIns.find(pod, container) ?? mappedImages.standInFor(pod, container),
       isMappedImage: mappedImages.isMapped,
-      realImagesFor(pod, container) {
-        const realImages = mappedImages.realImagesFor(pod, container);
-        return realImages && !standIns.find(pod, container) ? realImages : undefined;
-      },
+      realImagesFor,
       onStopped,
       changeFolders: options.savesExecChanges ? new ChangeFolders(kubeletEnvironment.folders) : undefined,
     },
@@ -360,9 +379,12 @@ export function createSimulatedPods({
     bindUdp: (onMessage, address = API_ADDRESS) => containers.bindUdp(address, onMessage),
     listenOnNodes: nodeServers.listen,
     registerStandIn: (find) => standIns.register(find),
-    hasStandIn: (uid) => standIns.has(uid) || mappedImages.serves(uid),
+    hasStandIn: (uid) => standIns.has(uid) || mappedImages.serves(uid) || realRuntime?.serves(uid) === true,
     mappedImages,
-    network: containers,
+    realRuntime,
+    realImagesFor,
+    hasProcesses: () => mappedImages.hasProcesses || realRuntime?.hasProcesses === true,
+    reportedForkNotices: new Set(),
     forgetDisks: () => containers.forgetDisks(),
     flush() {
       const unsaved = containers.checkpoint();

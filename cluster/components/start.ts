@@ -52,7 +52,7 @@ export async function startComponentsAndDns(
       clock,
       activity: controllerContext.activity,
       store,
-      isHeld: () => plane.pods?.mappedImages.hasProcesses === true,
+      isHeld: () => plane.pods?.hasProcesses() === true,
       persistTime: onClockMoved,
       onError: (error) => config.log.error({ error: String(error) }, "failed to save the cluster's time"),
     });
@@ -83,8 +83,8 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
   const componentShutdown = createShutdownStack();
   plane.componentShutdown = componentShutdown;
   const running: RunningController[] = [];
-  // This runs last, after the kubelets have killed their containers.
-  componentShutdown.add(() => pods?.mappedImages.whenExited());
+  // This runs last, after the kubelets have killed their containers or handed them over.
+  componentShutdown.add(() => Promise.all([pods?.mappedImages.whenExited(), pods?.realRuntime?.stopAll()]));
   componentShutdown.add(() => running.reverse().map((controller) => controller.stop()));
   const toStartStep = (component: Controller): ComponentStartStep => ({
     readsAllKinds: component.readsAllKinds,

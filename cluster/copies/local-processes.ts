@@ -1,6 +1,7 @@
-/** Keeps the processes of mapped images from writing to their volumes while a fork or snapshot copies them. */
+/** Keeps the processes of mapped and real images from writing to their volumes while a fork or snapshot copies them. */
+
 import { setTimeout as delay } from "node:timers/promises";
-import type { MappedImages } from "../../runtimes/local/mapped-images.js";
+import type { OciRuntime } from "../../runtimes/oci/runtime.js";
 import { bareInternalError } from "../../server/errors.js";
 import type { ControlPlane } from "../types.js";
 
@@ -12,11 +13,11 @@ const POLL_MS = 50;
  * An image's entry point takes a partly initialised data folder for a complete one, so the copy of a starting server
  * would become ready without its data. A container that stays unready delays only the copies of its first seconds.
  */
-async function waitForFirstStarts(images: MappedImages): Promise<void> {
+async function waitForFirstStarts(runtime: OciRuntime): Promise<void> {
   const requestedAt = performance.now();
   const isRecent = (time: number): boolean => performance.now() - time < FIRST_START_MS;
   const isStarting = (): boolean =>
-    images.listUnreadyWriters().some(({ isRestart, startedAt }) => !isRestart && isRecent(startedAt));
+    runtime.listUnreadyWriters().some(({ isRestart, startedAt }) => !isRestart && isRecent(startedAt));
   while (isRecent(requestedAt) && isStarting()) await delay(POLL_MS);
 }
 
@@ -26,16 +27,15 @@ async function waitForFirstStarts(images: MappedImages): Promise<void> {
  */
 export async function whenCopyable<T>(plane: ControlPlane, copy: () => T | Promise<T>): Promise<T> {
   while (plane.pendingRestore) await plane.pendingRestore;
-  const mappedImages = plane.pods?.mappedImages;
-  if (!mappedImages?.hasProcesses) return copy();
+  if (!plane.pods?.hasProcesses()) return copy();
 
-  await waitForFirstStarts(mappedImages);
-  const resume = await mappedImages.pause().catch((error: Error) => {
-    throw bareInternalError(error.message);
-  });
+  const { mappedImages, realRuntime } = plane.pods;
+  if (realRuntime) await waitForFirstStarts(realRuntime);
+  const pauses = await Promise.allSettled([mappedImages.pause(), realRuntime?.pause()]);
   try {
+    for (const pause of pauses) if (pause.status === "rejected") throw bareInternalError(pause.reason.message);
     return plane.pendingRestore ? whenCopyable(plane, copy) : copy();
   } finally {
-    resume();
+    for (const pause of pauses) if (pause.status === "fulfilled") pause.value?.();
   }
 }

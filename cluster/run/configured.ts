@@ -1,4 +1,5 @@
-/** Gives each mapping of the `run` option, and the real images, a launcher in the cluster's own process. */
+/** Gives each mapping of the `run` option a launcher in the cluster's own process. */
+
 import path from "node:path";
 import { findImageName } from "../../containers/own/index.js";
 import type { Programs } from "../../containers/own/types.js";
@@ -8,22 +9,12 @@ import type { ProcessLauncher } from "../../runtimes/local/launcher/index.js";
 import type { ImageMapping } from "../../runtimes/local/mapping.js";
 import { resolveProgram } from "../../runtimes/local/resolve-program.js";
 import type { ControlPlane } from "../types.js";
+import { notify } from "./notices.js";
 
 interface MappingTarget {
   readonly isFork: boolean;
   /** Returns the API server's URL, which is known before any container starts. */
   server(): string;
-}
-
-/** The library's log is silent by default, and a test must not take a simulated program for the real one unnoticed. */
-function notify({ config }: ControlPlane, notice: string): void {
-  if (config.options.onNotice) config.options.onNotice(notice);
-  else process.emitWarning(notice);
-}
-
-/** Says how the forks of a cluster differ from it, once for each difference. */
-export function reportForkNotices(origin: ControlPlane): void {
-  for (const notice of origin.pods?.mappedImages.takeForkNotices() ?? []) notify(origin, notice);
 }
 
 /** These are only warnings, because the program may be built before a pod needs it. */
@@ -42,8 +33,7 @@ function* checkMapping({ image, command }: ImageMapping, cwd: string, programs: 
 export function attachConfiguredMappings(plane: ControlPlane, { isFork, server }: MappingTarget): void {
   if (!plane.pods) return;
   const images = plane.pods.mappedImages;
-  const warn = (notice: string): void => notify(plane, notice);
-  plane.config.attachRealImages?.(plane.pods, plane.informers, warn);
+  const warn = (notice: string): void => notify(plane.config.options, notice);
   for (const mapping of plane.config.options.run ?? []) {
     // On the host's network, a fork's process would need the ports of its origin's.
     const isForked = mapping.network === "pod";
@@ -52,9 +42,9 @@ export function attachConfiguredMappings(plane: ControlPlane, { isFork, server }
     const cwd = path.resolve(mapping.cwd ?? "");
     if (!isFork) for (const problem of checkMapping(mapping, cwd, plane.config.options.programs)) warn(problem);
     const createLauncher = async (): Promise<ProcessLauncher> => {
-      const { localProgramBackend, ProcessLauncher } = await import("../../runtimes/local/launcher/index.js");
+      const { ProcessLauncher } = await import("../../runtimes/local/launcher/index.js");
       const settings = { ...mapping, cwd, server: server(), warn, outerIds: findOuterIds(plane.config.options) };
-      return new ProcessLauncher(localProgramBackend(settings), link.directTransport());
+      return new ProcessLauncher(settings, link.directTransport());
     };
     let launcher: Promise<ProcessLauncher> | undefined;
     const link = images.attach({ ...mapping, isForked }, (message) => {

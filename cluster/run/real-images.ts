@@ -1,38 +1,56 @@
-/** Runs chosen images with Podman and runc. This folder is loaded only for the `realImages` option. */
-
+/** Prepares this machine for the `realImages` option. This file and `runtimes/oci` are loaded only for it. */
+import type { Logger } from "../../client/component/types.js";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
-import type { Informers } from "../../client/index.js";
 import { UserError } from "../../client/user-error.js";
-import type { RunContainerState } from "../../runtimes/local/container.js";
-import { ProcessLauncher } from "../../runtimes/local/launcher/index.js";
+import type { ClusterServices } from "../../runtimes/oci/context.js";
 import { requireImageHost } from "../../runtimes/oci/host.js";
-import { RealPods } from "../../runtimes/oci/pods.js";
+import { OciRuntime } from "../../runtimes/oci/runtime.js";
 import { openUserNamespace } from "../../runtimes/oci/sandbox.js";
 import { PodmanStore } from "../../runtimes/oci/store.js";
-import type { SimulatedPods } from "../components/simulated-pods.js";
+import { WorkFolder } from "../../runtimes/oci/work-folder.js";
 
-/** Makes a cluster or a fork run the images. */
-export type AttachRealImages = (pods: SimulatedPods, informers: Informers, warn: (notice: string) => void) => void;
+const MAX_REMEMBERED_NOTICES = 1000;
+
+interface RealImageSettings {
+  readonly names: readonly string[];
+  readonly stateFolder: string | undefined;
+  readonly log: Logger;
+  notify(notice: string): void;
+}
+
+/** What a cluster shares with its forks. */
+export interface RealImages extends Pick<WorkFolder, "reservePath"> {
+  /** Call it once the cluster owns its state folder. */
+  openWorkFolder(): Promise<void>;
+  createRuntime(cluster: ClusterServices): OciRuntime;
+}
 
 /** Throws if this machine cannot run real images. */
-export async function openRealImages(names: readonly string[], shutdown: ShutdownStack): Promise<AttachRealImages> {
-  const host = requireImageHost();
+export async function openRealImages(
+  { names, stateFolder, log, notify }: RealImageSettings,
+  shutdown: ShutdownStack,
+): Promise<RealImages> {
+  const notices = new Set<string>();
+  const warn = (notice: string): void => {
+    if (!notices.has(notice)) notify(notice);
+    if (notices.size >= MAX_REMEMBERED_NOTICES) notices.clear();
+    notices.add(notice);
+  };
+  const host = requireImageHost(log);
   const userNamespacePid = await openUserNamespace(host, shutdown).catch((error: Error) => {
     throw new UserError(`real images need permission to create user namespaces: ${error.message}`);
   });
-  const store = new PodmanStore(host.tools);
+  const store = new PodmanStore(host);
   shutdown.add(() => store.close());
+  const workFolder = new WorkFolder(host, stateFolder);
 
-  return ({ mappedImages, network }, informers, warn) => {
-    const pods = new RealPods({ names, host, store, userNamespacePid }, informers, network);
-    const link = mappedImages.attachRealImages(pods, (message) => queueMicrotask(() => launcher.receive(message)));
-    const launcher: ProcessLauncher = new ProcessLauncher(
-      {
-        warn,
-        prepare: (container, { outsidePause }) =>
-          pods.prepare(container, container.realState as RunContainerState, outsidePause),
-      },
-      link.directTransport(),
-    );
+  return {
+    async openWorkFolder() {
+      shutdown.add(() => workFolder.close());
+      // A cluster must start on a full disk. Its first container tries again.
+      await workFolder.open().catch((error: Error) => warn(error.message));
+    },
+    reservePath: () => workFolder.reservePath(),
+    createRuntime: (cluster) => new OciRuntime({ names, host, store, userNamespacePid, workFolder, warn }, cluster),
   };
 }

@@ -2,11 +2,13 @@
  * A fork and a restarted cluster have an API before their kubelets run. The stored status then shows the readiness of
  * real processes that no longer exist, so it is withdrawn before any client can read it.
  */
+
 import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createClient } from "../../client/index.js";
+import { statusesOf } from "../../kubelet/runtime-manager/runtime.js";
 import type { ControlPlane } from "../types.js";
 
 /** Returns the pod with these containers unready, if they run. Undefined if that changes nothing. */
@@ -38,17 +40,18 @@ function withoutReadiness(pod: Pod, names: readonly string[], now: number): Pod 
 }
 
 export async function withdrawStaleReadiness({ pods, server, clock, config }: ControlPlane): Promise<void> {
-  const images = pods?.mappedImages;
-  if (!images?.hasLaunchers) return;
+  if (!pods?.mappedImages.hasLaunchers && !pods?.realRuntime) return;
   const client = createClient(server.services, "system:apiserver", "kubelet", { isBootstrap: true }).resource<Pod>(
     PODS,
   );
   for (const pod of (await client.list("")).items) {
     const names = [...(pod.spec.initContainers ?? []), ...pod.spec.containers]
-      .filter((container) => images.isMapped(container.image ?? "") || images.realImagesFor(pod, container))
+      .filter((container) => pods.mappedImages.isMapped(container.image ?? "") || pods.realImagesFor(pod, container))
       .map(({ name }) => name);
     const changed = withoutReadiness(pod, names, clock.now());
     if (!changed) continue;
+    for (const { ready, containerID } of statusesOf(pod))
+      if (ready && containerID) pods.realRuntime?.formerlyReady.add(containerID);
     // A cluster must start on a full disk. Its kubelet then corrects the status.
     await client
       .updateStatus(pod.metadata.namespace ?? "", changed)

@@ -1,6 +1,7 @@
 import { readdirSync, rmdirSync, rmSync } from "node:fs";
 import path from "node:path";
 import { KIND_AUDIT_FOLDER, KIND_MARKER_FILE } from "../../client/named-clusters.js";
+import { isWorkFolder } from "../../runtimes/oci/names.js";
 import { lockStore } from "../../storage/index.js";
 import { isStagingFolder } from "../copies/snapshots/staging.js";
 import { DOMAIN_FILE } from "./domain-file.js";
@@ -49,7 +50,7 @@ const isLogFile = (name: string): boolean => name.replace(/\.[0-9a-f]{12}$/, "")
 
 /** Whether a cluster makes a file or folder with this name in its state folder. */
 export const isClusterFile = (name: string): boolean =>
-  STATE_ENTRIES.includes(name) || isStoreFile(name) || isLogFile(name) || isStagingFolder(name);
+  STATE_ENTRIES.includes(name) || isStoreFile(name) || isLogFile(name) || isStagingFolder(name) || isWorkFolder(name);
 
 /**
  * Call this before creating a cluster in a folder. Returns a function that cleans up after a failed start, by removing

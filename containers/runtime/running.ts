@@ -5,13 +5,13 @@ import type {
   OnSkipped,
   ProcessSession,
   ProcessStreams,
-  RealContainer,
   RunEvidence,
   RunningContainer,
   ServerUnknowns,
   Signal,
   WindowSize,
 } from "../container.js";
+import { MAX_TERMINATION_MESSAGE_BYTES } from "../container.js";
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { SavedChanges } from "../files/saved/changes.js";
@@ -42,7 +42,7 @@ interface ContainerParts {
   /** Stdin closes when the first attached client disconnects (`stdinOnce`). */
   readonly isOnce: boolean;
   readonly terminal: OpenTerminal | undefined;
-  readonly real: RealContainer | undefined;
+  readonly terminationMessagePath: string;
 }
 
 /** A started container. Its files stay readable after it exits. */
@@ -123,7 +123,6 @@ export class KernelContainer implements RunningContainer {
   ): ContainerCommand {
     const { kernel, initialState: boot, main } = this.parts;
     if (this.hasExited) throw new SystemError("ESRCH");
-    if (this.parts.real) return this.parts.real.exec(args, streams, size);
     const stdio = commandStdio(kernel, streams, size);
     const env = size ? new Map([["TERM", "xterm"], ...boot.env]) : boot.env;
     // Only probes and hooks pass `onSkipped`.
@@ -176,7 +175,7 @@ export class KernelContainer implements RunningContainer {
     };
     return {
       exited: Promise.race([main.exited, detached.finally(disconnect)]),
-      resize: (size) => (this.parts.real ?? terminal)?.resize(size),
+      resize: (size) => terminal?.resize(size),
       disconnect,
     };
   }
@@ -194,11 +193,18 @@ export class KernelContainer implements RunningContainer {
     this.parts.stderr.markLogRead();
   }
 
-  readFileHead(path: string, length: number): Uint8Array | undefined {
+  readTerminationMessage(): string {
+    const { root, terminationMessagePath: path } = this.parts;
     try {
-      return this.parts.root.read(path, length);
+      const file = root.open(path, { read: true });
+      try {
+        file.seek(Math.max(0, file.stat().size - MAX_TERMINATION_MESSAGE_BYTES));
+        return Buffer.from(file.read(MAX_TERMINATION_MESSAGE_BYTES)).toString();
+      } finally {
+        file.close();
+      }
     } catch (error) {
-      if (error instanceof SystemError) return undefined;
+      if (error instanceof SystemError) return "";
       throw error;
     }
   }

@@ -1,6 +1,5 @@
 import { type ContainerConfig, LOWEST_PORT_SYSCTL, type RunningContainer } from "../container.js";
 import { computeCapabilities, includesCapability } from "../files/capabilities.js";
-import { folder } from "../files/layer.js";
 import { resolveHostPath } from "../files/mounts.js";
 import type { FileOwner } from "../files/node.js";
 import { FileQuota } from "../files/quota.js";
@@ -20,9 +19,6 @@ import { ContainerOutput } from "./output.js";
 import { type ContainerStorage, createRootFileSystem } from "./root.js";
 import { KernelContainer } from "./running.js";
 import { createStdio, setForeground, terminalStdio } from "./stdio.js";
-
-/** For a real container, whose start must not depend on a simulated image. */
-const EMPTY_IMAGE: Image = { layer: folder({}), command: ["runc"], isUnknown: true };
 
 /** The size of a terminal until the client sends its own. */
 const DEFAULT_TERMINAL_SIZE = { columns: 80, rows: 24 };
@@ -47,10 +43,9 @@ function createStreams(config: ContainerConfig, kernel: Kernel, time: KernelOpti
   const isOnce = config.stdinOnce === true && !config.tty;
   const input = hasStdin ? new ContainerInput(isOnce) : undefined;
   const stdin = input?.reader ?? DEV_NULL;
-  const stdio =
-    config.tty && !config.standIn?.real
-      ? terminalStdio(kernel, DEFAULT_TERMINAL_SIZE, input?.reader.source, stdout)
-      : createStdio(stdin, writableDescriptor(stdout), writableDescriptor(stderr));
+  const stdio = config.tty
+    ? terminalStdio(kernel, DEFAULT_TERMINAL_SIZE, input?.reader.source, stdout)
+    : createStdio(stdin, writableDescriptor(stdout), writableDescriptor(stderr));
   return { stdout, stderr, input, isOnce, stdio };
 }
 
@@ -94,8 +89,7 @@ export function startContainer(
   storage: ContainerStorage,
   pidNamespaces: PidNamespaces,
 ): RunningContainer {
-  const real = config.standIn?.real;
-  const image = real ? EMPTY_IMAGE : imageOf(config.image);
+  const image = imageOf(config.image);
   const onWakeUp = (delayMs: number, lateMs: number): void => {
     kernelOptions.activity.noteSleep(delayMs);
     config.onWakeUp?.(lateMs);
@@ -116,12 +110,7 @@ export function startContainer(
 
   // Attach this quota to the shared quota only after the program has started, so that a failed start leaks no space.
   const quota = new FileQuota({});
-  const { root, writableRoot, start } = createRootFileSystem(
-    real ? { ...config, mounts: [] } : config,
-    real ? () => image : imageOf,
-    kernel,
-    { ...storage, quota },
-  );
+  const { root, writableRoot, start } = createRootFileSystem(config, imageOf, kernel, { ...storage, quota });
   const { user, home } = resolveAccount(config, image.uid ?? 0, root);
   if (config.standIn?.mapping) setLocalOwner(config, storage, user);
   image.prepareFiles?.(writableRoot);
@@ -155,6 +144,6 @@ export function startContainer(
     hasWritten: () => quota.changeCount !== changesAtStart,
     ...streams,
     terminal: stdio.terminal,
-    real,
+    terminationMessagePath: config.terminationMessagePath ?? "/dev/termination-log",
   });
 }

@@ -1,21 +1,23 @@
 /** Says which containers run something real in place of a simulated program. */
 import { say } from "../../client/component/phrase.js";
-import type { StandIn } from "../../containers/container.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
 import { podsOf } from "../workloads.js";
 
-function describeStandIn(
+function describeProgram(
+  context: CheckContext,
+  uid: string,
   name: string,
-  standIn: StandIn | undefined,
 ): Pick<RawFinding, "message" | "facts"> | undefined {
-  if (standIn?.real) {
-    const ignored = standIn.real.ignoredFields.join(", ");
+  const realRun = context.realRunOf(uid, name);
+  if (realRun) {
+    const ignored = realRun.ignoredFields.join(", ");
     return {
       message: say`container ${name} runs its real image`,
       facts: ignored ? [say`mockube ignores its ${ignored}`] : [],
     };
   }
+  const standIn = context.standInOf(uid, name);
   if (!standIn?.mapping) return undefined;
   const { image, command, network } = standIn.mapping;
   // The arguments are left out, because they may have a password.
@@ -30,7 +32,7 @@ export const checkRealPrograms: CheckRule = (context, subject) => {
   const findings = new Map<string, RawFinding>();
   for (const { metadata, spec } of podsOf(context.informers, subject)) {
     for (const { name } of [...(spec.initContainers ?? []), ...spec.containers]) {
-      const description = describeStandIn(name, context.standInOf(metadata.uid ?? "", name));
+      const description = describeProgram(context, metadata.uid ?? "", name);
       if (!description) continue;
       findings.set(name, {
         severity: "note",

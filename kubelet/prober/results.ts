@@ -111,7 +111,7 @@ export function applyResult(
     applyFailure(task, worker, result);
   }
   // A real server listens before it has recovered its data, and nothing announces the end of that.
-  if (result.result === "failure" && attempt.wasListening && container.program?.standIn?.isMappedImage)
+  if (result.result === "failure" && attempt.wasListening && container.program?.hasRealProcess)
     worker.earlyAt = attempt.startedAt + nextRetryDelayMs(worker);
   worker.hasRun = true;
   worker.needsRecheck = false;

@@ -28,7 +28,7 @@ interface ContainerAccessDeps extends Pick<Containers, "findListeners"> {
 
 const isProbedReady = ({ ready, program, spec }: ContainerRuntime): boolean =>
   ready &&
-  (spec.readinessProbe !== undefined || program?.standIn?.isMappedImage === true) &&
+  (spec.readinessProbe !== undefined || program?.hasRealProcess === true) &&
   program?.placeholder === undefined;
 
 /** Whether the pod would be unready for a while if its commands ran again. A slow container holds back later ones. */
@@ -37,7 +37,7 @@ const isSlowServer = ({ containers }: PodRuntime): boolean =>
 
 /** Whether the real container may listen on a port on which its simulated programs do not. */
 function mayListenOn({ program, prediction, isResuming }: ContainerRuntime, port: number): boolean {
-  if (!program || program.standIn || program.hasSkippedProgram || program.isWaking || isResuming) return true;
+  if (!program || program.isExternal || program.hasSkippedProgram || program.isWaking || isResuming) return true;
   // A deferred server has not yet reported the ports of its image that it does not serve.
   if (program.isDeferred && prediction?.ports?.includes(port)) return true;
   return prediction?.outlivesProgram === true || program.mayListenOn(port);
@@ -77,6 +77,7 @@ export function createContainerAccess({
       return wake(runtime, container);
     },
     standInOf: (uid, name) => find(uid)?.containers.find(({ spec }) => spec.name === name)?.standIn,
+    realRunOf: (uid, name) => find(uid)?.containers.find(({ spec }) => spec.name === name)?.realRun,
     hasSynced: (uid) => find(uid) !== undefined,
     hasResumed(uid) {
       const runtime = find(uid);

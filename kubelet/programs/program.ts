@@ -5,6 +5,7 @@
  */
 
 import {
+  type ContainerConfig,
   type IdleProgram,
   LAUNCHER_PREFIX,
   type OnSkipped,
@@ -16,6 +17,7 @@ import {
 import type { SkippedCommand, SkipSource } from "../logs/skipped.js";
 import { NEVER } from "../pod-workers/step.js";
 import { realStartErrorMessage } from "../prediction.js";
+import type { RealContainer, RealRuntime, ShutdownTerms } from "../real-runtime.js";
 import {
   type ContainerRuntime,
   type PodRuntime,
@@ -31,8 +33,7 @@ import type { RefusalRecorder } from "./refusals.js";
 import type { RuntimeHelper } from "./runtime-helper.js";
 import type { ContainerAttempt, LaunchConfig, LogWriter, ProgramOptions } from "./types.js";
 
-/** Source: pkg/kubelet/container/runtime.go MaxContainerTerminationMessageLength, …LogLines, …LogLength. */
-const MAX_TERMINATION_MESSAGE_BYTES = 4096;
+/** Source: pkg/kubelet/container/runtime.go MaxContainerTerminationMessageLogLines, …LogLength. */
 const FALLBACK_LOG_LINES = 80;
 const FALLBACK_LOG_BYTES = 2048;
 const MAX_RECORDED_SKIPS = 100;
@@ -40,13 +41,14 @@ const MAX_RECORDED_SKIPS = 100;
 const RESTORE_WAIT_MS = 5000;
 
 /** The runner's services and callbacks for a program. */
-export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf"> {
+export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf" | "podOf"> {
   now(): number;
   readonly refusals: RefusalRecorder;
   /** Called when the program exits, unless the kubelet has killed it. */
   onExit(runtime: PodRuntime): void;
-  /** Called when the local process of a mapped image has started, or with the reason why it cannot. */
+  /** Called when the process of a mapped or real image has started, or with the reason why it cannot. */
   onLaunched(runtime: PodRuntime, containerRuntime: ContainerRuntime, error: string | undefined): void;
+  onImageRemoved(runtime: PodRuntime): void;
   /** Called when the program opens a port. */
   onListen(runtime: PodRuntime): void;
   /** Called when the command turns out not to be simulated, and an idle process replaces it. */
@@ -73,6 +75,8 @@ interface ProgramStart {
   /** Set for init containers and Jobs. If their command cannot be simulated, they succeed immediately. */
   readonly isExpectedToExit: boolean;
   readonly standIn?: StandIn | undefined;
+  /** Set if the container runs its real image. */
+  readonly realRuntime?: RealRuntime | undefined;
 }
 
 interface ProgramExit {
@@ -105,7 +109,7 @@ export class ContainerProgram {
   /** Whether the container needed time to start: its hook took a while, or a probe did not pass right away. */
   isSlow: boolean;
   hasListened = false;
-  /** Set until the local process of a mapped image has started. The container is neither probed nor ready before. */
+  /** Set until the process of a mapped or real image has started. The container is neither probed nor ready before. */
   isLaunching: boolean;
   /** Whether a client, probe or hook has asked for the running container. */
   hasClients = false;
@@ -125,12 +129,23 @@ export class ContainerProgram {
   /** The keys of the skipped commands that have been recorded, so that repeated probes add no duplicates. */
   private recordedSkips: Set<string> | undefined;
   readonly standIn: StandIn | undefined;
+  readonly realRuntime: RealRuntime | undefined;
+  realContainer: RealContainer | undefined;
 
   constructor(
     private readonly host: ProgramHost,
     private readonly runtime: PodRuntime,
     private readonly containerRuntime: ContainerRuntime,
-    { snapshot, idle, isDeferrable, isBackgroundWork, placeholder, standIn, isExpectedToExit }: ProgramStart,
+    {
+      snapshot,
+      idle,
+      isDeferrable,
+      isBackgroundWork,
+      placeholder,
+      standIn,
+      realRuntime,
+      isExpectedToExit,
+    }: ProgramStart,
   ) {
     this.spec = containerRuntime.spec;
     this.snapshot = snapshot;
@@ -141,13 +156,24 @@ export class ContainerProgram {
     this.runsCommand = placeholder === undefined;
     this.placeholder = placeholder;
     this.standIn = standIn;
-    this.isLaunching = standIn?.isMappedImage === true;
+    this.realRuntime = realRuntime;
+    this.isLaunching = this.hasRealProcess;
     this.isSlow = this.isLaunching;
     this.mustEnd = isExpectedToExit;
   }
 
   private get attempt(): ContainerAttempt {
     return { uid: this.runtime.uid, container: this.spec.name, restartCount: this.containerRuntime.restartCount };
+  }
+
+  /** Whether the container's image is real, or mapped to a local program. */
+  get hasRealProcess(): boolean {
+    return this.realRuntime !== undefined || this.standIn?.isMappedImage === true;
+  }
+
+  /** Whether the program is outside the simulation, so that its ports and requests are not known. */
+  get isExternal(): boolean {
+    return this.realRuntime !== undefined || this.standIn !== undefined;
   }
 
   /** The program has started, and has not ended. */
@@ -231,7 +257,7 @@ export class ContainerProgram {
 
   /** The bytes written to the container's writable layer, which is deleted with the container. */
   get rootFsUsedBytes(): number {
-    return this.isRunning ? (this.container?.rootFsUsedBytes() ?? 0) : 0;
+    return this.isRunning ? (this.container?.rootFsUsedBytes?.() ?? 0) : 0;
   }
 
   /** Starts the program if needed, and returns the running container. Undefined if it has ended or cannot start. */
@@ -297,7 +323,7 @@ export class ContainerProgram {
 
   /** Sets the time that the program and its log see, or returns them to the cluster's time. */
   backdate(time: number | undefined): void {
-    this.container?.backdate(time);
+    this.container?.backdate?.(time);
     this.log?.backdate(time);
   }
 
@@ -308,7 +334,7 @@ export class ContainerProgram {
     const stdin = launchConfig.stdin || containerRuntime.prediction?.outlivesProgram;
     const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
     const canRelease = isBackgroundWork && !mustEnd && !stdin && !launchConfig.pidNamespace?.hasPauseProcess;
-    return host.containers.start({
+    const config: ContainerConfig = {
       ...launchConfig,
       pod: `${runtime.namespace}/${runtime.name}`,
       name: containerRuntime.spec.name,
@@ -329,7 +355,7 @@ export class ContainerProgram {
       onPlaceholderReached: mustEnd ? this.createSkipRecorder("placeholder") : undefined,
       onWakeUp: (lateMs) => recordWakeUp(containerRuntime, lateMs),
       onAbandoned: () => this.onCommandAbandoned(canRelease),
-      onLaunched: standIn?.isMappedImage ? (error) => this.onLaunched(error) : undefined,
+      onLaunched: this.hasRealProcess ? (error) => this.onLaunched(error) : undefined,
       onListen: () => {
         this.hasListened = true;
         this.onListening?.();
@@ -338,7 +364,15 @@ export class ContainerProgram {
       },
       stdout: log.stdout,
       stderr: log.stderr,
+    };
+    this.realContainer = this.realRuntime?.start({
+      pod: host.podOf(runtime),
+      spec: this.spec,
+      restartCount: containerRuntime.restartCount,
+      config,
+      onImageRemoved: () => host.onImageRemoved(runtime),
     });
+    return this.realContainer ?? host.containers.start(config);
   }
 
   /** Called when an idle process replaces the command, which turned out not to be simulated. */
@@ -351,7 +385,7 @@ export class ContainerProgram {
 
   private onLaunched(error: string | undefined): void {
     if (this.hasExited) return;
-    const message = error && (this.standIn?.real ? realStartErrorMessage(error) : LAUNCHER_PREFIX + error);
+    const message = error && (this.realRuntime ? realStartErrorMessage(error) : LAUNCHER_PREFIX + error);
     if (message) this.reportExit({ exitCode: START_ERROR_EXIT_CODE, reason: START_ERROR, message });
     else this.isLaunching = false;
     this.host.onLaunched(this.runtime, this.containerRuntime, message);
@@ -402,6 +436,13 @@ export class ContainerProgram {
     this.container.signal("TERM");
   }
 
+  /** Leaves a real container to its runtime. Its log stays open, and its exit is not recorded. */
+  handOver(terms: ShutdownTerms): void {
+    this.hasExited = true;
+    this.realContainer?.handOver(terms);
+    void this.whenExited().then(() => this.log?.end());
+  }
+
   /**
    * Kills the container's remaining processes and returns its termination message. Source: kuberuntime_container.go
    * getTerminationMessage.
@@ -409,10 +450,9 @@ export class ContainerProgram {
   end(exitCode: number): string | undefined {
     this.hasExited = true;
     if (!this.container) return undefined;
-    const { terminationMessagePath = "/dev/termination-log", terminationMessagePolicy } = this.containerRuntime.spec;
+    const { terminationMessagePolicy } = this.containerRuntime.spec;
     this.container.kill();
-    const messageBytes = this.container.readFileHead(terminationMessagePath, MAX_TERMINATION_MESSAGE_BYTES);
-    let message: string | undefined = this.exit?.message ?? Buffer.from(messageBytes ?? []).toString();
+    let message: string | undefined = this.exit?.message ?? this.container.readTerminationMessage();
     this.log?.end();
 
     const usesLogTail = message === "" && exitCode !== 0 && terminationMessagePolicy === "FallbackToLogsOnError";

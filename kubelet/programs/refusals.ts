@@ -169,7 +169,7 @@ export class RefusalRecorder {
     if (this.denials.size > MAX_PENDING_DENIALS) this.denials.delete(this.denials.keys().next().value ?? "");
     const running = runtime?.containers.filter(isRunning) ?? [];
     const c =
-      running.find(({ program }) => program?.standIn) ??
+      running.find(({ program }) => program?.isExternal) ??
       running.find(({ spec }) => this.containers.hasUserProgram(canonicalImage(spec.image ?? "")));
     if (!c || (isAllowed && !c.refusals)) return;
     const target = JSON.stringify({ ...request, user: undefined });

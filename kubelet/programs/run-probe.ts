@@ -103,7 +103,7 @@ const hasForeignVolume = ({ runtime, container, skipped }: HandlerTarget): boole
 /** Whether an HTTP error may be due to something that mockube has skipped. */
 function isErrorUncertain(target: HandlerTarget, status: number): boolean {
   const { runtime, container, containers, running } = target;
-  if (containers.isStrict || container.standIn?.real) return false;
+  if (containers.isStrict || container.realRun) return false;
   // A skipped program may have written the page, or may be the backend of a proxy.
   if (running.servers?.mayRespondDifferently || mayHideServer(container) || hasForeignVolume(target)) return true;
   return (status >= 500 || container.hasSkipped === true) && runtime.containers.some(mayHideServer);

@@ -12,6 +12,7 @@ import { creationFailedEvent, hookFailedEvent, type PodEvent } from "../events.j
 import { resolveImage } from "../identity.js";
 import { affectsCommand, type SkippedCommand } from "../logs/skipped.js";
 import { createErrorMessage, FOREVER, predictPlaceholder, startErrorMessage } from "../prediction.js";
+import type { RealRuntime } from "../real-runtime.js";
 import {
   allContainers,
   type ContainerRuntime,
@@ -31,7 +32,8 @@ import { ContainerProgram, type ProgramHost } from "./program.js";
 import { RefusalRecorder } from "./refusals.js";
 import { type HandlerTarget, type ProbeResult, predictDeferredProbe, runProbe, UNKNOWN } from "./run-probe.js";
 import type { RuntimeHelper } from "./runtime-helper.js";
-import type { ContainerAccess, ProgramOptions } from "./types.js";
+import { describeShutdown } from "./shutdown-terms.js";
+import type { ContainerAccess, ProgramOptions, RealRun } from "./types.js";
 import { createWaker } from "./waking.js";
 
 interface RunnerOptions extends ProgramOptions {
@@ -81,7 +83,10 @@ export interface Runner extends ContainerAccess {
   whenIdle(runtime: PodRuntime): Promise<void> | undefined;
   /** Ends the programs of a deleted pod, and removes its logs. */
   forget(runtime: PodRuntime): void;
-  /** Kills all programs. Their containers stay Running in the API, so that the next kubelet resumes them. */
+  /**
+   * Kills all programs, and leaves real containers to their runtime. All stay Running in the API, so that the next kubelet
+   * resumes them.
+   */
   stopAll(): void;
 }
 
@@ -92,6 +97,8 @@ export interface Runner extends ContainerAccess {
 const STARTUP_WAIT_MS = 5_000;
 /** A container whose hook takes this long counts as slow to start. */
 const PROMPT_HOOK_MS = 100;
+/** Frequent forks must not hide a probe that really fails. */
+const MAX_PAUSED_ATTEMPTS = 3;
 
 const restartsAlways = (pod: Pod, c: ContainerRuntime): boolean =>
   (c.spec.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") === "Always";
@@ -124,6 +131,7 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
     changeFolders: options.changeFolders,
     now: () => clock.now(),
     launchConfigOf: helper.launchConfigOf,
+    podOf: helper.podOf,
     recordSkip(runtime, c, skip) {
       if (affectsCommand(skip)) c.hasSkipped = true;
       logs.skipped.add(runtime.uid, c.spec.name, skip);
@@ -148,6 +156,7 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
       if (error) options.recordEvents(runtime, [creationFailedEvent(c, error)]);
       else onChange(runtime);
     },
+    onImageRemoved: onChange,
     onExit: onChange,
   };
 }
@@ -170,6 +179,28 @@ async function probeStartingProcess(
   const outcome = await runProbe(target, probe);
   if (outcome.result === "unknown" && target.container.spec.ports?.length) await program.whenListening(STARTUP_WAIT_MS);
   return { ...outcome, isRefused: outcome.result === "failure" };
+}
+
+const describeRealRun = (realRuntime: RealRuntime, pod: Pod, c: ContainerRuntime): RealRun => ({
+  ignoredFields: realRuntime.listIgnoredFields(pod, c.spec),
+  wasReady: c.ready || realRuntime.formerlyReady.has(c.id ?? ""),
+});
+
+/** Finds what runs in place of the simulated image, and records it in the container. */
+function chooseReplacement(options: RunnerOptions, pod: Pod, c: ContainerRuntime) {
+  const standIn = options.standInFor?.(pod, c.spec);
+  if (standIn || c.standIn) c.standIn = standIn;
+  const realRuntime = options.realImagesFor?.(pod, c.spec);
+  if (realRuntime || c.realRun) c.realRun = realRuntime && describeRealRun(realRuntime, pod, c);
+  return { standIn, realRuntime };
+}
+
+/** Repeats a probe that may have failed only because mockube paused its container for a fork or snapshot. */
+async function probeUnpaused(realRuntime: RealRuntime, send: () => Promise<ProbeResult>): Promise<ProbeResult> {
+  for (let attempt = 1; ; attempt++) {
+    const { result, wasPaused } = await realRuntime.runUnpaused(send);
+    if (result.result === "success" || !wasPaused || attempt === MAX_PAUSED_ATTEMPTS) return result;
+  }
 }
 
 class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
@@ -203,19 +234,19 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
   private createProgram(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): ContainerProgram | undefined {
     const { options } = this;
     this.hasStartedAnyContainer = true;
-    const standIn = options.standInFor?.(pod, c.spec);
-    if (standIn || c.standIn) c.standIn = standIn;
-    const opaque = !standIn && isOpaque(options, pod, c);
+    const { standIn, realRuntime } = chooseReplacement(options, pod, c);
+    const isSimulated = !standIn && !realRuntime;
+    const opaque = isSimulated && isOpaque(options, pod, c);
     const isBatchMain = c.role === "main" && isBatchPod(pod);
     if (opaque) c.prediction = predictPlaceholder(c.prediction, isBatchMain);
-    // Nothing that was estimated from the image holds for a local process.
-    if (standIn?.isMappedImage) c.prediction = { user: c.prediction?.user, stopCode: 0 };
+    // Nothing that was estimated from the image holds for a real process.
+    if (realRuntime || standIn?.isMappedImage) c.prediction = { user: c.prediction?.user, stopCode: 0 };
     if (c.prediction?.fault !== undefined) return undefined;
 
     const snapshot = options.helper.takeSnapshot(pod, c);
     const launchConfig = () => options.helper.launchConfigOf(runtime, c, c.spec, snapshot);
     let activity: ProgramActivity = opaque ? "none" : "acts";
-    if (!opaque && !standIn) activity = classifyContainer(options.containers, c.spec, pod.spec, launchConfig);
+    if (!opaque && isSimulated) activity = classifyContainer(options.containers, c.spec, pod.spec, launchConfig);
     const idle = typeof activity === "object" ? activity : undefined;
     const placeholder = activity === "none" ? placeholderSkip(c, opaque) : undefined;
     if (placeholder) this.reportPlaceholder(pod, runtime, c, placeholder);
@@ -234,6 +265,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
       // An idle process that replaces the command need not exit by itself, because the kubelet terminates it.
       isExpectedToExit: !placeholder && (c.role === "init" || isBatchMain),
       standIn,
+      realRuntime,
     });
     return c.program;
   }
@@ -377,9 +409,11 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
   probe(runtime: PodRuntime, c: ContainerRuntime, request: ProbeRun, done: (result: ProbeResult) => void): void {
     const { type, probe, waitsForIdle } = request;
     const handler = { source: PROBE_FIELDS[type], isCommand: probe.exec !== undefined, waitsForIdle };
-    this.runHandler(runtime, c, handler, async (target) =>
-      done(target ? await this.sendProbe(target, probe) : UNKNOWN),
-    );
+    this.runHandler(runtime, c, handler, async (target) => {
+      if (!target) return done(UNKNOWN);
+      const send = (): Promise<ProbeResult> => this.sendProbe(target, probe);
+      done(await (c.program?.realRuntime ? probeUnpaused(c.program.realRuntime, send) : send()));
+    });
   }
 
   /**
@@ -389,7 +423,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
   private async sendProbe(target: HandlerTarget, probe: Probe): Promise<ProbeResult> {
     const { container, running } = target;
     const { program } = container;
-    if (probe.exec && program?.standIn?.isMappedImage && !program.hasListened)
+    if (probe.exec && program?.hasRealProcess && !program.hasListened)
       return probeStartingProcess(target, probe, program);
     if (probe.exec) return runProbe(target, probe);
     const previous = this.networkProbes.get(container);
@@ -419,7 +453,11 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     const unsaved = this.hasStartedAnyContainer ? containers.checkpoint() : [];
     this.options.onStopped?.(unsaved);
     for (const runtime of pods()) {
-      for (const c of allContainers(runtime)) c.program?.end(0);
+      for (const c of allContainers(runtime)) {
+        const real = c.program?.realContainer;
+        if (real) c.program?.handOver(describeShutdown(this.targetOf(runtime, c, real, () => {})));
+        else c.program?.end(0);
+      }
     }
     if (this.hasStartedAnyContainer) containers.forgetProcesses();
   }

@@ -18,7 +18,7 @@ import type { ClaimLookup } from "../devices/claimed.js";
 import type { StoredService } from "../endpoints.js";
 import type { ContainerLogs } from "../logs/index.js";
 import type { SkippedCommand } from "../logs/skipped.js";
-import type { RealImageRuntime } from "../real-pulls.js";
+import type { RealRuntime } from "../real-runtime.js";
 import type { ContainerEvidence } from "../runtime-manager/evidence.js";
 import type { ChangeFolders } from "./change-folders.js";
 import type { Folders } from "./folders.js";
@@ -76,6 +76,14 @@ export interface ContainerAttempt {
   readonly restartCount: number;
 }
 
+/** What is known of a container that runs its real image. */
+export interface RealRun {
+  /** The fields of its pod that have no effect. */
+  readonly ignoredFields: readonly string[];
+  /** Whether it continues a container that was ready before a fork, a restore or a restart. */
+  readonly wasReady: boolean;
+}
+
 /** Writes the output of a container into its log. */
 export interface LogWriter {
   readonly stdout: Sink;
@@ -116,7 +124,7 @@ export interface ProgramOptions extends SimulationOptions {
   /** Whether a local program stands for an image, which is then present on every node. */
   isMappedImage?(image: string): boolean;
   /** Returns undefined unless the container runs its real image. */
-  realImagesFor?(pod: Pod, container: Container): RealImageRuntime | undefined;
+  realImagesFor?(pod: Pod, container: Container): RealRuntime | undefined;
   /** Called when the kubelets stop, with the data that was lost because programs could not save it. */
   onStopped?(unsaved: readonly UnsavedData[]): void;
 }
@@ -141,6 +149,8 @@ export interface ContainerAccess {
   hasSlowServer(): boolean;
   /** What has replaced the program of a container in its latest run, if anything. */
   standInOf(uid: string, name: string): StandIn | undefined;
+  /** Undefined unless the latest run of a container had its real image. */
+  realRunOf(uid: string, name: string): RealRun | undefined;
   /** Lists the commands in a container that were skipped because they are not simulated. */
   skippedCommands(uid: string, name: string): readonly SkippedCommand[];
   /** Finds ConfigMaps and Secrets as a container read them at its start. Undefined unless it runs and uses any. */

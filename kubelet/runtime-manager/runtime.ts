@@ -2,6 +2,7 @@
  * The kubelet's in-memory state of pods and containers. A container's "program" is mockube's simulation of its image or
  * command.
  */
+
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
@@ -12,6 +13,7 @@ import type { ContainerPrediction } from "../prediction.js";
 import type { ProbeWorker } from "../prober/worker.js";
 import type { ContainerProgram } from "../programs/program.js";
 import type { RefusalEntry } from "../programs/refusals.js";
+import type { RealRun } from "../programs/types.js";
 import type { RealPull } from "../real-pulls.js";
 import type { ContainerEndCause, ContainerEvidence } from "./evidence.js";
 import type { ContainerKill } from "./pod-actions.js";
@@ -101,6 +103,8 @@ export interface ContainerRuntime {
   program?: ContainerProgram;
   /** What replaced the program of the latest run. It outlasts the run. */
   standIn?: ContainerProgram["standIn"];
+  /** Set if its latest run had its real image. */
+  realRun?: RealRun | undefined;
   /** The recent refusals, oldest first. They outlast a restart of the container. */
   refusals?: readonly RefusalEntry[] | undefined;
   /** Whether part of the container's command was skipped. Computed lazily. */

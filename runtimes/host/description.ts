@@ -19,8 +19,6 @@ export interface GeneratedFile {
   readonly path: string;
   readonly text?: string;
   readonly linkTo?: string;
-  /** The folder whose files and owner this one starts with, if that exists. */
-  readonly copyOf?: string;
   readonly mode?: number;
 }
 

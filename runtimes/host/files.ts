@@ -1,13 +1,11 @@
 /** Creates and reads the files in the temporary folder of a start. */
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { readHead } from "../../client/helpers/read-head.js";
+import { readHead, readTail } from "../../client/helpers/read-head.js";
 import { UserError } from "../../client/user-error.js";
-import { copyTree } from "../../controllers/volume/provisioner/copy-tree.js";
+import { MAX_TERMINATION_MESSAGE_BYTES } from "../../containers/container.js";
 import type { GeneratedFile } from "./description.js";
 
-/** Source: pkg/kubelet/container/runtime.go MaxContainerTerminationMessageLength. */
-const MAX_TERMINATION_MESSAGE_BYTES = 4096;
 /** Linux reads no more of a script's `#!` line. */
 const MAX_SHEBANG_BYTES = 256;
 
@@ -19,15 +17,14 @@ export function refuseCrlfScript(file: string, name = file): void {
 
 export const terminationLogIn = (folder: string): string => path.join(folder, "termination-log");
 export const readTerminationMessage = (folder: string): string =>
-  readHead(terminationLogIn(folder), MAX_TERMINATION_MESSAGE_BYTES);
+  readTail(terminationLogIn(folder), MAX_TERMINATION_MESSAGE_BYTES);
 
 export function createFiles(files: readonly GeneratedFile[]): void {
-  for (const { path: file, text, linkTo, copyOf, mode } of files) {
+  for (const { path: file, text, linkTo, mode } of files) {
     mkdirSync(path.dirname(file), { recursive: true });
     if (text !== undefined) writeFileSync(file, text);
     else if (linkTo !== undefined) symlinkSync(linkTo, file);
     else mkdirSync(file, { recursive: true });
     if (mode !== undefined) chmodSync(file, mode);
-    if (copyOf !== undefined) copyTree(copyOf, file);
   }
 }

@@ -2,10 +2,8 @@
  * A shell that creates Linux namespaces and keeps them alive. It waits for a pipe to close, so it also exits when
  * mockube is killed.
  */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { text } from "node:stream/consumers";
-import { TOOL_PATH } from "./tools.js";
+import { COMMAND_TIMEOUT_MS, type CommandOptions, killCommand, startCommand } from "./commands.js";
 
 /** Ends the script of a holder that is process 1. The kernel reaps the orphans of a process that ignores SIGCHLD. */
 export const HOLD_AS_INIT = `
@@ -25,28 +23,34 @@ export interface NamespaceHolder {
  * first, as it does on a machine that forbids these namespaces.
  */
 export async function startNamespaceHolder(
-  [program, ...args]: readonly string[],
-  env: NodeJS.ProcessEnv = {},
+  argv: readonly string[],
+  options: CommandOptions = {},
 ): Promise<NamespaceHolder> {
-  // Detach the holder, so that Ctrl-C in the terminal reaches only mockube.
-  const child = spawn(program, args, {
-    cwd: "/",
-    env: { ...env, PATH: TOOL_PATH, LC_ALL: "C" },
-    stdio: "pipe",
-    detached: true,
-  });
-  child.stdin.on("error", () => {});
+  const { child, readErrors } = startCommand(argv, options);
   const ended = once(child, "exit").then(() => {});
-  const stderr = text(child.stderr);
-  const firstOutputLine = await Promise.race([once(child.stdout, "data").then(String), ended]);
+  let timeoutError: string | undefined;
+  const withDeadline = <T>(work: Promise<T>): Promise<T> => {
+    const timer = setTimeout(() => {
+      timeoutError = `a helper process did not respond in ${COMMAND_TIMEOUT_MS / 1000} s`;
+      killCommand(child);
+    }, COMMAND_TIMEOUT_MS);
+    return work.finally(() => clearTimeout(timer));
+  };
+
+  const errorsRead = new Promise<void>((resolve) => child.stderr.on("close", () => resolve()));
+  const firstOutputLine = await withDeadline(
+    Promise.race([once(child.stdout, "data").then(String), ended.then(() => errorsRead)]),
+  );
   if (firstOutputLine === undefined)
-    throw new Error((await stderr).trim().split("\n")[0] || "the namespaces ended at once");
+    throw new Error(timeoutError ?? (readErrors().split("\n")[0] || "the namespaces ended at once"));
   return {
     firstOutputLine,
     ended,
-    close() {
+    async close() {
       child.stdin.end();
-      return ended;
+      await withDeadline(ended);
+      const error = timeoutError ?? (child.exitCode !== 0 && readErrors());
+      if (error) options.log?.warn({ commandPid: child.pid, error }, "a helper process failed to clean up");
     },
   };
 }

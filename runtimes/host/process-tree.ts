@@ -1,12 +1,12 @@
-/** Finds, signals and suspends the processes that descend from a local program. */
+/** Finds, signals and suspends the processes that descend from a local program or a real container. */
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Where the processes of one container are found. */
 export interface ProcessRoots {
   /** The process that mockube has started, which leads a process group. */
-  readonly leader: number;
+  readonly leader?: number;
   /** Process 1 of the container's PID namespace, which adopts daemons. */
   readonly init: number | undefined;
 }
@@ -38,17 +38,16 @@ function unlessGone<T>(read: () => T[]): T[] {
   }
 }
 
-/** Reads the processes or threads in a folder of /proc, except those that exit meanwhile. Source: proc(5). */
-function readProcFolder(folder: string): HostProcess[] {
-  const readStat = (id: string): HostProcess[] => {
+/** Reads a process or thread, unless it has exited. Source: proc(5). */
+const readStat = (folder: string): HostProcess[] =>
+  unlessGone(() => {
     // The second field is the command's name in parentheses, which may contain anything.
-    const fields = readFileSync(`${folder}/${id}/stat`, "latin1").replace(/ \(.*\)/s, "");
+    const fields = readFileSync(`${folder}/stat`, "latin1").replace(/ \(.*\)/s, "");
     return [toHostProcess(fields.split(" "))];
-  };
-  return unlessGone(() => readdirSync(folder)).flatMap((id) =>
-    /^\d+$/.test(id) ? unlessGone(() => readStat(id)) : [],
-  );
-}
+  });
+
+const readProcFolder = (folder: string): HostProcess[] =>
+  unlessGone(() => readdirSync(folder)).flatMap((id) => (/^\d+$/.test(id) ? readStat(`${folder}/${id}`) : []));
 
 function listProcesses(): HostProcess[] {
   if (process.platform === "linux") return readProcFolder("/proc");
@@ -58,10 +57,28 @@ function listProcesses(): HostProcess[] {
   return table.split("\n").flatMap((line) => (line ? toHostProcess(line.trim().split(/\s+/)) : []));
 }
 
-export const listProcessIds = (): number[] => listProcesses().map(({ pid }) => pid);
+/** Only a Linux kernel with CONFIG_PROC_CHILDREN has these lists. Elsewhere, all processes must be read. */
+const hasChildLists = (): boolean => existsSync("/proc/thread-self/children");
 
-export const listChildren = (ofPid: number): number[] =>
-  listProcesses().flatMap(({ pid, parent, state }) => (parent === ofPid && state !== "Z" ? pid : []));
+export function listChildren(ofPid: number): number[] {
+  if (!hasChildLists()) return listProcesses().flatMap(({ pid, parent }) => (parent === ofPid ? pid : []));
+  const readList = (thread: string): string[] =>
+    unlessGone(() => readFileSync(`/proc/${ofPid}/task/${thread}/children`, "latin1").match(/\d+/g) ?? []);
+  return unlessGone(() => readdirSync(`/proc/${ofPid}/task`))
+    .flatMap(readList)
+    .map(Number);
+}
+
+/** Lists these processes and their descendants, parents first. */
+export function listTrees(pids: readonly number[]): number[] {
+  const found = new Set(pids);
+  // The loop also visits what it adds.
+  for (const pid of found) for (const child of listChildren(pid)) found.add(child);
+  return [...found];
+}
+
+export const listProcessIds = (roots: readonly ProcessRoots[]): number[] =>
+  findContainerProcesses(roots).map(({ pid }) => pid);
 
 /** Lists the command lines of the processes that lead a group. */
 export function listCommandLines(): { readonly parent: number; readonly words: readonly string[] }[] {
@@ -89,13 +106,19 @@ export function signalIfAlive(pid: number, signal: NodeJS.Signals | number): voi
 }
 
 /** Lists the other processes in the group of its leader, and the leader's children, which may have left the group. */
-export const listGroupMembers = (leader: number): number[] =>
-  listProcesses().flatMap(({ pid, parent, group }) =>
+export const listGroupMembers = (leader: number, init: number): number[] =>
+  findContainerProcesses([{ leader, init }]).flatMap(({ pid, parent, group }) =>
     parent === leader || (group === leader && pid !== leader) ? pid : [],
   );
 
 /** A process group is not enough: PostgreSQL, for one, starts a session for each child. */
 function findContainerProcesses(roots: readonly ProcessRoots[]): HostProcess[] {
+  const inits = roots.flatMap(({ init }) => init ?? []);
+  // Without a PID namespace, an orphan leaves the tree, and only its group is known.
+  if (inits.length === roots.length && hasChildLists()) {
+    const tops = [...roots.flatMap(({ leader }) => leader ?? []), ...[...new Set(inits)].flatMap(listChildren)];
+    return listTrees(tops).flatMap((pid) => readStat(`/proc/${pid}`));
+  }
   const all = listProcesses();
   const found = new Set(
     all.filter(({ group, parent }) => roots.some(({ leader, init }) => group === leader || parent === init)),

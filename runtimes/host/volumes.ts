@@ -19,7 +19,7 @@ import {
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { UserError } from "../../client/user-error.js";
-import type { VolumeFile } from "../../containers/container.js";
+import type { Mount, VolumeFile } from "../../containers/container.js";
 import { fsGroupMode } from "../../containers/files/group.js";
 import { type HostFileSystem, LOCAL_FILE_SYSTEM } from "../../containers/files/host.js";
 import { HostFileNames } from "../../containers/files/host-names.js";
@@ -46,6 +46,24 @@ export type VolumeMount<File = VolumeFile> = {
   | { readonly kind: "file"; readonly content: string }
   | { readonly kind: "image" }
 );
+
+/** `hostPath` is where the mount of a folder is on the host, after its links and its subPath. */
+export function toVolumeMount({ path, subPath, source, readOnly }: Mount, hostPath: string | undefined): VolumeMount {
+  if (source.kind === "files")
+    return { path, subPath, readOnly: true, group: source.group, kind: "files", files: source.files() };
+  if (source.kind === "folder") return { path, readOnly, kind: "folder", folder: hostPath ?? source.folder };
+  return source.kind === "file" ? { path, readOnly, kind: "file", content: source.content() } : { path, kind: "image" };
+}
+
+/** Reads the first IPv4 name server and the search domains from the pod's /etc/resolv.conf. */
+export function readResolvConf(mounts: readonly VolumeMount[]) {
+  const resolvConf = mounts
+    .flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : []))
+    .join("");
+  const [, nameServer] = /^nameserver ([\d.]+)$/m.exec(resolvConf) ?? [];
+  const searchDomains = /^search (.*)/m.exec(resolvConf)?.[1].split(" ") ?? [];
+  return { nameServer, searchDomains };
+}
 
 type PlacedVolume = Pick<PlannedMount, "path" | "source">;
 
@@ -114,13 +132,18 @@ export function writeVolume(
   // The prefix resembles the kubelet's timestamped folder names, such as `..2024_01_01_…`.
   const newDataFolder = mkdtempSync(path.join(folder, "..20"));
   const resolvePath = createPathResolver(newDataFolder, hostNamesFor(folder, host));
-  for (const { path: name, mode, content } of files) {
-    const file = resolvePath(name);
-    mkdirSync(path.dirname(file), { recursive: true });
-    // Keep only the permission bits, and always let the owner read the file.
-    writeFileSync(file, content, { mode: (mode & 0o777) | 0o400 });
+  try {
+    for (const { path: name, mode, content } of files) {
+      const file = resolvePath(name);
+      mkdirSync(path.dirname(file), { recursive: true });
+      // Keep only the permission bits, and always let the owner read the file.
+      writeFileSync(file, content, { mode: (mode & 0o777) | 0o400 });
+    }
+    if (realOwners) applyOwners(newDataFolder, files, realOwners.group);
+  } catch (error) {
+    rmSync(newDataFolder, { recursive: true });
+    throw error;
   }
-  if (realOwners) applyOwners(newDataFolder, files, realOwners.group);
 
   const oldDataFolder = switchDataLink(folder, newDataFolder);
   const names = readdirSync(newDataFolder);

@@ -1,15 +1,14 @@
 /** Describes a container to the local process that replaces it. */
 
 import { posix } from "node:path";
-import type { Duplex } from "node:stream";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { ContainerConfig, Mount, StandInImage, VolumeFile } from "../../containers/container.js";
-import { ConnectError } from "../../containers/kernel/attempts.js";
+import type { ContainerConfig, StandInImage, VolumeFile } from "../../containers/container.js";
 import { DEFAULT_PATH } from "../../containers/kernel/find.js";
 import type { Process } from "../../containers/program.js";
 import { readUsers } from "../../containers/shell/users.js";
 import { ownProbePort } from "../../kubelet/ports.js";
+import { toVolumeMount, type VolumeMount } from "../host/volumes.js";
 import { DATA_VARIABLES, type RunContainer, type RunFile, type RunImage, type RunMount } from "./messages.js";
 
 /** A running container whose program is a local process. */
@@ -26,12 +25,8 @@ export interface RunContainerState {
 export const toRunFiles = (files: readonly VolumeFile[]): RunFile[] =>
   files.map(({ path, mode, uid, content }) => ({ path, mode, uid, content: Buffer.from(content).toString("base64") }));
 
-function toRunMount({ path, subPath, source, readOnly }: Mount, hostPath: string | undefined): RunMount {
-  if (source.kind === "files")
-    return { path, subPath, readOnly: true, group: source.group, kind: "files", files: toRunFiles(source.files()) };
-  if (source.kind === "folder") return { path, readOnly, kind: "folder", folder: hostPath ?? source.folder };
-  return source.kind === "file" ? { path, readOnly, kind: "file", content: source.content() } : { path, kind: "image" };
-}
+const toRunMount = (mount: VolumeMount): RunMount =>
+  mount.kind === "files" ? { ...mount, files: toRunFiles(mount.files) } : mount;
 
 /** Returns the TCP port numbers that the container's spec mentions in `ports`, in probes or in lifecycle hooks. */
 export function referencedPorts(container: Container): number[] {
@@ -87,26 +82,8 @@ export function toRunContainer(state: RunContainerState): RunContainer {
     env: Object.fromEntries(env),
     hostname,
     address,
-    mounts: mounts.map((mount, index) => toRunMount(mount, config.hostPaths?.[index])),
+    mounts: mounts.map((mount, index) => toRunMount(toVolumeMount(mount, config.hostPaths?.[index]))),
     ports: referencedPorts(container),
     image: image && toRunImage(state, image),
-    realState: config.standIn?.real && state,
   };
-}
-
-/** Records the outcome of a container's connection for `mockube why`. */
-export async function recordConnection(
-  { config }: RunContainerState,
-  host: string,
-  port: number,
-  connecting: Promise<Duplex>,
-): Promise<Duplex> {
-  try {
-    const connection = await connecting;
-    config.onAttempt?.({ host, port });
-    return connection;
-  } catch (error) {
-    if (error instanceof ConnectError) config.onAttempt?.({ host, port, refusal: error.refusal });
-    throw error;
-  }
 }

@@ -1,12 +1,10 @@
 /** A cluster's image mappings, from its options and from `mockube run --image`, and the containers that they serve. */
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
-import { PODS, type Pod } from "../../client/api.js";
+import type { Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
-import { LAUNCHER_PREFIX, type MappingSummary, type RealContainer, type StandIn } from "../../containers/container.js";
+import { LAUNCHER_PREFIX, type MappingSummary, type StandIn } from "../../containers/container.js";
 import { findImageName } from "../../containers/own/index.js";
 import { resolveImage } from "../../kubelet/identity.js";
-import type { ImageStore, RealImageRuntime } from "../../kubelet/real-pulls.js";
-import { statusesOf } from "../../kubelet/runtime-manager/runtime.js";
 import { type RunContainerState, referencedPorts } from "./container.js";
 import { LauncherLink } from "./link.js";
 import type { ImageMapping } from "./mapping.js";
@@ -26,27 +24,11 @@ export interface AttachedMapping extends Pick<ImageMapping, "image" | "command" 
   readonly isForked: boolean;
 }
 
-/** The part of `runtimes/oci` that serves one cluster. */
-export interface RealImagePods extends RealImageRuntime {
-  readonly store: ImageStore & { readonly isBusy: boolean };
-  matches(pod: Pod, image: string): boolean;
-  createContainer(pod: Pod, container: Container): RealContainer & { markEnded(): void };
-  /** Removes what the containers of each pod have shared. */
-  closeAll(): Promise<void>;
-}
-
 interface MappedImage extends AttachedMapping {
   readonly link: LauncherLink;
   /** By the container, or by the workload whose replicas share the process. */
   readonly processes: Map<string, SharedProcess>;
   isUsed?: boolean;
-}
-
-interface UnreadyWriter {
-  readonly pod: string;
-  /** From `performance.now()`. */
-  readonly startedAt: number;
-  readonly isRestart: boolean;
 }
 
 const summarize = ({ image, command, network = "host" }: AttachedMapping): MappingSummary => ({
@@ -68,15 +50,11 @@ const hostPortsOf = ({ network, ports }: AttachedMapping, container: Container):
 
 export class MappedImages {
   private readonly images = new Map<string, MappedImage>();
-  /** All real images have one launcher, and count as one more mapping. */
-  private real: (MappedImage & { readonly pods: RealImagePods }) | undefined;
-  private readonly takenNotices = new Set<string>();
+  /** The ports on which real containers listen, by the UID of their pod. */
+  private readonly realPorts = new Map<string, readonly number[]>();
   private clusterPorts: ClusterPorts | undefined;
 
-  constructor(
-    private readonly informers: () => Informers,
-    private readonly hasModule: (image: string) => boolean,
-  ) {}
+  constructor(private readonly informers: () => Informers) {}
 
   /** Whether a mapping has exactly this name. */
   has(name: string): boolean {
@@ -103,33 +81,12 @@ export class MappedImages {
     return link;
   }
 
-  attachRealImages(pods: RealImagePods, send: (message: ToProcess) => void): LauncherLink {
-    const link = new LauncherLink({ send, onClose() {} });
-    this.real = { image: "*", command: [], network: "pod", isForked: true, link, processes: new Map(), pods };
-    return link;
-  }
-
   get hasLaunchers(): boolean {
     return this.launchers.length > 0;
   }
 
   private get launchers(): MappedImage[] {
-    return [...this.images.values(), ...(this.real ? [this.real] : [])];
-  }
-
-  /** Returns undefined unless the container runs its real image. A mapping or a module takes precedence. */
-  realImagesFor(pod: Pod, { image = "" }: Container): RealImagePods | undefined {
-    if (!this.real?.pods.matches(pod, image)) return undefined;
-    return this.isMapped(image) || this.hasModule(resolveImage(image).canonicalName) ? undefined : this.real.pods;
-  }
-
-  private realStandInFor(pod: Pod, container: Container): StandIn | undefined {
-    const mapped = this.real;
-    const real = this.realImagesFor(pod, container)?.createContainer(pod, container);
-    if (!mapped || !real) return undefined;
-    const standIn: StandIn = (config, image) => (process) =>
-      this.serve(mapped, { pod, container, config, process, image }).finally(() => real.markEnded());
-    return Object.assign(standIn, { isMappedImage: true, real });
+    return [...this.images.values()];
   }
 
   /** The watch ends with the cluster's informers. */
@@ -148,7 +105,7 @@ export class MappedImages {
 
   standInFor(pod: Pod, container: Container): StandIn | undefined {
     const mapped = this.find(container.image ?? "");
-    if (!mapped) return this.realStandInFor(pod, container);
+    if (!mapped) return undefined;
     const standIn: StandIn = (config, image) => (process) =>
       this.serve(mapped, { pod, container, config, process, image });
     mapped.isUsed = true;
@@ -200,24 +157,36 @@ export class MappedImages {
   }
 
   private createProcess({ link, network, ports }: MappedImage): SharedProcess {
-    // The real containers of a pod have one network namespace, so nothing is forwarded between them.
-    const hasOtherNetwork = (other: SharedProcess): boolean =>
-      link !== this.real?.link || ![...this.real.processes.values()].includes(other);
-    const localPorts = (pod: Pod): number[] =>
-      this.processesOf(pod.metadata.uid)
-        .filter(hasOtherNetwork)
-        .flatMap(({ listeningPorts }) => listeningPorts);
+    const localPorts = ({ metadata: { uid = "" } }: Pod): number[] => [
+      ...this.listeningPortsOf(uid),
+      ...(this.realPorts.get(uid) ?? []),
+    ];
     return new SharedProcess({
       link,
       targetPorts: (pod) => serviceTargetPorts(this.informers(), pod),
       localPorts: network === "pod" ? localPorts : undefined,
       forwardsUndeclared: (port) => network === "pod" || ports?.[port] !== undefined,
-      onListening: () => {
-        const processes = this.allProcesses();
-        this.watchPorts().setListening(processes.flatMap(({ listeningPorts }) => listeningPorts));
-        for (const shared of processes) shared.updatePorts();
-      },
+      onListening: () => this.updatePorts(),
     });
+  }
+
+  private updatePorts(): void {
+    const processes = this.allProcesses();
+    const ports = [...processes.map(({ listeningPorts }) => listeningPorts), ...this.realPorts.values()];
+    this.watchPorts().setListening(ports.flat());
+    for (const shared of processes) shared.updatePorts();
+  }
+
+  /** The ports on which the local processes of the pod with this UID listen. */
+  listeningPortsOf(uid: string): number[] {
+    return this.processesOf(uid).flatMap(({ listeningPorts }) => listeningPorts);
+  }
+
+  /** Lets local processes reach the real containers of a pod at these ports. */
+  setRealPorts(uid: string, ports: readonly number[]): void {
+    if (ports.length > 0) this.realPorts.set(uid, ports);
+    else if (!this.realPorts.delete(uid)) return;
+    this.updatePorts();
   }
 
   private allProcesses(): SharedProcess[] {
@@ -234,42 +203,12 @@ export class MappedImages {
   }
 
   get hasProcesses(): boolean {
-    return this.real?.pods.store.isBusy || this.launchers.some(({ link }) => link.processCount > 0);
+    return this.launchers.some(({ link }) => link.processCount > 0);
   }
 
-  /** The running containers of real images that can write to a volume, and are not ready. */
-  listUnreadyWriters(): UnreadyWriter[] {
-    const writers: UnreadyWriter[] = [];
-    for (const { members, createdAt } of this.real?.processes.values() ?? []) {
-      for (const { pod, container } of members) {
-        const { namespace = "", name = "" } = pod.metadata;
-        const current = this.informers().informer<Pod>(PODS).get(namespace, name);
-        if (!current || !container.volumeMounts?.some(({ readOnly }) => !readOnly)) continue;
-        const status = statusesOf(current).find((candidate) => candidate.name === container.name);
-        if (!status?.ready)
-          writers.push({ pod: `${namespace}/${name}`, startedAt: createdAt, isRestart: Boolean(status?.restartCount) });
-      }
-    }
-    return writers;
-  }
-
-  /** Names the images whose containers are simulated in a fork, and the pods whose copy may be incomplete. */
-  forkNotices(): string[] {
-    const reason = "which start processes only for entries of the run option with network: pod";
-    const simulated = [...this.images.values()].flatMap(({ image, isForked }) =>
-      isForked ? [] : `image ${image} is simulated in forks, ${reason}`,
-    );
-    const unready = this.listUnreadyWriters().map(
-      ({ pod }) => `pod ${pod} was forked while it was not ready, so its volumes may be only partly initialised`,
-    );
-    return [...simulated, ...new Set(unready)];
-  }
-
-  /** Like `forkNotices`, but returns each notice only once. */
-  takeForkNotices(): string[] {
-    const notices = this.forkNotices().filter((notice) => !this.takenNotices.has(notice));
-    for (const notice of notices) this.takenNotices.add(notice);
-    return notices;
+  /** The images whose containers are simulated in a fork. */
+  listUnforked(): string[] {
+    return this.launchers.flatMap(({ image, isForked }) => (isForked ? [] : image));
   }
 
   /** Suspends all processes, and returns the function that continues them. */
@@ -289,6 +228,5 @@ export class MappedImages {
   /** Waits for the processes to exit, after the kubelets have stopped. */
   async whenExited(): Promise<void> {
     await Promise.all(this.launchers.map(({ link }) => waitForLauncher(link.whenExited())));
-    await this.real?.pods.closeAll();
   }
 }

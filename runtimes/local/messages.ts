@@ -59,8 +59,6 @@ export interface RunContainer {
   /** The TCP port numbers that the container's spec mentions in `ports`, in probes or in lifecycle hooks. */
   readonly ports: readonly number[];
   readonly image?: RunImage | undefined;
-  /** The container's `RunContainerState`. Only for a real image, whose launcher is in the cluster's process. */
-  readonly realState?: object | undefined;
 }
 
 export interface ProcessExit {

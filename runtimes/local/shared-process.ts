@@ -4,12 +4,14 @@
  * When the owner stops, the newest remaining pod takes over. The first pod of a new template also takes over, so that
  * the old process cannot answer its probes and hide a broken rollout.
  */
+
 import type { Duplex } from "node:stream";
 import type { Pod } from "../../client/api.js";
 import type { ContainerConfig, Signal } from "../../containers/container.js";
 import { SystemError } from "../../containers/errors.js";
 import { pipeBothWays } from "../host/pipe.js";
-import { type RunContainerState, recordConnection, toRunContainer, toRunFiles } from "./container.js";
+import { recordConnection } from "../host/record-connection.js";
+import { type RunContainerState, toRunContainer, toRunFiles } from "./container.js";
 import type { LauncherLink, ProcessHandlers } from "./link.js";
 import type { ProcessExit, RunContainer } from "./messages.js";
 
@@ -75,8 +77,6 @@ function writeTerminationMessage({ process, config }: RunMember, message: string
 
 export class SharedProcess {
   readonly members = new Set<RunMember>();
-  /** From `performance.now()`. */
-  readonly createdAt = performance.now();
   private owner: ProcessOwner | undefined;
   private timer: NodeJS.Timeout | undefined;
 
@@ -199,7 +199,7 @@ export class SharedProcess {
       }),
       onExit: whileOwned((owner, exit) => this.handleExit(owner, exit)),
       connect: (address, port) =>
-        recordConnection(member, address, port, member.process.machine.network.connect(address, port)),
+        recordConnection(member.config.onAttempt, address, port, member.process.machine.network.connect(address, port)),
       queryDns: (query) => member.process.machine.network.ask(query),
     };
   }

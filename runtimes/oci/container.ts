@@ -1,188 +1,287 @@
 /** One run of a container with a real image: its files, its main process and the commands that join it. */
-import { mkdtempSync, readFileSync } from "node:fs";
-import { constants } from "node:os";
+import { existsSync, mkdtempSync, readFileSync } from "node:fs";
 import path from "node:path";
-import type { Readable, Writable } from "node:stream";
-import { finished } from "node:stream/promises";
-import { removeTree } from "../../client/helpers/remove-tree.js";
-import type { Limiter } from "../../client/limiter.js";
-import { isProcessRunning } from "../../client/local-machine.js";
 import { UserError } from "../../client/user-error.js";
-import type { ContainerCommand, ProcessStreams, RealContainer, WindowSize } from "../../containers/container.js";
+import type {
+  ContainerCommand,
+  ProcessSession,
+  ProcessStreams,
+  Signal,
+  WindowSize,
+} from "../../containers/container.js";
+import { SystemError } from "../../containers/errors.js";
+import { SIGKILL_EXIT_CODE } from "../../kubelet/prediction.js";
+import type { RealContainer, RealContainerRequest, ShutdownTerms } from "../../kubelet/real-runtime.js";
+import { runCommand } from "../host/commands.js";
+import type { PlannedMount } from "../host/description.js";
 import { readTerminationMessage } from "../host/files.js";
-import { listProcessIds, signalIfAlive } from "../host/process-tree.js";
-import { placeVolumes, updateVolume } from "../host/volumes.js";
-import type { RunContainerState } from "../local/container.js";
-import type { RunEnvironment } from "../local/launcher/environment.js";
-import type { OutputHandler, UserProcess } from "../local/launcher/process.js";
-import { decodeFiles, decodeMount, type RunContainer } from "../local/messages.js";
+import { signalIfAlive } from "../host/process-tree.js";
+import { listStoredVolumes, placeVolumes, toVolumeMount, updateVolume, type VolumeMount } from "../host/volumes.js";
 import { writeBundle } from "./bundle.js";
+import type { RuntimeContext } from "./context.js";
 import { describeImage } from "./describe.js";
-import type { ImageHost } from "./host.js";
+import { connectCommand } from "./exec.js";
+import { planImageVolumes } from "./image-volumes.js";
+import type { PodMember, RealPod } from "./pod.js";
 import { Runc, type RuncProcess } from "./runc.js";
-import type { PodSandbox } from "./sandbox.js";
-import type { ImageConfig } from "./store.js";
+import type { StoppingContainer } from "./shutdown.js";
+import { readReaction, type SignalReaction, toSignalNumber } from "./signals.js";
+import type { ImageConfig, MountedImage } from "./store.js";
+import { ContainerStreams } from "./streams.js";
 import { checkIds } from "./support.js";
 
 const REAL_OWNERS = { hasRealOwners: true };
 const EXIT_POLL_MS = 200;
-/** Source: signal(7), with glibc. */
-const REAL_TIME_SIGNALS = { MIN: 34, MAX: 64 };
+/** How often the generated volumes are updated, and the image is checked. */
+const POLL_MS = 1000;
 
-/** Accepts `SIGINT`, `INT`, `2` and `SIGRTMIN+3`. */
-function toSignalNumber(signal: string): number {
-  const name = signal.toUpperCase().replace(/^SIG/, "");
-  const [, end, offset = 0] = /^RT(MIN|MAX)([+-]\d+)?$/.exec(name) ?? [];
-  if (end) return REAL_TIME_SIGNALS[end as "MIN" | "MAX"] + Number(offset);
-  return Number(name) || constants.signals[`SIG${name}` as NodeJS.Signals] || constants.signals.SIGTERM;
-}
-
-/** Copies output to a client. A command goes on after its client has left, so its output is then discarded. */
-async function copyOutput(output: Readable | undefined, client: Writable | undefined): Promise<void> {
-  if (!output) return;
-  if (client?.writable) output.pipe(client, { end: false }).once("unpipe", () => setImmediate(() => output.resume()));
-  else output.resume();
-  await finished(output);
+interface Launched {
+  readonly runc: Runc;
+  readonly main: RuncProcess;
+  readonly bundle: string;
+  readonly image: MountedImage;
+  readonly stopSignal: number;
+  readonly sharesProcesses: boolean;
 }
 
 /** Without a PID namespace of its own or a cgroup, a container's processes are known only by the files that they have mounted. */
-function killProcessesOf(bundle: string): void {
-  const hasBundle = (pid: number): boolean => {
-    try {
-      return readFileSync(`/proc/${pid}/mountinfo`, "latin1").includes(`/${path.basename(bundle)}/termination-log `);
-    } catch {
-      return false;
-    }
-  };
-  for (const pid of listProcessIds().filter(hasBundle)) signalIfAlive(pid, "SIGKILL");
+function hasMounted(pid: number, bundle: string): boolean {
+  try {
+    return readFileSync(`/proc/${pid}/mountinfo`, "latin1").includes(`/${path.basename(bundle)}/termination-log `);
+  } catch {
+    return false;
+  }
 }
 
-export interface ImageLaunch {
-  readonly host: ImageHost;
-  readonly sandbox: PodSandbox;
-  readonly image: ImageConfig;
-  readonly imageRoot: string;
-  /** The process whose PID namespace the container joins. */
-  readonly joinedPid: number | undefined;
-  /** Runs a task when no copy of the volumes is in progress. */
-  readonly outsidePause: Limiter;
-}
-
-type StartCommand = (command: readonly string[], terminal: WindowSize | undefined) => Promise<RuncProcess>;
-
-export class ImageContainer implements RealContainer {
-  main: RuncProcess | undefined;
-  private terminalSize: WindowSize = { columns: 80, rows: 24 };
-  private readonly commands = new Set<RuncProcess>();
-  private resolveStarted: (start: StartCommand | undefined) => void = () => {};
+export class OciContainer implements RealContainer, PodMember, StoppingContainer {
+  readonly exited: Promise<number>;
+  readonly isOomKilled = false;
+  /** From `performance.now()`. */
+  readonly createdAt = performance.now();
+  readonly leaders = new Set<number>();
+  isImageRemoved = false;
+  terms: ShutdownTerms | undefined;
+  private readonly streams: ContainerStreams;
+  private readonly mounts: VolumeMount[];
+  private readonly killing = new AbortController();
   /** A hook or a client may ask for a command before the container runs. Resolves to undefined if it never does. */
-  private readonly started = new Promise<StartCommand | undefined>((resolve) => (this.resolveStarted = resolve));
+  private readonly launching: Promise<Launched | undefined>;
+  private launched: Launched | undefined;
+  private bundle: string | undefined;
+  private hasImageVolumes = false;
+  private hasExited = false;
+  private terminationMessage: string | undefined;
+  private isStopping = false;
+  /** What the process was prepared to do when it got its stop signal. */
+  private stopReaction: SignalReaction | undefined;
 
-  constructor(readonly ignoredFields: readonly string[]) {}
-
-  async prepare({ mounts }: RunContainer, state: RunContainerState, launch: ImageLaunch): Promise<RunEnvironment> {
-    const { sandbox, host } = launch;
-    const { network, sharedMemory } = sandbox;
-    const folder = mkdtempSync(path.join(sandbox.folder, "mockube-"));
-    try {
-      const volumes = placeVolumes(folder, mounts.map(decodeMount), REAL_OWNERS);
-      const description = describeImage({ ...state, ...launch, folder, volumes, sharedMemory });
-      const problem = checkIds(host, description.user.uid, description.user.additionalGids);
-      if (problem) throw new UserError(problem);
-      writeBundle(folder, description, { ...launch, config: state.config, hasTerminal: state.container.tty === true });
-    } catch (error) {
-      await removeTree(folder);
-      throw error;
-    }
-    return {
-      start: (onOutput) => this.start(folder, state, launch, onOutput),
-      network,
-      connect: network.connect,
-      listeningPorts: network.listeningPorts,
-      updateFiles: (mount, files) => updateVolume(folder, mounts, mount, decodeFiles(files), REAL_OWNERS),
-      readTerminationMessage: () => readTerminationMessage(folder),
-      close: () => removeTree(folder),
-    };
+  /** The container starts once `admit` has resolved. */
+  constructor(
+    readonly request: RealContainerRequest,
+    private readonly pod: RealPod,
+    private readonly context: RuntimeContext,
+    admit: (container: OciContainer) => Promise<unknown>,
+  ) {
+    const { config } = request;
+    this.streams = new ContainerStreams(config, context.clock);
+    this.mounts = config.mounts.map((mount) => toVolumeMount(mount, context.containers.resolveMount(mount)));
+    this.launching = admit(this)
+      .then(() => this.launch())
+      .catch(({ message }: Error) => void config.onLaunched?.(message));
+    this.exited = this.launching.then(async (launched) => {
+      const code = launched ? await this.supervise(launched) : SIGKILL_EXIT_CODE;
+      this.hasExited = true;
+      this.terminationMessage = this.readTerminationMessage();
+      return code;
+    });
   }
 
-  private async start(
-    folder: string,
-    { container }: RunContainerState,
-    launch: ImageLaunch,
-    onOutput: OutputHandler,
-  ): Promise<UserProcess> {
-    const { host, sandbox, image, joinedPid, outsidePause } = launch;
-    const runc = new Runc(host.tools, sandbox.holderPid, folder);
-    const main = await runc.run(container.tty ? this.terminalSize : undefined);
-    this.main = main;
-    main.resize?.(this.terminalSize);
-    if (!container.stdin) main.stdin.end();
-    this.resolveStarted((command, terminal) =>
-      outsidePause(async () => {
-        const started = await runc.exec(command, terminal);
-        this.commands.add(started);
-        void started.exited.then(() => this.commands.delete(started));
-        return started;
-      }),
-    );
+  get podName(): string {
+    return this.request.config.pod ?? "";
+  }
+
+  get innerPid(): number | undefined {
+    return this.isRunning ? this.launched?.main.innerPid : undefined;
+  }
+
+  get isKilled(): boolean {
+    return this.killing.signal.aborted;
+  }
+
+  get isRunning(): boolean {
+    return this.launched !== undefined && !this.hasExited && !this.isKilled;
+  }
+
+  get storedVolumes(): string[] {
+    return listStoredVolumes(this.mounts);
+  }
+
+  get hasData(): boolean {
+    return this.hasImageVolumes || this.mounts.some(({ kind, readOnly }) => kind === "folder" && !readOnly);
+  }
+
+  private async launch(): Promise<Launched> {
+    const { pod, spec, config } = this.request;
+    const { host, store, pauses } = this.context;
+    const { signal } = this.killing;
+    const stored = await store.findAgain(config.imageId ?? config.image, config.image);
+    if (!stored) throw new UserError(`${config.image} is no longer in Podman's store`);
+    signal.throwIfAborted();
+    const [sandbox, image] = await Promise.all([this.pod.openSandbox(this.mounts), store.mount(stored)]);
+    await sandbox.network.syncSiblingPorts();
+    signal.throwIfAborted();
+
+    const bundle = mkdtempSync(path.join(sandbox.folder, "mockube-"));
+    this.bundle = bundle;
+    const volumes = placeVolumes(bundle, this.mounts, REAL_OWNERS);
+    const description = describeImage({
+      ...{ pod, container: spec, config, image: stored.config, imageRoot: image.folder, folder: bundle },
+      volumes: [...(await this.prepareImageVolumes(stored.config, image.folder, volumes)), ...volumes],
+      sharedMemory: sandbox.sharedMemory,
+    });
+    const problem = checkIds(host, description.user.uid, description.user.additionalGids);
+    if (problem) throw new UserError(problem);
+    const joinedPid = sandbox.pause?.pid ?? this.pod.findTargetPid(spec.targetContainerName);
+    writeBundle(bundle, description, { config, imageRoot: image.folder, joinedPid, hasTerminal: spec.tty === true });
+
+    const runc = new Runc({ host, pauses, bundle, holderPid: sandbox.holderPid, leaders: this.leaders });
+    const main = await runc.run(spec.tty ? this.streams.terminalSize : undefined, signal);
+    const stopSignal = toSignalNumber(spec.lifecycle?.stopSignal ?? stored.config.StopSignal ?? "");
+    return { runc, main, bundle, image, stopSignal, sharesProcesses: joinedPid !== undefined };
+  }
+
+  private async prepareImageVolumes(
+    image: ImageConfig,
+    imageRoot: string,
+    volumes: readonly PlannedMount[],
+  ): Promise<PlannedMount[]> {
+    const { spec, restartCount } = this.request;
+    const { host, pauses, containers } = this.context;
+    const folder = path.join(this.context.podFolder(this.pod.uid), `image-volumes-${spec.name}`);
+    const { mounts, command } = planImageVolumes({ folder, restartCount, image, imageRoot, volumes });
+    this.hasImageVolumes = mounts.length > 0;
+    if (mounts.every(({ source }) => existsSync(source))) return mounts;
+
+    const { signal } = this.killing;
+    await pauses.whenUnpaused(() => {
+      signal.throwIfAborted();
+      containers.ensureVolumeSource({ kind: "folder", folder, mode: 0o700 });
+      return runCommand([...host.endWithParent, ...command], {
+        ...host,
+        signal,
+        onSpawn: (pid) => this.leaders.add(pid),
+      }).finally(() => this.leaders.clear());
+    });
+    return mounts;
+  }
+
+  /** Returns the exit code of the main process. */
+  private async supervise(launched: Launched): Promise<number> {
+    const { main, bundle, sharesProcesses } = launched;
+    this.launched = launched;
+    this.request.config.onLaunched?.();
+    this.pod.watchPorts();
 
     // In a shared PID namespace, the kernel leaves the other processes, and runc waits for their output.
-    const hostPid = joinedPid && main.findHostPid();
     const killRemaining = (): void => {
-      if (joinedPid && !(hostPid && isProcessRunning(hostPid))) killProcessesOf(folder);
+      if (!sharesProcesses || main.findHostPid()) return;
+      for (const pid of this.pod.listProcessIds()) if (hasMounted(pid, bundle)) signalIfAlive(pid, "SIGKILL");
     };
-    const timer = joinedPid ? setInterval(killRemaining, EXIT_POLL_MS) : undefined;
-    const readOutput = async (stream: "stdout" | "stderr"): Promise<void> => {
-      for await (const bytes of main[stream] ?? []) await onOutput(stream, bytes);
-    };
-    const stopSignal = toSignalNumber(container.lifecycle?.stopSignal ?? image.StopSignal ?? "");
-    return {
-      stdin: main.stdin,
-      roots: () => [main, ...this.commands].map(({ pid }) => ({ leader: pid, init: sandbox.pause?.hostPid })),
-      // The kubelet sends no other signal than these two.
-      signal: (name) => main.signal(name === "SIGKILL" ? name : stopSignal),
-      exited: Promise.all([main.exited, readOutput("stdout"), readOutput("stderr")]).then(([code]) => {
-        clearInterval(timer);
-        killRemaining();
-        return code;
-      }),
-    };
+    const exitTimer = sharesProcesses ? setInterval(killRemaining, EXIT_POLL_MS) : undefined;
+    const pollTimer = setInterval(() => this.poll(bundle), POLL_MS);
+    const [code] = await Promise.all([main.exited, this.streams.connect(main)]);
+    clearInterval(exitTimer);
+    clearInterval(pollTimer);
+    killRemaining();
+    return code;
   }
 
-  markEnded(): void {
-    this.resolveStarted(undefined);
+  private poll(bundle: string): void {
+    // The files come from the kubelet, which no longer knows the container.
+    if (this.terms || this.isKilled) return;
+    this.checkImage();
+    for (const [index, { source }] of this.request.config.mounts.entries()) {
+      const placed = this.mounts[index];
+      if (source.kind !== "files" || placed.kind !== "files") continue;
+      try {
+        const files = source.files();
+        if (files === placed.files) continue;
+        updateVolume(bundle, this.mounts, index, files, REAL_OWNERS);
+        this.mounts[index] = { ...placed, files };
+      } catch (error) {
+        // As on a node, the container keeps the earlier files, and the update is tried again.
+        const { code, message } = error as NodeJS.ErrnoException;
+        this.context.warn(`the files in ${placed.path} of pod ${this.podName} cannot be updated: ${code ?? message}`);
+      }
+    }
   }
 
-  resize(size: WindowSize): void {
-    this.terminalSize = size;
-    this.main?.resize?.(size);
+  private checkImage(): void {
+    if (this.isImageRemoved || !this.launched?.image.isRemoved()) return;
+    this.isImageRemoved = true;
+    this.request.onImageRemoved();
   }
 
-  exec(command: readonly string[], { stdin, stdout, stderr }: ProcessStreams, terminal?: WindowSize): ContainerCommand {
-    const started = this.started.then(
-      (start) => start?.(command, terminal) ?? Promise.reject(new Error("the container has not started")),
-    );
-    const whenRunning = (action: (running: RuncProcess) => void): void => void started.then(action, () => {});
-    const run = async (running: RuncProcess): Promise<number> => {
-      if (stdin) stdin.pipe(running.stdin);
-      else running.stdin.end();
-      await Promise.all([copyOutput(running.stdout, stdout), copyOutput(running.stderr, stderr)]);
-      return running.exited;
-    };
-    return {
-      startError: started.then(
-        () => undefined,
-        ({ message }: Error) => message,
-      ),
-      exited: started.then(run, () => 128),
-      resize: (size) => whenRunning((running) => running.resize?.(size)),
-      kill: () => whenRunning((running) => running.kill()),
-      disconnect: () =>
-        whenRunning((running) => {
-          running.stdin.end();
-          for (const output of [running.stdout, running.stderr]) output?.unpipe().resume();
-          if (terminal) running.signal("SIGHUP");
-        }),
-    };
+  /** Call it after the exit. */
+  async removeFiles(): Promise<void> {
+    if (this.bundle) await runCommand(["rm", "-rf", this.bundle], this.context.host);
+  }
+
+  /** TERM stands for the stop signal. That is sent once, because a second one often aborts a shutdown. */
+  signal(name: Signal): void {
+    if (name === "TERM" && this.isStopping) return;
+    this.isStopping ||= name === "TERM";
+    void this.launching.then((launched) => {
+      const pid = launched?.main.findHostPid();
+      if (!launched || !pid) return;
+      if (name === "TERM") this.stopReaction = readReaction(pid, launched.stopSignal);
+      signalIfAlive(pid, name === "TERM" ? launched.stopSignal : toSignalNumber(name));
+    });
+  }
+
+  hasIgnoredStopSignal(): boolean {
+    // A server may remove its handler while it shuts down, so what it had at the time of the signal comes first.
+    if (!this.launched || this.stopReaction === "handles") return false;
+    const pid = this.launched.main.findHostPid();
+    return pid !== undefined && readReaction(pid, this.launched.stopSignal) === "ignores";
+  }
+
+  kill(): void {
+    this.killing.abort();
+    this.signal("KILL");
+  }
+
+  handOver(terms: ShutdownTerms): void {
+    this.terms = terms;
+  }
+
+  exec(command: readonly string[], streams: ProcessStreams, terminal?: WindowSize): ContainerCommand {
+    if (this.hasExited) throw new SystemError("ESRCH");
+    this.checkImage();
+    return connectCommand(async (signal) => {
+      const launched = await this.launching;
+      if (!launched) throw new Error("the container has not started");
+      return launched.runc.exec(command, terminal, signal);
+    }, streams);
+  }
+
+  attach(streams: ProcessStreams): ProcessSession {
+    return this.streams.attach(streams, this.exited);
+  }
+
+  markLogRead(): void {
+    this.streams.markLogRead();
+  }
+
+  readTerminationMessage(): string {
+    return this.terminationMessage ?? (this.bundle ? readTerminationMessage(this.bundle) : "");
+  }
+
+  /** A real process is never known to be idle, so nothing waits for that. */
+  async whenIdle(): Promise<void> {}
+
+  /** A deleted pod gets its whole grace period at every pace. */
+  handlesSignal(): boolean {
+    return true;
   }
 }

@@ -1,14 +1,17 @@
 /** Describes the process of a real image. Nothing in it comes from the host. */
+
 import { statSync } from "node:fs";
 import path from "node:path";
+import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { isWithin } from "../../api/machinery/paths.js";
+import type { Pod } from "../../client/api.js";
 import { readHead } from "../../client/helpers/read-head.js";
 import { UserError } from "../../client/user-error.js";
+import type { ContainerConfig } from "../../containers/container.js";
 import { DEFAULT_PATH } from "../../containers/kernel/find.js";
 import type { GeneratedFile, PlannedMount, ProcessDescription } from "../host/description.js";
 import { terminationLogIn } from "../host/files.js";
 import { findMount, resolveInContainer } from "../host/resolve-path.js";
-import type { RunContainerState } from "../local/container.js";
 import { type ContainerUser, resolveUser } from "./account.js";
 import type { ImageConfig } from "./store.js";
 
@@ -18,7 +21,10 @@ export interface ImageDescription extends ProcessDescription {
   readonly user: ContainerUser;
 }
 
-interface ImageStart extends Pick<RunContainerState, "pod" | "container" | "config"> {
+interface ImageStart {
+  readonly pod: Pod;
+  readonly container: Container;
+  readonly config: ContainerConfig;
   readonly image: ImageConfig;
   /** The folder with the image's files. */
   readonly imageRoot: string;
@@ -47,21 +53,19 @@ function listNestedMountPoints({ volumes, folder }: ImageStart): GeneratedFile[]
   });
 }
 
+/** Returns where a file of an image is on the host. Its links cannot lead out of the image. */
+export const resolveInImage = (imageRoot: string, file: string): string =>
+  path.join(imageRoot, resolveInContainer([{ path: "/", source: imageRoot }], file));
+
 export function describeImage(start: ImageStart): ImageDescription {
   const { pod, container, config, image, imageRoot, folder, volumes } = start;
-  const inImage = (file: string): string =>
-    path.join(imageRoot, resolveInContainer([{ path: "/", source: imageRoot }], file));
-  const [passwd, group] = ["/etc/passwd", "/etc/group"].map((file) => readHead(inImage(file), MAX_ACCOUNT_FILE_BYTES));
+  const [passwd, group] = ["/etc/passwd", "/etc/group"].map((file) =>
+    readHead(resolveInImage(imageRoot, file), MAX_ACCOUNT_FILE_BYTES),
+  );
   const imageEnv = (image.Env ?? []).map((entry) => entry.split(/=(.*)/s, 2));
 
   const isFree = (file: string): boolean => !volumes.some((volume) => volume.path === file);
-  // As with containerd, a VOLUME starts with the image's files, and ends with the container.
-  const imageVolumes = Object.keys(image.Volumes ?? {})
-    .map((file) => path.resolve("/", file))
-    .filter(isFree)
-    .map((file, i) => ({ path: file, source: path.join(folder, `image-volume-${i}`) }));
   const runtimeMounts = [
-    ...imageVolumes,
     { path: "/dev/shm", source: start.sharedMemory },
     {
       path: path.resolve("/", config.terminationMessagePath ?? "/dev/termination-log"),
@@ -84,11 +88,7 @@ export function describeImage(start: ImageStart): ImageDescription {
       config,
       pod.spec.securityContext?.supplementalGroupsPolicy,
     ),
-    files: [
-      { path: terminationLogIn(folder), text: "", mode: 0o666 },
-      ...imageVolumes.map((volume) => ({ path: volume.source, mode: 0o755, copyOf: inImage(volume.path) })),
-      ...listNestedMountPoints(start),
-    ],
+    files: [{ path: terminationLogIn(folder), text: "", mode: 0o666 }, ...listNestedMountPoints(start)],
     mounts: [
       ...runtimeMounts
         .filter((mount) => isFree(mount.path))

@@ -1,9 +1,11 @@
 /** Checks that this machine can run real images, and names the remedy if not. */
+
 import { readFileSync } from "node:fs";
+import type { Logger } from "../../client/component/types.js";
 import { UserError } from "../../client/user-error.js";
 import { findProgram, findTools, type NamespaceTools, TOOL_PATH } from "../host/tools.js";
 
-export type ImageTools = NamespaceTools<"podman" | "runc" | "nft" | "ip" | "setpriv">;
+export type ImageTools = NamespaceTools<"podman" | "runc" | "nft" | "ip" | "setpriv" | "flock">;
 
 /** The IDs from `first` on that a user namespace has. */
 export interface IdRange {
@@ -13,6 +15,9 @@ export interface IdRange {
 
 export interface ImageHost {
   readonly tools: ImageTools;
+  readonly log: Logger;
+  /** Precedes a command that must end with mockube, even if it is suspended at the time. */
+  readonly endWithParent: readonly string[];
   readonly uids: readonly IdRange[];
   readonly gids: readonly IdRange[];
 }
@@ -27,7 +32,7 @@ export function requireTools(): ImageTools {
     throw new UserError(
       "real images need Linux. Run mockube in a Linux virtual machine, or map the image to a local program",
     );
-  const tools = findTools(["podman", "runc", "nft", "ip", "setpriv"]);
+  const tools = findTools(["podman", "runc", "nft", "ip", "setpriv", "flock"]);
   if (typeof tools === "string") throw missingToolsError(tools);
   if (process.getuid?.() !== 0 && !findProgram("newuidmap", TOOL_PATH)) throw missingToolsError("newuidmap");
   return tools;
@@ -52,7 +57,7 @@ function describeOwnCommand({ env, argv0, execArgv, argv }: NodeJS.Process): str
   return [argv0, ...execArgv, ...argv.slice(1)].map(quote).join(" ");
 }
 
-export function requireImageHost(): ImageHost {
+export function requireImageHost(log: Logger): ImageHost {
   const tools = requireTools();
   if (process.getuid?.() !== 0)
     throw new UserError(
@@ -63,5 +68,5 @@ export function requireImageHost(): ImageHost {
     throw new UserError(
       "real images need a range of IDs in /etc/subuid and /etc/subgid. Choose a free one, and run: sudo usermod --add-subuids 100000-165535 --add-subgids 100000-165535 $USER && podman system migrate",
     );
-  return { tools, uids, gids };
+  return { tools, log, endWithParent: [tools.setpriv, "--pdeathsig=KILL"], uids, gids };
 }

@@ -2,7 +2,7 @@
 
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { startNamespaceHolder } from "../host/holder.js";
-import type { ImageTools } from "./host.js";
+import type { ImageHost } from "./host.js";
 
 /** Once cat has printed its status, it needs no more files. Ignoring SIGCHLD makes the kernel reap its orphans. */
 const PAUSE = `
@@ -32,19 +32,23 @@ export interface PauseProcess {
 }
 
 export async function startPause(
-  { nsenter, unshare }: ImageTools,
+  host: ImageHost,
   holderPid: number,
   podFolder: string,
   cleanup: ShutdownStack,
 ): Promise<PauseProcess> {
+  const { nsenter, unshare } = host.tools;
   const enterPod = [nsenter, `--target=${holderPid}`, "--user", "--pid", "--net"];
-  const pause = await startNamespaceHolder([...enterPod, unshare, "--mount", "--pid", "--fork", "sh", "-c", PAUSE]);
+  const pause = await startNamespaceHolder(
+    [...enterPod, unshare, "--mount", "--pid", "--fork", "sh", "-c", PAUSE],
+    host,
+  );
   cleanup.add(() => pause.close());
   // The line lists its PIDs from the outermost namespace to its own.
   const [, hostPid, pid] = /^NSpid:\s+(\d+).*\s(\d+)\s+1$/m.exec(pause.firstOutputLine) ?? [];
 
   const enterPause = [nsenter, `--target=${hostPid}`, "--user", "--mount"];
-  const hider = await startNamespaceHolder([...enterPause, "sh", "-ec", HIDE_HOST, podFolder]);
+  const hider = await startNamespaceHolder([...enterPause, "sh", "-ec", HIDE_HOST, podFolder], host);
   await hider.close();
   return { hostPid: Number(hostPid), pid: Number(pid) };
 }

@@ -1,84 +1,21 @@
 /** Runs `runc run` and `runc exec` in a pod's sandbox, and tells their own failures from those of the program. */
-import { spawn } from "node:child_process";
+
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
-import { existsSync, rmSync } from "node:fs";
-import { constants } from "node:os";
+import { existsSync, rm } from "node:fs";
 import path from "node:path";
-import { PassThrough, type Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readHead } from "../../client/helpers/read-head.js";
-import { loadPty } from "../../client/pty.js";
+import { readTail } from "../../client/helpers/read-head.js";
 import type { WindowSize } from "../../containers/container.js";
-import { listChildren, signalIfAlive } from "../host/process-tree.js";
-import { TOOL_PATH } from "../host/tools.js";
+import { COMMAND_TIMEOUT_MS, logCommand } from "../host/commands.js";
+import { listChildren, listTrees, signalIfAlive } from "../host/process-tree.js";
 import { MOUNT_BUNDLE } from "./bundle.js";
-import type { ImageTools } from "./host.js";
+import type { ImageHost } from "./host.js";
+import type { Pauses } from "./pausing.js";
+import { loadSpawner, type Spawned } from "./spawn.js";
 
-const ENV = { PATH: TOOL_PATH, LC_ALL: "C" };
-const START_POLL_MS = 4;
-/** node-pty discards what is unread soon after the exit, so reading pauses only for a client that is far behind. */
-const TERMINAL_BUFFER_BYTES = 1024 * 1024;
-
-interface Spawned {
-  /** That of nsenter, which is runc's parent. */
-  readonly pid: number;
-  readonly stdin: Writable;
-  readonly stdout: Readable;
-  /** Absent with a terminal. */
-  readonly stderr?: Readable;
-  readonly exited: Promise<number>;
-  resize?(size: WindowSize): void;
-}
-
-async function spawnWithPipes([program, ...args]: readonly string[]): Promise<Spawned> {
-  const child = spawn(program, args, { cwd: "/", env: ENV, detached: true });
-  await once(child, "spawn");
-  return {
-    pid: child.pid as number,
-    stdin: child.stdin.on("error", () => {}),
-    // Node discards the output of a child that exits before it has a reader.
-    stdout: child.stdout.pipe(new PassThrough()),
-    stderr: child.stderr.pipe(new PassThrough()),
-    exited: once(child, "exit").then(([code, signal]) => code ?? 128 + constants.signals[signal as NodeJS.Signals]),
-  };
-}
-
-/** runc gives a container a terminal only if it has one itself. */
-async function spawnInTerminal([program, ...args]: readonly string[], size: WindowSize): Promise<Spawned> {
-  const library = await loadPty();
-  if (typeof library === "string") throw new Error("a terminal needs the optional package @lydell/node-pty, and glibc");
-  const terminal = library.spawn(program, args, {
-    cwd: "/",
-    env: ENV,
-    cols: size.columns,
-    rows: size.rows,
-    encoding: null,
-  });
-  const stdout = new PassThrough({ highWaterMark: TERMINAL_BUFFER_BYTES }).on("drain", () => terminal.resume());
-  terminal.onData((bytes) => stdout.write(bytes) || terminal.pause());
-  const stdin = new Writable({
-    write(bytes: Buffer, _, done) {
-      if (!stdout.writableEnded) terminal.write(bytes);
-      done();
-    },
-  });
-  const exited = new Promise<number>((resolve) => {
-    terminal.onExit(({ exitCode, signal }) => {
-      stdout.end();
-      resolve(signal ? 128 + signal : exitCode);
-    });
-  });
-  const resize = ({ columns, rows }: WindowSize): void => {
-    try {
-      terminal.resize(columns, rows);
-    } catch {
-      // The terminal has closed, or the client has sent a size of 0.
-    }
-  };
-  return { pid: terminal.pid, stdin, stdout, exited, resize };
-}
+const MAX_LOG_BYTES = 16 * 1024;
+const START_POLL_MS = { first: 4, last: 200 };
 
 export interface RuncProcess extends Spawned {
   /** The program's PID as runc sees it. */
@@ -90,51 +27,100 @@ export interface RuncProcess extends Spawned {
   kill(): void;
 }
 
+interface RuncSettings {
+  readonly host: ImageHost;
+  readonly pauses: Pauses;
+  readonly holderPid: number;
+  /** The container's folder. */
+  readonly bundle: string;
+  /** Has the PID of each command from its start until it exits. */
+  readonly leaders: Set<number>;
+}
+
+interface RuncCall {
+  readonly wrapper?: readonly string[];
+  readonly subcommand: readonly string[];
+  readonly command?: readonly string[];
+  readonly terminal: WindowSize | undefined;
+  /** Gives up the start. */
+  readonly signal: AbortSignal;
+}
+
+/** Reads and removes a file of runc. It is already gone if the sandbox has ended. */
+function takeFile(file: string): string {
+  const content = readTail(file, MAX_LOG_BYTES);
+  rm(file, { force: true }, () => {});
+  return content;
+}
+
 export class Runc {
-  constructor(
-    private readonly tools: ImageTools,
-    private readonly holderPid: number,
-    /** The container's folder. */
-    private readonly bundle: string,
-  ) {}
+  constructor(private readonly settings: RuncSettings) {}
 
   /** A new keyring for each container would use up the user's quota. */
-  run(terminal: WindowSize | undefined): Promise<RuncProcess> {
-    return this.start(["sh", "-ec", MOUNT_BUNDLE, this.bundle], ["run", "--no-new-keyring"], [], terminal);
+  run(terminal: WindowSize | undefined, signal: AbortSignal): Promise<RuncProcess> {
+    const wrapper = ["sh", "-ec", MOUNT_BUNDLE, this.settings.bundle];
+    return this.start({ wrapper, subcommand: ["run", "--no-new-keyring"], terminal, signal });
   }
 
-  exec(command: readonly string[], terminal: WindowSize | undefined): Promise<RuncProcess> {
-    return this.start([], ["exec", ...(terminal ? ["--tty", "--env=TERM=xterm"] : [])], command, terminal);
+  exec(command: readonly string[], terminal: WindowSize | undefined, signal: AbortSignal): Promise<RuncProcess> {
+    const subcommand = ["exec", ...(terminal ? ["--tty", "--env=TERM=xterm"] : [])];
+    return this.start({ subcommand, command, terminal, signal });
   }
 
-  /** Resolves once the program runs, which runc shows by writing its PID file. */
-  private async start(
-    wrapper: readonly string[],
-    subcommand: readonly string[],
-    command: readonly string[],
-    terminal: WindowSize | undefined,
-  ): Promise<RuncProcess> {
-    const { nsenter, unshare, runc } = this.tools;
-    const pidFile = path.join(this.bundle, `${randomUUID()}.pid`);
+  /** Resolves once the program runs. */
+  private async start({ wrapper = [], subcommand, command = [], terminal, signal }: RuncCall): Promise<RuncProcess> {
+    const { host, pauses, holderPid, bundle, leaders } = this.settings;
+    const { nsenter, unshare, runc } = host.tools;
+    // These files are in the holder's working directory. For runc, the holder is process 1.
+    const id = randomUUID();
+    const [ownFiles, runcFiles] = [holderPid, 1].map((pid) => `/proc/${pid}/cwd/${id}`);
     const argv = [
-      ...[nsenter, `--target=${this.holderPid}`, "--user", "--pid", unshare, "--mount-proc", ...wrapper],
+      ...host.endWithParent,
+      ...[nsenter, `--target=${holderPid}`, "--user", "--pid", unshare, "--mount-proc", ...wrapper],
       // With a log file, runc keeps its warnings out of the container's output, and prints only a fatal error.
-      ...[runc, "--rootless=true", `--root=${path.join(this.bundle, "state")}`, "--log=/dev/null"],
-      ...[...subcommand, `--pid-file=${pidFile}`, path.basename(this.bundle), ...command],
+      ...[runc, "--rootless=true", `--root=${path.join(bundle, "state")}`, `--log=${runcFiles}.log`],
+      ...[...subcommand, `--pid-file=${runcFiles}.pid`, path.basename(bundle), ...command],
     ];
-    const spawned = await (terminal ? spawnInTerminal(argv, terminal) : spawnWithPipes(argv));
-    let hasExited = false;
-    void spawned.exited.then(() => (hasExited = true));
-    while (!existsSync(pidFile)) {
-      if (hasExited)
-        throw new Error((await text(spawned.stderr ?? spawned.stdout)).trim() || "runc ended without a message");
-      await sleep(START_POLL_MS);
-    }
-    const innerPid = Number(readHead(pidFile, 16));
-    rmSync(pidFile, { force: true });
+    const spawn = await loadSpawner(terminal);
+    const spawned = await pauses.whenUnpaused(() => {
+      signal.throwIfAborted();
+      const started = spawn(argv);
+      leaders.add(started.pid);
+      return started;
+    });
+    const logEnd = logCommand(host.log, argv, spawned.pid);
+    void spawned.exited.then((code) => {
+      leaders.delete(spawned.pid);
+      logEnd(code, takeFile(`${ownFiles}.log`));
+    });
 
-    const findRunc = (): number[] => (hasExited ? [] : listChildren(spawned.pid));
-    const findHostPid = (): number | undefined => findRunc().flatMap(listChildren).at(0);
+    try {
+      return this.describe(spawned, await this.awaitPid(spawned, `${ownFiles}.pid`, signal));
+    } catch (error) {
+      host.log.debug({ commandPid: spawned.pid, stderr: (error as Error).message }, "runc did not start its program");
+      for (const pid of listTrees(leaders.has(spawned.pid) ? [spawned.pid] : [])) signalIfAlive(pid, "SIGKILL");
+      throw error;
+    }
+  }
+
+  /** runc writes the PID file when the program runs. */
+  private async awaitPid(spawned: Spawned, pidFile: string, signal: AbortSignal): Promise<number> {
+    const { pauses, leaders } = this.settings;
+    for (let waitedMs = 0; !existsSync(pidFile); ) {
+      if (!leaders.has(spawned.pid))
+        throw new Error((await text(spawned.stderr ?? spawned.stdout)).trim() || "runc ended without a message");
+      signal.throwIfAborted();
+      if (waitedMs > COMMAND_TIMEOUT_MS) throw new Error(`runc did not start it in ${COMMAND_TIMEOUT_MS / 1000} s`);
+      const delayMs = Math.min(START_POLL_MS.first + waitedMs / 20, START_POLL_MS.last);
+      await sleep(delayMs);
+      if (!pauses.isPaused) waitedMs += delayMs;
+    }
+    return Number(takeFile(pidFile));
+  }
+
+  private describe(spawned: Spawned, innerPid: number): RuncProcess {
+    const findRunc = (): number[] => (this.settings.leaders.has(spawned.pid) ? listChildren(spawned.pid) : []);
+    const findHostPid = (): number | undefined => findRunc().flatMap(listChildren).at(-1);
     const signal: RuncProcess["signal"] = (name) => {
       const pid = findHostPid();
       if (pid) signalIfAlive(pid, name);

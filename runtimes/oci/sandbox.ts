@@ -1,16 +1,22 @@
 /** What the real containers of a pod share: a network, IPC, /dev/shm and optionally their processes. */
-import { realpathSync, writeFileSync } from "node:fs";
+
+import { mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { createFiles } from "../host/files.js";
 import { HOLD_AS_INIT, startNamespaceHolder } from "../host/holder.js";
-import { createTemporaryFolder, keepFolder } from "../host/temporary/index.js";
+import type { ImageMachine } from "./context.js";
 import type { IdRange, ImageHost } from "./host.js";
-import { openClusterNetwork, type PodTraffic } from "./network.js";
+import type { NetworkedPod, PodAttachment, RealNetwork } from "./network/index.js";
 import { type PauseProcess, startPause } from "./pause.js";
 
-/** Prints the PID that it has on the host, whose /proc it still sees. */
-const INIT = `read -r pid _ </proc/self/stat; echo "$pid" ${HOLD_AS_INIT}`;
+/**
+ * Prints the PID that it has on the host, whose /proc it still sees. Its working directory is a tmpfs for runc's logs and
+ * PID files, so that exec and probes work on a full disk.
+ */
+const INIT = `
+mount -n -t tmpfs -o mode=700 tmpfs "$0" && cd "$0" || exit
+read -r pid _ </proc/self/stat; echo "$pid" ${HOLD_AS_INIT}`;
 /** Runs its arguments, and then removes the folder $0, even if mockube has been killed. */
 const REMOVE_AFTERWARDS = '"$@"; rm -rf "$0"';
 
@@ -25,15 +31,20 @@ export interface PodSandbox {
   readonly sharedMemory: string;
   /** Only with `shareProcessNamespace`. */
   readonly pause: PauseProcess | undefined;
-  readonly network: Awaited<ReturnType<typeof openClusterNetwork>>;
+  readonly network: PodAttachment;
+  /** Resolves when the holder has exited. */
+  readonly ended: Promise<void>;
 }
 
 /**
  * Creates a user namespace with the same IDs as this one, and returns the PID of its holder. In it, the capabilities of
  * a container do not apply to the host, even if mockube runs as root.
  */
-export async function openUserNamespace({ tools, uids, gids }: ImageHost, cleanup: ShutdownStack): Promise<number> {
-  const holder = await startNamespaceHolder([tools.unshare, "--user", "sh", "-c", "echo $$; read -r _"]);
+export async function openUserNamespace(
+  { tools, log, uids, gids }: ImageHost,
+  cleanup: ShutdownStack,
+): Promise<number> {
+  const holder = await startNamespaceHolder([tools.unshare, "--user", "sh", "-c", "echo $$; read -r _"], { log });
   cleanup.add(() => holder.close());
   const pid = Number(holder.firstOutputLine);
   const toMap = (ranges: readonly IdRange[]): string =>
@@ -44,26 +55,24 @@ export async function openUserNamespace({ tools, uids, gids }: ImageHost, cleanu
 }
 
 export async function openSandbox(
-  { tools }: ImageHost,
-  userNamespacePid: number,
-  pod: PodTraffic & { readonly sharesProcesses: boolean },
+  { host, userNamespacePid, workFolder }: ImageMachine,
+  network: RealNetwork,
+  pod: Omit<NetworkedPod, "holderPid"> & { readonly sharesProcesses: boolean },
   cleanup: ShutdownStack,
 ): Promise<PodSandbox> {
-  const { nsenter, unshare } = tools;
-  const temporaryFolder = createTemporaryFolder();
-  const folder = realpathSync(temporaryFolder);
+  const { nsenter, unshare } = host.tools;
+  const folder = mkdtempSync(path.join(await workFolder.open(), "pod-"));
   const sharedMemory = path.join(folder, "shm");
   createFiles([{ path: sharedMemory, mode: 0o1777 }]);
-  const startInit = ["--pid", "--fork", "sh", "-c", INIT];
-  const holder = await startNamespaceHolder([
-    ...["sh", "-c", REMOVE_AFTERWARDS, folder],
-    ...[nsenter, `--target=${userNamespacePid}`, "--user", unshare, "--net", "--ipc", ...startInit],
-  ]);
-  // Only the holder knows when no container can change the folder any more.
-  keepFolder(temporaryFolder);
+  const command = [
+    ...["sh", "-c", REMOVE_AFTERWARDS, folder, nsenter, `--target=${userNamespacePid}`, "--user"],
+    ...[unshare, "--net", "--ipc", "--mount", "--pid", "--fork", "sh", "-c", INIT, folder],
+  ];
+  const holder = await startNamespaceHolder(command, host);
   cleanup.add(() => holder.close());
   const holderPid = Number(holder.firstOutputLine);
 
-  const pause = pod.sharesProcesses ? await startPause(tools, holderPid, folder, cleanup) : undefined;
-  return { holderPid, folder, sharedMemory, pause, network: await openClusterNetwork(tools, holderPid, pod, cleanup) };
+  const pause = pod.sharesProcesses ? await startPause(host, holderPid, folder, cleanup) : undefined;
+  const attachment = await network.attach({ ...pod, holderPid }, cleanup);
+  return { holderPid, folder, sharedMemory, pause, network: attachment, ended: holder.ended };
 }

@@ -1,12 +1,14 @@
 /** Finds, pulls and mounts images with Podman. A cluster shares one store with its forks. */
-import { execFile } from "node:child_process";
+
 import { statSync } from "node:fs";
 import { createLimiter } from "../../client/limiter.js";
 import { canonicalImage } from "../../kubelet/identity.js";
-import type { StoredImage } from "../../kubelet/real-pulls.js";
+import type { StoredImage } from "../../kubelet/real-runtime.js";
+import { type RunOptions, runCommand } from "../host/commands.js";
 import { type NamespaceHolder, startNamespaceHolder } from "../host/holder.js";
-import type { ImageTools } from "./host.js";
+import type { ImageHost } from "./host.js";
 import { storeNames } from "./names.js";
+import { Pull } from "./pull.js";
 
 /** Source: the OCI image specification, config.md. */
 export interface ImageConfig {
@@ -42,18 +44,28 @@ trap '' PIPE
 folder=$("$0" --log-level=error image mount "$1") && cd "$folder" || exit
 printf '%s\\n' "$folder"
 read -r _
-[ . -ef "$folder" ] && cd / && "$0" image unmount "$1" >/dev/null 2>&1
+[ . -ef "$folder" ] && cd / && "$0" image unmount "$1" >/dev/null
 `;
 
-interface ImageMount {
-  readonly holder: NamespaceHolder;
+export interface MountedImage {
   readonly folder: string;
+  /** Whether Podman has deleted the image's files. */
+  isRemoved(): boolean;
+}
+
+interface ImageMount extends MountedImage {
+  readonly holder: NamespaceHolder;
   readonly fileId: string | undefined;
 }
 
 function readFileId(file: string): string | undefined {
-  const stats = statSync(file, { throwIfNoEntry: false });
-  return stats && `${stats.dev}:${stats.ino}`;
+  try {
+    const { dev, ino, birthtimeMs } = statSync(file);
+    // A new folder can get the inode of a removed one.
+    return `${dev}:${ino}:${birthtimeMs}`;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Runs a task once for all callers that ask while it is in progress. */
@@ -67,37 +79,30 @@ export class PodmanStore {
   /** By the `id` that a container's status shows. */
   private readonly known = new Map<string, PodmanImage>();
   private readonly mounts = new Map<string, ImageMount>();
-  private readonly mounting = new Map<string, Promise<string>>();
+  private readonly mounting = new Map<string, Promise<MountedImage>>();
   private readonly lookups = new Map<string, Promise<PodmanImage | undefined>>();
-  private readonly pulls = new Map<string, Promise<PodmanImage>>();
+  private readonly pulls = new Map<string, Pull>();
   /** Keeps a chart with many images from starting as many Podmans at once. */
-  private readonly inTurn = createLimiter();
+  private readonly inTurn = createLimiter(4);
   private readonly closing = new AbortController();
 
-  constructor(private readonly tools: ImageTools) {}
+  constructor(private readonly host: ImageHost) {}
 
   get isBusy(): boolean {
     return this.lookups.size + this.pulls.size > 0;
   }
 
-  private podman(...args: string[]): Promise<string> {
-    const { setpriv, podman } = this.tools;
-    const options = { signal: AbortSignal.any([this.closing.signal]), maxBuffer: 2 ** 26, cwd: "/" };
-    return new Promise((resolve, reject) => {
-      execFile(
-        setpriv,
-        ["--pdeathsig=TERM", podman, "--log-level=error", ...args],
-        options,
-        (error, stdout, stderr) => {
-          if (error) reject(new Error(stderr.replace(/^.*?^Error: /ms, "").trim() || error.message));
-          else resolve(stdout);
-        },
-      );
+  private podman(args: readonly string[], options: Partial<RunOptions> = {}): Promise<string> {
+    const { tools, log } = this.host;
+    const signal = AbortSignal.any([this.closing.signal, options.signal ?? this.closing.signal]);
+    const argv = [tools.setpriv, "--pdeathsig=TERM", tools.podman, "--log-level=error", ...args];
+    return runCommand(argv, { ...options, log, signal, env: process.env }).catch(({ message }: Error) => {
+      throw new Error(message.replace(/^.*?^Error: /ms, ""));
     });
   }
 
   private async inspect(name: string): Promise<PodmanImage | undefined> {
-    const output = await this.inTurn(() => this.podman("image", "inspect", name)).catch((error: Error) => {
+    const output = await this.inTurn(() => this.podman(["image", "inspect", name])).catch((error: Error) => {
       if (!/image not known|no such image/.test(error.message)) throw error;
     });
     if (!output) return undefined;
@@ -132,35 +137,50 @@ export class PodmanStore {
     return this.known.get(id) ?? (await this.find(id)) ?? this.find(image);
   }
 
-  pull(image: string): Promise<PodmanImage> {
+  async pull(image: string): Promise<PodmanImage> {
     const [name] = storeNames(image);
-    return shareWhilePending(this.pulls, name, async () => {
-      await this.podman("pull", "--quiet", `docker://${name}`);
-      const pulled = await this.inspect(name);
-      if (!pulled) throw new Error(`Podman's store does not have ${name} after the pull`);
-      return pulled;
-    });
+    await (this.pulls.get(name)?.join() ?? this.startPull(name));
+    const pulled = await shareWhilePending(this.lookups, `pulled ${name}`, () => this.inspect(name));
+    if (!pulled) throw new Error(`Podman's store does not have ${name} after the pull`);
+    return pulled;
   }
 
-  /** Returns the folder with an image's files. It stays until the store is closed. */
-  async mount({ storeId }: PodmanImage): Promise<string> {
+  private startPull(name: string): Promise<void> {
+    const pull = new Pull((options) =>
+      this.podman(["pull", "--quiet", `docker://${name}`], { ...options, timeoutMs: 0 }),
+    );
+    this.pulls.set(name, pull);
+    return pull.finished.finally(() => this.pulls.delete(name));
+  }
+
+  /** The mount stays until the store is closed. */
+  async mount({ storeId }: PodmanImage): Promise<MountedImage> {
     this.closing.signal.throwIfAborted();
     return shareWhilePending(this.mounting, storeId, async () => {
       const earlier = this.mounts.get(storeId);
-      if (earlier && earlier.fileId === readFileId(earlier.folder)) return earlier.folder;
+      if (earlier && earlier.fileId === readFileId(earlier.folder)) return earlier;
       this.mounts.delete(storeId);
       await earlier?.holder.close();
 
-      const holder = await startNamespaceHolder(["sh", "-c", HOLD_MOUNT, this.tools.podman, storeId], process.env);
+      const { tools, log } = this.host;
+      const holder = await startNamespaceHolder(["sh", "-c", HOLD_MOUNT, tools.podman, storeId], {
+        log,
+        env: process.env,
+      });
       const folder = holder.firstOutputLine.replace(/\n$/, "");
-      this.mounts.set(storeId, { holder, folder, fileId: readFileId(folder) });
-      return folder;
+      // A container outlives the mount of an overlay, as long as another image keeps the layer.
+      const layer = folder.replace(/\/merged$/, "");
+      const layerId = readFileId(layer);
+      const mount = { holder, folder, fileId: readFileId(folder), isRemoved: () => readFileId(layer) !== layerId };
+      this.mounts.set(storeId, mount);
+      return mount;
     });
   }
 
   async close(): Promise<void> {
     this.closing.abort();
+    // The containers that wait for these mounts report their failures.
     await Promise.allSettled(this.mounting.values());
-    await Promise.allSettled([...this.mounts.values()].map(({ holder }) => holder.close()));
+    await Promise.all([...this.mounts.values()].map(({ holder }) => holder.close()));
   }
 }

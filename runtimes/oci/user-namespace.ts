@@ -17,7 +17,7 @@ const PODMAN_VARIABLE = /^(_?CONTAINERS_\w+|XDG_RUNTIME_DIR)=(.*)/s;
 export async function spawnInUserNamespace(argv: readonly string[], options: SpawnOptions): Promise<ChildProcess> {
   const { podman, nsenter, setpriv } = requireTools();
   const command = [podman, "--log-level=error", "unshare", "sh", "-c", "echo $$; read -r _"];
-  const holder = await startNamespaceHolder(command, process.env).catch((error: Error) => {
+  const holder = await startNamespaceHolder(command, { env: process.env }).catch((error: Error) => {
     throw new UserError(`real images need \`podman unshare\`, which failed: ${error.message}`);
   });
   const pid = Number(holder.firstOutputLine);

@@ -5,7 +5,7 @@ import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
 import type { RunSettings } from "../../runtimes/local/launcher/description.js";
-import { type LaunchObserver, localProgramBackend, ProcessLauncher } from "../../runtimes/local/launcher/index.js";
+import { type LaunchObserver, ProcessLauncher } from "../../runtimes/local/launcher/index.js";
 import { exchangeMessages, type FromProcess, type ToProcess } from "../../runtimes/local/messages.js";
 import { resolveProgram } from "../../runtimes/local/resolve-program.js";
 import { type OpenConnection, upgradeConnector } from "./connection.js";
@@ -43,7 +43,7 @@ class RemoteLauncher {
     observer: LaunchObserver,
   ) {
     this.launcher = new ProcessLauncher(
-      localProgramBackend({ ...options, cwd: process.cwd(), server: socket.clusterUrl }),
+      { ...options, cwd: process.cwd(), server: socket.clusterUrl },
       {
         send: (message) => {
           this.send(message);

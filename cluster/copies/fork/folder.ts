@@ -32,8 +32,7 @@ export function copyPodData(from: string, to: string | ((part: string) => string
 }
 
 /** Copies the files of a cluster's pods into a temporary folder. If there are none, no folder is created. */
-export function copyPodDataToTemp(folder: string): string {
-  const copy = reserveTempPath();
+export function copyPodDataToTemp(folder: string, copy = reserveTempPath()): string {
   try {
     copyPodData(folder, copy);
   } catch (error) {

@@ -5,6 +5,7 @@
  * start in the same way as after a restart (`cluster/components/start.ts`), but do not repeat the origin's Events (see
  * `isResumed` in the controller context).
  */
+
 import type { Server } from "node:http";
 import { isManual, type ManualClock, manualClock, systemClock } from "../../../client/clock/clock.js";
 import type { Clock } from "../../../client/component/types.js";
@@ -18,7 +19,8 @@ import { startClusterCompaction } from "../../components/compaction.js";
 import { startComponentsAndDns } from "../../components/start.js";
 import { listenControlGrpc } from "../../control/grpc-listener.js";
 import { createControlPlane } from "../../control-plane.js";
-import { attachConfiguredMappings, reportForkNotices } from "../../run/configured.js";
+import { attachConfiguredMappings } from "../../run/configured.js";
+import { reportForkNotices } from "../../run/notices.js";
 import { withdrawStaleReadiness } from "../../run/stale-readiness.js";
 import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
@@ -54,7 +56,7 @@ export interface Fork {
 /** Copies the origin's store and pod files. Both are copied synchronously, so that they are consistent. */
 function copyState(origin: ControlPlane, shutdown: ShutdownStack): Pick<ControlPlane, "store" | "folder"> {
   savePodDataForCopy(origin);
-  const folder = copyPodDataToTemp(origin.folder);
+  const folder = copyPodDataToTemp(origin.folder, origin.config.realImages?.reservePath());
   shutdown.add(() => removeTemporaryFolder(folder));
   const store = origin.store.fork();
   shutdown.add(() => store.close());

@@ -116,12 +116,14 @@ export async function openNamespaces(
 ): Promise<SandboxNamespaces> {
   const namespaces = ["--map-root-user", "--mount", "--net", "--pid", "--ipc", "--uts", "--fork", "--kill-child"];
   const { firstOutputLine, ended, close } = await startNamespaceHolder([unshare, ...namespaces, "sh", "-euc", SETUP], {
-    KUBECTL: kubectl,
-    HELM: helm?.path ?? "",
-    ROOT: root,
-    HOME_SOURCE: home.source,
-    HOME_PATH: home.path,
-    CHECK_CONFIG: checkKubeconfig,
+    env: {
+      KUBECTL: kubectl,
+      HELM: helm?.path ?? "",
+      ROOT: root,
+      HOME_SOURCE: home.source,
+      HOME_PATH: home.path,
+      CHECK_CONFIG: checkKubeconfig,
+    },
   });
   // The script prints the two PIDs when the sandbox is ready.
   const [owner = 0, learner = 0] = firstOutputLine.split(" ").map(Number);

@@ -4,12 +4,12 @@
  */
 import type { Socket } from "node:net";
 import { createDeferred } from "../../../client/helpers/deferred.js";
-import { createLimiter, type Limiter } from "../../../client/limiter.js";
+import { createLimiter } from "../../../client/limiter.js";
 import { suspendProcesses } from "../../host/process-tree.js";
 import type { LauncherTransport } from "../link.js";
 import type { RunContainer, ToProcess } from "../messages.js";
 import type { RunSettings } from "./description.js";
-import { prepareRunEnvironment, type RunEnvironment } from "./environment.js";
+import { prepareRunEnvironment } from "./environment.js";
 import { Launch } from "./launch.js";
 import type { ClusterNetworkAccess } from "./pod-network.js";
 
@@ -20,23 +20,6 @@ export interface LaunchObserver {
   /** `outcome` is the exit code, or why the process did not start. Returns whether `mockube run` exits with it. */
   onExit(launch: Launch, outcome: number | Error): boolean;
 }
-
-interface LaunchServices {
-  readonly cluster: ClusterNetworkAccess;
-  /** Prints each text only once. */
-  readonly warn: RunSettings["warn"];
-  readonly outsidePause: Limiter;
-}
-
-/** What a launcher starts for its containers. */
-export interface LauncherBackend extends Pick<RunSettings, "warn"> {
-  prepare(container: RunContainer, services: LaunchServices): Promise<RunEnvironment>;
-}
-
-export const localProgramBackend = (settings: RunSettings): LauncherBackend => ({
-  warn: settings.warn,
-  prepare: (container, { cluster, warn }) => prepareRunEnvironment(container, { ...settings, warn }, cluster),
-});
 
 export class ProcessLauncher {
   readonly launches = new Map<number, Launch>();
@@ -49,7 +32,7 @@ export class ProcessLauncher {
   private lastDnsQueryId = 0;
 
   constructor(
-    private readonly backend: LauncherBackend,
+    private readonly settings: RunSettings,
     private readonly transport: LauncherTransport,
     private readonly observer?: LaunchObserver,
   ) {}
@@ -107,7 +90,7 @@ export class ProcessLauncher {
   }
 
   private warnOnce(text: string): void {
-    if (!this.warnings.has(text)) this.backend.warn(text);
+    if (!this.warnings.has(text)) this.settings.warn(text);
     this.warnings.add(text);
   }
 
@@ -124,7 +107,7 @@ export class ProcessLauncher {
     const launch: Launch = new Launch(container, {
       after: Promise.all(predecessors),
       outsidePause: this.exclusively,
-      prepare: () => this.backend.prepare(container, { cluster, warn, outsidePause: this.exclusively }),
+      prepare: () => prepareRunEnvironment(container, { ...this.settings, warn }, cluster),
       warn,
       onStart() {
         observer?.onStart(container);
@@ -176,7 +159,7 @@ export class ProcessLauncher {
         begun.fulfill();
         await ended.promise;
         resume();
-      }).catch((error: Error) => this.backend.warn(error.message));
+      }).catch((error: Error) => this.settings.warn(error.message));
     }
     this.pause.count++;
     void this.pause.begun.then(() => this.transport.send({ type: "paused", id }));

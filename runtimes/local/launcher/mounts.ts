@@ -96,7 +96,7 @@ export async function openMountNamespaces(
       UMOUNT: realpathSync(umount),
     };
     try {
-      return [layout, await startNamespaceHolder(command, env)];
+      return [layout, await startNamespaceHolder(command, { env })];
     } catch (caught) {
       const error = caught as NodeJS.ErrnoException;
       // A failed system call, as when memory is short, says nothing about namespaces. Nor does a later attempt.

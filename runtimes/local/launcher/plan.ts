@@ -3,6 +3,7 @@
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "../../../dns/domain.js";
+import { readResolvConf } from "../../host/volumes.js";
 import type { RunContainer } from "../messages.js";
 
 /**
@@ -49,16 +50,6 @@ export interface ProcessEnvOptions {
    * Service.
    */
   readonly server?: URL | undefined;
-}
-
-/** Reads the first IPv4 name server and the search domains from the pod's /etc/resolv.conf. */
-export function readResolvConf(mounts: RunContainer["mounts"]) {
-  const resolvConf = mounts
-    .flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : []))
-    .join("");
-  const [, nameServer] = /^nameserver ([\d.]+)$/m.exec(resolvConf) ?? [];
-  const searchDomains = /^search (.*)/m.exec(resolvConf)?.[1].split(" ") ?? [];
-  return { nameServer, searchDomains };
 }
 
 /** If the host uses an HTTP proxy, returns the variables that exempt the cluster's addresses from it. */

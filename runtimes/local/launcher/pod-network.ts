@@ -11,9 +11,9 @@ import { type NamespaceHolder, startNamespaceHolder } from "../../host/holder.js
 import { pipeBothWays } from "../../host/pipe.js";
 import { createSocketBroker, type SocketBroker } from "../../host/socket-broker.js";
 import type { NamespaceTools } from "../../host/tools.js";
+import { readResolvConf } from "../../host/volumes.js";
 import type { RequestedPort, RunContainer } from "../messages.js";
 import { createResolver, MACHINE_ADDRESS } from "./dns.js";
-import { readResolvConf } from "./plan.js";
 
 /** Connects to a port on the host, trying both 127.0.0.1 and ::1. */
 export const connectToMachine = (port: number): Socket =>

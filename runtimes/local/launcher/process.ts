@@ -86,7 +86,7 @@ export async function startProcess(launch: ProcessLaunch, onOutput: OutputHandle
   const signal = (name: NodeJS.Signals): void => {
     if (name === "SIGKILL") pidNamespace?.kill();
     // nsenter must survive to report the program's exit code. It is alone only before it has started the program.
-    const members = pidNamespace ? listGroupMembers(pid) : [];
+    const members = pidNamespace ? listGroupMembers(pid, pidNamespace.init) : [];
     for (const target of members.length > 0 ? members : [hasGroups ? -pid : pid]) signalIfAlive(target, name);
   };
 

@@ -79,9 +79,7 @@ describe("agnhost: commands", () => {
     expect(out.text).toBe("Paused\nSignals registered\n");
     container.signal("TERM");
     expect(await container.exited).toBe(2);
-    expect(String(Buffer.from(container.readFileHead("/dev/termination-log", 4096) ?? []))).toBe(
-      'exiting because of signal "terminated"\n',
-    );
+    expect(container.readTerminationMessage()).toBe('exiting because of signal "terminated"\n');
   });
   it("logs-generator spreads its lines over --run-duration", async () => {
     const { start, clock } = cluster();

@@ -102,11 +102,13 @@ export function fakeContainers({
       attach() {
         throw new Error("nobody attaches here");
       },
-      readFileHead(path, length) {
+      readTerminationMessage() {
         try {
-          return files.read(path, length);
+          return Buffer.from(
+            files.read(config.terminationMessagePath ?? "/dev/termination-log").subarray(-4096),
+          ).toString();
         } catch (error) {
-          if (error instanceof SystemError) return undefined;
+          if (error instanceof SystemError) return "";
           throw error;
         }
       },
@@ -139,6 +141,10 @@ export function fakeContainers({
     connect: (address, port) => wires.connect(address, port),
     dial: (address, port, from) => wires.dial(address, port, from),
     findListeners: () => undefined,
+    networkStackOf() {
+      throw new Error("no real container runs here");
+    },
+    resolveMount: () => undefined,
     bindUdp: (address, hear) => wires.bindUdp(address, hear),
   };
 }

@@ -14,10 +14,10 @@ import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
-import { pipeBothWays } from "../host/pipe.js";
-import { createSocketBroker } from "../host/socket-broker.js";
-import { MACHINE_ADDRESS } from "../local/launcher/dns.js";
+import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
+import { pipeBothWays } from "../../host/pipe.js";
+import { createSocketBroker } from "../../host/socket-broker.js";
+import { MACHINE_ADDRESS } from "../../local/launcher/dns.js";
 import {
   BROKER_IDLE_MS,
   DNS_PORT,
@@ -25,8 +25,8 @@ import {
   type PodNetwork,
   readListeningPorts,
   startGateway,
-} from "../local/launcher/pod-network.js";
-import type { ImageTools } from "./host.js";
+} from "../../local/launcher/pod-network.js";
+import type { ImageTools } from "../host.js";
 
 /** How long a connection of an ended pod may be idle before what it still holds is discarded. */
 const LAST_DATA_MS = 2000;

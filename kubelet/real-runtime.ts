@@ -1,0 +1,58 @@
+/** The interface between the kubelet and the runtime of real images, as the CRI is upstream. `runtimes/oci` implements it. */
+import type { Container } from "../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../client/api.js";
+import type { ContainerConfig, RunningContainer } from "../containers/container.js";
+
+export interface StoredImage {
+  /** The name with its digest, as in the `imageID` of a container status. */
+  readonly id: string;
+  readonly sizeBytes: number;
+  readonly user: number | string;
+}
+
+export interface ImageStore {
+  find(image: string): Promise<StoredImage | undefined>;
+  pull(image: string): Promise<StoredImage>;
+}
+
+export interface RealContainerRequest {
+  readonly pod: Pod;
+  readonly spec: Container & { readonly targetContainerName?: string };
+  /** A fork, a restore and a resume continue a container, so they repeat its count. */
+  readonly restartCount: number;
+  readonly config: ContainerConfig;
+  /** Called when `isImageRemoved` has become true. */
+  onImageRemoved(): void;
+}
+
+/** What is left to do for a container whose kubelet has stopped. */
+export interface ShutdownTerms {
+  /** In real time. */
+  readonly graceMs: number;
+  /** Among the containers of a pod, those with a lower number exit before this one gets its signal. */
+  readonly order: number;
+  /** The signal aborts when the hook is no longer awaited. */
+  preStop(signal: AbortSignal): Promise<unknown>;
+}
+
+/** Its `kill` sends SIGKILL alone. */
+export interface RealContainer extends RunningContainer {
+  /** Whether the image's files were deleted under the running container. */
+  readonly isImageRemoved: boolean;
+  /** Leaves the container to the runtime, which stops it together with all others. */
+  handOver(terms: ShutdownTerms): void;
+}
+
+export interface RealRuntime {
+  readonly store: ImageStore;
+  /** Returns an error message if the container cannot be created. */
+  checkSupport(pod: Pod, container: Container): string | undefined;
+  /** The fields of the pod that have no effect on the container. */
+  listIgnoredFields(pod: Pod, container: Container): readonly string[];
+  /** Returns at once. `config.onLaunched` is called when the process runs, or cannot. */
+  start(request: RealContainerRequest): RealContainer;
+  /** The IDs of the containers whose readiness was withdrawn, because their cluster was forked or restarted. */
+  readonly formerlyReady: ReadonlySet<string>;
+  /** Runs a task once the containers are not paused for a copy, and says whether a later pause has overlapped it. */
+  runUnpaused<T>(task: () => Promise<T>): Promise<{ readonly result: T; readonly wasPaused: boolean }>;
+}

@@ -1,0 +1,99 @@
+/** Runs external commands with a deadline, and writes each one and its error output to the debug log. */
+import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { once } from "node:events";
+import path from "node:path";
+import { text } from "node:stream/consumers";
+import type { Logger } from "../../client/component/types.js";
+import { TOOL_PATH } from "./tools.js";
+
+/** Source: the default of the kubelet's runtimeRequestTimeout. */
+export const COMMAND_TIMEOUT_MS = 120_000;
+const MAX_ERROR_OUTPUT = 16 * 1024;
+
+export interface CommandOptions {
+  readonly log?: Logger | undefined;
+  /** Default: only the PATH and the locale. */
+  readonly env?: NodeJS.ProcessEnv | undefined;
+}
+
+export const commandEnv = (env: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
+  ...env,
+  PATH: TOOL_PATH,
+  LC_ALL: "C",
+});
+
+/** Logs the start of a command, and returns the function that logs its end. */
+export function logCommand(log: Logger | undefined, argv: readonly string[], commandPid: number | undefined) {
+  log?.debug({ argv, commandPid }, "started a command");
+  return (exit: number | string | null, stderr: string): void =>
+    log?.debug({ commandPid, exit, stderr }, "a command has ended");
+}
+
+interface StartedCommand {
+  readonly child: ChildProcessWithoutNullStreams;
+  /** Returns the end of the error output so far. */
+  readErrors(): string;
+}
+
+/** The command is detached, so that Ctrl-C in the terminal reaches only mockube. */
+export function startCommand(argv: readonly string[], { log, env }: CommandOptions): StartedCommand {
+  const child = spawn(argv[0], argv.slice(1), { cwd: "/", env: commandEnv(env), detached: true });
+  let errors = "";
+  const logEnd = logCommand(log, argv, child.pid);
+  child.on("error", ({ message }) => (errors += message));
+  child.on("close", (code, signal) => logEnd(code ?? signal, errors));
+  // A command that stops reading shows that by its exit.
+  child.stdin.on("error", () => {});
+  child.stderr.setEncoding("utf8").on("data", (chunk) => (errors = (errors + chunk).slice(-MAX_ERROR_OUTPUT)));
+  return { child, readErrors: () => errors.trim() };
+}
+
+/** Signals a started command together with its children. */
+export function killCommand({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): void {
+  try {
+    if (pid) process.kill(-pid, signal);
+  } catch {
+    // They have all exited.
+  }
+}
+
+export interface RunOptions extends CommandOptions {
+  readonly input?: string;
+  /** Default: `COMMAND_TIMEOUT_MS`. With 0, there is no deadline. */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
+  onSpawn?(pid: number): void;
+}
+
+/** Lets an interrupted command remove its temporary files. */
+const KILL_DELAY_MS = 2000;
+
+/** Resolves to the command's output. Rejects with its error output, or with the reason why it was interrupted. */
+export async function runCommand(argv: readonly string[], options: RunOptions): Promise<string> {
+  const { input, signal, timeoutMs = COMMAND_TIMEOUT_MS } = options;
+  signal?.throwIfAborted();
+  const { child, readErrors } = startCommand(argv, options);
+  if (child.pid) options.onSpawn?.(child.pid);
+  child.stdin.end(input);
+
+  let interruption: unknown;
+  let timer: NodeJS.Timeout | undefined;
+  const interrupt = (reason: unknown): void => {
+    interruption ??= reason;
+    killCommand(child, "SIGTERM");
+    clearTimeout(timer);
+    timer = setTimeout(killCommand, KILL_DELAY_MS, child);
+  };
+  const onAbort = (): void => interrupt(signal?.reason);
+  const onTimeout = (): void => interrupt(new Error(`${argv.join(" ")} did not finish in ${timeoutMs / 1000} s`));
+  signal?.addEventListener("abort", onAbort);
+  if (timeoutMs > 0) timer = setTimeout(onTimeout, timeoutMs);
+  try {
+    const [output, [code, endSignal]] = await Promise.all([text(child.stdout), once(child, "close")]);
+    if (code === 0 && !interruption) return output;
+    throw interruption ?? new Error(readErrors() || `${path.basename(argv[0])} ended with ${code ?? endSignal}`);
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener("abort", onAbort);
+  }
+}

@@ -1,0 +1,41 @@
+/** What the parts of the runtime share. */
+import type { Clock } from "../../client/component/types.js";
+import type { Informers } from "../../client/index.js";
+import type { Containers } from "../../containers/container.js";
+import type { ImageHost } from "./host.js";
+import type { Pauses } from "./pausing.js";
+import type { PodmanStore } from "./store.js";
+import type { WorkFolder } from "./work-folder.js";
+
+/** What a cluster shares with its forks. */
+export interface ImageMachine {
+  /** The names of the `realImages` option. */
+  readonly names: readonly string[];
+  readonly host: ImageHost;
+  readonly store: PodmanStore;
+  readonly userNamespacePid: number;
+  readonly workFolder: WorkFolder;
+  /** Tells the user of a failure that no status can show. */
+  warn(notice: string): void;
+}
+
+/** Local programs have network namespaces of their own, so mockube forwards ports between them and real containers. */
+interface LocalPrograms {
+  readonly hasLaunchers: boolean;
+  listeningPortsOf(uid: string): readonly number[];
+  setRealPorts(uid: string, ports: readonly number[]): void;
+}
+
+/** What the runtime needs from one cluster or fork. */
+export interface ClusterServices {
+  readonly clock: Clock;
+  informers(): Informers;
+  readonly containers: Pick<Containers, "networkStackOf" | "resolveMount" | "ensureVolumeSource">;
+  readonly localPrograms: LocalPrograms;
+  /** The folder that is copied and removed with a pod. */
+  podFolder(uid: string): string;
+}
+
+export interface RuntimeContext extends ImageMachine, ClusterServices {
+  readonly pauses: Pauses;
+}

@@ -1,0 +1,51 @@
+/**
+ * Pauses the real containers of a cluster while their volumes are copied. A start or an exec that is in progress is
+ * suspended with everything else, so a pause waits for none of them.
+ */
+import { createDeferred } from "../../client/helpers/deferred.js";
+import { type ProcessRoots, suspendProcesses } from "../host/process-tree.js";
+
+interface Pause {
+  readonly suspended: Promise<() => void>;
+  readonly ended: ReturnType<typeof createDeferred>;
+  users: number;
+}
+
+export class Pauses {
+  /** How many pauses have begun. */
+  count = 0;
+  private current: Pause | undefined;
+
+  constructor(private readonly listRoots: () => readonly ProcessRoots[]) {}
+
+  get isPaused(): boolean {
+    return this.current !== undefined;
+  }
+
+  /** Calls `task` outside a pause. A process that it starts must be among the roots before its first `await`. */
+  async whenUnpaused<T>(task: () => T | Promise<T>): Promise<T> {
+    while (this.current) await this.current.ended.promise;
+    return task();
+  }
+
+  /** Suspends all processes, and returns the function that continues them. Pauses may overlap. */
+  async begin(): Promise<() => void> {
+    this.count++;
+    this.current ??= { suspended: suspendProcesses(this.listRoots()), ended: createDeferred(), users: 0 };
+    const pause = this.current;
+    pause.users++;
+    const leave = (resume?: () => void): void => {
+      if (--pause.users > 0) return;
+      resume?.();
+      this.current = undefined;
+      pause.ended.fulfill();
+    };
+    try {
+      const resume = await pause.suspended;
+      return () => leave(resume);
+    } catch (error) {
+      leave();
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,144 @@
+/** A pod with real containers. It keeps its sandbox until it ends. */
+import { PODS, type Pod } from "../../client/api.js";
+import { isPodReady, isPodTerminal } from "../../client/helpers/pod-util.js";
+import { createShutdownStack, type ShutdownStack } from "../../client/helpers/shutdown-stack.js";
+import { UserError } from "../../client/user-error.js";
+import type { OnAttempt } from "../../containers/container.js";
+import type { RealContainerRequest } from "../../kubelet/real-runtime.js";
+import { listProcessIds, type ProcessRoots } from "../host/process-tree.js";
+import { readResolvConf, type VolumeMount } from "../host/volumes.js";
+import type { RuntimeContext } from "./context.js";
+import type { RealNetwork } from "./network/index.js";
+import { openSandbox, type PodSandbox } from "./sandbox.js";
+
+/** The ports are polled at growing intervals, because a server opens them soon after its start. */
+const PORT_POLL_MS = { first: 20, last: 1000, factor: 1.3 };
+
+export interface PodMember {
+  readonly request: RealContainerRequest;
+  /** The processes that mockube has started for the container. All others descend from them. */
+  readonly leaders: ReadonlySet<number>;
+  /** The PID of its running main process, as runc sees it. */
+  readonly innerPid: number | undefined;
+}
+
+export class RealPod {
+  readonly uid: string;
+  readonly members = new Set<PodMember>();
+  private opening: Promise<PodSandbox> | undefined;
+  private sandbox: PodSandbox | undefined;
+  private cleanup: ShutdownStack | undefined;
+  private portTimer: NodeJS.Timeout | undefined;
+
+  constructor(
+    private readonly pod: Pod,
+    private readonly address: string,
+    private readonly context: RuntimeContext,
+    private readonly network: RealNetwork,
+  ) {
+    this.uid = pod.metadata.uid ?? "";
+  }
+
+  /** The pod's object, unless it is gone. */
+  get current(): Pod | undefined {
+    const { namespace = "", name = "" } = this.pod.metadata;
+    const current = this.context.informers().informer<Pod>(PODS).get(namespace, name);
+    return current?.metadata.uid === this.uid ? current : undefined;
+  }
+
+  get hasEnded(): boolean {
+    return this.members.size === 0 && (!this.current || isPodTerminal(this.current));
+  }
+
+  /** Opens the sandbox for the first container, and again if it has failed or its holder was killed. */
+  openSandbox(mounts: readonly VolumeMount[]): Promise<PodSandbox> {
+    this.opening ??= this.open(mounts);
+    return this.opening;
+  }
+
+  private async open(mounts: readonly VolumeMount[]): Promise<PodSandbox> {
+    await this.releaseSandbox();
+    this.cleanup = createShutdownStack();
+    const { uid, address, onAttempt } = this;
+    const { nameServer } = readResolvConf(mounts);
+    const sharesProcesses = this.pod.spec.shareProcessNamespace === true;
+    try {
+      const settings = { uid, address, nameServer, onAttempt, sharesProcesses };
+      this.sandbox = await openSandbox(this.context, this.network, settings, this.cleanup);
+      void this.sandbox.ended.then(() => (this.opening = undefined));
+      return this.sandbox;
+    } catch (error) {
+      await this.releaseSandbox();
+      this.opening = undefined;
+      throw error;
+    }
+  }
+
+  /** Of several containers, it is not known which one has connected. */
+  private readonly onAttempt: OnAttempt = (attempt) => {
+    if (this.members.size === 1) for (const { request } of this.members) request.config.onAttempt?.(attempt);
+  };
+
+  /** An ephemeral container sees the processes of its target. */
+  findTargetPid(name: string | undefined): number | undefined {
+    if (!name) return undefined;
+    const pid = [...this.members].findLast(({ request }) => request.spec.name === name)?.innerPid;
+    if (!pid) throw new UserError(`its target ${name} does not run a real image`);
+    return pid;
+  }
+
+  listRoots(): ProcessRoots[] {
+    if (!this.sandbox) return [];
+    const init = this.sandbox.pause?.hostPid ?? this.sandbox.holderPid;
+    return [{ init }, ...[...this.members].flatMap(({ leaders }) => [...leaders].map((leader) => ({ leader, init })))];
+  }
+
+  listProcessIds(): number[] {
+    return listProcessIds(this.listRoots());
+  }
+
+  /** Call it when a container has started. */
+  watchPorts(known: readonly number[] = [], delayMs = PORT_POLL_MS.first): void {
+    clearTimeout(this.portTimer);
+    const timer = setTimeout(async () => {
+      const ports = await this.pollPorts(known).catch(({ message }: Error) => {
+        this.context.warn(`the ports of pod ${this.pod.metadata.name} cannot be forwarded: ${message}`);
+        return known;
+      });
+      if (this.portTimer === timer) this.watchPorts(ports, Math.min(delayMs * PORT_POLL_MS.factor, PORT_POLL_MS.last));
+    }, delayMs);
+    this.portTimer = timer.unref();
+  }
+
+  private async pollPorts(known: readonly number[]): Promise<readonly number[]> {
+    const { sandbox, current } = this;
+    const { localPrograms } = this.context;
+    await sandbox?.network.syncSiblingPorts();
+    // The kernel walks the sockets of the whole machine for this, and only early probes and local programs need it.
+    if (!sandbox || (current && isPodReady(current) && !localPrograms.hasLaunchers)) return known;
+    const ports = await sandbox.network.listeningPorts();
+    if (ports.join() === known.join() || this.sandbox !== sandbox) return known;
+    localPrograms.setRealPorts(this.uid, ports);
+    if (ports.some((port) => !known.includes(port)))
+      for (const { request } of this.members) request.config.onListen?.();
+    return ports;
+  }
+
+  private async releaseSandbox(): Promise<void> {
+    const { cleanup } = this;
+    clearTimeout(this.portTimer);
+    this.portTimer = undefined;
+    this.sandbox = undefined;
+    this.cleanup = undefined;
+    this.context.localPrograms.setRealPorts(this.uid, []);
+    await cleanup?.unwind().catch(({ message }: Error) => {
+      this.context.warn(`the sandbox of pod ${this.pod.metadata.name} was not removed: ${message}`);
+    });
+  }
+
+  async close(): Promise<void> {
+    // The container that asked for the sandbox has reported a failure.
+    await this.opening?.catch(() => {});
+    await this.releaseSandbox();
+  }
+}

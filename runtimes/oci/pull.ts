@@ -1,0 +1,65 @@
+/** One pull, which all containers that need the image share. It is given up if it makes no progress. */
+import { readHead } from "../../client/helpers/read-head.js";
+import type { RunOptions } from "../host/commands.js";
+
+/** Source: the default of containerd's image_pull_progress_timeout. */
+const STALL_SECONDS = 300;
+/** A container that joins a stalled pull, as after a laptop's sleep, gets a new attempt this soon. */
+const REJOINED_STALL_SECONDS = 15;
+/** An idle Podman still reads a few bytes. */
+const MIN_PROGRESS_BYTES = 4096;
+
+/** Podman reports progress only to a terminal, so this counts what it has read. Source: proc_pid_io(5). */
+function readProgress(pid: number): number | undefined {
+  const [, bytes] = /^rchar: (\d+)/.exec(readHead(`/proc/${pid}/io`, 64)) ?? [];
+  return bytes === undefined ? undefined : Number(bytes);
+}
+
+type RunPull = (options: Required<Pick<RunOptions, "signal" | "onSpawn">>) => Promise<unknown>;
+
+export class Pull {
+  readonly finished: Promise<void>;
+  /** Whether a container has joined since the last progress. */
+  private isRejoined = false;
+  private checkProgress = (): void => {};
+
+  constructor(
+    private readonly run: RunPull,
+    private readonly progressOf = readProgress,
+  ) {
+    this.finished = this.attempt();
+  }
+
+  join(): Promise<void> {
+    this.checkProgress();
+    this.isRejoined = true;
+    return this.finished;
+  }
+
+  private async attempt(): Promise<void> {
+    const stall = new AbortController();
+    let [lastBytes, idleSeconds] = [0, 0];
+    const onSpawn = (pid: number): void => {
+      this.checkProgress = () => {
+        const bytes = this.progressOf(pid);
+        if (bytes !== undefined && bytes < lastBytes + MIN_PROGRESS_BYTES) return;
+        [lastBytes, idleSeconds] = [bytes ?? 0, 0];
+        this.isRejoined = false;
+      };
+    };
+    const timer = setInterval(() => {
+      if (stall.signal.aborted) return;
+      idleSeconds++;
+      this.checkProgress();
+      if (idleSeconds >= (this.isRejoined ? REJOINED_STALL_SECONDS : STALL_SECONDS))
+        stall.abort(new Error(`the pull made no progress for ${idleSeconds} s`));
+    }, 1000);
+    try {
+      await this.run({ signal: stall.signal, onSpawn }).finally(() => clearInterval(timer));
+    } catch (error) {
+      if (!stall.signal.aborted || !this.isRejoined) throw error;
+      this.isRejoined = false;
+      await this.attempt();
+    }
+  }
+}

@@ -1,0 +1,185 @@
+/** The runtime of one cluster's or fork's real containers. */
+import type { Container } from "../../api/kinds/schema/api/core.v1.js";
+import { PODS, type Pod } from "../../client/api.js";
+import { isAddon } from "../../client/helpers/addons.js";
+import { UserError } from "../../client/user-error.js";
+import { waitAtMost } from "../../kubelet/programs/pod-work.js";
+import type { RealContainer, RealContainerRequest, RealRuntime } from "../../kubelet/real-runtime.js";
+import { statusesOf } from "../../kubelet/runtime-manager/runtime.js";
+import { matchesImage } from "../host/image-names.js";
+import { OciContainer } from "./container.js";
+import type { ClusterServices, ImageMachine, RuntimeContext } from "./context.js";
+import { RealNetwork } from "./network/index.js";
+import { Pauses } from "./pausing.js";
+import { RealPod } from "./pod.js";
+import { type KilledContainer, RealShutdown } from "./shutdown.js";
+import type { PodmanStore } from "./store.js";
+import { checkSupport, listIgnoredFields } from "./support.js";
+
+/** Keeps a mistyped replica count from exhausting the machine. docs/reference/programs.md states it. */
+const MAX_CONTAINERS = 50;
+/** How long a stop waits for killed containers, before it ends their sandboxes. */
+const KILL_TIMEOUT_MS = 10_000;
+
+interface UnreadyWriter {
+  readonly pod: string;
+  /** From `performance.now()`. */
+  readonly startedAt: number;
+  readonly isRestart: boolean;
+}
+
+export class OciRuntime implements RealRuntime {
+  readonly store: PodmanStore;
+  readonly formerlyReady = new Set<string>();
+  readonly listIgnoredFields = listIgnoredFields;
+  private readonly context: RuntimeContext;
+  private readonly network: RealNetwork;
+  private readonly pods = new Map<string | undefined, RealPod>();
+  /** The containers that have not exited. */
+  private readonly containers = new Map<OciContainer, RealPod>();
+  private readonly cleanups = new Set<Promise<void>>();
+  private stopWatching: (() => void) | undefined;
+  private shutdownLimitMs: number | undefined;
+  private shutdown: RealShutdown | undefined;
+  private killed: readonly KilledContainer[] = [];
+
+  constructor(machine: ImageMachine, cluster: ClusterServices) {
+    const pauses = new Pauses(() => [...this.pods.values()].flatMap((pod) => pod.listRoots()));
+    this.context = { ...machine, ...cluster, pauses };
+    this.store = machine.store;
+    this.network = new RealNetwork(this.context);
+  }
+
+  matches(pod: Pod, image: string): boolean {
+    return !isAddon(pod) && matchesImage(this.context.names, image);
+  }
+
+  checkSupport(pod: Pod, container: Container): string | undefined {
+    return checkSupport(this.context.host, pod, container);
+  }
+
+  get hasProcesses(): boolean {
+    return this.containers.size > 0 || this.store.isBusy;
+  }
+
+  /** Whether the pod with this UID has a real container that has not exited. */
+  serves(uid: string): boolean {
+    return Boolean(this.pods.get(uid)?.members.size);
+  }
+
+  start(request: RealContainerRequest): RealContainer {
+    const onChange = ({ metadata }: Pod): void => this.closeIfEnded(this.pods.get(metadata.uid));
+    this.stopWatching ??= this.context
+      .informers()
+      .informer<Pod>(PODS)
+      .handle({ update: (_, old) => onChange(old), delete: onChange });
+
+    const pod =
+      this.pods.get(request.pod.metadata.uid) ??
+      new RealPod(request.pod, request.config.address, this.context, this.network);
+    const container = new OciContainer(request, pod, this.context, (created) => this.admit(created, pod));
+    this.pods.set(pod.uid, pod);
+    this.containers.set(container, pod);
+    pod.members.add(container);
+    void container.exited.then(() => {
+      this.containers.delete(container);
+      pod.members.delete(container);
+      this.closeIfEnded(pod);
+      // A sandbox that closes removes the files of its containers.
+      if (this.pods.get(pod.uid) === pod && !this.shutdown) this.cleanUp(container.removeFiles());
+    });
+    return container;
+  }
+
+  private async admit({ request, storedVolumes }: OciContainer, pod: RealPod): Promise<void> {
+    // A resumed container has not passed the kubelet's check.
+    const unsupported = this.checkSupport(request.pod, request.spec);
+    if (unsupported) throw new UserError(unsupported);
+    const killed = [...this.containers.keys()].filter(({ isKilled }) => isKilled);
+    if (this.containers.size - killed.length >= MAX_CONTAINERS)
+      throw new UserError(`this cluster already runs ${MAX_CONTAINERS} real containers, which is the limit`);
+    // A process that is being killed may still hold ports and files that the new one needs.
+    const predecessors = killed.filter(
+      (other) => pod.members.has(other) || other.storedVolumes.some((folder) => storedVolumes.includes(folder)),
+    );
+    await Promise.all(predecessors.map(({ exited }) => exited));
+  }
+
+  private closeIfEnded(pod: RealPod | undefined): void {
+    if (pod?.hasEnded && this.pods.get(pod.uid) === pod) this.closePod(pod);
+  }
+
+  private closePod(pod: RealPod): void {
+    this.pods.delete(pod.uid);
+    this.cleanUp(pod.close());
+  }
+
+  private cleanUp(work: Promise<void>): void {
+    const cleanup = work
+      .catch(({ message }: Error) => this.context.warn(`the files of a real container were not removed: ${message}`))
+      .finally(() => this.cleanups.delete(cleanup));
+    this.cleanups.add(cleanup);
+  }
+
+  /** Suspends all containers, and returns the function that continues them. */
+  pause(): Promise<() => void> {
+    return this.context.pauses.begin();
+  }
+
+  runUnpaused<T>(task: () => Promise<T>): Promise<{ result: T; wasPaused: boolean }> {
+    const { pauses } = this.context;
+    return pauses.whenUnpaused(async () => {
+      const { count } = pauses;
+      const result = await task();
+      return { result, wasPaused: pauses.count !== count };
+    });
+  }
+
+  /** The containers that can write to a volume, and are not ready. */
+  listUnreadyWriters(): UnreadyWriter[] {
+    return [...this.containers].flatMap(([{ request, podName, createdAt, hasData, isKilled }, { current }]) => {
+      if (!current || !hasData || isKilled) return [];
+      const isReady = statusesOf(current).some(({ name, ready }) => ready && name === request.spec.name);
+      return isReady ? [] : { pod: podName, startedAt: createdAt, isRestart: request.restartCount > 0 };
+    });
+  }
+
+  /** The pods for which a graceful stop would wait, as `namespace/name`. */
+  listRunningPods(): string[] {
+    const running = [...this.containers.keys()].filter(({ isRunning }) => isRunning);
+    return [...new Set(running.map(({ podName }) => podName))].sort();
+  }
+
+  /** Lets `stopAll` wait this long for hooks and grace periods. Undefined allows two seconds, also if it has begun. */
+  setShutdownLimit(limitMs: number | undefined): void {
+    this.shutdownLimitMs = limitMs;
+    if (limitMs === undefined) this.shutdown?.hurry();
+  }
+
+  /** Stops the containers that the kubelets have handed over, and removes the sandboxes. New ones can start afterwards. */
+  async stopAll(): Promise<void> {
+    const all = [...this.containers.keys()];
+    for (const container of all) if (!container.isRunning) container.kill();
+    this.killed = await this.context.pauses.whenUnpaused(() => {
+      const running = all.filter(({ isRunning }) => isRunning);
+      this.shutdown = new RealShutdown(running, this.shutdownLimitMs, this.context.warn);
+      return this.shutdown.finished;
+    });
+    await waitAtMost(Promise.all(all.map(({ exited }) => exited)), KILL_TIMEOUT_MS);
+    this.shutdown = undefined;
+
+    this.stopWatching?.();
+    this.stopWatching = undefined;
+    this.formerlyReady.clear();
+    for (const pod of this.pods.values()) this.closePod(pod);
+    await Promise.all(this.cleanups);
+    await this.network.close();
+  }
+
+  /** Returns the containers that the last `stopAll` had to kill, once. */
+  takeKilled(): readonly KilledContainer[] {
+    const { killed } = this;
+    this.killed = [];
+    return killed;
+  }
+}

@@ -1,0 +1,81 @@
+/** Starts runc with pipes or in a terminal. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { constants } from "node:os";
+import { PassThrough, type Readable, Writable } from "node:stream";
+import { loadPty } from "../../client/pty.js";
+import type { WindowSize } from "../../containers/container.js";
+import { commandEnv } from "../host/commands.js";
+
+type PtyLibrary = Exclude<Awaited<ReturnType<typeof loadPty>>, string>;
+
+/** node-pty discards what is unread soon after the exit, so reading pauses only for a client that is far behind. */
+const TERMINAL_BUFFER_BYTES = 1024 * 1024;
+
+export interface Spawned {
+  /** That of nsenter, which is runc's parent. */
+  readonly pid: number;
+  readonly stdin: Writable;
+  readonly stdout: Readable;
+  /** Absent with a terminal. */
+  readonly stderr?: Readable;
+  readonly exited: Promise<number>;
+  resize?(size: WindowSize): void;
+}
+
+function spawnWithPipes([program, ...args]: readonly string[]): Spawned {
+  const child = spawn(program, args, { cwd: "/", env: commandEnv(), detached: true });
+  // Node reports the cause only in a later turn, so the caller gets the usual ones.
+  child.on("error", () => {});
+  if (!child.pid)
+    throw new Error(`${program} cannot start: it is missing, or the limit of processes or open files is reached`);
+  return {
+    pid: child.pid,
+    stdin: child.stdin.on("error", () => {}),
+    // Node discards the output of a child that exits before it has a reader.
+    stdout: child.stdout.pipe(new PassThrough()),
+    stderr: child.stderr.pipe(new PassThrough()),
+    exited: once(child, "exit").then(([code, signal]) => code ?? 128 + constants.signals[signal as NodeJS.Signals]),
+  };
+}
+
+/** runc gives a container a terminal only if it has one itself. */
+function spawnInTerminal(library: PtyLibrary, [program, ...args]: readonly string[], size: WindowSize): Spawned {
+  const terminal = library.spawn(program, args, {
+    cwd: "/",
+    env: commandEnv(),
+    cols: size.columns,
+    rows: size.rows,
+    encoding: null,
+  });
+  const stdout = new PassThrough({ highWaterMark: TERMINAL_BUFFER_BYTES }).on("drain", () => terminal.resume());
+  terminal.onData((bytes) => stdout.write(bytes) || terminal.pause());
+  const stdin = new Writable({
+    write(bytes: Buffer, _, done) {
+      if (!stdout.writableEnded) terminal.write(bytes);
+      done();
+    },
+  });
+  const exited = new Promise<number>((resolve) => {
+    terminal.onExit(({ exitCode, signal }) => {
+      stdout.end();
+      resolve(signal ? 128 + signal : exitCode);
+    });
+  });
+  const resize = ({ columns, rows }: WindowSize): void => {
+    try {
+      terminal.resize(columns, rows);
+    } catch {
+      // The terminal has closed, or the client has sent a size of 0.
+    }
+  };
+  return { pid: terminal.pid, stdin, stdout, exited, resize };
+}
+
+/** Returns a synchronous function, so that no pause can begin before its caller knows the process. */
+export async function loadSpawner(terminal: WindowSize | undefined): Promise<(argv: readonly string[]) => Spawned> {
+  if (!terminal) return spawnWithPipes;
+  const library = await loadPty();
+  if (typeof library === "string") throw new Error("a terminal needs the optional package @lydell/node-pty, and glibc");
+  return (argv) => spawnInTerminal(library, argv, terminal);
+}
