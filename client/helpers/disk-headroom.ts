@@ -12,9 +12,10 @@ const HEADROOM_INODES = 256;
 
 /**
  * Whether `bytes` of file content fit on the disk of `path`. Pass 0 for metadata, such as an empty file or an owner. It
- * may use half of the headroom, so that a pod can still be started to remove files.
+ * may use half of the headroom, so that a pod can still be started to remove files. `entries` is the number of new
+ * files, if there are many.
  */
-export function hasDiskRoom(path: string, bytes: number): boolean {
+export function hasDiskRoom(path: string, bytes: number, entries = 0): boolean {
   let stats: StatsFs;
   try {
     stats = statfsSync(path);
@@ -24,7 +25,7 @@ export function hasDiskRoom(path: string, bytes: number): boolean {
   }
   // A file system that does not count blocks or inodes reports a total of 0.
   const { blocks, bavail, bsize, files, ffree } = stats;
-  if (files > 0 && ffree < Math.min(HEADROOM_INODES, files / 2) && bytes === 0) return false;
+  if (files > 0 && ffree - entries < Math.min(HEADROOM_INODES, files / 2) && (bytes === 0 || entries > 0)) return false;
   const headroom = Math.min(HEADROOM_BYTES, (blocks * bsize) / 2);
   return blocks === 0 || bavail * bsize - bytes >= (bytes === 0 ? headroom / 2 : headroom);
 }

@@ -326,6 +326,7 @@ export function createSimulatedPods({
       environment: kubeletEnvironment,
       standInFor: (pod, container) => standIns.find(pod, container) ?? mappedImages.standInFor(pod, container),
       isMappedImage: mappedImages.isMapped,
+      realRuntime,
       realImagesFor,
       onStopped,
       changeFolders: options.savesExecChanges ? new ChangeFolders(kubeletEnvironment.folders) : undefined,

@@ -1,5 +1,6 @@
 /** Flushes the files of pods to the disk, for clusters with `fsync`. It is synchronous, as their writes and copies are. */
 import { closeSync, fsyncSync, lstatSync, openSync, readdirSync, statSync } from "node:fs";
+import { open, readdir } from "node:fs/promises";
 import path from "node:path";
 
 /** Some file systems cannot flush a folder, and Windows cannot flush a read-only file. */
@@ -47,5 +48,27 @@ export function flushInVolume(stateFolder: string, entry: string): void {
 /** Flushes a new copy of files, and its name. */
 export function flushCopy(stateFolder: string, copy: string): void {
   flushTree(copy);
+  flushParents(stateFolder, copy);
+}
+
+async function flushTreeInBackground(entry: Buffer, isFolder: boolean): Promise<void> {
+  for (const name of isFolder ? await readdir(entry, "buffer") : []) {
+    const child = Buffer.concat([entry, Buffer.from(path.sep), name]);
+    const stats = lstatSync(child);
+    if (stats.isDirectory() || stats.isFile()) await flushTreeInBackground(child, stats.isDirectory());
+  }
+  const handle = await open(entry, "r");
+  try {
+    await handle.sync();
+  } catch (error) {
+    if (!UNSUPPORTED_CODES.includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Like `flushCopy`, for a large folder on Linux that nothing changes. */
+export async function flushCopyInBackground(stateFolder: string, copy: string): Promise<void> {
+  await flushTreeInBackground(Buffer.from(copy), true);
   flushParents(stateFolder, copy);
 }

@@ -412,7 +412,9 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     this.runHandler(runtime, c, handler, async (target) => {
       if (!target) return done(UNKNOWN);
       const send = (): Promise<ProbeResult> => this.sendProbe(target, probe);
-      done(await (c.program?.realRuntime ? probeUnpaused(c.program.realRuntime, send) : send()));
+      // Mapped containers pause together with real ones, and the probe of any other may depend on them.
+      const { realRuntime } = this.options;
+      done(await (realRuntime ? probeUnpaused(realRuntime, send) : send()));
     });
   }
 

@@ -119,6 +119,8 @@ export interface ProgramOptions extends SimulationOptions {
   readonly logs: LogStorage;
   /** If set, what exec and attach change outside volumes lasts until the container really restarts. */
   readonly changeFolders?: ChangeFolders | undefined;
+  /** Set if the cluster has real images. */
+  readonly realRuntime?: RealRuntime | undefined;
   /** Returns a program that replaces the image's program in a new container, if any. */
   standInFor?(pod: Pod, container: Container): StandIn | undefined;
   /** Whether a local program stands for an image, which is then present on every node. */

@@ -25,6 +25,7 @@ import { withdrawStaleReadiness } from "../../run/stale-readiness.js";
 import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
 import { whenCopyable } from "../local-processes.js";
+import type { Precopy } from "../precopy/index.js";
 import { savePodDataForCopy } from "../unsaved-data.js";
 import { clusterStoppedError } from "./child-forks.js";
 import { copyPodDataToTemp } from "./folder.js";
@@ -54,9 +55,13 @@ export interface Fork {
 }
 
 /** Copies the origin's store and pod files. Both are copied synchronously, so that they are consistent. */
-function copyState(origin: ControlPlane, shutdown: ShutdownStack): Pick<ControlPlane, "store" | "folder"> {
+function copyState(
+  origin: ControlPlane,
+  shutdown: ShutdownStack,
+  precopy?: Precopy,
+): Pick<ControlPlane, "store" | "folder"> {
   savePodDataForCopy(origin);
-  const folder = copyPodDataToTemp(origin.folder, origin.config.realImages?.reservePath());
+  const folder = copyPodDataToTemp(origin.folder, precopy, origin.config.realImages?.reservePath());
   shutdown.add(() => removeTemporaryFolder(folder));
   const store = origin.store.fork();
   shutdown.add(() => store.close());
@@ -105,16 +110,16 @@ async function startForkComponents(plane: ControlPlane, listening: Promise<unkno
  * or stops meanwhile.
  */
 export const createFork = (origin: ControlPlane, forkLease?: ForkLease): Promise<Fork> =>
-  whenCopyable(origin, () => startFork(origin, forkLease));
+  whenCopyable(origin, (precopy) => startFork(origin, forkLease, precopy), origin.config.realImages?.reservePath);
 
-async function startFork(origin: ControlPlane, forkLease: ForkLease | undefined): Promise<Fork> {
+async function startFork(origin: ControlPlane, forkLease: ForkLease | undefined, precopy?: Precopy): Promise<Fork> {
   const { config, childForks, createControlRoutes } = origin;
   if (childForks.isClosed) throw clusterStoppedError(childForks.stopCause);
 
   const shutdown = createShutdownStack();
   let starting: Promise<void> | undefined;
   let stopping: Promise<void> | undefined;
-  const { store, folder } = copyState(origin, shutdown);
+  const { store, folder } = copyState(origin, shutdown, precopy);
   const hasSlowServer = origin.pods?.kubelet.containerAccess.hasSlowServer();
   const clock = forkClock(origin.clock);
   let url = "";

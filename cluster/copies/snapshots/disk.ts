@@ -11,7 +11,7 @@ import { syncCatalogueWithCrds } from "../../../server/definitions.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { hasStorageCode, isDiskFullError, openStore, type Store } from "../../../storage/index.js";
 import { syncFile, syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
-import { flushCopy } from "../../state/flush.js";
+import { flushCopy, flushCopyInBackground } from "../../state/flush.js";
 import { assertRealImagesFit, recordRealImages } from "../../state/real-images-file.js";
 import { assertFolderOwned } from "../../state/store.js";
 import type { ControlPlane } from "../../types.js";
@@ -113,15 +113,17 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
       const found = await Promise.all(names.map((name) => readSummary(folder, name)));
       return found.flatMap((summary) => summary ?? []);
     },
-    async put(summary) {
+    createScratch: createPartialFolder,
+    async put(summary, precopy) {
       const partialFolder = createPartialFolder();
       try {
         // Copy the store and the files synchronously, so that they are consistent.
         store.copyTo(path.join(partialFolder, "store.db"));
         assertDiskRoom(partialFolder, 1);
-        copyPodData(plane.folder, partialFolder);
+        copyPodData(plane.folder, partialFolder, precopy);
         recordRealImages(partialFolder, plane.config.options.realImages);
-        if (store.fsync) flushCopy(plane.folder, partialFolder);
+        if (store.fsync && precopy) await flushCopyInBackground(plane.folder, partialFolder);
+        else if (store.fsync) flushCopy(plane.folder, partialFolder);
 
         const { revision, created } = summary;
         const volumes = await listFilledVolumes(partialFolder);

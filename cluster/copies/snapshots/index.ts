@@ -5,6 +5,7 @@ import { alreadyExists, badRequest, bareInternalError, notFound } from "../../..
 import { isDiskFullError } from "../../../storage/index.js";
 import type { ControlPlane } from "../../types.js";
 import { whenCopyable } from "../local-processes.js";
+import type { Precopy } from "../precopy/index.js";
 import { describeUnsavedData } from "../unsaved-data.js";
 import { createDiskSnapshots } from "./disk.js";
 import { createMemorySnapshots } from "./memory.js";
@@ -47,15 +48,16 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
         const [nameError] = isDNS1123Label(name);
         if (nameError !== undefined) throw badRequest(`invalid snapshot name ${JSON.stringify(name)}: ${nameError}`);
         if (await find(name)) throw alreadyExists(SNAPSHOTS, name);
-        return whenCopyable(plane, async () => {
+        const save = async (precopy?: Precopy): Promise<SnapshotSummary> => {
           const unsaved = describeUnsavedData(plane.pods?.flush());
           if (unsaved) throw notSaved(unsaved);
           const summary = { name, revision: plane.store.revision, created: new Date().toISOString() };
-          await repository.put(summary).catch((error: unknown) => {
+          await repository.put(summary, precopy).catch((error: unknown) => {
             throw isDiskFullError(error) ? notSaved("no space left on the device") : error;
           });
           return summary;
-        });
+        };
+        return whenCopyable(plane, save, repository.createScratch);
       }),
     restore: (name) =>
       oneAtATime(async () => {

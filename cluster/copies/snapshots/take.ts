@@ -4,12 +4,16 @@ import { removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js
 import type { ControlPlane } from "../../types.js";
 import { copyPodDataToTemp } from "../fork/folder.js";
 import { whenCopyable } from "../local-processes.js";
+import type { Precopy } from "../precopy/index.js";
 import { savePodDataForCopy } from "../unsaved-data.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
 
 /** Takes a snapshot synchronously. Save the data of pods first. Call `release` to release it. */
-export function takeSnapshot({ store: origin, folder: from, server }: ControlPlane): SnapshotContent {
-  const folder = copyPodDataToTemp(from);
+export function takeSnapshot(
+  { store: origin, folder: from, server }: ControlPlane,
+  precopy?: Precopy,
+): SnapshotContent {
+  const folder = copyPodDataToTemp(from, precopy);
   const store = origin.fork();
   const release = async (): Promise<void> => {
     await store.close();
@@ -19,9 +23,9 @@ export function takeSnapshot({ store: origin, folder: from, server }: ControlPla
 }
 
 export const snapshotCluster = (plane: ControlPlane): Promise<Snapshot> =>
-  whenCopyable(plane, () => {
+  whenCopyable(plane, (precopy) => {
     savePodDataForCopy(plane);
-    const snapshot = takeSnapshot(plane);
+    const snapshot = takeSnapshot(plane, precopy);
     plane.shutdown.add(snapshot.release);
     return snapshot;
   });

@@ -66,6 +66,12 @@ function cloneFile(from: Buffer, to: Buffer): void {
 }
 
 /**
+ * Moves an existing copy of an entry to `to`, or returns false. `entry` is its path within the source, such as `/a/b`,
+ * with a character for each byte. A folder is offered before its entries.
+ */
+export type ReuseCopy = (entry: string, to: Buffer) => boolean;
+
+/**
  * Copies a directory synchronously, preserving owners, modes, times, symbolic links and hard links. Uses copy-on-write if the
  * filesystem supports it.
  *
@@ -75,7 +81,7 @@ function cloneFile(from: Buffer, to: Buffer): void {
  * Throws if a name already exists in the target, instead of overwriting or merging. This can happen if the target's
  * filesystem treats two different source names as equal. Throws ENOSPC if the copy would use the store's headroom.
  */
-export function copyTree(source: string, target: string): void {
+export function copyTree(source: string, target: string, reuse?: ReuseCopy): void {
   /** The path of an existing copy of each hard-linked file, by device and inode. */
   const copies = new Map<string, Buffer>();
 
@@ -104,6 +110,7 @@ export function copyTree(source: string, target: string): void {
   }
 
   function copy(from: Buffer, to: Buffer, isTop = false): void {
+    if (reuse?.(to.toString("latin1", Buffer.byteLength(target)), to)) return;
     const copyEntry = (pinned: Buffer, stats: BigIntStats): void => {
       if (stats.isSymbolicLink()) symlinkSync(readlinkSync(from, "buffer"), to);
       else if (stats.isFile()) copyFile(pinned, to, stats);
