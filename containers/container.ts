@@ -8,6 +8,7 @@ import type { Readable, Writable } from "node:stream";
 import type { CapabilityChanges } from "./files/capabilities.js";
 import type { OnAttempt } from "./kernel/attempts.js";
 import type { UnsavedData } from "./kernel/checkpoint.js";
+import type { RelayedUdp, UdpRelay } from "./kernel/datagrams.js";
 import type { ByteSink } from "./kernel/descriptor.js";
 import type { MemoryLimit } from "./kernel/memory.js";
 import type { Connected, NetworkAddress } from "./kernel/network.js";
@@ -559,6 +560,8 @@ export interface Containers {
   findListeners(address: string): readonly NetworkAddress[] | undefined;
   /** Binds an ephemeral UDP port at an address that belongs to no container. */
   bindUdp(address: string, onMessage: (message: Uint8Array, from: NetworkAddress) => void): Datagrams;
+  /** Exchanges datagrams with real pods. */
+  relayUdp(relay: UdpRelay): RelayedUdp;
 }
 
 /**

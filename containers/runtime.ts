@@ -172,6 +172,7 @@ export function createContainers({
     networkStackOf,
     resolveMount: (mount) => resolveHostPath(mount, disks),
     findListeners: (address) => podNetwork.findListeners(address),
+    relayUdp: (relay) => podNetwork.relayUdp(relay),
     bindUdp: (address, onMessage) => podNetwork.bindUdp(address, onMessage),
   };
 }

@@ -38,7 +38,7 @@ export function internalAddress(node: Pick<Node, "status"> | undefined): string 
 }
 
 /** Returns the IP addresses that belong to a pod. A `hostNetwork` pod or a finished pod has none. */
-function ownedPodIPs(pod: Pod): string[] {
+export function ownedPodIPs(pod: Pod): string[] {
   if (pod.spec.hostNetwork || isPodTerminal(pod)) return [];
   const { status } = pod;
   if (status?.podIPs) return status.podIPs.flatMap(({ ip }) => ip ?? []);
@@ -46,7 +46,7 @@ function ownedPodIPs(pod: Pod): string[] {
 }
 
 /** Returns a node's InternalIP and ExternalIP addresses. */
-const nodeIPs = ({ status }: Node): string[] =>
+export const nodeIPs = ({ status }: Node): string[] =>
   status?.addresses?.flatMap(({ type, address }) => (/IP$/.test(type) ? [address] : [])) ?? [];
 
 /**

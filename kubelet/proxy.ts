@@ -5,10 +5,12 @@
 
 import { ZONE_LABEL } from "../api/kinds/core/node/labels.js";
 import type { ServicePort } from "../api/kinds/schema/api/core.v1.js";
+import { NODES, PODS } from "../client/api.js";
 import type { Informers } from "../client/client.js";
 import type { Place, Protocol, Route } from "../containers/container.js";
-import { type AddressIndex, internalAddress, isInCIDR } from "./addresses.js";
+import { type AddressIndex, internalAddress, isInCIDR, nodeIPs } from "./addresses.js";
 import { createSessionAffinity } from "./affinity.js";
+import { hostPorts } from "./allocation/node-capacity.js";
 import { isProxied, type StoredService, serviceInformer, slicesByService } from "./endpoints.js";
 import { createHostPorts } from "./host-ports.js";
 import { type ServiceEndpoint, selectEndpoints, type TrafficOrigin } from "./topology.js";
@@ -24,11 +26,30 @@ interface ProxyOptions {
   now(): number;
 }
 
-/**
- * Routes a connection to a Service, or returns undefined if no Service has the address. `lost` means that the packets
- * are dropped or sent to a nonexistent address.
- */
-export type ServiceProxy = (to: Place, from: string, protocol: Protocol) => Route | "lost" | undefined;
+/** All the endpoints that a connection may get, before one is chosen. */
+export interface RoutePlan extends Route {
+  /** Set for session affinity. A client has one session for each `key`. */
+  readonly affinity?: { readonly key: string; readonly seconds: number };
+}
+
+/** An address and port that may be translated: one of a Service, a node port or a host port. */
+export interface Frontend extends Place {
+  readonly protocol: Protocol;
+  /** Unless this is set, all clients on one node have the same plan. */
+  readonly filtersClients?: boolean;
+}
+
+export interface ServiceProxy {
+  /**
+   * Finds where a connection may go, without side effects. Returns undefined if no Service has the address. `lost` means
+   * that the packets are dropped or sent to a nonexistent address.
+   */
+  plan(to: Place, from: string, protocol: Protocol): RoutePlan | "lost" | undefined;
+  /** Puts the endpoints in the order in which one connection tries them. */
+  choose(plan: RoutePlan, from: string): Route;
+  /** Lists every destination that `plan` may have endpoints for. */
+  listFrontends(): Frontend[];
+}
 
 /** Returns the external IPs and load balancer IPs for which nodes route connections to the Service. */
 const externalAddresses = ({ spec, status }: StoredService): readonly string[] => [
@@ -77,7 +98,10 @@ function isSourceBlocked(service: StoredService, to: Place, from: string): boole
   return isLoadBalancerIP && ranges.length > 0 && !ranges.some((range) => isInCIDR(range, from));
 }
 
-class KubeProxyRouter {
+const toFrontends = (addresses: readonly string[], port: number | undefined, protocol = "TCP"): Frontend[] =>
+  port && (protocol === "TCP" || protocol === "UDP") ? addresses.map((address) => ({ address, port, protocol })) : [];
+
+class KubeProxyRouter implements ServiceProxy {
   private readonly services: ReturnType<typeof serviceInformer>;
   private readonly slicesOf: ReturnType<typeof slicesByService>;
   private readonly applySessionAffinity: ReturnType<typeof createSessionAffinity>;
@@ -93,7 +117,35 @@ class KubeProxyRouter {
     this.findHostPortTarget = createHostPorts(informers);
   }
 
-  route(to: Place, from: string, protocol: Protocol): Route | "lost" | undefined {
+  listFrontends(): Frontend[] {
+    const { informers, addresses } = this.options;
+    const nodeAddresses = informers.informer(NODES).list().flatMap(nodeIPs);
+    const ofServices = this.services.list().flatMap((service) => {
+      const filtersClients = Boolean(service.spec.loadBalancerSourceRanges?.length);
+      return (service.spec.ports ?? []).flatMap(({ port, nodePort, protocol }) => [
+        ...toFrontends(addressesOf(service), port, protocol).map((frontend) => ({ ...frontend, filtersClients })),
+        ...toFrontends(nodeAddresses, nodePort, protocol),
+      ]);
+    });
+    const ofPods = informers
+      .informer(PODS)
+      .list()
+      .flatMap((pod) =>
+        hostPorts(pod).flatMap(({ port, protocol }) => {
+          const node = addresses.nodeNamed(pod.spec.nodeName);
+          return node ? toFrontends(nodeIPs(node), port, protocol) : [];
+        }),
+      );
+    return [...ofServices, ...ofPods];
+  }
+
+  choose({ endpoints, as, affinity }: RoutePlan, from: string): Route {
+    const mixed = shuffled(endpoints, this.options.random);
+    if (!affinity) return { endpoints: mixed, as };
+    return { endpoints: this.applySessionAffinity(affinity.key, from, mixed, affinity.seconds * 1000), as };
+  }
+
+  plan(to: Place, from: string, protocol: Protocol): RoutePlan | "lost" | undefined {
     const { addresses } = this.options;
     const clientNode = addresses.nodeHostingIP(from);
     for (const service of this.services.byIndex(BY_ADDRESS, to.address)) {
@@ -116,7 +168,7 @@ class KubeProxyRouter {
     to: Place,
     from: string,
     clientNode: ProxyNode,
-  ): Route | "lost" {
+  ): RoutePlan | "lost" {
     if (service.spec.clusterIPs?.includes(to.address)) {
       const isLocal = service.spec.internalTrafficPolicy === "Local";
       return this.routeToEndpoints(service, port, { ...locationOf(clientNode), isLocal }, from);
@@ -137,7 +189,7 @@ class KubeProxyRouter {
     from: string,
     protocol: Protocol,
     clientNode: ProxyNode,
-  ): Route | "lost" | undefined {
+  ): RoutePlan | "lost" | undefined {
     // For a `hostNetwork` pod, loopback means its own node.
     const address = to.address.startsWith("127.") ? from : to.address;
     const node = this.options.addresses.nodeByIP(address);
@@ -165,21 +217,18 @@ class KubeProxyRouter {
     origin: TrafficOrigin,
     from: string,
     snatAddress?: string,
-  ): Route | "lost" {
+  ): RoutePlan | "lost" {
     const isIPv6 = from.includes(":");
     const selected = selectEndpoints(this.listEndpoints(service, port, isIPv6), origin);
     // A Local traffic policy drops the packets if all endpoints are on other nodes.
     if (selected === "elsewhere") return "lost";
-    const endpoints = shuffled(
-      selected.map(({ place }) => place),
-      this.options.random,
-    );
+    const endpoints = selected.map(({ place }) => place);
 
     const { sessionAffinity, sessionAffinityConfig } = service.spec;
     if (sessionAffinity !== "ClientIP") return { endpoints, as: snatAddress };
     const seconds = sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS;
-    const portKey = `${service.metadata.uid} ${protocolOf(port)} ${port.port}`;
-    return { endpoints: this.applySessionAffinity(portKey, from, endpoints, seconds * 1000), as: snatAddress };
+    const key = `${service.metadata.uid} ${protocolOf(port)} ${port.port}`;
+    return { endpoints, as: snatAddress, affinity: { key, seconds } };
   }
 
   private listEndpoints(
@@ -200,7 +249,4 @@ class KubeProxyRouter {
   }
 }
 
-export function createProxy(options: ProxyOptions): ServiceProxy {
-  const router = new KubeProxyRouter(options);
-  return (to, from, protocol) => router.route(to, from, protocol);
-}
+export const createProxy = (options: ProxyOptions): ServiceProxy => new KubeProxyRouter(options);

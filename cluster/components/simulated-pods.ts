@@ -303,6 +303,8 @@ export function createSimulatedPods({
     clock,
     informers,
     containers,
+    routing: network.routing,
+    isReal: (pod, container) => realImagesFor(pod, container) !== undefined,
     localPrograms: mappedImages,
     podFolder: (uid) => kubeletEnvironment.folders.path("pod", uid),
   });

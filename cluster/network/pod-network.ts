@@ -10,6 +10,7 @@ import { type AddressIndex, createAddressIndex } from "../../kubelet/addresses.j
 import { createPolicies, NAME_SERVER, type Policies, PROXY_PODS } from "../../kubelet/policies/index.js";
 import { createProxy, type ServiceProxy } from "../../kubelet/proxy.js";
 import { createProxyPorts, isProxyPort } from "../../kubelet/proxy-server.js";
+import type { ClusterRouting } from "../../runtimes/oci/network/state.js";
 import type { InProcessConnection } from "../../server/http/tls-terminator.js";
 import { API_ADDRESS } from "../components/bootstrap.js";
 import { serveProxyPorts } from "./proxy-servers.js";
@@ -46,6 +47,8 @@ interface ClusterNetwork {
   readonly runtimeHooks: Required<
     Pick<ContainersOptions, "ask" | "route" | "findBuiltInTcpServer" | "isAllowedByPolicy" | "findBuiltInUdpServer">
   >;
+  /** The same decisions, for the router of real pods. */
+  readonly routing: ClusterRouting;
   stop(): void;
 }
 
@@ -111,26 +114,42 @@ export function createNetwork({
     const pod = key && informers().informer(PODS).get(key.namespace, key.name);
     return pod !== undefined && !isAddon(pod);
   };
-  return {
-    runtimeHooks: {
-      ask: async (message, from, onDenied) =>
-        getComponents().policies.allows(from, NAME_SERVER, "UDP", undefined, onDenied) ? queryDns(message) : undefined,
-      route(to, from, protocol) {
-        if (PROXY_PODS.has(from)) {
-          const route = getComponents().proxy(to, API_ADDRESS, protocol) ?? { endpoints: [to] };
-          return route === "lost" ? route : { ...route, as: route.as ?? API_ADDRESS };
-        }
-        const route = getComponents().proxy(to, from, protocol);
-        const isClusterDns = to.address === dnsAddress && to.port === NAME_SERVER.port;
-        if (!isClusterDns) return route;
+  const planRoute: ServiceProxy["plan"] = (to, from, protocol) => {
+    const plan = getComponents().proxy.plan(to, from, protocol);
+    const isClusterDns = to.address === dnsAddress && to.port === NAME_SERVER.port;
+    if (!isClusterDns) return plan;
 
-        // Route the cluster DNS address to the built-in DNS server, unless the user has put their own pods behind the
-        // DNS Service.
-        const hasUserEndpoint = typeof route === "object" && route.endpoints.some(({ address }) => isUserPod(address));
-        return hasUserEndpoint ? route : { endpoints: [NAME_SERVER] };
+    // Route the cluster DNS address to the built-in DNS server, unless the user has put their own pods behind the
+    // DNS Service.
+    const hasUserEndpoint = typeof plan === "object" && plan.endpoints.some(({ address }) => isUserPod(address));
+    return hasUserEndpoint ? plan : { endpoints: [NAME_SERVER] };
+  };
+  const ask: ContainersOptions["ask"] = async (message, from, onDenied) =>
+    getComponents().policies.allows(from, NAME_SERVER, "UDP", undefined, onDenied) ? queryDns(message) : undefined;
+  const allows: Policies["allows"] = (...args) => getComponents().policies.allows(...args);
+  return {
+    routing: {
+      ask,
+      allows,
+      plan: planRoute,
+      listFrontends: () => [
+        ...getComponents().proxy.listFrontends(),
+        { address: dnsAddress, port: NAME_SERVER.port, protocol: "UDP" },
+      ],
+    },
+    runtimeHooks: {
+      ask,
+      route(to, from, protocol) {
+        const { proxy } = getComponents();
+        if (PROXY_PODS.has(from)) {
+          const plan = proxy.plan(to, API_ADDRESS, protocol) ?? { endpoints: [to] };
+          return plan === "lost" ? plan : { ...proxy.choose(plan, API_ADDRESS), as: plan.as ?? API_ADDRESS };
+        }
+        const plan = planRoute(to, from, protocol);
+        return typeof plan === "object" ? proxy.choose(plan, from) : plan;
       },
       findBuiltInUdpServer: ({ address, port }) => (isDnsAddress(address, port) ? queryDns : undefined),
-      isAllowedByPolicy: (...args) => getComponents().policies.allows(...args),
+      isAllowedByPolicy: allows,
       findBuiltInTcpServer(address, port, from) {
         if (isDnsAddress(address, port)) return (connection) => serveDnsOverTcp(connection, queryDns);
         const apiListener = api();

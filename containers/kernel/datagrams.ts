@@ -15,16 +15,36 @@ interface UdpSocket {
   readonly conntrack: Map<string, NetworkAddress>;
 }
 
+/** A network outside this process, which has the UDP ports that no simulated program has bound at some addresses. */
+export interface UdpRelay {
+  serves(address: string): boolean;
+  deliver(bytes: Uint8Array, from: NetworkAddress, to: NetworkAddress): void;
+  /** Called when the result of `listServers` has changed. */
+  onServersChanged(): void;
+}
+
+/** The simulated network, as a `UdpRelay` uses it. */
+export interface RelayedUdp extends Pick<UdpNetwork, "reachesPod"> {
+  send(bytes: Uint8Array, from: NetworkAddress, to: NetworkAddress): Promise<boolean>;
+  /** Lists the ports that simulated programs have bound by number. */
+  listServers(): NetworkAddress[];
+}
+
 const LOOPBACK = "127.0.0.1";
 const FIRST_EPHEMERAL_PORT = 32_768;
 const LAST_EPHEMERAL_PORT = 60_999;
 /** The maximum number of conntrack entries per socket. */
 const MAX_TRACKED_ENDPOINTS = 1000;
+/** Nothing tells when a relayed socket closes, so only the most recently used ones are remembered. */
+const MAX_RELAYED_SOCKETS = 4096;
 
 const socketKey = ({ address, port }: NetworkAddress): string => `${address} ${port}`;
 
 export class UdpNetwork {
   private readonly sockets = new Map<string, UdpSocket>();
+  private readonly servers = new Set<NetworkAddress>();
+  private readonly relayedSockets = new Map<string, UdpSocket>();
+  private relay: UdpRelay | undefined;
   private lastPort = LAST_EPHEMERAL_PORT;
 
   constructor(private readonly options: VirtualNetworkOptions) {}
@@ -38,13 +58,47 @@ export class UdpNetwork {
     if (this.sockets.has(key)) throw new SystemError("EADDRINUSE");
     const socket: UdpSocket = { onMessage, conntrack: new Map() };
     this.sockets.set(key, socket);
+    if (requestedPort) {
+      this.servers.add(local);
+      this.relay?.onServersChanged();
+    }
     return {
       port: local.port,
       send: (bytes, to, port) => this.send(Uint8Array.from(bytes), local, socket, { address: to, port }),
       close: () => {
         if (this.sockets.get(key) === socket) this.sockets.delete(key);
+        if (this.servers.delete(local)) this.relay?.onServersChanged();
       },
     };
+  }
+
+  /** Replaces any earlier relay. */
+  setRelay(relay: UdpRelay): RelayedUdp {
+    this.relay = relay;
+    this.relayedSockets.clear();
+    return {
+      send: async (bytes, from, to) => {
+        const socket = this.relayedSocketAt(from);
+        return socket !== undefined && this.send(bytes, from, socket, to);
+      },
+      reachesPod: (from, to) => this.reachesPod(from, to),
+      listServers: () => [...this.servers],
+    };
+  }
+
+  private relayedSocketAt(local: NetworkAddress): UdpSocket | undefined {
+    const { relay, relayedSockets } = this;
+    if (!relay?.serves(local.address)) return undefined;
+    const key = socketKey(local);
+    const socket: UdpSocket = relayedSockets.get(key) ?? {
+      onMessage: (bytes, from) => relay.deliver(bytes, from, local),
+      conntrack: new Map(),
+    };
+    relayedSockets.delete(key);
+    if (relayedSockets.size === MAX_RELAYED_SOCKETS)
+      relayedSockets.delete(relayedSockets.keys().next().value as string);
+    relayedSockets.set(key, socket);
+    return socket;
   }
 
   /**
@@ -87,7 +141,8 @@ export class UdpNetwork {
     const isLocal = isLoopback(endpoint.address);
     const destination = isLocal ? { address: local.address, port: to.port } : endpoint;
     const destinationKey = socketKey(destination);
-    const isReply = this.sockets.get(destinationKey)?.conntrack.has(socketKey(local));
+    const relayed = isLocal ? undefined : this.relayedSocketAt(destination);
+    const isReply = (this.sockets.get(destinationKey) ?? relayed)?.conntrack.has(socketKey(local));
     const isDroppedByPolicy =
       !isLocal && !isReply && this.options.isAllowedByPolicy?.(local.address, destination, "UDP") === false;
     if (isDroppedByPolicy) return true;
@@ -106,9 +161,9 @@ export class UdpNetwork {
     if (!this.sockets.has(destinationKey)) {
       // Start the destination's container if it starts on demand. If no container has the address, drop the datagram.
       const hasContainer = await this.options.wake?.(destination.address);
-      if (hasContainer === false) return true;
+      if (hasContainer === false && !relayed) return true;
     }
-    const socket = this.sockets.get(destinationKey);
+    const socket = this.sockets.get(destinationKey) ?? relayed;
     if (!socket) return false;
 
     const sender = { address: isLocal ? LOOPBACK : local.address, port: local.port };

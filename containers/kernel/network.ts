@@ -3,7 +3,7 @@ import { Duplex, type DuplexOptions } from "node:stream";
 import { SystemError } from "../errors.js";
 import type { Datagrams, NetworkStack } from "../program.js";
 import { ConnectError, type ContainerName, type NetworkRefusal, type OnDenied } from "./attempts.js";
-import { UdpNetwork } from "./datagrams.js";
+import { type RelayedUdp, UdpNetwork, type UdpRelay } from "./datagrams.js";
 
 /** The net.Socket properties that servers read from a connection. */
 export interface SocketPeer {
@@ -20,6 +20,7 @@ class ConnectionEnd extends Duplex {
   /** On the client's end, the container that has accepted the connection. */
   server: ContainerName | undefined;
   private resumeWrite: (() => void) | undefined;
+  private isResetByPeer = false;
 
   constructor() {
     super(CAPTURE_REJECTIONS);
@@ -31,6 +32,28 @@ class ConnectionEnd extends Duplex {
    */
   override end(...args: unknown[]): this {
     return this.writableEnded && args.length === 0 ? this : (super.end as (...args: unknown[]) => this)(...args);
+  }
+
+  /** Like the method of net.Socket. The peer reads what it has already received, and then fails with ECONNRESET. */
+  resetAndDestroy(): this {
+    this.peer.isResetByPeer = true;
+    this.peer.failIfDrained();
+    // Releases a write of the peer that waits for this end.
+    this._read();
+    return this.destroy();
+  }
+
+  private failIfDrained(): void {
+    if (this.readableLength > 0) return;
+    // An error without a listener would end Node.
+    this.once("error", () => {});
+    process.nextTick(() => this.destroy(new SystemError("ECONNRESET")));
+  }
+
+  override read(size?: number): unknown {
+    const chunk: unknown = super.read(size);
+    if (this.isResetByPeer) this.failIfDrained();
+    return chunk;
   }
 
   override _read(): void {
@@ -54,7 +77,8 @@ class ConnectionEnd extends Duplex {
     const { peer } = this;
     // After an orderly close, a peer that is still reading gets the rest of its buffer, and then closes by itself.
     const isDraining = this.writableFinished && peer.writableFinished && peer.listenerCount("data") > 0;
-    if (!peer.readableEnded && !peer.destroyed && !isDraining) process.nextTick(() => peer.destroy());
+    if (!peer.readableEnded && !peer.destroyed && !isDraining && !peer.isResetByPeer)
+      process.nextTick(() => peer.destroy());
     done(error);
   }
 }
@@ -247,6 +271,10 @@ export class VirtualNetwork {
   /** Binds an ephemeral UDP port for a client outside any container. */
   bindUdp(address: string, onMessage: (message: Uint8Array, from: NetworkAddress) => void): Datagrams {
     return this.datagrams.bind(address, 0, onMessage);
+  }
+
+  relayUdp(relay: UdpRelay): RelayedUdp {
+    return this.datagrams.setRelay(relay);
   }
 
   /**

@@ -70,7 +70,7 @@ function findNameServerPort(name: string, protocol: PolicyProtocol): number | un
   return isDnsPort ? NAME_SERVER.port : undefined;
 }
 
-const toPolicyPod = (pod: Pod, namespaces: Informer<ApiObject>, addresses: AddressIndex): PolicyPod => ({
+export const toPolicyPod = (pod: Pod, namespaces: Informer<ApiObject>, addresses: AddressIndex): PolicyPod => ({
   namespace: pod.metadata.namespace ?? "",
   name: pod.metadata.name ?? "",
   labels: pod.metadata.labels ?? {},

@@ -40,7 +40,7 @@ export interface ConnectionAttempt {
   readonly snatSource?: PolicyPeer | undefined;
 }
 
-type Direction = "Egress" | "Ingress";
+export type Direction = "Egress" | "Ingress";
 
 /**
  * Describes a blocked connection. `policies` names the NetworkPolicies that select `pod` for this direction, none of
@@ -76,15 +76,35 @@ function matchesPeer(
   return matchesNamespace && (!podSelector || matchesLabelSelector(podSelector, pod.labels));
 }
 
-function matchesPort(
-  { protocol = "TCP", port, endPort }: networking.NetworkPolicyPort,
-  { to, port: wanted, protocol: attemptProtocol }: ConnectionAttempt,
-): boolean {
-  if (protocol !== attemptProtocol) return false;
-  if (port === undefined) return true;
-  if (typeof port === "string") return to.pod?.findNamedPort(port, attemptProtocol) === wanted;
-  return wanted >= port && wanted <= (endPort ?? port);
+export interface PortRange {
+  readonly protocol: string;
+  readonly first: number;
+  readonly last: number;
 }
+
+const MAX_PORT = 65_535;
+
+/** Returns nothing for a named port that the server does not have. */
+function resolvePort(
+  { protocol = "TCP", port, endPort }: networking.NetworkPolicyPort,
+  server: PolicyPeer,
+): PortRange | undefined {
+  if (port === undefined) return { protocol, first: 0, last: MAX_PORT };
+  if (typeof port !== "string") return { protocol, first: port, last: endPort ?? port };
+  const number = server.pod?.findNamedPort(port, protocol as PolicyProtocol);
+  return number === undefined ? undefined : { protocol, first: number, last: number };
+}
+
+function matchesPort(policyPort: networking.NetworkPolicyPort, { to, port, protocol }: ConnectionAttempt): boolean {
+  const range = resolvePort(policyPort, to);
+  return range?.protocol === protocol && port >= range.first && port <= range.last;
+}
+
+const matchesPeers = (
+  peers: readonly networking.NetworkPolicyPeer[],
+  { metadata }: NetworkPolicy,
+  remote: PolicyPeer,
+): boolean => peers.length === 0 || peers.some((peer) => matchesPeer(peer, metadata.namespace ?? "", remote));
 
 /**
  * Returns the peer that a policy's rules are matched against: the source for ingress, and the destination for egress.
@@ -102,10 +122,13 @@ export function allows(policy: NetworkPolicy, direction: Direction, attempt: Con
   const remotePeer = remotePeerOf(attempt, direction);
   return rulesOf(policy, direction).some(
     ({ peers = [], ports = [] }) =>
-      (peers.length === 0 || peers.some((peer) => matchesPeer(peer, policy.metadata.namespace ?? "", remotePeer))) &&
+      matchesPeers(peers, policy, remotePeer) &&
       (ports.length === 0 || ports.some((port) => matchesPort(port, attempt))),
   );
 }
+
+const selects = ({ spec = {} }: NetworkPolicy, direction: Direction, pod: PolicyPod): boolean =>
+  appliesTo(spec, direction) && matchesLabelSelector(spec.podSelector ?? {}, pod.labels);
 
 function findDenial(
   direction: Direction,
@@ -115,9 +138,7 @@ function findDenial(
   const { pod } = direction === "Egress" ? attempt.from : attempt.to;
   if (!pod || pod.nodeAddress === remotePeerOf(attempt, direction).address) return undefined;
 
-  const selectingPolicies = policiesIn(pod.namespace).filter(
-    ({ spec = {} }) => appliesTo(spec, direction) && matchesLabelSelector(spec.podSelector ?? {}, pod.labels),
-  );
+  const selectingPolicies = policiesIn(pod.namespace).filter((policy) => selects(policy, direction, pod));
   const isAllowed =
     selectingPolicies.length === 0 || selectingPolicies.some((policy) => allows(policy, direction, attempt));
   if (isAllowed) return undefined;
@@ -134,4 +155,50 @@ export function findBlockingPolicy(
 ): PolicyDenial | undefined {
   if (attempt.from.address === attempt.to.address) return undefined;
   return findDenial("Egress", attempt, policiesIn) ?? findDenial("Ingress", attempt, policiesIn);
+}
+
+/** Remote addresses that are allowed on some of the server's ports, or without `ports` for all traffic. */
+export interface Allowance {
+  readonly addresses: readonly string[];
+  readonly ports?: PortRange;
+}
+
+/** A named port can have another number on each server. */
+function groupByPort(port: networking.NetworkPolicyPort, servers: readonly PolicyPeer[]): Allowance[] {
+  const groups = new Map<number, { addresses: string[]; ports: PortRange }>();
+  for (const server of servers) {
+    const ports = resolvePort(port, server);
+    if (!ports) continue;
+    const group = groups.get(ports.first) ?? { addresses: [], ports };
+    group.addresses.push(server.address);
+    groups.set(ports.first, group);
+  }
+  return [...groups.values()];
+}
+
+/**
+ * Lists in advance what `findDenial` allows between a pod and `remotes`, for a packet filter. Returns undefined if no
+ * policy selects the pod.
+ */
+export function listAllowances(
+  direction: Direction,
+  local: PolicyPeer,
+  remotes: readonly PolicyPeer[],
+  policiesIn: (namespace: string) => readonly NetworkPolicy[],
+): Allowance[] | undefined {
+  const { pod } = local;
+  const policies = pod ? policiesIn(pod.namespace).filter((policy) => selects(policy, direction, pod)) : [];
+  if (policies.length === 0) return undefined;
+
+  const allowances = policies.flatMap((policy) =>
+    rulesOf(policy, direction).flatMap(({ peers = [], ports = [] }): Allowance[] => {
+      const matching = remotes.filter((remote) => matchesPeers(peers, policy, remote));
+      const addresses = matching.map(({ address }) => address);
+      if (ports.length === 0) return [{ addresses }];
+      if (direction === "Egress") return ports.flatMap((port) => groupByPort(port, matching));
+      return ports.flatMap((port) => resolvePort(port, local) ?? []).map((range) => ({ addresses, ports: range }));
+    }),
+  );
+  const ownNode = remotes.map(({ address }) => address).filter((address) => address === pod?.nodeAddress);
+  return [{ addresses: ownNode }, ...allowances];
 }

@@ -1,9 +1,12 @@
 /**
  * Opens sockets in another network namespace through a short-lived helper process, which passes them back to mockube.
  */
+
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket as DatagramSocket } from "node:dgram";
 import type { Server, Socket } from "node:net";
+import type { Logger } from "../../client/component/types.js";
+import { COMMAND_TIMEOUT_MS, logCommand } from "./commands.js";
 import type { NamespaceTools } from "./tools.js";
 
 /**
@@ -32,6 +35,8 @@ process.on("disconnect", () => process.exit());
 `;
 /** How long the idle helper process is kept for further requests, because starting it is slow. */
 const IDLE_MS = 5000;
+/** Longer than the kernel tries to connect, so that only a helper which hangs is killed. */
+const REQUEST_TIMEOUT_MS = 2 * COMMAND_TIMEOUT_MS;
 
 interface BrokerResponse {
   readonly id: number;
@@ -50,8 +55,21 @@ export interface SocketBroker {
   close(): void;
 }
 
+interface BrokerOptions {
+  readonly log?: Logger | undefined;
+  readonly idleMs?: number;
+  /** The file of a network namespace to use instead of the owner's. */
+  readonly networkFile?: string;
+  /** Called if the helper process ends by itself. Its requests fail, and the next one restarts it. */
+  onLost?(reason: string): void;
+}
+
 /** Creates a broker for the network namespace of the process with PID `owner`. */
-export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, idleMs = IDLE_MS): SocketBroker {
+export function createSocketBroker(
+  { nsenter }: NamespaceTools,
+  owner: number,
+  { log, idleMs = IDLE_MS, networkFile, onLost }: BrokerOptions = {},
+): SocketBroker {
   const pendingRequests = new Map<number, (response: Omit<BrokerResponse, "id">, handle?: unknown) => void>();
   let child: ChildProcess | undefined;
   let idleTimer: NodeJS.Timeout | undefined;
@@ -65,21 +83,29 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
   }
 
   function start(): ChildProcess {
+    const network = networkFile ? `--net=${networkFile}` : "--net";
     const helper = spawn(
       nsenter,
-      [`--target=${owner}`, "--user", "--net", "--preserve-credentials", process.execPath, "-e", SCRIPT],
+      [`--target=${owner}`, "--user", network, "--preserve-credentials", process.execPath, "-e", SCRIPT],
       {
         cwd: "/",
         env: {},
-        stdio: ["ignore", "ignore", "ignore", "ipc"],
+        stdio: ["ignore", "ignore", "pipe", "ipc"],
         detached: true,
       },
     );
     helper.on("message", ({ id, code }: BrokerResponse, handle) => pendingRequests.get(id)?.({ code }, handle));
-    helper.on("error", () => {});
-    helper.on("close", () => {
-      if (child === helper) close();
-    });
+    const logEnd = logCommand(log, helper.spawnargs.slice(0, -1), helper.pid);
+    let errorOutput = "";
+    (helper.stderr as Socket | null)?.unref().on("data", (chunk) => (errorOutput ||= String(chunk).trim()));
+    const onEnd = (reason: string): void => {
+      logEnd(reason, errorOutput);
+      if (child !== helper) return;
+      close();
+      onLost?.(errorOutput || reason);
+    };
+    helper.on("error", ({ message }) => onEnd(message));
+    helper.on("exit", (code, signal) => onEnd(signal ?? `exit code ${code}`));
     return helper;
   }
 
@@ -89,12 +115,21 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
     (port: number, address = "127.0.0.1", localAddress?: string, localPort?: number): Promise<T> => {
       clearTimeout(idleTimer);
       child ??= start();
+      child.channel?.ref();
+      child.ref();
       const id = ++lastId;
       child.send({ id, what, port, address, localAddress, localPort });
+      const deadline = setTimeout(() => child?.kill("SIGKILL"), REQUEST_TIMEOUT_MS).unref();
       return new Promise((resolve, reject) => {
         pendingRequests.set(id, ({ code }, handle) => {
+          clearTimeout(deadline);
           pendingRequests.delete(id);
-          if (pendingRequests.size === 0 && child) idleTimer = setTimeout(close, idleMs).unref();
+          if (pendingRequests.size === 0 && child) {
+            // An idle helper must not keep mockube running.
+            child.channel?.unref();
+            child.unref();
+            idleTimer = setTimeout(close, idleMs).unref();
+          }
           if (code) reject(Object.assign(new Error(`port ${port} of the sandbox: ${code}`), { code }));
           else resolve(handle as T);
         });

@@ -1,8 +1,10 @@
 /** What the parts of the runtime share. */
+
 import type { Clock } from "../../client/component/types.js";
 import type { Informers } from "../../client/index.js";
 import type { Containers } from "../../containers/container.js";
 import type { ImageHost } from "./host.js";
+import type { ClusterView } from "./network/state.js";
 import type { Pauses } from "./pausing.js";
 import type { PodmanStore } from "./store.js";
 import type { WorkFolder } from "./work-folder.js";
@@ -27,10 +29,13 @@ interface LocalPrograms {
 }
 
 /** What the runtime needs from one cluster or fork. */
-export interface ClusterServices {
+export interface ClusterServices extends Pick<ClusterView, "routing" | "isReal"> {
   readonly clock: Clock;
   informers(): Informers;
-  readonly containers: Pick<Containers, "networkStackOf" | "resolveMount" | "ensureVolumeSource">;
+  readonly containers: Pick<
+    Containers,
+    "networkStackOf" | "connect" | "relayUdp" | "resolveMount" | "ensureVolumeSource"
+  >;
   readonly localPrograms: LocalPrograms;
   /** The folder that is copied and removed with a pod. */
   podFolder(uid: string): string;

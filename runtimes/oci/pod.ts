@@ -59,11 +59,11 @@ export class RealPod {
   private async open(mounts: readonly VolumeMount[]): Promise<PodSandbox> {
     await this.releaseSandbox();
     this.cleanup = createShutdownStack();
-    const { uid, address, onAttempt } = this;
+    const { pod, address, onAttempt } = this;
     const { nameServer } = readResolvConf(mounts);
     const sharesProcesses = this.pod.spec.shareProcessNamespace === true;
     try {
-      const settings = { uid, address, nameServer, onAttempt, sharesProcesses };
+      const settings = { pod, address, nameServer, onAttempt, sharesProcesses };
       this.sandbox = await openSandbox(this.context, this.network, settings, this.cleanup);
       void this.sandbox.ended.then(() => (this.opening = undefined));
       return this.sandbox;

@@ -48,6 +48,6 @@ export function listIgnoredFields(pod: Pod, container: Container): string[] {
     mountPropagation: container.volumeMounts?.some(({ mountPropagation = "None" }) => mountPropagation !== "None"),
     "emptyDir.sizeLimit": volumes.some(({ emptyDir }) => emptyDir?.sizeLimit),
     "emptyDir.medium": volumes.some(({ emptyDir }) => emptyDir?.medium),
-    "ports (UDP, SCTP)": container.ports?.some(({ protocol = "TCP" }) => protocol !== "TCP"),
+    "ports (SCTP)": container.ports?.some(({ protocol }) => protocol === "SCTP"),
   });
 }

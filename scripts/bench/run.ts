@@ -11,6 +11,7 @@ import { execs, logs } from "./measure/inside.js";
 import { betweenPods } from "./measure/network.js";
 import { policies } from "./measure/policies.js";
 import { realImages } from "./measure/real-images.js";
+import { realNetwork } from "./measure/real-network.js";
 import { realServers } from "./measure/real-servers.js";
 import { redirect } from "./measure/redirect.js";
 import { requests } from "./measure/requests.js";
@@ -47,6 +48,7 @@ export const MEASUREMENTS: readonly Measurement[] = [
   redirect,
   realServers,
   realImages,
+  realNetwork,
   classroom,
   terminals,
 ];

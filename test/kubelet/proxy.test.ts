@@ -12,7 +12,7 @@ const [NODE_1, NODE_2] = ["172.18.0.2", "172.18.0.3"];
 const READY = { ready: true };
 const STOPPING = { ready: false, serving: true, terminating: true };
 
-let route: ServiceProxy;
+let proxy: ServiceProxy;
 let now = 0;
 
 beforeAll(async () => {
@@ -143,7 +143,7 @@ beforeAll(async () => {
     Array.from({ length: 50 }, (_, i) => at(`10.0.2.${i + 1}`, READY)),
   );
   const informers = createInformers(pipeline.services);
-  route = createProxy({
+  proxy = createProxy({
     informers,
     addresses: createAddressIndex(informers, () => undefined),
     random: Math.random,
@@ -161,7 +161,8 @@ type Row = readonly [
 ];
 const rows = (...all: readonly Row[]) => all.map((row) => ({ what: row[0], row }));
 const led = (address: string, port: number, from = ONE, protocol: "TCP" | "UDP" = "TCP") => {
-  const found = route({ address, port }, from, protocol);
+  const plan = proxy.plan({ address, port }, from, protocol);
+  const found = typeof plan === "object" ? proxy.choose(plan, from) : plan;
   return typeof found === "object"
     ? { as: found.as, places: found.endpoints.map((place) => `${place.address}:${place.port}`) }
     : found;

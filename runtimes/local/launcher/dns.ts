@@ -2,15 +2,17 @@
  * Resolves DNS queries for a process on the pod network. Cluster names use the cluster's DNS, and other names use the
  * host's resolver.
  */
+
 import { lookup } from "node:dns/promises";
 import { parseAddress } from "../../../dns/wire/address.js";
 import { encodeResponse, parseQuery } from "../../../dns/wire/message.js";
 import { emptyAnswer, joinLabels, RCODE, TYPE } from "../../../dns/wire/records.js";
+import { GATEWAY_ADDRESS } from "../../host/pod-link.js";
 
 /** The DNS name of the host machine, like Docker's `host.docker.internal`. */
 const MACHINE_NAME = "host.mockube.internal";
-/** The host's address as seen from the pod, which is also the pod's gateway. Calico uses the same address. */
-export const MACHINE_ADDRESS = "169.254.1.1";
+/** The host's address as seen from the pod, which is also the pod's gateway. */
+export const MACHINE_ADDRESS = GATEWAY_ADDRESS;
 
 const TTL_SECONDS = 5;
 

@@ -1,10 +1,12 @@
 /** Carries out the description of a local process: creates its files, namespaces and network. */
+
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import type { Socket } from "node:net";
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { UserError } from "../../../client/user-error.js";
 import { createFiles, readTerminationMessage, refuseCrlfScript } from "../../host/files.js";
+import { readListeningPorts } from "../../host/pod-link.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { findTools } from "../../host/tools.js";
 import { withIds } from "../../host/user-ids.js";
@@ -18,13 +20,7 @@ import { describeWorkload } from "./describe-workload.js";
 import type { LocalDescription, LocalStart, RunSettings } from "./description.js";
 import { forbiddenNamespacesError, type MountNamespaces, NoNamespacesError, openMountNamespaces } from "./mounts.js";
 import { ownFileOnHost } from "./pod-context.js";
-import {
-  type ClusterNetworkAccess,
-  connectToMachine,
-  openPodNetwork,
-  type PodNetwork,
-  readListeningPorts,
-} from "./pod-network.js";
+import { type ClusterNetworkAccess, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
 import { MAX_LISTED_WRITES } from "./private-writes.js";
 import { type OutputHandler, startProcess, type UserProcess } from "./process.js";
 

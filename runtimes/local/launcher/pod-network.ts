@@ -3,13 +3,19 @@
  * to a gateway namespace, in which every address is local. mockube listens there on all likely ports, and forwards each
  * connection to its original destination.
  */
-import { readFile } from "node:fs/promises";
-import { connect, isIPv4, type Server, type Socket } from "node:net";
+import { connect, isIPv4, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { createLimiter } from "../../../client/limiter.js";
 import { type NamespaceHolder, startNamespaceHolder } from "../../host/holder.js";
 import { pipeBothWays } from "../../host/pipe.js";
-import { createSocketBroker, type SocketBroker } from "../../host/socket-broker.js";
+import {
+  BROKER_IDLE_MS,
+  connectToLoopback,
+  DNS_PORT,
+  ForwardedPorts,
+  LINK_POD,
+  readListeningPorts,
+} from "../../host/pod-link.js";
+import { createSocketBroker } from "../../host/socket-broker.js";
 import type { NamespaceTools } from "../../host/tools.js";
 import { readResolvConf } from "../../host/volumes.js";
 import type { RequestedPort, RunContainer } from "../messages.js";
@@ -19,37 +25,19 @@ import { createResolver, MACHINE_ADDRESS } from "./dns.js";
 export const connectToMachine = (port: number): Socket =>
   connect({ host: "localhost", port, autoSelectFamily: true, noDelay: true });
 
-/**
- * The setup script, which runs in the gateway namespace. $1 is a PID in the pod's namespace, and $2 is the pod's IP. As
- * in containers, unprivileged users may bind low ports.
- */
+/** Runs in the gateway namespace, with the arguments of `LINK_POD`. */
 const SETUP = `
 ip link set lo up
-ip link add gateway type veth peer name eth0 netns "$1"
-ip address add ${MACHINE_ADDRESS}/32 dev gateway
-ip link set gateway up
-ip route add "$2/32" dev gateway table local
+${LINK_POD}
 ip route add local 0.0.0.0/0 dev lo
-nsenter --target="$1" --net sh -euc '
-  ip link set lo up
-  ip address add "$1/32" dev eth0
-  ip link set eth0 up
-  ip route add default via ${MACHINE_ADDRESS} dev eth0 onlink
-  { echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start; } 2>/dev/null || true' sh "$2"
 echo $$
 read -r _
 `;
 
 /** The ports that are always forwarded: SSH, HTTP and HTTPS. */
 const DEFAULT_PORTS = [22, 80, 443];
-export const DNS_PORT = 53;
 /** The offset of the answer count in a DNS message. Source: RFC 1035, 4.1.1. */
 const ANSWER_COUNT_OFFSET = 6;
-/**
- * The idle timeout of the helper processes that open sockets in the namespaces. It is long, so that periodic probes do
- * not restart a helper each time.
- */
-export const BROKER_IDLE_MS = 60_000;
 
 /** The cluster operations that the pod's network needs. */
 export interface ClusterNetworkAccess {
@@ -71,61 +59,8 @@ export interface PodNetwork {
   close(): Promise<void>;
 }
 
-/** Returns the TCP ports that are open in a process's network namespace, or none without /proc. Source: proc(5). */
-export async function readListeningPorts(pid: number | "self" = "self"): Promise<number[]> {
-  const tables = await Promise.all(
-    ["tcp", "tcp6"].map((name) => readFile(`/proc/${pid}/net/${name}`, "utf8").catch(() => "")),
-  );
-  // A row is `slot: local-address:port remote-address:port state`, with hexadecimal ports. State 0A is LISTEN.
-  return [...tables.join("").matchAll(/^ *\d+: \w+:(\w+) \w+:\w+ 0A /gm)].map(([, port]) => Number.parseInt(port, 16));
-}
-
-/** The listeners in one namespace that forward the process's connections. */
-export class ForwardedPorts {
-  private readonly servers = new Map<number, Server>();
-  private readonly serialize = createLimiter();
-  private isClosed = false;
-
-  constructor(
-    private readonly broker: SocketBroker,
-    private readonly onConnection: (socket: Socket) => void,
-  ) {}
-
-  has(port: number): boolean {
-    return this.servers.has(port);
-  }
-
-  /** Listens on exactly these ports, apart from those that are taken. Open connections stay. */
-  set(ports: readonly number[]): Promise<void> {
-    return this.serialize(async () => {
-      const wanted = new Set(this.isClosed ? [] : ports);
-      for (const [port, server] of this.servers) {
-        if (wanted.delete(port)) continue;
-        server.close();
-        this.servers.delete(port);
-      }
-      await Promise.all([...wanted].map((port) => this.listen(port)));
-    });
-  }
-
-  private async listen(port: number): Promise<void> {
-    const server = await this.broker.listen(port, "0.0.0.0").catch(() => undefined);
-    if (server)
-      this.servers.set(
-        port,
-        server.on("connection", this.onConnection).on("error", () => {}),
-      );
-  }
-
-  async close(): Promise<void> {
-    this.isClosed = true;
-    await this.set([]);
-    this.broker.close();
-  }
-}
-
 /** Creates the gateway namespace, and links it to the pod's. Its holder process prints its PID as its first line. */
-export function startGateway(tools: NamespaceTools, holderPid: number, address: string): Promise<NamespaceHolder> {
+function startGateway(tools: NamespaceTools, holderPid: number, address: string): Promise<NamespaceHolder> {
   const newNetworkNamespace = [
     tools.nsenter,
     `--target=${holderPid}`,
@@ -134,7 +69,17 @@ export function startGateway(tools: NamespaceTools, holderPid: number, address: 
     tools.unshare,
     "--net",
   ];
-  return startNamespaceHolder([...newNetworkNamespace, "sh", "-euc", SETUP, "sh", String(holderPid), address]);
+  return startNamespaceHolder([
+    ...newNetworkNamespace,
+    "sh",
+    "-euc",
+    SETUP,
+    "sh",
+    String(holderPid),
+    address,
+    "gateway",
+    "local",
+  ]);
 }
 
 /** Forwards a connection of the process to this machine, to an external host, or into the cluster. */
@@ -166,8 +111,8 @@ export async function openPodNetwork(
   const gatewayPid = Number(gateway.firstOutputLine);
   // A socket broker is a helper process that opens sockets in another network namespace, and hands them to this
   // process.
-  const gatewayBroker = createSocketBroker(tools, gatewayPid, BROKER_IDLE_MS);
-  const podBroker = createSocketBroker(tools, holderPid, BROKER_IDLE_MS);
+  const gatewayBroker = createSocketBroker(tools, gatewayPid, { idleMs: BROKER_IDLE_MS });
+  const podBroker = createSocketBroker(tools, holderPid, { idleMs: BROKER_IDLE_MS });
   const { nameServer, searchDomains } = readResolvConf(mounts);
   const nameResolver = createResolver(cluster.queryDns, searchDomains);
 
@@ -201,7 +146,7 @@ export async function openPodNetwork(
   return {
     async connect({ port, isLocal, from = "" }) {
       if (siblingPorts.has(port)) return undefined;
-      if (isLocal) return podBroker.connect(port).catch(() => undefined);
+      if (isLocal) return connectToLoopback(podBroker, port).catch(() => undefined);
       // Every address but the pod's is local in the gateway namespace, so the server can see its client's address.
       const source = image && isIPv4(from) && from !== address ? from : undefined;
       return gatewayBroker.connect(port, address, source).catch(() => undefined);

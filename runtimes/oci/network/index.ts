@@ -1,55 +1,48 @@
-/** Connects the sandboxes of one cluster or fork to its network. */
-import type { Duplex } from "node:stream";
-import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
-import type { OnAttempt } from "../../../containers/container.js";
-import { pipeBothWays } from "../../host/pipe.js";
-import { recordConnection } from "../../host/record-connection.js";
+/** The network of the real pods of one cluster or fork. Its router starts with the first of them. */
+
+import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import type { RuntimeContext } from "../context.js";
-import { openClusterNetwork } from "./gateway.js";
+import type { NetworkedPod, PodAttachment } from "./attachment.js";
+import { openRouterNamespace } from "./namespace.js";
+import { Router } from "./router.js";
 
-export interface NetworkedPod {
-  readonly uid: string;
-  readonly address: string;
-  readonly nameServer: string | undefined;
-  /** A process in the pod's network namespace. */
-  readonly holderPid: number;
-  /** Records the outcome of a connection for `mockube why`. */
-  readonly onAttempt: OnAttempt;
-}
+export type { NetworkedPod, PodAttachment };
 
-export interface PodAttachment {
-  /** The TCP ports on which the pod's real containers listen. */
-  listeningPorts(): Promise<number[]>;
-  /** Forwards the ports of the pod's simulated containers and local programs into its namespace. */
-  syncSiblingPorts(): Promise<void>;
+interface OpenRouter {
+  readonly router: Promise<Router>;
+  readonly cleanup: ShutdownStack;
 }
 
 export class RealNetwork {
+  private current: OpenRouter | undefined;
+
   constructor(private readonly context: RuntimeContext) {}
 
-  /** Resolves once the pod's first process may start. */
+  /** Await this before the pod's first process starts. `cleanup` detaches the pod. */
   async attach(pod: NetworkedPod, cleanup: ShutdownStack): Promise<PodAttachment> {
-    const { host, containers, localPrograms } = this.context;
-    const stack = containers.networkStackOf(pod.address);
-    const connect = (address: string, port: number): Promise<Duplex> =>
-      recordConnection(pod.onAttempt, address, port, stack.connect(address, port));
-    const traffic = { ...pod, connect, queryDns: (query: Buffer) => stack.ask(query) };
-    const network = await openClusterNetwork(host.tools, pod.holderPid, traffic, cleanup);
-    cleanup.add(
-      stack.relay(async (port, isLocal, from) => {
-        const socket = await network.connect({ port, isLocal, from, isNamed: true });
-        return socket && ((connection) => pipeBothWays(connection, socket));
-      }),
+    this.current ??= this.open();
+    return (await this.current.router).attach(pod, cleanup);
+  }
+
+  private open(): OpenRouter {
+    const { host, userNamespacePid, warn } = this.context;
+    const cleanup = createShutdownStack();
+    const router = openRouterNamespace(host, userNamespacePid, cleanup).then(
+      (namespace) => new Router(this.context, namespace, cleanup),
     );
-    return {
-      listeningPorts: network.listeningPorts,
-      async syncSiblingPorts() {
-        const { tcp } = await stack.ports();
-        await network.setSiblingPorts([...tcp.map(({ port }) => port), ...localPrograms.listeningPortsOf(pod.uid)]);
-      },
-    };
+    // The waiting pods report a failed start, and the next one tries again.
+    router
+      .then(({ started }) => started)
+      .catch(() => (this.current?.router === router ? this.close() : undefined))
+      .catch((error: Error) => warn(`cannot close the network of real pods: ${error.message}`));
+    return { router, cleanup };
   }
 
   /** Called when all pods are detached. After a restore, `attach` is called again. */
-  async close(): Promise<void> {}
+  async close(): Promise<void> {
+    const { current } = this;
+    this.current = undefined;
+    const unwind = () => current?.cleanup.unwind();
+    await current?.router.then(unwind, unwind);
+  }
 }

@@ -145,6 +145,7 @@ export function fakeContainers({
       throw new Error("no real container runs here");
     },
     resolveMount: () => undefined,
+    relayUdp: (relay) => wires.relayUdp(relay),
     bindUdp: (address, hear) => wires.bindUdp(address, hear),
   };
 }

@@ -205,8 +205,9 @@ describe("a pod with real containers", () => {
     });
     const [web] = await Promise.all(["web", "client"].map((name) => startPod(cluster, name, SERVING)));
     await expect.poll(() => shell(cluster, "client", "wget -qO- web:8080")).toBe("hello\n");
-    for (const target of ["web 80", `${web} 8080`, "169.254.1.1 5000"])
+    for (const target of ["web 80", `${web} 8080`])
       expect(await shell(cluster, "client", `nc ${target}`)).toContain("Connection refused");
+    expect(await shell(cluster, "client", "nc 169.254.1.1 5000")).toContain("No route to host");
     await cluster.apply({
       apiVersion: "networking.k8s.io/v1",
       kind: "NetworkPolicy",

@@ -65,8 +65,8 @@ describe("bench", () => {
     "logs",
     "network",
   ];
-  // real-images needs the private store of scripts/real-images/isolate.sh.
-  const excluded = [...BESIDE_CEILING, ...SHARED, "real-images"];
+  // The last two need the private store of scripts/real-images/isolate.sh.
+  const excluded = [...BESIDE_CEILING, ...SHARED, "real-images", "real-network"];
   const own = MEASUREMENTS.map(({ name }) => name).filter((name) => !excluded.includes(name));
 
   it("reports mockube's figures together with the baseline server's", async () => {

@@ -1,0 +1,91 @@
+/** What the networks of local programs and real pods share: a pod's link to its gateway, and its other containers' ports. */
+import { readFile } from "node:fs/promises";
+import type { Server, Socket } from "node:net";
+import { createLimiter } from "../../client/limiter.js";
+import type { SocketBroker } from "./socket-broker.js";
+
+/** Calico uses the same address. */
+export const GATEWAY_ADDRESS = "169.254.1.1";
+export const DNS_PORT = 53;
+/** The idle timeout of socket brokers. It is long, so that periodic probes do not restart one each time. */
+export const BROKER_IDLE_MS = 60_000;
+
+/**
+ * A script that links a pod to the current network namespace. $1 is a PID in the pod's namespace, $2 its IP, $3 the name
+ * of the link and $4 the routing table. As in containers, unprivileged users may bind low ports.
+ */
+export const LINK_POD = `
+ip -batch - <<END
+link add $3 up type veth peer name eth0 netns $1
+address add ${GATEWAY_ADDRESS}/32 dev $3
+route replace $2/32 dev $3 table $4
+END
+nsenter --target="$1" --net sh -c '{ echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start; } 2>/dev/null; exec ip -batch -' <<END
+link set lo up
+address add $2/32 dev eth0
+link set eth0 up
+route add default via ${GATEWAY_ADDRESS} dev eth0 onlink
+END
+`;
+
+/** Tries both loopback addresses, as containerd does for a forwarded port. */
+export const connectToLoopback = (broker: SocketBroker, port: number): Promise<Socket> =>
+  broker.connect(port).catch(() => broker.connect(port, "::1"));
+
+const TCP_STATES = { connecting: "02", listening: "0A" } as const;
+
+/** Returns the local TCP ports in a state, in a process's network namespace, or none without /proc. Source: proc(5). */
+export async function readPorts(pid: number | "self", state: keyof typeof TCP_STATES): Promise<number[]> {
+  const tables = await Promise.all(
+    ["tcp", "tcp6"].map((name) => readFile(`/proc/${pid}/net/${name}`, "utf8").catch(() => "")),
+  );
+  // A row is `slot: local-address:port remote-address:port state`, in hexadecimal.
+  const row = new RegExp(`^ *\\d+: \\w+:(\\w+) \\w+:\\w+ ${TCP_STATES[state]} `, "gm");
+  return [...tables.join("").matchAll(row)].map(([, port]) => Number.parseInt(port, 16));
+}
+
+export const readListeningPorts = (pid: number | "self" = "self"): Promise<number[]> => readPorts(pid, "listening");
+
+/** The listeners in one namespace that forward the process's connections. */
+export class ForwardedPorts {
+  private readonly servers = new Map<number, Server>();
+  private readonly serialize = createLimiter();
+  private isClosed = false;
+
+  constructor(
+    private readonly broker: SocketBroker,
+    private readonly onConnection: (socket: Socket) => void,
+  ) {}
+
+  has(port: number): boolean {
+    return this.servers.has(port);
+  }
+
+  /** Listens on exactly these ports, apart from those that are taken. Open connections stay. */
+  set(ports: readonly number[]): Promise<void> {
+    return this.serialize(async () => {
+      const wanted = new Set(this.isClosed ? [] : ports);
+      for (const [port, server] of this.servers) {
+        if (wanted.delete(port)) continue;
+        server.close();
+        this.servers.delete(port);
+      }
+      await Promise.all([...wanted].map((port) => this.listen(port)));
+    });
+  }
+
+  private async listen(port: number): Promise<void> {
+    const server = await this.broker.listen(port, "0.0.0.0").catch(() => undefined);
+    if (server)
+      this.servers.set(
+        port,
+        server.on("connection", this.onConnection).on("error", () => {}),
+      );
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    await this.set([]);
+    this.broker.close();
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * Relays the TCP connections between one real pod and mockube, which decides about each before its handshake ends.
+ *
+ * The router drops and reports a SYN that it does not forward. If the cluster accepts the connection, mockube connects
+ * back from the address and port that the pod has dialled. For the waiting client, that is a simultaneous open (RFC 9293,
+ * 3.5), which completes its own connection. To refuse, mockube first signals the router to reject the client's reply.
+ * A report that is lost, or a connection that a NetworkPolicy drops, is tried again when the client repeats its SYN.
+ */
+
+import { isIPv4, type Socket } from "node:net";
+import type { Duplex } from "node:stream";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { Pod } from "../../../client/api.js";
+import type { OnAttempt, Place } from "../../../containers/container.js";
+import { isLoopback } from "../../../containers/kernel/network.js";
+import type { NetworkStack } from "../../../containers/program.js";
+import { pipeBothWays } from "../../host/pipe.js";
+import {
+  connectToLoopback,
+  ForwardedPorts,
+  GATEWAY_ADDRESS,
+  readListeningPorts,
+  readPorts,
+} from "../../host/pod-link.js";
+import { recordConnection } from "../../host/record-connection.js";
+import type { SocketBroker } from "../../host/socket-broker.js";
+import type { RuntimeContext } from "../context.js";
+import type { RouterSignal } from "./table.js";
+
+/** How long a connection of an ended pod may be idle before what it still holds is discarded. */
+const LAST_DATA_MS = 2000;
+
+export interface NetworkedPod {
+  readonly pod: Pod;
+  readonly address: string;
+  readonly nameServer: string | undefined;
+  /** A process in the pod's network namespace. */
+  readonly holderPid: number;
+  /** Takes the outcome of a connection, for `mockube why`. */
+  readonly onAttempt: OnAttempt;
+}
+
+interface RelayOptions {
+  readonly context: Pick<RuntimeContext, "containers" | "localPrograms">;
+  readonly routerBroker: SocketBroker;
+  /** Its helper starts only for traffic on the pod's loopback address. */
+  readonly podBroker: SocketBroker;
+  signal(signal: RouterSignal, client: Place): Promise<void>;
+}
+
+export class PodAttachment {
+  private readonly sockets = new Set<Socket>();
+  private readonly pendingSyns = new Set<string>();
+  private readonly siblingPorts: ForwardedPorts;
+  private readonly stack: NetworkStack;
+  private connectingPorts: Promise<number[]> | undefined;
+  private isClosed = false;
+
+  constructor(
+    readonly owner: NetworkedPod,
+    private readonly options: RelayOptions,
+  ) {
+    this.stack = options.context.containers.networkStackOf(owner.address);
+    this.siblingPorts = new ForwardedPorts(options.podBroker, (socket) => this.forwardToSibling(socket));
+  }
+
+  /** Takes the connections that mockube has for the pod, until the returned function is called. */
+  acceptConnections(): () => void {
+    return this.stack.relay(async (port, isLocal, from) => {
+      const socket = await this.connect(port, isLocal, from);
+      return socket && ((connection) => pipeBothWays(connection, socket));
+    });
+  }
+
+  /** Connects to the pod's real containers, on loopback if `isLocal`. Resolves to undefined if that is refused. */
+  async connect(port: number, isLocal: boolean, from: string): Promise<Socket | undefined> {
+    if (this.isClosed || this.siblingPorts.has(port)) return undefined;
+    const { podBroker, routerBroker } = this.options;
+    const { address } = this.owner;
+    const source = isIPv4(from) && from !== address ? from : GATEWAY_ADDRESS;
+    const connecting = isLocal ? connectToLoopback(podBroker, port) : routerBroker.connect(port, address, source);
+    return connecting.then(
+      (socket) => this.track(socket),
+      () => undefined,
+    );
+  }
+
+  /** The TCP ports on which the pod's real containers listen. */
+  async listeningPorts(): Promise<number[]> {
+    return (await readListeningPorts(this.owner.holderPid)).filter((port) => !this.siblingPorts.has(port));
+  }
+
+  /** Forwards the ports of the pod's simulated containers and local programs into its namespace. */
+  async syncSiblingPorts(): Promise<void> {
+    const { tcp } = await this.stack.ports();
+    const ofLocalPrograms = this.options.context.localPrograms.listeningPortsOf(this.owner.pod.metadata.uid ?? "");
+    await this.siblingPorts.set([...tcp.map(({ port }) => port), ...ofLocalPrograms]);
+  }
+
+  private forwardToSibling(socket: Socket): void {
+    const { localAddress = "", localPort: port = 0, remoteAddress } = this.track(socket);
+    this.options.context.containers
+      .connect(this.owner.address, port, isLoopback(localAddress) ? undefined : remoteAddress)
+      .then(
+        (upstream) => pipeBothWays(socket, upstream),
+        () => socket.destroy(),
+      );
+  }
+
+  async onSyn(client: Place, server: Place): Promise<void> {
+    const key = `${client.port} ${server.address} ${server.port}`;
+    if (this.pendingSyns.has(key)) return;
+    this.pendingSyns.add(key);
+    try {
+      if (await this.isWaiting(client)) await this.answer(client, server);
+    } finally {
+      this.pendingSyns.delete(key);
+    }
+  }
+
+  /** If mockube was busy, the client may have given up. Reports that arrive together share one look at its sockets. */
+  private async isWaiting({ port }: Place): Promise<boolean> {
+    this.connectingPorts ??= nextTurn().then(() => {
+      this.connectingPorts = undefined;
+      return readPorts(this.owner.holderPid, "connecting");
+    });
+    return (await this.connectingPorts).includes(port);
+  }
+
+  private async answer(client: Place, server: Place): Promise<void> {
+    const { routerBroker, signal } = this.options;
+    const backwards = [client.port, client.address, server.address, server.port] as const;
+    const upstream = await this.dial(server);
+    if (upstream instanceof Error) {
+      if (upstream.code === "ETIMEDOUT" || this.isClosed) return;
+      await signal(upstream.code === "EHOSTUNREACH" ? "unreachable" : "refuse", client);
+      return this.isClosed ? undefined : routerBroker.knock(...backwards);
+    }
+    // This fails if the client has just given up.
+    const socket = this.isClosed ? undefined : await routerBroker.connect(...backwards).catch(() => undefined);
+    if (socket) pipeBothWays(this.track(socket), upstream);
+    else upstream.destroy();
+  }
+
+  private dial({ address, port }: Place): Promise<Duplex | NodeJS.ErrnoException> {
+    return recordConnection(this.owner.onAttempt, address, port, this.stack.connect(address, port)).then(
+      (upstream) => upstream.on("error", () => upstream.destroy()),
+      (error: Error) => error,
+    );
+  }
+
+  private track(socket: Socket): Socket {
+    this.sockets.add(socket.on("close", () => this.sockets.delete(socket)).on("error", () => socket.destroy()));
+    socket.allowHalfOpen = true;
+    return this.isClosed ? socket.destroy() : socket.setNoDelay();
+  }
+
+  close(): Promise<void> {
+    this.isClosed = true;
+    // The pod's end of a connection vanishes with its namespace, perhaps before it has sent its last packet.
+    for (const socket of this.sockets) socket.unref().setTimeout(LAST_DATA_MS, () => socket.destroy());
+    return this.siblingPorts.close();
+  }
+}

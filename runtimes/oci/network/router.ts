@@ -1,0 +1,191 @@
+/** Connects the parts of one cluster's router: its rules, its reports and its sockets. */
+import type { Socket as DatagramSocket } from "node:dgram";
+import { PODS, type Pod } from "../../../client/api.js";
+import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
+import type { Place } from "../../../containers/container.js";
+import type { RelayedUdp } from "../../../containers/kernel/datagrams.js";
+import type { Frontend } from "../../../kubelet/proxy.js";
+import { BROKER_IDLE_MS, DNS_PORT, GATEWAY_ADDRESS, LINK_POD } from "../../host/pod-link.js";
+import { createSocketBroker, type SocketBroker } from "../../host/socket-broker.js";
+import type { RuntimeContext } from "../context.js";
+import { type NetworkedPod, PodAttachment } from "./attachment.js";
+import { recordOutcome } from "./evidence.js";
+import { TraceMonitor } from "./monitor.js";
+import { type RouterNamespace, TUNE_CONNTRACK } from "./namespace.js";
+import type { PacketReport } from "./reports.js";
+import { frontendId } from "./rules.js";
+import { type RouterState, readRouterState, watchRouterState } from "./state.js";
+import { FORWARD, type RouterSignal, SIGNAL_PORTS } from "./table.js";
+import { UdpSockets } from "./udp-sockets.js";
+import { RuleUpdater } from "./updater.js";
+
+interface Link {
+  readonly attachment: PodAttachment;
+  pod: Pod;
+  isUp: boolean;
+}
+
+export class Router {
+  /** By the pod's address. */
+  private readonly links = new Map<string, Link>();
+  private readonly signalSockets = new Map<string, DatagramSocket>();
+  private readonly broker: SocketBroker;
+  private readonly rules: RuleUpdater;
+  private readonly udpSockets: UdpSockets;
+  private readonly simulatedUdp: RelayedUdp;
+  private frontendsById = new Map<number, Frontend>();
+  private lastLink = 0;
+  private isClosed = false;
+  /** Pods are linked meanwhile, because the helpers are slow to start. */
+  readonly started: Promise<unknown>;
+
+  constructor(
+    private readonly context: RuntimeContext,
+    private readonly namespace: RouterNamespace,
+    cleanup: ShutdownStack,
+  ) {
+    const { host, informers, containers, warn } = context;
+    this.broker = this.createBroker(context.userNamespacePid, namespace.networkFile);
+    this.rules = new RuleUpdater({
+      readState: () => this.readState(),
+      apply: (script) => namespace.run([host.tools.nft, "-f", "-"], script),
+      suspend: () => this.signal("suspend", { address: GATEWAY_ADDRESS, port: SIGNAL_PORTS.suspend }),
+      warn,
+    });
+    this.udpSockets = new UdpSockets(
+      this.broker,
+      (...args) => void this.onDatagram(...args).catch(this.onError),
+      this.onError,
+    );
+    this.simulatedUdp = containers.relayUdp({
+      serves: (address) => this.links.get(address)?.isUp === true,
+      deliver: (bytes, from, to) => void this.udpSockets.send(bytes, from, to),
+      onServersChanged: () => this.rules.schedule(),
+    });
+    const monitor = new TraceMonitor(namespace, (report) => this.onReport(report), warn);
+    const stopWatching = watchRouterState(informers(), () => this.links.size > 0 && this.rules.schedule());
+    cleanup.add(async () => {
+      this.isClosed = true;
+      stopWatching();
+      monitor.close();
+      await this.rules.close();
+      this.broker.close();
+      await this.udpSockets.close();
+    });
+    this.started = Promise.all([
+      this.openSignalSockets(cleanup),
+      monitor.start(),
+      this.rules.update().then(() => namespace.run(["/bin/sh", "-euc", TUNE_CONNTRACK])),
+    ]);
+  }
+
+  /** Resolves once the pod's link and rules exist. */
+  async attach(owner: NetworkedPod, cleanup: ShutdownStack): Promise<PodAttachment> {
+    const { address, holderPid } = owner;
+    const attachment = new PodAttachment(owner, {
+      context: this.context,
+      routerBroker: this.broker,
+      podBroker: this.createBroker(holderPid),
+      signal: (signal, client) => this.signal(signal, client),
+    });
+    const link = { attachment, pod: owner.pod, isUp: false };
+    this.links.set(address, link);
+    // The veth pair and its route end with the pod's namespace.
+    cleanup.add(() => {
+      if (this.links.get(address) === link) this.links.delete(address);
+      if (this.links.size > 0) this.rules.schedule();
+      return attachment.close();
+    });
+    await Promise.all([
+      this.started,
+      this.rules.update(),
+      this.namespace.run([
+        "/bin/sh",
+        "-euc",
+        LINK_POD,
+        "sh",
+        String(holderPid),
+        address,
+        `pod${++this.lastLink}`,
+        "main",
+      ]),
+    ]);
+    await this.udpSockets.whenOpen();
+    link.isUp = true;
+    cleanup.add(attachment.acceptConnections());
+    return attachment;
+  }
+
+  private createBroker(owner: number, networkFile?: string): SocketBroker {
+    const { host, warn } = this.context;
+    const onLost = (reason: string): void =>
+      warn(`a socket broker has ended in the network of real pods (${reason}), and is restarted`);
+    return createSocketBroker(host.tools, owner, { log: host.log, idleMs: BROKER_IDLE_MS, networkFile, onLost });
+  }
+
+  private async openSignalSockets(cleanup: ShutdownStack): Promise<void> {
+    const opening = Object.entries(SIGNAL_PORTS).map(async ([signal, port]) => {
+      const socket = await this.broker.bindUdp(port, GATEWAY_ADDRESS);
+      this.signalSockets.set(signal, socket.on("error", this.onError).unref());
+      cleanup.add(() => {
+        this.signalSockets.delete(signal);
+        socket.close();
+      });
+    });
+    await Promise.all(opening);
+  }
+
+  private signal(signal: RouterSignal, { address, port }: Place): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const socket = this.signalSockets.get(signal);
+      if (!socket) return resolve();
+      // The rule that takes a signal also drops it, which its sender sees as EPERM.
+      socket.send("", port, address, (error: NodeJS.ErrnoException | null) =>
+        error && error.code !== "EPERM" ? reject(error) : resolve(),
+      );
+    });
+  }
+
+  /** Also opens the UDP ports that the state names. */
+  private readState(): RouterState {
+    const informers = this.context.informers();
+    const pods = informers.informer(PODS);
+    const nameServers: Place[] = [];
+    for (const link of this.links.values()) {
+      const { namespace = "", name = "", uid } = link.pod.metadata;
+      const latest = pods.get(namespace, name);
+      if (latest && latest.metadata.uid === uid) link.pod = latest;
+      nameServers.push({ address: link.attachment.owner.nameServer ?? "", port: DNS_PORT });
+    }
+    const linked = [...this.links].map(([address, { pod }]) => ({ address, pod }));
+    const state = readRouterState({ ...this.context, informers }, linked);
+    this.frontendsById = new Map(state.frontends.map((frontend) => [frontendId(frontend), frontend]));
+    this.udpSockets.setKnown([...nameServers, ...this.simulatedUdp.listServers(), ...state.udpPorts]);
+    return state;
+  }
+
+  private onReport(report: PacketReport): void {
+    const { kind, protocol, client, server, mark } = report;
+    const attachment = this.links.get(client.address)?.attachment;
+    if (!attachment) return;
+    if (kind !== "relay") {
+      const frontend = this.frontendsById.get(mark);
+      if (frontend || mark <= FORWARD)
+        recordOutcome(this.context.routing, report, frontend, attachment.owner.onAttempt);
+    } else if (protocol === "TCP") attachment.onSyn(client, server).catch(this.onError);
+    else if (server.address !== GATEWAY_ADDRESS) void this.udpSockets.open(server);
+  }
+
+  private async onDatagram(bytes: Buffer, from: Place, to: Place): Promise<void> {
+    // As for a simulated pod, the cluster's DNS stands in for a name server that is not a pod.
+    const isQuery = to.port === DNS_PORT && to.address === this.links.get(from.address)?.attachment.owner.nameServer;
+    if (isQuery && !(await this.simulatedUdp.reachesPod(from.address, to))) {
+      const response = await this.context.routing.ask(bytes, from.address);
+      if (response) await this.udpSockets.send(response, to, from);
+    } else await this.simulatedUdp.send(bytes, from, to);
+  }
+
+  private readonly onError = ({ message }: Error): void => {
+    if (!this.isClosed) this.context.warn(`cannot relay traffic of a real pod: ${message}`);
+  };
+}

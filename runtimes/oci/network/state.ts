@@ -1,0 +1,196 @@
+/** Reads what the router must know about a cluster, from the code that makes the same decisions for simulated pods. */
+import { isIPv4 } from "node:net";
+import { isDeepStrictEqual } from "node:util";
+import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
+import {
+  type ApiObject,
+  ENDPOINT_SLICES,
+  NAMESPACES,
+  NETWORK_POLICIES,
+  NODES,
+  PODS,
+  type Pod,
+  SERVICES,
+} from "../../../client/api.js";
+import { CHANGES_ONLY, type Informer, type Informers } from "../../../client/client.js";
+import type { Place } from "../../../containers/container.js";
+import type { ContainersOptions } from "../../../containers/runtime.js";
+import { createAddressIndex, nodeIPs, ownedPodIPs } from "../../../kubelet/addresses.js";
+import { type Policies, toPolicyPod } from "../../../kubelet/policies/index.js";
+import { type Allowance, listAllowances, type NetworkPolicy } from "../../../kubelet/policies/plan.js";
+import type { Frontend, RoutePlan, ServiceProxy } from "../../../kubelet/proxy.js";
+
+export type ClusterRouting = Pick<ServiceProxy, "plan" | "listFrontends"> &
+  Pick<Policies, "allows"> &
+  Pick<ContainersOptions, "ask">;
+
+export interface ClusterView {
+  readonly informers: Informers;
+  readonly routing: ClusterRouting;
+  isReal(pod: Pod, container: Container): boolean;
+}
+
+/** A pod that has a link to the router. */
+export interface LinkedPod {
+  readonly address: string;
+  /** Its latest version. A pod keeps its policies while it outlives its object. */
+  readonly pod: Pod;
+}
+
+export interface RoutedPod {
+  readonly address: string;
+  /** Set if the pod has other containers too. Only mockube knows who serves its remaining ports. */
+  readonly realPorts: readonly Frontend[] | undefined;
+  /** Undefined if everything is allowed. */
+  readonly egress: readonly Allowance[] | undefined;
+  readonly ingress: readonly Allowance[] | undefined;
+}
+
+/** A plan whose endpoints are all real. Without `clients`, it is for every pod. */
+export interface KernelRoute extends RoutePlan {
+  readonly clients?: readonly string[];
+}
+
+export interface RoutedFrontend extends Frontend {
+  readonly routes: readonly KernelRoute[];
+}
+
+export interface RouterState {
+  readonly pods: readonly RoutedPod[];
+  readonly frontends: readonly RoutedFrontend[];
+  /** The addresses of all pods and nodes. */
+  readonly hosts: readonly string[];
+  /** The UDP ports of Services and containers. */
+  readonly udpPorts: readonly Place[];
+}
+
+export const frontendKey = ({ protocol, address, port }: Frontend): string => `${protocol} ${address} ${port}`;
+
+const lastingContainers = ({ spec }: Pod): Container[] => [
+  ...(spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always"),
+  ...spec.containers,
+];
+
+const declaredPorts = (address: string, containers: readonly Container[]): Frontend[] =>
+  containers
+    .flatMap(({ ports = [] }) => ports)
+    .flatMap(({ containerPort: port, protocol = "TCP" }) =>
+      protocol === "TCP" || protocol === "UDP" ? [{ address, port, protocol }] : [],
+    );
+
+function readPods(
+  { informers, isReal }: ClusterView,
+  linked: readonly LinkedPod[],
+  nodes: readonly string[],
+): RoutedPod[] {
+  const addresses = createAddressIndex(informers, () => undefined);
+  const namespaces = informers.informer(NAMESPACES);
+  const policiesIn = (namespace: string) => informers.informer<NetworkPolicy>(NETWORK_POLICIES).list(namespace);
+  const peers = linked.map(({ address, pod }) => ({ address, pod: toPolicyPod(pod, namespaces, addresses) }));
+  // After SNAT, a connection comes from a node.
+  const sources = [...peers, ...nodes.map((address) => ({ address }))];
+  return linked.map(({ address, pod }, index) => {
+    const containers = lastingContainers(pod);
+    const real = containers.filter((container) => isReal(pod, container));
+    return {
+      address,
+      realPorts: real.length === containers.length ? undefined : declaredPorts(address, real),
+      egress: listAllowances("Egress", peers[index], peers, policiesIn),
+      ingress: listAllowances("Ingress", peers[index], sources, policiesIn),
+    };
+  });
+}
+
+/** Returns the pods' addresses in groups that get the same plan. A deleted pod is on no node any more. */
+function groupByNode({ informers }: ClusterView, linked: readonly LinkedPod[]): string[][] {
+  const addresses = createAddressIndex(informers, () => undefined);
+  const groups = new Map<string, string[]>();
+  for (const { address } of linked) {
+    const key = addresses.podByIP(address)?.spec.nodeName ?? address;
+    groups.set(key, [...(groups.get(key) ?? []), address]);
+  }
+  return [...groups.values()];
+}
+
+function readRoutes(
+  routing: ClusterRouting,
+  frontend: Frontend,
+  groups: readonly string[][],
+  pods: ReadonlyMap<string, RoutedPod>,
+): KernelRoute[] {
+  const { protocol } = frontend;
+  const isReal = ({ address, port }: Place): boolean =>
+    pods.get(address)?.realPorts?.some((real) => real.port === port && real.protocol === protocol) ?? pods.has(address);
+  const routes: { plan: RoutePlan; clients: string[] }[] = [];
+  for (const clients of groups) {
+    const plan = routing.plan(frontend, clients[0], protocol);
+    if (typeof plan !== "object" || plan.endpoints.length === 0 || !plan.endpoints.every(isReal)) continue;
+    if (plan.as !== undefined && !isIPv4(plan.as)) continue;
+    const same = routes.find((route) => isDeepStrictEqual(route.plan, plan));
+    if (same) same.clients.push(...clients);
+    else routes.push({ plan, clients: [...clients] });
+  }
+  return routes.map(({ plan, clients }) => ({
+    ...plan,
+    // As between simulated pods, datagrams keep their source.
+    as: protocol === "TCP" ? plan.as : undefined,
+    clients: clients.length === pods.size ? undefined : clients,
+  }));
+}
+
+export function readRouterState(cluster: ClusterView, linked: readonly LinkedPod[]): RouterState {
+  const { informers, routing } = cluster;
+  const nodes = informers.informer(NODES).list().flatMap(nodeIPs).filter(isIPv4);
+  const pods = readPods(cluster, linked, nodes);
+  const podsByAddress = new Map(pods.map((pod) => [pod.address, pod]));
+  const byNode = groupByNode(cluster, linked);
+  const singly = linked.map(({ address }) => [address]);
+
+  // Several Services can claim one external IP.
+  const frontends = new Map<string, Frontend>();
+  for (const frontend of routing.listFrontends()) {
+    const key = frontendKey(frontend);
+    if (isIPv4(frontend.address) && !frontends.get(key)?.filtersClients) frontends.set(key, frontend);
+  }
+  const routed = [...frontends.values()].map((frontend) => ({
+    ...frontend,
+    routes: readRoutes(routing, frontend, frontend.filtersClients ? singly : byNode, podsByAddress),
+  }));
+
+  const allPods = informers
+    .informer(PODS)
+    .list()
+    .flatMap((pod) =>
+      ownedPodIPs(pod)
+        .filter(isIPv4)
+        .map((address) => ({ address, pod })),
+    );
+  const containerPorts = allPods.flatMap(({ address, pod }) => declaredPorts(address, lastingContainers(pod)));
+  return {
+    pods,
+    frontends: routed.filter(({ routes }) => routes.length > 0),
+    hosts: [...nodes, ...[...linked, ...allPods].map(({ address }) => address)],
+    udpPorts: [...frontends.values(), ...containerPorts].filter(({ protocol }) => protocol === "UDP"),
+  };
+}
+
+/** Calls `onChange` whenever the state may have changed. Returns a function that stops watching. */
+export function watchRouterState(informers: Informers, onChange: () => void): () => void {
+  function watch<T extends ApiObject>(informer: Informer<T>, relevant = (object: T): unknown => object): () => void {
+    const update = (object: T, old: T): void => {
+      if (!isDeepStrictEqual(relevant(object), relevant(old))) onChange();
+    };
+    return informer.handle({ add: onChange, update, delete: onChange }, CHANGES_ONLY);
+  }
+  const stops = [
+    watch(informers.informer(PODS), (pod) => [pod.metadata.labels, ownedPodIPs(pod), pod.spec]),
+    watch(informers.informer(NODES), (node) => [node.metadata.labels, nodeIPs(node)]),
+    watch(informers.informer(NAMESPACES)),
+    watch(informers.informer(SERVICES)),
+    watch(informers.informer(ENDPOINT_SLICES)),
+    watch(informers.informer(NETWORK_POLICIES)),
+  ];
+  return () => {
+    for (const stop of stops) stop();
+  };
+}
