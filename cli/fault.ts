@@ -31,13 +31,16 @@ Examples:
   $ mockube fault add resource=pods error=504 committed=true chance=0.2
   $ mockube fault add watch=silent resource=pods
   $ mockube fault add hold=true user=operator skip=1 times=1
+  $ mockube fault add powerOff=node-1
   $ mockube fault wait fault-1
   $ mockube fault list
   $ mockube fault remove fault-1
 `;
 
 export function faultCommand(): Command {
-  const command = new Command("fault").description("inject failures into API requests, DNS, volumes and nodes");
+  const command = new Command("fault").description(
+    "inject failures into API requests, DNS, volumes, nodes, containers and the network",
+  );
   const add = new Command("add")
     .description("add a fault, which lasts until you remove it or the cluster stops")
     .argument("<option=value...>", "what to match, and how it fails")

@@ -3,9 +3,9 @@ import type { Node } from "../api/kinds/schema/api/core.v1.js";
 import { objectPath } from "../client/paths.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
-import { STOPPED_ANNOTATION } from "../kubelet/node/status.js";
+import { isStopped, POWERED_OFF_ANNOTATION, STOPPED_ANNOTATION } from "../kubelet/node/status.js";
 import { nodeAddCommand } from "./node-add.js";
-import { print } from "./print.js";
+import { print, printStderr } from "./print.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 const NODES = "/api/v1/nodes";
@@ -21,14 +21,18 @@ export function nodeCommand(): Command {
       setStopped(self, flags, names, { shouldStop: true }),
     );
   const start = new Command("start")
-    .description("restart the kubelet on stopped nodes; it terminates the pods that were deleted in the meantime")
+    .description(
+      "start stopped or powered-off nodes; their kubelets terminate the pods that were deleted in the meantime",
+    )
     .argument("<name...>", "names of stopped nodes")
     .action((names: string[], flags: TargetFlags, self: Command) =>
       setStopped(self, flags, names, { shouldStop: false }),
     );
   const remove = new Command("remove")
     .alias("rm")
-    .description("remove nodes, as a cloud provider would; controllers replace their pods within a minute")
+    .description(
+      "power off and remove nodes, as a cloud provider would; controllers replace their pods within a minute",
+    )
     .argument("<name...>", "node names")
     .action(removeNodes);
   for (const subcommand of [nodeAddCommand(), remove, stop, start])
@@ -38,7 +42,8 @@ export function nodeCommand(): Command {
 
 const EXAMPLES = `
 A stopped node stays stopped when mockube restarts, because its Node object has
-the annotation ${STOPPED_ANNOTATION}.
+the annotation ${STOPPED_ANNOTATION}. Its containers keep running.
+To kill them too, use mockube fault add powerOff=node-1.
 
 Examples:
   $ mockube node add --count 2 --capacity cpu=4,memory=16Gi
@@ -48,6 +53,11 @@ Examples:
   $ mockube node start node-1
   $ mockube node stop node-0 node-1 --kubeconfig ./kubeconfig
 `;
+
+function annotate(api: ClusterApi, name: string | undefined, annotations: Record<string, string | null>) {
+  const url = `${objectPath(NODES, name)}?fieldManager=mockube`;
+  return api.request("PATCH", url, { metadata: { annotations } }, "application/merge-patch+json");
+}
 
 async function setStopped(
   command: Command,
@@ -61,14 +71,12 @@ async function setStopped(
   for (const name of names) nodes.push(await getNode(api, name));
 
   for (const { metadata } of nodes) {
-    const wasStopped = metadata.annotations?.[STOPPED_ANNOTATION] === "true";
-    if (wasStopped === shouldStop) {
+    if (isStopped({ metadata }) === shouldStop) {
       print(`node/${metadata.name} ${shouldStop ? "is already stopped" : "is not stopped"}`);
       continue;
     }
-    const url = `${objectPath(NODES, metadata.name)}?fieldManager=mockube`;
-    const patch = { metadata: { annotations: { [STOPPED_ANNOTATION]: shouldStop ? "true" : null } } };
-    await requireSuccess(api.request("PATCH", url, patch, "application/merge-patch+json"));
+    const started = { [STOPPED_ANNOTATION]: null, [POWERED_OFF_ANNOTATION]: null };
+    await requireSuccess(annotate(api, metadata.name, shouldStop ? { [STOPPED_ANNOTATION]: "true" } : started));
     print(`node/${metadata.name} ${shouldStop ? "stopped" : "started"}`);
   }
 }
@@ -78,6 +86,9 @@ async function removeNodes(names: readonly string[], flags: TargetFlags, command
   // Look up all nodes before deleting any.
   for (const name of names) await getNode(api, name);
   for (const name of new Set(names)) {
+    // A webhook or a role may allow only the deletion, which must go ahead.
+    const { code } = await annotate(api, name, { [POWERED_OFF_ANNOTATION]: "true" });
+    if (code >= 400) printStderr(`node/${name} was not powered off, because its update failed with status ${code}`);
     await requireSuccess(api.request("DELETE", objectPath(NODES, name)));
     print(`node/${name} removed`);
   }

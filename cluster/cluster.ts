@@ -17,7 +17,8 @@ import { clusterStoppedError } from "./copies/fork/child-forks.js";
 import { restore } from "./copies/snapshots/restore.js";
 import { snapshotCluster } from "./copies/snapshots/take.js";
 import type { Snapshot } from "./copies/snapshots/types.js";
-import type { AddFault, Fault, FaultOptions, NodeFault } from "./faults/index.js";
+import type { AddFault, Fault, FaultOptions } from "./faults/index.js";
+import { isMachineFault, type MachineFault } from "./faults/machines/options.js";
 import { urlHost } from "./identity/certificate-names.js";
 import { kubeconfigFileGetter, lazyKubeconfigFile } from "./identity/kubeconfig-file.js";
 import { type UserCredential, type UserOptions, validateUserOptions } from "./identity/users.js";
@@ -121,8 +122,8 @@ export interface Cluster extends ClusterMethods {
   readonly why: Why;
   /**
    * Injects a fault. It can make API requests fail, respond slowly or return stale data, break DNS lookups or volume
-   * provisioning, or stop a node. The cluster's own methods, such as `cluster.get`, are affected only if you start it
-   * with `requests: true`.
+   * provisioning, power off a node, kill or freeze a container, or partition the network. Request faults affect the
+   * cluster's own methods, such as `cluster.get`, only if you start it with `requests: true`.
    *
    * @example
    * // The next two updates of a ConfigMap fail with 409 Conflict.
@@ -240,10 +241,10 @@ interface ClusterHandleOptions extends Pick<Cluster, "port" | "isNew" | "context
 }
 
 /**
- * Injects a node fault. Its `end` does nothing once the cluster has stopped, because a test's cleanup may stop the
+ * Injects a machine fault. Its `end` does nothing once the cluster has stopped, because a test's cleanup may stop the
  * cluster first.
  */
-function addNodeFault(plane: ControlPlane, options: NodeFault): Promise<Fault> {
+function addMachineFault(plane: ControlPlane, options: MachineFault): Promise<Fault> {
   if (plane.childForks.isClosed) return Promise.reject(clusterStoppedError());
   // Call this outside `guardCall`, so that invalid options throw synchronously, as they do for other faults.
   const adding = plane.faults.add(options);
@@ -342,8 +343,8 @@ export function createClusterHandle(
       return createUserHandle(credential, renderUserKubeconfig(connection, credential));
     },
     ...trackCalls(clock, createClusterMethods(plane, hostAccess)),
-    fault: ((options: FaultOptions | NodeFault) => {
-      if (options?.node !== undefined) return addNodeFault(plane, options);
+    fault: ((options: FaultOptions | MachineFault) => {
+      if (isMachineFault(options)) return addMachineFault(plane, options);
       assertRunning(plane);
       return plane.faults.add(options);
     }) as AddFault,

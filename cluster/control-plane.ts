@@ -203,17 +203,14 @@ function createLoopbackClient(
   { services }: ApiServer,
   { store, seed, audit }: ControlPlaneOptions,
   childForks: ControlPlane["childForks"],
+  getPlane: () => ControlPlane,
 ) {
   const auditBroadcaster = new AuditBroadcaster();
   if (audit) auditBroadcaster.subscribe(audit);
   const externalAudit = new AuditBroadcaster(auditBroadcaster);
-  const faults = createFaults(
-    services.kinds,
-    seededRandom(seed ^ FAULT_SEED),
-    () => store.revision,
-    () => client,
-    { childForks },
-  );
+  const faults = createFaults(services.kinds, seededRandom(seed ^ FAULT_SEED), () => store.revision, getPlane, {
+    childForks,
+  });
   const rawClient = createClient(services, LOOPBACK_USER, LOOPBACK_USER_AGENT);
   const client: Client = createAuditedClient(
     faultInjectingClient(rawClient, faults.requests, LOOPBACK_USER, LOOPBACK_USER_AGENT),
@@ -348,6 +345,7 @@ export function createControlPlane(
     server,
     planeOptions,
     childForks,
+    () => plane,
   );
   const recordingOptions = resolveRecordingOptions(options.requests);
   const informers = createInformers(services, planeOptions.deferredStart?.initialSync);

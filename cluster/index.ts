@@ -44,7 +44,8 @@ export type { Explanation, Reason, Why, WhyOptions } from "./calls/why.js";
 export type { Cluster, User } from "./cluster.js";
 export type { Snapshot } from "./copies/snapshots/types.js";
 export * from "./deprecated.js";
-export type { AddFault, Fault, FaultOptions, NodeFault } from "./faults/index.js";
+export type { AddFault, Fault, FaultOptions } from "./faults/index.js";
+export type { KillFault, MachineFault, NodeFault, PowerOffFault } from "./faults/machines/options.js";
 export type { UserOptions } from "./identity/users.js";
 export {
   AUTHORIZATION_MODES,

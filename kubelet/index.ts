@@ -11,6 +11,7 @@ import { runPressure } from "./node/pressure.js";
 import type { KubeletEndpoint } from "./node/status.js";
 import type { Pace } from "./pace.js";
 import type { ContainerAccess, SimulationOptions } from "./programs/types.js";
+import type { PodRuntime } from "./runtime-manager/runtime.js";
 
 export type { Behaviour, ImageChoice as Images } from "./behaviour.js";
 export { defaultNodes, type NodePool, poolNodes } from "./node/pools.js";
@@ -46,6 +47,8 @@ export interface KubeletOptions extends SimulationOptions {
 export interface Kubelet extends Controller {
   /** Access to the running containers. */
   readonly containerAccess: ContainerAccess;
+  /** For faults, which act on a pod's containers directly. */
+  findRuntime(uid: string): PodRuntime | undefined;
 }
 
 /** The annotation with which KWOK marks its fake nodes. As in KWOK, every image exists and runs on such a node. */
@@ -62,8 +65,10 @@ function createBehaviourSelector(images: ImageChoice): (node: Node | undefined) 
 export function createKubelet(options: KubeletOptions = {}): Kubelet {
   /** Set only while the kubelet is running. */
   let inside: ContainerAccess | undefined;
+  let running: ReturnType<typeof runPods> | undefined;
   return {
     name: "kubelet",
+    findRuntime: (uid) => running?.findRuntime(uid),
     containerAccess: {
       container: async (uid, name) => inside?.container(uid, name),
       hasSynced: (uid) => inside?.hasSynced(uid) ?? false,
@@ -104,10 +109,12 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
           : {}),
       });
       inside = pods.runner;
+      running = pods;
 
       return {
         stop() {
           inside = undefined;
+          running = undefined;
           pods.stop();
           conditions.stop();
           pressure.stop();

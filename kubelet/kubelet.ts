@@ -25,9 +25,10 @@ import { runCertificateProjections } from "./certificates/index.js";
 import type { ConfigKind, ConfigLookup, ConfigObject } from "./config.js";
 import { validateResourceClaims } from "./devices/preparing.js";
 import type { PodEvent } from "./events.js";
+import { NodeOutages } from "./faults/outages.js";
 import { createImageManager } from "./image-manager.js";
 import type { AddressAllocator } from "./network.js";
-import { hasRecovered, isStopped } from "./node/status.js";
+import { hasRecovered, isOffline } from "./node/status.js";
 import { createNodeClients } from "./node-clients.js";
 import type { Pace } from "./pace.js";
 import { createPodWorkers } from "./pod-workers/index.js";
@@ -38,7 +39,7 @@ import { nodeFolder } from "./programs/launch-config/folders.js";
 import { nodeDiskFiles } from "./programs/launch-config/node-disk.js";
 import type { Runner } from "./programs/runner.js";
 import { createRuntimeManager, type RuntimeManagerOptions } from "./runtime-manager/index.js";
-import { allContainers } from "./runtime-manager/runtime.js";
+import { allContainers, type PodRuntime } from "./runtime-manager/runtime.js";
 import { createStatusManager } from "./status-manager/index.js";
 import type { TerminationCounts } from "./status-manager/terminations.js";
 import { createVolumeManager } from "./volume-manager/index.js";
@@ -59,6 +60,7 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "programRun
 interface NodePods extends RunningController {
   /** Runs the programs in containers. Undefined without the option `programRuntime`. */
   readonly runner: Runner | undefined;
+  findRuntime(uid: string): PodRuntime | undefined;
 }
 
 /** Creates the informers and lookups that the kubelet's managers share. */
@@ -122,7 +124,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
   /** Queues a sync of the pod with this `namespace/name` key. */
   const wake = (key: string): void => workers.update(key);
   const recordEvents = (pod: Pod, events: readonly PodEvent[]): void => {
-    if (events.length === 0) return;
+    if (events.length === 0 || outages.has(pod.spec.nodeName)) return;
     const involved = pod.kind ? pod : { apiVersion: "v1", kind: "Pod", ...pod };
     const { recorder } = clients.getOrCreate(pod.spec.nodeName ?? "");
     for (const event of events) recorder.event(involved, event.type, event.reason, event.message, event.fieldPath);
@@ -139,7 +141,10 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     isLoaded,
     realImagesFor: programRuntime?.realImagesFor,
     recordEvents,
-    onPulled: (pod) => wake(keyOf(pod)),
+    onPulled({ metadata: { uid = "" } }) {
+      const runtime = runtimes.find(uid);
+      if (runtime) workers.wake(runtime);
+    },
     configLookup: lookup,
   });
 
@@ -153,7 +158,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     network,
     ...(programRuntime ? { programRuntime } : {}),
     behaviourOn,
-    configLookup: lookup,
+    configLookup: (namespace, node): ConfigLookup => outages.configLookup(namespace, node, lookup(namespace)),
     history,
     onRecovered(pod, runtime) {
       for (const container of allContainers(runtime)) {
@@ -162,7 +167,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
       if (runtime.areVolumesMounted) volumes.recover(pod);
       if (runtime.startTime) resizing.recover(pod, runtime);
     },
-    onChange: ({ namespace, name }) => wake(`${namespace}/${name}`),
+    onChange: (runtime) => workers.wake(runtime),
     recordEvents({ namespace, name, uid }, events) {
       const pod = pods.get(namespace, name);
       if (pod?.metadata.uid === uid) recordEvents(pod, events);
@@ -214,10 +219,10 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
 
   const workers = createPodWorkers(ctx, {
     podOf: (namespace, name) => pods.get(namespace, name),
-    // Treat a stopped node as missing, so that its pods are not synced.
+    // Treat an offline node as missing, so that its pods are not synced.
     nodeOf({ spec }) {
       const node = spec?.nodeName ? nodes.get("", spec.nodeName) : undefined;
-      return node && !isStopped(node) ? node : undefined;
+      return node && !isOffline(node) ? node : undefined;
     },
     client: (node) => clients.getOrCreate(node).pods,
     devices: {
@@ -235,7 +240,9 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     allocations,
     resizing,
   });
+  const outages = new NodeOutages({ podsOn, now, runtimes, workers, volumes });
   return {
+    outages,
     certificates,
     clients,
     history,
@@ -253,15 +260,16 @@ type KubeletManagers = ReturnType<typeof createManagers>;
 
 function watchPods(
   { pods }: KubeletCaches,
-  { runtimes, volumes, allocations, resizing, workers }: KubeletManagers,
+  { runtimes, volumes, allocations, resizing, workers, outages }: KubeletManagers,
   { network, isRemote }: NodePodsOptions,
 ): () => void {
-  const forget = (pod: Pod): void => {
-    workers.remove(pod, () => runtimes.forget(pod));
-    volumes.onMountsChanged(pod);
-    allocations.release(pod);
-    resizing.forget(pod);
-  };
+  const forget = (pod: Pod): void =>
+    outages.whenDeletionIsSeen(pod, () => {
+      workers.remove(pod, () => runtimes.forget(pod));
+      volumes.onMountsChanged(pod);
+      allocations.release(pod);
+      resizing.forget(pod);
+    });
   const rewriteStatus = (pod: Pod): void => {
     const runtime = runtimes.find(pod.metadata.uid ?? "");
     if (runtime) runtime.needsStatusWrite = true;
@@ -295,15 +303,18 @@ function watchPods(
 
 function watchNodes(
   { nodes, podsOn }: KubeletCaches,
-  { clients, images, runtimes, volumes, allocations, workers, retryResizes }: KubeletManagers,
+  { clients, images, runtimes, volumes, allocations, workers, outages, retryResizes }: KubeletManagers,
 ): () => void {
+  for (const node of nodes.list()) outages.update(node);
   return nodes.handle(
     {
-      add({ metadata: { name = "" } }) {
-        for (const pod of podsOn(name)) workers.update(keyOf(pod));
+      add(node) {
+        outages.update(node);
+        for (const pod of podsOn(node.metadata.name ?? "")) workers.update(keyOf(pod));
       },
       update(node, old) {
         const { name = "" } = node.metadata;
+        outages.update(node);
         retryResizes(name);
         if (!hasRecovered(node, old)) return;
         // While the kubelet did not report, other clients may have changed the status of its pods.
@@ -313,6 +324,7 @@ function watchNodes(
         }
       },
       delete({ metadata: { name = "" } }) {
+        outages.end(name);
         for (const manager of [images, volumes, allocations]) manager.forgetNode(name);
         clients.forget(name);
       },
@@ -341,16 +353,20 @@ function watchClaims(ctx: ControllerContext, caches: KubeletCaches, { workers }:
  * Records changes of ConfigMaps and Secrets, and retries the pods that wait for one. Returns the functions that stop
  * watching.
  */
-function watchConfig(caches: KubeletCaches, { history, workers }: KubeletManagers): (() => void)[] {
+function watchConfig(caches: KubeletCaches, { history, workers, outages }: KubeletManagers): (() => void)[] {
   const configHandler = (kind: ConfigKind): InformerHandler<ConfigObject> => {
-    const onConfigChange = (object: ConfigObject, before: ConfigObject | undefined): void => {
+    const recordChange = (object: ConfigObject, before: ConfigObject | undefined): void => {
       history?.recordChange(kind, object, before);
+      outages.recordConfigChange(kind, object, before);
+    };
+    const onConfigChange = (object: ConfigObject, before: ConfigObject | undefined): void => {
+      recordChange(object, before);
       workers.retry("config", object.metadata.namespace);
     };
     return {
       add: (object) => onConfigChange(object, undefined),
       update: onConfigChange,
-      delete: (object) => history?.recordChange(kind, object, object),
+      delete: (object) => recordChange(object, object),
     };
   };
   return [
@@ -399,6 +415,7 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
   ];
   return {
     runner: runtimes.runner,
+    findRuntime: runtimes.find,
     stop() {
       for (const stop of cleanups) stop();
       for (const manager of [runtimes, workers, volumes, managers.certificates]) manager?.stop();

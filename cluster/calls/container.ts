@@ -58,6 +58,15 @@ export function explainLostNode({ informers }: CallContext, { spec }: CorePod): 
   return name && !informers.informer(NODES).get("", name) ? `: its node ${name} does not exist` : undefined;
 }
 
+/** Throws if the pod's node is offline. */
+export function assertKubeletResponds({ streamingRuntime }: CallContext, { metadata, spec }: CorePod): void {
+  const error = streamingRuntime?.findKubeletError?.(spec?.nodeName ?? "");
+  if (error)
+    throw badRequest(
+      `the kubelet of pod ${metadata?.name} on node ${spec?.nodeName} does not respond: ${error.message}`,
+    );
+}
+
 interface PodTarget {
   readonly pod: CorePod;
   readonly target: ContainerReference;

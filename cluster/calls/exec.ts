@@ -5,7 +5,7 @@ import { badRequest } from "../../server/errors.js";
 import { isRunning } from "../../server/streams/containers.js";
 import { collectOutput } from "../../server/streams/output.js";
 import { type OptionRule, validateCallOptions } from "../options/rules.js";
-import { explainLostNode, findContainer } from "./container.js";
+import { assertKubeletResponds, explainLostNode, findContainer } from "./container.js";
 import type { CallContext } from "./context.js";
 import { CONTAINER_RULE, NAMESPACE_RULES } from "./options.js";
 import type { NamespacedOptions, ObjectLike } from "./types.js";
@@ -49,6 +49,7 @@ export const createExecCall = (context: CallContext): Exec =>
     if (!context.streamingRuntime) throw badRequest("exec: no kubelet runs in this cluster");
 
     const { pod, target } = await findContainer(context, reference, options.namespace, options.container);
+    assertKubeletResponds(context, pod);
     const notRunning = (): Error =>
       badRequest(
         `container ${target.container} of pod ${target.pod} is not running${explainLostNode(context, pod) ?? ""}`,
@@ -62,7 +63,7 @@ export const createExecCall = (context: CallContext): Exec =>
     const streams = { stdin, stdout: stdout.stream, stderr: stderr.stream };
     const terminalSize = undefined;
     const session = await context.streamingRuntime.exec(target, command, streams, terminalSize).catch((error) => {
-      // The status is out of date if the container has just exited, or if its node is gone or stopped.
+      // The status is out of date if the container has just exited, or if its node is gone.
       throw error instanceof ContainerNotFoundError ? notRunning() : error;
     });
 

@@ -3,7 +3,7 @@ import { type Pod, SERVICES } from "../../client/api.js";
 import { badRequest } from "../../server/errors.js";
 import type { HostAccess } from "../network/host-access/index.js";
 import { formatOptionValue, validateCallOptions } from "../options/rules.js";
-import { explainLostNode, resolvePod } from "./container.js";
+import { assertKubeletResponds, explainLostNode, resolvePod } from "./container.js";
 import type { CallContext } from "./context.js";
 import { NAMESPACE_RULES } from "./options.js";
 import { formatTarget, type ObjectTarget, resolveTarget } from "./targets.js";
@@ -57,6 +57,7 @@ export const createPortForwardCall =
     const resolvePodAndPort = async () => {
       const podPort = await findTargetPort(context, target, port);
       const pod = await resolvePod(context, reference, target.namespace);
+      assertKubeletResponds(context, pod);
       const { metadata, status } = pod;
       const { name = "", uid = "" } = metadata;
       if (status?.phase !== "Running")

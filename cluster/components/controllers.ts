@@ -23,7 +23,7 @@ import { horizontalPodAutoscalerController } from "../../controllers/horizontalp
 import { ipAddressRepairController } from "../../controllers/ipaddress/index.js";
 import { jobController } from "../../controllers/job/index.js";
 import { createNamespaceController, type NamespaceOptions } from "../../controllers/namespace/index.js";
-import { nodeLifecycleController, startCSINodes, taintEvictionController } from "../../controllers/node/index.js";
+import { createNodeLifecycleController, startCSINodes, taintEvictionController } from "../../controllers/node/index.js";
 import { podGCController } from "../../controllers/podgc/index.js";
 import { replicaSetController, replicationControllerController } from "../../controllers/replicaset/index.js";
 import { resourceClaimController } from "../../controllers/resourceclaim/index.js";
@@ -73,6 +73,7 @@ export interface ControllerDeps {
   readonly fetchAggregatedApi: AggregatedApiFetcher;
   /** The minimum time that a finished Job with a TTL is kept. */
   readonly minJobRetentionMs?: number;
+  readonly nodeMonitorGracePeriodMs?: number;
   /** Adds injected faults to volume drivers. */
   injectFaults?(drivers: VolumeDriverLookup): VolumeDriverLookup;
 }
@@ -154,6 +155,7 @@ export function createControllers({
   deleteAggregatedObjects,
   fetchAggregatedApi,
   minJobRetentionMs,
+  nodeMonitorGracePeriodMs,
   injectFaults = (drivers) => drivers,
 }: ControllerDeps): Controller[] {
   const { features } = kinds.release;
@@ -165,7 +167,7 @@ export function createControllers({
     createRootCAPublisher({ caCert }),
     createTokenController({ caCert, issueToken }),
     ...(kubelet ? [withCsiNodes(kubelet, environment)] : []),
-    nodeLifecycleController,
+    createNodeLifecycleController(nodeMonitorGracePeriodMs),
     ttlController,
     taintEvictionController,
     deviceTaintEvictionController,

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
-import { PODS, type Pod } from "../../client/api.js";
+import { NODES, PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
@@ -28,6 +28,7 @@ import { MappedImages } from "../../runtimes/local/mapped-images.js";
 import type { ClusterServices } from "../../runtimes/oci/context.js";
 import type { OciRuntime } from "../../runtimes/oci/runtime.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
+import { findKubeletError } from "../faults/kubelet-error.js";
 import type { Gateways } from "../network/gateway/index.js";
 import type { KubeletServer, KubeletServerOptions } from "../network/kubelet-server.js";
 import { createNodeServers, type NodeServers } from "../network/node-servers.js";
@@ -344,7 +345,10 @@ export function createSimulatedPods({
   });
   const connect: StreamingRuntime["connect"] = (address, port, from = API_ADDRESS) =>
     containers.dial(address, port, from);
-  const streamingRuntime = behindGate({ ...serving, connect }, startupGate);
+  const streamingRuntime: StreamingRuntime = {
+    ...behindGate({ ...serving, connect }, startupGate),
+    findKubeletError: (node) => findKubeletError(informers().informer(NODES).get("", node)),
+  };
 
   const nodeServers = createNodeServers(
     informers,

@@ -119,6 +119,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
     deleteAggregatedObjects: (namespace) => server.aggregator.deleteNamespaceContent(namespace),
     fetchAggregatedApi: (request) => server.aggregator.read(request),
     minJobRetentionMs: isManual(controllerContext.clock) ? 0 : config.options.shortestStopMs,
+    nodeMonitorGracePeriodMs: config.options.nodeMonitorGracePeriodMs,
     injectFaults: faults.wrapDrivers,
   });
   yield* components.filter(({ name }) => isComponentEnabled(name)).map(toStartStep);

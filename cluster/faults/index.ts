@@ -1,13 +1,10 @@
 /** The faults that a test can inject into a cluster. */
 
+import { isDeepStrictEqual } from "node:util";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
-import { NODES } from "../../client/api.js";
-import type { Client } from "../../client/index.js";
 import type { VolumeDriver, VolumeDriverLookup } from "../../controllers/volume/driver/driver.js";
 import { DriverError } from "../../controllers/volume/driver/errors.js";
 import { NAME_FAULTS, type NameFault, type NameFaults } from "../../dns/faults.js";
-import { STOPPED_ANNOTATION } from "../../kubelet/node/status.js";
-import { checkOptionNames, invalidFault } from "../../server/faults/check.js";
 import {
   type ClaimFaultOptions,
   type ClaimOperation,
@@ -17,9 +14,13 @@ import {
   type DnsFaultOptions,
 } from "../../server/faults/dns-and-claims.js";
 import { Faults, type HitCount } from "../../server/faults/faults.js";
-import { checkFault, type OnlyFault, type RequestFault, resolveUnitAliases } from "../../server/faults/options.js";
+import { checkFault, type RequestFault, resolveUnitAliases } from "../../server/faults/options.js";
 import { RequestFaults } from "../../server/faults/requests.js";
 import { assertRunning, type Stoppable } from "../calls/stopped.js";
+import type { AppliedFault, MachineContext } from "./machines/context.js";
+import { applyMachineFault, checkMachineFault, endMachineFault } from "./machines/index.js";
+import { listStoredFaults } from "./machines/nodes.js";
+import { isMachineFault, type MachineFault } from "./machines/options.js";
 import { waitForHits } from "./wait.js";
 
 /** An injected fault, returned by `cluster.fault`. */
@@ -45,15 +46,9 @@ export interface Fault {
  */
 export type FaultOptions = RequestFault | DnsFaultOptions<NameFault> | ClaimFaultOptions;
 
-/** Stops the kubelet on a simulated node, like `mockube node stop`. */
-export interface NodeFault extends OnlyFault<"node"> {
-  /** The name of the node. */
-  readonly node: string;
-}
-
 export interface AddFault {
   (options: FaultOptions): Fault;
-  (options: NodeFault): Promise<Fault>;
+  (options: MachineFault): Promise<Fault>;
 }
 
 /** The faults of one cluster, and the parts that apply them. */
@@ -73,13 +68,11 @@ export interface ClusterFaults {
 interface FaultSummary {
   readonly id: string;
   readonly hits: number;
-  readonly options: FaultOptions | NodeFault;
+  readonly options: FaultOptions | MachineFault;
 }
 
-async function setNodeStopped(client: Client, name: string, stopped: boolean): Promise<void> {
-  await client.resource(NODES).patch("", name, "application/merge-patch+json", {
-    metadata: { annotations: { [STOPPED_ANNOTATION]: stopped ? "true" : null } },
-  });
+interface RegisteredFault extends Pick<FaultSummary, "options">, Pick<AppliedFault, "isOver"> {
+  readonly fault: Fault;
 }
 
 /** Wraps a driver so that an operation fails if a fault matches its claim. The fault's effect is the error message. */
@@ -120,20 +113,26 @@ export function createFaults(
   kinds: KindCatalogue,
   random: () => number,
   revision: () => number,
-  client: () => Client,
+  machines: () => MachineContext,
   cluster: Stoppable,
 ): ClusterFaults {
   const requests = new RequestFaults(random, kinds);
   const names = new Faults<string, NameFault>(random);
   const claims = new Faults<ClaimReference, string>(random);
-  const activeFaults = new Map<string, { readonly fault: Fault; readonly options: FaultSummary["options"] }>();
+  const activeFaults = new Map<string, RegisteredFault>();
   let lastId = 0;
   // A component whose response is held could not stop.
   cluster.childForks.onClose(() => {
     for (const [id, { options }] of activeFaults) if (options.hold) requests.remove(id);
   });
 
-  const register = (options: FaultSummary["options"], id: string, count: HitCount, remove: () => unknown): Fault => {
+  const register = (
+    options: FaultSummary["options"],
+    id: string,
+    count: HitCount,
+    remove: () => unknown,
+    isOver = () => false,
+  ): Fault => {
     const isActive = (): boolean => {
       assertRunning(cluster);
       return activeFaults.has(id) && !("times" in options && count.hits === options.times);
@@ -150,20 +149,28 @@ export function createFaults(
       },
       [Symbol.asyncDispose]: () => fault.end(),
     };
-    activeFaults.set(id, { fault, options });
+    activeFaults.set(id, { fault, options, isOver });
     return fault;
   };
 
-  const add = (rawOptions: FaultOptions | NodeFault): Fault | Promise<Fault> => {
+  const registerMachineFault = (id: string, applied: AppliedFault): Fault =>
+    register(applied.options, id, { hits: 1 }, () => endMachineFault(machines(), applied), applied.isOver);
+
+  /** Adds the nodes that were stopped or powered off in another way, or before a restart or fork. */
+  const withStoredFaults = (): typeof activeFaults => {
+    const known = [...activeFaults.values()];
+    for (const [id, stored] of listStoredFaults(machines()))
+      if (!known.some(({ options }) => isDeepStrictEqual(options, stored.options))) registerMachineFault(id, stored);
+    return activeFaults;
+  };
+
+  const add = (rawOptions: FaultOptions | MachineFault): Fault | Promise<Fault> => {
     const options = resolveUnitAliases(rawOptions);
     lastId++;
     const id = `fault-${lastId}`;
-    if (options.node !== undefined) {
-      checkOptionNames(options, ["node"]);
-      if (typeof options.node !== "string") throw invalidFault("node must be the name of a node");
-      const { node } = options;
-      const restartNode = (): Promise<void> => setNodeStopped(client(), node, false);
-      return setNodeStopped(client(), node, true).then(() => register(options, id, { hits: 1 }, restartNode));
+    if (isMachineFault(options)) {
+      checkMachineFault(options);
+      return applyMachineFault(machines(), options).then((applied) => registerMachineFault(id, applied));
     }
     if (options.dns !== undefined) {
       const hitCount = names.add(id, compileDnsFault(options, NAME_FAULTS));
@@ -180,8 +187,11 @@ export function createFaults(
 
   return {
     add: add as AddFault,
-    list: () => [...activeFaults.values()].map(({ fault: { id, hits }, options }) => ({ id, hits, options })),
-    find: (id) => activeFaults.get(id)?.fault,
+    list: () =>
+      [...withStoredFaults().values()]
+        .filter(({ isOver }) => !isOver())
+        .map(({ fault: { id, hits }, options }) => ({ id, hits, options })),
+    find: (id) => withStoredFaults().get(id)?.fault,
     requests,
     dns: {
       get isEmpty() {

@@ -160,6 +160,8 @@ export interface ClusterOptions extends ServiceAccountOptions {
    * that Helm sees it succeed.
    */
   readonly shortestStopMs?: number;
+  /** How long a node may be silent before it and its pods are marked as not ready, in milliseconds. Default: 50,000. */
+  readonly nodeMonitorGracePeriodMs?: number;
   /**
    * A file or folder of objects to load at startup: manifests, or the output of `mockube export`. An existing cluster
    * is updated to match them on every start. In a new cluster, the nodes and StorageClasses of an export replace the

@@ -188,6 +188,10 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   },
   maxPods: { expected: "a whole number", isValid: isNonNegativeInteger },
   programMemory: { expected: "a number of bytes", isValid: isNonNegativeInteger },
+  nodeMonitorGracePeriodMs: {
+    expected: "a positive number of milliseconds",
+    isValid: (value) => Number.isFinite(value) && Number(value) > 0,
+  },
   shortestStopMs: {
     expected: "a number of milliseconds",
     isValid: (value) => Number(value) >= 0,

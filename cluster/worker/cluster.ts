@@ -2,6 +2,7 @@
  * The main thread's proxy for a cluster in a worker thread. Each method sends a named operation, which host.ts
  * implements.
  */
+
 import { connect } from "node:net";
 import { fileURLToPath } from "node:url";
 import { serializeJson } from "../../api/machinery/exact.js";
@@ -16,7 +17,8 @@ import type { NamespacedOptions } from "../calls/types.js";
 import { type Cluster, createUserHandle, type User } from "../cluster.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
-import type { Fault, FaultOptions, NodeFault } from "../faults/index.js";
+import type { Fault, FaultOptions } from "../faults/index.js";
+import { isMachineFault, type MachineFault } from "../faults/machines/options.js";
 import { kubeconfigFileGetter } from "../identity/kubeconfig-file.js";
 import { assertNoOptions } from "../options/rules.js";
 import type { ManualTime } from "../time/settle.js";
@@ -240,11 +242,11 @@ export function createThreadClusterProxy(
       const credential = thread.callSync<User>(captureCallSite(user), id, "user", options);
       return createUserHandle(credential, credential.kubeconfig);
     },
-    fault: function fault(options: FaultOptions | NodeFault) {
+    fault: function fault(options: FaultOptions | MachineFault) {
       const caller = captureCallSite(fault);
-      if (options?.node === undefined) return createFaultProxy(channel, thread.callSync(caller, id, "fault", options));
+      if (!isMachineFault(options)) return createFaultProxy(channel, thread.callSync(caller, id, "fault", options));
       return thread
-        .call<string>(caller, id, "nodeFault", options)
+        .call<string>(caller, id, "machineFault", options)
         .then((faultId) => createFaultProxy(channel, faultId));
     } as Cluster["fault"],
     requests: Object.defineProperties(requests as RecordedRequests, {

@@ -140,7 +140,7 @@ function createOperations(registry: HostedClusterRegistry): Readonly<Record<stri
     restore: ({ cluster, snapshots }, id: number) => cluster.restore(snapshots[id]),
 
     fault: (hosted, options) => registerFault(hosted, hosted.cluster.fault(options)),
-    nodeFault: async (hosted, options) => registerFault(hosted, await hosted.cluster.fault(options)),
+    machineFault: async (hosted, options) => registerFault(hosted, await hosted.cluster.fault(options)),
     hits: ({ faults }, id: string) => faults.get(id)?.hits,
     waitForHits: ({ faults }, id: string, count, options) => faults.get(id)?.waitForHits(count, options),
     endFault: ({ faults }, id: string) => faults.get(id)?.end(),

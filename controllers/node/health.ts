@@ -67,8 +67,8 @@ export function observeHealth(
 }
 
 /** Whether the node has not reported for too long. */
-export const isUnresponsive = ({ lastSeenAt, reported }: NodeHealth, now: number): boolean =>
-  now > lastSeenAt + (reported ? GRACE_MS : STARTUP_GRACE_MS);
+export const isUnresponsive = ({ lastSeenAt, reported }: NodeHealth, now: number, graceMs = GRACE_MS): boolean =>
+  now > lastSeenAt + (reported ? graceMs : STARTUP_GRACE_MS);
 
 /** The conditions that the kubelet reports. NetworkUnavailable is excluded, because the control plane sets it. */
 const KUBELET_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];

@@ -5,6 +5,7 @@ import type { Controller } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
+import { GRACE_MS } from "./health.js";
 import { runMonitor } from "./monitor.js";
 import { missingEvictionTaint, planTaints, withBetaLabels } from "./plan.js";
 
@@ -34,7 +35,7 @@ function withPlannedTaints(node: Node, now: string, mayEvict: boolean): Node | u
  * Taints nodes according to their conditions, maintains their beta labels, detects unresponsive nodes, and records
  * Events when nodes are added or removed. Source: pkg/controller/nodelifecycle.
  */
-export const nodeLifecycleController: Controller = {
+export const createNodeLifecycleController = (monitorGraceMs = GRACE_MS): Controller => ({
   name: "node-lifecycle-controller",
   start(ctx) {
     const client = controllerClient(ctx.client, "node-controller").resource(NODES);
@@ -75,7 +76,7 @@ export const nodeLifecycleController: Controller = {
         return evictionDelayMs && Number.isFinite(evictionDelayMs) ? { requeueAfterMs: evictionDelayMs } : undefined;
       },
     });
-    const monitor = runMonitor(ctx, queue.add);
+    const monitor = runMonitor(ctx, queue.add, monitorGraceMs);
     const enqueue = (node: Node): void => {
       if (missingEvictionTaint(node) || hasOutdatedTaints(node) || withBetaLabels(node))
         queue.add(node.metadata.name ?? "");
@@ -102,4 +103,4 @@ export const nodeLifecycleController: Controller = {
     isReplayingKnownNodes = false;
     return toRunningController(stop, monitor.stop, queue.stop);
   },
-};
+});

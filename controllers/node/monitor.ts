@@ -16,6 +16,9 @@ import { Zones } from "./zones.js";
 const LEASE_NAMESPACE = "kube-node-lease";
 /** The interval between node health checks (--node-monitor-period). */
 const PERIOD_MS = 5_000;
+const MIN_PERIOD_MS = 100;
+/** As with the defaults. A short grace period would otherwise be lost in the wait for the next check. */
+const CHECKS_PER_GRACE_PERIOD = 10;
 
 /** Checks the health of all nodes. */
 interface Monitor extends RunningController {
@@ -59,6 +62,7 @@ class NodeHealthChecker {
   constructor(
     private readonly ctx: ControllerContext,
     private readonly requestTaintUpdate: (node: string) => void,
+    private readonly graceMs: number,
   ) {
     this.client = controllerClient(ctx.client, "node-controller");
     this.nodes = ctx.informers.informer(NODES);
@@ -118,7 +122,7 @@ class NodeHealthChecker {
     const ready = readyCondition(node);
     if (!previousHealth && ready?.status === "Unknown") nodesWithUnmarkedPods.add(name);
     if (ready?.status === "True") nodesWithUnmarkedPods.delete(name);
-    if (isUnresponsive(health, now) && ready?.status !== "Unknown") await this.markUnresponsive(node);
+    if (isUnresponsive(health, now, this.graceMs) && ready?.status !== "Unknown") await this.markUnresponsive(node);
     else if (nodesWithUnmarkedPods.has(name)) await this.markPodsNotReady(name);
 
     if (missingEvictionTaint(node)) this.requestTaintUpdate(name);
@@ -214,18 +218,19 @@ class NodeHealthChecker {
  * Marks unresponsive nodes and their pods as not ready, and rate-limits evictions. Calls `enqueue` with each node whose
  * taints need an update. Source: pkg/controller/nodelifecycle monitorNodeHealth.
  */
-export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => void): Monitor {
-  const checker = new NodeHealthChecker(ctx, enqueue);
+export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => void, graceMs: number): Monitor {
+  const periodMs = Math.min(PERIOD_MS, Math.max(MIN_PERIOD_MS, graceMs / CHECKS_PER_GRACE_PERIOD));
+  const checker = new NodeHealthChecker(ctx, enqueue, graceMs);
   const queue = createWorkQueue(ctx, {
     name: "node-monitor",
     reconcile: async () => {
       await checker.checkAllNodes();
-      return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };
+      return { requeueAfterMs: periodMs, periodic: "periodic" };
     },
   });
   // Each run checks all nodes, so the queue has only one key. The first run is delayed, so that a new cluster's nodes
   // have time to report.
-  queue.addAfter("", PERIOD_MS);
+  queue.addAfter("", periodMs);
   const unsubscribe = ctx.informers.informer(NODES).handle({
     delete: ({ metadata: { name = "" } }: ApiObject) => checker.forgetNode(name),
   });

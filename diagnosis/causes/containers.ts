@@ -146,6 +146,12 @@ const OWN_MEMORY_LIMITS = {
   value: say`a simulated program cannot hold a line or value of more than 64 MiB, or a huge list of words; no option raises that`,
 };
 
+const FAULT_CAUSES: ReadonlyMap<string | undefined, Phrase> = new Map([
+  ["kill", say`an injected fault killed it`],
+  ["powerOff", say`its node was powered off`],
+  ["detach", say`its disk was detached`],
+]);
+
 function mayHaveBeenKilled({ container }: InspectedContainer, exitCode: number): boolean {
   const killers = [container.livenessProbe, container.startupProbe, container.lifecycle?.postStart];
   return STOPPED_EXIT_CODES.includes(exitCode) && killers.some(Boolean);
@@ -184,6 +190,8 @@ export function adviseOnExit(
   const { endCause } = evidenceOf(context, target);
   const endedBy = endCause?.containerID === containerID ? endCause?.by : undefined;
   const failure = { isFailure: true, cause: exited };
+  const fault = FAULT_CAUSES.get(endedBy);
+  if (fault) return { ...failure, facts: [fault] };
   const limit = endedBy === "program" && exitCode === SIGKILL_EXIT_CODE ? endCause?.run?.memoryLimit : undefined;
   if (limit === "pool" || limit === "value")
     return {

@@ -8,7 +8,7 @@ import type { ControllerContext, ReconcileResult, RunningController } from "../.
 import { indexByNode, isPodTerminal } from "../../client/helpers/pod-util.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import type { PodEvent } from "../events.js";
-import { isStopped } from "../node/status.js";
+import { isOffline } from "../node/status.js";
 import { kubeletClientFor } from "../node-clients.js";
 import type { CredentialStore } from "./credential-store.js";
 import { generateKeyAndProof } from "./keys.js";
@@ -74,7 +74,7 @@ class PodCertificateReconciler {
     const { namespace, name } = splitKey(key);
     const pod = pods.get(namespace, name);
     const node = nodes.get("", pod?.spec.nodeName ?? "");
-    if (!pod || !node || isStopped(node) || isPodTerminal(pod)) return undefined;
+    if (!pod || !node || isOffline(node) || isPodTerminal(pod)) return undefined;
 
     const { uid = "" } = pod.metadata;
     const now = ctx.clock.now();
@@ -150,7 +150,7 @@ export function runPodCertificates(
       {
         add: enqueuePodsOn,
         update(node, old) {
-          if (isStopped(old) && !isStopped(node)) enqueuePodsOn(node);
+          if (isOffline(old) && !isOffline(node)) enqueuePodsOn(node);
         },
       },
       CHANGES_ONLY,

@@ -11,7 +11,7 @@ import {
   type ResourceSlice,
 } from "../../client/helpers/resource-claims.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
-import { isStopped } from "../node/status.js";
+import { isOffline } from "../node/status.js";
 import { GPU_CLASS, GPU_DRIVER, gpuSlice, nodeGPUs, sliceName } from "./gpus.js";
 
 /** Updates a slice's devices, keeping taints that users have added. Returns undefined if nothing changes. */
@@ -45,7 +45,7 @@ export function runGPUDriver(ctx: ControllerContext): RunningController {
     name: "gpu-driver",
     reconcile: async (name) => {
       const node = nodes.get("", name);
-      if (node && isStopped(node)) return;
+      if (node && isOffline(node)) return;
       const wanted = node && !node.metadata.deletionTimestamp ? gpuSlice(node) : undefined;
       if (wanted) {
         await publishSlice(name, wanted);

@@ -4,7 +4,7 @@ import { isNodeReady } from "../../client/helpers/nodes.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { ignoreGone, kubeletClientFor } from "../node-clients.js";
-import { isStopped, isUnreachable, nodeRef, overwrittenConditions, withConditions } from "./status.js";
+import { isOffline, isUnreachable, nodeRef, overwrittenConditions, withConditions } from "./status.js";
 
 /** The default of nodeStatusUpdateFrequency. */
 const STATUS_UPDATE_MS = 10_000;
@@ -20,7 +20,7 @@ export function restoreConditions(
 ): RunningController {
   const nodes = ctx.informers.informer<Node>(NODES);
   const conditionsToRestore = (node: Node) =>
-    isStopped(node) ? [] : overwrittenConditions(node, hasMemoryPressure(node.metadata.name ?? ""));
+    isOffline(node) ? [] : overwrittenConditions(node, hasMemoryPressure(node.metadata.name ?? ""));
 
   const queue = createWorkQueue(ctx, {
     name: "kubelet-conditions",

@@ -14,6 +14,7 @@ import { gatewayOf } from "../programs/dial.js";
 import { runLeases } from "./lease.js";
 import {
   changedAllocatable,
+  isOffline,
   isStopped,
   isUnderPressure,
   isUnreachable,
@@ -98,7 +99,7 @@ class NodeStatusReporter {
 
     const endpoint = endpointOf?.(name);
     const needsReport = (current: Node): boolean =>
-      !isStopped(current) && (this.isMarkedRestarted(name) || needsStatus(current, endpoint, release));
+      !isOffline(current) && (this.isMarkedRestarted(name) || needsStatus(current, endpoint, release));
     if (!needsReport(node)) return;
 
     const machine = {
@@ -119,7 +120,7 @@ class NodeStatusReporter {
 
   /** Updates `allocatable` to match the capacity of extended resources. */
   private async syncAllocatable(node: Node): Promise<void> {
-    if (isStopped(node) || !changedAllocatable(node)) return;
+    if (isOffline(node) || !changedAllocatable(node)) return;
     const name = node.metadata.name ?? "";
     const withAllocatable = (current: Node): Node | undefined => {
       const allocatable = changedAllocatable(current);
@@ -169,7 +170,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
         reporter.markRestarted(name);
         reporter.resetStartEvents(node);
       }
-      if (isStopped(node) !== isStopped(old)) leases.update(name);
+      if (isOffline(node) !== isOffline(old)) leases.update(name);
 
       // Report immediately if the control plane has marked the node unreachable. Conditions written by other clients
       // are restored in conditions.ts.

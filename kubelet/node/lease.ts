@@ -14,7 +14,7 @@ import { describeError } from "../../client/user-error.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { kubeletClientFor } from "../node-clients.js";
 import { PerNode } from "../per-node.js";
-import { isStopped } from "./status.js";
+import { isOffline } from "./status.js";
 
 export type NodeLease = coordination.Lease;
 
@@ -118,7 +118,7 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
     reconcile: async (name) => {
       const node = nodes.get("", name);
       if (!node) return undefined;
-      if (isStopped(node)) {
+      if (isOffline(node)) {
         // Renew one last time, so that the Lease shows when the kubelet stopped.
         const wasRunning = runningNodes.delete(name);
         if (wasRunning) await renew(node);

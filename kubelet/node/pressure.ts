@@ -3,7 +3,7 @@ import type { ControllerContext, RunningController } from "../../client/componen
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { ignoreGone, kubeletClientFor } from "../node-clients.js";
-import { isStopped, isUnderPressure, nodeRef, withPressure } from "./status.js";
+import { isOffline, isUnderPressure, nodeRef, withPressure } from "./status.js";
 
 /** How long a node reports memory pressure after its last eviction: the default of evictionPressureTransitionPeriod. */
 const TRANSITION_MS = 300_000;
@@ -46,7 +46,7 @@ export function runPressure(ctx: ControllerContext): Pressure {
       const node = nodes.get("", name);
       if (end === undefined || !node) return undefined;
       // Forget the pressure when the kubelet stops, because a restarted kubelet reports a healthy node.
-      if (isStopped(node)) {
+      if (isOffline(node)) {
         pressureEndByNode.delete(name);
         return undefined;
       }
@@ -60,7 +60,7 @@ export function runPressure(ctx: ControllerContext): Pressure {
   const stopWatching = nodes.handle({
     update: (node) => {
       const name = node.metadata.name ?? "";
-      if (pressureEndByNode.has(name) && isStopped(node)) queue.add(name);
+      if (pressureEndByNode.has(name) && isOffline(node)) queue.add(name);
     },
     delete: (node) => pressureEndByNode.delete(node.metadata.name ?? ""),
   });

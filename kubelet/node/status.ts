@@ -269,13 +269,25 @@ export function withPressure(node: Node, hasMemoryPressure: boolean, now: string
 }
 
 /**
- * The Node annotation that stops the node's kubelet when set to "true". Nothing happens on the node while it is
- * stopped.
+ * The Node annotation that stops the node's kubelet when set to "true". Its containers keep running.
  */
 export const STOPPED_ANNOTATION = "simulate.mockube.dev/stopped";
 
+/** The Node annotation that cuts the node's power when set to "true". */
+export const POWERED_OFF_ANNOTATION = "simulate.mockube.dev/powered-off";
+
+/** Marks a node that is partitioned from the API server, in the kubelet's view only (faults/cut-off-nodes.ts). */
+export const CUT_OFF = Symbol("cut off");
+
+export const isPoweredOff = (node: Pick<Node, "metadata">): boolean =>
+  node.metadata.annotations?.[POWERED_OFF_ANNOTATION] === "true";
+
+/** Whether the node's kubelet does not run. */
 export const isStopped = (node: Pick<Node, "metadata">): boolean =>
-  node.metadata.annotations?.[STOPPED_ANNOTATION] === "true";
+  node.metadata.annotations?.[STOPPED_ANNOTATION] === "true" || isPoweredOff(node);
+
+/** Whether the node's kubelet neither reads nor writes API objects. */
+export const isOffline = (node: Pick<Node, "metadata">): boolean => isStopped(node) || CUT_OFF in node;
 
 /** Whether the control plane has marked the node as unreachable. */
 export function isUnreachable(node: Node): boolean {
@@ -283,6 +295,6 @@ export function isUnreachable(node: Node): boolean {
   return ready?.status === "Unknown" && (ready.reason ?? "").startsWith("NodeStatus");
 }
 
-/** Whether the node's kubelet reports again after it was stopped or unreachable. */
+/** Whether the node's kubelet reports again after it was offline or unreachable. */
 export const hasRecovered = (node: Node, old: Node): boolean =>
-  !isStopped(node) && (isStopped(old) || (isUnreachable(old) && !isUnreachable(node)));
+  !isOffline(node) && (isOffline(old) || (isUnreachable(old) && !isUnreachable(node)));

@@ -37,7 +37,7 @@ import { retryNow, WaitingPods } from "./waiting.js";
 export interface PodWorkersOptions
   extends Pick<PodView, "pace" | "shortestStopMs" | "images" | "devices" | "onEviction"> {
   podOf(namespace: string, name: string): Pod | undefined;
-  /** The pod's node; undefined if it does not exist or is stopped. */
+  /** The pod's node; undefined if it does not exist or is offline. */
   nodeOf(pod: Pod): Node | undefined;
   /** A client with the identity of a node's kubelet. */
   client(node: string): Pick<ResourceClient<Pod>, "delete">;
@@ -50,13 +50,17 @@ export interface PodWorkersOptions
   readonly resizing: Pick<Resizing, "needsSync" | "sync" | "nextStep">;
 }
 
-interface PodWorkers extends RunningController {
+export interface PodWorkers extends RunningController {
   /** Enqueues a pod by its `namespace/name`. */
   update(key: string): void;
+  /** Enqueues a pod, also if its node is offline. */
+  wake(runtime: PodRuntime): void;
   /** Retries a namespace's pods that are waiting for a claim ("volumes"), or for a ConfigMap or Secret ("config"). */
   retry(dependency: "volumes" | "config", namespace: string | undefined): void;
   /** When the pod's containers next start or exit, or its current stage ends, in milliseconds; undefined if only a change in the API can end it. */
   stageEndsAt(pod: Pod): number | undefined;
+  /** The pods whose objects are gone, and whose programs are being terminated. */
+  listRemoved(): readonly Pick<RemovedPod, "pod" | "runtime">[];
   /** Stops tracking a pod whose object is gone. Its programs are terminated first, and then `cleanUp` is called. */
   remove(pod: Pod, cleanUp: () => void): void;
 }
@@ -99,6 +103,7 @@ class PodSyncer {
       recordEvents: options.recordEvents,
       onChange: wake,
       viewOf: (runtime) => {
+        if (runtime.held) return runtime.held.isSupervised ? this.createView(runtime.held.pod, runtime) : undefined;
         const pod = options.podOf(runtime.namespace, runtime.name);
         const isActive = pod?.metadata.uid === runtime.uid && options.nodeOf(pod) && !isLeftAlone(pod);
         return isActive ? this.createView(pod, runtime) : undefined;
@@ -118,6 +123,8 @@ class PodSyncer {
     recordEvents(pod, resized.events);
     applySpec(resized.pod, runtime);
     const next = await this.runDueSteps(pod, runtime);
+    // The node has gone offline in the meantime.
+    if (runtime.held) return undefined;
     this.waiting.add(keyOf(pod), runtime);
 
     const isStatusFinal = !next && isPodTerminal(pod) && runtime.terminated;
@@ -127,8 +134,8 @@ class PodSyncer {
     return undefined;
   }
 
-  /** Continues the termination of a pod whose object is gone. It has no status to write. */
-  async syncRemoved(pod: Pod, runtime: PodRuntime): Promise<ReconcileResult> {
+  /** Syncs a pod whose object is gone or out of reach, and writes no status. */
+  async syncLocally(pod: Pod, runtime: PodRuntime): Promise<ReconcileResult> {
     const next = await this.runDueSteps(pod, runtime);
     return next && requeueFor(next, this.clock);
   }
@@ -184,6 +191,7 @@ class PodSyncer {
       if (idle) await idle;
       // The pod may have been removed, or the kubelet stopped, in the meantime.
       if (idle && runtimes.find(runtime.uid) !== runtime) return undefined;
+      if (runtime.held?.isSupervised === false) return undefined;
 
       const view = this.createView(pod, runtime);
       observeDeletion(view);
@@ -239,7 +247,8 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
   const waiting = new WaitingPods();
   /** Pods that were removed without a grace period, and still have programs to stop. */
   const removed = new Map<string, RemovedPod>();
-  const wake = ({ namespace, name }: PodRuntime): void => queue.add(`${namespace}/${name}`);
+  // The key of a held pod is its UID, because a pod on another node may have taken its name.
+  const wake = ({ namespace, name, uid, held }: PodRuntime): void => queue.add(held ? uid : `${namespace}/${name}`);
   const syncer = new PodSyncer(ctx.clock, options, waiting, wake);
 
   const release = (pod: Pod, cleanUp: () => void): void => {
@@ -252,10 +261,15 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     // Many workers are cheap: each only waits for its API writes, and writes in one event loop turn share a commit.
     workers: 256,
     reconcile: async (key) => {
+      if (!key.includes("/")) {
+        const runtime = runtimes.find(key);
+        return runtime?.held && syncer.syncLocally(runtime.held.pod, runtime);
+      }
+
       // A pod with the same name waits for the removed one. A real node needs longer to start it than to stop that.
       const old = removed.get(key);
       if (old) {
-        const result = await syncer.syncRemoved(old.pod, old.runtime);
+        const result = await syncer.syncLocally(old.pod, old.runtime);
         if (!old.runtime.terminated) return result;
         removed.delete(key);
         release(old.pod, old.cleanUp);
@@ -271,6 +285,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
 
   return {
     update: queue.add,
+    wake,
     retry(dependency, namespace = "") {
       for (const key of waiting.list(dependency, namespace)) {
         const pod = dependency === "config" ? options.podOf(namespace, splitKey(key).name) : undefined;
@@ -283,6 +298,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       const runtime = runtimes.find(pod.metadata.uid ?? "");
       return runtime && earliestStep([nextLifecycleStep(syncer.createView(pod, runtime))])?.dueAt;
     },
+    listRemoved: () => [...removed.values()],
     remove(pod, cleanUp) {
       const key = keyOf(pod);
       const runtime = runtimes.find(pod.metadata.uid ?? "");

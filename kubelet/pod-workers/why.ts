@@ -6,7 +6,7 @@ import { advise, incidental, type Phrase, say, verbatim, withError } from "../..
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import type { Behaviour } from "../behaviour.js";
-import { isStopped } from "../node/status.js";
+import { isPoweredOff, isStopped } from "../node/status.js";
 import { readyWithoutProbeAt } from "../prober/predict.js";
 import type { ContainerExit, ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { withStartFailure } from "../status-manager/reported.js";
@@ -197,7 +197,7 @@ export function explainNode(node: Node): DecisionStatement[] {
     {
       about: { kind: "Node", name },
       state: say`is not Ready`,
-      because: say`its kubelet is stopped`,
+      because: isPoweredOff(node) ? say`it is powered off` : say`its kubelet is stopped`,
       rule: say`a node annotation`,
       isFailure: true,
       fix: advise`start node ${name}: ${command("mockube", "node", "start", name)}`,

@@ -16,7 +16,7 @@ import {
 } from "../../containers/container.js";
 import type { SkippedCommand, SkipSource } from "../logs/skipped.js";
 import { NEVER } from "../pod-workers/step.js";
-import { realStartErrorMessage } from "../prediction.js";
+import { realStartErrorMessage, SIGKILL_EXIT_CODE } from "../prediction.js";
 import type { RealContainer, RealRuntime, ShutdownTerms } from "../real-runtime.js";
 import {
   type ContainerRuntime,
@@ -434,6 +434,13 @@ export class ContainerProgram {
     if (!this.container || this.hasExited || !this.runsCommand || this.hasIgnoredSignal !== undefined) return;
     this.hasIgnoredSignal = !this.container.handlesSignal("TERM");
     this.container.signal("TERM");
+  }
+
+  /** Sends SIGKILL behind the kubelet's back, which sees the exit like any other. */
+  kill(): void {
+    if (this.hasExited) return;
+    this.reportExit({ exitCode: SIGKILL_EXIT_CODE });
+    this.container?.kill();
   }
 
   /** Leaves a real container to its runtime. Its log stays open, and its exit is not recorded. */

@@ -81,6 +81,8 @@ export interface Runner extends ContainerAccess {
    * Returns undefined if there are none.
    */
   whenIdle(runtime: PodRuntime): Promise<void> | undefined;
+  /** Prepares a pod's programs for the loss of their node's power. Call it just before they are ended. */
+  powerOff(runtime: PodRuntime): void;
   /** Ends the programs of a deleted pod, and removes its logs. */
   forget(runtime: PodRuntime): void;
   /**
@@ -442,6 +444,21 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
 
   whenIdle(runtime: PodRuntime): Promise<void> | undefined {
     return this.work.whenIdle(runtime);
+  }
+
+  powerOff(runtime: PodRuntime): void {
+    for (const c of allContainers(runtime)) {
+      const { program } = c;
+      if (!program?.isDeferrable || !program.isDeferred || c.isResuming) continue;
+      // A deferred program still owes its log. It has no other effect.
+      program.ensureStarted();
+      c.program = undefined;
+      this.work.track(
+        runtime,
+        waitAtMost(program.whenIdle(), STARTUP_WAIT_MS).then(() => program.end(0)),
+        STARTUP_WAIT_MS,
+      );
+    }
   }
 
   forget(runtime: PodRuntime): void {

@@ -125,7 +125,7 @@ class InformerPodEnvironment implements PodEnvironment {
 
   pod(): Pod {
     const { namespace, name, uid, node: nodeName } = this.identity;
-    const pod = this.sources.pods.get(namespace, name);
+    const pod = this.runtime?.held?.pod ?? this.sources.pods.get(namespace, name);
     if (pod?.metadata.uid === uid) this.lastSeenPod = withAddresses(pod, this.sources.network);
     // Fall back to a stub if the pod is gone, and its programs are being killed.
     return (
@@ -135,7 +135,7 @@ class InformerPodEnvironment implements PodEnvironment {
   }
 
   configObject(kind: ConfigKind, name: string): ConfigObject | undefined {
-    return this.sources.configLookup(this.identity.namespace)(kind, name);
+    return this.sources.configLookup(this.identity.namespace, this.identity.node)(kind, name);
   }
 
   /**

@@ -16,9 +16,11 @@ export interface ProbeFailure {
   readonly closed?: { readonly port: number; readonly open: readonly Place[] | undefined } | undefined;
 }
 
+export type FaultCause = "kill" | "powerOff" | "detach";
+
 /** What ended a run of a container, or is ending it. An OOM kill counts as the program's own exit. */
 export type ContainerEndCause = { readonly containerID: string; readonly run?: RunEvidence | undefined } & (
-  | { readonly by: "program" | "annotation" | "kubelet" }
+  | { readonly by: "program" | "annotation" | "kubelet" | FaultCause }
   | { readonly by: "probe"; readonly failure: ProbeFailure }
   | { readonly by: "postStart"; readonly error: string }
 );

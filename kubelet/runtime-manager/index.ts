@@ -30,8 +30,8 @@ export interface RuntimeManagerOptions {
   readonly programRuntime?: ProgramOptions & { readonly environment: KubeletEnvironment };
   /** Returns the rules that predict how containers behave on a node, such as when they exit. */
   behaviourOn(node: string): Behaviour;
-  /** Returns a lookup for the ConfigMaps and Secrets in a namespace. */
-  configLookup(namespace: string): ConfigLookup;
+  /** Returns a lookup for the ConfigMaps and Secrets in a namespace, as a node knows them. */
+  configLookup(namespace: string, node?: string): ConfigLookup;
   /** The history used to delay ConfigMap and Secret updates in volumes. If undefined, volumes update immediately. */
   readonly history?: ConfigHistory | undefined;
   /** Provides the trust bundles and pod certificates of projected volumes. */
@@ -127,7 +127,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
     checkSandbox: (pod) =>
       validateHostname(pod, programs?.environment.dns.domain ?? "cluster.local") ?? validateSandboxUser(pod),
     checkEnvironment: (pod, container) =>
-      validateEnvironment(pod, container.spec, configLookup(pod.metadata.namespace ?? "")) ??
+      validateEnvironment(pod, container.spec, configLookup(pod.metadata.namespace ?? "", pod.spec.nodeName)) ??
       helper.validateStart(pod, container),
     checkCreation(pod, container) {
       if (!programs) return undefined;

@@ -73,11 +73,14 @@ function addContainerActions(pod: Pod, container: ContainerRuntime, actions: Mut
 /** Adds the actions for init containers and sidecars, and returns how far the pod's initialization has come. */
 function addInitActions(pod: Pod, runtime: PodRuntime, actions: MutableActions): "done" | "pending" | "failed" {
   // Only the last container that was created can hold back the next. An earlier sidecar is restarted on the side.
-  const lastCreated = runtime.containers.findLastIndex(({ id }) => id !== undefined);
+  const lastCreated = runtime.containers.findLastIndex(
+    ({ id, isFromEarlierBoot }) => id !== undefined && !isFromEarlierBoot,
+  );
   for (const [index, container] of runtime.containers.entries()) {
     if (container.role === "main") break;
     const isSidecar = container.role === "sidecar";
-    const isDone = index < lastCreated || (isSidecar ? container.started : hasSucceeded(container));
+    const isDone =
+      index < lastCreated || (isSidecar ? container.started : hasSucceeded(container) && !container.isFromEarlierBoot);
     if (isDone && !isSidecar) continue;
     const isAlive = addContainerActions(pod, container, actions);
     if (!isDone) return isAlive ? "pending" : "failed";

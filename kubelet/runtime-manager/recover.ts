@@ -7,6 +7,7 @@ import {
   allContainers,
   type ContainerExit,
   type ContainerRuntime,
+  hasSucceeded,
   isJobPod,
   newRuntime,
   type PodRuntime,
@@ -82,6 +83,12 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
     )
       container.prediction = { stopCode: 0 };
   }
+  // A container has run before an init container that precedes it only if the node has rebooted.
+  const pendingInit = runtime.containers.findIndex(
+    (container) => container.role === "init" && container.id && !hasSucceeded(container),
+  );
+  for (const later of pendingInit < 0 ? [] : runtime.containers.slice(pendingInit + 1))
+    if (later.state.kind === "terminated") later.isFromEarlierBoot = true;
   return runtime;
 }
 

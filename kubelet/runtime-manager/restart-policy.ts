@@ -37,7 +37,7 @@ export const podRestartPolicy = ({ spec }: Pod): string => spec.restartPolicy ??
 export function shouldContainerStart(pod: Pod, container: ContainerRuntime): boolean {
   const { state, role } = container;
   if (pod.metadata.deletionTimestamp || state.kind === "running") return false;
-  if (state.kind === "waiting") return true;
+  if (state.kind === "waiting" || (role === "init" && container.isFromEarlierBoot)) return true;
   return role !== "ephemeral" && shouldRestartContainer(container, podRestartPolicy(pod), state.exitCode);
 }
 

@@ -111,6 +111,8 @@ export interface ContainerRuntime {
   hasSkipped?: boolean;
   /** Set after mockube restarts, until it is the container's turn to run its command again. */
   isResuming?: true;
+  /** Set if its latest run was before the node lost its power, so that it does not count for the pod's initialization. */
+  isFromEarlierBoot?: true;
   postStart?: PostStartHook;
   /** Set while the container is being killed. */
   stop?: ContainerStop;
@@ -167,6 +169,13 @@ export interface PodTermination {
   hasBegun: boolean;
 }
 
+interface HeldPod {
+  /** The pod as its kubelet last saw it. */
+  readonly pod: Pod;
+  /** Whether the kubelet still probes and restarts its containers. */
+  readonly isSupervised: boolean;
+}
+
 /** Why the kubelet failed a pod. If `disruption` is set, the status gets a `DisruptionTarget` condition. */
 export interface PodFailure {
   readonly reason: string;
@@ -211,6 +220,8 @@ export interface PodRuntime {
   termination?: PodTermination;
   /** The pod's last state, if its object was removed before its containers had stopped. */
   removedPod?: Pod;
+  /** Set while the pod's node is offline (faults/outages.ts). */
+  held?: HeldPod | undefined;
   /** All containers have stopped, and none starts again. */
   terminated: boolean;
   failure?: PodFailure;
@@ -329,7 +340,7 @@ export function startContainer(runtime: PodRuntime, container: ContainerRuntime,
   // prober_manager.go: an init container has no startup probe, and counts as started while it runs.
   container.started = container.role === "init";
   container.ready = false;
-  clearFields(container, ["startFailure", "retryAt", "configRetryAt", "pullBackoff"]);
+  clearFields(container, ["startFailure", "retryAt", "configRetryAt", "pullBackoff", "isFromEarlierBoot"]);
 }
 
 /** Clears the fields that are set. Assigning the others would make every container larger. */

@@ -20,7 +20,7 @@ import type { ControllerContext, RunningController } from "../../client/componen
 import { isNotFound } from "../../client/errors.js";
 import { getAttachableVolume, isControllerAttached } from "../../client/helpers/attachable-volumes.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
-import { hasRecovered, isStopped } from "../node/status.js";
+import { hasRecovered, isOffline } from "../node/status.js";
 
 interface AttachmentsOptions {
   /** Returns a client that authenticates as the node. */
@@ -39,6 +39,8 @@ interface Attachments extends RunningController {
    * when they are. Also has the node report the pod's volumes as in use.
    */
   requestAttachments(pod: Pod): string[];
+  /** The pod's attachable volumes, as a Node's status names them. */
+  disksOf(pod: Pod): string[];
   /** Call this when the pod has mounted or unmounted its volumes. */
   onMountsChanged(pod: Pod): void;
 }
@@ -118,7 +120,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
     workers: 64,
     reconcile: async (name) => {
       const node = nodes.get("", name);
-      if (!node || isStopped(node) || !isControllerAttached(node)) return;
+      if (!node || isOffline(node) || !isControllerAttached(node)) return;
       const reported = node.status?.volumesInUse ?? [];
       const used = volumesInUseOn(name);
       // Volumes keep the order in which they came into use.
@@ -164,6 +166,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       for (const [, uniqueName] of unattached) waiters.add(name, uniqueName, pod);
       return unattached.map(([volume]) => volume);
     },
+    disksOf: (pod) => [...findAttachableVolumes(pod).values()],
     onMountsChanged(pod) {
       if (pod.spec?.nodeName && options.claimsOf(pod).length > 0) queue.add(pod.spec.nodeName);
     },

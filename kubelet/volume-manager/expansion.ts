@@ -7,6 +7,7 @@ import { compareQuantity } from "../../api/machinery/quantity.js";
 import {
   keyOf,
   NODES,
+  type Node,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   type PersistentVolume,
@@ -20,6 +21,7 @@ import { isNotFound } from "../../client/errors.js";
 import { markNodeResizeInProgress, markResizeFinished, resizeState } from "../../client/helpers/claim-resize.js";
 import { indexByNode } from "../../client/helpers/pod-util.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
+import { hasRecovered, isOffline } from "../node/status.js";
 import { atPace, type Pace } from "../pace.js";
 import { claimOf, claimsOf } from "./volumes.js";
 
@@ -97,6 +99,10 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
   /** When each claim's expansion started, and for which pod. */
   const started = new Map<string, { readonly at: number; readonly pod: Pod }>();
 
+  const isOnline = ({ spec }: Pod): boolean => {
+    const node = nodes.get("", spec.nodeName ?? "");
+    return node !== undefined && !isOffline(node);
+  };
   const pendingSizeOf = (claim: PersistentVolumeClaim | undefined): string | undefined => {
     const volume = claim?.spec?.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
     return claim && volume && nodeExpansionSize(claim, volume);
@@ -112,9 +118,10 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     const size = pendingSizeOf(claim);
     // A started expansion outlasts its pod: the operation executor unmounts a volume only after its pending operation.
     const running = started.get(key);
-    const pod = running?.pod ?? options.podsUsingClaim(namespace, name).find((pod) => mountsWritable(pod, name));
+    const pod =
+      running?.pod ?? options.podsUsingClaim(namespace, name).find((pod) => mountsWritable(pod, name) && isOnline(pod));
     const node = pod?.spec.nodeName ?? "";
-    if (!claim || !size || !pod || !nodes.get("", node)) {
+    if (!claim || !size || !pod || !isOnline(pod)) {
       started.delete(key);
       // Another node may have taken over from a deleted one.
       return running ? expand(key) : undefined;
@@ -156,16 +163,15 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     update: enqueue,
     delete: (claim) => void started.delete(keyOf(claim)),
   });
-  // Nothing expands while a pod's Node is deleted, so catch up when it registers again.
+  // Nothing expands while a pod's Node is deleted or offline, so catch up when it returns.
   const podsOn = indexByNode(ctx.informers.informer<Pod>(PODS));
+  const catchUp = ({ metadata: { name: node = "" } }: Node): void => {
+    for (const pod of podsOn(node)) {
+      for (const name of claimsOf(pod)) enqueue(claims.get(pod.metadata.namespace ?? "", name));
+    }
+  };
   const stopWatchingNodes = nodes.handle(
-    {
-      add({ metadata: { name: node = "" } }) {
-        for (const pod of podsOn(node)) {
-          for (const name of claimsOf(pod)) enqueue(claims.get(pod.metadata.namespace ?? "", name));
-        }
-      },
-    },
+    { add: catchUp, update: (node, old) => hasRecovered(node, old) && catchUp(node) },
     CHANGES_ONLY,
   );
   return {

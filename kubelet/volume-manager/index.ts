@@ -93,6 +93,8 @@ export interface VolumeManager extends RunningController {
   /** Takes over the volumes that a pod mounted before a restart or fork. Their files keep their owners and modes. */
   recover(pod: Pod): void;
   blockersOf(pod: Pod): VolumeBlockers;
+  /** The pod's attachable volumes, as a Node's status names them. */
+  disksOf(pod: Pod): string[];
   /** Call this when the pod has mounted or unmounted its volumes. */
   onMountsChanged(pod: Pod): void;
   forgetNode(name: string): void;
@@ -293,6 +295,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
       // If only one pod may use a volume, another pod on the node may be waiting for this one to unmount it.
       for (const other of inspector.competitorsOf(pod)) wake(keyOf(other));
     },
+    disksOf: attachments.disksOf,
     forgetNode: (name) => disks.forget(name),
     stop() {
       expansion.stop();

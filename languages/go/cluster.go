@@ -149,6 +149,12 @@ type FaultOptions struct {
 	Operation string
 	// Node is the name of a node whose kubelet is stopped.
 	Node string
+	// PowerOff is a node that loses its power, or a pod on that node: "node-1" or "pod/db-0".
+	PowerOff string
+	// Kill is a pod whose containers get SIGKILL.
+	Kill string
+	// Container limits the fault to one container.
+	Container string
 
 	// Times limits how many times the fault triggers. Zero means no limit.
 	Times int
@@ -177,6 +183,7 @@ func (c *Cluster) Fault(o FaultOptions) *Fault {
 		"committed", yes(o.Committed), "reset", yes(o.Reset), "delay", length(o.Delay), "watch", o.Watch, "stale", o.Stale,
 		"hold", yes(o.Hold), "lag", length(o.Lag),
 		"dns", o.DNS, "claim", list(o.Claim), "operation", o.Operation, "node", o.Node,
+		"powerOff", o.PowerOff, "kill", o.Kill, "container", o.Container,
 		"times", number(o.Times), "skip", number(o.Skip), "chance", number(o.Chance))
 	return &Fault{c, added.ID}
 }

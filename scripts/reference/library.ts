@@ -13,7 +13,8 @@ const SECTIONS: Readonly<Record<string, string>> = {
     ExecOptions ExecResult WhyOptions Explanation Reason CheckOptions CheckReport Finding NamedObject UserOptions User Snapshot EtcdPort ContextChange`,
   Errors: "ApiError WaitError",
   "Faults and recorded requests": `Fault FaultOptions RequestFault RequestSelection FaultFrequency ErrorFault ResetFault
-    DelayFault WatchFault StaleFault DnsFaultOptions ClaimFaultOptions NodeFault OneOrMore RequestRecordingOptions`,
+    DelayFault WatchFault StaleFault DnsFaultOptions ClaimFaultOptions MachineFault NodeFault PowerOffFault KillFault
+    OneOrMore RequestRecordingOptions`,
   Time: "ManualTime SettleResult Clock ManualClock manualClock systemClock",
   "Cluster settings": `NodePool ImageMapping DnsSettings IngressSettings AdmissionSettings PodSecuritySettings AuditSettings Logger
     AuthorizationMode AUTHORIZATION_MODES ENVIRONMENTS IMAGE_MODES PACES`,

@@ -52,7 +52,9 @@ const TYPES = {
   },
   dns: { type: "text", usage: "dns=SERVFAIL|NXDOMAIN|REFUSED|silent name=db.default.svc.cluster.local" },
   claim: { type: "list", usage: "claim=data-db-0 operation=provision|attach|resize" },
-  node: { type: "text", usage: "node=node-1" },
+  node: { type: "text", usage: "node=node-1 (stops only its kubelet)" },
+  powerOff: { type: "text", usage: "powerOff=node-1, or powerOff=pod/db-0 for the pod's node" },
+  kill: { type: "text", usage: "kill=pod/db-0 (container, namespace)" },
 } as const;
 
 type FaultTypeName = keyof typeof TYPES;
@@ -76,6 +78,7 @@ export const FAULT_OPTION_TYPES: ReadonlyMap<string, OptionType> = new Map<strin
     (name) => [name, "number"] as const,
   ),
   ["operation", "text"],
+  ["container", "text"],
   ["reason", "text"],
   ["message", "text"],
   ["committed", "boolean"],

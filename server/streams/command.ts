@@ -3,7 +3,7 @@
  * pkg/kubelet/server getExec and getAttach.
  */
 import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
-import { badRequest } from "../errors.js";
+import { badRequest, bareInternalError } from "../errors.js";
 import { getUpgradeConnection, getWebSocketConnection } from "../http/upgrade.js";
 import type { PodCall, StreamCall } from "./call.js";
 import { isRunning } from "./containers.js";
@@ -17,10 +17,12 @@ import { acceptSpdyClient } from "./spdy-client.js";
 import { TerminalSizes } from "./terminal-sizes.js";
 
 /** Checks that the pod has a node that can be reached. */
-export function checkPodHost({ services, name }: PodCall, pod: Pod): void {
+export function checkPodHost({ services, name, streamingRuntime }: PodCall, pod: Pod): void {
   const node = pod.spec?.nodeName;
   if (!node) throw badRequest(`pod ${name} does not have a host assigned`);
   checkNode(services, node);
+  const dialError = streamingRuntime.findKubeletError?.(node);
+  if (dialError) throw bareInternalError(`error dialing backend: ${dialError.message}`);
 }
 
 export function exec(call: PodCall): Promise<void> {

@@ -2,7 +2,7 @@
  * Serves a container's log, either as an HTTP response body or as WebSocket messages. Sources:
  * pkg/registry/core/pod/rest LogREST, responsewriters.StreamObject.
  */
-import { badRequest } from "../errors.js";
+import { badRequest, bareInternalError } from "../errors.js";
 import { getWebSocketConnection, type UpgradeConnection } from "../http/upgrade.js";
 import type { PodCall } from "./call.js";
 import { splitChunks } from "./chunks.js";
@@ -24,6 +24,11 @@ export async function sendLog(call: PodCall): Promise<void> {
   const node = pod.spec?.nodeName;
   if (!node) return void reply.code(204).send();
   checkNode(services, node);
+  const dialError = call.streamingRuntime.findKubeletError?.(node);
+  if (dialError) {
+    const url = `https://${dialError.endpoint}/containerLogs/${namespace}/${name}/${container}`;
+    throw bareInternalError(`Get "${url}": ${dialError.message}`);
+  }
   const reason = validateContainerLogStatus(pod, container, options.previous === true);
   if (reason) throw badRequest(reason);
 

@@ -40,8 +40,17 @@ export interface LogStream extends AsyncIterable<Uint8Array> {
   end(): void;
 }
 
+export interface KubeletDialError {
+  /** As `address:port`. */
+  readonly endpoint: string;
+  /** In the words of Go's net package. */
+  readonly message: string;
+}
+
 /** Streaming operations on pods. Errors have the kubelet's message, and an HTTP `status` that defaults to 500. */
 export interface StreamingRuntime {
+  /** Says why the API server cannot connect to a node's kubelet, if that is known without trying. */
+  findKubeletError?(node: string): KubeletDialError | undefined;
   /**
    * Opens a container's log, formatted for the client. With `follow`, the stream stays open until the container exits.
    */

@@ -63,7 +63,7 @@ describe("a pod that no kubelet has resumed", () => {
     const fork = await cluster.fork();
     await expect(fork.exec("pod/p", ["ls"])).rejects.toMatchObject({
       code: 400,
-      message: "container c of pod p is not running",
+      message: expect.stringContaining("the kubelet of pod p on node node-0 does not respond"),
     });
   });
 

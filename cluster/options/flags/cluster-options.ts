@@ -1,5 +1,7 @@
 /** Converts flag values to the options of `startCluster`, and reads the files that they name. */
+
 import { getRelease } from "../../../api/kinds/releases/index.js";
+import { parseDuration } from "../../../api/kinds/time.js";
 import { UserError } from "../../../client/user-error.js";
 import { readTokenFile } from "../../../server/auth/token-file.js";
 import { validatePluginFlags } from "../../../server/pipeline/admission/plugin-flags.js";
@@ -33,6 +35,7 @@ export async function toClusterOptions(flags: FlagValues, warn: (line: string) =
     nodePools:
       typeof nodePools === "string" ? await (await import("../node-pools.js")).readNodePools(nodePools) : nodePools,
     controllers: flags.controllers?.[0] === "none" ? false : flags.controllers,
+    nodeMonitorGracePeriodMs: flags.nodeMonitorGracePeriod ? parseDuration(flags.nodeMonitorGracePeriod) : undefined,
     programs: createPrograms(flags),
     control: listenOn(flags.controlPort),
     etcd: listenOn(flags.etcdPort),

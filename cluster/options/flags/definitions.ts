@@ -134,6 +134,11 @@ const CLUSTER = {
 
 const SIMULATION = {
   pace: { type: types.choice(PACES), argument: "name", description: "how fast simulated pods start and stop" },
+  nodeMonitorGracePeriod: {
+    type: types.duration,
+    argument: "duration",
+    description: "how long a node may be silent before it becomes NotReady (default: 50s)",
+  },
   images: {
     type: types.choice(IMAGE_MODES),
     argument: "which",

@@ -52,6 +52,8 @@ export interface FlagValues extends Pick<ClusterOptions, (typeof DIRECT_FLAGS)[n
   readonly exportOnExit?: string;
   /** The path of a node pools file. A config file can also list the pools inline. */
   readonly nodePools?: string | readonly NodePool[];
+  /** A duration, such as `2s`. */
+  readonly nodeMonitorGracePeriod?: string;
   readonly controllers?: readonly string[];
   /** Maps an image name to the URL of the JavaScript module that simulates the image. */
   readonly image?: Readonly<Record<string, string>>;

@@ -1,4 +1,5 @@
 /** The types of flag values: how each is parsed, and how it is written in a config file. */
+
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
@@ -6,6 +7,7 @@ import { pathToFileURL } from "node:url";
 import { didYouMean } from "../../../api/kinds/nearest.js";
 import { type GateSettings, parseGateSettings } from "../../../api/kinds/releases/gate-overrides.js";
 import { KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../../api/kinds/releases/index.js";
+import { parseDuration } from "../../../api/kinds/time.js";
 import { cidrText, parseCIDRSloppy } from "../../../api/machinery/ip.js";
 import { readHead } from "../../../client/helpers/read-head.js";
 import { CLUSTER_NAME_PATTERN } from "../../../client/named-clusters.js";
@@ -85,6 +87,14 @@ export const clusterName = {
     );
   },
 } satisfies FlagValueType;
+
+export const duration: FlagValueType = {
+  schema: STRING,
+  parse(text) {
+    if (/^(\d+(\.\d+)?(ms|s|m|h))+$/.test(text) && parseDuration(text) > 0) return text;
+    throw new Error("must be a positive duration, such as 500ms, 2s or 1m30s.");
+  },
+};
 
 export const clusterDomain: FlagValueType = {
   schema: STRING,

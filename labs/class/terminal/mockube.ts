@@ -5,7 +5,7 @@
 import { decodeKubeconfig } from "../../../client/kubeconfig/fields.js";
 import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
 import type { Process, Program } from "../../../containers/program.js";
-import { STOPPED_ANNOTATION } from "../../../kubelet/node/status.js";
+import { POWERED_OFF_ANNOTATION, STOPPED_ANNOTATION } from "../../../kubelet/node/status.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
 import { type Texts, textsFor } from "../../../ui/texts/index.js";
 import { phrasesFor } from "../../engine/phrases.js";
@@ -41,7 +41,7 @@ function splitNamespaceFlag(words: readonly string[]): { namespaceArg?: string; 
 
 /** Goes through kubectl, so that it has the learner's permissions. */
 function startNodes(process: Process, names: readonly string[]): Promise<number> {
-  const script = `for name; do kubectl annotate node "$name" ${STOPPED_ANNOTATION}- >/dev/null; echo "node/$name started"; done`;
+  const script = `for name; do kubectl annotate node "$name" ${STOPPED_ANNOTATION}- ${POWERED_OFF_ANNOTATION}- >/dev/null; echo "node/$name started"; done`;
   return process.until(process.run({ args: ["sh", "-ec", script, "mockube", ...names] }).exited);
 }
 

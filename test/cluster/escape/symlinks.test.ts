@@ -53,7 +53,7 @@ describe("a mounted folder that another pod replaces with a symlink", () => {
 });
 
 describe("volume cleanup", () => {
-  it("does not follow symlinks when a pod, claim or node is deleted", async () => {
+  it("does not follow symlinks when a pod, claim, node is deleted", async () => {
     const volumes = [
       { name: "e", emptyDir: {} },
       { name: "n", hostPath: { path: "/" } },

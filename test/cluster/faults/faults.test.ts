@@ -108,7 +108,7 @@ describe("/mockube/faults", () => {
     ["?error=x", "error must be a whole number, from 400 to 599"],
     ["?error=500&times=", "times must be a whole number, 1 or more"],
     ["?reset=yes", "reset must be true"],
-    ["?verb=get", "a fault needs one of error, reset, delay, hold, lag, watch, stale, dns, claim or node"],
+    ["?verb=get", "a fault needs one of error, reset, delay, hold, lag, watch, stale, dns, claim, node"],
     ["?dns=slow", "dns must be SERVFAIL, NXDOMAIN, REFUSED or silent"],
     ["?claim=a&operation=mount", "operation must be provision, attach or resize"],
     [

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import type { ResourceRef } from "../../../client/client.js";
-import { nodeLifecycleController, taintEvictionController } from "../../../controllers/node/index.js";
+import { createNodeLifecycleController, taintEvictionController } from "../../../controllers/node/index.js";
 import { createKubelet, defaultNodes } from "../../../kubelet/index.js";
 import { FakeControlPlane } from "../../kubelet/fake-control-plane.js";
 import type { Fixture } from "../../support/fixture.js";
@@ -14,7 +14,7 @@ const STOPPED = "simulate.mockube.dev/stopped";
 async function createCluster(count = 3): Promise<FakeControlPlane> {
   const cluster = new FakeControlPlane();
   createKubelet({ pace: "instant" }).start(cluster.ctx);
-  nodeLifecycleController.start(cluster.ctx);
+  createNodeLifecycleController().start(cluster.ctx);
   taintEvictionController.start(cluster.ctx);
   for (const node of defaultNodes(count)) await cluster.add(NODES, node);
   await cluster.advance(10_000);
@@ -217,7 +217,7 @@ describe("a stopped node", () => {
     await cluster.ctx.client
       .resource<Fixture>(PODS)
       .updateStatus("default", { ...p, status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] } });
-    nodeLifecycleController.start(cluster.ctx);
+    createNodeLifecycleController().start(cluster.ctx);
     cluster.failNext = { verb: "update", resource: "pods", error: new Error("no") };
     await cluster.advance(5_000);
     expect(conditionsOf(pod(cluster)).Ready).toBe("True");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Taint } from "../../../api/kinds/schema/api/core.v1.js";
-import { nodeLifecycleController } from "../../../controllers/node/index.js";
+import { createNodeLifecycleController } from "../../../controllers/node/index.js";
 import { planTaints } from "../../../controllers/node/plan.js";
 import { createKubelet } from "../../../kubelet/index.js";
 import { FakeControlPlane } from "../../kubelet/fake-control-plane.js";
@@ -42,7 +42,7 @@ describe("node lifecycle taints", () => {
   it("removes the not-ready taint once the kubelet reports, and emits RegisteredNode", async () => {
     const cluster = new FakeControlPlane();
     createKubelet({ pace: "instant" }).start(cluster.ctx);
-    nodeLifecycleController.start(cluster.ctx);
+    createNodeLifecycleController().start(cluster.ctx);
     await cluster.add(NODES, { kind: "Node", metadata: { name: "n" }, spec: { taints: [own, notReady] } });
     await cluster.settle();
     expect(cluster.store(NODES).get("", "n")?.spec.taints).toEqual([own]);
@@ -55,7 +55,7 @@ describe("node lifecycle taints", () => {
 describe("node lifecycle labels", () => {
   it("copies the OS and architecture labels to their beta names, and keeps a beta label without a source", async () => {
     const cluster = new FakeControlPlane();
-    nodeLifecycleController.start(cluster.ctx);
+    createNodeLifecycleController().start(cluster.ctx);
     const labelsOfNode = () => cluster.store(NODES).get("", "n")?.metadata.labels;
     const labels = { "kubernetes.io/arch": "arm64", "beta.kubernetes.io/os": "linux" };
     await cluster.add(NODES, { kind: "Node", metadata: { name: "n", labels }, spec: {} });

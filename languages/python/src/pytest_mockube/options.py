@@ -44,6 +44,9 @@ class FaultOptions(Selection, total=False):
     claim: Values
     operation: str | None
     node: str | None
+    power_off: str | None
+    kill: str | None
+    container: str | None
     times: int | None
     skip: int | None
     chance: float | None

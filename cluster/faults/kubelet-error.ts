@@ -1,0 +1,12 @@
+import type { Node } from "../../client/api.js";
+import { internalAddress } from "../../kubelet/addresses.js";
+import { isPoweredOff, isStopped, KUBELET_PORT } from "../../kubelet/node/status.js";
+import type { KubeletDialError } from "../../server/streams/pods.js";
+
+/** The error that a real API server gets from an offline node. A timeout is reported without the wait. */
+export function findKubeletError(node: Node | undefined): KubeletDialError | undefined {
+  if (!node || !isStopped(node)) return undefined;
+  const endpoint = `${internalAddress(node)}:${KUBELET_PORT}`;
+  const cause = isPoweredOff(node) ? "i/o timeout" : "connect: connection refused";
+  return { endpoint, message: `dial tcp ${endpoint}: ${cause}` };
+}

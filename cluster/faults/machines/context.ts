@@ -1,0 +1,22 @@
+import type { ActivityTracker } from "../../../client/component/types.js";
+import type { Client, Informers } from "../../../client/index.js";
+import type { SimulatedPods } from "../../components/simulated-pods.js";
+import type { StartupGate } from "../../components/startup-gate.js";
+import type { MachineFault } from "./options.js";
+
+/** The parts of the control plane that these faults act on. */
+export interface MachineContext {
+  readonly client: Client;
+  readonly informers: Informers;
+  readonly pods: SimulatedPods | undefined;
+  readonly startupGate: Pick<StartupGate, "wait">;
+  readonly controllerContext: { readonly activity: ActivityTracker };
+}
+
+export interface AppliedFault {
+  /** As `mockube fault list` shows them. */
+  readonly options: MachineFault;
+  /** Whether something else has ended it, such as `mockube node start` or a restore. */
+  isOver(): boolean;
+  end(): Promise<void>;
+}

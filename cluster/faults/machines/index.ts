@@ -1,0 +1,47 @@
+/** Applies the faults of nodes, containers and the network. */
+import { waitAtMost } from "../../../kubelet/programs/pod-work.js";
+import { checkOptionNames, checkStrings, invalidFault } from "../../../server/faults/check.js";
+import { kill } from "./containers.js";
+import type { AppliedFault, MachineContext } from "./context.js";
+import { powerOff, stopKubelet } from "./nodes.js";
+import { MACHINE_FAULT_OPTIONS, type MachineFault, machineTypesOf } from "./options.js";
+
+/** The controllers are never idle while a client is in a write loop. */
+const MAX_REACTION_MS = 2000;
+const LIST_OPTIONS = ["partition", "from"];
+
+export function checkMachineFault(fault: MachineFault): void {
+  const [type, other] = machineTypesOf(fault);
+  if (other) throw invalidFault(`${type} and ${other} cannot be used together`);
+  const options = checkOptionNames(fault, [type, ...MACHINE_FAULT_OPTIONS[type]]);
+  checkStrings(options, LIST_OPTIONS);
+  for (const [name, value] of Object.entries(options)) {
+    if (LIST_OPTIONS.includes(name) || (typeof value === "string" && value !== "")) continue;
+    throw invalidFault(name === "node" ? "node must be the name of a node" : `${name} must be one name`);
+  }
+}
+
+function apply(context: MachineContext, options: MachineFault): Promise<AppliedFault> {
+  if (options.node !== undefined) return stopKubelet(context, options.node);
+  if (options.powerOff !== undefined) return powerOff(context, options);
+  return kill(context, options);
+}
+
+/** Lets the kubelet report a change, so that a `wait` which follows does not see the status from before it. */
+async function awaitReaction({ controllerContext }: MachineContext, options: MachineFault): Promise<void> {
+  if (options.node === undefined) await waitAtMost(controllerContext.activity.whenIdle(), MAX_REACTION_MS);
+}
+
+export async function applyMachineFault(context: MachineContext, options: MachineFault): Promise<AppliedFault> {
+  // A fork's containers must run before they can fail.
+  await context.startupGate.wait();
+  const fault = await apply(context, options);
+  await awaitReaction(context, options);
+  return fault;
+}
+
+export async function endMachineFault(context: MachineContext, fault: AppliedFault): Promise<void> {
+  await context.startupGate.wait();
+  await fault.end();
+  await awaitReaction(context, fault.options);
+}

@@ -1,0 +1,61 @@
+/** Finds the nodes and pods that a fault names, and refuses those to which it cannot apply. */
+import { NODES, type Node, PODS, type Pod } from "../../../client/api.js";
+import { indexByNode } from "../../../client/helpers/pod-util.js";
+import { isAlive } from "../../../kubelet/faults/containers.js";
+import { allContainers, type ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
+import { notFound } from "../../../server/errors.js";
+import { invalidFault } from "../../../server/faults/check.js";
+import type { MachineContext } from "./context.js";
+
+type TargetKind = "pod" | "node";
+
+/** Reads `pod/NAME` or `node/NAME`, in any of kubectl's spellings. */
+export function parseTarget(
+  option: string,
+  text: string,
+  defaultKind?: TargetKind,
+): { kind: TargetKind; name: string } {
+  const [, type, name] = /^(?:(po|pods?|no|nodes?)\/)?([^/]+)$/i.exec(text) ?? [];
+  if (type) return { kind: /^p/i.test(type) ? "pod" : "node", name };
+  if (name && defaultKind) return { kind: defaultKind, name };
+  throw invalidFault(`${option} cannot be ${JSON.stringify(text)}: name a pod as pod/db-0, or a node as node/node-1`);
+}
+
+export function requireNode({ informers }: MachineContext, name: string): Node {
+  const node = informers.informer(NODES).get("", name);
+  if (!node) throw notFound(NODES, name);
+  return node;
+}
+
+export function requirePod({ informers }: MachineContext, name: string, namespace = "default"): Pod {
+  const pod = informers.informer(PODS).get(namespace, name);
+  if (!pod) throw notFound(PODS, name);
+  if (!pod.spec.nodeName) throw invalidFault(`pod ${name} has no node yet`);
+  return pod;
+}
+
+export const listPodsOn = ({ informers }: MachineContext, node: string): readonly Pod[] =>
+  indexByNode(informers.informer(PODS))(node);
+
+export function listLiveContainers({ pods }: MachineContext, { metadata }: Pod): ContainerRuntime[] {
+  const runtime = pods?.kubelet.findRuntime(metadata.uid ?? "");
+  return runtime ? allContainers(runtime).filter(isAlive) : [];
+}
+
+/** A local program may serve several pods, use the host's network, and belong to another mockube process. */
+export function refuseLocalPrograms(type: string, { metadata }: Pod, containers: readonly ContainerRuntime[]): void {
+  const local = containers.find(({ standIn }) => standIn);
+  if (local)
+    throw invalidFault(
+      `${type} cannot apply to container ${local.spec.name} of pod ${metadata.namespace}/${metadata.name}, because it runs a local program`,
+    );
+}
+
+/** Starts deferred programs, so that a fault finds them as if they had run all along. */
+export async function wakePod(context: MachineContext, pod: Pod): Promise<void> {
+  const access = context.pods?.kubelet.containerAccess;
+  const deferred = listLiveContainers(context, pod).filter(
+    ({ program, isResuming }) => !isResuming || program?.isDeferrable,
+  );
+  await Promise.all(deferred.map(({ spec }) => access?.container(pod.metadata.uid ?? "", spec.name)));
+}

@@ -1,0 +1,31 @@
+/** What a pod's containers look like after their node has lost its power. */
+import type { Pod } from "../../client/api.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
+import { podRestartPolicy, shouldContainerStart } from "./restart-policy.js";
+import { clearBackOff } from "./restarts.js";
+import { allContainers, isRunning, type PodRuntime, stopContainer } from "./runtime.js";
+
+/** How containerd reports a container whose process it does not find after a reboot. */
+const LOST_EXIT = { exitCode: 255, reason: "Unknown" };
+
+/** Ends all containers, and forgets what the kubelet was doing with them. The next sync initializes the pod again. */
+export function recordPowerLoss(pod: Pod, runtime: PodRuntime, now: number): void {
+  runtime.sync = undefined;
+  runtime.reportedContainers = undefined;
+  for (const container of allContainers(runtime)) {
+    container.postStart = undefined;
+    clearBackOff(container);
+    if (!isRunning(container)) continue;
+    // A stopped kubelet has not noticed an earlier exit.
+    const ownExit = container.program?.exit;
+    if (!ownExit) container.endCause = { containerID: container.id ?? "", by: "powerOff" };
+    const { exitCode, reason } = ownExit ?? LOST_EXIT;
+    stopContainer(container, exitCode, formatTimestamp(ownExit?.at ?? now), reason);
+  }
+
+  const willRunAgain = runtime.containers.some(
+    (container) => container.role === "main" && shouldContainerStart(pod, container),
+  );
+  if (!willRunAgain || podRestartPolicy(pod) === "Never") return;
+  for (const container of runtime.containers) if (container.id) container.isFromEarlierBoot = true;
+}
