@@ -86,6 +86,11 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "add the key {0} to {1} {2}: {3}": "{1} {2}에 키 {0}을(를) 추가하세요: {3}",
   "make the script executable: set defaultMode: 0755 (493 in JSON) in volume {0}, or the mode of its item":
     "스크립트에 실행 권한을 주세요: {0} 볼륨에 defaultMode: 0755 (JSON에서는 493) 값을 지정하거나 해당 항목의 mode를 지정하세요",
+  "{0} has lost its files, because its image {1} was removed from Podman's store":
+    "{0}의 파일이 사라졌습니다. Podman 저장소에서 이미지가 삭제되었습니다: {1}",
+  "the container is replaced": "컨테이너가 교체되면",
+  "the probe has not run yet: a real container waits for initialDelaySeconds ({0})":
+    "프로브가 아직 실행되지 않았습니다. 실제 컨테이너는 initialDelaySeconds({0})만큼 기다립니다",
   "Podman's store does not have the image {0}": "Podman 저장소에 없는 이미지입니다: {0}",
   "load the image: {0}": "이미지를 로드하세요: {0}",
   "correct the image's name or tag": "이미지의 이름이나 태그를 고치세요",

@@ -125,6 +125,17 @@ function explainWaiting(
   return { because, ...describeStageEnd(stageEndsAt) };
 }
 
+/** Simulated containers skip this delay, so users do not expect it. */
+function describeInitialDelay(
+  { realRun, probes, spec }: ContainerRuntime,
+  field: "startupProbe" | "readinessProbe",
+): Pick<ContainerExplanation, "facts"> {
+  const worker = field === "startupProbe" ? probes?.startup : probes?.readiness;
+  const seconds = spec[field]?.initialDelaySeconds;
+  if (!realRun || !seconds || !worker || worker.hasRun || worker.isInFlight) return {};
+  return { facts: [say`the probe has not run yet: a real container waits for initialDelaySeconds (${seconds})`] };
+}
+
 /** Explains why a container is not ready. Returns undefined if it is ready. */
 function explainContainer(
   actual: ContainerRuntime,
@@ -142,6 +153,12 @@ function explainContainer(
     const next = container.retryAt === undefined ? stageEnd : { next: nextTry(container.retryAt) };
     return { because: exitPhrase(name, container.state), rule: describeRestartPolicy(pod), ...next };
   }
+  if (container.program?.realContainer?.isImageRemoved)
+    return {
+      because: say`${name} has lost its files, because its image ${container.spec.image ?? ""} was removed from Podman's store`,
+      rule: "realImages",
+      unblocks: say`the container is replaced`,
+    };
   if (container.postStart)
     return { because: say`${name} is running its postStart hook`, rule: "postStart", unblocks: say`the hook returns` };
   if (container.role === "init")
@@ -152,7 +169,8 @@ function explainContainer(
       ...stageEnd,
     };
 
-  const explainProbe = (probeName: Phrase, field: string): ContainerExplanation => ({
+  const explainProbe = (probeName: Phrase, field: "startupProbe" | "readinessProbe"): ContainerExplanation => ({
+    ...describeInitialDelay(container, field),
     because: say`${name} has not passed its ${probeName} probe`,
     rule: field,
     unblocks: say`the probe passes`,

@@ -170,6 +170,9 @@ export class Prober {
     const { runtime } = view;
     if (container.role === "init" || !isRunning(container) || container.program?.isWaking) return [];
     if (!canProbe(runtime, container, index)) return [nextUnreadyStep(runtime, container)];
+    // Whatever its probes say, a container without its files cannot be trusted to serve.
+    if (container.program?.realContainer?.isImageRemoved)
+      return container.ready ? [statusStep(runtime, 0, () => (container.ready = false))] : [];
     return [
       ...activeProbes(runtime, container).map((type) => this.nextAttempt(view, container, type)),
       nextUnprobedStep(view, container),

@@ -53,6 +53,9 @@ export const nextRetryDelayMs = ({ earlyAttemptsLeft }: ProbeWorker): number =>
 export const endsBeforeProbe = ({ prediction }: ContainerRuntime, probe: Probe): boolean =>
   (prediction?.run?.seconds ?? NEVER) <= (probe.initialDelaySeconds ?? 0);
 
+/** A real entry point may answer probes from a temporary server, which only the initial delay keeps from being ready. */
+const needsInitialDelay = ({ realRun }: ContainerRuntime): boolean => realRun !== undefined && !realRun.wasReady;
+
 export function createWorker(
   container: ContainerRuntime,
   type: ProbeType,
@@ -70,8 +73,8 @@ export function createWorker(
     !endsBeforeProbe(container, probe);
 
   let earlyAt = mayTryEarly ? container.runningSince + atPace(FIRST_EARLY_ATTEMPT_MS, pace) : NEVER;
-  if (needsRecheck) earlyAt = now;
-  else if (roundAt <= Math.max(now, earlyAt)) earlyAt = NEVER;
+  if (needsRecheck && !needsInitialDelay(container)) earlyAt = now;
+  else if (roundAt <= Math.max(now, earlyAt) || needsInitialDelay(container)) earlyAt = NEVER;
   return {
     roundAt,
     earlyAt,

@@ -1,7 +1,7 @@
 /** Runs commands in a container for probes and hooks. */
 import { Writable } from "node:stream";
 import type { Clock } from "../../client/component/types.js";
-import type { OnAttempt, OnSkipped, RunningContainer } from "../../containers/container.js";
+import type { ContainerCommand, OnAttempt, OnSkipped, RunningContainer } from "../../containers/container.js";
 import { RuntimeExecError } from "../prediction.js";
 
 export interface ExecTarget {
@@ -33,6 +33,27 @@ function createOutputCollector(): { readonly stream: Writable; readonly chunks: 
   return { stream, chunks };
 }
 
+/** On a busy machine, runc may need this much real time beyond a probe's timeout to start its command. */
+const START_ALLOWANCE_MS = 10_000;
+const MAX_START_MS = 120_000;
+const TIMED_OUT = Symbol("timed out");
+
+/** A probe whose command never starts must fail, or its container would stay ready. */
+async function awaitStart(
+  execution: ContainerCommand,
+  timeoutMs: number,
+): Promise<string | undefined | typeof TIMED_OUT> {
+  if (!Number.isFinite(timeoutMs)) return execution.startError;
+  let timer: NodeJS.Timeout | undefined;
+  const timeout = new Promise<typeof TIMED_OUT>((resolve) => {
+    timer = setTimeout(resolve, Math.min(timeoutMs + START_ALLOWANCE_MS, MAX_START_MS), TIMED_OUT);
+  });
+  const outcome = await Promise.race([execution.startError, timeout]);
+  clearTimeout(timer);
+  if (outcome === TIMED_OUT) execution.kill();
+  return outcome;
+}
+
 /** Runs a command and waits for it to exit. Resolves to undefined on timeout. Throws SystemError if it cannot start. */
 export async function execInContainer(
   { running, clock, onAttempt }: ExecTarget,
@@ -44,7 +65,8 @@ export async function execInContainer(
   const stderr = createOutputCollector();
   const streams = { stdout: stdout.stream, stderr: stderr.stream };
   const execution = running.exec(command, streams, undefined, onSkipped, onAttempt);
-  const startError = execution.startError && (await execution.startError);
+  const startError = execution.startError && (await awaitStart(execution, timeoutMs));
+  if (startError === TIMED_OUT) return undefined;
   if (startError) throw new RuntimeExecError(startError);
 
   let timer: unknown;

@@ -388,6 +388,8 @@ export class ContainerProgram {
     const message = error && (this.realRuntime ? realStartErrorMessage(error) : LAUNCHER_PREFIX + error);
     if (message) this.reportExit({ exitCode: START_ERROR_EXIT_CODE, reason: START_ERROR, message });
     else this.isLaunching = false;
+    // Initial delays count from the start of the process, not from that of its sandbox.
+    if (this.realRuntime) this.containerRuntime.runningSince = this.host.now();
     this.host.onLaunched(this.runtime, this.containerRuntime, message);
   }
 

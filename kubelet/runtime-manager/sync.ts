@@ -103,6 +103,9 @@ const holdsBackResume = (sidecar: ContainerRuntime, { isResume, toStart }: PodSy
   !sidecar.failedProbe &&
   !hasPassedStartup(sidecar);
 
+const isLaunching = ({ program }: ContainerRuntime): boolean =>
+  program?.realRuntime !== undefined && program.isLaunching && !program.hasExited;
+
 /** Returns the next step of the sync that is in progress, or else the step that begins one. */
 export function nextSyncStep(view: PodView): PodStep | undefined {
   const { sync, termination } = view.runtime;
@@ -111,5 +114,7 @@ export function nextSyncStep(view: PodView): PodStep | undefined {
   const { current } = sync;
   if (current?.postStart) return { dueAt: current.postStart.endsAt, apply: () => finishPostStart(view, current) };
   if (current && (current.stop || isPulling(current) || holdsBackResume(current, sync))) return undefined;
+  // Upstream replaces a container within one sync, so the status never shows the time in between.
+  if (current && sync.killed?.includes(current) && isLaunching(current)) return undefined;
   return { dueAt: Math.max(view.now, sync.notBefore), apply: () => continueSync(view, sync) };
 }
