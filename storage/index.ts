@@ -29,6 +29,8 @@ export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | 
    * crash cannot.
    */
   readonly fsync?: boolean;
+  /** Whether the files keep spare room, for a disk that other processes may keep full. It makes checkpoints more frequent. */
+  readonly preallocates?: boolean;
   /** The SQLite driver for a file. Default: the first available one (see sqlite/driver.ts). */
   readonly sqlite?: SqliteDriver;
   /**
@@ -63,6 +65,7 @@ const RECENT_IN_MEMORY: RingLimits = { maxEvents: 128, maxBytes: 1024 * 1024 };
 export function openStore({
   file,
   fsync,
+  preallocates,
   sqlite,
   recent,
   onNotice,
@@ -77,7 +80,7 @@ export function openStore({
     onWatcherError,
   });
   if (file === ":memory:") return new LogStore(new MemoryLog(), options("the store in memory", RECENT_IN_MEMORY));
-  const database = openDatabase(file, schema, { fsync, sqlite, onNotice, onLost, isLockedByCaller });
+  const database = openDatabase(file, schema, { fsync, preallocates, sqlite, onNotice, onLost, isLockedByCaller });
   try {
     return new LogStore(new SqliteLog(database, live), { ...options(file, RECENT), fsync });
   } catch (error) {

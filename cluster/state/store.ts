@@ -23,7 +23,7 @@ const CHECK_INTERVAL_MS = 750;
 /** Opens the store in the state folder, or in memory if there is no folder. */
 export function openClusterStore(
   folder: string | undefined,
-  options: Pick<StoreOptions, "fsync" | "onNotice" | "onLost">,
+  options: Pick<StoreOptions, "fsync" | "preallocates" | "onNotice" | "onLost">,
   shutdown: ShutdownStack,
 ): OpenedStore {
   const file = folder ? path.join(folder, "store.db") : ":memory:";

@@ -38,6 +38,7 @@ export interface OpenDatabase {
 export interface OpenOptions {
   /** Each commit waits for the disk. */
   readonly fsync?: boolean;
+  readonly preallocates?: boolean;
   /** Files of at least this many bytes are read ahead when they are opened. Default: 256 MiB. */
   readonly readAheadFrom?: number;
   /** Default: the driver of this process. */
@@ -159,7 +160,7 @@ function openFile(
   identity: string | undefined,
   schema: SqliteSchema,
   sqlite: SqliteDriver,
-  { fsync = false, readAheadFrom, onNotice, onLost }: OpenOptions,
+  { fsync = false, preallocates, readAheadFrom, onNotice, onLost }: OpenOptions,
 ): OpenDatabase {
   const walStatus = inspectWal(file, () => isLockedBySqlite(file, sqlite));
   // Skip fsync while a new database is set up. That would take nine fsyncs, and there is no data to protect yet. The
@@ -178,7 +179,7 @@ function openFile(
     const opened = db;
     const walFile = walPath(file);
     const monitor = new FileMonitor(file, walFile, onLost);
-    const wal = new Wal(db, { walFile, monitor, fsync, sealId: walStatus.seal?.id });
+    const wal = new Wal(db, { walFile, monitor, fsync, preallocates, sealId: walStatus.seal?.id });
     for (const notice of notices) onNotice?.(notice);
     return {
       db,

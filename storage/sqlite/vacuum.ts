@@ -22,7 +22,8 @@ export function enableIncrementalVacuum(db: Database): void {
 /** Releases a batch of the file's unused pages to the file system. Returns true if it should be called again. */
 export function incrementalVacuum(db: Database, wal?: Wal): boolean {
   const free = readPragma(db, "freelist_count");
-  if (free <= KEPT_PAGES) return false;
+  const kept = KEPT_PAGES + (wal?.preallocatedPages ?? 0);
+  if (free <= kept) return false;
 
   wal?.beforeWrite();
   db.pragma(`incremental_vacuum(${STEP_PAGES})`);
@@ -30,7 +31,7 @@ export function incrementalVacuum(db: Database, wal?: Wal): boolean {
 
   const freeAfter = readPragma(db, "freelist_count");
   if (freeAfter === free) return false;
-  if (freeAfter > KEPT_PAGES) return true;
+  if (freeAfter > kept) return true;
   // The file only shrinks at a checkpoint.
   wal?.checkpointNow();
   return false;

@@ -3,10 +3,12 @@
  * the WAL to its database file (see seal.ts). To "rotate" is to checkpoint the WAL into the file and begin it again
  * with a new seal.
  */
+
 import { statSync } from "node:fs";
-import type { Database } from "./driver.js";
+import { type Database, sqliteErrorCode } from "./driver.js";
 import type { FileMonitor } from "./file-monitor.js";
 import { sealOnlyWalBytes } from "./inspect-wal.js";
+import { PREALLOCATED_BYTES, preallocate } from "./preallocation.js";
 import { newSealId, readSeal, writeSeal } from "./seal.js";
 
 /**
@@ -28,6 +30,8 @@ interface WalOptions {
   /** The id of the seal at the beginning of an existing WAL. */
   readonly sealId?: string;
   readonly fsync: boolean;
+  /** See `preallocation.ts`. */
+  readonly preallocates?: boolean | undefined;
 }
 
 /** Runs WAL checkpoints. SQLite's automatic checkpoints are off, because each new WAL must begin with a new seal. */
@@ -39,7 +43,7 @@ export class Wal {
   #isSealed = false;
   /** The estimated bytes written since the seal. SQLite does not report this, and the WAL's file size overstates it. */
   #bytesSinceSeal = 0;
-  #limit = WAL_BYTES;
+  isDiskFull = false;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -51,8 +55,15 @@ export class Wal {
     db.pragma("wal_autocheckpoint = 0");
   }
 
-  set isDiskFull(isFull: boolean) {
-    this.#limit = isFull ? WAL_BYTES_WHEN_FULL : WAL_BYTES;
+  /** The free pages that a vacuum must leave. */
+  get preallocatedPages(): number {
+    return this.options.preallocates ? PREALLOCATED_BYTES / this.#pageSize : 0;
+  }
+
+  get #limit(): number {
+    if (this.isDiskFull) return WAL_BYTES_WHEN_FULL;
+    // A preallocated WAL must restart before it would have to grow.
+    return this.options.preallocates ? PREALLOCATED_BYTES / 4 : WAL_BYTES;
   }
 
   /**
@@ -62,6 +73,18 @@ export class Wal {
   beforeWrite(): void {
     this.options.monitor.assertIntact();
     if (!this.#isSealed) this.#rotate("RESTART");
+    if (this.options.preallocates && this.#isSealed && this.#bytesSinceSeal === 0) this.#preallocate();
+  }
+
+  #preallocate(): void {
+    try {
+      if (!preallocate(this.db, this.options.walFile)) return;
+    } catch (error) {
+      // On a full disk, the write itself may still fit.
+      if (sqliteErrorCode(error) === undefined) throw error;
+      return;
+    }
+    this.#rotate("RESTART");
   }
 
   /** Call this after a successful write. It checkpoints if the WAL is large, and ignores a failure to do so. */
@@ -73,7 +96,8 @@ export class Wal {
 
   /** Copies the whole WAL into the file, and truncates the WAL. Then a copy of the file alone is complete. */
   checkpointNow(): void {
-    if (!this.#isSealed || this.#bytesSinceSeal > 0) this.#tryToRotate("TRUNCATE");
+    if (!this.#isSealed || this.#bytesSinceSeal > 0)
+      this.#tryToRotate(this.options.preallocates ? "RESTART" : "TRUNCATE");
   }
 
   scheduleCheckpoint(): void {
