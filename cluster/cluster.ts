@@ -191,6 +191,13 @@ export interface Cluster extends ClusterMethods {
    */
   stop(): Promise<void>;
   /**
+   * Stops the cluster. With `graceful`, real containers first get the time to save their data.
+   *
+   * @example
+   * await cluster.stop({ graceful: true });
+   */
+  stop(options: StopOptions): Promise<void>;
+  /**
    * Stops the cluster at the end of the block in which it was declared with `await using`.
    *
    * @example
@@ -230,6 +237,15 @@ export const adminConnection = (
   token: credentials.token,
   certificate: adminCertificate,
 });
+
+/** The options of `cluster.stop`. */
+export interface StopOptions {
+  /**
+   * Whether real containers get their preStop hooks and grace periods, for at most `shutdownSeconds`. Default: they are
+   * killed two seconds after their stop signal.
+   */
+  readonly graceful?: boolean;
+}
 
 interface ClusterHandleOptions extends Pick<Cluster, "port" | "isNew" | "context" | "stop"> {
   /** The path given in the `kubeconfig` option. */

@@ -41,7 +41,7 @@ export type {
   PublicResourceClient as ResourceClient,
 } from "./calls/public-client.js";
 export type { Explanation, Reason, Why, WhyOptions } from "./calls/why.js";
-export type { Cluster, User } from "./cluster.js";
+export type { Cluster, StopOptions, User } from "./cluster.js";
 export type { Snapshot } from "./copies/snapshots/types.js";
 export * from "./deprecated.js";
 export type { AddFault, Fault, FaultOptions } from "./faults/index.js";

@@ -19,7 +19,7 @@ import { DEFAULT_CLUSTER_DOMAIN } from "../dns/domain.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../runtimes/host/temporary/index.js";
 import type { OpenedStore, Store } from "../storage/index.js";
 import { openAudit } from "./audit/log.js";
-import { adminConnection, type Cluster, createClusterHandle } from "./cluster.js";
+import { adminConnection, type Cluster, createClusterHandle, type StopOptions } from "./cluster.js";
 import { bootstrap } from "./components/bootstrap.js";
 import { startClusterCompaction } from "./components/compaction.js";
 import { createDeferredStart, isLargeCluster } from "./components/deferred-start.js";
@@ -42,6 +42,7 @@ import type { ClusterOptions } from "./options/index.js";
 import { validateClusterOptions } from "./options/validate.js";
 import { attachConfiguredMappings } from "./run/configured.js";
 import { notify } from "./run/notices.js";
+import { describeShutdownWait, prepareRealShutdown, takeKillReport } from "./run/real-shutdown.js";
 import { withdrawStaleReadiness } from "./run/stale-readiness.js";
 import { type ClusterSettings, resolveSettings, withCredentials } from "./shared-config.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
@@ -205,7 +206,12 @@ class ClusterStartup {
     if (folder && !hasCluster(folder)) setPendingSnapshot(folder, options.fromSnapshot);
     const store = openClusterStore(
       folder,
-      { fsync: options.fsync, onNotice: this.onNotice, onLost: (loss) => this.onFolderLost(loss) },
+      {
+        fsync: options.fsync,
+        preallocates: this.realImages !== undefined,
+        onNotice: this.onNotice,
+        onLost: (loss) => this.onFolderLost(loss),
+      },
       shutdown,
     );
     // Only a new cluster is removed after a failed start.
@@ -436,10 +442,16 @@ class ClusterStartup {
     const reportLostData = (): void => {
       const message = describeUnsavedData(plane.pods?.lostData());
       if (message && !store.findLoss()) onDataLost?.(message);
+      const kills = takeKillReport(plane);
+      if (kills?.isFailure && this.options.lifecycle?.onDataLost) onDataLost?.(kills.message);
+      else if (kills && !store.findLoss()) notify(this.options, kills.message);
       // `stop` may be called again.
       onDataLost = undefined;
     };
-    const stop = async (): Promise<void> => {
+    const stop = async (options: StopOptions = {}): Promise<void> => {
+      prepareRealShutdown(plane, options?.graceful);
+      const wait = options?.graceful && describeShutdownWait(plane);
+      if (wait) this.onNotice(wait);
       await plane.childForks.stopAll();
       await this.shutdown.unwind();
       reportLostData();

@@ -4,7 +4,7 @@ import { createTransport } from "../../client/remote/transport.js";
 
 export interface ControlResponse {
   readonly code?: number;
-  readonly body: { readonly message?: string; readonly warning?: string };
+  readonly body: { readonly message?: string; readonly warning?: string; readonly hasLostData?: boolean };
 }
 
 /** Sends a request to the control API. Rejects if there is no response. */

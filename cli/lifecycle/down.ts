@@ -35,7 +35,10 @@ export function downCommand(): Command {
         "also delete the cluster's objects, volumes and snapshots, and remove it from kubeconfigs",
       ).conflicts("kubeconfig"),
     )
-    .option("--force", "stop even if the data of a pod cannot be saved, and kill a cluster that does not respond")
+    .option(
+      "--force",
+      "stop even if the data of a pod cannot be saved, give real containers only two seconds, and kill a cluster that does not respond",
+    )
     .option("-y, --yes", "delete without asking for confirmation")
     .addHelpText(
       "after",
@@ -132,7 +135,7 @@ async function stop(cluster: FoundCluster, flags: Pick<DownFlags, "force" | "del
 }
 
 export async function stopCluster(
-  { status: { status, pid, state, url, error }, access }: FoundCluster,
+  { status: { status, pid, state, url, error, realImages }, access }: FoundCluster,
   flags: Pick<DownFlags, "force" | "delete">,
 ): Promise<"stopped" | "killed"> {
   const location = state === undefined ? `at ${url}` : `in ${state}`;
@@ -141,7 +144,9 @@ export async function stopCluster(
     throw new UserError(`${name} belongs to a lab, a program or an older mockube: stop that instead`);
   if (!access) return killUnresponsive(name, { pid, state, error }, flags);
 
-  const { code, body } = await controlRequest(access, "POST", flags.force || flags.delete ? "stop?force=true" : "stop");
+  const isForced = flags.force || flags.delete;
+  if (realImages?.length && !isForced) await announceWait(access);
+  const { code, body } = await controlRequest(access, "POST", isForced ? "stop?force=true" : "stop");
   if (code !== 200) throw new UserError(`${name} is still running: ${body.message ?? `it responded with ${code}`}`);
 
   const hasStopped = async (): Promise<boolean> => {
@@ -153,7 +158,14 @@ export async function stopCluster(
     throw new UserError(`${name} has not stopped after ${LIFECYCLE_TIMEOUT_MS / 1000} s`);
   await waitUntil(async () => !isProcessRunning(pid), EXIT_TIMEOUT_MS);
   if (body.warning && !flags.delete) warn(body.warning);
+  if (body.hasLostData && !isForced) process.exitCode = 1;
   return "stopped";
+}
+
+/** Names the pods that get time to save. A cluster of 1.5 has no such route. */
+async function announceWait(access: NonNullable<FoundCluster["access"]>): Promise<void> {
+  const { code, body } = await controlRequest(access, "GET", "stop");
+  if (code === 200 && body.message) warn(body.message);
 }
 
 /** A different PID also counts: a supervisor has already restarted the cluster in a new process. */

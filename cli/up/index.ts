@@ -249,7 +249,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined, releaseS
     await shutdown.exportBeforeExit(cluster);
   } finally {
     page?.close();
-    await cluster.stop();
+    await shutdown.stop(cluster);
     await audit.close();
   }
 

@@ -29,6 +29,9 @@ export class UpShutdown {
   });
   /** Resolves after `mockube down`, or when the cluster loses its state folder. */
   private readonly internalStop = createDeferred();
+  /** Whether real containers get their grace periods. The data of a fixture or of a cluster in memory is discarded. */
+  private isGraceful: boolean;
+  private cluster: Cluster | undefined;
   private stateLostError: Error | undefined;
   private pendingExport: Promise<void> | undefined;
 
@@ -47,7 +50,11 @@ export class UpShutdown {
     // still needs the cluster. It is not a flag, because an older mockube would refuse that.
     const runnerPid = Number(process.env.MOCKUBE_RUNNER_PID);
     delete process.env.MOCKUBE_RUNNER_PID;
-    this.signalled = untilSignal({ ignoreCtrlC: runnerPid > 0 });
+    this.signalled = untilSignal({
+      ignoreCtrlC: runnerPid > 0,
+      onSecond: flags.realImages?.length ? (code) => this.hurry(code) : undefined,
+    });
+    this.isGraceful = !flags.memory && !(runnerPid > 0);
     const parentPid = process.ppid;
     this.orphaned = new Promise((resolve) => {
       if (flags.endWithParent) whenOrphaned(() => resolve(false), parentPid);
@@ -58,6 +65,7 @@ export class UpShutdown {
   }
 
   markReady(cluster: Cluster, status: StatusResponse): void {
+    this.cluster = cluster;
     this.resolveReady({ cluster, status });
   }
 
@@ -84,12 +92,25 @@ export class UpShutdown {
     await this.exportOnce(cluster);
   }
 
+  stop(cluster: Cluster): Promise<void> {
+    return cluster.stop({ graceful: this.isGraceful });
+  }
+
+  /** Gives real containers two more seconds. */
+  private hurry(exitCode: number): void {
+    if (!this.cluster) process.exit(exitCode);
+    process.exitCode = exitCode;
+    this.isGraceful = false;
+    // The call in `stop` reports a failure.
+    this.cluster.stop().catch(() => {});
+  }
+
   private exportOnce(cluster: Cluster): Promise<void> {
     this.pendingExport ??= exportOnExit(cluster, this.flags);
     return this.pendingExport;
   }
 
-  private async exportAndRequestStop(stopPods: () => void): Promise<void> {
+  private async exportAndRequestStop(stopPods: () => void | Promise<void>): Promise<void> {
     const { cluster } = await this.ready;
     // Export before responding, so that `mockube down` can report a failure while the objects still exist.
     await this.exportOnce(cluster)

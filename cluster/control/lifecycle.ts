@@ -3,20 +3,33 @@ import { bareInternalError } from "../../server/errors.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
 import { describeUnsavedData } from "../copies/unsaved-data.js";
 import type { ClusterOptions } from "../options/index.js";
+import { describeShutdownWait, prepareRealShutdown, takeKillReport } from "../run/real-shutdown.js";
 import type { ControlPlane } from "../types.js";
+
+interface StopResponse {
+  readonly warning?: string | undefined;
+  readonly hasLostData?: boolean | undefined;
+}
 
 /**
  * Stops the pods in the turn in which their data is saved, so that they cannot change it in between. Throws if some
- * data was not saved. With `force`, returns that message instead.
+ * data was not saved. With `force`, returns that message instead. Resolves once real containers have exited.
  */
-function saveAndStopPods({ pods, config, componentShutdown }: ControlPlane, force: boolean): string | undefined {
+function saveAndStopPods(plane: ControlPlane, force: boolean): Promise<StopResponse> {
+  const { pods, config, componentShutdown } = plane;
   // The data of a cluster in memory ends with it.
-  if (config.options.state === undefined) return undefined;
+  if (config.options.state === undefined) return Promise.resolve({});
   const unsaved = describeUnsavedData(pods?.flush());
   if (unsaved && !force)
     throw new UserError(`${unsaved}. Fix that and try again, or add --force to stop without this data`);
-  void componentShutdown?.unwind();
-  return unsaved;
+  prepareRealShutdown(plane, !force);
+  return Promise.resolve(componentShutdown?.unwind()).then(() => {
+    const kills = takeKillReport(plane);
+    return {
+      warning: [unsaved, kills?.message].filter(Boolean).join(". ") || undefined,
+      hasLostData: kills?.isFailure,
+    };
+  });
 }
 
 /** The routes behind `mockube status` and `mockube down`. */
@@ -34,18 +47,27 @@ export const lifecycleRoutes = (plane: ControlPlane, lifecycle: ClusterOptions["
             };
           },
         },
+        "GET stop": {
+          namesCauses: "never",
+          handle: async () => ({ message: plane.config.options.state && describeShutdownWait(plane) }),
+        },
         "POST stop": {
           namesCauses: "never",
           async handle(query) {
             const force = query.get("force") === "true";
-            let warning: string | undefined;
-            const stopPods = (): void => {
-              warning = saveAndStopPods(plane, force);
+            let response: Promise<StopResponse> | undefined;
+            const stopPods = (): Promise<void> => {
+              response = saveAndStopPods(plane, force);
+              // The response reports a failure.
+              return response.then(
+                () => {},
+                () => {},
+              );
             };
             await lifecycle
               .stop(stopPods)
               .catch((error: unknown) => Promise.reject(bareInternalError(describeError(error))));
-            return { warning };
+            return response ?? {};
           },
         },
       }

@@ -143,6 +143,8 @@ export interface ClusterOptions extends ServiceAccountOptions {
    * are root, start your program with `podman unshare`.
    */
   readonly realImages?: readonly string[];
+  /** The longest that `stop({ graceful: true })` and `mockube down` wait for real containers. Default: 90. */
+  readonly shutdownSeconds?: number;
   /**
    * The maximum number of pods. The API server also rejects new pods when the heap is nearly full. Default: 200,000.
    */
@@ -255,8 +257,8 @@ export interface ClusterOptions extends ServiceAccountOptions {
   /** Handles the requests of `mockube status` and `mockube down`. Default: only your program can stop the cluster. */
   readonly lifecycle?: {
     status(): Promise<object>;
-    /** Call `stopPods` last. It throws, and leaves them running, if a pod's data cannot be saved. */
-    stop(stopPods: () => void): Promise<void>;
+    /** Call `stopPods` last, and await it. It throws, and leaves them running, if a pod's data cannot be saved. */
+    stop(stopPods: () => void | Promise<void>): Promise<void>;
     /** Called if the cluster has stopped although a pod's data could not be saved. Default: `onNotice`. */
     onDataLost?(message: string): void;
   };

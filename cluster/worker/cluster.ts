@@ -14,6 +14,7 @@ import { withModelKind } from "../calls/client-models.js";
 import { createFetchCall } from "../calls/fetch.js";
 import { toPlainJson } from "../calls/plain-json.js";
 import type { NamespacedOptions } from "../calls/types.js";
+import type { StopOptions } from "../cluster.js";
 import { type Cluster, createUserHandle, type User } from "../cluster.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
@@ -97,17 +98,17 @@ class ThreadClusterChannel {
     return fork;
   }
 
-  stop(): Promise<void> {
-    this.stopping ??= this.stopClusterAndForks();
+  stop(options: StopOptions): Promise<void> {
+    this.stopping ??= this.stopClusterAndForks(options);
     return this.stopping;
   }
 
-  private async stopClusterAndForks(): Promise<void> {
+  private async stopClusterAndForks(options: StopOptions): Promise<void> {
     // Stop all forks, including those that are still starting. Ignore errors, because the caller of `fork()` has
     // already received any startup error.
     await Promise.all([...this.forks].map((fork) => fork.then((cluster) => cluster.stop()).catch(() => {})));
     // If the thread has ended, its cluster has already stopped.
-    if (!this.thread.hasEnded) await this.callAsync("stop");
+    if (!this.thread.hasEnded) await this.callAsync("stop", options);
     this.onStopped();
     await this.thread.release();
   }
@@ -195,7 +196,7 @@ export function createThreadClusterProxy(
     kubeconfigPath,
     fixedProperties.context,
   );
-  const stop = (): Promise<void> => channel.stop();
+  const stop = (options: StopOptions = {}): Promise<void> => channel.stop({ graceful: options?.graceful });
   function requests(selection?: RequestSelection): AuditEvent[] {
     return thread.callSync(captureCallSite(requests), id, "requests", selection);
   }

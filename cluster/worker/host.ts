@@ -1,5 +1,6 @@
 /** Runs clusters in the worker thread, and performs the operations that the main thread asks for. */
 
+import type { StopOptions } from "../cluster.js";
 import { type Cluster, clusterDialers } from "../cluster.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
 import type { Fault } from "../faults/index.js";
@@ -163,8 +164,8 @@ function createOperations(registry: HostedClusterRegistry): Readonly<Record<stri
       logs.delete(id);
     },
 
-    async stop({ id, cluster }) {
-      await cluster.stop();
+    async stop({ id, cluster }, options: StopOptions) {
+      await cluster.stop(options);
       registry.clusters.delete(id);
     },
   };

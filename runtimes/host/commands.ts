@@ -10,7 +10,7 @@ import { TOOL_PATH } from "./tools.js";
 export const COMMAND_TIMEOUT_MS = 120_000;
 const MAX_ERROR_OUTPUT = 16 * 1024;
 
-export interface CommandOptions {
+export interface HostCommandOptions {
   readonly log?: Logger | undefined;
   /** Default: only the PATH and the locale. */
   readonly env?: NodeJS.ProcessEnv | undefined;
@@ -36,7 +36,7 @@ interface StartedCommand {
 }
 
 /** The command is detached, so that Ctrl-C in the terminal reaches only mockube. */
-export function startCommand(argv: readonly string[], { log, env }: CommandOptions): StartedCommand {
+export function startCommand(argv: readonly string[], { log, env }: HostCommandOptions): StartedCommand {
   const child = spawn(argv[0], argv.slice(1), { cwd: "/", env: commandEnv(env), detached: true });
   let errors = "";
   const logEnd = logCommand(log, argv, child.pid);
@@ -57,7 +57,7 @@ export function killCommand({ pid }: ChildProcess, signal: NodeJS.Signals = "SIG
   }
 }
 
-export interface RunOptions extends CommandOptions {
+export interface CommandRunOptions extends HostCommandOptions {
   readonly input?: string;
   /** Default: `COMMAND_TIMEOUT_MS`. With 0, there is no deadline. */
   readonly timeoutMs?: number;
@@ -69,7 +69,7 @@ export interface RunOptions extends CommandOptions {
 const KILL_DELAY_MS = 2000;
 
 /** Resolves to the command's output. Rejects with its error output, or with the reason why it was interrupted. */
-export async function runCommand(argv: readonly string[], options: RunOptions): Promise<string> {
+export async function runCommand(argv: readonly string[], options: CommandRunOptions): Promise<string> {
   const { input, signal, timeoutMs = COMMAND_TIMEOUT_MS } = options;
   signal?.throwIfAborted();
   const { child, readErrors } = startCommand(argv, options);

@@ -3,7 +3,7 @@
  * mockube is killed.
  */
 import { once } from "node:events";
-import { COMMAND_TIMEOUT_MS, type CommandOptions, killCommand, startCommand } from "./commands.js";
+import { COMMAND_TIMEOUT_MS, type HostCommandOptions, killCommand, startCommand } from "./commands.js";
 
 /** Ends the script of a holder that is process 1. The kernel reaps the orphans of a process that ignores SIGCHLD. */
 export const HOLD_AS_INIT = `
@@ -24,7 +24,7 @@ export interface NamespaceHolder {
  */
 export async function startNamespaceHolder(
   argv: readonly string[],
-  options: CommandOptions = {},
+  options: HostCommandOptions = {},
 ): Promise<NamespaceHolder> {
   const { child, readErrors } = startCommand(argv, options);
   const ended = once(child, "exit").then(() => {});

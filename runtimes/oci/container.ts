@@ -25,7 +25,7 @@ import { planImageVolumes } from "./image-volumes.js";
 import type { PodMember, RealPod } from "./pod.js";
 import { Runc, type RuncProcess } from "./runc.js";
 import type { StoppingContainer } from "./shutdown.js";
-import { readReaction, type SignalReaction, toSignalNumber } from "./signals.js";
+import { readReaction, type SignalDisposition, toSignalNumber } from "./signals.js";
 import type { ImageConfig, MountedImage } from "./store.js";
 import { ContainerStreams } from "./streams.js";
 import { checkIds } from "./support.js";
@@ -73,7 +73,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
   private terminationMessage: string | undefined;
   private isStopping = false;
   /** What the process was prepared to do when it got its stop signal. */
-  private stopReaction: SignalReaction | undefined;
+  private stopReaction: SignalDisposition | undefined;
 
   /** The container starts once `admit` has resolved. */
   constructor(

@@ -1,6 +1,6 @@
 /** One pull, which all containers that need the image share. It is given up if it makes no progress. */
 import { readHead } from "../../client/helpers/read-head.js";
-import type { RunOptions } from "../host/commands.js";
+import type { CommandRunOptions } from "../host/commands.js";
 
 /** Source: the default of containerd's image_pull_progress_timeout. */
 const STALL_SECONDS = 300;
@@ -15,7 +15,7 @@ function readProgress(pid: number): number | undefined {
   return bytes === undefined ? undefined : Number(bytes);
 }
 
-type RunPull = (options: Required<Pick<RunOptions, "signal" | "onSpawn">>) => Promise<unknown>;
+type RunPull = (options: Required<Pick<CommandRunOptions, "signal" | "onSpawn">>) => Promise<unknown>;
 
 export class Pull {
   readonly finished: Promise<void>;

@@ -13,18 +13,18 @@ export function toSignalNumber(signal: string): number {
   return Number(name) || constants.signals[`SIG${name}` as NodeJS.Signals] || constants.signals.SIGTERM;
 }
 
-export type SignalReaction = "handles" | "ignores" | "unknown";
+export type SignalDisposition = "handles" | "ignores" | "unknown";
 
 /**
  * Judges by a process's files in /proc. Process 1 receives only the signals that it catches, blocks or waits for
  * (pid_namespaces(7)). While an init such as tini waits in sigtimedwait(2), its masks look as if it ignored them all.
  */
-export function parseReaction(status: string, waitChannel: string, signal: number): SignalReaction {
+export function parseReaction(status: string, waitChannel: string, signal: number): SignalDisposition {
   const masks = [...status.matchAll(/^Sig(?:Blk|Cgt):\s+([0-9a-f]+)$/gm)].map(([, mask]) => BigInt(`0x${mask}`));
   if (masks.some((mask) => (mask >> BigInt(signal - 1)) & 1n) || waitChannel.includes("sigtimedwait")) return "handles";
   // The channel is 0 while the process runs, and where the kernel hides it.
   return masks.length === 0 || ["", "0"].includes(waitChannel) ? "unknown" : "ignores";
 }
 
-export const readReaction = (pid: number, signal: number): SignalReaction =>
+export const readReaction = (pid: number, signal: number): SignalDisposition =>
   parseReaction(readHead(`/proc/${pid}/status`, 65_536), readHead(`/proc/${pid}/wchan`, 256), signal);

@@ -4,7 +4,7 @@ import { statSync } from "node:fs";
 import { createLimiter } from "../../client/limiter.js";
 import { canonicalImage } from "../../kubelet/identity.js";
 import type { StoredImage } from "../../kubelet/real-runtime.js";
-import { type RunOptions, runCommand } from "../host/commands.js";
+import { type CommandRunOptions, runCommand } from "../host/commands.js";
 import { type NamespaceHolder, startNamespaceHolder } from "../host/holder.js";
 import type { ImageHost } from "./host.js";
 import { storeNames } from "./names.js";
@@ -92,7 +92,7 @@ export class PodmanStore {
     return this.lookups.size + this.pulls.size > 0;
   }
 
-  private podman(args: readonly string[], options: Partial<RunOptions> = {}): Promise<string> {
+  private podman(args: readonly string[], options: Partial<CommandRunOptions> = {}): Promise<string> {
     const { tools, log } = this.host;
     const signal = AbortSignal.any([this.closing.signal, options.signal ?? this.closing.signal]);
     const argv = [tools.setpriv, "--pdeathsig=TERM", tools.podman, "--log-level=error", ...args];

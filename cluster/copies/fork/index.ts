@@ -13,7 +13,7 @@ import { createShutdownStack, type ShutdownStack } from "../../../client/helpers
 import { createClient } from "../../../client/index.js";
 import { removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
 import { createForkAuditLog } from "../../audit/log.js";
-import { adminConnection, type Cluster, createClusterHandle } from "../../cluster.js";
+import { adminConnection, type Cluster, createClusterHandle, type StopOptions } from "../../cluster.js";
 import { reconcileApiEndpoints } from "../../components/bootstrap.js";
 import { startClusterCompaction } from "../../components/compaction.js";
 import { startComponentsAndDns } from "../../components/start.js";
@@ -21,6 +21,7 @@ import { listenControlGrpc } from "../../control/grpc-listener.js";
 import { createControlPlane } from "../../control-plane.js";
 import { attachConfiguredMappings } from "../../run/configured.js";
 import { reportForkNotices } from "../../run/notices.js";
+import { prepareRealShutdown } from "../../run/real-shutdown.js";
 import { withdrawStaleReadiness } from "../../run/stale-readiness.js";
 import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
@@ -174,7 +175,8 @@ async function startFork(origin: ControlPlane, forkLease: ForkLease | undefined,
     return starting;
   }
 
-  function stop(): Promise<void> {
+  function stop(options: StopOptions = {}): Promise<void> {
+    prepareRealShutdown(plane, options?.graceful);
     stopping ??= shutDownFork();
     return stopping;
   }

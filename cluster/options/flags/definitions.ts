@@ -179,6 +179,11 @@ const SIMULATION = {
     argument: "names",
     description: "comma-separated images that really run, with Podman and runc, or * for all (Linux only)",
   },
+  shutdownSeconds: {
+    type: types.integer(86_400),
+    argument: "seconds",
+    description: "the longest that a stop waits for real containers to save their data (default: 90)",
+  },
   run: {
     type: { schema: { type: "array" } },
     description: "programs of this machine that run in place of images",

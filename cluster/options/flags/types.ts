@@ -36,6 +36,7 @@ export const DIRECT_FLAGS = [
   "serviceAccountJwksUri",
   "serviceAccountKeyFile",
   "serviceAccountSigningKeyFile",
+  "shutdownSeconds",
   "strict",
   "webhooks",
 ] as const satisfies readonly (keyof ClusterOptions)[];

@@ -4,14 +4,14 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 import { buildOnce } from "../../cli/mockube.js";
-import { countProcesses, DATA_MOUNT, DATA_VOLUME, ONCE, pod } from "../../cluster/run/fixtures.js";
-import { SERVING } from "./fixtures.js";
+import { countProcesses, DATA_MOUNT, DATA_VOLUME, ONCE, pod, script } from "../../cluster/run/fixtures.js";
+import { SERVING, SMALL } from "./fixtures.js";
 
 const HOME = path.join(process.env.MOCKUBE_TEST_IMAGES ?? "", "nobody");
 const READY = "kubectl wait --for=condition=Ready pod/app --timeout=90s >/dev/null";
 
 /** Runs a script as the user for whom isolate.sh has prepared a store. Returns its output and its errors. */
-async function asUser(script: string): Promise<string> {
+async function asUser(text: string): Promise<string> {
   const { CONTAINERS_REGISTRIES_CONF, MOCKUBE_CODE_CACHE, KUBECTL_REMOTE_COMMAND_WEBSOCKETS, PATH } = process.env;
   chmodSync(path.dirname(buildOnce()), 0o755);
   const env = {
@@ -29,7 +29,7 @@ async function asUser(script: string): Promise<string> {
     "--clear-groups",
     "bash",
     "-c",
-    `exec 2>&1; mkdir -p tmp; ${script}; true`,
+    `exec 2>&1; mkdir -p tmp; ${text}; true`,
   ];
   return (await promisify(execFile)("setpriv", args, { env, cwd: HOME })).stdout;
 }
@@ -51,7 +51,7 @@ describe("real images for an unprivileged user", () => {
 
     process.kill(pid, "SIGKILL");
     await expect.poll(() => countProcesses("httpd -p 80")).toBe(0);
-    await expect.poll(() => asUser("ls tmp | grep mockube-; podman unshare podman image mount")).toBe("");
+    await expect.poll(() => asUser("ls -A tmp state | grep mockube-; podman unshare podman image mount")).toBe("");
     expect(await asUser(up)).toContain("Start mockube with --real-images 'small'");
     expect(await asUser(`${up} --real-images small >/dev/null; ${READY}; kubectl exec app -- cat /data/own/file`)).toBe(
       "kept\n",
@@ -59,6 +59,30 @@ describe("real images for an unprivileged user", () => {
     expect(await asUser("mockube down --state state --delete --yes >/dev/null; test -e state || echo gone")).toBe(
       "gone\n",
     );
+  });
+
+  it("are waited for by down and SIGTERM, and named if they must be killed", async () => {
+    const endless = script(
+      "trap 'touch /data/signalled' USR1; touch /tmp/up; while :; do sleep 999 & wait || true; done",
+    );
+    const readinessProbe = { exec: { command: ["ls", "/tmp/up"] }, periodSeconds: 1, timeoutSeconds: 30 };
+    const spec = { ...DATA_VOLUME, terminationGracePeriodSeconds: 999 };
+    save("app.json", pod("app", { ...SMALL, ...DATA_MOUNT, ...endless, readinessProbe }, spec));
+    const up = "mockube up --state state --port 0 --dns-port 0 --no-page --pace instant --real-images small";
+    expect(
+      await asUser(
+        `${up} -d --shutdown-seconds 3 --from app.json >/dev/null; ${READY}; mockube down --state state; echo $?`,
+      ),
+    ).toMatch(/waiting up to 3 s .*default\/app\n.*default\/app was killed.*--shutdown-seconds.*stopped\n1\n$/s);
+
+    const until = (condition: string) => `until ${condition}; do sleep 0.1; done`;
+    const steps = [
+      `${up} >log 2>&1 & ${until("grep -qs 'is ready' log")}; ${READY}; kill $!`,
+      until("grep -q 'waiting up to 90 s' log"),
+      // Signals in quick succession count as one.
+      "kubectl get pod app -o name; sleep 0.6; kill $!; wait; tail -1 log; mockube down --state state --delete -y",
+    ];
+    expect(await asUser(steps.join("; "))).toMatch(/^pod\/app\n.*default\/app was killed.*within two seconds/);
   });
 
   it("leave the user's IDs to exec's command and to local programs, and name an ID beyond the range", async () => {

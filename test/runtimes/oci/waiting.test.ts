@@ -1,0 +1,88 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { createDeferred } from "../../../client/helpers/deferred.js";
+import { Pull } from "../../../runtimes/oci/pull.js";
+import { RealShutdown } from "../../../runtimes/oci/shutdown.js";
+import { parseReaction } from "../../../runtimes/oci/signals.js";
+
+beforeEach(() => void vi.useFakeTimers({ now: 0 }));
+afterEach(() => void vi.useRealTimers());
+
+/** A container that records the second in which each thing happens to it. */
+function fake({ grace = 30, hook = 0, saves = 9999, order = 0, ignores = false }) {
+  const exit = createDeferred();
+  const seen: Record<string, number> = {};
+  const record = (name: string) => (seen[name] = Math.round(Date.now() / 1000));
+  return {
+    seen,
+    podName: "default/db",
+    hasData: true,
+    terms: { graceMs: grace * 1000, order, preStop: () => new Promise((done) => setTimeout(done, hook * 1000)) },
+    exited: exit.promise,
+    signal() {
+      record("signal");
+      setTimeout(exit.fulfill, saves * 1000);
+    },
+    hasIgnoredStopSignal: () => ignores,
+    kill() {
+      record("kill");
+      exit.fulfill();
+    },
+  };
+}
+
+describe("the shutdown of real containers", () => {
+  it("gives each its own time, side by side", async () => {
+    const cases = [
+      [fake({ hook: 5, saves: 20 }), { signal: 5 }],
+      [fake({ hook: 5, ignores: true }), { signal: 5, kill: 7 }],
+      [fake({ hook: 60 }), { signal: 30, kill: 32 }],
+      [fake({ grace: 600 }), { signal: 0, kill: 90 }],
+      [fake({ grace: 600, hook: 600 }), { signal: 88, kill: 90 }],
+    ] as const;
+    const { finished } = new RealShutdown(
+      cases.map(([container]) => container),
+      90_000,
+      vi.fn(),
+    );
+    await vi.advanceTimersByTimeAsync(91_000);
+    expect(cases.map(([{ seen }]) => seen)).toEqual(cases.map(([, expected]) => expected));
+    expect((await finished).map(({ cause }) => cause)).toEqual(["ignoredSignal", "gracePeriod", "limit", "limit"]);
+  });
+
+  it("stops a sidecar last, and allows two more seconds when it is hurried", async () => {
+    const sidecar = fake({ order: 1 });
+    const shutdown = new RealShutdown([sidecar, fake({ saves: 4 })], 90_000, vi.fn());
+    await vi.advanceTimersByTimeAsync(10_000);
+    shutdown.hurry();
+    await vi.advanceTimersByTimeAsync(3000);
+    expect(sidecar.seen).toEqual({ signal: 4, kill: 12 });
+  });
+
+  it.each([
+    ["a handler", "0", "4002", "do_epoll_wait", "handles"],
+    ["a signalfd", "4000", "0", "do_poll", "handles"],
+    ["a call of sigtimedwait", "0", "0", "do_sigtimedwait.isra.0", "handles"],
+    ["only other handlers", "10000", "10002", "do_wait", "ignores"],
+    ["a hidden wait channel", "0", "0", "0", "unknown"],
+  ])("judges SIGTERM for a process with %s", (_, blocked, caught, channel, expected) =>
+    expect(parseReaction(`SigBlk:\t${blocked}\nSigIgn:\t0\nSigCgt:\t${caught}\n`, channel, 15)).toBe(expected),
+  );
+});
+
+describe("a pull", () => {
+  it("goes on while it makes progress, starts over for a new pod once it has stalled, and then fails", async () => {
+    const run = vi.fn(({ signal, onSpawn }) => {
+      onSpawn(1);
+      return new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
+    });
+    const pull = new Pull(run, () => Math.min(Date.now(), 600_000));
+    const outcome = pull.join().catch(String);
+    await vi.advanceTimersByTimeAsync(700_000);
+    expect(run).toHaveBeenCalledTimes(1);
+    void pull.join();
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(run).toHaveBeenCalledTimes(2);
+    await vi.advanceTimersByTimeAsync(302_000);
+    expect(await outcome).toContain("no progress for 300 s");
+  });
+});
