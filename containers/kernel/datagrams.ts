@@ -10,14 +10,18 @@ interface UdpSocket {
   readonly onMessage: DatagramListener;
   /**
    * The connection tracking table. For each endpoint that this socket has sent to, it holds the address that the
-   * program used, such as a Service's IP. Replies from these endpoints bypass NetworkPolicies.
+   * program used, such as a Service's IP.
    */
   readonly conntrack: Map<string, NetworkAddress>;
+  /** The sockets that have reached this one. Replies to them bypass NetworkPolicies. */
+  readonly senders: WeakSet<UdpSocket>;
 }
 
 /** A network outside this process, which has the UDP ports that no simulated program has bound at some addresses. */
 export interface UdpRelay {
   serves(address: string): boolean;
+  /** Real time, in milliseconds. */
+  now(): number;
   deliver(bytes: Uint8Array, from: NetworkAddress, to: NetworkAddress): void;
   /** Called when the result of `listServers` has changed. */
   onServersChanged(): void;
@@ -37,13 +41,15 @@ const LAST_EPHEMERAL_PORT = 60_999;
 const MAX_TRACKED_ENDPOINTS = 1000;
 /** Nothing tells when a relayed socket closes, so only the most recently used ones are remembered. */
 const MAX_RELAYED_SOCKETS = 4096;
+/** Linux's default for nf_conntrack_udp_timeout_stream. */
+const RELAYED_IDLE_MS = 120_000;
 
 const socketKey = ({ address, port }: NetworkAddress): string => `${address} ${port}`;
 
 export class UdpNetwork {
   private readonly sockets = new Map<string, UdpSocket>();
   private readonly servers = new Set<NetworkAddress>();
-  private readonly relayedSockets = new Map<string, UdpSocket>();
+  private readonly relayedSockets = new Map<string, { socket: UdpSocket; usedAt: number }>();
   private relay: UdpRelay | undefined;
   private lastPort = LAST_EPHEMERAL_PORT;
 
@@ -56,7 +62,7 @@ export class UdpNetwork {
     const local = { address, port: requestedPort || this.findFreePort(address) };
     const key = socketKey(local);
     if (this.sockets.has(key)) throw new SystemError("EADDRINUSE");
-    const socket: UdpSocket = { onMessage, conntrack: new Map() };
+    const socket: UdpSocket = { onMessage, conntrack: new Map(), senders: new WeakSet() };
     this.sockets.set(key, socket);
     if (requestedPort) {
       this.servers.add(local);
@@ -90,14 +96,17 @@ export class UdpNetwork {
     const { relay, relayedSockets } = this;
     if (!relay?.serves(local.address)) return undefined;
     const key = socketKey(local);
-    const socket: UdpSocket = relayedSockets.get(key) ?? {
+    const [previous, usedAt] = [relayedSockets.get(key), relay.now()];
+    const recent = previous && usedAt - previous.usedAt < RELAYED_IDLE_MS ? previous.socket : undefined;
+    const socket: UdpSocket = recent ?? {
       onMessage: (bytes, from) => relay.deliver(bytes, from, local),
       conntrack: new Map(),
+      senders: new WeakSet(),
     };
     relayedSockets.delete(key);
     if (relayedSockets.size === MAX_RELAYED_SOCKETS)
       relayedSockets.delete(relayedSockets.keys().next().value as string);
-    relayedSockets.set(key, socket);
+    relayedSockets.set(key, { socket, usedAt });
     return socket;
   }
 
@@ -131,9 +140,10 @@ export class UdpNetwork {
   private async send(
     bytes: Uint8Array,
     local: NetworkAddress,
-    { onMessage, conntrack }: UdpSocket,
+    source: UdpSocket,
     to: NetworkAddress,
   ): Promise<boolean> {
+    const { onMessage, conntrack, senders } = source;
     const endpoint = this.selectEndpoint(local, conntrack, to);
     if (endpoint === "refused") return false;
     if (endpoint === "lost") return true;
@@ -142,7 +152,8 @@ export class UdpNetwork {
     const destination = isLocal ? { address: local.address, port: to.port } : endpoint;
     const destinationKey = socketKey(destination);
     const relayed = isLocal ? undefined : this.relayedSocketAt(destination);
-    const isReply = (this.sockets.get(destinationKey) ?? relayed)?.conntrack.has(socketKey(local));
+    const receiver = this.sockets.get(destinationKey) ?? relayed;
+    const isReply = receiver !== undefined && senders.has(receiver);
     const isDroppedByPolicy =
       !isLocal && !isReply && this.options.isAllowedByPolicy?.(local.address, destination, "UDP") === false;
     if (isDroppedByPolicy) return true;
@@ -166,6 +177,7 @@ export class UdpNetwork {
     const socket = this.sockets.get(destinationKey) ?? relayed;
     if (!socket) return false;
 
+    socket.senders.add(source);
     const sender = { address: isLocal ? LOOPBACK : local.address, port: local.port };
     // A reply appears to come from the address to which the request was sent, which may be a Service's IP.
     socket.onMessage(bytes, socket.conntrack.get(socketKey(local)) ?? sender);

@@ -141,3 +141,48 @@ describe("UDP and services", () => {
     expect([await open.send("a"), open.heard.length, open.answers.length]).toEqual([true, 1, 1]);
   });
 });
+
+describe("a UDP flow from before a NetworkPolicy", () => {
+  const server = { address: "10.244.1.3", port: 53 };
+  const client = { address: "10.244.1.2", port: 5000 };
+
+  function startEcho() {
+    const state = { isAllowed: true, heard: "" };
+    const network = new VirtualNetwork({ isAllowedByPolicy: () => state.isAllowed });
+    const stackOf = (address: string) => network.createStack(address, async () => undefined);
+    const echo = stackOf(server.address).bind(server.port, (bytes, from) => {
+      state.heard += Buffer.from(bytes);
+      void echo.send(bytes, from.address, from.port);
+    });
+    return { state, network, bindClient: () => stackOf(client.address).bind(client.port, () => {}) };
+  }
+
+  it("continues, but not for a new socket on the same port", async () => {
+    const { state, bindClient } = startEcho();
+    const first = bindClient();
+    await first.send(Buffer.from("a"), server.address, server.port);
+    state.isAllowed = false;
+    await first.send(Buffer.from("b"), server.address, server.port);
+    first.close();
+    await bindClient().send(Buffer.from("c"), server.address, server.port);
+    expect(state.heard).toBe("ab");
+  });
+
+  it("ends when a real pod's port has been idle", async () => {
+    const { state, network } = startEcho();
+    let now = 0;
+    const relay = network.relayUdp({
+      serves: (address) => address === client.address,
+      now: () => now,
+      deliver() {},
+      onServersChanged() {},
+    });
+    await relay.send(Buffer.from("a"), client, server);
+    await new Promise(setImmediate);
+    state.isAllowed = false;
+    await relay.send(Buffer.from("b"), client, server);
+    now += 120_000;
+    await relay.send(Buffer.from("c"), client, server);
+    expect(state.heard).toBe("ab");
+  });
+});

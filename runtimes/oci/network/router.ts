@@ -59,6 +59,7 @@ export class Router {
     );
     this.simulatedUdp = containers.relayUdp({
       serves: (address) => this.links.get(address)?.isUp === true,
+      now: () => performance.now(),
       deliver: (bytes, from, to) => void this.udpSockets.send(bytes, from, to),
       onServersChanged: () => this.rules.schedule(),
     });

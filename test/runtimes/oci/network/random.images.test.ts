@@ -82,6 +82,7 @@ describe("generated Services and NetworkPolicies", () => {
       // Without sessions, the reference shows every endpoint that a session could have.
       await applyScenario(simulated, scenario, { sessionAffinity: "None" });
       await Promise.all(worlds.map((world) => applyScenario(world, scenario)));
+      expect([...real.notices, ...mixed.notices], `seed ${seed}`).toEqual([]);
       const cases = [];
       for (const [client, peer] of simulated.peers.entries())
         for (const target of scenario.targets) {
