@@ -3,6 +3,7 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
+import { runCommand } from "../host/commands.js";
 import { createFiles } from "../host/files.js";
 import { HOLD_AS_INIT, startNamespaceHolder } from "../host/holder.js";
 import type { ImageMachine } from "./context.js";
@@ -19,6 +20,11 @@ mount -n -t tmpfs -o mode=700 tmpfs "$0" && cd "$0" || exit
 read -r pid _ </proc/self/stat; echo "$pid" ${HOLD_AS_INIT}`;
 /** Runs its arguments, and then removes the folder $0, even if mockube has been killed. */
 const REMOVE_AFTERWARDS = '"$@"; rm -rf "$0"';
+/**
+ * Since Linux 6.1, this gives each network namespace that is created from this one its own table of TCP sockets. Reading a
+ * pod's /proc/net/tcp, as the relay does for each connection, otherwise walks the far larger table of the machine.
+ */
+const OWN_SOCKET_TABLES = "file=/proc/sys/net/ipv4/tcp_child_ehash_entries; [ ! -w $file ] || echo 16384 >$file";
 
 export interface PodSandbox {
   /**
@@ -44,13 +50,16 @@ export async function openUserNamespace(
   { tools, log, uids, gids }: ImageHost,
   cleanup: ShutdownStack,
 ): Promise<number> {
-  const holder = await startNamespaceHolder([tools.unshare, "--user", "sh", "-c", "echo $$; read -r _"], { log });
+  const holder = await startNamespaceHolder([tools.unshare, "--user", "--net", "sh", "-c", "echo $$; read -r _"], {
+    log,
+  });
   cleanup.add(() => holder.close());
   const pid = Number(holder.firstOutputLine);
   const toMap = (ranges: readonly IdRange[]): string =>
     ranges.map(({ first, count }) => `${first} ${first} ${count}\n`).join("");
   writeFileSync(`/proc/${pid}/uid_map`, toMap(uids));
   writeFileSync(`/proc/${pid}/gid_map`, toMap(gids));
+  await runCommand([tools.nsenter, `--target=${pid}`, "--user", "--net", "sh", "-c", OWN_SOCKET_TABLES], { log });
   return pid;
 }
 
@@ -65,7 +74,7 @@ export async function openSandbox(
   const sharedMemory = path.join(folder, "shm");
   createFiles([{ path: sharedMemory, mode: 0o1777 }]);
   const command = [
-    ...["sh", "-c", REMOVE_AFTERWARDS, folder, nsenter, `--target=${userNamespacePid}`, "--user"],
+    ...["sh", "-c", REMOVE_AFTERWARDS, folder, nsenter, `--target=${userNamespacePid}`, "--user", "--net"],
     ...[unshare, "--net", "--ipc", "--mount", "--pid", "--fork", "sh", "-c", INIT, folder],
   ];
   const holder = await startNamespaceHolder(command, host);
