@@ -76,7 +76,7 @@ function matchesPeer(
   return matchesNamespace && (!podSelector || matchesLabelSelector(podSelector, pod.labels));
 }
 
-export interface PortRange {
+export interface PolicyPortRange {
   readonly protocol: string;
   readonly first: number;
   readonly last: number;
@@ -88,7 +88,7 @@ const MAX_PORT = 65_535;
 function resolvePort(
   { protocol = "TCP", port, endPort }: networking.NetworkPolicyPort,
   server: PolicyPeer,
-): PortRange | undefined {
+): PolicyPortRange | undefined {
   if (port === undefined) return { protocol, first: 0, last: MAX_PORT };
   if (typeof port !== "string") return { protocol, first: port, last: endPort ?? port };
   const number = server.pod?.findNamedPort(port, protocol as PolicyProtocol);
@@ -160,12 +160,12 @@ export function findBlockingPolicy(
 /** Remote addresses that are allowed on some of the server's ports, or without `ports` for all traffic. */
 export interface Allowance {
   readonly addresses: readonly string[];
-  readonly ports?: PortRange;
+  readonly ports?: PolicyPortRange;
 }
 
 /** A named port can have another number on each server. */
 function groupByPort(port: networking.NetworkPolicyPort, servers: readonly PolicyPeer[]): Allowance[] {
-  const groups = new Map<number, { addresses: string[]; ports: PortRange }>();
+  const groups = new Map<number, { addresses: string[]; ports: PolicyPortRange }>();
   for (const server of servers) {
     const ports = resolvePort(port, server);
     if (!ports) continue;

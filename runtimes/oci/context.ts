@@ -4,7 +4,7 @@ import type { Clock } from "../../client/component/types.js";
 import type { Informers } from "../../client/index.js";
 import type { Containers } from "../../containers/container.js";
 import type { ImageHost } from "./host.js";
-import type { ClusterView } from "./network/state.js";
+import type { RoutedCluster } from "./network/state.js";
 import type { Pauses } from "./pausing.js";
 import type { PodmanStore } from "./store.js";
 import type { WorkFolder } from "./work-folder.js";
@@ -29,7 +29,7 @@ interface LocalPrograms {
 }
 
 /** What the runtime needs from one cluster or fork. */
-export interface ClusterServices extends Pick<ClusterView, "routing" | "isReal"> {
+export interface ClusterServices extends Pick<RoutedCluster, "routing" | "isReal"> {
   readonly clock: Clock;
   informers(): Informers;
   readonly containers: Pick<

@@ -4,12 +4,12 @@ import { createShutdownStack, type ShutdownStack } from "../../../client/helpers
 import type { RuntimeContext } from "../context.js";
 import type { NetworkedPod, PodAttachment } from "./attachment.js";
 import { openRouterNamespace } from "./namespace.js";
-import { Router } from "./router.js";
+import { PodRouter } from "./router.js";
 
 export type { NetworkedPod, PodAttachment };
 
 interface OpenRouter {
-  readonly router: Promise<Router>;
+  readonly router: Promise<PodRouter>;
   readonly cleanup: ShutdownStack;
 }
 
@@ -28,7 +28,7 @@ export class RealNetwork {
     const { host, userNamespacePid, warn } = this.context;
     const cleanup = createShutdownStack();
     const router = openRouterNamespace(host, userNamespacePid, cleanup).then(
-      (namespace) => new Router(this.context, namespace, cleanup),
+      (namespace) => new PodRouter(this.context, namespace, cleanup),
     );
     // The waiting pods report a failed start, and the next one tries again.
     router

@@ -25,7 +25,7 @@ interface Link {
   isUp: boolean;
 }
 
-export class Router {
+export class PodRouter {
   /** By the pod's address. */
   private readonly links = new Map<string, Link>();
   private readonly signalSockets = new Map<string, DatagramSocket>();

@@ -29,7 +29,7 @@ export interface Ruleset {
 
 export const NO_RULES: Ruleset = { objects: new Map(), roots: {} };
 
-type MapEntry = readonly [key: string, verdict: string];
+type VerdictEntry = readonly [key: string, verdict: string];
 
 const digest = (text: string): Buffer => createHash("sha256").update(text).digest();
 const nameAfter = (prefix: string, content: string): string => `${prefix}_${digest(content).toString("hex", 0, 8)}`;
@@ -64,7 +64,7 @@ class RuleObjects {
   }
 
   /** Returns rules that look up a packet's verdict by `fields`. */
-  lookUp(fields: string, entries: readonly MapEntry[]): string[] {
+  lookUp(fields: string, entries: readonly VerdictEntry[]): string[] {
     const elements = [...new Map(entries)].map(([key, verdict]) => `${key} : ${verdict}`).sort();
     const rules: string[] = [];
     for (let start = 0; start < elements.length; start += MAX_ELEMENTS) {
@@ -159,8 +159,8 @@ function policyRules(objects: RuleObjects, pods: readonly RoutedPod[], snatAddre
       ...translated.map((address) => `meta mark ${snatMark(address)}`),
     ];
   };
-  const egress = pods.map((pod): MapEntry => [pod.address, policyVerdict(objects, pod.egress, matchServers)]);
-  const ingress = pods.map((pod): MapEntry => [pod.address, policyVerdict(objects, pod.ingress, matchClients)]);
+  const egress = pods.map((pod): VerdictEntry => [pod.address, policyVerdict(objects, pod.egress, matchServers)]);
+  const ingress = pods.map((pod): VerdictEntry => [pod.address, policyVerdict(objects, pod.ingress, matchClients)]);
   return { egress: objects.lookUp("ip saddr", egress), ingress: objects.lookUp("ip daddr", ingress) };
 }
 

@@ -24,7 +24,7 @@ export type ClusterRouting = Pick<ServiceProxy, "plan" | "listFrontends"> &
   Pick<Policies, "allows"> &
   Pick<ContainersOptions, "ask">;
 
-export interface ClusterView {
+export interface RoutedCluster {
   readonly informers: Informers;
   readonly routing: ClusterRouting;
   isReal(pod: Pod, container: Container): boolean;
@@ -79,7 +79,7 @@ const declaredPorts = (address: string, containers: readonly Container[]): Front
     );
 
 function readPods(
-  { informers, isReal }: ClusterView,
+  { informers, isReal }: RoutedCluster,
   linked: readonly LinkedPod[],
   nodes: readonly string[],
 ): RoutedPod[] {
@@ -102,7 +102,7 @@ function readPods(
 }
 
 /** Returns the pods' addresses in groups that get the same plan. A deleted pod is on no node any more. */
-function groupByNode({ informers }: ClusterView, linked: readonly LinkedPod[]): string[][] {
+function groupByNode({ informers }: RoutedCluster, linked: readonly LinkedPod[]): string[][] {
   const addresses = createAddressIndex(informers, () => undefined);
   const groups = new Map<string, string[]>();
   for (const { address } of linked) {
@@ -138,7 +138,7 @@ function readRoutes(
   }));
 }
 
-export function readRouterState(cluster: ClusterView, linked: readonly LinkedPod[]): RouterState {
+export function readRouterState(cluster: RoutedCluster, linked: readonly LinkedPod[]): RouterState {
   const { informers, routing } = cluster;
   const nodes = informers.informer(NODES).list().flatMap(nodeIPs).filter(isIPv4);
   const pods = readPods(cluster, linked, nodes);
