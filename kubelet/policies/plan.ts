@@ -40,7 +40,7 @@ export interface ConnectionAttempt {
   readonly snatSource?: PolicyPeer | undefined;
 }
 
-export type Direction = "Egress" | "Ingress";
+type Direction = "Egress" | "Ingress";
 
 /**
  * Describes a blocked connection. `policies` names the NetworkPolicies that select `pod` for this direction, none of
@@ -76,7 +76,7 @@ function matchesPeer(
   return matchesNamespace && (!podSelector || matchesLabelSelector(podSelector, pod.labels));
 }
 
-export interface PolicyPortRange {
+interface PolicyPortRange {
   readonly protocol: string;
   readonly first: number;
   readonly last: number;

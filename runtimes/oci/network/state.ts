@@ -31,7 +31,7 @@ export interface RoutedCluster {
 }
 
 /** A pod that has a link to the router. */
-export interface LinkedPod {
+interface LinkedPod {
   readonly address: string;
   /** Its latest version. A pod keeps its policies while it outlives its object. */
   readonly pod: Pod;

@@ -15,7 +15,7 @@ import { RuleUpdater } from "../../../../runtimes/oci/network/updater.js";
 import { pod } from "../../../cluster/run/fixtures.js";
 import { SMALL, startWithImages } from "../fixtures.js";
 
-export const PORTS = [80, 81];
+const PORTS = [80, 81];
 /** How long a call waits if it may be dropped. A busy machine can only make it look dropped. */
 export const BRIEFLY = 200;
 const AGENT = fileURLToPath(new URL("agent.cjs", import.meta.url));
@@ -30,7 +30,7 @@ export interface Peer {
   readonly call: Call;
 }
 
-export interface PeerSpec {
+interface PeerSpec {
   readonly namespace?: string;
   readonly nodeName?: string;
   readonly ports?: readonly object[];
