@@ -45,7 +45,7 @@ async function pauseAll({ mappedImages, realRuntime }: SimulatedPods): Promise<(
 export async function whenCopyable<T>(
   plane: ControlPlane,
   copy: (precopy?: Precopy) => T | Promise<T>,
-  createScratch?: () => string | undefined,
+  createScratch = plane.config.realImages?.reservePath,
 ): Promise<T> {
   while (plane.pendingRestore) await plane.pendingRestore;
   if (!plane.pods?.hasProcesses()) return copy();

@@ -111,7 +111,7 @@ async function startForkComponents(plane: ControlPlane, listening: Promise<unkno
  * or stops meanwhile.
  */
 export const createFork = (origin: ControlPlane, forkLease?: ForkLease): Promise<Fork> =>
-  whenCopyable(origin, (precopy) => startFork(origin, forkLease, precopy), origin.config.realImages?.reservePath);
+  whenCopyable(origin, (precopy) => startFork(origin, forkLease, precopy));
 
 async function startFork(origin: ControlPlane, forkLease: ForkLease | undefined, precopy?: Precopy): Promise<Fork> {
   const { config, childForks, createControlRoutes } = origin;

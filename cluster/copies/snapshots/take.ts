@@ -10,10 +10,10 @@ import type { Snapshot, SnapshotContent } from "./types.js";
 
 /** Takes a snapshot synchronously. Save the data of pods first. Call `release` to release it. */
 export function takeSnapshot(
-  { store: origin, folder: from, server }: ControlPlane,
+  { store: origin, folder: from, server, config }: ControlPlane,
   precopy?: Precopy,
 ): SnapshotContent {
-  const folder = copyPodDataToTemp(from, precopy);
+  const folder = copyPodDataToTemp(from, precopy, config.realImages?.reservePath());
   const store = origin.fork();
   const release = async (): Promise<void> => {
     await store.close();
