@@ -102,9 +102,13 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
         if (code === "ERR_SSL_HTTP_REQUEST") connection.end(NOT_TLS);
         else connection.destroy();
       };
+      // A client that only checks the port, such as `nc`, waits for the server to close too.
+      const onEarlyEnd = (): void => void connection.end();
       socket.once("error", onHandshakeError);
+      connection.once("end", onEarlyEnd);
       socket.once("secure", () => {
         socket.off("error", onHandshakeError);
+        connection.off("end", onEarlyEnd);
         tlsServer.emit("secureConnection", socket);
       });
     },

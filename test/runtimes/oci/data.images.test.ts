@@ -40,7 +40,7 @@ describe("a stopping cluster", () => {
     const cluster = await startWithImages(options);
     const lifecycle = { preStop: { exec: script("echo hook >>/data/steps") } };
     // It needs more than the two seconds that every container gets.
-    const saving = onStop("sleep 3; nc kubernetes.default 443 -e true; echo saved | tee -a /data/steps");
+    const saving = onStop("sleep 3; nc kubernetes.default 443 </dev/null; echo saved | tee -a /data/steps");
     await Promise.all([
       startPod(cluster, "app", { ...saving, lifecycle }, { ...DATA_VOLUME, terminationGracePeriodSeconds: 80 }),
       startPod(cluster, "deaf", { ...SMALL, command: ["sleep", "999"] }, { terminationGracePeriodSeconds: 999 }),
