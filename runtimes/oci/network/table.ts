@@ -132,7 +132,8 @@ const FORWARDING = `
   chain choose_path {
     type filter hook prerouting priority -90
     ct state established, related ct mark != 0 meta mark set ${FORWARD} accept
-    ct state invalid drop
+    # A SYN is invalid if it reuses the port of a connection that mockube has just refused. The relay takes it.
+    ct state invalid tcp flags & syn == 0 drop
     ct state new meta protocol != @suspended jump destinations
   }
   ${policyHook("egress", 0)}

@@ -20,7 +20,7 @@ async function serve(port) {
 
 function call({ protocol, address, port, sourcePort }, done) {
   if (protocol === "TCP") {
-    const socket = net.connect(port, address).on("data", done);
+    const socket = net.connect({ port, host: address, localPort: sourcePort }).on("data", done);
     socket.on("error", ({ code }) => done(ERRORS[code] ?? code));
     return () => socket.destroy();
   }

@@ -177,6 +177,18 @@ describe("the relay between real and simulated pods", () => {
     expect(await ending).toMatchObject({ code: "ECONNRESET" });
   });
 
+  it("answers a client that reuses the port of a refused connection", async () => {
+    const { cluster, add, rulesApplied } = await startPeers();
+    const [client] = await Promise.all([add("client", "real"), add("server", "real")]);
+    for (const app of ["absent", "absent", "server"]) {
+      await cluster.apply(service(app, [{ port: 80 }]));
+      await cluster.settle();
+      await rulesApplied();
+      const outcome = await client.call({ ...tcp(SERVICE_IP), sourcePort: 5000 });
+      expect(outcome).toBe(app === "absent" ? "refused" : `server:80 ${client.address}`);
+    }
+  });
+
   it("drops an attempt that the client has given up", async () => {
     const { add, stackAt } = await startPeers();
     const [client, { address }] = await Promise.all([add("client", "real"), add("server", "simulated")]);
