@@ -4,8 +4,9 @@ const net = require("node:net");
 
 const [name, ...ports] = process.argv.slice(2);
 const ERRORS = { ECONNREFUSED: "refused", EHOSTUNREACH: "unreachable" };
-// A reused port would continue an earlier flow.
-let lastPort = 10_000;
+// A reused port would continue a UDP flow, or take the relay after a refusal. The router uses the ports below these.
+let calls = 0;
+const nextPort = () => 33_000 + (calls++ % 32_000);
 
 async function serve(port) {
   const server = net.createServer((socket) =>
@@ -18,7 +19,7 @@ async function serve(port) {
   await new Promise((resolve) => udp.bind(port, resolve));
 }
 
-function call({ protocol, address, port, sourcePort }, done) {
+function call({ protocol, address, port, sourcePort = nextPort() }, done) {
   if (protocol === "TCP") {
     const socket = net.connect({ port, host: address, localPort: sourcePort }).on("data", done);
     socket.on("error", ({ code }) => done(ERRORS[code] ?? code));
@@ -26,7 +27,7 @@ function call({ protocol, address, port, sourcePort }, done) {
   }
   // A connected socket takes replies only from the address that it has dialled.
   const socket = dgram.createSocket("udp4", done).on("error", () => done("silent"));
-  socket.bind(sourcePort ?? ++lastPort, () => socket.connect(port, address, () => socket.send("?")));
+  socket.bind(sourcePort, () => socket.connect(port, address, () => socket.send("?")));
   return () => socket.close();
 }
 
