@@ -6,13 +6,14 @@ import { buildNode, ZONES } from "../../kubelet/node/pools.js";
 import type { Lab } from "./format.js";
 
 export const clusterOptionsOf = (
-  { environment = "kind", nodes, gatewayApi, nodeNetwork }: Lab,
+  { environment = "kind", nodes, gatewayApi, nodeNetwork, nodeMonitorGraceSeconds }: Lab,
   settings?: LauncherOptions[typeof LAUNCHER_SETTINGS],
 ): LauncherOptions => ({
   [LAUNCHER_SETTINGS]: { savesExecChanges: true, servesIngressOnNodes: nodeNetwork, ...settings },
   environment,
   gatewayApi,
   ...(nodes && { nodes: 0 }),
+  nodeMonitorGracePeriodMs: nodeMonitorGraceSeconds && nodeMonitorGraceSeconds * 1000,
   shortestStopMs: SHORTEST_STOP_MS,
   requests: false,
 });

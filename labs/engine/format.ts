@@ -93,6 +93,8 @@ export interface Lab {
   readonly nodes?: readonly string[];
   /** The capacity of each of `nodes`, such as `{ cpu: 1, memory: "2Gi" }`. */
   readonly nodeCapacity?: Readonly<Record<string, string | number>>;
+  /** How long a node may be silent before it becomes NotReady. Default: 50. */
+  readonly nodeMonitorGraceSeconds?: number;
   /** Whether the learner's machine is on the first node's network, and the nodes serve Ingresses. */
   readonly nodeNetwork?: boolean;
   /** The platform for which the text and the scripts were written, and whose conventions they follow. */
@@ -123,6 +125,7 @@ const LAB_FIELDS = new Set([
   "environment",
   "nodes",
   "nodeCapacity",
+  "nodeMonitorGraceSeconds",
   "nodeNetwork",
   "dialect",
   "gatewayApi",
@@ -173,7 +176,7 @@ function* unknownFields(fields: LabFields, known: ReadonlySet<string>, at: LabFi
 
 /** Validates the lab's own fields, apart from its steps. */
 function* validateLabFields(lab: LabFields): Generator<LabProblem> {
-  const { level, minutes, order, exam, environment, nodes } = lab;
+  const { level, minutes, order, exam, environment, nodes, nodeMonitorGraceSeconds: grace } = lab;
   yield* unknownFields(lab, LAB_FIELDS, []);
   if (exam !== undefined && !(isRecord(exam) && isPassPercentage(exam.pass)))
     yield [["exam", "pass"], "must be the percentage of points needed to pass"];
@@ -184,6 +187,8 @@ function* validateLabFields(lab: LabFields): Generator<LabProblem> {
     yield [["environment"], `must be one of ${ENVIRONMENT_CHOICES.join(", ")}`];
   if (nodes !== undefined && !isNodeList(nodes))
     yield [["nodes"], `must list up to ${MAX_NODES} different node names, such as [controlplane, node01]`];
+  if (grace !== undefined && !(Number.isSafeInteger(grace) && isPositiveNumber(grace)))
+    yield [["nodeMonitorGraceSeconds"], "must be a positive whole number"];
   for (const key of ["gatewayApi", "sandbox", "nodeNetwork"])
     if (lab[key] !== undefined && typeof lab[key] !== "boolean") yield [[key], "must be true or false"];
 }

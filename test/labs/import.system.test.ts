@@ -113,6 +113,7 @@ describe("importing a scenario", () => {
   it.each([
     [{ nodeNetwork: true }, "nodeNetwork needs `sandbox: true`"],
     [{ nodes: ["a"], nodeCapacity: { cpu: "many" } }, "nodeCapacity must map resources to quantities"],
+    [{ nodeMonitorGraceSeconds: "3s" }, "nodeMonitorGraceSeconds must be a positive whole number"],
     [{ sandbox: true, dialect: "other" }, "dialect must be killercoda"],
   ])("rejects a lab that was edited to have %j", async (fields, message) => {
     await expect(readLab(writeLabFiles(writeScenario({}).lab, { ...fields, steps: [{}] }))).rejects.toThrow(message);

@@ -121,6 +121,12 @@ const UNUSED_FRIEND = { "UnmatchedSelector Service/friend": /app=friend/ };
 /** Faults that one step of a lab reveals, and the next one fixes. */
 const LOOPBACK_CART = { "NotReady Deployment/cart-green": /only on localhost:5678/ };
 const SHOP_AT_QUOTA = { "NotReady Deployment/shop": /exceeded quota: team/ };
+const LOST_NODE = { "NotReady StatefulSet/redis": /node-0 is not Ready: it is powered off/ };
+const LOST_PRIMARY = {
+  ...LOST_NODE,
+  "Refused StatefulSet/redis": /redis-0/,
+  "UnmatchedSelector Service/redis-write": /pod-name=redis-0/,
+};
 
 /**
  * What `mockube check` reports when a step begins, and when it is solved: each finding, with a pattern for its
@@ -152,6 +158,11 @@ const FINDINGS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   },
   "debug-statefulset 4": { "NotReady StatefulSet/worker": /other pods from the same template are ready/ },
   "storage-classes 5": { "NotReady Deployment/gallery": /Multi-Attach/ },
+  "failover 1 solved": LOST_PRIMARY,
+  "failover 2": LOST_PRIMARY,
+  "failover 2 solved": LOST_PRIMARY,
+  "failover 5 solved": LOST_NODE,
+  "failover 6": LOST_NODE,
   "mysql 4": { "Refused StatefulSet/mysql": /no NetworkPolicy allows ingress from app=mysql/ },
   "mysql 5": { "StaleSecret StatefulSet/mysql": /stored data, .* may keep the old one/ },
   // The lesson does not restart the pods, so they keep the old value in their environment.

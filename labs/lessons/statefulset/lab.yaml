@@ -166,7 +166,7 @@ steps:
     SET
     kubectl rollout status statefulset/worker --timeout=30s
     NODE=$(kubectl get pod worker-0 -o jsonpath='{.spec.nodeName}')
-    kubectl annotate node $NODE simulate.mockube.dev/stopped=true
+    kubectl annotate node $NODE simulate.mockube.dev/powered-off=true
     # the cluster would detect this on its own after 50 seconds
     kubectl patch node $NODE --subresource=status -p '{"status":{"conditions":[{"type":"Ready","status":"Unknown","reason":"NodeStatusUnknown","message":"Kubelet stopped posting node status."}]}}'
     PODS=$(kubectl get pods --field-selector spec.nodeName=$NODE -o name)
