@@ -32,6 +32,7 @@ Examples:
   $ mockube fault add watch=silent resource=pods
   $ mockube fault add hold=true user=operator skip=1 times=1
   $ mockube fault add powerOff=node-1
+  $ mockube fault add partition=node/node-1 from=apiserver
   $ mockube fault wait fault-1
   $ mockube fault list
   $ mockube fault remove fault-1

@@ -29,7 +29,7 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, isRea
   return {
     audit: plane.externalAudit,
     faults: plane.faults.requests,
-    streamingRuntime: pods?.streamingRuntime ?? remoteKubeletRuntime(plane),
+    streamingRuntime: pods?.apiServerRuntime ?? remoteKubeletRuntime(plane),
     clock: systemClock,
     // The address to advertise to a client. `urlHost` replaces 0.0.0.0 and ::, to which a client cannot connect.
     address: (socket) => `${isInProcessSocket(socket) ? API_ADDRESS : urlHost(host)}:${port()}`,

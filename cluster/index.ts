@@ -45,7 +45,14 @@ export type { Cluster, StopOptions, User } from "./cluster.js";
 export type { Snapshot } from "./copies/snapshots/types.js";
 export * from "./deprecated.js";
 export type { AddFault, Fault, FaultOptions } from "./faults/index.js";
-export type { KillFault, MachineFault, NodeFault, PowerOffFault } from "./faults/machines/options.js";
+export type {
+  FreezeFault,
+  KillFault,
+  MachineFault,
+  NodeFault,
+  PartitionFault,
+  PowerOffFault,
+} from "./faults/machines/options.js";
 export type { UserOptions } from "./identity/users.js";
 export {
   AUTHORIZATION_MODES,

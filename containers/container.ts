@@ -23,6 +23,7 @@ export type {
   ServiceRoute as Route,
   TransportProtocol as Protocol,
 } from "./kernel/network.js";
+export type { PathFaults } from "./kernel/paths.js";
 export { parseSignal, type Signal } from "./kernel/signals.js";
 export type { Datagrams } from "./program.js";
 
@@ -403,6 +404,8 @@ export interface RunningContainer {
   handlesSignal(signal: Signal): boolean;
   signal(signal: Signal): void;
   kill(): void;
+  /** Suspends its current processes as SIGSTOP does, or continues them. Later commands run as usual. */
+  setFrozen(isFrozen: boolean): Promise<void>;
   /**
    * Runs a command in the container, or throws SystemError if it cannot be started. Probes and hooks pass `skipped`.
    * Their command counts as successful if its result cannot be simulated, even if it is killed.
@@ -549,9 +552,9 @@ export interface Containers {
   connect(address: string, port: number, from?: string): Promise<Connected>;
   /**
    * Connects from the address `from` to a pod or Service. Throws SystemError ECONNREFUSED or EHOSTUNREACH, or ETIMEDOUT
-   * immediately if the packets would be dropped.
+   * immediately if the packets would be dropped. `party` is the client as partitions see it, if that is not `from`.
    */
-  dial(address: string, port: number, from: string): Promise<Connected>;
+  dial(address: string, port: number, from: string, party?: string): Promise<Connected>;
   /** The network as the pod at an address sees it. */
   networkStackOf(address: string): NetworkStack;
   /** Returns where the mount of a folder is on the host, after its links and its subPath. Throws SystemError. */

@@ -168,7 +168,7 @@ export function createContainers({
       pidNamespaces = new PidNamespaces(() => clock.now());
     },
     connect: (address, port, from) => podNetwork.connect(address, port, from),
-    dial: (address, port, from) => podNetwork.dial(address, port, from),
+    dial: (...args) => podNetwork.dial(...args),
     networkStackOf,
     resolveMount: (mount) => resolveHostPath(mount, disks),
     findListeners: (address) => podNetwork.findListeners(address),

@@ -7,6 +7,7 @@ import type { Caller } from "../client/component/phrase.js";
 import type { Client, Informers } from "../client/index.js";
 import type { ContainerAccess, ContainerAttempt } from "../kubelet/programs/types.js";
 import type { Advice } from "./causes/advice.js";
+import type { InjectedFault } from "./faults.js";
 import type { RawFinding } from "./finding.js";
 import type { ProxyRecord } from "./refusals/proxy-record.js";
 import type { PhraseTranslator } from "./sentence.js";
@@ -53,6 +54,7 @@ export interface CheckContext
   isMapped(image: string): boolean;
   /** The images whose mappings have served no container. */
   unusedMappings(): readonly string[];
+  injectedFaults(): readonly InjectedFault[];
   /** Why DNS has rejected the Corefile in its ConfigMap, if it has. */
   corefileError(): string | undefined;
 }

@@ -12,6 +12,7 @@ import { addressedTo, USAGE } from "../client/component/usage.js";
 import { isNotFound } from "../server/errors.js";
 import { describeCause, describeEffects, findChains, findRootCauses, type RootCause } from "./causes/index.js";
 import type { CheckContext } from "./context.js";
+import { describeLastingFaults } from "./faults.js";
 import { type Finding, formatFinding, formatLog, NOT_RUN } from "./finding.js";
 import { hasRules, runCheckRules } from "./inspect.js";
 import { addLog, completeFinding } from "./log-excerpt.js";
@@ -312,7 +313,11 @@ export async function explain(
   const isUnremarkable = isExplained(kind) ? !hasError(problems) : problems.length === 0;
   if (isIdle && stored && reported.length === 0 && isUnremarkable)
     waiting.push(translate(describeIdleObject(kind, stored)));
-  const remarks = [...warnings, ...(own ? describeRewrites(context, own) : [])];
+  const remarks = [
+    ...warnings,
+    ...(own ? describeRewrites(context, own) : []),
+    ...describeLastingFaults(context.injectedFaults()),
+  ];
   return {
     apiVersion: "mockube.dev/v1",
     kind: "Explanation",

@@ -3,6 +3,8 @@ import type { Controller } from "../client/component/types.js";
 import { createAnnotatedBehaviour } from "./annotations.js";
 import type { Behaviour, ImageChoice } from "./behaviour.js";
 import { runGPUDriver } from "./devices/driver.js";
+import { CutOffNodes } from "./faults/cut-off-nodes.js";
+import { NetworkFaults } from "./faults/network.js";
 import { type NodePodsOptions, runPods } from "./kubelet.js";
 import { createAddressAllocator } from "./network.js";
 import { restoreConditions } from "./node/conditions.js";
@@ -39,6 +41,7 @@ export interface KubeletOptions extends SimulationOptions {
   readonly programRuntime?: NodePodsOptions["programRuntime"];
   /** The address at which a remote API server reaches a node's kubelet. Default: the node's own address. */
   readonly endpointOf?: (node: string) => KubeletEndpoint;
+  readonly networkFaults?: NetworkFaults;
   /** Counters that are incremented when containers terminate. */
   readonly terminations?: NodePodsOptions["terminations"];
 }
@@ -49,6 +52,8 @@ export interface Kubelet extends Controller {
   readonly containerAccess: ContainerAccess;
   /** For faults, which act on a pod's containers directly. */
   findRuntime(uid: string): PodRuntime | undefined;
+  /** The pods whose objects are gone, and whose containers still run on an offline node. */
+  listDeletedPodsOn(node: string): readonly PodRuntime[];
 }
 
 /** The annotation with which KWOK marks its fake nodes. As in KWOK, every image exists and runs on such a node. */
@@ -68,6 +73,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
   let running: ReturnType<typeof runPods> | undefined;
   return {
     name: "kubelet",
+    listDeletedPodsOn: (node) => running?.listDeletedPodsOn(node) ?? [],
     findRuntime: (uid) => running?.findRuntime(uid),
     containerAccess: {
       container: async (uid, name) => inside?.container(uid, name),
@@ -87,7 +93,10 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       podAt: (address) => inside?.podAt(address),
       wakeAddress: async (address) => (await inside?.wakeAddress(address)) ?? false,
     },
-    start(ctx) {
+    start(clusterContext) {
+      const { networkFaults = new NetworkFaults() } = options;
+      const cutOffNodes = new CutOffNodes(clusterContext.informers, networkFaults);
+      const ctx = { ...clusterContext, informers: cutOffNodes.informers };
       const { behaviour, containerMode, onSkip, isSecretUnknown, leaseRenewMs = 10_000, endpointOf } = options;
       const { release } = ctx;
 
@@ -99,6 +108,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       const pods = runPods(ctx, {
         onEviction: pressure.onEviction,
         network,
+        networkFaults,
         pace: options.pace ?? "brisk",
         behaviourOn: behaviour ? () => behaviour : createBehaviourSelector(options.images ?? "known"),
         shortestStopMs: options.shortestStopMs ?? 0,
@@ -110,6 +120,10 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       });
       inside = pods.runner;
       running = pods;
+      networkFaults.locate = (address) => {
+        const pod = network.podAt(address);
+        return { pod, node: pod ? pods.findRuntime(pod)?.node : network.nodeAt(address) };
+      };
 
       return {
         stop() {
@@ -120,6 +134,8 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
           pressure.stop();
           gpus?.stop();
           nodes.stop();
+          cutOffNodes.stop();
+          networkFaults.clear();
         },
       };
     },

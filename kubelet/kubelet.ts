@@ -25,6 +25,7 @@ import { runCertificateProjections } from "./certificates/index.js";
 import type { ConfigKind, ConfigLookup, ConfigObject } from "./config.js";
 import { validateResourceClaims } from "./devices/preparing.js";
 import type { PodEvent } from "./events.js";
+import type { NetworkFaults } from "./faults/network.js";
 import { NodeOutages } from "./faults/outages.js";
 import { createImageManager } from "./image-manager.js";
 import type { AddressAllocator } from "./network.js";
@@ -48,6 +49,7 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "programRun
   readonly pace: Pace;
   behaviourOn(node: Node | undefined): Behaviour;
   readonly network: AddressAllocator;
+  readonly networkFaults: NetworkFaults;
   /** The minimum duration of a graceful stop, in milliseconds. */
   readonly shortestStopMs: number;
   /** Called when a node evicts a pod for lack of memory. */
@@ -61,6 +63,7 @@ interface NodePods extends RunningController {
   /** Runs the programs in containers. Undefined without the option `programRuntime`. */
   readonly runner: Runner | undefined;
   findRuntime(uid: string): PodRuntime | undefined;
+  listDeletedPodsOn(node: string): readonly PodRuntime[];
 }
 
 /** Creates the informers and lookups that the kubelet's managers share. */
@@ -240,7 +243,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     allocations,
     resizing,
   });
-  const outages = new NodeOutages({ podsOn, now, runtimes, workers, volumes });
+  const outages = new NodeOutages({ podsOn, now, runtimes, workers, volumes, network: options.networkFaults });
   return {
     outages,
     certificates,
@@ -261,11 +264,14 @@ type KubeletManagers = ReturnType<typeof createManagers>;
 function watchPods(
   { pods }: KubeletCaches,
   { runtimes, volumes, allocations, resizing, workers, outages }: KubeletManagers,
-  { network, isRemote }: NodePodsOptions,
+  { network, networkFaults, isRemote }: NodePodsOptions,
 ): () => void {
   const forget = (pod: Pod): void =>
     outages.whenDeletionIsSeen(pod, () => {
-      workers.remove(pod, () => runtimes.forget(pod));
+      workers.remove(pod, () => {
+        if (!pod.spec?.hostNetwork) networkFaults.release(runtimes.find(pod.metadata.uid ?? "")?.ip);
+        runtimes.forget(pod);
+      });
       volumes.onMountsChanged(pod);
       allocations.release(pod);
       resizing.forget(pod);
@@ -324,7 +330,7 @@ function watchNodes(
         }
       },
       delete({ metadata: { name = "" } }) {
-        outages.end(name);
+        outages.forgetNode(name);
         for (const manager of [images, volumes, allocations]) manager.forgetNode(name);
         clients.forget(name);
       },
@@ -416,6 +422,7 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
   return {
     runner: runtimes.runner,
     findRuntime: runtimes.find,
+    listDeletedPodsOn: (node) => managers.outages.listDeletedPodsOn(node),
     stop() {
       for (const stop of cleanups) stop();
       for (const manager of [runtimes, workers, volumes, managers.certificates]) manager?.stop();

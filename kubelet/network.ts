@@ -16,6 +16,9 @@ export interface AddressAllocator {
   adopt(podUID: string, ip: string): void;
   /** Marks a node's address as used. */
   adoptNode(node: string, ip: string): void;
+  /** The UID of the pod that has an address. */
+  podAt(ip: string): string | undefined;
+  nodeAt(ip: string): string | undefined;
   release(podUID: string): void;
   releaseNode(node: string): void;
 }
@@ -73,6 +76,11 @@ class NodeAddressTable {
     const ip = nodeAddress(number);
     this.ipByNode.set(node, ip);
     return ip;
+  }
+
+  ownerOf(ip: string): string | undefined {
+    for (const [node, assigned] of this.ipByNode) if (assigned === ip) return node;
+    return undefined;
   }
 
   adopt(node: string, ip: string): void {
@@ -170,6 +178,10 @@ class PodAddressTable {
     return ip;
   }
 
+  ownerOf(ip: string): string | undefined {
+    return this.podByIP.get(ip);
+  }
+
   adopt(podUID: string, ip: string): void {
     if (!this.ipByPod.has(podUID) && !this.podByIP.has(ip)) this.assign(podUID, ip);
   }
@@ -211,6 +223,8 @@ export function createAddressAllocator(services?: string): AddressAllocator {
     allocate: (node, podUID) => pods.getOrAllocate(node, podUID),
     adopt: (podUID, ip) => pods.adopt(podUID, ip),
     adoptNode: (node, ip) => nodes.adopt(node, ip),
+    podAt: (ip) => pods.ownerOf(ip),
+    nodeAt: (ip) => nodes.ownerOf(ip),
     release: (podUID) => pods.release(podUID),
     releaseNode(node) {
       nodes.release(node);

@@ -39,6 +39,8 @@ export interface ShutdownTerms {
 export interface RealContainer extends RunningContainer {
   /** Whether the image's files were deleted under the running container. */
   readonly isImageRemoved: boolean;
+  /** Suspends it, and makes the `kill` that follows wait until no packet can leave its pod. */
+  powerOff(): void;
   /** Leaves the container to the runtime, which stops it together with all others. */
   handOver(terms: ShutdownTerms): void;
 }

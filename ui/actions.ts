@@ -1,4 +1,5 @@
 import type { LogRequest } from "./log.js";
+import type { ShownFault } from "./model/injected-faults.js";
 import type { ReportedProblem } from "./model/problems.js";
 import type { PageState } from "./state.js";
 
@@ -17,6 +18,7 @@ export interface Actions {
   /** Streams a container's log. Returns a function that stops the stream. */
   followLog(request: LogRequest): () => void;
   loadProblems(isRoutingOnly: boolean): Promise<readonly ReportedProblem[]>;
+  loadFaults(): Promise<readonly ShownFault[]>;
   queryDns(name: string, from: string, type: string): void;
 
   /** Runs the checks of the lab's current step. */

@@ -3,6 +3,7 @@
  * `state.moment` is the past time being shown, or undefined in the live view. Wait reasons are the server's
  * explanations of why objects are not ready.
  */
+
 import { render } from "preact";
 import type { Actions } from "./actions.js";
 import type { PageApi } from "./api.js";
@@ -20,6 +21,7 @@ import { ImageLoader } from "./lab/image.js";
 import { createTerminalActions, FIRST_TAB } from "./lab/terminals.js";
 import { initialLanguage, presetLanguageOf, saveLanguage } from "./language.js";
 import { followLog } from "./log.js";
+import type { ShownFault } from "./model/injected-faults.js";
 import type { ReportedProblem } from "./model/problems.js";
 import { loadView, saveView } from "./saved-view.js";
 import { type DnsLookup, namespaceFilter, type PageState } from "./state.js";
@@ -250,6 +252,10 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     async loadProblems(isRoutingOnly) {
       const query = new URLSearchParams({ routing: String(isRoutingOnly), language: getState().texts.language });
       return (await server.request<{ problems: ReportedProblem[] }>(`/mockube/problems?${query}`)).problems;
+    },
+    async loadFaults() {
+      const path = `/mockube/problems/faults?language=${getState().texts.language}`;
+      return (await server.request<{ faults: ShownFault[] }>(path)).faults;
     },
     async queryDns(name, from, type) {
       const lookup = await server

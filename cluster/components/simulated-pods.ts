@@ -14,6 +14,7 @@ import type { Programs } from "../../containers/own/types.js";
 import { createContainers } from "../../containers/runtime.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { RCODE } from "../../dns/wire/records.js";
+import { API_SERVER, NetworkFaults } from "../../kubelet/faults/network.js";
 import { resolveImage } from "../../kubelet/identity.js";
 import { createKubelet, type Kubelet, type KubeletOptions } from "../../kubelet/index.js";
 import { type ContainerLogs, createLogs } from "../../kubelet/logs/index.js";
@@ -99,6 +100,9 @@ type IsElsewhere = NonNullable<SimulatedPodsOptions["isRunByOtherProcess"]>;
 export interface SimulatedPods {
   readonly kubelet: Kubelet;
   readonly streamingRuntime: StreamingRuntime;
+  /** The same, but partitions treat its connections as the API server's. */
+  readonly apiServerRuntime: StreamingRuntime;
+  readonly networkFaults: NetworkFaults;
   /** Connects the API server to webhooks and aggregated APIs. */
   readonly serviceBackends: Pick<StreamingRuntime, "connect">;
   /** Whether the kubelets have resumed all ready pods after a restart or in a fork, and stopped deleted ones. */
@@ -195,6 +199,11 @@ const behindGate = (runtime: StreamingRuntime, gate: Pick<StartupGate, "wait">):
   connect: (...args) => gate.wait().then(() => runtime.connect(...args)),
 });
 
+const connectAsApiServer =
+  (containers: Pick<Containers, "dial">, whenStarted: () => Promise<void>): StreamingRuntime["connect"] =>
+  (address, port) =>
+    whenStarted().then(() => containers.dial(address, port, API_ADDRESS, API_SERVER));
+
 /** The registered callbacks that can replace the programs of containers. */
 class ProgramStandInRegistry {
   /** Each callback, with the UIDs of the pods in which it has replaced a program. */
@@ -250,7 +259,9 @@ export function createSimulatedPods({
   isRunByOtherProcess = () => false,
   ...options
 }: SimulatedPodsOptions): SimulatedPods {
+  const networkFaults = new NetworkFaults(API_ADDRESS);
   const network = createNetwork({
+    faults: networkFaults,
     informers,
     journal,
     random,
@@ -322,6 +333,7 @@ export function createSimulatedPods({
   const kubelet: Kubelet = createKubelet({
     ...options,
     serviceCidr,
+    networkFaults,
     terminations,
     programRuntime: {
       containers,
@@ -347,7 +359,8 @@ export function createSimulatedPods({
     containers.dial(address, port, from);
   const streamingRuntime: StreamingRuntime = {
     ...behindGate({ ...serving, connect }, startupGate),
-    findKubeletError: (node) => findKubeletError(informers().informer(NODES).get("", node)),
+    findKubeletError: (node) =>
+      findKubeletError(informers().informer(NODES).get("", node), networkFaults.isCutOff(node)),
   };
 
   const nodeServers = createNodeServers(
@@ -375,7 +388,9 @@ export function createSimulatedPods({
   return {
     kubelet,
     streamingRuntime,
-    serviceBackends: { connect: (...args) => startupGate.waitAsApiServer().then(() => connect(...args)) },
+    networkFaults,
+    apiServerRuntime: { ...streamingRuntime, connect: connectAsApiServer(containers, () => startupGate.wait()) },
+    serviceBackends: { connect: connectAsApiServer(containers, () => startupGate.waitAsApiServer()) },
     hasResumed: () =>
       informers()
         .informer<Pod>(PODS)

@@ -1,5 +1,7 @@
-/** The route from which the web UI learns which objects have problems. It quotes no logs. */
+/** The routes from which the web UI learns which objects have problems. They quote no logs. */
+
 import { addressedTo } from "../../client/component/usage.js";
+import { describeFault } from "../../diagnosis/faults.js";
 import { listProblems } from "../../diagnosis/problems.js";
 import { loadTranslator } from "../../diagnosis/why.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
@@ -14,6 +16,22 @@ export const problemRoutes = ({ checkContext, startupGate }: ControlPlane): Cont
       await startupGate.wait();
       const translate = addressedTo("cli", await loadTranslator(query.get("language") ?? undefined));
       return { problems: await listProblems(checkContext, translate, booleanParameter(query, "routing") === true) };
+    },
+  },
+  "GET problems/faults": {
+    namesCauses: "always",
+    isOpenToPage: true,
+    async handle(query) {
+      const translate = await loadTranslator(query.get("language") ?? undefined);
+      const lasting = checkContext.injectedFaults().filter(({ type }) => type !== "kill");
+      return {
+        faults: lasting.map((fault) => ({
+          id: fault.id,
+          type: fault.type,
+          targets: fault.targets,
+          text: translate(describeFault(fault)),
+        })),
+      };
     },
   },
 });

@@ -20,7 +20,9 @@ async function waitForFirstStarts(runtime: OciRuntime): Promise<void> {
   const requestedAt = performance.now();
   const isRecent = (time: number): boolean => performance.now() - time < FIRST_START_MS;
   const isStarting = (): boolean =>
-    runtime.listUnreadyWriters().some(({ isRestart, startedAt }) => !isRestart && isRecent(startedAt));
+    runtime
+      .listUnreadyWriters()
+      .some(({ isRestart, isFrozen, startedAt }) => !isRestart && !isFrozen && isRecent(startedAt));
   while (isRecent(requestedAt) && isStarting()) await delay(POLL_MS);
 }
 

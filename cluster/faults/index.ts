@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { VolumeDriver, VolumeDriverLookup } from "../../controllers/volume/driver/driver.js";
 import { DriverError } from "../../controllers/volume/driver/errors.js";
+import type { InjectedFault } from "../../diagnosis/faults.js";
 import { NAME_FAULTS, type NameFault, type NameFaults } from "../../dns/faults.js";
 import {
   type ClaimFaultOptions,
@@ -56,6 +57,8 @@ export interface ClusterFaults {
   readonly add: AddFault;
   /** The active faults, the oldest first. */
   list(): readonly FaultSummary[];
+  /** The active faults of nodes, containers and the network, for the diagnosis. */
+  describe(): InjectedFault[];
   find(id: string): Fault | undefined;
   /** The faults of API requests. */
   readonly requests: RequestFaults;
@@ -71,7 +74,9 @@ interface FaultSummary {
   readonly options: FaultOptions | MachineFault;
 }
 
-interface RegisteredFault extends Pick<FaultSummary, "options">, Pick<AppliedFault, "isOver"> {
+interface RegisteredFault extends Pick<FaultSummary, "options"> {
+  /** Only for a fault of a node, a container or the network. */
+  readonly applied: AppliedFault | undefined;
   readonly fault: Fault;
 }
 
@@ -131,7 +136,7 @@ export function createFaults(
     id: string,
     count: HitCount,
     remove: () => unknown,
-    isOver = () => false,
+    applied?: AppliedFault,
   ): Fault => {
     const isActive = (): boolean => {
       assertRunning(cluster);
@@ -149,12 +154,12 @@ export function createFaults(
       },
       [Symbol.asyncDispose]: () => fault.end(),
     };
-    activeFaults.set(id, { fault, options, isOver });
+    activeFaults.set(id, { fault, options, applied });
     return fault;
   };
 
   const registerMachineFault = (id: string, applied: AppliedFault): Fault =>
-    register(applied.options, id, { hits: 1 }, () => endMachineFault(machines(), applied), applied.isOver);
+    register(applied.options, id, { hits: 1 }, () => endMachineFault(machines(), applied), applied);
 
   /** Adds the nodes that were stopped or powered off in another way, or before a restart or fork. */
   const withStoredFaults = (): typeof activeFaults => {
@@ -163,6 +168,9 @@ export function createFaults(
       if (!known.some(({ options }) => isDeepStrictEqual(options, stored.options))) registerMachineFault(id, stored);
     return activeFaults;
   };
+
+  const listActive = (): RegisteredFault[] =>
+    [...withStoredFaults().values()].filter(({ applied }) => !applied?.isOver());
 
   const add = (rawOptions: FaultOptions | MachineFault): Fault | Promise<Fault> => {
     const options = resolveUnitAliases(rawOptions);
@@ -187,10 +195,9 @@ export function createFaults(
 
   return {
     add: add as AddFault,
-    list: () =>
-      [...withStoredFaults().values()]
-        .filter(({ isOver }) => !isOver())
-        .map(({ fault: { id, hits }, options }) => ({ id, hits, options })),
+    list: () => listActive().map(({ fault: { id, hits }, options }) => ({ id, hits, options })),
+    describe: () =>
+      listActive().flatMap(({ fault: { id }, applied }) => (applied ? { id, ...applied.describe() } : [])),
     find: (id) => withStoredFaults().get(id)?.fault,
     requests,
     dns: {

@@ -4,9 +4,9 @@ import { isPoweredOff, isStopped, KUBELET_PORT } from "../../kubelet/node/status
 import type { KubeletDialError } from "../../server/streams/pods.js";
 
 /** The error that a real API server gets from an offline node. A timeout is reported without the wait. */
-export function findKubeletError(node: Node | undefined): KubeletDialError | undefined {
-  if (!node || !isStopped(node)) return undefined;
+export function findKubeletError(node: Node | undefined, isCutOff: boolean): KubeletDialError | undefined {
+  if (!node || !(isCutOff || isStopped(node))) return undefined;
   const endpoint = `${internalAddress(node)}:${KUBELET_PORT}`;
-  const cause = isPoweredOff(node) ? "i/o timeout" : "connect: connection refused";
+  const cause = isCutOff || isPoweredOff(node) ? "i/o timeout" : "connect: connection refused";
   return { endpoint, message: `dial tcp ${endpoint}: ${cause}` };
 }

@@ -5,6 +5,7 @@ import { PODS } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import { isAddon } from "../../client/helpers/addons.js";
+import type { PathFaults } from "../../containers/container.js";
 import type { ContainersOptions } from "../../containers/runtime.js";
 import { type AddressIndex, createAddressIndex } from "../../kubelet/addresses.js";
 import { createPolicies, NAME_SERVER, type Policies, PROXY_PODS } from "../../kubelet/policies/index.js";
@@ -25,6 +26,7 @@ export interface InProcessListener {
 }
 
 interface NetworkOptions {
+  readonly faults: PathFaults;
   informers(): Informers;
   readonly journal: DecisionJournal;
   /** The random source for choosing a Service endpoint. */
@@ -45,7 +47,10 @@ interface ClusterNetwork {
    * server at an address, and `findBuiltInUdpServer` finds the built-in UDP server.
    */
   readonly runtimeHooks: Required<
-    Pick<ContainersOptions, "ask" | "route" | "findBuiltInTcpServer" | "isAllowedByPolicy" | "findBuiltInUdpServer">
+    Pick<
+      ContainersOptions,
+      "ask" | "faults" | "route" | "findBuiltInTcpServer" | "isAllowedByPolicy" | "findBuiltInUdpServer"
+    >
   >;
   /** The same decisions, for the router of real pods. */
   readonly routing: ClusterRouting;
@@ -94,6 +99,7 @@ export function createNetwork({
   queryDns,
   apiListener: api,
   podAtAddress,
+  faults,
   ...rest
 }: NetworkOptions): ClusterNetwork {
   let components: PodNetworkComponents | undefined;
@@ -125,10 +131,14 @@ export function createNetwork({
     return hasUserEndpoint ? plan : { endpoints: [NAME_SERVER] };
   };
   const ask: ContainersOptions["ask"] = async (message, from, onDenied) =>
-    getComponents().policies.allows(from, NAME_SERVER, "UDP", undefined, onDenied) ? queryDns(message) : undefined;
+    !faults.drops(from, NAME_SERVER.address) &&
+    getComponents().policies.allows(from, NAME_SERVER, "UDP", undefined, onDenied)
+      ? queryDns(message)
+      : undefined;
   const allows: Policies["allows"] = (...args) => getComponents().policies.allows(...args);
   return {
     routing: {
+      faults,
       ask,
       allows,
       plan: planRoute,
@@ -138,6 +148,7 @@ export function createNetwork({
       ],
     },
     runtimeHooks: {
+      faults,
       ask,
       route(to, from, protocol) {
         const { proxy } = getComponents();

@@ -1,5 +1,7 @@
 /** The protocol between replicas of a server: one JSON value per line. */
+
 import type { Duplex } from "node:stream";
+import { closeWhenSilent } from "../kernel/stalls.js";
 import type { Process } from "../program.js";
 import { dialHost, HostUnreachableError, NameResolutionError } from "../shell/system/connection.js";
 
@@ -7,6 +9,8 @@ import { dialHost, HostUnreachableError, NameResolutionError } from "../shell/sy
 const MAX_LINE_LENGTH = 64 * 1024 * 1024;
 const MIN_BACKOFF_MS = 1000;
 const MAX_BACKOFF_MS = 10_000;
+/** A server starts its own timeout for a peer when the link closes, so that happens at the first missed heartbeat. */
+const HEARTBEAT_MS = 1000;
 
 /**
  * Throws an error from a timer of `process`. The error then ends that process, instead of propagating to the caller,
@@ -138,6 +142,7 @@ export interface PeerHandler {
 }
 
 interface PeerLink {
+  readonly connection: Duplex;
   readonly send: SendValue;
   /** The peer's name, which is unknown until its first message arrives. */
   name?: string | undefined;
@@ -161,7 +166,7 @@ export class PeerLinks {
   /** Starts to handle the messages of a connection, whichever side opened it. */
   accept(connection: Duplex): PeerLink {
     const send = openJsonChannel(this.process, connection, (message) => this.handleMessage(connection, link, message));
-    const link: PeerLink = { send, isGreeted: false };
+    const link: PeerLink = { connection, send, isGreeted: false };
     this.links.set(connection, link);
     connection.once("close", () => this.handleClose(connection, link));
     return link;
@@ -192,6 +197,7 @@ export class PeerLinks {
 
   private greet(link: PeerLink, peerName = link.name): void {
     link.isGreeted = true;
+    closeWhenSilent(this.process, link.connection, () => HEARTBEAT_MS);
     link.send(this.handler.stateFor(peerName));
   }
 

@@ -22,6 +22,8 @@ export type NetworkRefusal =
       readonly endpoint: NetworkAddress;
       readonly open: readonly NetworkAddress[] | undefined;
     }
+  /** A partition or a power-off drops the packets. */
+  | { readonly reason: "fault"; readonly endpoint: NetworkAddress }
   | PolicyRefusal;
 
 /** A lookup of a name, a TCP connection to an address and port, or else a query to the pod's name server. */

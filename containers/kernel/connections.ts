@@ -10,6 +10,10 @@ export class ContainerConnections {
     return connection;
   }
 
+  list(): Duplex[] {
+    return [...this.open];
+  }
+
   /** Closes all connections. Peers still receive buffered data, and their later writes fail. */
   closeAll(): void {
     for (const connection of this.open) {

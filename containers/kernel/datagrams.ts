@@ -195,11 +195,14 @@ export class UdpNetwork {
   ): NetworkAddress | "lost" | "refused" {
     const route = this.options.route?.(to, local.address, "UDP");
     if (route === "lost") return "lost";
-    if (!route) return to;
+    const unlessDropped = (endpoint: NetworkAddress): NetworkAddress | "lost" =>
+      !isLoopback(endpoint.address) && this.options.faults?.drops(local.address, endpoint.address) ? "lost" : endpoint;
+    if (!route) return unlessDropped(to);
     const previousEndpoint = route.endpoints.find((destination) => {
       const originalDestination = conntrack.get(socketKey(destination));
       return originalDestination?.address === to.address && originalDestination.port === to.port;
     });
-    return previousEndpoint ?? route.endpoints[0] ?? "refused";
+    const endpoint = previousEndpoint ?? route.endpoints[0];
+    return endpoint ? unlessDropped(endpoint) : "refused";
   }
 }

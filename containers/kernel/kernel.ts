@@ -7,15 +7,17 @@ import type { FileQuota } from "../files/quota.js";
 import type { ContainerMachine, NetworkStack, ProcessInfo, ProcessStart } from "../program.js";
 import type { Supervisor } from "../supervision/supervisor.js";
 import type { ContainerName, OnAttempt } from "./attempts.js";
+import { Backlog } from "./backlog.js";
 import type { CheckpointHandler } from "./checkpoint.js";
 import { ContainerConnections } from "./connections.js";
 import type { Descriptor } from "./descriptor.js";
 import { type Executable, findExecutableOrStub } from "./find.js";
-import { guardNetwork } from "./guard.js";
+import { callGuarded, guardNetwork } from "./guard.js";
 import type { MemoryLimit, MemoryPool } from "./memory.js";
-import { markServer } from "./network.js";
+import { markServer, peerOf } from "./network.js";
 import { PidAllocator } from "./pids.js";
 import type { Signal } from "./signals.js";
+import { holdInput } from "./stalls.js";
 import { Task } from "./task.js";
 import type { TimeSlicer } from "./turns.js";
 
@@ -82,6 +84,8 @@ const PROCESS_BYTES = 32 * 1024;
 const FREE_PROCESSES = 16;
 /** Below this usage the memory limit is not checked. */
 const NEGLIGIBLE_BYTES = 1024 * 1024;
+/** Beyond this backlog, a frozen container loses datagrams, as with a full receive buffer. */
+const MAX_FROZEN_BACKLOG = 1000;
 const SIGKILL_EXIT_CODE = 137;
 
 /** Chooses a new process's supervisor. By default it is inherited, and `null` asks for none. */
@@ -112,6 +116,8 @@ export class Kernel implements ContainerMachine {
   /** Functions that close the ports on which programs listen. */
   private readonly portClosers = new Set<() => void>();
   private readonly connections = new ContainerConnections();
+  /** Set while the container is frozen. */
+  private frozen: Backlog | undefined;
 
   constructor(private readonly options: KernelOptions) {
     this.network = this.trackSockets(guardNetwork(options.network, (error) => this.fail(error)));
@@ -126,7 +132,7 @@ export class Kernel implements ContainerMachine {
     const listen: NetworkStack["listen"] = (port, accept, hosts) => {
       checkPermission(port);
       const track = (connection: Duplex): Duplex => this.connections.track(markServer(connection, this.name));
-      const stop = network.listen(port, (connection) => accept(track(connection)), hosts);
+      const stop = network.listen(port, (connection) => accept(this.stallIfFrozen(track(connection))), hosts);
       this.portClosers.add(stop);
       this.hasListened = true;
       if (port !== "others") this.tasks.get(this.first)?.trace?.supervisor.serverStarted();
@@ -137,7 +143,10 @@ export class Kernel implements ContainerMachine {
     };
     const bind: NetworkStack["bind"] = (port, onMessage) => {
       checkPermission(port);
-      const socket = network.bind(port, onMessage);
+      const socket = network.bind(port, (message, from) => {
+        if (!this.frozen) return onMessage(message, from);
+        if (this.frozen.size < MAX_FROZEN_BACKLOG) this.defer(() => onMessage(message, from));
+      });
       this.portClosers.add(socket.close);
       const close = (): void => {
         this.portClosers.delete(socket.close);
@@ -153,6 +162,34 @@ export class Kernel implements ContainerMachine {
       return connection;
     };
     return { ...network, listen, bind, connect };
+  }
+
+  /** The handshake with a frozen server succeeds, because that is the kernel's work. Not even a greeting follows. */
+  private stallIfFrozen(accepted: Duplex): Duplex {
+    if (this.frozen) for (const end of [accepted, peerOf(accepted) ?? accepted]) this.frozen.add(holdInput(end));
+    return accepted;
+  }
+
+  /** Runs a program's callback after the freeze, unless the container has been killed by then. */
+  private defer(callback: () => unknown): void {
+    this.frozen?.add(() => {
+      if (this.tasks.size > 0) callGuarded(callback, (error) => this.fail(error));
+    });
+  }
+
+  /** Suspends the current processes. Checkpoints still save their data. */
+  freeze(): void {
+    if (this.frozen) return;
+    this.frozen = new Backlog();
+    this.frozen.hold();
+    for (const task of this.tasks.values()) task.frozen = this.frozen;
+    for (const connection of this.connections.list()) this.frozen.add(holdInput(connection));
+  }
+
+  thaw(): void {
+    const { frozen } = this;
+    this.frozen = undefined;
+    frozen?.release();
   }
 
   get name(): ContainerName | undefined {
@@ -265,6 +302,7 @@ export class Kernel implements ContainerMachine {
       supervisor: chooseSupervisor(start, from),
     });
     if (parent?.trace) task.trace?.inheritFrom(parent.trace);
+    task.frozen = parent?.frozen;
     this.tasks.set(pid, task);
     // Check the memory limits again, because the new process counts toward them.
     this.allocate(0);
@@ -358,7 +396,10 @@ export class Kernel implements ContainerMachine {
     for (const task of [...this.tasks.values()]) task.end(SIGKILL_EXIT_CODE);
     for (const stop of this.portClosers) stop();
     this.portClosers.clear();
+    // Requests that a frozen server has not read must not reach its listeners now.
+    if (this.frozen) for (const connection of this.connections.list()) connection.destroy();
     this.connections.closeAll();
+    this.thaw();
   }
 
   /** Resolves once every process is blocked or has exited. */

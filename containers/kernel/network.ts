@@ -1,9 +1,13 @@
 /** The network of a cluster's pods: addresses, and the ports on which programs listen. */
+
 import { Duplex, type DuplexOptions } from "node:stream";
 import { SystemError } from "../errors.js";
 import type { Datagrams, NetworkStack } from "../program.js";
 import { ConnectError, type ContainerName, type NetworkRefusal, type OnDenied } from "./attempts.js";
+import { type Backlog, deliverThrough } from "./backlog.js";
 import { type RelayedUdp, UdpNetwork, type UdpRelay } from "./datagrams.js";
+import { isBroken, OpenPaths, type PathFaults } from "./paths.js";
+import type { StallableEnd } from "./stalls.js";
 
 /** The net.Socket properties that servers read from a connection. */
 export interface SocketPeer {
@@ -14,11 +18,16 @@ export interface SocketPeer {
 /** Makes a stream capture the rejections of async event listeners, so that guard.ts can handle them. */
 const CAPTURE_REJECTIONS: DuplexOptions & { captureRejections: true } = { captureRejections: true };
 
+/** How much a program can write to a stalled connection before it has to wait. */
+const SEND_BUFFER_BYTES = 64 * 1024;
+
 /** One end of an in-memory TCP connection. Writes go to the peer's read buffer, and wait while it is full. */
-class ConnectionEnd extends Duplex {
+class ConnectionEnd extends Duplex implements StallableEnd {
   peer!: ConnectionEnd;
   /** On the client's end, the container that has accepted the connection. */
   server: ContainerName | undefined;
+  inbox: Backlog | undefined;
+  private stalledBytes = 0;
   private resumeWrite: (() => void) | undefined;
   private isResetByPeer = false;
 
@@ -36,10 +45,12 @@ class ConnectionEnd extends Duplex {
 
   /** Like the method of net.Socket. The peer reads what it has already received, and then fails with ECONNRESET. */
   resetAndDestroy(): this {
-    this.peer.isResetByPeer = true;
-    this.peer.failIfDrained();
-    // Releases a write of the peer that waits for this end.
-    this._read();
+    deliverThrough(this.peer.inbox, () => {
+      this.peer.isResetByPeer = true;
+      this.peer.failIfDrained();
+      // Releases a write of the peer that waits for this end.
+      this._read();
+    });
     return this.destroy();
   }
 
@@ -63,23 +74,42 @@ class ConnectionEnd extends Duplex {
   }
 
   override _write(chunk: Uint8Array, _: BufferEncoding, done: () => void): void {
+    const { inbox } = this.peer;
+    if (!inbox?.isHeld && !inbox?.size) {
+      this.deliver(chunk, done);
+      return;
+    }
+    this.stalledBytes += chunk.length;
+    const isBuffered = this.stalledBytes <= SEND_BUFFER_BYTES;
+    inbox.add(() => {
+      this.stalledBytes -= chunk.length;
+      this.deliver(chunk, isBuffered ? () => {} : done);
+    });
+    if (isBuffered) done();
+  }
+
+  private deliver(chunk: Uint8Array, done: () => void): void {
     if (this.peer.destroyed) done();
     else if (this.peer.push(chunk)) done();
     else this.resumeWrite = done;
   }
 
   override _final(done: () => void): void {
-    this.peer.push(null);
+    deliverThrough(this.peer.inbox, () => this.peer.push(null));
     done();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    deliverThrough(this.peer.inbox, () => this.closePeer());
+    done(error);
+  }
+
+  private closePeer(): void {
     const { peer } = this;
     // After an orderly close, a peer that is still reading gets the rest of its buffer, and then closes by itself.
     const isDraining = this.writableFinished && peer.writableFinished && peer.listenerCount("data") > 0;
     if (!peer.readableEnded && !peer.destroyed && !isDraining && !peer.isResetByPeer)
       process.nextTick(() => peer.destroy());
-    done(error);
   }
 }
 
@@ -153,6 +183,8 @@ export interface ServiceRoute {
 }
 
 export interface VirtualNetworkOptions {
+  /** They apply to what is dialled, and not to `connect`, with which a node reaches its own pods. */
+  readonly faults?: PathFaults;
   /**
    * Starts any container at this IP address whose start was deferred, so that it can accept a connection. Resolves to
    * false if no container has the address.
@@ -223,9 +255,11 @@ export class VirtualNetwork {
   private readonly relays = new Map<string, readonly Relay[]>();
   private lastPort = LAST_PORT;
   private readonly datagrams: UdpNetwork;
+  private readonly openPaths: OpenPaths | undefined;
 
   constructor(private readonly options: VirtualNetworkOptions = {}) {
     this.datagrams = new UdpNetwork(options);
+    this.openPaths = options.faults && new OpenPaths(options.faults);
   }
 
   /**
@@ -280,7 +314,7 @@ export class VirtualNetwork {
   /**
    * Connects from the address `from` to a pod or Service. Throws SystemError ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT.
    */
-  async dial(to: string, port: number, from: string): Promise<Connected> {
+  async dial(to: string, port: number, from: string, party = from): Promise<Connected> {
     // A Unix socket: see `unixSocketPort`.
     if (port > MAX_TCP_PORT) {
       if (!isLoopback(to) || !this.listenersByAddress.get(from)?.has(port)) throw new SystemError("ECONNREFUSED");
@@ -291,11 +325,15 @@ export class VirtualNetwork {
     if (!serviceRoute && isLoopback(to)) return this.connect(from, port);
     const route = serviceRoute ?? { endpoints: [destination] };
     if (route === "lost") throw new ConnectError("ETIMEDOUT", { reason: "noRoute" });
-    return this.connectToEndpoints(
-      route,
-      from,
-      (endpoint, onDenied) => this.options.isAllowedByPolicy?.(from, endpoint, "TCP", route.as, onDenied) !== false,
-    );
+    const path = { client: party, via: to === route.as ? to : undefined, server: to };
+    const connection = await this.connectToEndpoints(route, from, (endpoint, onDenied) => {
+      path.server = endpoint.address;
+      if (isBroken(this.options.faults, path))
+        throw new ConnectError("ETIMEDOUT", { reason: "fault", endpoint: path.via ? destination : endpoint });
+      return this.options.isAllowedByPolicy?.(from, endpoint, "TCP", route.as, onDenied) !== false;
+    });
+    if (connection instanceof ConnectionEnd) this.openPaths?.add(connection, path);
+    return connection;
   }
 
   /** Returns a function that removes the relay. */

@@ -12,6 +12,7 @@ import type {
 import type { Supervisor } from "../supervision/supervisor.js";
 import { ProcessTrace } from "../supervision/trace.js";
 import type { Attempt, CommandEvent, OnAttempt } from "./attempts.js";
+import { type Backlog, deliverThrough } from "./backlog.js";
 import { ProcessCauses } from "./causes.js";
 import type { Descriptor } from "./descriptor.js";
 import { findExecutableOrStub } from "./find.js";
@@ -74,6 +75,8 @@ export class Task implements Process, Child {
   endedBy: Signal | undefined;
   /** The bytes that the program has reported with `allocate`. */
   allocatedBytes = 0;
+  /** Holds the wake-ups, timers and signals of the process while it is frozen. */
+  frozen: Backlog | undefined;
   private resolveExited!: (code: number) => void;
   private hasExited = false;
   private isBusy = true;
@@ -149,19 +152,21 @@ export class Task implements Process, Child {
       this.exitCleanups.delete(cancel);
       cancelTimer();
     };
-    const cancelTimer = this.kernel.schedule(() => {
-      this.exitCleanups.delete(cancel);
-      this.runCallback(run);
-    }, ms);
+    const fire = (): void => {
+      if (this.exitCleanups.delete(cancel)) this.runCallback(run);
+    };
+    const cancelTimer = this.kernel.schedule(() => deliverThrough(this.frozen, fire), ms);
     this.exitCleanups.add(cancel);
     return cancel;
   }
 
   turn(): Promise<void> | undefined {
     if (this.hasExited) throw new ProcessEnded();
+    if (this.frozen?.isHeld) return this.wait((done) => done());
     this.pause ??= this.kernel.timeSlicer.yieldIfDue(this.kernel)?.then(() => {
       this.pause = undefined;
       this.assertRunning();
+      return this.frozen?.isHeld ? this.turn() : undefined;
     });
     return this.pause && markHandled(this.pause);
   }
@@ -259,6 +264,10 @@ export class Task implements Process, Child {
   }
 
   signal(signal: Signal): void {
+    if (this.frozen?.isHeld && signal !== "KILL") {
+      this.frozen.add(() => this.signal(signal));
+      return;
+    }
     // KILL and STOP cannot be handled or ignored. PID 1 is not terminated by a signal that it does not handle.
     const action = signal === "KILL" || signal === "STOP" ? undefined : this.signalActions.get(signal);
     if (this.hasExited || action === "ignore") return;
@@ -374,6 +383,10 @@ export class Task implements Process, Child {
         <V>(settle: (value: V) => void) =>
         (value: V): void => {
           if (isSettled) return;
+          if (this.frozen?.isHeld) {
+            this.frozen.add(() => once(settle)(value));
+            return;
+          }
           isSettled = true;
           // Mark the process as busy again only if it had blocked. After a synchronous result, `cancelOnExit` was never
           // registered.

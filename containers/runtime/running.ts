@@ -98,6 +98,11 @@ export class KernelContainer implements RunningContainer {
     this.parts.kernel.kill();
   }
 
+  async setFrozen(isFrozen: boolean): Promise<void> {
+    if (isFrozen) this.parts.kernel.freeze();
+    else this.parts.kernel.thaw();
+  }
+
   private get changes(): SavedChanges | undefined {
     return this.parts.initialState.files.saving?.changes;
   }

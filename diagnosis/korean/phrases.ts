@@ -1,3 +1,4 @@
+import { KOREAN_FAULTS } from "./faults.js";
 import { KOREAN_FINDINGS } from "./findings.js";
 import { KOREAN_INJECTED } from "./injected.js";
 import { KOREAN_NETWORK } from "./network.js";
@@ -17,6 +18,7 @@ import { KOREAN_WORKLOADS } from "./workloads.js";
  */
 export const KOREAN: Readonly<Record<string, string>> = {
   ...REAL_PROGRAMS,
+  ...KOREAN_FAULTS,
   ...KOREAN_FINDINGS,
   ...KOREAN_INJECTED,
   ...KOREAN_NETWORK,

@@ -32,7 +32,7 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "its node {0} is not responding": "노드 {0}이(가) 응답하지 않습니다",
   "the node is started again (mockube node start {0}), or the pod is deleted with --force":
     "노드를 다시 시작하거나 (mockube node start {0}) 파드를 --force로 삭제하면",
-  "it is powered off": "전원이 꺼져 있습니다",
+  "the node is powered off": "노드의 전원이 꺼져 있습니다",
   "an injected fault killed it": "주입된 장애가 강제 종료했습니다",
   "its node was powered off": "노드의 전원이 꺼졌습니다",
   "its disk was detached": "디스크가 분리되었습니다",

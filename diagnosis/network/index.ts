@@ -50,6 +50,7 @@ const findLinksAsPorts = (inquiry: Inquiry): Phrase[] =>
 
 function explainConnection(inquiry: Inquiry, connection: Connection, refusal: NetworkRefusal): NetworkCause {
   const { port, service } = connection;
+  if (refusal.reason === "fault") return { because: say`a partition or a powered-off node dropped its packets` };
   if (refusal.reason === "policy") return explainDenial(inquiry, refusal, "TCP");
   const servicePort = findPort(service, port);
   if (service && !servicePort) {

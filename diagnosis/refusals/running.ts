@@ -21,6 +21,8 @@ const MAX_CONTAINERS = 3;
 
 /** Whether the real network would refuse the connection too, and the address still means something. */
 function isCertain(context: CheckContext, { host = "", refusal }: NetworkFailure): boolean {
+  // An injected fault is no mistake in the workload, and is listed by itself.
+  if (refusal.reason === "fault") return false;
   // Members of a cluster keep dialing the address of a pod that has been replaced.
   if (refusal.reason === "noRoute") return servicesAt(context.informers, host).length > 0;
   if (refusal.reason !== "closed") return true;

@@ -2,8 +2,10 @@
  * Keeps the pods of an offline node as its kubelet last saw them. Their containers outlive their objects, until the node
  * returns, is deleted or loses its power.
  */
+
 import type { Node, Pod } from "../../client/api.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import { internalAddress } from "../addresses.js";
 import type { ConfigKind, ConfigLookup, ConfigObject } from "../config.js";
 import { isOffline, isPoweredOff, isStopped } from "../node/status.js";
 import type { PodWorkers } from "../pod-workers/index.js";
@@ -11,11 +13,13 @@ import type { RuntimeManager } from "../runtime-manager/index.js";
 import { recordPowerLoss } from "../runtime-manager/power-loss.js";
 import { allContainers, type PodRuntime } from "../runtime-manager/runtime.js";
 import type { VolumeManager } from "../volume-manager/index.js";
-import { killByFault } from "./containers.js";
+import { isAlive, killByFault } from "./containers.js";
+import type { NetworkFaults } from "./network.js";
 
 interface OutagesOptions {
   podsOn(node: string): readonly Pod[];
   now(): number;
+  readonly network: NetworkFaults;
   readonly runtimes: Pick<RuntimeManager, "find" | "getOrCreate" | "runner">;
   readonly workers: Pick<PodWorkers, "wake" | "listRemoved">;
   readonly volumes: Pick<VolumeManager, "disksOf">;
@@ -37,6 +41,7 @@ interface Outage {
   /** The earlier versions of the ConfigMaps and Secrets that have changed since. */
   readonly config: Map<string, ConfigObject | undefined>;
   isPoweredOff: boolean;
+  nodeIP?: string | undefined;
 }
 
 const isAttached = ({ status }: Node, disk: string): boolean =>
@@ -54,6 +59,7 @@ export class NodeOutages {
   /** Call it for each new or changed node. */
   update(node: Node): void {
     const { name = "" } = node.metadata;
+    if (!isPoweredOff(node)) this.options.network.powerOn(name);
     if (!isOffline(node)) {
       this.end(name);
       return;
@@ -63,12 +69,24 @@ export class NodeOutages {
     if (losesPower || !this.has(name)) this.strandPods(node, outage);
     this.byNode.set(name, outage);
     outage.isPoweredOff = isPoweredOff(node);
+    outage.nodeIP = internalAddress(node);
     if (losesPower) this.powerOff(name, outage);
     for (const stranded of outage.pods.values()) this.hold(node, stranded);
   }
 
+  /** The addresses of a powered-off node's pods stay silent until those pods are deleted. */
+  forgetNode(node: string): void {
+    this.options.network.release(this.byNode.get(node)?.nodeIP);
+    this.end(node);
+  }
+
+  listDeletedPodsOn(node: string): PodRuntime[] {
+    const pods = [...(this.byNode.get(node)?.pods.values() ?? [])];
+    return pods.flatMap(({ runtime, remove }) => (remove && runtime.containers.some(isAlive) ? runtime : []));
+  }
+
   /** Lets the kubelet catch up with the API. */
-  end(node: string): void {
+  private end(node: string): void {
     const outage = this.byNode.get(node);
     if (!outage) return;
     this.byNode.delete(node);
@@ -114,10 +132,16 @@ export class NodeOutages {
     }
   }
 
-  private powerOff(node: string, { pods }: Outage): void {
-    const { runtimes, workers, now } = this.options;
+  private powerOff(node: string, { pods, nodeIP }: Outage): void {
+    const { runtimes, workers, network, now } = this.options;
     const terminating = workers.listRemoved().filter(({ runtime }) => runtime.node === node);
-    for (const { pod, runtime } of [...pods.values(), ...terminating]) {
+    const all = [...pods.values(), ...terminating];
+    // This comes first, so that no peer learns of the exits.
+    network.powerOff(
+      node,
+      [nodeIP, ...all.map(({ runtime }) => runtime.ip)].filter((ip) => ip !== undefined),
+    );
+    for (const { pod, runtime } of all) {
       runtimes.runner?.powerOff(runtime);
       recordPowerLoss(pod, runtime, now());
       workers.wake(runtime);

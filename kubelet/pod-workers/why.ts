@@ -6,7 +6,7 @@ import { advise, incidental, type Phrase, say, verbatim, withError } from "../..
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import type { Behaviour } from "../behaviour.js";
-import { isPoweredOff, isStopped } from "../node/status.js";
+import { isOffline, isPoweredOff, isStopped } from "../node/status.js";
 import { readyWithoutProbeAt } from "../prober/predict.js";
 import type { ContainerExit, ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { withStartFailure } from "../status-manager/reported.js";
@@ -186,7 +186,7 @@ function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStateme
   const killAt = parseTime(pod.metadata.deletionTimestamp);
   if (runtime?.terminated || pod.metadata.deletionGracePeriodSeconds === 0) return [];
   const graceSeconds = Number(pod.metadata.deletionGracePeriodSeconds ?? 0);
-  if (node && isStopped(node)) return [explainUnreachableNode(pod, node, say`is not gone`)];
+  if (node && isOffline(node)) return [explainUnreachableNode(pod, node, say`is not gone`)];
   return [
     podStatement(pod, say`is not gone`, {
       because: say`its containers have been told to stop`,
@@ -203,19 +203,23 @@ function explainUnreachableNode(pod: Pod, node: Node, state: Phrase): DecisionSt
   return podStatement(pod, state, {
     because: say`its node ${name} is not responding`,
     waitsFor: [{ kind: "Node", name }],
-    unblocks,
+    unblocks: isStopped(node) ? unblocks : say`the fault is removed`,
   });
 }
 
 /** Why a node is not Ready. */
 export function explainNode(node: Node): DecisionStatement[] {
   const name = node.metadata.name ?? "";
-  if (!isStopped(node)) return [];
+  if (!isOffline(node)) return [];
+  if (!isStopped(node)) {
+    const because = say`a partition separates its kubelet from the API server`;
+    return [{ about: { kind: "Node", name }, state: say`is not Ready`, because, isFailure: true }];
+  }
   return [
     {
       about: { kind: "Node", name },
       state: say`is not Ready`,
-      because: isPoweredOff(node) ? say`it is powered off` : say`its kubelet is stopped`,
+      because: isPoweredOff(node) ? say`the node is powered off` : say`its kubelet is stopped`,
       rule: say`a node annotation`,
       isFailure: true,
       fix: advise`start node ${name}: ${command("mockube", "node", "start", name)}`,
@@ -349,7 +353,7 @@ export function explainPod(diagnostics: PodDiagnostics): DecisionStatement[] {
   if (pod.status?.phase === "Succeeded") return [];
   if (pod.status?.phase === "Failed") return [explainFailedPod(diagnostics)];
   if (!node) return [explainMissingNode(pod)];
-  if (isStopped(node)) return [explainUnreachableNode(pod, node, say`is not Ready`)];
+  if (isOffline(node)) return [explainUnreachableNode(pod, node, say`is not Ready`)];
   if (!runtime) return [];
   if (runtime.termination && !runtime.terminated)
     return [notReady(pod, { because: say`its containers have been told to stop`, rule: runtime.failure?.reason })];

@@ -1,8 +1,8 @@
 /** The results of probes that need not be sent. */
 import type { ProbeFailureWindow } from "../behaviour.js";
 import type { PodView } from "../pod-workers/view.js";
-import { connectionRefusedMessage, isProbeRefused, portNameError, probePort } from "../ports.js";
-import { type ProbeResult, refused, SUCCESS, UNKNOWN } from "../programs/run-probe.js";
+import { connectionRefusedMessage, isProbeRefused, networkErrorMessage, portNameError, probePort } from "../ports.js";
+import { describeNetworkError, type ProbeResult, refused, SUCCESS, UNKNOWN } from "../programs/run-probe.js";
 import type { ContainerRuntime, Probe, ProbeType } from "../runtime-manager/runtime.js";
 
 export type ProbedPod = Pick<PodView, "pod" | "runtime" | "now" | "behaviour" | "pace" | "runner">;
@@ -52,6 +52,14 @@ export function predictResult({ pod, runtime, now, runner }: ProbedPod, task: Pr
   if (error) return { result: "error", output: error };
   if (hasProgram(container)) return runner?.predictProbe(container, probe);
 
+  // Whatever a placeholder stands for, it would not respond now.
+  if (container.program?.isFrozen && (probe.httpGet || probe.grpc)) {
+    const port = probePort(container.spec, probe) ?? 0;
+    return {
+      result: "failure",
+      output: networkErrorMessage(probe, runtime.ip ?? "", port, describeNetworkError(undefined, true)),
+    };
+  }
   // Without a program, only the ports of a well-known image are known.
   const isRefused = isProbeRefused(pod, container.spec, probe, container.prediction?.ports);
   return isRefused ? refused(probe, runtime.ip ?? "", probePort(container.spec, probe) ?? 0) : UNKNOWN;

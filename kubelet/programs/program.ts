@@ -49,6 +49,7 @@ export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launch
   /** Called when the process of a mapped or real image has started, or with the reason why it cannot. */
   onLaunched(runtime: PodRuntime, containerRuntime: ContainerRuntime, error: string | undefined): void;
   onImageRemoved(runtime: PodRuntime): void;
+  onFreezeChange(runtime: PodRuntime): void;
   /** Called when the program opens a port. */
   onListen(runtime: PodRuntime): void;
   /** Called when the command turns out not to be simulated, and an idle process replaces it. */
@@ -119,6 +120,8 @@ export class ContainerProgram {
   private isReleased = false;
   /** Whether disk usage was measured after the program exited, so that it cannot grow any more. */
   private isUsageFinal = false;
+  /** How many faults freeze the container. */
+  private freezes = 0;
   private container: RunningContainer | undefined;
   private log: LogWriter | undefined;
   private listening: Promise<void> | undefined;
@@ -436,6 +439,18 @@ export class ContainerProgram {
     if (!this.container || this.hasExited || !this.runsCommand || this.hasIgnoredSignal !== undefined) return;
     this.hasIgnoredSignal = !this.container.handlesSignal("TERM");
     this.container.signal("TERM");
+  }
+
+  get isFrozen(): boolean {
+    return this.freezes > 0 && !this.hasExited;
+  }
+
+  /** Each call with true needs one with false. */
+  async setFrozen(isFrozen: boolean): Promise<void> {
+    this.freezes += isFrozen ? 1 : -1;
+    if (this.hasExited) return;
+    await this.container?.setFrozen(this.isFrozen);
+    this.host.onFreezeChange(this.runtime);
   }
 
   /** Sends SIGKILL behind the kubelet's back, which sees the exit like any other. */

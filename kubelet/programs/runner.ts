@@ -160,6 +160,7 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
     },
     onImageRemoved: onChange,
     onExit: onChange,
+    onFreezeChange: onChange,
   };
 }
 
@@ -449,6 +450,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
   powerOff(runtime: PodRuntime): void {
     for (const c of allContainers(runtime)) {
       const { program } = c;
+      program?.realContainer?.powerOff();
       if (!program?.isDeferrable || !program.isDeferred || c.isResuming) continue;
       // A deferred program still owes its log. It has no other effect.
       program.ensureStarted();

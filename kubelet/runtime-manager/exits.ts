@@ -37,6 +37,7 @@ function timedExit({ pace }: PodView, container: ContainerRuntime, ending: Conta
 function ownExit(view: PodView, container: ContainerRuntime): PendingExit | undefined {
   const { pod, behaviour, pace } = view;
   const { program, prediction, role, stop } = container;
+  if (program?.isFrozen) return undefined;
   const annotated = behaviour.annotatedExit?.(pod, container);
   if (annotated) return { ...timedExit(view, container, annotated), isAnnotated: true };
   if (program?.exit) return prediction?.outlivesProgram || stop?.signalledAt !== undefined ? undefined : program.exit;

@@ -82,6 +82,7 @@ type SignalReaction =
 function reactionToSignal({ program, prediction, spec }: ContainerRuntime): SignalReaction {
   if (program?.exit) return program.exit;
   if (stopSignalOf(spec) === "KILL") return { exitCode: SIGKILL_EXIT_CODE };
+  if (program?.isFrozen) return "busy";
   if (program?.runsCommand && program.isRunning) return program.hasIgnoredSignal ? "ignored" : "busy";
   // The program was never started, or the container has none.
   const { stopCode = SIGKILL_EXIT_CODE, ignoresSigterm } = (program?.runsCommand ? program.idle : prediction) ?? {};

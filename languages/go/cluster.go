@@ -153,8 +153,14 @@ type FaultOptions struct {
 	PowerOff string
 	// Kill is a pod whose containers get SIGKILL.
 	Kill string
-	// Container limits the fault to one container.
+	// Freeze is a pod whose containers are suspended.
+	Freeze string
+	// Container limits Kill or Freeze to one container.
 	Container string
+	// Partition is the pods and nodes that are cut off, such as "pod/db-0,node/node-1".
+	Partition string
+	// From is the other side of Partition: pods, nodes or "apiserver". The default is everything else.
+	From string
 
 	// Times limits how many times the fault triggers. Zero means no limit.
 	Times int
@@ -183,7 +189,8 @@ func (c *Cluster) Fault(o FaultOptions) *Fault {
 		"committed", yes(o.Committed), "reset", yes(o.Reset), "delay", length(o.Delay), "watch", o.Watch, "stale", o.Stale,
 		"hold", yes(o.Hold), "lag", length(o.Lag),
 		"dns", o.DNS, "claim", list(o.Claim), "operation", o.Operation, "node", o.Node,
-		"powerOff", o.PowerOff, "kill", o.Kill, "container", o.Container,
+		"powerOff", o.PowerOff, "kill", o.Kill, "freeze", o.Freeze, "container", o.Container,
+		"partition", list(o.Partition), "from", list(o.From),
 		"times", number(o.Times), "skip", number(o.Skip), "chance", number(o.Chance))
 	return &Fault{c, added.ID}
 }

@@ -9,6 +9,8 @@ export interface ProcessRoots {
   readonly leader?: number;
   /** Process 1 of the container's PID namespace, which adopts daemons. */
   readonly init: number | undefined;
+  /** Processes that keep running while their children are suspended. */
+  readonly spared?: readonly number[];
 }
 
 interface HostProcess {
@@ -146,10 +148,11 @@ export async function suspendProcesses(roots: readonly ProcessRoots[]): Promise<
   if (roots.length === 0) return resume;
   if (process.platform === "win32") throw new Error("local processes cannot be paused on Windows");
 
+  const spared = new Set(roots.flatMap((root) => root.spared ?? []));
   const deadline = performance.now() + SUSPEND_TIMEOUT_MS;
   // A process can fork just before it stops, so one more scan must confirm that none is left.
   for (let quietScans = 0; quietScans < 2; ) {
-    const active = findContainerProcesses(roots).filter(isActive);
+    const active = findContainerProcesses(roots).filter((found) => !spared.has(found.pid) && isActive(found));
     quietScans = active.length === 0 ? quietScans + 1 : 0;
     if (active.length > 0 && performance.now() > deadline) {
       resume();

@@ -1,4 +1,5 @@
 /** One run of a container with a real image: its files, its main process and the commands that join it. */
+
 import { existsSync, mkdtempSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { UserError } from "../../client/user-error.js";
@@ -15,12 +16,13 @@ import type { RealContainer, RealContainerRequest, ShutdownTerms } from "../../k
 import { runCommand } from "../host/commands.js";
 import type { PlannedMount } from "../host/description.js";
 import { readTerminationMessage } from "../host/files.js";
-import { signalIfAlive } from "../host/process-tree.js";
+import { signalIfAlive, suspendProcesses } from "../host/process-tree.js";
 import { listStoredVolumes, placeVolumes, toVolumeMount, updateVolume, type VolumeMount } from "../host/volumes.js";
 import { writeBundle } from "./bundle.js";
 import type { RuntimeContext } from "./context.js";
 import { describeImage } from "./describe.js";
 import { connectCommand } from "./exec.js";
+import { Freezer } from "./freezer.js";
 import { planImageVolumes } from "./image-volumes.js";
 import type { PodMember, RealPod } from "./pod.js";
 import { Runc, type RuncProcess } from "./runc.js";
@@ -66,6 +68,11 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
   private readonly killing = new AbortController();
   /** A hook or a client may ask for a command before the container runs. Resolves to undefined if it never does. */
   private readonly launching: Promise<Launched | undefined>;
+  /** The commands of `exec` that run. */
+  private readonly commands = new Set<RuncProcess>();
+  private readonly freezer: Freezer;
+  /** Set by `powerOff`. */
+  private unplugged: Promise<unknown> | undefined;
   private launched: Launched | undefined;
   private bundle: string | undefined;
   private hasImageVolumes = false;
@@ -83,6 +90,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     admit: (container: OciContainer) => Promise<unknown>,
   ) {
     const { config } = request;
+    this.freezer = new Freezer(context.pauses, () => this.suspend());
     this.streams = new ContainerStreams(config, context.clock);
     this.mounts = config.mounts.map((mount) => toVolumeMount(mount, context.containers.resolveMount(mount)));
     this.launching = admit(this)
@@ -248,7 +256,39 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
 
   kill(): void {
     this.killing.abort();
-    this.signal("KILL");
+    if (this.unplugged) void this.unplugged.then(() => this.signal("KILL"));
+    else this.signal("KILL");
+  }
+
+  powerOff(): void {
+    this.unplugged ??= Promise.all([this.freezer.freeze(), this.pod.unplug()]).catch(({ message }: Error) =>
+      this.context.warn(`the peers of pod ${this.podName} may notice its power-off: ${message}`),
+    );
+  }
+
+  get isFrozen(): boolean {
+    return this.freezer.isFrozen;
+  }
+
+  setFrozen(isFrozen: boolean): Promise<void> {
+    return isFrozen ? this.freezer.freeze() : this.freezer.thaw();
+  }
+
+  listRuncs(): number[] {
+    return [this.launched?.main, ...this.commands].flatMap((command) => command?.findRunc() ?? []);
+  }
+
+  /** runc keeps running, so that it still reports a process that is killed. */
+  private async suspend(): Promise<() => void> {
+    const launched = await this.launching;
+    // In a shared PID namespace, a daemon is not below runc.
+    const daemons = launched?.sharesProcesses
+      ? this.pod.listProcessIds().filter((pid) => hasMounted(pid, launched.bundle))
+      : [];
+    return suspendProcesses([
+      ...this.listRuncs().map((init) => ({ init })),
+      ...daemons.map((pid) => ({ leader: pid, init: pid })),
+    ]);
   }
 
   handOver(terms: ShutdownTerms): void {
@@ -261,7 +301,10 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     return connectCommand(async (signal) => {
       const launched = await this.launching;
       if (!launched) throw new Error("the container has not started");
-      return launched.runc.exec(command, terminal, signal);
+      const running = await launched.runc.exec(command, terminal, signal);
+      this.commands.add(running);
+      void running.exited.then(() => this.commands.delete(running));
+      return running;
     }, streams);
   }
 

@@ -13,7 +13,7 @@ interface Pause {
 
 export class Pauses {
   /** How many pauses have begun. */
-  count = 0;
+  private count = 0;
   private current: Pause | undefined;
 
   constructor(private readonly listRoots: () => readonly ProcessRoots[]) {}
@@ -26,6 +26,15 @@ export class Pauses {
   async whenUnpaused<T>(task: () => T | Promise<T>): Promise<T> {
     while (this.current) await this.current.ended.promise;
     return task();
+  }
+
+  /** Like `whenUnpaused`, and says whether a later pause has overlapped the task. */
+  runUnpaused<T>(task: () => Promise<T>): Promise<{ result: T; wasPaused: boolean }> {
+    return this.whenUnpaused(async () => {
+      const { count } = this;
+      const result = await task();
+      return { result, wasPaused: this.count !== count };
+    });
   }
 
   /** Suspends all processes, and returns the function that continues them. Pauses may overlap. */

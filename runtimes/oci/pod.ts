@@ -20,6 +20,8 @@ export interface PodMember {
   readonly leaders: ReadonlySet<number>;
   /** The PID of its running main process, as runc sees it. */
   readonly innerPid: number | undefined;
+  /** The runc processes that have started their programs, and only relay output and signals. */
+  listRuncs(): number[];
 }
 
 export class RealPod {
@@ -65,13 +67,26 @@ export class RealPod {
     try {
       const settings = { pod, address, nameServer, onAttempt, sharesProcesses };
       this.sandbox = await openSandbox(this.context, this.network, settings, this.cleanup);
-      void this.sandbox.ended.then(() => (this.opening = undefined));
+      const { opening } = this;
+      void this.sandbox.ended.then(() => {
+        if (this.opening === opening) this.opening = undefined;
+      });
       return this.sandbox;
     } catch (error) {
       await this.releaseSandbox();
       this.opening = undefined;
       throw error;
     }
+  }
+
+  /**
+   * Takes the pod off the network for good, so that its kernel cannot deliver a FIN or old data later. The next container
+   * gets a new sandbox, as after a reboot.
+   */
+  async unplug(): Promise<void> {
+    if (!this.sandbox) return;
+    this.opening = undefined;
+    await this.sandbox.network.unplug();
   }
 
   /** Of several containers, it is not known which one has connected. */
@@ -90,7 +105,12 @@ export class RealPod {
   listRoots(): ProcessRoots[] {
     if (!this.sandbox) return [];
     const init = this.sandbox.pause?.hostPid ?? this.sandbox.holderPid;
-    return [{ init }, ...[...this.members].flatMap(({ leaders }) => [...leaders].map((leader) => ({ leader, init })))];
+    // runc would pass the SIGCONT that ends a pause on to a frozen program.
+    const spared = [...this.members].flatMap((member) => member.listRuncs());
+    return [
+      { init, spared },
+      ...[...this.members].flatMap(({ leaders }) => [...leaders].map((leader) => ({ leader, init }))),
+    ];
   }
 
   listProcessIds(): number[] {

@@ -22,6 +22,8 @@ export interface RuncProcess extends Spawned {
   readonly innerPid: number;
   /** Its PID on the host, unless it has exited. */
   findHostPid(): number | undefined;
+  /** The host's PID of its runc, unless that has exited. */
+  findRunc(): number[];
   signal(signal: NodeJS.Signals | number): void;
   /** Kills the program, and also runc, which would wait for the output of its children. */
   kill(): void;
@@ -129,6 +131,7 @@ export class Runc {
       ...spawned,
       innerPid,
       findHostPid,
+      findRunc,
       signal,
       kill() {
         signal("SIGKILL");

@@ -26,6 +26,7 @@ interface UnreadyWriter {
   /** From `performance.now()`. */
   readonly startedAt: number;
   readonly isRestart: boolean;
+  readonly isFrozen: boolean;
 }
 
 export class OciRuntime implements RealRuntime {
@@ -127,21 +128,23 @@ export class OciRuntime implements RealRuntime {
   }
 
   runUnpaused<T>(task: () => Promise<T>): Promise<{ result: T; wasPaused: boolean }> {
-    const { pauses } = this.context;
-    return pauses.whenUnpaused(async () => {
-      const { count } = pauses;
-      const result = await task();
-      return { result, wasPaused: pauses.count !== count };
-    });
+    return this.context.pauses.runUnpaused(task);
+  }
+
+  /** Resolves once the kernel drops exactly the packets that the cluster's faults do. */
+  applyNetworkFaults(): Promise<void> {
+    return this.network.update();
   }
 
   /** The containers that can write to a volume, and are not ready. */
   listUnreadyWriters(): UnreadyWriter[] {
-    return [...this.containers].flatMap(([{ request, podName, createdAt, hasData, isKilled }, { current }]) => {
-      if (!current || !hasData || isKilled) return [];
-      const isReady = statusesOf(current).some(({ name, ready }) => ready && name === request.spec.name);
-      return isReady ? [] : { pod: podName, startedAt: createdAt, isRestart: request.restartCount > 0 };
-    });
+    return [...this.containers].flatMap(
+      ([{ request, podName, createdAt, hasData, isKilled, isFrozen }, { current }]) => {
+        if (!current || !hasData || isKilled) return [];
+        const isReady = statusesOf(current).some(({ name, ready }) => ready && name === request.spec.name);
+        return isReady ? [] : { pod: podName, startedAt: createdAt, isRestart: request.restartCount > 0, isFrozen };
+      },
+    );
   }
 
   /** The pods for which a graceful stop would wait, as `namespace/name`. */
@@ -160,6 +163,8 @@ export class OciRuntime implements RealRuntime {
   async stopAll(): Promise<void> {
     const all = [...this.containers.keys()];
     for (const container of all) if (!container.isRunning) container.kill();
+    // A frozen server must be able to run its hook and save its data.
+    await Promise.all(all.filter(({ isRunning }) => isRunning).map((container) => container.setFrozen(false)));
     this.killed = await this.context.pauses.whenUnpaused(() => {
       const running = all.filter(({ isRunning }) => isRunning);
       this.shutdown = new RealShutdown(running, this.shutdownLimitMs, this.context.warn);

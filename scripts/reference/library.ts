@@ -14,7 +14,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
   Errors: "ApiError WaitError",
   "Faults and recorded requests": `Fault FaultOptions RequestFault RequestSelection FaultFrequency ErrorFault ResetFault
     DelayFault WatchFault StaleFault DnsFaultOptions ClaimFaultOptions MachineFault NodeFault PowerOffFault KillFault
-    OneOrMore RequestRecordingOptions`,
+    FreezeFault PartitionFault OneOrMore RequestRecordingOptions`,
   Time: "ManualTime SettleResult Clock ManualClock manualClock systemClock",
   "Cluster settings": `NodePool ImageMapping DnsSettings IngressSettings AdmissionSettings PodSecuritySettings AuditSettings Logger
     AuthorizationMode AUTHORIZATION_MODES ENVIRONMENTS IMAGE_MODES PACES`,

@@ -55,6 +55,8 @@ const TYPES = {
   node: { type: "text", usage: "node=node-1 (stops only its kubelet)" },
   powerOff: { type: "text", usage: "powerOff=node-1, or powerOff=pod/db-0 for the pod's node" },
   kill: { type: "text", usage: "kill=pod/db-0 (container, namespace)" },
+  freeze: { type: "text", usage: "freeze=pod/db-0 (container, namespace)" },
+  partition: { type: "list", usage: "partition=pod/db-0 (from=pod/db-1|node/node-1|apiserver, namespace)" },
 } as const;
 
 type FaultTypeName = keyof typeof TYPES;
@@ -79,6 +81,7 @@ export const FAULT_OPTION_TYPES: ReadonlyMap<string, OptionType> = new Map<strin
   ),
   ["operation", "text"],
   ["container", "text"],
+  ["from", "list"],
   ["reason", "text"],
   ["message", "text"],
   ["committed", "boolean"],

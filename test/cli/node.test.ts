@@ -192,6 +192,7 @@ describe("mockube node", () => {
     expect(await complains(["remove", "node-3", "nope"])).toContain("no node nope; there are ");
     expect(await says(["remove", "node-3", "gpu-0", "gpu-0"])).toBe("node/node-3 removed\nnode/gpu-0 removed\n");
     expect((await api.request("GET", "/api/v1/nodes/node-3")).code).toBe(404);
+    expect((await api.request("GET", "/api/v1/namespaces/default/pods/left/proxy/")).code).toBe(503);
     expect(await says(["add"])).toBe("node/node-4 added\n");
     await api.request("DELETE", "/api/v1/namespaces/default/pods/left?gracePeriodSeconds=0");
     expect(await says(["add"])).toBe("node/node-3 added\n");

@@ -91,7 +91,11 @@ function stateOf(all: readonly ObjectSummary[], key?: string): PageState {
   const history = new ClusterHistory({ at: 0, scene: all.map((object) => [summaryKey(object), object]), changes: [] });
   return { texts: en, history, namespace: "", reasonLog: [], details: key && { key } } as unknown as PageState;
 }
-const actions = { followLog: () => () => {}, loadProblems: async () => [] } as unknown as Actions;
+const actions = {
+  followLog: () => () => {},
+  loadFaults: async () => [],
+  loadProblems: async () => [],
+} as unknown as Actions;
 const draw = (all: readonly ObjectSummary[], selected?: string) =>
   act(() => render(h(Cluster, { state: stateOf(all, selected), actions }), page));
 function detailsOf(all: readonly ObjectSummary[], key: string): string {

@@ -67,6 +67,7 @@ export const en = {
   reachedFromNowhere: "cannot be reached",
   reachedFromEverywhere: "reachable from anywhere",
   stopped: "stopped",
+  injectedFaults: "Injected faults",
   notNoticed: "The control plane has not noticed it yet.",
   workloads: "Workloads",
   noWorkloads: "No pods. Workloads that you create with kubectl appear here at once.",

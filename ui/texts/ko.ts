@@ -69,6 +69,7 @@ export const ko: PageTexts = {
   reachedFromNowhere: "어디에서도 접근할 수 없음",
   reachedFromEverywhere: "어디에서나 접근 가능",
   stopped: "중지됨",
+  injectedFaults: "주입된 장애",
   notNoticed: "컨트롤 플레인은 아직 모릅니다.",
   workloads: "워크로드",
   noWorkloads: "파드가 없습니다. kubectl로 워크로드를 만들면 바로 여기에 나타납니다.",

@@ -1,4 +1,5 @@
 /** The cluster's objects, one view at a time. */
+
 import type { ComponentChild } from "preact";
 import { useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Actions } from "../actions.js";
@@ -14,6 +15,7 @@ import { loadPreference, savePreference } from "../storage.js";
 import { DnsQueryForm } from "./dns-query.js";
 import { Events, filterEvents, latestEvents } from "./events.js";
 import { HiddenCauses } from "./hidden-causes.js";
+import { InjectedFaults, ShownFaults, useInjectedFaults } from "./injected-faults.js";
 import { NamespaceMaps } from "./map/map.js";
 import { useRevealSubject } from "./map/reveal.js";
 import { Nodes } from "./nodes.js";
@@ -145,6 +147,7 @@ export function Cluster({ state, actions }: ClusterProps) {
   const [view, setView] = useView();
   const [filter, setFilter] = useState(NO_FILTER);
   const content = useContent(view, state, filter, actions);
+  const faults = useInjectedFaults(state, actions);
 
   const panel = useRef<HTMLDivElement>(null);
   const rovingFocusProps = useRovingFocus(panel);
@@ -176,8 +179,11 @@ export function Cluster({ state, actions }: ClusterProps) {
         {...rovingFocusProps}
       >
         <RovingTabIndexContext.Provider value={true}>
+          <InjectedFaults of={faults} texts={state.texts} />
           {view === "services" && <DnsQueryForm state={state} actions={actions} />}
-          {content || <Empty view={view} state={state} filter={filter} onClear={clearFilter} />}
+          <ShownFaults.Provider value={faults}>
+            {content || <Empty view={view} state={state} filter={filter} onClear={clearFilter} />}
+          </ShownFaults.Provider>
         </RovingTabIndexContext.Provider>
       </div>
     </main>

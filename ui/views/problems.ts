@@ -8,7 +8,7 @@ import type { PageState } from "../state.js";
 const MIN_PAUSE_MS = 1500;
 /** The pause is at least this multiple of a request's time, so that a page never keeps a large cluster busy. */
 const PAUSE_FACTOR = 5;
-const NONE: readonly ReportedProblem[] = [];
+const NONE: readonly never[] = [];
 
 /** Returns the current problems: of all objects with `problemsOnly`, and otherwise of those that route traffic. */
 export function useProblems(
@@ -17,18 +17,27 @@ export function useProblems(
   actions: Actions,
   problemsOnly: boolean,
 ): readonly ReportedProblem[] {
-  const [problems, setProblems] = useState(NONE);
   const isNeeded = moment === undefined && !hidesCauses && (problemsOnly || gateways.length + ingresses.length > 0);
+  return usePolledList(isNeeded, () => actions.loadProblems(!problemsOnly), [problemsOnly, texts]);
+}
+
+/** Polls while `isNeeded`, and starts over when one of the `inputs` changes. */
+export function usePolledList<T>(
+  isNeeded: boolean,
+  load: () => Promise<readonly T[]>,
+  inputs: readonly unknown[],
+): readonly T[] {
+  const [items, setItems] = useState<readonly T[]>(NONE);
   useEffect(() => {
-    if (!isNeeded) return setProblems(NONE);
+    if (!isNeeded) return setItems(NONE);
     let isStopped = false;
     let timer: ReturnType<typeof setTimeout> | undefined;
     async function poll(): Promise<void> {
       const startedAt = performance.now();
       // The page already reports a lost connection.
-      const latest = document.hidden ? undefined : await actions.loadProblems(!problemsOnly).catch(() => undefined);
+      const latest = document.hidden ? undefined : await load().catch(() => undefined);
       if (isStopped) return;
-      if (latest) setProblems((old) => (JSON.stringify(old) === JSON.stringify(latest) ? old : latest));
+      if (latest) setItems((old) => (JSON.stringify(old) === JSON.stringify(latest) ? old : latest));
       timer = setTimeout(poll, Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (performance.now() - startedAt)));
     }
     void poll();
@@ -36,6 +45,6 @@ export function useProblems(
       isStopped = true;
       clearTimeout(timer);
     };
-  }, [isNeeded, problemsOnly, texts]);
-  return isNeeded ? problems : NONE;
+  }, [isNeeded, ...inputs]);
+  return isNeeded ? items : NONE;
 }

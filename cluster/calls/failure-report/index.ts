@@ -1,5 +1,7 @@
 /** The report for a failed test. To report something new, add a section to `SECTIONS`. */
 
+import { inEnglish } from "../../../client/component/phrase.js";
+import { describeFault } from "../../../diagnosis/faults.js";
 import { text, validateCallOptions } from "../../options/rules.js";
 import type { CallContext } from "../context.js";
 import { describeCollectedObjects } from "./collected-objects.js";
@@ -30,8 +32,16 @@ interface DiagnosisSection {
   find(context: CallContext, afterFailure: boolean): readonly string[] | Promise<readonly string[]>;
 }
 
+/** The latest come first. */
+const describeInjectedFaults = ({ checkContext }: CallContext): string[] =>
+  checkContext
+    .injectedFaults()
+    .map((fault) => `${fault.id}: ${inEnglish(describeFault(fault))}`)
+    .reverse();
+
 const SECTIONS: readonly DiagnosisSection[] = [
   { title: "Still waiting", max: 3, find: ({ pendingWaits }) => [...pendingWaits].map((describe) => describe()) },
+  { title: "Injected faults", max: 5, find: describeInjectedFaults },
   { title: "Objects that report a failure", max: 3, find: describeReportedFailures },
   { title: "Not ready in this test's cluster", max: 3, find: describeUnreadyObjects },
   { title: "Other errors", max: 3, find: describeOtherErrors },

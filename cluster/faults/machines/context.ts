@@ -1,5 +1,6 @@
 import type { ActivityTracker } from "../../../client/component/types.js";
 import type { Client, Informers } from "../../../client/index.js";
+import type { FaultFacts } from "../../../diagnosis/faults.js";
 import type { SimulatedPods } from "../../components/simulated-pods.js";
 import type { StartupGate } from "../../components/startup-gate.js";
 import type { MachineFault } from "./options.js";
@@ -18,5 +19,6 @@ export interface AppliedFault {
   readonly options: MachineFault;
   /** Whether something else has ended it, such as `mockube node start` or a restore. */
   isOver(): boolean;
+  describe(): FaultFacts;
   end(): Promise<void>;
 }

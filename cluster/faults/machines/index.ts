@@ -1,10 +1,12 @@
 /** Applies the faults of nodes, containers and the network. */
+
 import { waitAtMost } from "../../../kubelet/programs/pod-work.js";
 import { checkOptionNames, checkStrings, invalidFault } from "../../../server/faults/check.js";
-import { kill } from "./containers.js";
+import { freeze, kill } from "./containers.js";
 import type { AppliedFault, MachineContext } from "./context.js";
 import { powerOff, stopKubelet } from "./nodes.js";
 import { MACHINE_FAULT_OPTIONS, type MachineFault, machineTypesOf } from "./options.js";
+import { partition } from "./partitions.js";
 
 /** The controllers are never idle while a client is in a write loop. */
 const MAX_REACTION_MS = 2000;
@@ -24,19 +26,26 @@ export function checkMachineFault(fault: MachineFault): void {
 function apply(context: MachineContext, options: MachineFault): Promise<AppliedFault> {
   if (options.node !== undefined) return stopKubelet(context, options.node);
   if (options.powerOff !== undefined) return powerOff(context, options);
+  if (options.partition !== undefined) return partition(context, options);
+  if (options.freeze !== undefined) return freeze(context, options);
   return kill(context, options);
 }
 
 /** Lets the kubelet report a change, so that a `wait` which follows does not see the status from before it. */
-async function awaitReaction({ controllerContext }: MachineContext, options: MachineFault): Promise<void> {
-  if (options.node === undefined) await waitAtMost(controllerContext.activity.whenIdle(), MAX_REACTION_MS);
+async function awaitReaction({ controllerContext, pods }: MachineContext, options: MachineFault): Promise<void> {
+  if (options.node !== undefined) return;
+  await pods?.realRuntime?.applyNetworkFaults();
+  await waitAtMost(controllerContext.activity.whenIdle(), MAX_REACTION_MS);
 }
 
 export async function applyMachineFault(context: MachineContext, options: MachineFault): Promise<AppliedFault> {
   // A fork's containers must run before they can fail.
   await context.startupGate.wait();
   const fault = await apply(context, options);
-  await awaitReaction(context, options);
+  await awaitReaction(context, options).catch(async (error) => {
+    await fault.end();
+    throw error;
+  });
   return fault;
 }
 

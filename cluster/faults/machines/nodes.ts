@@ -5,6 +5,7 @@ import { POWERED_OFF_ANNOTATION, STOPPED_ANNOTATION } from "../../../kubelet/nod
 import type { AppliedFault, MachineContext } from "./context.js";
 import type { PowerOffFault } from "./options.js";
 import {
+  listDeletedPodsOn,
   listLiveContainers,
   listPodsOn,
   parseTarget,
@@ -33,6 +34,11 @@ async function annotate(
 const toFault = (context: MachineContext, name: string, state: NodeState): AppliedFault => ({
   options: state === "stopped" ? { node: name } : { powerOff: name },
   isOver: () => !isIn(state, context.informers.informer(NODES).get("", name)),
+  describe: () => ({
+    type: state === "stopped" ? "node" : "powerOff",
+    targets: [{ kind: "Node", name }],
+    deletedPods: listDeletedPodsOn(context, name),
+  }),
   async end() {
     await annotate(context, name, state, null).catch(ignoreErrors(isNotFound));
   },

@@ -37,6 +37,9 @@ export function requirePod({ informers }: MachineContext, name: string, namespac
 export const listPodsOn = ({ informers }: MachineContext, node: string): readonly Pod[] =>
   indexByNode(informers.informer(PODS))(node);
 
+export const listDeletedPodsOn = ({ pods }: MachineContext, node: string): string[] =>
+  pods?.kubelet.listDeletedPodsOn(node).map(({ name, ip }) => `pod/${name} (${ip})`) ?? [];
+
 export function listLiveContainers({ pods }: MachineContext, { metadata }: Pod): ContainerRuntime[] {
   const runtime = pods?.kubelet.findRuntime(metadata.uid ?? "");
   return runtime ? allContainers(runtime).filter(isAlive) : [];

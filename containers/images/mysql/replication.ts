@@ -2,9 +2,11 @@
  * Implements a replica, which asynchronously fetches transactions from its source's binary log. It opens a new
  * connection for each batch, because mockube applies changes of DNS and NetworkPolicies only to new connections.
  */
+
 import type { ContainerName, Operation } from "../../kernel/attempts.js";
 import { traceCredentials } from "../../kernel/logins.js";
 import { serverOf } from "../../kernel/network.js";
+import { closeWhenSilent } from "../../kernel/stalls.js";
 import { runInTurn } from "../../kernel/turns.js";
 import type { Child, Process } from "../../program.js";
 import { createUser, SUPERUSER } from "../sql/accounts.js";
@@ -31,6 +33,8 @@ import type { BinlogBatch, BinlogSummary } from "./source.js";
 
 const INITIAL_RETRY_MS = 500;
 const MAX_RETRY_MS = 5000;
+/** The default of replica_net_timeout. */
+const NET_TIMEOUT_MS = 60_000;
 /** How often an idle replica checks that it can still reach its source. */
 const HEARTBEAT_MS = 30_000;
 /** Matches an option of CHANGE MASTER, and captures its name without the prefix. `GET_…_PUBLIC_KEY` has no capture. */
@@ -180,6 +184,7 @@ export class MysqlReplica {
       this.report({ state: "unreachable", error: unreachableError });
       return unreachableError;
     }
+    closeWhenSilent(session.process, channel.connection.stream, () => NET_TIMEOUT_MS);
     try {
       const login = { user: USER, password: PASSWORD };
       const { error } = await channel.login(login, false);

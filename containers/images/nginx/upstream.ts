@@ -272,6 +272,7 @@ export async function proxyRequest(
         headers,
         headerEncoding: "latin1",
         body: request.body,
+        connectBy: process.now() + UPSTREAM_TIMEOUT_MS,
         tls: { skipsVerification: true },
       });
       const reply = await withTimeout(process, UPSTREAM_TIMEOUT_MS, pendingReply);

@@ -24,6 +24,7 @@ const DEFAULTS: Readonly<Record<string, string>> = {
   "cluster-config-file": "nodes.conf",
   "cluster-enabled": "no",
   "cluster-node-timeout": "15000",
+  "repl-timeout": "60",
   "cluster-port": "0",
   "cluster-replica-no-failover": "no",
   "cluster-require-full-coverage": "yes",

@@ -3,6 +3,7 @@
 import { SystemError } from "../../errors.js";
 import { traceCredentials } from "../../kernel/logins.js";
 import { serverOf } from "../../kernel/network.js";
+import { closeWhenSilent } from "../../kernel/stalls.js";
 import {
   type ClientConnection,
   connect,
@@ -42,6 +43,9 @@ export class ReplicationLink {
     const [, host, port] = /^(\S+)\s+(\d+)$/.exec(server.config.get("replicaof")) ?? [];
     if (host) this.master = { host, port: Number(port) };
   }
+
+  /** How long either side of a replication link may be silent. */
+  readonly timeoutMs = (): number => Number(this.server.config.get("repl-timeout")) * 1000;
 
   /** Sets the master to replicate. Undefined promotes this server to master. */
   setMaster(master: MasterAddress | undefined): void {
@@ -88,9 +92,14 @@ export class ReplicationLink {
   private async connectOnce(master: MasterAddress): Promise<boolean> {
     const { process, log } = this.server;
     this.state = "connecting";
+    const startedAt = process.now();
+    const isWanted = (): boolean => this.master === master && process.now() - startedAt < this.timeoutMs();
     try {
       // Resolve the host name on every attempt, because the master's IP address changes if its pod is replaced.
-      this.connection = await connect(process, master.host, master.port);
+      this.connection = await connect(process, master.host, master.port, undefined, isWanted);
+      closeWhenSilent(process, this.connection.stream, this.timeoutMs, () =>
+        log("#", "MASTER timeout: no data nor PING received..."),
+      );
       log("*", "MASTER <-> REPLICA sync started");
       log("*", "Non blocking connect for SYNC fired the event.");
       await this.replicate(this.connection);

@@ -1,4 +1,5 @@
 /** The replicas of this server. Source: replication.c, masterTryPartialResynchronization and syncCommand. */
+import { closeWhenSilent } from "../../kernel/stalls.js";
 import { encode, type RedisReply } from "./protocol.js";
 import type { RedisServer } from "./server.js";
 import type { RedisSession } from "./session.js";
@@ -46,6 +47,9 @@ export class RedisReplicas {
     }
 
     this.bySession.set(session, replica);
+    const onTimeout = (): void => log("#", `Disconnecting timedout replica (streaming sync): ${name}`);
+    if (session.connection)
+      closeWhenSilent(this.server.process, session.connection, this.server.masterLink.timeoutMs, onTimeout);
     session.onClose(() => {
       this.bySession.delete(session);
       log("*", `Connection with replica ${name} lost.`);

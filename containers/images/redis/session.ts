@@ -60,7 +60,7 @@ export class RedisSession {
     private readonly server: RedisServer,
     readonly id: number,
     /** Absent when the server runs commands itself. */
-    private readonly connection?: Duplex,
+    readonly connection?: Duplex,
   ) {
     const { remoteAddress = "127.0.0.1", remotePort = 0 } = (connection ?? {}) as Partial<SocketPeer>;
     this.host = remoteAddress;

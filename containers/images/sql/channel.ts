@@ -11,7 +11,12 @@ import { REAL_PROTOCOL_MESSAGE, REAL_SERVER_ADVICE } from "../../kernel/unsimula
 import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
 import { takeLine } from "../../shell/streams.js";
-import { type ClientConnection, openConnection, wrapConnection } from "../../shell/system/connection.js";
+import {
+  awaitHandshake,
+  type ClientConnection,
+  openConnection,
+  wrapConnection,
+} from "../../shell/system/connection.js";
 import { resolveAddresses } from "../../shell/system/dns/resolver.js";
 import { describeStatement } from "./attempts.js";
 import { SqlError, type SqlFailure } from "./errors.js";
@@ -187,11 +192,13 @@ export async function dialSql(
   let failure: SqlDialFailure = {};
   for (const address of await resolveAddresses(process, host)) {
     try {
-      return new SqlChannel(process, await openConnection(process, address, port), address);
+      const stream = await openConnection(process, address, port).catch((error) =>
+        awaitHandshake(process, error, timeoutSeconds * 1000),
+      );
+      return new SqlChannel(process, stream, address);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       failure = { address, isTimeout: error.code === "ETIMEDOUT" };
-      if (failure.isTimeout) await process.sleep(timeoutSeconds * 1000);
     }
   }
   return failure;

@@ -53,6 +53,7 @@ export function wrapConnection(process: Process, stream: Duplex, address: string
 
 /** How long Linux waits for an answer to a connection attempt. Source: tcp_syn_retries in the kernel's ip-sysctl. */
 const CONNECT_TIMEOUT_MS = 131_000;
+const SYN_INTERVAL_MS = 1000;
 
 /**
  * Opens a TCP connection. If the peer does not answer, throws ETIMEDOUT at once, whereas `dial` first waits as Linux
@@ -79,14 +80,39 @@ export async function openConnection(
   }
 }
 
+/**
+ * Waits out a connection attempt that got no answer. If a fault was the cause, the attempt is repeated with the same
+ * endpoint while it `isWanted`, and succeeds after the repair. Otherwise, this throws `failure`.
+ */
+export async function awaitHandshake(
+  process: Process,
+  failure: unknown,
+  timeoutMs: number,
+  isWanted = () => true,
+): Promise<Duplex> {
+  const deadline = process.now() + timeoutMs;
+  let error = failure;
+  while (error instanceof ConnectError && error.refusal.reason === "fault") {
+    const { address, port } = error.refusal.endpoint;
+    await process.sleep(Math.min(SYN_INTERVAL_MS, deadline - process.now()));
+    if (process.now() >= deadline || !isWanted()) throw error;
+    try {
+      return await openConnection(process, address, port);
+    } catch (next) {
+      error = next;
+    }
+  }
+  if (error instanceof SystemError && error.code === "ETIMEDOUT") await process.sleep(deadline - process.now());
+  throw error;
+}
+
 /** Opens a TCP connection. Throws SystemError ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT. */
-export async function dial(process: Process, address: string, port: number): Promise<Duplex> {
+export async function dial(process: Process, address: string, port: number, isWanted?: () => boolean): Promise<Duplex> {
   const handshake = { isPending: true };
   try {
     return await openConnection(process, address, port, handshake);
   } catch (error) {
-    if (error instanceof SystemError && error.code === "ETIMEDOUT") await process.sleep(CONNECT_TIMEOUT_MS);
-    throw error;
+    return await awaitHandshake(process, error, CONNECT_TIMEOUT_MS, isWanted);
   } finally {
     handshake.isPending = false;
   }
@@ -103,6 +129,7 @@ export async function dialHost(
   host: string,
   port: number,
   onAttempt = async (_address: string): Promise<void> => {},
+  isWanted?: () => boolean,
 ): Promise<DialResult> {
   const hostWithoutBrackets = host.replace(/^\[(.*)\]$/, "$1");
   const addresses = await resolveAddresses(process, hostWithoutBrackets);
@@ -112,7 +139,7 @@ export async function dialHost(
   for (const address of addresses) {
     try {
       await onAttempt(address);
-      return { stream: await dial(process, address, port), address };
+      return { stream: await dial(process, address, port, isWanted), address };
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       lastError = new HostUnreachableError(address, error);

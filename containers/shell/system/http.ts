@@ -12,6 +12,8 @@ import { NEWLINE } from "../text/bytes.js";
 import { dialHost, wrapConnection } from "./connection.js";
 
 export interface HttpRequest {
+  /** When the caller stops waiting for the connection, so that a later repair of the network must not send it. */
+  readonly connectBy?: number;
   readonly method: string;
   readonly url: URL;
   /** Replaces the path and query of `url`, which are normalized. */
@@ -160,8 +162,14 @@ export async function sendRequest(
   onAttempt?: (address: string) => Promise<void>,
   onConnect?: () => void,
 ): Promise<HttpResponse> {
-  const { method, url, tls } = request;
-  const { stream, address } = await dialHost(process, url.hostname, portOf(url), onAttempt);
+  const { method, url, tls, connectBy = Number.POSITIVE_INFINITY } = request;
+  const { stream, address } = await dialHost(
+    process,
+    url.hostname,
+    portOf(url),
+    onAttempt,
+    () => process.now() <= connectBy,
+  );
   const hostWithoutBrackets = url.hostname.replace(/^\[(.*)\]$/, "$1");
   const wire = url.protocol === "https:" ? await process.until(connectTls(stream, hostWithoutBrackets, tls)) : stream;
   onConnect?.();

@@ -252,6 +252,9 @@ def test_names_fault_options_as_python_does(cluster):
     with pytest.raises(ApiError, match='there is no option retry_afer, .*Did you mean "retry_after"'):
         cluster.fault(error=429, retry_afer=1)
     assert cluster.fault(error=429, retryAfter=1).hits == 0
+    with cluster.fault(partition="node/node-0", from_="apiserver"), cluster.fault(power_off="node-0"):
+        listed = [fault["options"] for fault in cluster.request("GET", "/mockube/faults")["faults"]]
+        assert listed[1:] == [{"partition": "node/node-0", "from": "apiserver"}, {"powerOff": "node-0"}]
 
 
 def test_fetches_with_a_method_headers_and_a_body(cluster):

@@ -46,6 +46,7 @@ interface RelayOptions {
   /** Its helper starts only for traffic on the pod's loopback address. */
   readonly podBroker: SocketBroker;
   signal(signal: RouterSignal, client: Place): Promise<void>;
+  unplug(): Promise<unknown>;
 }
 
 export class PodAttachment {
@@ -83,6 +84,11 @@ export class PodAttachment {
       (socket) => this.track(socket),
       () => undefined,
     );
+  }
+
+  /** Takes the pod's link down, once the router's rules keep its peers from noticing. */
+  async unplug(): Promise<void> {
+    await this.options.unplug();
   }
 
   /** The TCP ports on which the pod's real containers listen. */

@@ -24,6 +24,11 @@ export class RealNetwork {
     return (await this.current.router).attach(pod, cleanup);
   }
 
+  /** Resolves once the rules match the cluster's state. */
+  async update(): Promise<void> {
+    await (await this.current?.router)?.update();
+  }
+
   private open(): OpenRouter {
     const { host, userNamespacePid, warn } = this.context;
     const cleanup = createShutdownStack();

@@ -65,6 +65,7 @@ export class PodRouter {
     });
     const monitor = new TraceMonitor(namespace, (report) => this.onReport(report), warn);
     const stopWatching = watchRouterState(informers(), () => this.links.size > 0 && this.rules.schedule());
+    cleanup.add(context.routing.faults.onChange(() => this.rules.schedule()));
     cleanup.add(async () => {
       this.isClosed = true;
       stopWatching();
@@ -83,11 +84,14 @@ export class PodRouter {
   /** Resolves once the pod's link and rules exist. */
   async attach(owner: NetworkedPod, cleanup: ShutdownStack): Promise<PodAttachment> {
     const { address, holderPid } = owner;
+    const device = `pod${++this.lastLink}`;
     const attachment = new PodAttachment(owner, {
       context: this.context,
       routerBroker: this.broker,
       podBroker: this.createBroker(holderPid),
       signal: (signal, client) => this.signal(signal, client),
+      unplug: () =>
+        this.update().then(() => this.namespace.run(["/bin/sh", "-euc", 'ip link set "$1" down', "sh", device])),
     });
     const link = { attachment, pod: owner.pod, isUp: false };
     this.links.set(address, link);
@@ -100,21 +104,16 @@ export class PodRouter {
     await Promise.all([
       this.started,
       this.rules.update(),
-      this.namespace.run([
-        "/bin/sh",
-        "-euc",
-        LINK_POD,
-        "sh",
-        String(holderPid),
-        address,
-        `pod${++this.lastLink}`,
-        "main",
-      ]),
+      this.namespace.run(["/bin/sh", "-euc", LINK_POD, "sh", String(holderPid), address, device, "main"]),
     ]);
     await this.udpSockets.whenOpen();
     link.isUp = true;
     cleanup.add(attachment.acceptConnections());
     return attachment;
+  }
+
+  update(): Promise<void> {
+    return this.rules.update();
   }
 
   private createBroker(owner: number, networkFile?: string): SocketBroker {

@@ -164,10 +164,24 @@ function policyRules(objects: RuleObjects, pods: readonly RoutedPod[], snatAddre
   return { egress: objects.lookUp("ip saddr", egress), ingress: objects.lookUp("ip daddr", ingress) };
 }
 
+function faultRules(objects: RuleObjects, header: string, unreachable: RouterState["unreachable"]): string[] {
+  const entries = [...(unreachable ?? [])].map(
+    ([address, hosts]): VerdictEntry => [
+      address,
+      `jump ${objects.chain("fault", objects.lookUpAddress(`${header} daddr`, hosts, "drop"))}`,
+    ],
+  );
+  return objects.lookUp(`${header} saddr`, entries);
+}
+
 /** Unless the kernel `forwards`, the rules only say who answers a ping. */
-export function planRules({ pods, frontends, hosts: hostAddresses }: RouterState, forwards: boolean): Ruleset {
+export function planRules(
+  { pods, frontends, hosts: hostAddresses, unreachable }: RouterState,
+  forwards: boolean,
+): Ruleset {
   const objects = new RuleObjects();
-  const hosts = objects.lookUpAddress("ip daddr", hostAddresses, "accept");
+  const dropped = faultRules(objects, "ip", unreachable);
+  const hosts = [...dropped, ...objects.lookUpAddress("ip daddr", hostAddresses, "accept")];
   if (!forwards) return { objects: objects.byName, roots: { hosts } };
 
   const addresses = pods.map(({ address }) => address);
@@ -183,6 +197,8 @@ export function planRules({ pods, frontends, hosts: hostAddresses }: RouterState
   const { egress, ingress } = policyRules(objects, pods, snatAddresses);
   const roots: Required<Ruleset["roots"]> = {
     hosts,
+    // The address that was dialled matters if it is a node's.
+    faults: [...dropped, ...faultRules(objects, "ct original ip", unreachable)],
     tracked_to: [
       ...objects.lookUpPort(udpFrontends, (frontend) => `goto ${zoneChain(objects, frontend)}`),
       ...objects.lookUpAddress("ip daddr", addresses, "accept"),

@@ -13,7 +13,7 @@ import {
   SERVICES,
 } from "../../../client/api.js";
 import { CHANGES_ONLY, type Informer, type Informers } from "../../../client/client.js";
-import type { Place } from "../../../containers/container.js";
+import type { PathFaults, Place } from "../../../containers/container.js";
 import type { ContainersOptions } from "../../../containers/runtime.js";
 import { createAddressIndex, nodeIPs, ownedPodIPs } from "../../../kubelet/addresses.js";
 import { type Policies, toPolicyPod } from "../../../kubelet/policies/index.js";
@@ -22,7 +22,7 @@ import type { Frontend, RoutePlan, ServiceProxy } from "../../../kubelet/proxy.j
 
 export type ClusterRouting = Pick<ServiceProxy, "plan" | "listFrontends"> &
   Pick<Policies, "allows"> &
-  Pick<ContainersOptions, "ask">;
+  Pick<ContainersOptions, "ask"> & { readonly faults: PathFaults };
 
 export interface RoutedCluster {
   readonly informers: Informers;
@@ -60,6 +60,8 @@ export interface RouterState {
   readonly frontends: readonly RoutedFrontend[];
   /** The addresses of all pods and nodes. */
   readonly hosts: readonly string[];
+  /** For each real pod that a fault affects, the hosts that it cannot reach. */
+  readonly unreachable?: ReadonlyMap<string, readonly string[]>;
   /** The UDP ports of Services and containers. */
   readonly udpPorts: readonly Place[];
 }
@@ -138,6 +140,16 @@ function readRoutes(
   }));
 }
 
+function readUnreachable(
+  faults: PathFaults,
+  linked: readonly LinkedPod[],
+  hosts: readonly string[],
+): RouterState["unreachable"] {
+  if (faults.isEmpty) return undefined;
+  const entries = linked.map(({ address }) => [address, hosts.filter((host) => faults.drops(address, host))] as const);
+  return new Map(entries.filter(([, dropped]) => dropped.length > 0));
+}
+
 export function readRouterState(cluster: RoutedCluster, linked: readonly LinkedPod[]): RouterState {
   const { informers, routing } = cluster;
   const nodes = informers.informer(NODES).list().flatMap(nodeIPs).filter(isIPv4);
@@ -166,10 +178,12 @@ export function readRouterState(cluster: RoutedCluster, linked: readonly LinkedP
         .map((address) => ({ address, pod })),
     );
   const containerPorts = allPods.flatMap(({ address, pod }) => declaredPorts(address, lastingContainers(pod)));
+  const hosts = [...nodes, ...[...linked, ...allPods].map(({ address }) => address)];
   return {
     pods,
     frontends: routed.filter(({ routes }) => routes.length > 0),
-    hosts: [...nodes, ...[...linked, ...allPods].map(({ address }) => address)],
+    hosts,
+    unreachable: readUnreachable(routing.faults, linked, hosts),
     udpPorts: [...frontends.values(), ...containerPorts].filter(({ protocol }) => protocol === "UDP"),
   };
 }

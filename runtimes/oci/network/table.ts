@@ -18,6 +18,7 @@ export const ROOT_CHAINS = [
   "tracked_from",
   "frontends",
   "destinations",
+  "faults",
   "egress",
   "ingress",
   "sources",
@@ -135,6 +136,11 @@ const FORWARDING = `
     # A SYN is invalid if it reuses the port of a connection that mockube has just refused. The relay takes it.
     ct state invalid tcp flags & syn == 0 drop
     ct state new meta protocol != @suspended jump destinations
+  }
+  # Before routing, which would answer for a pod whose link is gone. mockube itself stalls what it relays.
+  chain check_faults {
+    type filter hook prerouting priority -80
+    meta mark != 0 jump faults
   }
   ${policyHook("egress", 0)}
   ${policyHook("ingress", 1)}

@@ -53,7 +53,7 @@ describe("powering off a node", () => {
     const fault = await cluster.fault({ powerOff: "pod/db" });
     await cluster.time.advance(30_000);
     expect(await cluster.get("pod/db")).toEqual(before);
-    expect((await cluster.why("node/node-0")).text).toContain("it is powered off");
+    expect((await cluster.why("node/node-0")).text).toContain("the node is powered off");
     await fault.end();
     expect(await statusOf(cluster, "db")).toMatchObject(REBOOTED);
     expect(await sh(cluster, "db", "cat /data/log")).toBe("init\nmain\ninit\nmain");
@@ -81,7 +81,7 @@ describe("powering off a node", () => {
     const cluster = await COPIES[way](original, state);
     const id = way === "restore" ? "fault-1" : "node-0-powered-off";
     expect(await listFaults(cluster)).toEqual([{ id, hits: 1, options: { powerOff: "node-0" } }]);
-    expect(await request(cluster, "client", await ipOf(cluster, "web"))).not.toBe("answered");
+    expect(await request(cluster, "client", await ipOf(cluster, "web"))).toBe("timed out");
     await apiOf(cluster).request("DELETE", `/mockube/faults?id=${id}`);
     expect([await statusOf(cluster, "web"), await listFaults(cluster)]).toMatchObject([REBOOTED, []]);
     expect(await request(cluster, "client", await ipOf(cluster, "web"))).toBe("answered");
@@ -209,6 +209,9 @@ it("refuses a fault that names no suitable target", async () => {
     [{ powerOff: "sts/db" }, 'powerOff cannot be "sts/db"'],
     [{ powerOff: "node-0", times: 1 }, "there is no option times"],
     [{ powerOff: "node-0", kill: "web" }, "cannot be used together"],
+    [{ partition: [] }, "partition must be a string or a list of strings"],
+    [{ partition: "web" }, 'partition cannot be "web"'],
+    [{ partition: "pod/web", from: ["apiserver", "po/web"] }, "web cannot be on both sides"],
     [{ kill: "node/node-0" }, "for a node, use powerOff"],
     [{ kill: "web", namespace: "shop" }, 'pods "web" not found'],
     [{ kill: "web", container: "x" }, "container x is not valid for pod web"],

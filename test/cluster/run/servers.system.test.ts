@@ -91,6 +91,13 @@ describe.skipIf(!hasNamespaces())("the readiness of a mapped server", () => {
   });
 });
 
+it("refuses by name the faults that cannot apply to a local program", async () => {
+  const { cluster } = await start();
+  await startPod(cluster, "app");
+  for (const options of [{ powerOff: "pod/app" }, { partition: "pod/app" }, { kill: "app" }, { freeze: "app" }])
+    await expect(cluster.fault(options)).rejects.toThrow("of pod default/app, because it runs a local program");
+});
+
 describe("a volume with a real server's data", () => {
   it.each([
     {

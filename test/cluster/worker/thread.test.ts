@@ -55,6 +55,16 @@ const request = ({ url, token }: ThreadCluster, route: string) =>
   );
 
 describe("a cluster in a thread", () => {
+  it("adds and ends a fault of the network", async () => {
+    const cluster = await origin.fork();
+    const fault = await cluster.fault({ partition: "node/node-0", from: "apiserver" });
+    expect(await cluster.diagnose()).toContain("a partition separates node/node-0 from the API server");
+    await fault.end();
+    expect(await cluster.diagnose()).not.toContain("partition");
+    await expect(cluster.fault({ freeze: "nope" })).rejects.toThrow('pods "nope" not found');
+    await cluster.stop();
+  });
+
   it("serves requests while the main thread is blocked", async () => {
     const cluster = await origin.fork();
     const fault = cluster.fault({ verb: "get", resource: "pods", error: 409, times: 1 });

@@ -82,6 +82,7 @@ export function fakeContainers({
     return {
       exited: task.exited,
       isOomKilled: false,
+      setFrozen: async () => {},
       whenIdle: () => kernel.whenIdle(),
       handlesSignal: (signal) => kernel.handlesSignal(signal),
       signal: (signal) => task.signal(signal),

@@ -535,14 +535,14 @@ describe("fault options", () => {
     [
       "a fault without an effect",
       {},
-      "a fault needs one of error, reset, delay, hold, lag, watch, stale, dns, claim, node",
+      "a fault needs one of error, reset, delay, hold, lag, watch, stale, dns, claim, node, powerOff, kill, freeze or partition",
     ],
     ["both error and reset", { error: 500, reset: true }, "error and reset cannot be used together"],
     ["a success status code", { error: 200 }, "error must be a whole number, from 400 to 599"],
     [
       "a misspelt option",
       { error: 500, time: 3 },
-      /^there is no option time, only verb, resource, .* claim, node\. Did you mean "times"\?$/,
+      /^there is no option time, only verb, resource, .* freeze or partition\. Did you mean "times"\?$/,
     ],
     ["times: 0", { error: 500, times: 0 }, "times must be a whole number, 1 or more"],
     ["a chance above 1", { error: 500, chance: 2 }, "chance must be a number from 0 to 1"],

@@ -1,5 +1,7 @@
 /** Renders a workload's box on the map, with its pods. The CSS class `said` marks text that only screen readers get. */
+import { useContext } from "preact/hooks";
 import { parseSummaryKey } from "../../history/summary.js";
+import { findFaultOf } from "../../model/injected-faults.js";
 import { LINE_HEIGHT } from "../../model/map/cards.js";
 import type { MapGroup, MapSection, MapSlot } from "../../model/map/groups.js";
 import { SYMBOLS } from "../../model/pods.js";
@@ -8,6 +10,7 @@ import type { Texts } from "../../texts/index.js";
 import { podStateLabel } from "../card.js";
 import { PodCounts, PodDots } from "../dots.js";
 import { Icon } from "../icon.js";
+import { ShownFaults } from "../injected-faults.js";
 import { List } from "../list.js";
 import { Labels, Notes } from "../notes.js";
 import { ObjectButton } from "../object-button.js";
@@ -37,11 +40,17 @@ function AllowedSources({ of: { policies, hasMixedPolicies }, texts }: Pick<Grou
 
 function Pod({ of: { slot, isKeptForClaims, notes }, texts }: { readonly of: MapSlot; readonly texts: Texts }) {
   const { key, name, look, pod, nodeTrouble } = slot;
+  const faults = useContext(ShownFaults);
+  const fault = pod && findFaultOf(faults, pod);
   return (
-    <ObjectButton objectKey={key} class={`tile slot-tile ${look}`} title={name}>
+    <ObjectButton
+      objectKey={key}
+      class={`tile slot-tile ${look}${fault ? " faulted" : ""}`}
+      title={fault?.text ?? name}
+    >
       <span class="line">
         <span class="sign" aria-hidden="true">
-          {SYMBOLS[look]}
+          {fault ? "↯" : SYMBOLS[look]}
         </span>
         <strong class="pod-name">{name}</strong>{" "}
         {pod && pod.restarts > 0 && (

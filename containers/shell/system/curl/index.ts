@@ -144,7 +144,9 @@ class Curl {
     const connected = new Promise<void>((resolve) => {
       onConnect = resolve;
     });
-    const reply = sendRequest(process, request, onAttempt, onConnect);
+    const limitMs = timeoutMs ?? parseDuration(options.value("m") ?? "0");
+    const connectBy = limitMs ? process.now() + limitMs : undefined;
+    const reply = sendRequest(process, { ...request, connectBy }, onAttempt, onConnect);
     await withTimeout(process, timeoutMs, Promise.race([connected, reply]));
     this.stage = "Operation";
     return reply;

@@ -46,14 +46,18 @@ class FaultOptions(Selection, total=False):
     node: str | None
     power_off: str | None
     kill: str | None
+    freeze: str | None
     container: str | None
+    partition: Values
+    from_: Values
     times: int | None
     skip: int | None
     chance: float | None
 
 
 def camel_case(name: str) -> str:
-    return re.sub("_(.)", lambda found: found[1].upper(), name)
+    # A trailing underscore only avoids a keyword, as in ``from_``.
+    return re.sub("_(.?)", lambda found: found[1].upper(), name)
 
 
 def describe_unknown(given: Iterable[str], known: Collection[str]) -> str | None:
