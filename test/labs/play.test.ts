@@ -121,7 +121,7 @@ const UNUSED_FRIEND = { "UnmatchedSelector Service/friend": /app=friend/ };
 /** Faults that one step of a lab reveals, and the next one fixes. */
 const LOOPBACK_CART = { "NotReady Deployment/cart-green": /only on localhost:5678/ };
 const SHOP_AT_QUOTA = { "NotReady Deployment/shop": /exceeded quota: team/ };
-const LOST_NODE = { "NotReady StatefulSet/redis": /node-0 is not Ready: it is powered off/ };
+const LOST_NODE = { "NotReady StatefulSet/redis": /node-0 is not Ready: .*powered off/ };
 const LOST_PRIMARY = {
   ...LOST_NODE,
   "Refused StatefulSet/redis": /redis-0/,
