@@ -24,6 +24,7 @@ import { describeImage } from "./describe.js";
 import { connectCommand } from "./exec.js";
 import { Freezer } from "./freezer.js";
 import { planImageVolumes } from "./image-volumes.js";
+import type { PodAttachment } from "./network/index.js";
 import type { PodMember, RealPod } from "./pod.js";
 import { Runc, type RuncProcess } from "./runc.js";
 import type { StoppingContainer } from "./shutdown.js";
@@ -39,6 +40,7 @@ const POLL_MS = 1000;
 
 interface Launched {
   readonly runc: Runc;
+  readonly network: PodAttachment;
   readonly main: RuncProcess;
   readonly bundle: string;
   readonly image: MountedImage;
@@ -136,7 +138,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     if (!stored) throw new UserError(`${config.image} is no longer in Podman's store`);
     signal.throwIfAborted();
     const [sandbox, image] = await Promise.all([this.pod.openSandbox(this.mounts), store.mount(stored)]);
-    await sandbox.network.syncSiblingPorts();
+    await Promise.all([sandbox.network.syncSiblingPorts(), sandbox.network.awaitRules()]);
     signal.throwIfAborted();
 
     const bundle = mkdtempSync(path.join(sandbox.folder, "mockube-"));
@@ -155,7 +157,15 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     const runc = new Runc({ host, pauses, bundle, holderPid: sandbox.holderPid, leaders: this.leaders });
     const main = await runc.run(spec.tty ? this.streams.terminalSize : undefined, signal);
     const stopSignal = toSignalNumber(spec.lifecycle?.stopSignal ?? stored.config.StopSignal ?? "");
-    return { runc, main, bundle, image, stopSignal, sharesProcesses: joinedPid !== undefined };
+    return {
+      runc,
+      network: sandbox.network,
+      main,
+      bundle,
+      image,
+      stopSignal,
+      sharesProcesses: joinedPid !== undefined,
+    };
   }
 
   private async prepareImageVolumes(
@@ -301,6 +311,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     return connectCommand(async (signal) => {
       const launched = await this.launching;
       if (!launched) throw new Error("the container has not started");
+      await launched.network.awaitRules();
       const running = await launched.runc.exec(command, terminal, signal);
       this.commands.add(running);
       void running.exited.then(() => this.commands.delete(running));

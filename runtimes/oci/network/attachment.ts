@@ -14,6 +14,7 @@ import type { Pod } from "../../../client/api.js";
 import type { OnAttempt, Place } from "../../../containers/container.js";
 import { isLoopback } from "../../../containers/kernel/network.js";
 import type { NetworkStack } from "../../../containers/program.js";
+import { waitAtMost } from "../../../kubelet/programs/pod-work.js";
 import { pipeBothWays } from "../../host/pipe.js";
 import {
   connectToLoopback,
@@ -29,6 +30,8 @@ import type { RouterSignal } from "./table.js";
 
 /** How long a connection of an ended pod may be idle before what it still holds is discarded. */
 const LAST_DATA_MS = 2000;
+/** An nft that hangs must not fail every exec probe. */
+const MAX_RULES_WAIT_MS = 5000;
 
 export interface NetworkedPod {
   readonly pod: Pod;
@@ -46,6 +49,7 @@ interface RelayOptions {
   /** Its helper starts only for traffic on the pod's loopback address. */
   readonly podBroker: SocketBroker;
   signal(signal: RouterSignal, client: Place): Promise<void>;
+  whenRulesSettled(): Promise<void>;
   unplug(): Promise<unknown>;
 }
 
@@ -84,6 +88,11 @@ export class PodAttachment {
       (socket) => this.track(socket),
       () => undefined,
     );
+  }
+
+  /** Await it before a process starts, so that a test which applies a policy and then connects finds it in effect. */
+  awaitRules(): Promise<void> {
+    return waitAtMost(this.options.whenRulesSettled(), MAX_RULES_WAIT_MS);
   }
 
   /** Takes the pod's link down, once the router's rules keep its peers from noticing. */

@@ -90,6 +90,7 @@ export class PodRouter {
       routerBroker: this.broker,
       podBroker: this.createBroker(holderPid),
       signal: (signal, client) => this.signal(signal, client),
+      whenRulesSettled: () => this.rules.whenSettled(),
       unplug: () =>
         this.update().then(() => this.namespace.run(["/bin/sh", "-euc", 'ip link set "$1" down', "sh", device])),
     });

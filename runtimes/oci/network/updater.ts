@@ -46,6 +46,11 @@ export class RuleUpdater {
     return this.queued;
   }
 
+  /** Resolves once the updates that were requested so far have ended. */
+  whenSettled(): Promise<void> {
+    return this.settled;
+  }
+
   /** Like `update`, but leaves a failing table to its next retry. */
   schedule(): void {
     if (this.failures === 0 || !this.retryTimer) void this.update();
