@@ -24,7 +24,7 @@ chmod -R a+rX $root
 chmod a+x $root/bin/enter
 chmod 1777 $root/{tmp,seeded}
 
-# Each image is NAME:TAG.tar, with its configuration in NAME:TAG.changes.
+# Each image is NAME:TAG.tar, with its configuration in NAME:TAG.changes. A + stands for a / in the name.
 tar -C $root --owner 0 --group 0 -c . >images/small:1.tar
 cat >images/small:1.changes <<'END'
 ENTRYPOINT ["enter"]
@@ -37,7 +37,7 @@ STOPSIGNAL SIGUSR1
 END
 [ "${2:-}" = servers ] || exit 0
 
-# One root serves as the image of every server. Its packages are only unpacked, so it gets their accounts here.
+# One root serves as the image of most servers. Its packages are only unpacked, so it gets their accounts here.
 root=packages/servers
 mkdir -p packages/archives/partial $root/{docker-entrypoint-initdb.d,run,tmp,usr/{bin,lib,lib64,sbin,local/bin}}
 for folder in bin lib lib64 sbin; do ln -sfn usr/$folder $root/$folder; done
@@ -67,3 +67,12 @@ server nginx:1.27 'CMD ["nginx", "-g", "daemon off;"]' 'STOPSIGNAL SIGQUIT'
 server redis:7 'CMD ["redis-server"]' 'WORKDIR /data' 'VOLUME /data'
 server mariadb:10.11 'CMD ["mariadbd"]' 'VOLUME /var/lib/mysql'
 server postgres:15 'CMD ["postgres"]' 'ENV PGDATA=/var/lib/postgresql/data' 'STOPSIGNAL SIGINT'
+
+# etcd needs only the C library.
+root=packages/etcd
+mkdir -p $root/usr/{lib,lib64}
+for package in libc6 etcd-server etcd-client; do unpack $package $root; done
+for folder in lib lib64; do [ -e $root/$folder ] || ln -s usr/$folder $root/$folder; done
+etcd=images/quay.io+coreos+etcd:v3.4.23
+tar -C $root --owner 0 --group 0 -c . >$etcd.tar
+echo 'CMD ["etcd"]' >$etcd.changes

@@ -41,7 +41,8 @@ curl -sf --noproxy '*' --retry 30 --retry-delay 1 --retry-connrefused http://127
 for archive in "$built"/images/*.tar; do
   mapfile -t changes <"${archive%.tar}.changes"
   name=$(basename "$archive" .tar)
-  podman import --quiet "${changes[@]/#/--change=}" - "docker.io/library/$name" <"$archive" >/dev/null
+  [[ $name = *+* ]] || name=docker.io/library/$name
+  podman import --quiet "${changes[@]/#/--change=}" - "${name//+//}" <"$archive" >/dev/null
 done
 podman push --quiet --tls-verify=false docker.io/library/small:1 docker://127.0.0.1:5000/library/small:1
 "$@"
