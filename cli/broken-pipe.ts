@@ -13,7 +13,8 @@ export function exitOnBrokenPipe(): void {
     stream.on("error", (error: NodeJS.ErrnoException) => {
       // Failing to write a warning to a full disk must not stop the cluster.
       if (stream === process.stderr && (error.code === "ENOSPC" || error.code === "EDQUOT")) return;
-      if (error.code !== "EPIPE") throw error;
+      const isTerminalClosed = stream.isTTY && error.code === "EIO";
+      if (error.code !== "EPIPE" && !isTerminalClosed) throw error;
       onBrokenPipe();
     });
   }

@@ -39,6 +39,8 @@ export async function rerunInUserNamespace(
     env: { ...process.env, [CONFIG_VARIABLE]: configFile },
   });
   const stopForwarding = forwardSignals(child);
+  // If this process ended with its terminal, the child would be killed before its servers have saved.
+  process.on("SIGHUP", () => child.kill("SIGHUP"));
   if (endWithParent) whenOrphaned(() => child.kill("SIGTERM"), parentPid);
   const [code, signal] = await once(child, "exit").finally(stopForwarding);
   process.exitCode = code ?? 128 + constants.signals[signal as NodeJS.Signals];

@@ -10,6 +10,9 @@ interface SignalOptions {
   readonly onSecond?: ((code: number) => void) | undefined;
 }
 
+/** Resolves when the terminal is closed. Both the kernel and the shell may send this signal, so a second one means nothing. */
+export const untilHangUp = (): Promise<void> => new Promise((resolve) => process.on("SIGHUP", () => resolve()));
+
 /** Resolves on the first Ctrl-C or SIGTERM; a second one ends the process at once. */
 export function untilSignal({ ignoreCtrlC = false, onSecond }: SignalOptions = {}): Promise<void> {
   let count = 0;

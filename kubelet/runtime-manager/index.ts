@@ -2,14 +2,16 @@
  * Knows which containers run on the nodes, and starts and stops them. Source:
  * pkg/kubelet/kuberuntime/kuberuntime_manager.go.
  */
+
 import { PODS, type Pod } from "../../client/api.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { formatTimestamp } from "../../client/helpers/time.js";
 import type { Behaviour } from "../behaviour.js";
 import type { CertificateProjections } from "../certificates/index.js";
 import { type ConfigLookup, validateEnvironment } from "../config.js";
 import type { PodEvent } from "../events.js";
 import type { AddressAllocator } from "../network.js";
-import { FOREVER } from "../prediction.js";
+import { FOREVER, SIGKILL_EXIT_CODE } from "../prediction.js";
 import type { ConfigHistory } from "../programs/config-history.js";
 import { validateHostname } from "../programs/launch-config/names.js";
 import { createRunner, type Runner } from "../programs/runner.js";
@@ -17,7 +19,7 @@ import { createRuntimeHelper } from "../programs/runtime-helper.js";
 import { findStorageExcess } from "../programs/storage.js";
 import type { KubeletEnvironment, ProgramOptions } from "../programs/types.js";
 import { recoverImageId, recoverRuntime } from "./recover.js";
-import { allContainers, type ContainerRuntime, isRunning, type PodRuntime } from "./runtime.js";
+import { allContainers, type ContainerRuntime, isRunning, type PodRuntime, stopContainer } from "./runtime.js";
 import { validateSandboxUser } from "./sandbox.js";
 import { validateSeccompProfile } from "./seccomp.js";
 
@@ -66,7 +68,13 @@ export interface RuntimeManager extends RunningController {
 }
 
 /** Prepares the running containers to run their commands again, after a restart of mockube. */
-function prepareResume(pod: Pod, runtime: PodRuntime, behaviour: Behaviour, runner: Runner | undefined): void {
+function prepareResume(
+  pod: Pod,
+  runtime: PodRuntime,
+  behaviour: Behaviour,
+  runner: Runner | undefined,
+  now: number,
+): void {
   const toStart: ContainerRuntime[] = [];
   for (const container of allContainers(runtime).filter(isRunning)) {
     const prediction = behaviour.predict(pod, container.spec, container.role);
@@ -76,6 +84,11 @@ function prepareResume(pod: Pod, runtime: PodRuntime, behaviour: Behaviour, runn
     container.prediction = mustKeepRunning ? { ...prediction, run: FOREVER, outlivesProgram: true } : prediction;
     if (!runner || (mustKeepRunning && prediction.run?.seconds === 0)) continue;
     runner.restore(pod, runtime, container);
+    // Its process ended with the previous mockube, and a real server must not start only to be stopped.
+    if (container.realRun && pod.metadata.deletionTimestamp) {
+      stopContainer(container, SIGKILL_EXIT_CODE, formatTimestamp(now), "ContainerStatusUnknown");
+      continue;
+    }
     container.isResuming = true;
     toStart.push(container);
   }
@@ -120,7 +133,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       for (const container of allContainers(runtime))
         if (programs?.realImagesFor?.(pod, container.spec)) recoverImageId(pod, container);
       runtimes.set(uid, runtime);
-      if (runtime.sandbox) prepareResume(pod, runtime, options.behaviourOn(runtime.node), runner);
+      if (runtime.sandbox) prepareResume(pod, runtime, options.behaviourOn(runtime.node), runner, ctx.clock.now());
       return runtime;
     },
     find,

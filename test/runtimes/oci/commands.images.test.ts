@@ -85,6 +85,17 @@ describe("real images for an unprivileged user", () => {
     expect(await asUser(steps.join("; "))).toMatch(/^pod\/app\n.*default\/app was killed.*within two seconds/);
   });
 
+  it("save their data when the terminal is closed", async () => {
+    const saving = script("trap 'sleep 3; touch /data/saved; exit' USR1; httpd -p 80; sleep 999 & wait");
+    save("app.json", pod("app", { ...SERVING, ...DATA_MOUNT, ...saving }, DATA_VOLUME));
+    const up = "mockube up --state state --port 0 --dns-port 0 --no-page --real-images small,hangup --from app.json";
+    await asUser(
+      `SHELL=/bin/sh script -qfc 'exec ${up}' screen >/dev/null 2>&1 & until grep -qs 'is ready' screen; do sleep 0.1; done; ${READY}; kill -9 $!`,
+    );
+    await expect.poll(() => countProcesses("small,hangup")).toBe(0);
+    expect(await asUser("ls state/pods/*/volumes/data; mockube down --state state --delete -y")).toMatch(/^saved\n/);
+  });
+
   it("leave the user's IDs to exec's command and to local programs, and name an ID beyond the range", async () => {
     save("config.json", { realImages: ["small"], run: [{ image: "app", command: ["id", "-u"] }] });
     save("local.json", pod("local", {}, ONCE));

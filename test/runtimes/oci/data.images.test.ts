@@ -48,7 +48,7 @@ describe("a stopping cluster", () => {
     await cluster.stop({ graceful: true });
     expect(notices).toEqual([
       "waiting up to 90 s for these pods to stop: default/app, default/deaf",
-      expect.stringMatching(/^pod default\/deaf was killed, because its process 1 ignored the stop signal\./),
+      expect.stringMatching(/^pod default\/deaf was killed, because its process 1 ignored the stop signal/),
     ]);
 
     const resumed = await startWithImages(options);
@@ -56,6 +56,22 @@ describe("a stopping cluster", () => {
     expect(await shell(resumed, "app", "cat /data/steps")).toBe("hook\nsaved\n");
     expect(await resumed.logs("pod/app")).toBe("saved\n");
     expect(await statusOf(resumed, "app")).toMatchObject({ restartCount: 0 });
+  });
+});
+
+describe("a resumed cluster", () => {
+  it("does not start a pod that was being deleted", async () => {
+    const state = newFolder();
+    const first = await startWithImages({ state });
+    const lifecycle = { preStop: { exec: { command: ["sleep", "999"] } } };
+    await startPod(first, "app", { ...SERVING, lifecycle }, { terminationGracePeriodSeconds: 999 });
+    await first.patch("pod/app", { metadata: { finalizers: ["example.com/keep"] } });
+    await first.delete("pod/app", { wait: false });
+    await first.stop();
+
+    const cluster = await startWithImages({ state });
+    expect(await exitOf(cluster, "app")).toMatchObject({ reason: "ContainerStatusUnknown" });
+    expect(await cluster.logs("pod/app")).toBe("entered\n");
   });
 });
 
