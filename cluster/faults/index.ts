@@ -158,8 +158,21 @@ export function createFaults(
     return fault;
   };
 
+  /** Two power-offs of one node share its annotation, so the node boots when the last of them ends. */
+  const isKeptOffByOther = (id: string, { powerOff }: MachineFault): boolean =>
+    powerOff !== undefined &&
+    [...activeFaults].some(
+      ([other, { options }]) => other !== id && /^fault-\d+$/.test(other) && options.powerOff === powerOff,
+    );
+
   const registerMachineFault = (id: string, applied: AppliedFault): Fault =>
-    register(applied.options, id, { hits: 1 }, () => endMachineFault(machines(), applied), applied);
+    register(
+      applied.options,
+      id,
+      { hits: 1 },
+      () => isKeptOffByOther(id, applied.options) || endMachineFault(machines(), applied),
+      applied,
+    );
 
   /** Adds the nodes that were stopped or powered off in another way, or before a restart or fork. */
   const withStoredFaults = (): typeof activeFaults => {
@@ -178,6 +191,9 @@ export function createFaults(
     const id = `fault-${lastId}`;
     if (isMachineFault(options)) {
       checkMachineFault(options);
+      // A power-off that `mockube node start` has ended must not come back with a new one.
+      for (const [other, { applied }] of activeFaults)
+        if (applied?.options.powerOff && applied.isOver()) activeFaults.delete(other);
       return applyMachineFault(machines(), options).then((applied) => registerMachineFault(id, applied));
     }
     if (options.dns !== undefined) {

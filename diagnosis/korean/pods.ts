@@ -36,6 +36,8 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "an injected fault killed it": "주입된 장애가 강제 종료했습니다",
   "its node was powered off": "노드의 전원이 꺼졌습니다",
   "its disk was detached": "디스크가 분리되었습니다",
+  "the API shows that only after the node monitor's grace period (nodeMonitorGracePeriodMs or --node-monitor-grace-period, 50 s by default)":
+    "API에는 노드 모니터의 유예 기간이 지난 뒤에 나타납니다(nodeMonitorGracePeriodMs 또는 --node-monitor-grace-period, 기본값 50초)",
   "its kubelet is stopped": "kubelet이 멈춰 있습니다",
   "a node annotation": "노드의 어노테이션",
   "it has Failed": "실패했습니다",

@@ -6,7 +6,7 @@ import { advise, incidental, type Phrase, say, verbatim, withError } from "../..
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import type { Behaviour } from "../behaviour.js";
-import { isOffline, isPoweredOff, isStopped } from "../node/status.js";
+import { isOffline, isPoweredOff, isStopped, isUnreachable } from "../node/status.js";
 import { readyWithoutProbeAt } from "../prober/predict.js";
 import type { ContainerExit, ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { withStartFailure } from "../status-manager/reported.js";
@@ -211,12 +211,18 @@ function explainUnreachableNode(pod: Pod, node: Node, state: Phrase): DecisionSt
 export function explainNode(node: Node): DecisionStatement[] {
   const name = node.metadata.name ?? "";
   if (!isOffline(node)) return [];
+  const facts = isUnreachable(node)
+    ? []
+    : [
+        say`the API shows that only after the node monitor's grace period (nodeMonitorGracePeriodMs or --node-monitor-grace-period, 50 s by default)`,
+      ];
   if (!isStopped(node)) {
     const because = say`a partition separates its kubelet from the API server`;
-    return [{ about: { kind: "Node", name }, state: say`is not Ready`, because, isFailure: true }];
+    return [{ about: { kind: "Node", name }, state: say`is not Ready`, because, facts, isFailure: true }];
   }
   return [
     {
+      ...(isPoweredOff(node) && { facts }),
       about: { kind: "Node", name },
       state: say`is not Ready`,
       because: isPoweredOff(node) ? say`the node is powered off` : say`its kubelet is stopped`,

@@ -1,6 +1,8 @@
 /** Lets code on the host connect to pods, whose addresses exist only in the simulated network. */
+
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { ConnectError } from "../../../containers/kernel/attempts.js";
 import { pipeBothWays } from "../../../runtimes/host/pipe.js";
 import { badRequest } from "../../../server/errors.js";
 import { assertRunning } from "../../calls/stopped.js";
@@ -97,7 +99,9 @@ export function createHostAccess(plane: ControlPlane): HostAccess {
         });
         return pods.streamingRuntime.connect(address, port).catch((error: NodeJS.ErrnoException) => {
           const { code = "" } = error;
-          throw code in CAUSES ? networkError(code, `connect ${code} ${host}:${port}: ${CAUSES[code]}`) : error;
+          const isFault = error instanceof ConnectError && error.refusal.reason === "fault";
+          const cause = isFault ? "a partition or a powered-off node drops the packets" : CAUSES[code];
+          throw cause ? networkError(code, `connect ${code} ${host}:${port}: ${cause}`) : error;
         });
       }),
     listen(key, connect, port = 0) {

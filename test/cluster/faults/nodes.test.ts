@@ -47,6 +47,17 @@ const COPIES: Record<string, (cluster: Cluster, state: string) => Promise<Cluste
 };
 
 describe("powering off a node", () => {
+  it("lasts until the last of its faults ends, and is named as the cause", async () => {
+    const cluster = await startWith([WEB]);
+    const first = await cluster.fault({ powerOff: "pod/web" });
+    const second = await cluster.fault({ powerOff: "node-0" });
+    await first.end();
+    await expect(cluster.fetch(`http://${await ipOf(cluster, "web")}`)).rejects.toThrow("a powered-off node");
+    expect((await cluster.why("pod/web")).text).toContain("nodeMonitorGracePeriodMs");
+    await second.end();
+    expect(await statusOf(cluster, "web")).toMatchObject(REBOOTED);
+  });
+
   it("runs no handler or hook, reports nothing, and initializes the pod again at power-on", async () => {
     const cluster = await startWith([RECORDER]);
     const before = await cluster.get("pod/db");
