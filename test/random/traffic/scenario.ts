@@ -24,7 +24,7 @@ import {
 /** Longer than a client takes to give up on every address of a headless Service. */
 const CONNECT_TIMEOUTS_MS = 600_000;
 /** Why `cluster.exec` may reject while pods and forks come and go. */
-const EXPECTED_REFUSAL = /has stopped|not running|not found|does not have a host/;
+const EXPECTED_REFUSAL = /has stopped|not running|not found|does not have a host|kubelet .* does not respond/;
 
 const runClient = (cluster: Cluster, { container, script }: ClientCommand, host: string): Promise<ExecResult> =>
   cluster.exec("pod/client-0", ["sh", "-c", script, "sh", host], { container });
