@@ -15,6 +15,9 @@ export interface TestBrowser {
 /** A page learns that its lab was replaced from a refused request, which Chromium logs. */
 export const ENDED_RUN = /status of 401|WebSocket.* 403/;
 
+/** Every page polls this route, so a request can be on its way when a test stops the server or begins an exam. */
+const INTERRUPTED_POLL = /^Failed to load resource: (?!.*status of 500).*\/mockube\/problems\/faults/;
+
 /** The page asks for objects that may not exist, and Chromium logs each such response. */
 const isMissingObject = (message: ConsoleMessage): boolean =>
   message.text().includes("status of 404") && !/\.(js|css)$/.test(message.location().url);
@@ -28,7 +31,9 @@ export function useChromium(): TestBrowser {
   const errors: string[] = [];
   const allowed: RegExp[] = [];
   function expectNoErrors(): void {
-    const unexpected = errors.splice(0).filter((error) => !allowed.some((pattern) => pattern.test(error)));
+    const unexpected = errors
+      .splice(0)
+      .filter((error) => ![INTERRUPTED_POLL, ...allowed].some((pattern) => pattern.test(error)));
     allowed.length = 0;
     expect(unexpected, "errors in the browser").toEqual([]);
   }
