@@ -573,6 +573,8 @@ describe("untrusted text from objects and labs", () => {
     element(".view [data-choose]").click();
     await shown("name: web");
     const places = new Set(server.asked.map((path) => path.replace(/\?.*/, "")));
+    // The page polls this on a timer, whatever it shows.
+    places.delete("/mockube/problems/faults");
     expect([...places].sort()).toEqual([
       "/apis/apps/v1/namespaces/__proto__/deployments/front",
       "/lab",
