@@ -572,13 +572,13 @@ describe("untrusted text from objects and labs", () => {
     await showView("map");
     element(".view [data-choose]").click();
     await shown("name: web");
+    await vi.waitFor(() => expect(server.asked.join()).toContain("/mockube/problems/faults"), SOON);
     const places = new Set(server.asked.map((path) => path.replace(/\?.*/, "")));
-    // The page polls this on a timer, whatever it shows.
-    places.delete("/mockube/problems/faults");
     expect([...places].sort()).toEqual([
       "/apis/apps/v1/namespaces/__proto__/deployments/front",
       "/lab",
       "/lab/files",
+      "/mockube/problems/faults",
       "/mockube/why",
     ]);
   });
