@@ -1,8 +1,12 @@
 /**
- * Finds the next time of a cron schedule, as a series of waits: for a month, a day, an hour or a minute. Ordinarily,
- * they lead to the next minute that matches on the wall clock. A clock change at midnight, off the hour, or by half an
- * hour can make a real cluster miss or add a start, depending on which wait it interrupts. Each wait states its rule.
- * Adapted from robfig/cron, spec.go SpecSchedule.Next, whose steps decide those times.
+ * Finds the next time of a cron schedule. The search moves forward by the largest unit that does not match yet: it
+ * "waits" for a month, a day, an hour or a minute. Ordinarily, it ends at the next matching minute on the wall clock.
+ *
+ * A wait checks the larger units again only when its own unit starts over. A clock change at midnight, off the hour, or
+ * by half an hour can hide that moment, so a real cluster misses a start or adds one. The result even depends on where
+ * the search begins: on Lord Howe Island, `0 12 * * *` finds noon on 2024-10-06 from 05:00, but not from 00:00.
+ *
+ * Only the same steps give the same times, so they are adapted from robfig/cron, spec.go SpecSchedule.Next.
  */
 import { localTimeToEpochMs, type TimeZone } from "../../../machinery/time-zone.js";
 import type { CronFields } from "./fields.js";
@@ -56,7 +60,7 @@ interface SearchPosition {
   readonly state: AwaitedUnit | "due" | "never";
 }
 
-/** Judges an instant by all fields of the schedule. */
+/** Finds the largest unit of an instant that does not match the schedule, or ends the search. */
 function judge(search: CronSearch, at: number): SearchPosition {
   const wall = search.clock.read(at);
   if (Number.isNaN(wall.getTime()) || wall.getUTCFullYear() > search.lastYear) return { at, state: "never" };
@@ -65,17 +69,23 @@ function judge(search: CronSearch, at: number): SearchPosition {
   return judgeTimeOfDay(search, at);
 }
 
-/** Judges an instant whose date counts as scheduled. */
+/** Checks only the hour and the minute, and assumes that the date matches. */
 function judgeTimeOfDay({ fields, clock }: CronSearch, at: number): SearchPosition {
   const wall = clock.read(at);
   if (!fields.hours.has(wall.getUTCHours())) return { at, state: "hour" };
   return { at, state: fields.minutes.has(wall.getUTCMinutes()) ? "due" : "minute" };
 }
 
-/** Continues a wait for at least one of its units. `isFirst` says that the search begins at `from`. */
+/**
+ * Moves forward by at least one unit. Only the first move of a search (`isFirst`) rounds `from` down to the start of
+ * its unit. Later moves assume that they are at such a start, so a shift caused by a clock change carries over.
+ */
 type CronWait = (search: CronSearch, from: number, isFirst: boolean) => SearchPosition;
 
-/** Keeps the day and the time of day, so a skipped midnight on a 1st displaces all later months. */
+/**
+ * Moves to the same day and time of the next month, normally 00:00 on the 1st. West of UTC, if the clock skips that
+ * midnight, the move lands at 23:00 on the day before, and later moves keep that day of the month and that time.
+ */
 const waitForMonth: CronWait = (search, from, isFirst) => {
   const { clock } = search;
   const start = isFirst ? clock.resolve(roundDown(clock.read(from).setUTCDate(1), DAY_MS)) : from;
@@ -83,12 +93,13 @@ const waitForMonth: CronWait = (search, from, isFirst) => {
   return judge(search, clock.resolve(wall.setUTCMonth(wall.getUTCMonth() + 1)));
 };
 
-/** Ends in hour 0 of a scheduled day or of a 1st. Only the latter reveals a new month. */
+/** Moves to hour 0 of the next scheduled day, or of the next 1st if sooner. Only a 1st has its month checked. */
 const waitForDay: CronWait = (search, from, isFirst) => {
   const { fields, clock } = search;
   const start = clock.read(from);
   if (isFirst) start.setUTCHours(0, 0, 0);
-  // An earlier wait may have been displaced. Its minutes are kept, and from 13:00 on, it costs the next day.
+  // A clock change may have left the search away from midnight. Hours from 13 on round up to the coming midnight, and
+  // the move starts there: from Monday 23:00, the first day checked is Wednesday. The minutes are kept.
   const daysAhead = start.getUTCHours() >= 13 ? 2 : 1;
 
   for (let wallMs = start.setUTCHours(0) + daysAhead * DAY_MS; ; wallMs += DAY_MS) {
@@ -98,14 +109,18 @@ const waitForDay: CronWait = (search, from, isFirst) => {
 
     const resolved = clock.resolve(wallMs);
     const earlyByMs = wallMs - clock.read(resolved).getTime();
-    // East of UTC, a skipped midnight resolves to a later time, and the whole day is missed.
+    // A skipped midnight resolves to an earlier time west of UTC, which is corrected below. East of UTC it resolves to
+    // a later time, and a real cluster misses the whole day.
     if (earlyByMs < 0) continue;
     const at = resolved + earlyByMs;
     return isSameMonth ? judgeTimeOfDay(search, at) : judge(search, at);
   }
 };
 
-/** Counts real hours. Only hour 0 reveals a new date, so a day without it counts as the day before. */
+/**
+ * Moves by 60 elapsed minutes. The date is checked again only in hour 0, so if the clock skips that hour, the new day
+ * is taken to match because the day before did.
+ */
 const waitForHour: CronWait = (search, from, isFirst) => {
   const { clock } = search;
   const start = isFirst ? clock.resolve(roundDown(clock.read(from).getTime(), HOUR_MS)) : from;
@@ -113,7 +128,10 @@ const waitForHour: CronWait = (search, from, isFirst) => {
   return clock.read(at).getUTCHours() > 0 ? judgeTimeOfDay(search, at) : judge(search, at);
 };
 
-/** Only minute 0 reveals a new hour, so a clock change off the hour goes unnoticed until then. */
+/**
+ * Moves by one minute. The hour is checked again only at minute 0, so if the clock jumps from 02:45 to 03:45, a
+ * schedule for 02:50 is due at 03:50.
+ */
 const waitForMinute: CronWait = (search, from) => {
   const at = from + MINUTE_MS;
   const minute = search.clock.read(at).getUTCMinutes();
