@@ -6,7 +6,7 @@ import { isJobFinished } from "../../api/kinds/batch/job/conditions.js";
 import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import { JOBS, type Job, PODS, splitKey, withGvk } from "../../client/api.js";
 import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
-import { ignoreErrors, isNotFound } from "../../client/errors.js";
+import { isNotFound } from "../../client/errors.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { type BackoffRecord, NO_FAILURES } from "./backoff.js";
@@ -16,7 +16,7 @@ import { JOB } from "./new-pod.js";
 import { activeDeadlineAt, condition, earlyFinishCondition, isComplete, plan } from "./plan.js";
 import { type JobPodSurvey, surveyPods } from "./survey.js";
 import { planTracking, withCondition } from "./track.js";
-import { createStatusTracker } from "./track-status.js";
+import { releasePods, storeStatus } from "./track-status.js";
 
 /** Whether another controller manages the Job. */
 export const isManagedElsewhere = (job: Job): boolean =>
@@ -79,7 +79,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
 
   const recordEvent = (job: Job, type: "Normal" | "Warning", reason: string, message: string): void =>
     deps.recorder.event(withGvk(job, JOB), type, reason, message);
-  const trackStatus = createStatusTracker(jobClient, deps.client.resource(PODS), recordEvent);
+  const trackingDeps = { jobClient, podClient: deps.client.resource(PODS), recordEvent };
 
   /**
    * Updates the Suspended condition, and records an Event when it changes. Suspending clears `startTime` and resuming
@@ -146,9 +146,14 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const { active, ready, terminating } = podCounts;
     const status: JobStatus = { ...progress.status, active, ready, terminating };
     const trackingPlan = planTracking({ ...job, status }, status, survey, finishCondition, now);
-    await trackStatus(job, survey, trackingPlan, () => backoffRecords.set(key, survey.backoffRecord)).catch(
-      ignoreErrors(isNotFound),
-    );
+    try {
+      const stored = await storeStatus(jobClient, job, trackingPlan.status);
+      // Later surveys skip the pods that the status now lists, so keep their backoff even if the release fails.
+      if (stored !== job) backoffRecords.set(key, survey.backoffRecord);
+      await releasePods(trackingDeps, stored, survey.pods, trackingPlan);
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+    }
     if (podCounts.failure !== undefined) throw podCounts.failure;
     return nextSync(job, progress, now);
   };

@@ -1,106 +1,51 @@
-/**
- * Performs the writes that track.ts plans, so that each finished pod of a Job is counted exactly once. Source:
- * pkg/controller/job/job_controller.go trackJobStatusAndRemoveFinalizers.
- */
-
-import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
+/** Applies a `TrackingPlan`: writes a Job's status, releases its pods, and reports that it has finished. */
+import { sameJson } from "../../api/kinds/go-fmt.js";
+import type { JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { Job, Pod } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
-import { canonicalJson } from "../runtime/hash.js";
 import { firstFailure, removeTrackingFinalizer } from "./manage-pods.js";
-import type { JobPodSurvey } from "./survey.js";
-import { addTerminalCondition, countReleasedPods, type TrackingPlan, trackedUids } from "./track.js";
+import { finalEvents, outcomeOf, withoutZeroCounters } from "./outcome.js";
+import type { TrackingPlan } from "./track.js";
 
-/** Removes the pod counters that are zero, to match the form in which the status is stored. */
-function omitZeroValues(status: JobStatus): JobStatus {
-  const { active, succeeded, failed, ...rest } = status;
-  return { ...rest, ...(active ? { active } : {}), ...(succeeded ? { succeeded } : {}), ...(failed ? { failed } : {}) };
-}
-
-type RecordJobEvent = (job: Job, type: "Normal" | "Warning", reason: string, message: string) => void;
-
-function withoutPods(pods: readonly Pod[], excluded: readonly Pod[]): Pod[] {
-  const excludedUids = new Set(excluded.map((pod) => pod.metadata.uid));
-  return pods.filter((pod) => !excludedUids.has(pod.metadata.uid));
-}
-
-/** Records the Events of a Job that has just been saved with its terminal condition. */
-function announceOutcome(
-  job: Job,
-  { type, reason = "", message = "" }: JobCondition,
-  recordEvent: RecordJobEvent,
-): void {
-  if (type !== "Complete") {
-    recordEvent(job, "Warning", reason, message);
-    return;
-  }
-  const hasSurplus = (job.status?.succeeded ?? 0) > (job.spec.completions ?? Number.POSITIVE_INFINITY);
-  if (hasSurplus)
-    recordEvent(
-      job,
-      "Warning",
-      "TooManySucceededPods",
-      "Too many succeeded pods running after completion count reached",
-    );
-  recordEvent(job, "Normal", "Completed", "Job completed");
+interface JobTrackingDeps {
+  readonly jobClient: ResourceClient<Job>;
+  readonly podClient: ResourceClient<Pod>;
+  recordEvent(job: Job, type: "Normal" | "Warning", reason: string, message: string): void;
 }
 
 /**
- * Writes the status, removes finalizers and writes the status again, so that each pod is counted once. Calls `onSaved`
- * after the first write.
+ * Returns the stored Job, which is `job` itself if it already has the status. Fails if `job` is stale, because counts
+ * that were derived from it could include a pod twice.
  */
-type TrackStatus = (job: Job, survey: JobPodSurvey, tracking: TrackingPlan, onSaved: () => void) => Promise<void>;
+export async function storeStatus(jobClient: ResourceClient<Job>, job: Job, desired: JobStatus): Promise<Job> {
+  const status = withoutZeroCounters(desired);
+  if (sameJson(status, job.status ?? {})) return job;
 
-export function createStatusTracker(
-  jobClient: ResourceClient<Job>,
-  podClient: ResourceClient<Pod>,
-  recordEvent: RecordJobEvent,
-): TrackStatus {
-  /** Writes the status of a Job. On a conflict, the Job is requeued. */
-  const writeStatus = async (job: Job, status: JobStatus): Promise<Job> => {
-    const { namespace = "", name = "", uid, resourceVersion } = job.metadata;
-    return jobClient.modify(
-      namespace,
-      name,
-      (current) => {
-        if (current.metadata.uid !== uid || current.metadata.resourceVersion !== resourceVersion)
-          throw new Error("the job has been modified");
-        return { ...current, status: omitZeroValues(status) };
-      },
-      { subresource: "status" },
-    );
+  const { namespace = "", name = "", uid, resourceVersion } = job.metadata;
+  const replaceStatus = (current: Job): Job => {
+    if (current.metadata.uid !== uid || current.metadata.resourceVersion !== resourceVersion)
+      throw new Error("the job has been modified");
+    return { ...current, status };
   };
+  return jobClient.modify(namespace, name, replaceStatus, { subresource: "status" });
+}
 
-  return async (job, survey, { status, podsToRelease, terminalCondition, mayHaveMorePods }, onSaved) => {
-    let current = job;
-    let storedStatus = omitZeroValues(job.status ?? {});
-    /** Writes the status if it differs from the stored one, and returns whether that produced a new Job object. */
-    const saveIfChanged = async (next: JobStatus): Promise<boolean> => {
-      const normalized = omitZeroValues(next);
-      if (canonicalJson(normalized) === canonicalJson(storedStatus)) return false;
-      const previous = current;
-      current = await writeStatus(current, normalized);
-      storedStatus = normalized;
-      return current !== previous;
-    };
+/**
+ * Removes the planned finalizers, and stores the outcome. `job` must already be stored with the plan's status, because a
+ * released pod can vanish at any time. `pods` are all of the Job's pods.
+ */
+export async function releasePods(
+  { jobClient, podClient, recordEvent }: JobTrackingDeps,
+  job: Job,
+  pods: readonly Pod[],
+  plan: TrackingPlan,
+): Promise<void> {
+  const removals = await Promise.allSettled(plan.podsToRelease.map((pod) => removeTrackingFinalizer(podClient, pod)));
+  const released = plan.podsToRelease.filter((_, position) => removals[position].status === "fulfilled");
 
-    const wasWritten = await saveIfChanged(status);
-    if (wasWritten) onSaved();
-
-    const results = await Promise.allSettled(podsToRelease.map((pod) => removeTrackingFinalizer(podClient, pod)));
-    const released = podsToRelease.filter((_, index) => results[index].status === "fulfilled");
-    const countedStatus = countReleasedPods(status, trackedUids(withoutPods(survey.pods, released)));
-    const failure = firstFailure(results);
-    if (failure !== undefined) {
-      await saveIfChanged(countedStatus);
-      throw failure;
-    }
-
-    const finishedStatus =
-      terminalCondition && !mayHaveMorePods
-        ? addTerminalCondition(countedStatus, terminalCondition, status.terminating ?? 0)
-        : undefined;
-    await saveIfChanged(finishedStatus ?? countedStatus);
-    if (terminalCondition && finishedStatus) announceOutcome(current, terminalCondition, recordEvent);
-  };
+  const { status, finishedWith } = outcomeOf(plan, pods, released);
+  const stored = status === plan.status ? job : await storeStatus(jobClient, job, status);
+  if (released.length < removals.length) throw firstFailure(removals);
+  if (!finishedWith) return;
+  for (const { type, reason, message } of finalEvents(stored, finishedWith)) recordEvent(stored, type, reason, message);
 }

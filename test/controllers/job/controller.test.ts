@@ -85,6 +85,18 @@ describe("Job controller", () => {
     ]);
   });
 
+  it("emits TooManySucceededPods before Completed if more pods succeeded than were needed", async () => {
+    const cluster = new FakeCluster();
+    cluster.add("jobs", job());
+    cluster.patch("jobs", "j", { status: { succeeded: 2 } });
+    cluster.start(jobController);
+    await cluster.run();
+    expect(cluster.events("j")).toEqual([
+      "Warning TooManySucceededPods Too many succeeded pods running after completion count reached",
+      "Normal Completed Job completed",
+    ]);
+  });
+
   it("fails the Job and deletes its active pods when backoffLimit is exceeded", async () => {
     const cluster = await started({ completions: 2, parallelism: 2, backoffLimit: 0 });
     const [first] = open(cluster);
