@@ -3,6 +3,7 @@
 import { type Schedule, ScheduleError } from "../../api/kinds/batch/cronjob/schedule.js";
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
+import type { ObjectReference } from "../../api/kinds/schema/api/core.v1.js";
 import { ZoneError } from "../../api/machinery/time-zone.js";
 import { CRON_JOBS, type CronJob, JOBS, splitKey, withGvk } from "../../client/api.js";
 import type { Client, Informers } from "../../client/client.js";
@@ -10,9 +11,10 @@ import type { Clock, EventRecorder, Reconcile, ReconcileResult } from "../../cli
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { JobControl, type RecordCronJobEvent } from "./job-control.js";
+import { type CronJobSync, type RecordCronJobEvent, startJob, tryDeleteJob } from "./job-control.js";
 import { CRON_JOB, findJobsOverLimit, msUntilNextStart, planCronJob, UnschedulableError } from "./plan.js";
 import { loadTimeZone, parseCronJobSchedule } from "./schedule.js";
+import { observeJobs } from "./status.js";
 
 interface CronJobDeps {
   readonly features: Features;
@@ -97,29 +99,21 @@ function decideAndReport(
 }
 
 /** Starts the Job that is due, if any, and requeues the CronJob for its next start. */
-async function startDueJob(
-  cronJob: CronJob,
-  jobControl: JobControl,
-  clock: Clock,
-  recordEvent: RecordCronJobEvent,
-): Promise<ReconcileResult> {
+async function startDueJob(sync: CronJobSync, clock: Clock): Promise<ReconcileResult> {
+  const { cronJob, recordEvent } = sync;
   const schedule = loadActiveSchedule(cronJob, recordEvent);
   if (!schedule) return undefined;
   const now = clock.now();
-  const decision = decideAndReport(cronJob, jobControl.status, schedule, now, recordEvent);
+  const decision = decideAndReport(cronJob, sync.status, schedule, now, recordEvent);
   if (!decision) return undefined;
 
   const { scheduledAt, action } = decision;
   if (scheduledAt !== undefined && action === "start") {
-    if (cronJob.spec.concurrencyPolicy === "Replace") {
-      for (const ref of jobControl.status.active ?? []) await jobControl.removeForReplacement(ref);
-    }
-    const job = await jobControl.create(scheduledAt);
-    if (!job) return undefined;
-    jobControl.recordStart(job, scheduledAt);
+    const hasStarted = await startJob(sync, scheduledAt);
+    if (!hasStarted) return undefined;
   }
 
-  const delayMs = msUntilNextStart(cronJob, jobControl.status, schedule, now);
+  const delayMs = msUntilNextStart(cronJob, sync.status, schedule, now);
   return Number.isFinite(delayMs) ? { requeueAfterMs: delayMs, periodic: "scheduled" } : undefined;
 }
 
@@ -129,6 +123,8 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
   const jobs = deps.informers.informer(JOBS);
   const cronJobClient = deps.client.resource(CRON_JOBS);
   const jobClient = deps.client.resource(JOBS);
+  const isNameInUse = ({ namespace = "", name = "" }: ObjectReference): boolean =>
+    jobs.get(namespace, name) !== undefined;
 
   return async (key): Promise<ReconcileResult> => {
     const { namespace, name } = splitKey(key);
@@ -141,16 +137,18 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       .list(namespace)
       .filter((job) => controllerOf(job)?.[ownerField] === cronJob.metadata[ownerField]);
 
-    const jobControl = new JobControl(cronJob, jobClient, jobs, recordEvent);
-    for (const job of findJobsOverLimit(cronJob, children)) await jobControl.remove(job);
-    jobControl.syncActiveJobs(children);
+    const sync: CronJobSync = { cronJob, jobClient, recordEvent, status: cronJob.status ?? {} };
+    for (const job of findJobsOverLimit(cronJob, children)) await tryDeleteJob(sync, job);
+    const observed = observeJobs(sync.status, children, isNameInUse);
+    sync.status = observed.status;
+    for (const { type, reason, message } of observed.events) recordEvent(type, reason, message);
 
     try {
       if (cronJob.metadata.deletionTimestamp) return undefined;
-      return await startDueJob(cronJob, jobControl, clock, recordEvent);
+      return await startDueJob(sync, clock);
     } finally {
       // Save the changes made so far, even if the Job could not be started.
-      const { status } = jobControl;
+      const { status } = sync;
       if (canonicalJson(status) !== canonicalJson(cronJob.status ?? {})) {
         await cronJobClient
           .updateStatus(namespace, { ...withGvk(cronJob, CRON_JOB), status })

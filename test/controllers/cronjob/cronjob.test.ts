@@ -1,14 +1,16 @@
 import { describe, expect, it } from "vitest";
 import { parseSchedule } from "../../../api/kinds/batch/cronjob/schedule.js";
 import { loadLocation, UTC } from "../../../api/machinery/time-zone.js";
-import type { CronJob, Job } from "../../../client/api.js";
+import { type CronJob, JOBS, type Job } from "../../../client/api.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import { cronJobController } from "../../../controllers/cronjob/index.js";
+import { type CronJobSync, startJob } from "../../../controllers/cronjob/job-control.js";
 import {
   buildJob,
   findJobsOverLimit,
   msUntilNextStart,
   planCronJob,
+  referenceTo,
   UnschedulableError,
 } from "../../../controllers/cronjob/plan.js";
 import { FakeCluster } from "../support/fake.js";
@@ -273,6 +275,29 @@ describe("CronJob controller", () => {
     cluster.clock.advance(MINUTE + 100);
     await cluster.settle();
     expect([cluster.names("jobs").length, status(cluster)]).toEqual([1, undefined]);
+  });
+  it.each([
+    ["get", "Warning FailedGet Get job: refused", "refused"],
+    ["delete", "Warning FailedDelete Deleted job: refused", "could not replace job default/b"],
+  ] as const)("stops replacing Jobs at a failed %s, and keeps its progress", async (verb, event, error) => {
+    const cluster = new FakeCluster();
+    for (const name of ["a", "b", "c"]) cluster.add("jobs", job({}, name));
+    const jobs = cluster.context.client.resource(JOBS);
+    const refuseB = (namespace: string, name: string): Promise<unknown> =>
+      name === "b" ? Promise.reject(new Error("refused")) : jobs[verb](namespace, name);
+    const entries = cluster.list<Job>("jobs").map(referenceTo);
+    const events: string[] = [];
+    const sync: CronJobSync = {
+      cronJob: cronJob({ concurrencyPolicy: "Replace" }),
+      jobClient: { ...jobs, [verb]: refuseB },
+      recordEvent: (...parts) => events.push(parts.join(" ")),
+      status: { active: entries },
+    };
+
+    await expect(startJob(sync, T0)).rejects.toThrow(error);
+    expect(events).toEqual(["Normal SuccessfulDelete Deleted job a", event]);
+    expect(cluster.names("jobs")).toEqual(["b", "c"]);
+    expect(sync.status).toEqual({ active: entries.slice(1) });
   });
   it("emits FailedCreate and retries when creating the Job fails", async () => {
     const cluster = await started();
