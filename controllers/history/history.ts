@@ -3,55 +3,13 @@
 import type { Selector } from "../../api/kinds/labels.js";
 import { compareValues } from "../../api/machinery/compare.js";
 import { type Int64, incrementInt64 } from "../../api/machinery/int64.js";
-import type { ApiObject, ControllerRevision, Gvk, PodTemplateSpec } from "../../client/api.js";
+import type { ApiObject, ControllerRevision, Gvk } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
-import { isAlreadyExists } from "../../client/errors.js";
-import { controllerRef } from "../../client/helpers/pod-template.js";
+import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { addControllerIndex, adoptionPatch, listControlledBy, listOrphans } from "../runtime/adoption.js";
-import { fnv1 } from "../runtime/hash.js";
-import { safeEncode } from "../runtime/safe-encode.js";
-import { serializeRevisionData, serializeTemplatePatch, templatePatch } from "./patch.js";
-
-/** Label with the hash of a revision's data. */
-const HASH_LABEL = "controller.kubernetes.io/hash";
-const MAX_NAME_PREFIX_LENGTH = 223;
-
-/** The FNV-1 hash of the data and collision count, encoded as in a real cluster. */
-const revisionHash = (text: string, collisionCount: number | undefined): string =>
-  safeEncode(String(fnv1(text + (collisionCount === undefined ? "" : String(collisionCount)))));
-
-/** Builds a revision name such as `web-5d8c9f7b6`, truncating the parent's name to fit the length limit. */
-const revisionName = (parent: string, hash: string): string => `${parent.slice(0, MAX_NAME_PREFIX_LENGTH)}-${hash}`;
-
-/**
- * Builds a ControllerRevision for a pod template, without storing it. It gets the template's labels and the parent's
- * annotations.
- */
-export function newRevision(
-  parent: ApiObject,
-  gvk: Gvk,
-  template: PodTemplateSpec,
-  revision: Int64,
-  collisionCount: number | undefined,
-): ControllerRevision {
-  const hash = revisionHash(serializeTemplatePatch(template), collisionCount);
-  const labels = template.metadata?.labels;
-  const { annotations, name = "", namespace } = parent.metadata;
-  return {
-    apiVersion: "apps/v1",
-    kind: "ControllerRevision",
-    metadata: {
-      name: revisionName(name, hash),
-      namespace,
-      labels: { ...labels, [HASH_LABEL]: hash },
-      ...(annotations && Object.keys(annotations).length > 0 ? { annotations: { ...annotations } } : {}),
-      ownerReferences: [controllerRef(parent, gvk)],
-    },
-    data: templatePatch(template),
-    revision: revision as number,
-  };
-}
+import { candidateRevision, type RevisionRequest } from "./candidates.js";
+import { serializeRevisionData } from "./patch.js";
 
 /** Sorts revisions oldest first: by number, then creation time, then name. */
 export const sortRevisions = (revisions: readonly ControllerRevision[]): ControllerRevision[] =>
@@ -87,40 +45,22 @@ export class RevisionHistory {
     );
   }
 
-  /**
-   * Stores a draft, or finds it already stored. Its name depends on the collision count, so the result has the lowest
-   * count whose name is not taken by other data.
-   */
-  async create(
-    parent: ApiObject,
-    draft: ControllerRevision,
-    minCollisionCount: number,
-  ): Promise<{ revision: ControllerRevision; collisionCount: number }> {
-    const { namespace = "", name: parentName = "" } = parent.metadata;
-    const data = serializeRevisionData(draft);
-    for (let collisionCount = minCollisionCount; ; collisionCount++) {
-      const revision = await this.storeAs(
-        namespace,
-        revisionName(parentName, revisionHash(data, collisionCount)),
-        draft,
-      );
-      if (revision) return { revision, collisionCount };
+  /** Finds or creates a revision of a template. Each name that holds other data adds one to the collision count. */
+  async ensure(request: RevisionRequest): Promise<{ revision: ControllerRevision; collisionCount: number }> {
+    for (let takenNames = 0; ; takenNames++) {
+      const revision = await this.claimName(candidateRevision(request, this.gvk, takenNames));
+      if (revision) return { revision, collisionCount: request.collisionCount + takenNames };
     }
   }
 
-  /** Returns undefined if the name is taken by other data. Asks the server, because the informer may lag. */
-  private async storeAs(
-    namespace: string,
-    name: string,
-    draft: ControllerRevision,
-  ): Promise<ControllerRevision | undefined> {
-    try {
-      return await this.revisions.create(namespace, { ...draft, metadata: { ...draft.metadata, name } });
-    } catch (error) {
-      if (!isAlreadyExists(error)) throw error;
-      const occupant = await this.revisions.get(namespace, name);
-      return serializeRevisionData(occupant) === serializeRevisionData(draft) ? occupant : undefined;
-    }
+  /** Returns the stored revision with the candidate's name, creating it if necessary. Undefined if its data differs. */
+  private async claimName(candidate: ControllerRevision): Promise<ControllerRevision | undefined> {
+    const { namespace = "", name = "" } = candidate.metadata;
+    const created = await this.revisions.create(namespace, candidate).catch(ignoreErrors(isAlreadyExists));
+    if (created) return created;
+    // The informer may not have seen the holder yet.
+    const holder = await this.revisions.get(namespace, name);
+    return serializeRevisionData(holder) === serializeRevisionData(candidate) ? holder : undefined;
   }
 
   /** Gives a revision a new number. */
@@ -143,15 +83,13 @@ export class RevisionHistory {
   }
 }
 
-/**
- * Selects the revisions to delete, oldest first. Keeps the revisions named in `live`, plus at most `limit` others. A
- * negative limit keeps all.
- */
+/** Returns the unused revisions, oldest first, apart from the newest `limit` of them. A negative limit keeps all. */
 export function expendableRevisions(
   sorted: readonly ControllerRevision[],
-  live: ReadonlySet<string>,
+  namesInUse: ReadonlySet<string>,
   limit: number,
 ): ControllerRevision[] {
-  const unused = sorted.filter((revision) => !live.has(revision.metadata.name ?? ""));
-  return limit < 0 || unused.length <= limit ? [] : unused.slice(0, unused.length - limit);
+  if (limit < 0) return [];
+  const unused = sorted.filter(({ metadata }) => !namesInUse.has(metadata.name ?? ""));
+  return unused.filter((_, position) => position + limit < unused.length);
 }

@@ -4,10 +4,10 @@
  */
 
 import type { ControllerRevision, PodTemplateSpec, StatefulSet } from "../../client/api.js";
-import { newRevision, nextRevision, type RevisionHistory, sortRevisions } from "../history/history.js";
+import { nextRevision, type RevisionHistory, sortRevisions } from "../history/history.js";
 import { extractTemplate, serializeRevisionData, serializeTemplatePatch } from "../history/patch.js";
 import { restoresTemplate } from "../history/semantic.js";
-import { type Revision, STATEFUL_SET } from "./identity.js";
+import type { Revision } from "./identity.js";
 
 /** Returns a revision's pod template, falling back to the StatefulSet's template. */
 const templateOf = (revision: ControllerRevision, set: StatefulSet): PodTemplateSpec =>
@@ -63,7 +63,7 @@ export async function syncRevisions(
   const collisionCount = set.status?.collisionCount ?? 0;
   const reused = await reuseRevision(history, set, sorted);
   if (reused) return resultFor(reused, collisionCount);
-  const draft = newRevision(set, STATEFUL_SET, set.spec.template, nextRevision(sorted), collisionCount);
-  const created = await history.create(set, draft, collisionCount);
-  return resultFor(summarize(created.revision, set), created.collisionCount);
+  const { template } = set.spec;
+  const stored = await history.ensure({ parent: set, template, number: nextRevision(sorted), collisionCount });
+  return resultFor(summarize(stored.revision, set), stored.collisionCount);
 }
