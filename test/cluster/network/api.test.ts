@@ -168,6 +168,25 @@ describe("API server access from pods", () => {
     expect([Received, Errors]).toEqual([{ tea: 2 }, ["agnhost: Got request with no source"]]);
     expect(Log[0]).toContain('endpoints "nettest" not found');
   });
+  it("contacts each endpoint of its Service in agnhost nettest", async () => {
+    const ip = (await run("agnhost", "hostname -i")).stdout.trim();
+    const ports = [
+      { name: "closed", port: 8097 },
+      { name: "open", port: 8098 },
+    ];
+    const subsets = [{ addresses: [{ ip }], ports }];
+    await cluster.apply({ apiVersion: "v1", kind: "Endpoints", metadata: { name: "peers" }, subsets });
+    const script = `/agnhost nettest --port=8098 --service=peers --peers=1 &
+      until curl -s localhost:8098/status | grep -q pass; do :; done
+      curl -s localhost:8098/read; curl -s localhost:8098/quit; wait`;
+    const { Sent, Log } = JSON.parse((await run("agnhost", script)).stdout);
+    expect(Object.keys(Sent)).toEqual(["agnhost"]);
+    expect(Log.slice(0, 3)).toEqual([
+      `Attempting to contact http://${ip}:8097`,
+      expect.stringContaining(`Warning: unable to contact the endpoint "http://${ip}:8097": `),
+      `Attempting to contact http://${ip}:8098`,
+    ]);
+  });
   it("polls /healthz in agnhost inclusterclient", async () => {
     const { stdout } = await run("agnhost", "/agnhost inclusterclient --poll-interval=0 2>&1 | head -5");
     expect(stdout.match(/(?<=\] ).*?(?==|$)/gm)).toEqual([
