@@ -21,7 +21,7 @@ interface LoadFlags extends TargetFlags {
 const EXAMPLES = `
 Pods with imagePullPolicy Never or IfNotPresent then find the image on their
 node, as after \`kind load docker-image\`. Only the name is recorded: no image is
-read from your machine, and containers run the same simulated programs.
+read from your machine, and what containers run does not change.
 
 Examples:
   $ mockube image load my-app:1.0
