@@ -84,8 +84,10 @@ function prepareResume(
     container.prediction = mustKeepRunning ? { ...prediction, run: FOREVER, outlivesProgram: true } : prediction;
     if (!runner || (mustKeepRunning && prediction.run?.seconds === 0)) continue;
     runner.restore(pod, runtime, container);
-    // Its process ended with the previous mockube, and a real server must not start only to be stopped.
-    if (container.realRun && pod.metadata.deletionTimestamp) {
+    // Its process ended with the previous mockube. A real server must not start only to be stopped, and a force-deleted
+    // pod has no grace period in which to run its hooks and handlers.
+    const { deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata;
+    if (deletionTimestamp && (container.realRun || deletionGracePeriodSeconds === 0)) {
       stopContainer(container, SIGKILL_EXIT_CODE, formatTimestamp(now), "ContainerStatusUnknown");
       continue;
     }

@@ -1,4 +1,7 @@
 /** Pods and helpers for the tests of faults of nodes, containers and the network. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
 import { onTestFinished } from "vitest";
 import type { Container, PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import { PODS } from "../../../client/api.js";
@@ -30,6 +33,18 @@ export async function startWith(objects: readonly object[], options: ClusterOpti
   await cluster.time.advance(1000);
   return cluster;
 }
+
+export function createStateFolder(): string {
+  const state = mkdtempSync(path.join(tmpdir(), "mockube-faults-"));
+  onTestFinished(() => rmSync(state, { recursive: true, force: true }));
+  return state;
+}
+
+export const COPIES: Record<string, (cluster: Cluster, state: string) => Promise<Cluster>> = {
+  fork: (cluster) => cluster.fork(),
+  restart: (cluster, state) => cluster.stop().then(() => startWith([], { state })),
+  restore: async (cluster) => cluster.restore(await cluster.snapshot()).then(() => cluster),
+};
 
 export function apiOf(cluster: Cluster): HttpClient {
   const api = new HttpClient(cluster.url, cluster);

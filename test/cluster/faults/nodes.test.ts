@@ -1,11 +1,12 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync } from "node:fs";
 import path from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { Cluster, MachineFault } from "../../../cluster/index.js";
 import { claimOf } from "../../controllers/volume/scenario.js";
 import {
   apiOf,
+  COPIES,
+  createStateFolder,
   DATA_MOUNT,
   DATA_VOLUME,
   forceDelete,
@@ -33,18 +34,6 @@ const RECORDER = podOn(
   },
   { ...DATA_VOLUME, initContainers: [{ name: "init", ...script("echo init >>/data/log"), ...DATA_MOUNT }] },
 );
-
-function createStateFolder(): string {
-  const state = mkdtempSync(path.join(tmpdir(), "mockube-faults-"));
-  onTestFinished(() => rmSync(state, { recursive: true, force: true }));
-  return state;
-}
-
-const COPIES: Record<string, (cluster: Cluster, state: string) => Promise<Cluster>> = {
-  fork: (cluster) => cluster.fork(),
-  restart: (cluster, state) => cluster.stop().then(() => startWith([], { state })),
-  restore: async (cluster) => cluster.restore(await cluster.snapshot()).then(() => cluster),
-};
 
 describe("powering off a node", () => {
   it("lasts until the last of its faults ends, and is named as the cause", async () => {
