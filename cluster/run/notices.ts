@@ -8,14 +8,24 @@ export function notify({ onNotice }: ClusterOptions, notice: string): void {
   else process.emitWarning(notice);
 }
 
+/** Names the pods whose copy may be incomplete. */
+function listUnreadyNotices({ pods }: ControlPlane, verb: string): string[] {
+  const names = new Set(pods?.realRuntime?.listUnreadyWriters().map(({ pod }) => pod));
+  return [...names].map(
+    (pod) => `pod ${pod} was ${verb} while it was not ready, so its volumes may be only partly initialised`,
+  );
+}
+
 /** Names the images whose containers are simulated in a fork, and the pods whose copy may be incomplete. */
-export function listForkNotices({ pods }: ControlPlane): string[] {
+export function listForkNotices(origin: ControlPlane): string[] {
   const reason = "which start processes only for entries of the run option with network: pod";
-  const simulated = pods?.mappedImages.listUnforked().map((image) => `image ${image} is simulated in forks, ${reason}`);
-  const unready = pods?.realRuntime
-    ?.listUnreadyWriters()
-    .map(({ pod }) => `pod ${pod} was forked while it was not ready, so its volumes may be only partly initialised`);
-  return [...(simulated ?? []), ...new Set(unready)];
+  const images = origin.pods?.mappedImages.listUnforked() ?? [];
+  const simulated = images.map((image) => `image ${image} is simulated in forks, ${reason}`);
+  return [...simulated, ...listUnreadyNotices(origin, "forked")];
+}
+
+export function reportSnapshotNotices(plane: ControlPlane): void {
+  for (const notice of listUnreadyNotices(plane, "saved in a snapshot")) notify(plane.config.options, notice);
 }
 
 /** Says how the forks of a cluster differ from it, once for each difference. */

@@ -1,8 +1,10 @@
 /** Snapshots with names, which can be restored later. */
+
 import { isDNS1123Label } from "../../../api/machinery/names.js";
 import { createLimiter } from "../../../client/limiter.js";
 import { alreadyExists, badRequest, bareInternalError, notFound } from "../../../server/errors.js";
 import { isDiskFullError } from "../../../storage/index.js";
+import { reportSnapshotNotices } from "../../run/notices.js";
 import type { ControlPlane } from "../../types.js";
 import { whenCopyable } from "../local-processes.js";
 import type { Precopy } from "../precopy/index.js";
@@ -51,6 +53,7 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
         const save = async (precopy?: Precopy): Promise<SnapshotSummary> => {
           const unsaved = describeUnsavedData(plane.pods?.flush());
           if (unsaved) throw notSaved(unsaved);
+          reportSnapshotNotices(plane);
           const summary = { name, revision: plane.store.revision, created: new Date().toISOString() };
           await repository.put(summary, precopy).catch((error: unknown) => {
             throw isDiskFullError(error) ? notSaved("no space left on the device") : error;

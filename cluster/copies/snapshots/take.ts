@@ -1,6 +1,7 @@
 /** Takes snapshots of a cluster. `cluster/copies/snapshots/restore.ts` restores them. */
 
 import { removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
+import { reportSnapshotNotices } from "../../run/notices.js";
 import type { ControlPlane } from "../../types.js";
 import { copyPodDataToTemp } from "../fork/folder.js";
 import { whenCopyable } from "../local-processes.js";
@@ -25,6 +26,7 @@ export function takeSnapshot(
 export const snapshotCluster = (plane: ControlPlane): Promise<Snapshot> =>
   whenCopyable(plane, (precopy) => {
     savePodDataForCopy(plane);
+    reportSnapshotNotices(plane);
     const snapshot = takeSnapshot(plane, precopy);
     plane.shutdown.add(snapshot.release);
     return snapshot;

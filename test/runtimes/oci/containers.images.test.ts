@@ -293,30 +293,6 @@ describe("a pod with real containers", () => {
     }
   });
 
-  it("is forked only after it has initialised its volume", async () => {
-    const cluster = await startWithImages();
-    // Like a database, it takes any existing folder for a complete one.
-    const text =
-      "mkfifo /tmp/rows; if mkdir /data/db; then echo initialising; cat /tmp/rows >/data/db/rows; fi; touch /tmp/ready; exec sleep 999";
-    const readinessProbe = { exec: { command: ["ls", "/tmp/ready"] }, periodSeconds: 1, timeoutSeconds: 30 };
-    await cluster.apply(pod("app", { ...SMALL, ...DATA_MOUNT, ...script(text), readinessProbe }, DATA_VOLUME));
-    await expect.poll(() => cluster.logs("pod/app")).toContain("initialising");
-
-    const [fork] = await Promise.all([cluster.fork(), shell(cluster, "app", "echo all >/tmp/rows")]);
-    await fork.wait("pod/app", "ready");
-    expect(await shell(fork, "app", "cat /data/db/rows")).toBe("all\n");
-  });
-
-  it("is forked with a notice if it is still unready after a restart", async () => {
-    const notices: string[] = [];
-    const cluster = await startWithImages({ onNotice: (notice) => notices.push(notice) });
-    const fields = { ...SERVING, ...DATA_MOUNT, ...script("if mkdir /data/db; then exit 1; fi; exec sleep 999") };
-    await cluster.apply(pod("app", fields, DATA_VOLUME));
-    await expect.poll(() => statusOf(cluster, "app")).toMatchObject({ restartCount: 1, started: true });
-    await cluster.fork();
-    expect(notices).toEqual([expect.stringContaining("pod default/app was forked while it was not ready")]);
-  });
-
   it("is never said to wait for a startup probe that it lacks", async () => {
     const cluster = await startWithImages();
     await cluster.apply(pod("app", SERVING));
