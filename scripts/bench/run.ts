@@ -8,11 +8,11 @@ import { customObjects, manyDefinitions } from "./measure/definitions.js";
 import { gone } from "./measure/deployments.js";
 import { forks } from "./measure/forks.js";
 import { execs, logs } from "./measure/inside.js";
+import { localPrograms } from "./measure/local-programs.js";
 import { betweenPods } from "./measure/network.js";
 import { policies } from "./measure/policies.js";
 import { realImages } from "./measure/real-images.js";
 import { realNetwork } from "./measure/real-network.js";
-import { realServers } from "./measure/real-servers.js";
 import { redirect } from "./measure/redirect.js";
 import { requests } from "./measure/requests.js";
 import { scales } from "./measure/scale.js";
@@ -46,7 +46,7 @@ export const MEASUREMENTS: readonly Measurement[] = [
   forks,
   tests,
   redirect,
-  realServers,
+  localPrograms,
   realImages,
   realNetwork,
   classroom,

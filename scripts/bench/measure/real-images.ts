@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { median } from "../load.js";
+import { memoryWithout } from "../memory.js";
 import type { Measurement } from "../types.js";
-import { memoryWithout } from "./real-servers.js";
 
 const IMAGE = "docker.io/library/postgres:15";
 const WAIT = { timeoutMs: 60_000 };
