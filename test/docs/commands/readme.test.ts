@@ -17,7 +17,7 @@ describe("the README's test", () => {
   it("passes in a project without other files", () => {
     rmSync(path.join(project.folder, "examples"));
     const code = marked(read("README.md"), "js vitest") ?? "";
-    expect(project.run("web.test.mjs", code, ...VITEST)).toMatch(/Tests +1 passed/);
+    expect(project.run("redis.test.mjs", code, ...VITEST)).toMatch(/Tests +1 passed/);
   });
 });
 

@@ -21,7 +21,7 @@ export function installedProject() {
     // a copy, because the helpers import the library by the name of the package that they are in
     cpSync(path.join(buildOnce(), "../dist"), path.join(installed, "dist"), { recursive: true });
     symlinkSync(path.join(ROOT, "node_modules/vitest"), path.join(folder, "node_modules/vitest"));
-    symlinkSync(path.join(ROOT, "examples"), path.join(folder, "examples"));
+    for (const parent of [folder, installed]) symlinkSync(path.join(ROOT, "examples"), path.join(parent, "examples"));
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
