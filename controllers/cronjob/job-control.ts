@@ -1,4 +1,7 @@
-/** Creates and deletes the Jobs of a CronJob. status.ts decides what that means for its status. */
+/**
+ * Creates and deletes the Jobs of a CronJob. status.ts decides what that means for its status.
+ * Source: pkg/controller/cronjob/cronjob_controllerv2.go.
+ */
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import { type CronJob, type Job, keyOf } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";

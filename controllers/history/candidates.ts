@@ -1,4 +1,7 @@
-/** Builds and names new ControllerRevisions. Pods in existing state folders carry these names, so they must not change. */
+/**
+ * Builds and names new ControllerRevisions. Pods in existing state folders carry these names, so they must not change.
+ * Source: pkg/controller/history/controller_history.go.
+ */
 import type { Int64 } from "../../api/machinery/int64.js";
 import type { ApiObject, ControllerRevision, Gvk, PodTemplateSpec } from "../../client/api.js";
 import { controllerRef } from "../../client/helpers/pod-template.js";

@@ -1,4 +1,7 @@
-/** Decides a Job's status and Events, once it is known which pods of a `TrackingPlan` were released. */
+/**
+ * Decides a Job's status and Events, once it is known which pods of a `TrackingPlan` were released.
+ * Source: pkg/controller/job/job_controller.go recordJobFinished.
+ */
 import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { Job, Pod } from "../../client/api.js";
 import type { PlannedEvent } from "../runtime/planned-event.js";

@@ -1,4 +1,7 @@
-/** Applies a `TrackingPlan`: writes a Job's status, releases its pods, and reports that it has finished. */
+/**
+ * Applies a `TrackingPlan`: writes a Job's status, releases its pods, and reports that it has finished.
+ * Source: pkg/controller/job/job_controller.go trackJobStatusAndRemoveFinalizers.
+ */
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import type { JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { Job, Pod } from "../../client/api.js";

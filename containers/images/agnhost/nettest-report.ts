@@ -1,4 +1,7 @@
-/** What `agnhost nettest` has seen of its peers, and the verdict that follows from it. */
+/**
+ * What `agnhost nettest` has seen of its peers, and the verdict that follows from it.
+ * Source: test/images/agnhost/nettest.
+ */
 
 const MAX_LOG_ENTRIES = 500;
 

@@ -1,4 +1,7 @@
-/** `agnhost nettest`, with which the pods of a Service test that they can reach each other. */
+/**
+ * `agnhost nettest`, with which the pods of a Service test that they can reach each other.
+ * Source: test/images/agnhost/nettest.
+ */
 import type { Endpoints } from "../../../api/kinds/schema/api/core.v1.js";
 import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../program.js";
