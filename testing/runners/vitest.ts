@@ -1,4 +1,5 @@
 /** The `mockube/vitest` entry point, whose `cluster` fixture gives each test its own cluster. */
+import { setupTimeoutMs } from "./vitest-timeout.js";
 import { type Cluster, type ClusterOptions, startCluster, startClusterInThread, type ThreadCluster } from "mockube";
 import { afterAll, test as base, beforeAll, type TestAPI, type TestContext } from "vitest";
 import { validateOptionsStrictly } from "../../cluster/options/validate.js";
@@ -27,9 +28,6 @@ interface ClusterFixtures {
 // Hide the user's kubeconfig as soon as this module is imported, because hooks and top-level code run before the first
 // test.
 hideUserKubeconfig();
-
-/** The timeout for starting a cluster, which can exceed the runner's default hook timeout. */
-const START_TIMEOUT_MS = 30_000;
 
 /** The base clusters. They live at module level, because Vitest recreates worker fixtures for each `extend`. */
 const baseClusters = {
@@ -134,7 +132,7 @@ function addLayer(name: "cluster" | "threadCluster", hook: () => unknown, option
     // biome-ignore lint/complexity/noArguments: see above
     return before([...arguments].at(-1), typeof options === "object" ? (options as ClusterOptions) : undefined);
   };
-  beforeAll(start, timeoutMs ?? START_TIMEOUT_MS);
+  beforeAll(start, timeoutMs ?? setupTimeoutMs());
   afterAll(after);
 }
 
