@@ -122,7 +122,19 @@ steps:
     kubectl annotate node node-0 simulate.mockube.dev/powered-off=true
     kubectl exec redis-1 -- redis-cli replicaof no one
     kubectl set selector service redis-write statefulset.kubernetes.io/pod-name=redis-1
+  # fenced too late
+  - |
+    kubectl patch configmap redis -p '{"data":{"PRIMARY":"redis-1"}}'
+    kubectl exec redis-1 -- redis-cli replicaof no one
+    kubectl set selector service redis-write statefulset.kubernetes.io/pod-name=redis-1
+    kubectl exec shop -- sell --cached A2 Carol
+    kubectl exec shop -- sell A2 Bob
+    kubectl annotate node node-0 simulate.mockube.dev/powered-off=true
   checks:
+  - name: once
+    run: kubectl exec shop -- sh -c 'cut -d" " -f1 receipts | sort | uniq -d | wc -l'
+    prints: 0
+    quiet: true
   - *powered-off
   - name: recorded
     get: configmap/redis
