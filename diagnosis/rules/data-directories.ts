@@ -137,7 +137,9 @@ function findMisplacedData(
   const folder = posix.join(subPath, posix.relative(mount.path, image.volume));
   return {
     message: say`the image's VOLUME ${image.volume} covers the claim at ${mount.path}, so a real node loses the data when container ${container.name} restarts`,
-    fix: subPathExpr ? undefined : advise`mount the volume ${mount.name} at ${image.volume}, with subPath: ${folder}`,
+    fix: subPathExpr
+      ? undefined
+      : advise`mount the volume ${mount.name} at ${image.volume}, with subPath: ${folder}, or restore the earlier mount if the claim already has data`,
   };
 }
 

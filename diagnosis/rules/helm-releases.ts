@@ -1,11 +1,18 @@
 import { SECRETS } from "../../client/api.js";
-import { say, withError } from "../../client/component/phrase.js";
+import { type Phrase, say, verbatim, withError } from "../../client/component/phrase.js";
 import type { ConfigObject } from "../../kubelet/config.js";
 import type { CheckRule } from "../context.js";
 import { listRecords, readRelease, revisionOf } from "../helm-records.js";
 import { maskValuesOf } from "../secret-masking.js";
 
 const MAX_DESCRIPTION_LENGTH = 600;
+
+/** Helm 4 names the resource that it waited for, and then appends that resource's status, which is not a wrapped error. */
+function withDescription(failed: Phrase, description: string): ReturnType<typeof withError> {
+  const [summary, status] = description.split(". status: ");
+  const { cause, facts } = withError(failed, summary);
+  return { cause, facts: status === undefined ? facts : [verbatim(description)] };
+}
 
 export const checkHelmRelease: CheckRule<ConfigObject> = ({ informers }, { ref, object }) => {
   const { namespace = "", labels: { owner, name = "", status } = {} } = object.metadata;
@@ -24,7 +31,7 @@ export const checkHelmRelease: CheckRule<ConfigObject> = ({ informers }, { ref, 
   const failed = say`revision ${revisionOf(object)} of Helm release ${name} has failed`;
   const deployed = revisions.find(({ metadata }) => metadata.labels?.status === "deployed");
   const { cause, facts } = quote
-    ? withError(failed, quote)
+    ? withDescription(failed, quote)
     : { cause: say`${failed}. Its record is unreadable, so the cause is unknown`, facts: [] };
   return [
     {

@@ -35,6 +35,18 @@ describe("a Helm release", () => {
     expect(await problems(cluster)).toEqual([]);
   });
 
+  it("leads with the resource that Helm waited for", async () => {
+    const cluster = await start();
+    const description =
+      'Upgrade "shop" failed: resource StatefulSet/default/shop-db not ready. status: InProgress, message: Ready: 0/1 context deadline exceeded';
+    await cluster.apply(revision(1, "failed", encode(description)));
+    const [{ message }] = await problems(cluster);
+    expect(message.split("\n")).toEqual([
+      expect.stringMatching(/StatefulSet\/default\/shop-db not ready$/),
+      description,
+    ]);
+  });
+
   it.each([
     ["damaged", () => "?"],
     ["huge", () => encode("x".repeat(20_000_000))],

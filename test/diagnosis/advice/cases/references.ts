@@ -42,7 +42,7 @@ export const REFERENCES: Failure[] = [
     proves: ["with subPath", "keep two servers"],
     follow: [
       run("kubectl patch"),
-      says("at /var/lib/postgresql/data, with subPath: data"),
+      says("at /var/lib/postgresql/data, with subPath: data, or restore the earlier mount"),
       apply(postgres({ mountPath: "/var/lib/postgresql/data", subPath: "data" })),
     ],
   },
