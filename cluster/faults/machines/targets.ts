@@ -18,7 +18,8 @@ export function parseTarget(
   const [, type, name] = /^(?:(po|pods?|no|nodes?)\/)?([^/]+)$/i.exec(text) ?? [];
   if (type) return { kind: /^p/i.test(type) ? "pod" : "node", name };
   if (name && defaultKind) return { kind: defaultKind, name };
-  throw invalidFault(`${option} cannot be ${JSON.stringify(text)}: name a pod as pod/db-0, or a node as node/node-1`);
+  const orNode = defaultKind === "pod" ? "" : ", or a node as node/node-1";
+  throw invalidFault(`${option} cannot be ${JSON.stringify(text)}: name a pod as pod/db-0${orNode}`);
 }
 
 export function requireNode({ informers }: MachineContext, name: string): Node {

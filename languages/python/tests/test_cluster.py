@@ -257,6 +257,13 @@ def test_names_fault_options_as_python_does(cluster):
         assert listed[1:] == [{"partition": "node/node-0", "from": "apiserver"}, {"powerOff": "node-0"}]
 
 
+def test_refuses_an_object_as_the_target_of_a_fault(cluster):
+    node = cluster.get("node/node-0")
+    for target in (node, [node]):
+        with pytest.raises(TypeError, match="a fault takes names"):
+            cluster.fault(partition=target)
+
+
 def test_fetches_with_a_method_headers_and_a_body(cluster):
     headers = {"Authorization": f"Bearer {cluster.token}", "Content-Type": "application/json"}
     response = cluster.fetch(f"https://kubernetes{CONFIGMAPS}", method="POST", headers=headers, body=json.dumps(SETTINGS))

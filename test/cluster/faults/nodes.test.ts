@@ -212,6 +212,7 @@ it("refuses a fault that names no suitable target", async () => {
     [{ partition: [] }, "partition must be a string or a list of strings"],
     [{ partition: "web" }, 'partition cannot be "web"'],
     [{ partition: "pod/web", from: ["apiserver", "po/web"] }, "web cannot be on both sides"],
+    [{ kill: "sts/db" }, /name a pod as pod\/db-0$/],
     [{ kill: "node/node-0" }, "for a node, use powerOff"],
     [{ kill: "web", namespace: "shop" }, 'pods "web" not found'],
     [{ kill: "web", container: "x" }, "container x is not valid for pod web"],

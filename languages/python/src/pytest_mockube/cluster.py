@@ -467,6 +467,9 @@ class Cluster(_Ending):
         known = FaultOptions.__annotations__
         if unknown := describe_unknown((name for name, value in options.items() if value is not None and name not in map(camel_case, known)), known):
             raise ApiError(400, {"reason": "BadRequest", "message": unknown})
+        values = [item for value in options.values() for item in (value if isinstance(value, list) else [value])]
+        if any(isinstance(value, Mapping) for value in values):
+            raise TypeError('a fault takes names such as "pod/web", not objects')
         query = _given(**{**options, "delay": go_text(options.get("delay")), "lag": go_text(options.get("lag"))})
         return Fault(self._wire, self._wire.ask("POST", "/mockube/faults", query)["id"])
 
