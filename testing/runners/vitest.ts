@@ -1,5 +1,5 @@
 /** The `mockube/vitest` entry point, whose `cluster` fixture gives each test its own cluster. */
-import { setupTimeoutMs } from "./vitest-timeout.js";
+
 import { type Cluster, type ClusterOptions, startCluster, startClusterInThread, type ThreadCluster } from "mockube";
 import { afterAll, test as base, beforeAll, type TestAPI, type TestContext } from "vitest";
 import { validateOptionsStrictly } from "../../cluster/options/validate.js";
@@ -11,6 +11,7 @@ import { createFailureReporter, explainFailure } from "./failure-report.js";
 import { hideUserKubeconfig } from "./kubeconfig-env.js";
 import { currentRedirect } from "./redirect.js";
 import { beforeCleanup } from "./vitest-hooks.js";
+import { setupTimeoutMs } from "./vitest-timeout.js";
 
 /** The fixtures that `test` from `mockube/vitest` adds. */
 interface ClusterFixtures {
