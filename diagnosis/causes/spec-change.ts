@@ -68,7 +68,7 @@ export function withStuckRevision(informers: Informers, pod: Pod, advice: Advice
     : advice;
 }
 
-function changeStatefulSet(informers: Informers, set: StatefulSet, pod: Pod, change: Fix): Fix {
+function changeStatefulSet(informers: Informers, set: StatefulSet, pod: Pod, change: Fix, mayRollBack: boolean): Fix {
   const ref = refOf("StatefulSet", set);
   const { currentRevision = "", updateRevision } = set.status ?? {};
   const deletePod = kubectl("delete", podRef(pod));
@@ -77,7 +77,7 @@ function changeStatefulSet(informers: Informers, set: StatefulSet, pod: Pod, cha
   if (isPodReady(pod)) return change;
 
   const previous =
-    currentRevision === updateRevision
+    !mayRollBack || currentRevision === updateRevision
       ? undefined
       : informers.informer(CONTROLLER_REVISIONS).get(ref.namespace ?? "", currentRevision);
   const choice = orRollBack(change, ref, previous?.revision);
@@ -129,17 +129,26 @@ export function changePodSpec(
   if (isKind(object, "Deployment", ref.kind) && object.spec.paused)
     return advise`${change}; then resume the rollout: ${kubectl("rollout resume", ref)}`;
   const pods = "ref" in target ? podsOf(informers, target).filter(isPodActive) : [target];
-  return replacePods(informers, workload, pods, change);
+  // A flaw in a template need not be what broke its pods, so an earlier revision may have it too.
+  const mayRollBack = !("ref" in target);
+  return replacePods(informers, workload, pods, change, mayRollBack);
 }
 
 /** Adds the steps that replace these pods, unless their controller does that by itself. */
-function replacePods(informers: Informers, workload: CheckSubject, pods: readonly Pod[], change: Fix): Fix {
+function replacePods(
+  informers: Informers,
+  workload: CheckSubject,
+  pods: readonly Pod[],
+  change: Fix,
+  mayRollBack: boolean,
+): Fix {
   const { ref, object } = workload;
   const pod = pods.find((candidate) => !isPodReady(candidate)) ?? pods.at(0);
   if (!pod || ref.kind === "Pod") return change;
-  if (ref.kind === "Deployment") return orRollBack(change, ref, findWorkingRevision(informers, workload, pod));
+  if (ref.kind === "Deployment")
+    return mayRollBack ? orRollBack(change, ref, findWorkingRevision(informers, workload, pod)) : change;
   if (isKind(object, "StatefulSet", ref.kind) && object.spec.updateStrategy?.type !== "OnDelete")
-    return changeStatefulSet(informers, object, pod, change);
+    return changeStatefulSet(informers, object, pod, change, mayRollBack);
   if (isKind(object, "DaemonSet", ref.kind) && object.spec.updateStrategy?.type !== "OnDelete") return change;
 
   // A CronJob's next Job gets the new template.

@@ -69,6 +69,24 @@ it("does not advise deleting a pod that the Recreate strategy replaces", async (
   expect(fix).not.toContain("delete");
 });
 
+it("does not advise a rollback for a mount that the earlier revision has too", async () => {
+  const cluster = await start();
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: claim().metadata.name } }];
+  const postgres = {
+    image: "postgres:17",
+    env: [{ name: "POSTGRES_PASSWORD", value: "example" }],
+    volumeMounts: [{ name: "data", mountPath: "/var/lib/postgresql" }],
+  };
+  for (const port of [5432, 1]) {
+    await cluster.apply([claim(), deployment({ ...postgres, readinessProbe: { tcpSocket: { port } } }, { volumes })]);
+    await cluster.time?.advance(30_000);
+  }
+  const { findings } = await cluster.check({ timeoutMs: 0 });
+  const fix = findings.find(({ code }) => code === "DataNotOnClaim")?.fix;
+  expect(fix).toContain("with subPath: data");
+  expect(fix).not.toContain("roll back");
+});
+
 it("leads with the failure of the current template, not with one that was already corrected", async () => {
   const labels = { "pod-security.kubernetes.io/enforce": "baseline" };
   const { message } = await firstFinding(

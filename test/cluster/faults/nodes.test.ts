@@ -203,7 +203,7 @@ describe("killing a container", () => {
 
 it("refuses a fault that names no suitable target", async () => {
   const cluster = await startWith([WEB]);
-  const cases: [object, string][] = [
+  const cases: [object, string | RegExp][] = [
     [{ powerOff: "node-9" }, 'nodes "node-9" not found'],
     [{ powerOff: "" }, "powerOff must be one name"],
     [{ powerOff: "sts/db" }, 'powerOff cannot be "sts/db"'],
