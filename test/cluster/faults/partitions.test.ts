@@ -135,6 +135,7 @@ describe("a silent peer", () => {
       }),
     );
     await cluster.time.advance(1000);
+    await expect.poll(() => cluster.logs("pod/sink")).toContain("early");
     const partition = await cluster.fault({ partition: "pod/source" });
     await cluster.time.advance(10_000);
     const powerOff = await cluster.fault({ powerOff: "node-0" });
