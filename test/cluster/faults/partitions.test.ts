@@ -127,8 +127,9 @@ describe("a silent peer", () => {
     expect(await linkOf(cluster)).toBe("up");
   });
 
-  it("loses with its power what a partition had held back", async () => {
-    const cluster = await startWith([podOn("node-1", "sink", script("nc -l -p 80; sleep 9999")), service("sink", 80)]);
+  it.each([true, false])("loses what a partition had held back only with its power (off: %s)", async (isPoweredOff) => {
+    // At the end of its input, nc would close the connection.
+    const cluster = await startWith([podOn("node-1", "sink", script("sleep 9999 | nc -l -p 80")), service("sink", 80)]);
     await cluster.apply(
       podOn("node-0", "source", script("{ echo early; sleep 5; echo late; sleep 99; } | nc sink 80"), {
         restartPolicy: "Never",
@@ -138,11 +139,11 @@ describe("a silent peer", () => {
     await expect.poll(() => cluster.logs("pod/sink")).toContain("early");
     const partition = await cluster.fault({ partition: "pod/source" });
     await cluster.time.advance(10_000);
-    const powerOff = await cluster.fault({ powerOff: "node-0" });
+    const powerOff = isPoweredOff ? await cluster.fault({ powerOff: "node-0" }) : undefined;
     await partition.end();
-    await powerOff.end();
-    const log = await cluster.logs("pod/sink");
-    expect([log.includes("early"), log.includes("late")]).toEqual([true, false]);
+    await powerOff?.end();
+    await cluster.time.advance(1000);
+    await expect.poll(() => cluster.logs("pod/sink")).toBe(isPoweredOff ? "early\n" : "early\nlate\n");
   });
 });
 
