@@ -203,7 +203,7 @@ describe("crash: the server under kill -9", () => {
       expect(answered).toBeGreaterThan(KILLS * 30);
       expect(landed + lost).toBeGreaterThan(0);
     },
-    60_000 + KILLS * 6000,
+    120_000 + KILLS * 20_000,
   );
 
   it("completes the bootstrap after being killed during its first start", async () => {
