@@ -12,6 +12,7 @@ import type {
 import { scaledValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
+import type { PlannedEvent } from "../runtime/planned-event.js";
 import { isRecentlyReady, type Tolerances } from "./calculator.js";
 import {
   beginHistory,
@@ -24,12 +25,6 @@ import { type MetricFailure, type MetricProposal, type MetricsContext, proposeFo
 
 export type Autoscaler = HorizontalPodAutoscaler;
 export type AutoscalerStatus = HorizontalPodAutoscalerStatus;
-
-interface AutoscalerEvent {
-  readonly type: "Normal" | "Warning";
-  readonly reason: string;
-  readonly message: string;
-}
 
 /** The target, as its scale subresource describes it. */
 export interface ScaleTarget {
@@ -51,7 +46,7 @@ export interface ScaleTarget {
 
 export interface AutoscalerPlan {
   readonly status: AutoscalerStatus;
-  readonly events: readonly AutoscalerEvent[];
+  readonly events: readonly PlannedEvent[];
   /** Absent if the target keeps its size. */
   readonly rescale?: { readonly replicas: number; readonly reason: string };
   /** Absent if the history is unchanged. */
@@ -85,7 +80,7 @@ function setCondition(
   return old ? conditions.map((condition) => (condition === old ? next : condition)) : [...conditions, next];
 }
 
-const warning = (reason: string, message: string): AutoscalerEvent => ({ type: "Warning", reason, message });
+const warning = (reason: string, message: string): PlannedEvent => ({ type: "Warning", reason, message });
 const removeCondition = (conditions: AutoscalerConditions, type: string): AutoscalerConditions =>
   conditions.filter((condition) => condition.type !== type);
 
@@ -202,7 +197,7 @@ export function plan(
 const planFailure = (
   hpa: Autoscaler,
   status: AutoscalerStatus,
-  events: readonly AutoscalerEvent[],
+  events: readonly PlannedEvent[],
   error: string,
 ): AutoscalerPlan => ({
   status: { ...status, desiredReplicas: hpa.status?.desiredReplicas ?? 0 },
@@ -366,11 +361,10 @@ export function planAfterRescale(
 ): AutoscalerPlan {
   const { replicas = 0, reason = "" } = rescalePlan.rescale ?? {};
   const { conditions = [], currentReplicas = 0, currentMetrics } = rescalePlan.status;
-  const withEvent = (
-    type: AutoscalerEvent["type"],
-    eventReason: string,
-    message: string,
-  ): readonly AutoscalerEvent[] => [...rescalePlan.events, { type, reason: eventReason, message }];
+  const withEvent = (type: PlannedEvent["type"], eventReason: string, message: string): readonly PlannedEvent[] => [
+    ...rescalePlan.events,
+    { type, reason: eventReason, message },
+  ];
 
   if (error !== undefined) {
     const message = `the HPA controller was unable to update the target scale: ${error}`;

@@ -5,6 +5,7 @@
 
 import type { Features } from "../../../api/kinds/releases/types.js";
 import { defaultClass } from "../../../api/kinds/storage/storageclass/default-class.js";
+import type { PlannedEvent } from "../../runtime/planned-event.js";
 import {
   annotation,
   BETA_CLASS_ANNOTATION,
@@ -28,13 +29,6 @@ import {
 } from "../api.js";
 import { findBestMatch, isVolumeBoundToClaim, volumeMismatch, volumeModeMismatch } from "../match.js";
 
-/** An Event about the claim or volume. */
-export interface BinderEvent {
-  readonly type: "Normal" | "Warning";
-  readonly reason: string;
-  readonly message: string;
-}
-
 /** The cluster state that `planClaim` reads. */
 export interface ClaimPlanInput {
   readonly features: Features;
@@ -50,13 +44,13 @@ export interface ClaimPlanInput {
 export type ClaimAction =
   /** Makes claim and volume refer to each other, and marks both as Bound. */
   | { readonly do: "bind"; readonly volume: PersistentVolume }
-  | { readonly do: "pending"; readonly event?: BinderEvent }
-  | { readonly do: "lost"; readonly event: BinderEvent }
+  | { readonly do: "pending"; readonly event?: PlannedEvent }
+  | { readonly do: "lost"; readonly event: PlannedEvent }
   | { readonly do: "assign-class"; readonly storageClass: string }
   /** `storageClass` is undefined if the requested class does not exist. */
   | { readonly do: "provision"; readonly storageClass: StorageClass | undefined; readonly className: string }
   /** Writes an Event and tries again later. */
-  | { readonly do: "fail"; readonly event: BinderEvent; readonly error: string };
+  | { readonly do: "fail"; readonly event: PlannedEvent; readonly error: string };
 
 /**
  * Whether a volume's claimRef or access modes have changed. Either change affects the claim that was bound to the
@@ -71,8 +65,8 @@ export function affectsBoundClaim({ spec }: PersistentVolume, { spec: old }: Per
   );
 }
 
-export const normalEvent = (reason: string, message: string): BinderEvent => ({ type: "Normal", reason, message });
-export const warningEvent = (reason: string, message: string): BinderEvent => ({ type: "Warning", reason, message });
+export const normalEvent = (reason: string, message: string): PlannedEvent => ({ type: "Normal", reason, message });
+export const warningEvent = (reason: string, message: string): PlannedEvent => ({ type: "Warning", reason, message });
 
 const REFERENCE_LOST = warningEvent(
   "ClaimLost",
@@ -88,7 +82,7 @@ const NO_SUPPLY = normalEvent(
   "no persistent volumes available for this claim and no storage class is set",
 );
 
-function waitingEvent(pods: readonly string[]): BinderEvent {
+function waitingEvent(pods: readonly string[]): PlannedEvent {
   if (pods.length === 0)
     return normalEvent("WaitForFirstConsumer", "waiting for first consumer to be created before binding");
   return normalEvent(
@@ -157,7 +151,7 @@ export type VolumeAction =
   | { readonly do: "phase"; readonly phase: "Available" | "Bound" }
   /** Queues the volume's claim, whose sync completes the binding. */
   | { readonly do: "sync-claim" }
-  | { readonly do: "mismatch"; readonly volumeEvent: BinderEvent; readonly claimEvent: BinderEvent }
+  | { readonly do: "mismatch"; readonly volumeEvent: PlannedEvent; readonly claimEvent: PlannedEvent }
   /** Marks the volume as Released unless it is already Released or Failed, then applies the reclaim policy. */
   | { readonly do: "reclaim" }
   | { readonly do: "unbind" };

@@ -5,6 +5,7 @@ import type { DecisionNotes } from "../../../client/component/journal.js";
 import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
 import { errorMessage, isAlreadyExists, isNotFound } from "../../../client/errors.js";
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";
+import type { PlannedEvent } from "../../runtime/planned-event.js";
 import {
   annotation,
   BETA_STORAGE_PROVISIONER,
@@ -34,7 +35,6 @@ import type { VolumeDirectories } from "../provisioner/directory.js";
 import { deleteHostPath, HOST_PATH_PLUGIN, hostPathVolume, inTreePlugin } from "../provisioner/hostpath.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import {
-  type BinderEvent,
   type ClaimPlanInput,
   deletionFinalizers,
   isVolumeReleased,
@@ -133,7 +133,7 @@ function findHostPathRefusal(
 }
 
 /** What the reclaim policy asks of the binder, or the Event with which the volume fails. */
-function planReclaim(volume: PersistentVolume): "nothing" | "delete" | "recycle" | BinderEvent {
+function planReclaim(volume: PersistentVolume): "nothing" | "delete" | "recycle" | PlannedEvent {
   const policy = volume.spec.persistentVolumeReclaimPolicy;
   const isLeftToOthers =
     annotation(volume, MIGRATED_TO_ANNOTATION) || (policy === "Delete" && hasExternalDeleter(volume));
@@ -299,10 +299,10 @@ export class Binder {
     return ref?.namespace && ref.name ? this.informers.claims.get(ref.namespace, ref.name) : undefined;
   }
 
-  private recordClaimEvent(claim: PersistentVolumeClaim, event: BinderEvent): void {
+  private recordClaimEvent(claim: PersistentVolumeClaim, event: PlannedEvent): void {
     this.events.event(withClaimGvk(claim), event.type, event.reason, event.message);
   }
-  private recordVolumeEvent(volume: PersistentVolume, event: BinderEvent): void {
+  private recordVolumeEvent(volume: PersistentVolume, event: PlannedEvent): void {
     this.events.event(withVolumeGvk(volume), event.type, event.reason, event.message);
   }
 
@@ -385,7 +385,7 @@ export class Binder {
     return plan === "delete" ? this.deleteVolume(latest) : this.recycle(latest);
   }
 
-  private async markFailed(planned: PersistentVolume, event: BinderEvent): Promise<void> {
+  private async markFailed(planned: PersistentVolume, event: PlannedEvent): Promise<void> {
     const { volume, changed } = await this.writer.setVolumePhase(planned, "Failed", event.message);
     if (changed) this.recordVolumeEvent(volume, event);
   }
@@ -406,7 +406,7 @@ export class Binder {
   }
 
   /** A Normal Event postpones the recycling, and a Warning fails the volume. */
-  private findRecycleObstacle(volume: PersistentVolume): BinderEvent | undefined {
+  private findRecycleObstacle(volume: PersistentVolume): PlannedEvent | undefined {
     const reason = "VolumeFailedRecycle";
     const { claimRef, nfs } = volume.spec;
     // If a claim of that name exists, the pods use that claim's volume instead.

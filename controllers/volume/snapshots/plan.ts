@@ -4,6 +4,7 @@
  * (pre-provisioned). Source: external-snapshotter pkg/common-controller/snapshot_controller.go.
  */
 import { quote } from "../../../api/machinery/field.js";
+import type { PlannedEvent } from "../../runtime/planned-event.js";
 import { bytesToQuantity } from "../amount.js";
 import { hasFinalizer, keyOf, type PersistentVolume, type PersistentVolumeClaim } from "../api.js";
 import { isVolumeBoundToClaim } from "../match.js";
@@ -34,12 +35,6 @@ export interface SnapshotPlanInput {
 
 type SnapshotStatus = NonNullable<VolumeSnapshot["status"]>;
 
-export interface SnapshotEvent {
-  readonly type: "Normal" | "Warning";
-  readonly reason: string;
-  readonly message: string;
-}
-
 /**
  * Each action changes one object, which triggers the next sync. "protect-claim" and "release-claim" add and remove the
  * source claim's finalizer. "mark-content" adds the BEING_DELETED annotation.
@@ -47,15 +42,15 @@ export interface SnapshotEvent {
 export type SnapshotAction =
   | { readonly do: "nothing" }
   /** Writes an Event, and tries again later. */
-  | { readonly do: "wait"; readonly event: SnapshotEvent }
+  | { readonly do: "wait"; readonly event: PlannedEvent }
   /** Like "wait", but also puts the error in the status. Sets readyToUse to false, unless `keepsReadiness` is true. */
-  | { readonly do: "fail"; readonly event: SnapshotEvent; readonly keepsReadiness: boolean }
+  | { readonly do: "fail"; readonly event: PlannedEvent; readonly keepsReadiness: boolean }
   | { readonly do: "set-class"; readonly className: string }
   | { readonly do: "set-finalizers"; readonly finalizers: readonly string[] }
   | { readonly do: "protect-claim" | "release-claim"; readonly claim: PersistentVolumeClaim }
   | { readonly do: "create-content"; readonly content: VolumeSnapshotContent }
   | { readonly do: "bind-content" | "mark-content" | "delete-content"; readonly content: VolumeSnapshotContent }
-  | { readonly do: "set-status"; readonly status: SnapshotStatus; readonly events: readonly SnapshotEvent[] };
+  | { readonly do: "set-status"; readonly status: SnapshotStatus; readonly events: readonly PlannedEvent[] };
 
 const fail = (reason: string, message: string, { keepsReadiness = false } = {}): SnapshotAction => ({
   do: "fail",
@@ -249,8 +244,8 @@ function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): S
   );
   if (isSame) return { do: "nothing" };
 
-  const normalEvent = (reason: string, message: string): SnapshotEvent => ({ type: "Normal", reason, message });
-  const events: SnapshotEvent[] = [];
+  const normalEvent = (reason: string, message: string): PlannedEvent => ({ type: "Normal", reason, message });
+  const events: PlannedEvent[] = [];
   if (status.creationTime && !oldStatus.creationTime)
     events.push(
       normalEvent("SnapshotCreated", `Snapshot ${keyOf(snapshot)} was successfully created by the CSI driver.`),

@@ -8,6 +8,7 @@ import { say, verbatim } from "../../../client/component/phrase.js";
 import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
 import { ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
+import type { PlannedEvent } from "../../runtime/planned-event.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
 import {
   hasFinalizer,
@@ -29,7 +30,7 @@ import {
   type VolumeSnapshotClass,
   type VolumeSnapshotContent,
 } from "./api.js";
-import { planSnapshot, type SnapshotAction, type SnapshotEvent, type SnapshotPlanInput } from "./plan.js";
+import { planSnapshot, type SnapshotAction, type SnapshotPlanInput } from "./plan.js";
 
 export interface SnapshotInformers {
   readonly claims: Informer<PersistentVolumeClaim>;
@@ -100,7 +101,7 @@ export class SnapshotBinder {
     };
   }
 
-  private recordEvent(snapshot: VolumeSnapshot, { type, reason, message }: SnapshotEvent): void {
+  private recordEvent(snapshot: VolumeSnapshot, { type, reason, message }: PlannedEvent): void {
     this.events.event(
       { ...snapshot, apiVersion: `${SNAPSHOT_GROUP}/v1`, kind: "VolumeSnapshot" },
       type,
@@ -160,7 +161,7 @@ export class SnapshotBinder {
   }
 
   /** Records an error, unless the status already has it. Source: updateSnapshotErrorStatusWithEvent. */
-  private async recordFailure(snapshot: VolumeSnapshot, event: SnapshotEvent, keepsReadiness: boolean): Promise<void> {
+  private async recordFailure(snapshot: VolumeSnapshot, event: PlannedEvent, keepsReadiness: boolean): Promise<void> {
     if (snapshot.status?.error?.message === event.message) return;
     const error = { time: formatTimestamp(this.ctx.clock.now()), message: event.message };
     const status = { ...snapshot.status, error, ...(!keepsReadiness && { readyToUse: false }) };
