@@ -142,6 +142,6 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
     "크론잡 {1}의 템플릿이 바뀌었지만 잡 {0}은(는) 이전 템플릿에 멈춰 있습니다",
   "delete the job, so that the next one has the current template: {0}":
     "다음 잡이 현재 템플릿을 쓰도록 잡을 삭제하세요: {0}",
-  "revision {0} is still the deployed one": "배포된 리비전은 여전히 {0}입니다",
+  "the last successful revision is {0}": "마지막으로 성공한 리비전은 {0}입니다",
   "its schedule counts from its {0}, {1}, which is in the future": "스케줄의 기준인 {0}({1})이 미래입니다",
 };

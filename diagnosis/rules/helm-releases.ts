@@ -40,7 +40,7 @@ export const checkHelmRelease: CheckRule<ConfigObject> = ({ informers }, { ref, 
       object: ref,
       field: "",
       message: cause,
-      facts: deployed ? [...facts, say`revision ${revisionOf(deployed)} is still the deployed one`] : facts,
+      facts: deployed ? [...facts, say`the last successful revision is ${revisionOf(deployed)}`] : facts,
     },
   ];
 };

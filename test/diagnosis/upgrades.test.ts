@@ -28,7 +28,7 @@ describe("a Helm release", () => {
     ]);
     const message = "revision 10 of Helm release shop has failed: cannot patch *** ***";
     expect(await problems(cluster)).toMatchObject([
-      { severity: "error", code: "HelmReleaseFailed", message: `${message}\nrevision 9 is still the deployed one` },
+      { severity: "error", code: "HelmReleaseFailed", message: `${message}\nthe last successful revision is 9` },
     ]);
     expect((await cluster.why(`${kind}/shop.v10`)).text).toContain(message);
     await cluster.apply(revision(11, "deployed", undefined, kind));
