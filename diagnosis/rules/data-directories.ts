@@ -139,7 +139,7 @@ function findMisplacedData(
     message: say`the image's VOLUME ${image.volume} covers the claim at ${mount.path}, so a real node loses the data when container ${container.name} restarts`,
     fix: subPathExpr
       ? undefined
-      : advise`mount the volume ${mount.name} at ${image.volume}, with subPath: ${folder}, or restore the earlier mount if the claim already has data`,
+      : advise`back up any data that you need, because a real node deletes it with the pod; then mount the volume ${mount.name} at ${image.volume}, with subPath: ${folder}, or as before if an upgrade changed the mount`,
   };
 }
 

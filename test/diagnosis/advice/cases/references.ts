@@ -42,7 +42,8 @@ export const REFERENCES: Failure[] = [
     proves: ["with subPath", "keep two servers"],
     follow: [
       run("kubectl patch"),
-      says("at /var/lib/postgresql/data, with subPath: data, or restore the earlier mount"),
+      says("back up any data that you need, because a real node deletes it with the pod"),
+      says("at /var/lib/postgresql/data, with subPath: data, or as before if an upgrade changed the mount"),
       apply(postgres({ mountPath: "/var/lib/postgresql/data", subPath: "data" })),
     ],
   },
