@@ -34,7 +34,7 @@ export async function testLabs(names: readonly string[], flags: LabTestFlags): P
   let sandbox: ReturnType<FindSandbox> | undefined;
   const findSandbox = () => (sandbox ??= createLocalSandboxFactory());
   const classConditions = flags.class ? await localClassConditions(findSandbox) : undefined;
-  // Playing the whole course twice takes minutes, and test/labs/play.test.ts plays it alone.
+  // Playing the whole course twice takes minutes, and test/labs/play.system.test.ts plays it alone.
   const isClassEnough = flags.solutions && flags.class && names.length === 0;
   if (isClassEnough)
     warn(`playing the built-in labs only as in a class: add the argument ${BUILT_IN} to play them alone too`);

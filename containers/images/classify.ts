@@ -1,6 +1,6 @@
 /**
  * Decides whether a container's program must start immediately. That is the default. The exceptions are an idle program,
- * whose behaviour is certain, and a program that is certainly not simulated. test/kubelet/deferral.test.ts checks that
+ * whose behaviour is certain, and a program that is certainly not simulated. test/kubelet/deferral.system.test.ts checks that
  * starting them later changes nothing.
  */
 import { posix } from "node:path";

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// A scenario is an entry of languages/scenarios.json, whose format is described in test/testing/scenarios.test.ts.
+// A scenario is an entry of languages/scenarios.json, whose format is described in test/testing/scenarios.system.test.ts.
 type scenario struct {
 	Name    string
 	Options map[string]any

@@ -40,7 +40,7 @@ export async function shrink(sequence: Sequence, failure: Failure, run: Run): Pr
   return { ...sequence, steps: await withoutNeedless(steps, stillFails) };
 }
 
-/** The message of a failed test. Its steps can be pasted into sequences.test.ts. */
+/** The message of a failed test. Its steps can be pasted into sequences.system.test.ts. */
 export async function report(sequence: Sequence, failure: Failure, run: Run): Promise<string> {
   const { settings, steps } = await shrink(sequence, failure, run);
   return [

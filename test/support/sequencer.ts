@@ -12,7 +12,7 @@ const LONG_SUITES = [
   "test/crash/",
   "test/diagnosis/advice/",
   "test/docs/commands/",
-  "test/labs/play.test.ts",
+  "test/labs/play.system.test.ts",
   "test/random/",
 ].map((prefix) => path.join(ROOT, prefix));
 

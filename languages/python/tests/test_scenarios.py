@@ -1,4 +1,4 @@
-"""Runs languages/scenarios.json, whose format is described in test/testing/scenarios.test.ts."""
+"""Runs languages/scenarios.json, whose format is described in test/testing/scenarios.system.test.ts."""
 
 import json
 import os

@@ -11,7 +11,7 @@ const systemError = (code: string): Error => Object.assign(new Error(code), { co
 const folder = scratch();
 afterAll(() => folder.remove());
 
-// Only macOS and the BSDs have O_EXLOCK, so these tests model their open(2). ownership.test.ts uses the host's real lock.
+// Only macOS and the BSDs have O_EXLOCK, so these tests model their open(2). ownership.system.test.ts uses the host's real lock.
 describe.skipIf(process.platform === "win32")("the guard on macOS", () => {
   const { platform } = process;
   /** The locked files, by descriptor. */

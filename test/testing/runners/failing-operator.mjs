@@ -1,4 +1,4 @@
-// Five tests of a small operator that fail on purpose. failures.test.ts runs them, and reads their output.
+// Five tests of a small operator that fail on purpose. failures.system.test.ts runs them, and reads their output.
 import { execSync } from "node:child_process";
 import { request } from "node:https";
 import { test } from "mockube/vitest";

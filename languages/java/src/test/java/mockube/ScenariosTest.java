@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Runs languages/scenarios.json, whose format is described in test/testing/scenarios.test.ts. */
+/** Runs languages/scenarios.json, whose format is described in test/testing/scenarios.system.test.ts. */
 class ScenariosTest {
   private static final String TIMEOUT_PROPERTY = "mockube.waitTimeoutMs";
 

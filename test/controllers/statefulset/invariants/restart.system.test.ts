@@ -17,7 +17,7 @@ describe.each(settings)("statefulset invariants with a crash after every step: $
   );
   it.each(names)("reaches the same state in scenario '%s' as without crashes", async (name) => {
     const actions = SCENARIOS[name](setting);
-    // grid.test.ts already checks this run for determinism
+    // grid.system.test.ts already checks this run for determinism
     const undisturbed = await Arena.open({ decidesOnce: true });
     const folder = mkdtempSync(join(tmpdir(), "mockube-restart-"));
     let kills = 0;

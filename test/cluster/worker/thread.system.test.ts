@@ -176,7 +176,7 @@ describe("a cluster in a thread", () => {
     const refused = await origin.get("pod/none").catch((error) => error);
     expect(refused).toBeInstanceOf(library.ApiError);
     expect(refused).toMatchObject({ code: 404, reason: "NotFound" });
-    expect(refused.stack.split("\n")[1]).toContain("thread.test.ts");
+    expect(refused.stack.split("\n")[1]).toContain("thread.system.test.ts");
     const waited = await origin.wait("pod/none", "ready", { timeoutMs: 10 }).catch((error) => error);
     expect(waited).toBeInstanceOf(library.WaitError);
     expect(() => origin.requests({ verbs: "get" } as object)).toThrow(/verbs/);
