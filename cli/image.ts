@@ -3,12 +3,12 @@ import type { Node, Pod } from "../api/kinds/schema/api/core.v1.js";
 import { isAddon } from "../client/helpers/addons.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
-import type { MappingSummary } from "../containers/container.js";
-import { findImageName } from "../containers/own/index.js";
 import { canonicalImage, imageID, imageSize } from "../kubelet/identity.js";
 import { parseReference } from "../kubelet/images/reference.js";
 import { matchesImage } from "../runtimes/host/image-names.js";
 import { describeMapping } from "../runtimes/local/mapping.js";
+import type { MappingSummary } from "../simulation/container.js";
+import { findImageName } from "../simulation/own/index.js";
 import { print, printJson, printStderr, warn } from "./print.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 

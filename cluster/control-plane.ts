@@ -12,7 +12,6 @@ import { createJournal } from "../client/component/journal.js";
 import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
 import { type Client, createClient, createInformers } from "../client/index.js";
 import { createLimiter } from "../client/limiter.js";
-import { REAL_OWNERS, SIMULATED_OWNERS } from "../containers/files/volume-owners.js";
 import type { CheckContext } from "../diagnosis/context.js";
 import { ProxyRecord } from "../diagnosis/refusals/proxy-record.js";
 import { SkipHistory } from "../diagnosis/skip-history.js";
@@ -30,6 +29,7 @@ import { createObjectFinder, createTokens, type ServiceAccountTokens } from "../
 import { ADMIN, staticTokenAuthenticator } from "../server/auth/tokens.js";
 import { badRequest } from "../server/errors.js";
 import type { ControlEndpoints } from "../server/http/control.js";
+import { REAL_OWNERS, SIMULATED_OWNERS } from "../simulation/files/volume-owners.js";
 import { createAuditedClient } from "./audit/audited-client.js";
 import { recordRequests, resolveRecordingOptions } from "./audit/request-recorder.js";
 import { createReadyCheck } from "./calls/conditions.js";

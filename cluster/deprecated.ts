@@ -1,8 +1,8 @@
 /** Earlier names of the library's exports. */
 import type { Logger } from "../client/component/types.js";
-import type { ProgramContext } from "../containers/own/types.js";
 import type { FaultFrequency } from "../server/faults/check.js";
 import type { DnsFaultOptions } from "../server/faults/dns-and-claims.js";
+import type { ProgramContext } from "../simulation/own/types.js";
 import type { RecordedRequests, RequestRecordingOptions } from "./audit/request-recorder.js";
 import type { ClusterMethods, KindsByName, NamespacedOptions } from "./calls/index.js";
 import { IMAGE_MODES } from "./options/index.js";

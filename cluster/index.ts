@@ -4,8 +4,6 @@ export type { KubeObject } from "../api/kinds/object.js";
 export { type ManualClock, manualClock, systemClock } from "../client/clock/clock.js";
 export type { Clock, Logger } from "../client/component/types.js";
 export { ApiError, type ResourceRef } from "../client/index.js";
-export type { PodProgram, ProgramContext, Programs, WebProgram } from "../containers/own/types.js";
-export type { Process as PodProcess } from "../containers/program.js";
 export type { CheckReport } from "../diagnosis/check.js";
 export type { Finding } from "../diagnosis/finding.js";
 export type { NodePool } from "../kubelet/index.js";
@@ -14,6 +12,8 @@ export type { AuditEvent, AuditPolicy } from "../server/audit/index.js";
 export type { FaultFrequency } from "../server/faults/check.js";
 export type { DnsFaultOptions } from "../server/faults/dns-and-claims.js";
 export type { RequestSelection } from "../server/faults/selection.js";
+export type { PodProgram, ProgramContext, Programs, WebProgram } from "../simulation/own/types.js";
+export type { Process as PodProcess } from "../simulation/program.js";
 export type { AuditSettings } from "./audit/log.js";
 export type { RecordedRequests, RequestRecordingOptions } from "./audit/request-recorder.js";
 export {

@@ -5,8 +5,8 @@
 import type { Volume, VolumeMount } from "../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../client/api.js";
 import { incidental, type Phrase, say } from "../client/component/phrase.js";
-import type { Place } from "../containers/container.js";
 import { TOKEN_MOUNT } from "../kubelet/ports.js";
+import type { Place } from "../simulation/container.js";
 import { nameOf } from "./cause-id.js";
 import { containersOf, type InspectedContainer } from "./causes/advice.js";
 import type { CheckContext } from "./context.js";

@@ -1,4 +1,4 @@
-import type { Place } from "../containers/container.js";
+import type { Place } from "../simulation/container.js";
 
 const MAX_SESSIONS = 10_000;
 

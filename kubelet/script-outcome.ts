@@ -1,5 +1,5 @@
 /** Estimates when and how a simple script ends, such as `sleep 5 && exit 3`. */
-import { type CommandList, type Pipeline, parseScript, type ShellCommand } from "../containers/syntax.js";
+import { type CommandList, type Pipeline, parseScript, type ShellCommand } from "../simulation/syntax.js";
 
 /** How a command or script ends. */
 export interface ScriptOutcome {

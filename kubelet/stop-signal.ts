@@ -1,4 +1,4 @@
-import { parseSignal, type Signal } from "../containers/container.js";
+import { parseSignal, type Signal } from "../simulation/container.js";
 import type { ContainerSpec } from "./runtime-manager/runtime.js";
 
 /** The signal that replaces the image's STOPSIGNAL. Undefined also if the simulated kernel lacks it, as it does SIGRTMIN. */

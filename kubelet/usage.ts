@@ -3,7 +3,7 @@
 import { isQuantity, scaledBigInt } from "../api/machinery/quantity.js";
 import type { Node, Pod } from "../client/api.js";
 import type { Informers } from "../client/client.js";
-import type { RunEvidence } from "../containers/container.js";
+import type { RunEvidence } from "../simulation/container.js";
 import { readContainerAnnotation } from "./annotations.js";
 import { createPodLoadReader } from "./load.js";
 import { atPace, type Pace, type PacedDuration } from "./pace.js";

@@ -1,5 +1,5 @@
 import type { StartSettings } from "../../cluster/state/up-options.js";
-import type { MappingSummary } from "../../containers/container.js";
+import type { MappingSummary } from "../../simulation/container.js";
 
 /** The output of `mockube up --json` and `mockube status --json`. Paths are absolute. */
 export interface ClusterStatus {

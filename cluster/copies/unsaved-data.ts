@@ -1,6 +1,7 @@
 /** Reports the pods whose programs could not save their data before the cluster was stopped or copied. */
-import type { UnsavedData } from "../../containers/container.js";
+
 import { bareInternalError } from "../../server/errors.js";
+import type { UnsavedData } from "../../simulation/container.js";
 import { notify } from "../notify.js";
 import type { ControlPlane } from "../types.js";
 

@@ -8,11 +8,11 @@ import type { Duplex } from "node:stream";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { NODES, type Node, SERVICES } from "../../client/api.js";
 import type { Informer, Informers } from "../../client/client.js";
-import type { Datagrams } from "../../containers/container.js";
-import { ConnectError } from "../../containers/kernel/attempts.js";
 import { internalAddress } from "../../kubelet/addresses.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
+import type { Datagrams } from "../../simulation/container.js";
+import { ConnectError } from "../../simulation/kernel/attempts.js";
 import { type ListeningPort, listenTcp } from "./tcp-listener.js";
 import { type DatagramFlow, listenUdp } from "./udp-listener.js";
 

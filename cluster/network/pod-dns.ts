@@ -1,9 +1,9 @@
 /** Provides DNS servers for pods that run CoreDNS with their own Corefile. */
 
-import type { ContainersOptions } from "../../containers/runtime.js";
 import { CorefileError } from "../../dns/corefile/directive.js";
 import type { DnsResponder } from "../../dns/index.js";
 import type { PodDnsOptions, PodDnsServer } from "../../dns/pod-server.js";
+import type { ContainersOptions } from "../../simulation/runtime.js";
 import { serveDnsOverTcp } from "./pod-network.js";
 
 /**

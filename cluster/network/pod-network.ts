@@ -5,14 +5,14 @@ import { PODS } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import { isAddon } from "../../client/helpers/addons.js";
-import type { PathFaults } from "../../containers/container.js";
-import type { ContainersOptions } from "../../containers/runtime.js";
 import { type AddressIndex, createAddressIndex } from "../../kubelet/addresses.js";
 import { createPolicies, NAME_SERVER, type Policies, PROXY_PODS } from "../../kubelet/policies/index.js";
 import { createProxy, type ServiceProxy } from "../../kubelet/proxy.js";
 import { createProxyPorts, isProxyPort } from "../../kubelet/proxy-server.js";
 import type { ClusterRouting } from "../../runtimes/oci/network/state.js";
 import type { InProcessConnection } from "../../server/http/tls-terminator.js";
+import type { PathFaults } from "../../simulation/container.js";
+import type { ContainersOptions } from "../../simulation/runtime.js";
 import { API_ADDRESS } from "../components/bootstrap.js";
 import { serveProxyPorts } from "./proxy-servers.js";
 

@@ -1,11 +1,11 @@
 import type { Clock, Logger } from "../../client/component/types.js";
-import type { Programs } from "../../containers/own/types.js";
 import type { Environment } from "../../controllers/volume/index.js";
 import type { PodsMode } from "../../dns/plugins/kubernetes/answer.js";
 import type { ContainerMode, Images, NodePool, Pace } from "../../kubelet/index.js";
 import type { ImageMapping } from "../../runtimes/local/mapping.js";
 import type { AdmissionSettings } from "../../server/pipeline/admission/plugin-flags.js";
 import type { UserInfo } from "../../server/pipeline/types.js";
+import type { Programs } from "../../simulation/own/types.js";
 import type { AuditSettings } from "../audit/log.js";
 import type { RequestRecordingOptions } from "../audit/request-recorder.js";
 import type { ServiceAccountOptions } from "../identity/service-accounts.js";

@@ -20,7 +20,6 @@ import { createShutdownStack, type ShutdownStack } from "../../client/helpers/sh
 import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
 import { createRemoteClient, createRemoteInformers, type RemoteInformers } from "../../client/remote/index.js";
 import { createTransport, type RestTransport } from "../../client/remote/transport.js";
-import type { Programs } from "../../containers/own/types.js";
 import { driversOf } from "../../controllers/volume/index.js";
 import { createNodeProvisioner } from "../../controllers/volume/provisioner/index.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "../../dns/domain.js";
@@ -30,6 +29,7 @@ import { LEASES, type NodeLease } from "../../kubelet/node/lease.js";
 import { type Sharing, shareByLeases } from "../../kubelet/sharing/index.js";
 import { createOwnNodes, type OwnNodes } from "../../kubelet/sharing/own-nodes.js";
 import { createUsageProvider } from "../../kubelet/usage.js";
+import type { Programs } from "../../simulation/own/types.js";
 import { createSimulatedPods } from "../components/simulated-pods.js";
 import { reachableAddress } from "./address.js";
 import { apiEndpoints, createApiServerProxy } from "./api-server-proxy.js";

@@ -1,13 +1,13 @@
 /** Gives each mapping of the `run` option a launcher in the cluster's own process. */
 
 import path from "node:path";
-import { findImageName } from "../../containers/own/index.js";
-import type { Programs } from "../../containers/own/types.js";
 import { canonicalImage } from "../../kubelet/identity.js";
 import { findOuterIds } from "../../runtimes/host/user-ids.js";
 import type { ProcessLauncher } from "../../runtimes/local/launcher/index.js";
 import type { ImageMapping } from "../../runtimes/local/mapping.js";
 import { resolveProgram } from "../../runtimes/local/resolve-program.js";
+import { findImageName } from "../../simulation/own/index.js";
+import type { Programs } from "../../simulation/own/types.js";
 import { notify } from "../notify.js";
 import type { ControlPlane } from "../types.js";
 

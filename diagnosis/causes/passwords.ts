@@ -1,8 +1,8 @@
 /** Explains a password that a database server found to differ from the one in its data directory. */
 
 import { type Phrase, say } from "../../client/component/phrase.js";
-import type { StalePassword } from "../../containers/container.js";
 import type { ContainerEvidence, ProbeFailure } from "../../kubelet/runtime-manager/evidence.js";
+import type { StalePassword } from "../../simulation/container.js";
 import type { CheckContext } from "../context.js";
 import { findInnermostMount } from "../rules/data-directories.js";
 import { currentConfig, environmentOf } from "../settings.js";

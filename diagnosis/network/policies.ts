@@ -9,7 +9,6 @@ import { type DecisionStatement, podRef } from "../../client/component/journal.j
 import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import type { BlockedConnection } from "../../client/component/refusals.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
-import type { PolicyRefusal, Protocol } from "../../containers/container.js";
 import { createAddressIndex } from "../../kubelet/addresses.js";
 import { attemptOf, NAME_SERVER } from "../../kubelet/policies/index.js";
 import {
@@ -20,6 +19,7 @@ import {
   remotePeerOf,
   rulesOf,
 } from "../../kubelet/policies/plan.js";
+import type { PolicyRefusal, Protocol } from "../../simulation/container.js";
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
 import { formatList } from "../finding.js";

@@ -3,8 +3,8 @@
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "../../client/api.js";
 import { incidental, type Phrase, say } from "../../client/component/phrase.js";
-import type { FilePermissions, MissingCapability, Operation } from "../../containers/container.js";
 import { TOKEN_MOUNT } from "../../kubelet/ports.js";
+import type { FilePermissions, MissingCapability, Operation } from "../../simulation/container.js";
 import { nameFrom } from "../cause-id.js";
 import type { InspectedContainer } from "../causes/advice.js";
 import type { CheckContext } from "../context.js";

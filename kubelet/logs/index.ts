@@ -6,7 +6,7 @@
 import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
-import { maxBackdateMs, type Sink } from "../../containers/container.js";
+import { maxBackdateMs, type Sink } from "../../simulation/container.js";
 import { isPodFolder } from "../programs/folders.js";
 import type { ContainerAttempt, LogWriter } from "../programs/types.js";
 import { LogFollower } from "./follower.js";

@@ -6,7 +6,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { replaceFileSync } from "../../client/helpers/replace-file.js";
-import { INCOMPLETE_DATA_PREFIX } from "../../containers/container.js";
+import { INCOMPLETE_DATA_PREFIX } from "../../simulation/container.js";
 
 const SOURCES = [
   "image",

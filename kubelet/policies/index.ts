@@ -6,7 +6,7 @@ import { NAMESPACES, NETWORK_POLICIES } from "../../client/api.js";
 import type { Informer, Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import type { BlockedConnection } from "../../client/component/refusals.js";
-import type { OnDenied, Place } from "../../containers/container.js";
+import type { OnDenied, Place } from "../../simulation/container.js";
 import { type AddressIndex, internalAddress } from "../addresses.js";
 import {
   type ConnectionAttempt,

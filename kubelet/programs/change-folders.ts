@@ -1,4 +1,4 @@
-/** The folders in which containers save the changes of exec and attach (containers/files/saved). */
+/** The folders in which containers save the changes of exec and attach (simulation/files/saved). */
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Folders } from "./folders.js";

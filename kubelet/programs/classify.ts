@@ -1,6 +1,6 @@
 /** Decides whether a container's program can be deferred without a difference that a user could see. */
 import type { PodSpec } from "../../api/kinds/schema/api/core.v1.js";
-import type { CommandContext, Containers, IdleProgram, ProgramActivity } from "../../containers/container.js";
+import type { CommandContext, Containers, IdleProgram, ProgramActivity } from "../../simulation/container.js";
 import { resolveImage } from "../identity.js";
 import type { ContainerSpec } from "../runtime-manager/runtime.js";
 import type { LaunchConfig } from "./types.js";

@@ -3,7 +3,7 @@
  * "wakes" (starts) the program.
  */
 
-import type { Containers, RunningContainer } from "../../containers/container.js";
+import type { Containers, RunningContainer } from "../../simulation/container.js";
 import {
   allContainers,
   type ContainerRuntime,

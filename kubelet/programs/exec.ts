@@ -1,7 +1,7 @@
 /** Runs commands in a container for probes and hooks. */
 import { Writable } from "node:stream";
 import type { Clock } from "../../client/component/types.js";
-import type { ContainerCommand, OnAttempt, OnSkipped, RunningContainer } from "../../containers/container.js";
+import type { ContainerCommand, OnAttempt, OnSkipped, RunningContainer } from "../../simulation/container.js";
 import { RuntimeExecError } from "../prediction.js";
 
 export interface ExecTarget {

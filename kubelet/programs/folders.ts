@@ -1,5 +1,5 @@
 /**
- * The folders of pods and nodes, below the state folder. Containers create them (containers/files); this file removes
+ * The folders of pods and nodes, below the state folder. Containers create them (simulation/files); this file removes
  * them.
  */
 import { existsSync, lstatSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -154,7 +154,7 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
       removeTreeSync(trash);
       moveToTrash(folder, trash);
       removeInBackground(trash);
-      // Also remove the record of file ownership (containers/files/disks.ts).
+      // Also remove the record of file ownership (simulation/files/disks.ts).
       rmSync(join(stateFolder, `${owner}s`, `.${name}.owners`), { force: true });
     },
   };

@@ -13,7 +13,7 @@ import {
   type RunningContainer,
   type StalePassword,
   type StandIn,
-} from "../../containers/container.js";
+} from "../../simulation/container.js";
 import type { SkippedCommand, SkipSource } from "../logs/skipped.js";
 import { NEVER } from "../pod-workers/step.js";
 import { realStartErrorMessage, SIGKILL_EXIT_CODE } from "../prediction.js";

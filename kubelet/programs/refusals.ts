@@ -7,7 +7,7 @@ import type {
   Containers,
   NetworkAttempt,
   Operation,
-} from "../../containers/container.js";
+} from "../../simulation/container.js";
 import { canonicalImage } from "../identity.js";
 import type { SkipSource } from "../logs/skipped.js";
 import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";

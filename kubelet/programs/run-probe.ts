@@ -2,7 +2,7 @@
 
 import { fromHeaderBytes, UnsendableError } from "../../api/http/headers.js";
 import type { Pod } from "../../client/api.js";
-import type { Containers, OnSkipped } from "../../containers/container.js";
+import type { Containers, OnSkipped } from "../../simulation/container.js";
 import { execID, resolveImage } from "../identity.js";
 import type { SkippedCommands } from "../logs/skipped.js";
 import {

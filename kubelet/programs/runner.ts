@@ -6,7 +6,7 @@
 
 import type { Pod } from "../../client/api.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
-import type { OnAttempt, ProgramActivity, RunningContainer } from "../../containers/container.js";
+import type { OnAttempt, ProgramActivity, RunningContainer } from "../../simulation/container.js";
 import { readContainerMode } from "../annotations.js";
 import { creationFailedEvent, hookFailedEvent, type PodEvent } from "../events.js";
 import { resolveImage } from "../identity.js";

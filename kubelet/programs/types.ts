@@ -11,7 +11,7 @@ import type {
   Sink,
   StandIn,
   UnsavedData,
-} from "../../containers/container.js";
+} from "../../simulation/container.js";
 import type { CertificateProjections } from "../certificates/index.js";
 import type { ConfigLookup } from "../config.js";
 import type { ClaimLookup } from "../devices/claimed.js";

@@ -1,6 +1,6 @@
 /** Starts deferred programs, and brings them to the state that they would have if they had run all along. */
 import type { Clock } from "../../client/component/types.js";
-import type { RunningContainer } from "../../containers/container.js";
+import type { RunningContainer } from "../../simulation/container.js";
 import { takeUnsentProbes } from "../prober/worker.js";
 import { type ContainerRuntime, isAwaitingResume, type PodRuntime, type Probe } from "../runtime-manager/runtime.js";
 import { type PodWork, waitAtMost } from "./pod-work.js";

@@ -2,7 +2,7 @@
  * What the kubelet saw of a container and the API does not show. It is only for the diagnosis, and is lost in a fork and
  * after a restart.
  */
-import type { Place, RunEvidence, StalePassword } from "../../containers/container.js";
+import type { Place, RunEvidence, StalePassword } from "../../simulation/container.js";
 
 type ProbeField = "startupProbe" | "readinessProbe" | "livenessProbe";
 

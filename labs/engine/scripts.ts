@@ -3,7 +3,7 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { UserError } from "../../client/user-error.js";
-import type { VolumeFile } from "../../containers/container.js";
+import type { VolumeFile } from "../../simulation/container.js";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 
 export const MAX_FOLDER_MIB = 32;

@@ -1,7 +1,7 @@
 /** Derives the files that make a scenario a lab. The scenario itself becomes the lab's `scripts` folder. Pure. */
 import { posix } from "node:path";
 import { stringify } from "yaml";
-import { LAB_SCRIPTS_PATH } from "../../containers/images/laptop.js";
+import { LAB_SCRIPTS_PATH } from "../../simulation/images/laptop.js";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import { LEVELS } from "../engine/format.js";
 import { type ScenarioFiles, textIn } from "./folder.js";

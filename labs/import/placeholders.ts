@@ -1,9 +1,9 @@
 /** Finds the container images of a scenario whose programs are not simulated. Pure. */
 import { posix } from "node:path";
-import { resolveCommand } from "../../containers/images/image.js";
-import { imageOf } from "../../containers/images/index.js";
 import { findMissingPart } from "../../kubelet/images/index.js";
 import { fullName, parseReference } from "../../kubelet/images/reference.js";
+import { resolveCommand } from "../../simulation/images/image.js";
+import { imageOf } from "../../simulation/images/index.js";
 import { type ImportNote, type ScenarioFiles, textIn } from "./folder.js";
 import type { ImportPhrases } from "./phrases.js";
 import { type Scenario, sourcesOf } from "./scenario.js";

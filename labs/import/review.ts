@@ -1,9 +1,9 @@
 /** Finds the downloads and the missing commands of a scenario, by parsing its scripts and the code in its text. Pure. */
 import { posix } from "node:path";
-import { ALL_PACKAGES } from "../../containers/images/packages.js";
-import { ShellParser } from "../../containers/shell/language/parser.js";
-import { isInternetHost } from "../../containers/supervision/knowledge.js";
-import type { ShellCommand } from "../../containers/syntax.js";
+import { ALL_PACKAGES } from "../../simulation/images/packages.js";
+import { ShellParser } from "../../simulation/shell/language/parser.js";
+import { isInternetHost } from "../../simulation/supervision/knowledge.js";
+import type { ShellCommand } from "../../simulation/syntax.js";
 import { commandsIn, terminalCommandTest } from "../class/terminal/unsupported.js";
 import { textOf } from "../play/review.js";
 import { type ImportNote, type ScenarioFiles, textIn } from "./folder.js";

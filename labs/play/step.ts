@@ -1,5 +1,5 @@
 /** The tests of one step. Each returns the problems that it finds. */
-import { parseScript } from "../../containers/syntax.js";
+import { parseScript } from "../../simulation/syntax.js";
 import { allChecksPass, type CheckFailure } from "../engine/check.js";
 import { shellOf } from "../engine/commands.js";
 import { compareOutput, firstError, lastOutputLines } from "../engine/evidence.js";

@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { readHead, readTail } from "../../client/helpers/read-head.js";
 import { UserError } from "../../client/user-error.js";
-import { MAX_TERMINATION_MESSAGE_BYTES } from "../../containers/container.js";
+import { MAX_TERMINATION_MESSAGE_BYTES } from "../../simulation/container.js";
 import type { GeneratedFile } from "./description.js";
 
 /** Linux reads no more of a script's `#!` line. */

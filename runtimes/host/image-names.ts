@@ -1,5 +1,5 @@
-import { findImageName } from "../../containers/own/index.js";
 import { canonicalImage } from "../../kubelet/identity.js";
+import { findImageName } from "../../simulation/own/index.js";
 
 /** Whether one of the names stands for the image. */
 export const matchesImage = (names: readonly string[], image: string): boolean =>

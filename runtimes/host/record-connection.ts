@@ -1,5 +1,5 @@
 import type { Duplex } from "node:stream";
-import { ConnectError, type OnAttempt } from "../../containers/kernel/attempts.js";
+import { ConnectError, type OnAttempt } from "../../simulation/kernel/attempts.js";
 
 /** Records the outcome of a container's connection for `mockube why`. */
 export async function recordConnection(

@@ -19,10 +19,10 @@ import {
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { UserError } from "../../client/user-error.js";
-import type { Mount, VolumeFile } from "../../containers/container.js";
-import { fsGroupMode } from "../../containers/files/group.js";
-import { type HostFileSystem, LOCAL_FILE_SYSTEM } from "../../containers/files/host.js";
-import { HostFileNames } from "../../containers/files/host-names.js";
+import type { Mount, VolumeFile } from "../../simulation/container.js";
+import { fsGroupMode } from "../../simulation/files/group.js";
+import { type HostFileSystem, LOCAL_FILE_SYSTEM } from "../../simulation/files/host.js";
+import { HostFileNames } from "../../simulation/files/host-names.js";
 import type { PlannedMount } from "./description.js";
 import { createFiles } from "./files.js";
 

@@ -3,11 +3,11 @@
 import { posix } from "node:path";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { ContainerConfig, StandInImage, VolumeFile } from "../../containers/container.js";
-import { DEFAULT_PATH } from "../../containers/kernel/find.js";
-import type { Process } from "../../containers/program.js";
-import { readUsers } from "../../containers/shell/users.js";
 import { ownProbePort } from "../../kubelet/ports.js";
+import type { ContainerConfig, StandInImage, VolumeFile } from "../../simulation/container.js";
+import { DEFAULT_PATH } from "../../simulation/kernel/find.js";
+import type { Process } from "../../simulation/program.js";
+import { readUsers } from "../../simulation/shell/users.js";
 import { toVolumeMount, type VolumeMount } from "../host/volumes.js";
 import { DATA_VARIABLES, type RunContainer, type RunFile, type RunImage, type RunMount } from "./messages.js";
 

@@ -3,9 +3,9 @@
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
-import { LAUNCHER_PREFIX, type MappingSummary, type StandIn } from "../../containers/container.js";
-import { findImageName } from "../../containers/own/index.js";
 import { resolveImage } from "../../kubelet/identity.js";
+import { LAUNCHER_PREFIX, type MappingSummary, type StandIn } from "../../simulation/container.js";
+import { findImageName } from "../../simulation/own/index.js";
 import type { KilledContainer } from "../oci/shutdown.js";
 import { type RunContainerState, referencedPorts } from "./container.js";
 import type { Launchers } from "./launchers.js";

@@ -7,8 +7,8 @@
 
 import type { Duplex } from "node:stream";
 import type { Pod } from "../../client/api.js";
-import type { ContainerConfig, Signal } from "../../containers/container.js";
-import { SystemError } from "../../containers/errors.js";
+import type { ContainerConfig, Signal } from "../../simulation/container.js";
+import { SystemError } from "../../simulation/errors.js";
 import { pipeBothWays } from "../host/pipe.js";
 import { recordConnection } from "../host/record-connection.js";
 import { type RunContainerState, toRunContainer, toRunFiles } from "./container.js";

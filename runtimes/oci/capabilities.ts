@@ -1,6 +1,6 @@
 /** Decides which capabilities a real container gets, and which of those that it adds have no effect. Pure. */
-import type { ContainerConfig } from "../../containers/container.js";
-import { computeCapabilities, listCapabilities } from "../../containers/files/capabilities.js";
+import type { ContainerConfig } from "../../simulation/container.js";
+import { computeCapabilities, listCapabilities } from "../../simulation/files/capabilities.js";
 
 type Request = Pick<ContainerConfig, "isPrivileged" | "capabilities">;
 

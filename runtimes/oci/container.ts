@@ -6,6 +6,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { UserError } from "../../client/user-error.js";
+import { SIGKILL_EXIT_CODE } from "../../kubelet/prediction.js";
+import { computeLimits } from "../../kubelet/programs/launch-config/limits.js";
+import type { ContainerUser, RealContainer, RealContainerRequest, ShutdownTerms } from "../../kubelet/real-runtime.js";
 import type {
   ContainerCommand,
   Place,
@@ -13,11 +16,8 @@ import type {
   ProcessStreams,
   Signal,
   WindowSize,
-} from "../../containers/container.js";
-import { SystemError } from "../../containers/errors.js";
-import { SIGKILL_EXIT_CODE } from "../../kubelet/prediction.js";
-import { computeLimits } from "../../kubelet/programs/launch-config/limits.js";
-import type { ContainerUser, RealContainer, RealContainerRequest, ShutdownTerms } from "../../kubelet/real-runtime.js";
+} from "../../simulation/container.js";
+import { SystemError } from "../../simulation/errors.js";
 import { runCommand } from "../host/commands.js";
 import type { PlannedMount } from "../host/description.js";
 import { readTerminationMessage } from "../host/files.js";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { PassThrough, type Readable, Writable } from "node:stream";
 import { toShellExitCode } from "../../client/helpers/exit-code.js";
 import { loadPty } from "../../client/pty.js";
-import type { WindowSize } from "../../containers/container.js";
+import type { WindowSize } from "../../simulation/container.js";
 import { commandEnv } from "../host/commands.js";
 import { InputQueue, isPtyOpen, offerToPty } from "../host/terminal-input.js";
 

@@ -2,9 +2,9 @@
 import type { Readable, Writable } from "node:stream";
 import type { Clock } from "../../client/component/types.js";
 import { createDeferred } from "../../client/helpers/deferred.js";
-import type { ContainerConfig, ProcessSession, ProcessStreams, WindowSize } from "../../containers/container.js";
-import { ContainerInput } from "../../containers/runtime/input.js";
-import { ContainerOutput } from "../../containers/runtime/output.js";
+import type { ContainerConfig, ProcessSession, ProcessStreams, WindowSize } from "../../simulation/container.js";
+import { ContainerInput } from "../../simulation/runtime/input.js";
+import { ContainerOutput } from "../../simulation/runtime/output.js";
 import type { RuncProcess } from "./runc.js";
 
 async function copyOutput(from: Readable | undefined, to: ContainerOutput): Promise<void> {

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { PassThrough, type Readable, type Writable } from "node:stream";
-import { cluster } from "../../test/containers/containers.js";
+import { cluster } from "../../test/simulation/containers.js";
 
 export interface StatementOutput {
   /** The rows, with tabs between their values, and PostgreSQL's command tag. */

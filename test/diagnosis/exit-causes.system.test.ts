@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Finding } from "../../cluster/index.js";
-import { random } from "../containers/random.js";
+import { random } from "../simulation/random.js";
 import { server } from "./network-support.js";
 import { job, type Manifest, pod, problems, script, service, start } from "./support.js";
 

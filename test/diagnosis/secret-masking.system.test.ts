@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { random } from "../containers/random.js";
+import { random } from "../simulation/random.js";
 import { server } from "./network-support.js";
 import { check, job, manifest, pod, script, secretVariable, service, start } from "./support.js";
 

@@ -48,7 +48,7 @@ describe("files and folders", () => {
   const folderPages = [
     "api",
     "cluster",
-    "containers",
+    "simulation",
     "controllers",
     "diagnosis",
     "labs",

@@ -23,7 +23,7 @@ const WITH_EXAMPLE_VALUES: Readonly<Record<string, readonly [file: string, patte
   "cannot write …: permission denied": ["client/user-error.ts", "cannot write …: …permission denied"],
   "store.db is damaged": ["storage/sqlite/open.ts", "… is damaged"],
   "credentials.json is damaged": ["cluster/state/credentials.ts", "… is damaged"],
-  "wget: bad address 'example.com'": ["containers/shell/system/wget.ts", "bad address '…'"],
+  "wget: bad address 'example.com'": ["simulation/shell/system/wget.ts", "bad address '…'"],
 };
 
 /** The code spans in the first column of the tables of messages. */

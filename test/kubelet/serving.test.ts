@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { SystemError } from "../../containers/errors.js";
 import { createStreamingRuntime, type ServingOptions } from "../../kubelet/serving.js";
+import { SystemError } from "../../simulation/errors.js";
 
 const ID = "[0-9a-f]{64}";
 const REFUSED =

@@ -12,7 +12,7 @@ const LAYERS = [
   ["diagnosis", "runtimes"],
   ["controllers", "kubelet", "dns"],
   ["client"],
-  ["server", "containers"],
+  ["server", "simulation"],
   ["storage"],
   ["api"],
 ];
@@ -27,9 +27,9 @@ const ONLY: Readonly<Record<string, readonly string[]>> = {
   "controllers/statefulset": ["controllers/history", "controllers/runtime", "client", ...KNOWLEDGE],
   "controllers/daemonset": ["controllers/history", "controllers/runtime", "client", ...KNOWLEDGE],
   "controllers/*": ["controllers/runtime", "client", ...KNOWLEDGE],
-  kubelet: ["client", "api/http", "containers/container.ts", "containers/syntax.ts", ...KNOWLEDGE],
+  kubelet: ["client", "api/http", "simulation/container.ts", "simulation/syntax.ts", ...KNOWLEDGE],
   dns: ["client", "api"],
-  containers: ["api/http", ...KNOWLEDGE],
+  simulation: ["api/http", ...KNOWLEDGE],
   "storage/etcd": ["storage", "api/grpc", "api/machinery"],
   storage: [],
   "api/kinds": KNOWLEDGE,
@@ -43,7 +43,7 @@ const ONLY: Readonly<Record<string, readonly string[]>> = {
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "better-sqlite3": ["storage"],
   libsql: ["storage"],
-  "@sqlite.org/sqlite-wasm": ["containers/images/sql"],
+  "@sqlite.org/sqlite-wasm": ["simulation/images/sql"],
   fastify: ["server", "ui/server"],
   dns2: ["dns"],
   "@grpc/grpc-js": ["api/grpc"],
@@ -156,22 +156,22 @@ describe("the import check", () => {
     expect(kinds.filter((file) => importsOf(file).some((target) => io.test(target)))).toEqual([]);
   });
 
-  it("forbids host access in containers/, except for volumes, saved changes and TLS", () => {
-    const programs = sources.filter((file) => within(file, "containers"));
+  it("forbids host access in simulation/, except for volumes, saved changes and TLS", () => {
+    const programs = sources.filter((file) => within(file, "simulation"));
     const host = /^node:(?!buffer$|crypto$|events$|http2?$|path$|stream$|stream\/promises$|zlib$)|^ws$/;
     expect(programs.filter((file) => importsOf(file).some((target) => host.test(target)))).toEqual([
-      "containers/files/disk-nodes.ts",
-      "containers/files/disk-space.ts",
-      "containers/files/disk.ts",
-      "containers/files/disks.ts",
-      "containers/files/host-calls.ts",
-      "containers/files/host-names.ts",
-      "containers/files/host-sockets.ts",
-      "containers/files/host.ts",
-      "containers/files/journal-file.ts",
-      "containers/files/saved/store.ts",
-      "containers/files/volume-owners.ts",
-      "containers/kernel/secure.ts",
+      "simulation/files/disk-nodes.ts",
+      "simulation/files/disk-space.ts",
+      "simulation/files/disk.ts",
+      "simulation/files/disks.ts",
+      "simulation/files/host-calls.ts",
+      "simulation/files/host-names.ts",
+      "simulation/files/host-sockets.ts",
+      "simulation/files/host.ts",
+      "simulation/files/journal-file.ts",
+      "simulation/files/saved/store.ts",
+      "simulation/files/volume-owners.ts",
+      "simulation/kernel/secure.ts",
     ]);
     // Node's HTTP servers can answer on a simulated connection, but its clients open sockets of the machine
     const httpClient = /import (?!type)[^;]*\b(request|get|connect|Agent|globalAgent|http2?)\b[^;]*"node:http2?"/;

@@ -1,7 +1,7 @@
 /** Other platforms' file systems, simulated on this one. */
 import { lstatSync, readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import type { HostFileSystem } from "../../containers/files/host.js";
+import type { HostFileSystem } from "../../simulation/files/host.js";
 
 export interface SimulatedHost extends HostFileSystem {
   /** Names with the same result are one file. */

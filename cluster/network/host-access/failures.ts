@@ -2,9 +2,9 @@
 import { escapeControlCharacters } from "../../../api/kinds/text.js";
 import { inEnglish } from "../../../client/component/phrase.js";
 import { addressedTo } from "../../../client/component/usage.js";
-import { ConnectError } from "../../../containers/kernel/attempts.js";
 import type { CheckContext } from "../../../diagnosis/context.js";
 import { explainHostConnection, explainHostLookup } from "../../../diagnosis/network/host-connections.js";
+import { ConnectError } from "../../../simulation/kernel/attempts.js";
 import { API_ADDRESS } from "../../components/bootstrap.js";
 import { networkError } from "./resolve.js";
 

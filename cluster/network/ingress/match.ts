@@ -4,7 +4,7 @@ import { escapeNonAscii } from "../../../api/http/outgoing.js";
 import { escapePath } from "../../../api/machinery/url.js";
 import { goRegExp, RegExpError, regExpError } from "../../../api/regexp/index.js";
 import { failAtPatternLimit } from "../../../api/regexp/limit.js";
-import { escapeCapture } from "../../../containers/images/nginx/captures.js";
+import { escapeCapture } from "../../../simulation/images/nginx/captures.js";
 import { ANY_HOST, type IngressHost, type IngressPath, type IngressUpstream, toWildcard } from "./table.js";
 
 /** Finds a host's rules: exact match, then wildcard, then catch-all. */

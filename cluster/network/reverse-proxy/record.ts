@@ -1,7 +1,7 @@
 /** Tells the diagnosis what has become of a proxy's request. */
 import type { IncomingMessage } from "node:http";
-import { ConnectError, type NetworkRefusal } from "../../../containers/kernel/attempts.js";
 import type { ProxyRequestFailure } from "../../../diagnosis/refusals/proxy-record.js";
+import { ConnectError, type NetworkRefusal } from "../../../simulation/kernel/attempts.js";
 import type { ServiceBackend } from "./endpoints.js";
 
 export const requestKey = ({ method, headers, url = "" }: IncomingMessage): string =>

@@ -43,7 +43,7 @@ export function createDirectories(root: string, copier?: VolumeCopier): VolumeDi
     await removeTree(trash);
     moveToTrash(path(name), trash);
     await removeTree(trash);
-    // Also remove the record of file ownership (containers/files/disks.ts).
+    // Also remove the record of file ownership (simulation/files/disks.ts).
     await rm(join(root, `.${name}.owners`), { force: true });
   };
   const disks = createDiskFolders(root);

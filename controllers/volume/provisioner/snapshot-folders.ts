@@ -21,7 +21,7 @@ export interface VolumeCopier {
 /** Simulated programs run in this process, so they cannot write during a synchronous copy. */
 export const copyAtOnce: VolumeCopier = { whenCopyable: async (_, copy) => copy(copyTree) };
 
-/** A folder, and the record of its files' owners (containers/files/disks.ts). */
+/** A folder, and the record of its files' owners (simulation/files/disks.ts). */
 interface FolderWithOwners {
   readonly files: string;
   readonly owners: string;

@@ -5,7 +5,7 @@
 
 import type { Container, PodSecurityContext, Sysctl } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../../client/api.js";
-import { LOWEST_PORT_SYSCTL } from "../../../containers/container.js";
+import { LOWEST_PORT_SYSCTL } from "../../../simulation/container.js";
 import { containerGPUs } from "../../devices/claimed.js";
 import { canonicalImage } from "../../identity.js";
 import type { ContainerRuntime } from "../../runtime-manager/runtime.js";

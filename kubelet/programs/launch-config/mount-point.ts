@@ -2,7 +2,7 @@
 
 import type { Container, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../../client/api.js";
-import type { SetUpError } from "../../../containers/container.js";
+import type { SetUpError } from "../../../simulation/container.js";
 import { createErrorMessage } from "../../prediction.js";
 import { claimOf } from "../../volume-manager/volumes.js";
 import type { PodEnvironment } from "../types.js";

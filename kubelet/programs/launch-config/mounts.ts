@@ -3,7 +3,7 @@
 import type { Volume, VolumeMount } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { Pod } from "../../../client/api.js";
-import type { Mount } from "../../../containers/container.js";
+import type { Mount } from "../../../simulation/container.js";
 import { isDeclaredReadOnly, isReadOnlyOnNode } from "../../volume-manager/mount-settings.js";
 import { isGenerated } from "../../volume-manager/volumes.js";
 import { expandReferences } from "./expand.js";

@@ -10,7 +10,7 @@ import type {
   VolumeProjection,
 } from "../../../api/kinds/schema/api/core.v1.js";
 import type { ObjectMeta, Pod } from "../../../client/api.js";
-import type { VolumeFile } from "../../../containers/container.js";
+import type { VolumeFile } from "../../../simulation/container.js";
 import { type ProjectionEntry, projectionId } from "../../certificates/sources.js";
 import type { ConfigKind, ConfigLookup, ConfigObject } from "../../config.js";
 import type { PodEnvironment } from "../types.js";

@@ -6,7 +6,7 @@
 import type { Container, VolumeMount } from "../../../api/kinds/schema/api/core.v1.js";
 import { isWithin } from "../../../api/machinery/paths.js";
 import type { Pod } from "../../../client/api.js";
-import type { Containers } from "../../../containers/container.js";
+import type { Containers } from "../../../simulation/container.js";
 import { resolveImage } from "../../identity.js";
 import { TOKEN_MOUNT } from "../../ports.js";
 import type { PodEnvironment } from "../types.js";

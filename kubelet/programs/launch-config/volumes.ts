@@ -3,7 +3,7 @@
 import type { HostPathVolumeSource, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import { quantityValue } from "../../../api/machinery/quantity.js";
 import type { PersistentVolume, Pod } from "../../../client/api.js";
-import type { FolderSource, VolumeSource } from "../../../containers/container.js";
+import type { FolderSource, VolumeSource } from "../../../simulation/container.js";
 import { canonicalImage } from "../../identity.js";
 import { hasUnsimulatedFiles } from "../../volume-manager/disk.js";
 import { fileSystemOf, isReadWriteOnce, supportsFsGroup } from "../../volume-manager/mount-settings.js";

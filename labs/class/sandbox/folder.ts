@@ -1,6 +1,6 @@
 /**
  * Opens sandbox folders from the host without letting a learner's symlinks escape the sandbox. The simulated shell has
- * its own protection in containers/files/disk.ts, which relies on kubectl creating no links (kubectl pkg/cmd/cp/cp.go
+ * its own protection in simulation/files/disk.ts, which relies on kubectl creating no links (kubectl pkg/cmd/cp/cp.go
  * untarAll), and on ./seccomp.ts for Helm.
  */
 import { closeSync, constants, openSync, readlinkSync } from "node:fs";

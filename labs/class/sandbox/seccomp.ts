@@ -1,6 +1,6 @@
 /**
  * The seccomp filter for Helm; see seccomp(2). mockube checks a learner's path for symbolic links and then uses it
- * (containers/files/disk.ts), so Helm must not create a link, or move one into place. Nor may it start a process.
+ * (simulation/files/disk.ts), so Helm must not create a link, or move one into place. Nor may it start a process.
  */
 import { constants } from "node:os";
 

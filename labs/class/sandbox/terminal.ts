@@ -3,8 +3,8 @@
 import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
 import { toShellExitCode } from "../../../client/helpers/exit-code.js";
-import type { WindowSize } from "../../../containers/container.js";
 import { InputQueue, offerToPty } from "../../../runtimes/host/terminal-input.js";
+import type { WindowSize } from "../../../simulation/container.js";
 import { createEndFinder } from "./end-mark.js";
 import { childrenOf, createProcessControls, type SandboxStart, signalAll } from "./start.js";
 import type { SandboxedProcess } from "./types.js";

@@ -7,8 +7,8 @@ import { randomUUID } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";
 import { posix } from "node:path";
 import type { Duplex } from "node:stream";
-import { ignoreSystemError } from "../../../containers/errors.js";
-import type { Process } from "../../../containers/program.js";
+import { ignoreSystemError } from "../../../simulation/errors.js";
+import type { Process } from "../../../simulation/program.js";
 import { BRIDGE_PORT, DIFF_LAUNCHER } from "../sandbox/types.js";
 
 /** One run of kubectl. */

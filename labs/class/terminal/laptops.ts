@@ -5,10 +5,10 @@
 import path from "node:path";
 import { steadyClock } from "../../../client/clock/steady-clock.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
-import { LAB_SCRIPTS_PATH } from "../../../containers/images/laptop.js";
-import type { Process } from "../../../containers/program.js";
-import { createContainers } from "../../../containers/runtime.js";
 import { bindToBoundary } from "../../../server/error-boundary.js";
+import { LAB_SCRIPTS_PATH } from "../../../simulation/images/laptop.js";
+import type { Process } from "../../../simulation/program.js";
+import { createContainers } from "../../../simulation/runtime.js";
 import { quoteForHostShell } from "../../../testing/process/shell-quote.js";
 import { attachShell, refuseTerminal, type TerminalSocketHandler } from "../../../ui/server/terminal.js";
 import { shellOf } from "../../engine/commands.js";

@@ -3,12 +3,12 @@
  * simulated network of the learner's own cluster. Neither leads to the host or to another learner.
  */
 import { type NodeNetwork, nodeNetworks } from "../../../cluster/network/node-network.js";
-import { SystemError } from "../../../containers/errors.js";
-import type { ProcessFiles } from "../../../containers/files/files.js";
-import { isLoopback, MAX_TCP_PORT } from "../../../containers/kernel/network.js";
-import type { NetworkStack } from "../../../containers/program.js";
-import { readHostsFile } from "../../../containers/shell/system/dns/resolver.js";
-import { isInternetHost } from "../../../containers/supervision/knowledge.js";
+import { SystemError } from "../../../simulation/errors.js";
+import type { ProcessFiles } from "../../../simulation/files/files.js";
+import { isLoopback, MAX_TCP_PORT } from "../../../simulation/kernel/network.js";
+import type { NetworkStack } from "../../../simulation/program.js";
+import { readHostsFile } from "../../../simulation/shell/system/dns/resolver.js";
+import { isInternetHost } from "../../../simulation/supervision/knowledge.js";
 import { phrasesFor } from "../../engine/phrases.js";
 import type { LaptopOwner } from "./laptop.js";
 

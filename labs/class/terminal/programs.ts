@@ -2,9 +2,9 @@
 
 import { posix } from "node:path";
 import type { Readable } from "node:stream";
-import type { ProcessFiles } from "../../../containers/files/files.js";
-import type { Descriptor } from "../../../containers/kernel/descriptor.js";
-import type { Process, Program, ProgramOutput } from "../../../containers/program.js";
+import type { ProcessFiles } from "../../../simulation/files/files.js";
+import type { Descriptor } from "../../../simulation/kernel/descriptor.js";
+import type { Process, Program, ProgramOutput } from "../../../simulation/program.js";
 import {
   type Sandbox,
   SandboxBusy,

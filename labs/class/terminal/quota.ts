@@ -3,9 +3,9 @@
  * unprivileged process cannot set a quota there, so the learner's folders are measured.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Containers } from "../../../containers/container.js";
-import { SystemError } from "../../../containers/errors.js";
-import { MAX_COUNTED_FILES } from "../../../containers/files/disk-space.js";
+import type { Containers } from "../../../simulation/container.js";
+import { SystemError } from "../../../simulation/errors.js";
+import { MAX_COUNTED_FILES } from "../../../simulation/files/disk-space.js";
 
 const MIB = 1024 ** 2;
 /** Room for kubectl's cache, so that kubectl still works after the shell has filled a folder. */

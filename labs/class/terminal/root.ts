@@ -5,11 +5,11 @@
 import { existsSync } from "node:fs";
 import { mkdir, rename, rm, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
-import type { ContainerConfig, FolderSource, Mount } from "../../../containers/container.js";
-import type { ProcessFiles } from "../../../containers/files/files.js";
-import type { LayerEntry } from "../../../containers/files/layer.js";
-import { laptopImage } from "../../../containers/images/laptop.js";
-import { PACKAGE_FOLDER } from "../../../containers/kernel/find.js";
+import type { ContainerConfig, FolderSource, Mount } from "../../../simulation/container.js";
+import type { ProcessFiles } from "../../../simulation/files/files.js";
+import type { LayerEntry } from "../../../simulation/files/layer.js";
+import { laptopImage } from "../../../simulation/images/laptop.js";
+import { PACKAGE_FOLDER } from "../../../simulation/kernel/find.js";
 
 export const MAX_ROOT_BYTES = 256 * 1024 * 1024;
 /** Maps each mount point to its folder in the image. */

@@ -1,5 +1,5 @@
 /** Recognises a `sh -c` script that does nothing but start one program. Pure. */
-import { type CommandList, inlineScriptOf, parseScript, type WordPart } from "../../../containers/syntax.js";
+import { type CommandList, inlineScriptOf, parseScript, type WordPart } from "../../../simulation/syntax.js";
 
 type Variables = Readonly<Record<string, string | undefined>>;
 

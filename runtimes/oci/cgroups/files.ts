@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Logger } from "../../../client/component/types.js";
 import { readHead } from "../../../client/helpers/read-head.js";
-import type { Limits } from "../../../containers/container.js";
-import { sharesToWeight } from "../../../containers/files/cgroup.js";
+import type { Limits } from "../../../simulation/container.js";
+import { sharesToWeight } from "../../../simulation/files/cgroup.js";
 import { runCommand } from "../../host/commands.js";
 import REMOVE_CGROUP from "./remove-cgroup.sh" with { type: "text" };
 

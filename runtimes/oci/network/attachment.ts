@@ -11,11 +11,11 @@ import { isIPv4, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Pod } from "../../../client/api.js";
-import type { OnAttempt, Place } from "../../../containers/container.js";
-import { isLoopback } from "../../../containers/kernel/network.js";
-import type { NetworkStack } from "../../../containers/program.js";
 import { waitAtMost } from "../../../kubelet/programs/pod-work.js";
 import type { Frontend } from "../../../kubelet/proxy.js";
+import type { OnAttempt, Place } from "../../../simulation/container.js";
+import { isLoopback } from "../../../simulation/kernel/network.js";
+import type { NetworkStack } from "../../../simulation/program.js";
 import { pipeBothWays } from "../../host/pipe.js";
 import {
   connectToLoopback,

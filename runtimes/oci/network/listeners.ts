@@ -1,7 +1,7 @@
 /** Reads where a real pod listens, for `mockube why`. Source: proc(5). */
 import { readFileSync } from "node:fs";
-import type { Place } from "../../../containers/container.js";
-import { ANY_ADDRESS } from "../../../containers/kernel/network.js";
+import type { Place } from "../../../simulation/container.js";
+import { ANY_ADDRESS } from "../../../simulation/kernel/network.js";
 
 /** `slot: local-address:port remote-address:port state`, in hexadecimal. */
 const LISTENING_ROW = /^ *\d+: (\w+):(\w+) \w+:\w+ 0A /gm;

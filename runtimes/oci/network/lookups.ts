@@ -3,9 +3,10 @@
  * tries a name in each search domain, so most failed queries are only steps of a lookup. The first step looks like a query
  * for an absolute name. It is recorded as one, because the program may exit at once, and the second step withdraws it.
  */
-import type { NetworkAttempt, NetworkRefusal, OnDenied } from "../../../containers/kernel/attempts.js";
+
 import { readMessage } from "../../../dns/wire/read.js";
 import { FLAG, TYPE } from "../../../dns/wire/records.js";
+import type { NetworkAttempt, NetworkRefusal, OnDenied } from "../../../simulation/kernel/attempts.js";
 
 /** Queries that are further apart, in real time, belong to different lookups. */
 const LOOKUP_MS = 10_000;

@@ -2,8 +2,9 @@
  * A node's own address and its loopback also have node ports, host ports and the kubelet, which its kernel knows nothing
  * of. Rules in the node's namespace send those to the router, under addresses that stand for the two. Pure.
  */
-import { isLoopback } from "../../../containers/kernel/network.js";
+
 import type { Frontend } from "../../../kubelet/proxy.js";
+import { isLoopback } from "../../../simulation/kernel/network.js";
 import { GATEWAY_ADDRESS } from "../../host/pod-link.js";
 
 export const LOOPBACK_ADDRESS = "127.0.0.1";

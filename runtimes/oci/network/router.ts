@@ -3,9 +3,9 @@
 import type { Socket as DatagramSocket } from "node:dgram";
 import { PODS, type Pod } from "../../../client/api.js";
 import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
-import type { Place } from "../../../containers/container.js";
-import type { RelayedUdp } from "../../../containers/kernel/datagrams.js";
 import type { Frontend } from "../../../kubelet/proxy.js";
+import type { Place } from "../../../simulation/container.js";
+import type { RelayedUdp } from "../../../simulation/kernel/datagrams.js";
 import LINK_POD from "../../host/link-pod.sh" with { type: "text" };
 import type { NamespaceFiles } from "../../host/namespace-files.js";
 import { BROKER_IDLE_MS, DNS_PORT, GATEWAY_ADDRESS } from "../../host/pod-link.js";

@@ -5,9 +5,9 @@
  * transaction, and removes the old ones. So it is atomic, although the kernel takes only small batches in a user namespace.
  */
 import { createHash } from "node:crypto";
-import type { Place } from "../../../containers/container.js";
 import type { Allowance } from "../../../kubelet/policies/plan.js";
 import type { Frontend } from "../../../kubelet/proxy.js";
+import type { Place } from "../../../simulation/container.js";
 import { frontendKey, type KernelRoute, type RoutedFrontend, type RoutedPod, type RouterState } from "./state.js";
 import { FORWARD, ROOT_CHAINS, type RootChain, TABLE } from "./table.js";
 

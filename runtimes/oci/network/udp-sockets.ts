@@ -5,8 +5,8 @@
 
 import type { Socket } from "node:dgram";
 import { isIPv4 } from "node:net";
-import type { Place } from "../../../containers/container.js";
-import { isLoopback } from "../../../containers/kernel/network.js";
+import type { Place } from "../../../simulation/container.js";
+import { isLoopback } from "../../../simulation/kernel/network.js";
 import type { SocketBroker } from "../../host/socket-broker.js";
 import { fromAlias, toAlias } from "./node-ports.js";
 

@@ -1,7 +1,7 @@
 import { describe, expect, inject, it } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
-import { random } from "../../containers/random.js";
 import { manifest, problems, start } from "../../diagnosis/support.js";
+import { random } from "../../simulation/random.js";
 import { longRunCount } from "../../support/long.js";
 import { sampled } from "../../support/sampled.js";
 

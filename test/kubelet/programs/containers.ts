@@ -1,19 +1,19 @@
 /** A container runtime for tests: images have the programs that the test gives them, and files in memory. */
 import type { Writable } from "node:stream";
 import type { Clock } from "../../../client/component/types.js";
-import type { ContainerConfig, Containers, IdleProgram, RunningContainer } from "../../../containers/container.js";
-import { SystemError } from "../../../containers/errors.js";
-import { executable, file, folder } from "../../../containers/files/layer.js";
-import { memoryVolume } from "../../../containers/files/memory.js";
-import { FileTree } from "../../../containers/files/tree.js";
-import { FileTreeView } from "../../../containers/files/view.js";
-import { DEV_NULL, type Descriptor, writableDescriptor } from "../../../containers/kernel/descriptor.js";
-import { Kernel, type KernelOptions } from "../../../containers/kernel/kernel.js";
-import { VirtualNetwork } from "../../../containers/kernel/network.js";
-import { toByteSink } from "../../../containers/kernel/node-streams.js";
-import { TimeSlicer } from "../../../containers/kernel/turns.js";
-import type { Program } from "../../../containers/program.js";
-import type { StartTime } from "../../containers/start-time.js";
+import type { ContainerConfig, Containers, IdleProgram, RunningContainer } from "../../../simulation/container.js";
+import { SystemError } from "../../../simulation/errors.js";
+import { executable, file, folder } from "../../../simulation/files/layer.js";
+import { memoryVolume } from "../../../simulation/files/memory.js";
+import { FileTree } from "../../../simulation/files/tree.js";
+import { FileTreeView } from "../../../simulation/files/view.js";
+import { DEV_NULL, type Descriptor, writableDescriptor } from "../../../simulation/kernel/descriptor.js";
+import { Kernel, type KernelOptions } from "../../../simulation/kernel/kernel.js";
+import { VirtualNetwork } from "../../../simulation/kernel/network.js";
+import { toByteSink } from "../../../simulation/kernel/node-streams.js";
+import { TimeSlicer } from "../../../simulation/kernel/turns.js";
+import type { Program } from "../../../simulation/program.js";
+import type { StartTime } from "../../simulation/start-time.js";
 
 const IDLE_SERVER: IdleProgram = { seconds: Number.POSITIVE_INFINITY, ports: [80], servesRoot: true, stopCode: 0 };
 

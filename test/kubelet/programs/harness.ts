@@ -1,11 +1,11 @@
 /** A node whose containers run programs. */
 import { posix } from "node:path";
 import type { RunningController } from "../../../client/component/types.js";
-import type { Program } from "../../../containers/program.js";
 import { createKubelet, defaultNodes, type Kubelet, type Pace } from "../../../kubelet/index.js";
 import type { Folders } from "../../../kubelet/programs/folders.js";
 import type { ContainerAttempt, LogStorage } from "../../../kubelet/programs/types.js";
-import type { StartTime } from "../../containers/start-time.js";
+import type { Program } from "../../../simulation/program.js";
+import type { StartTime } from "../../simulation/start-time.js";
 import { FakeControlPlane } from "../fake-control-plane.js";
 import { PODS } from "../one-pod.js";
 import { fakeContainers } from "./containers.js";

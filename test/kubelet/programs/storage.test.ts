@@ -1,9 +1,9 @@
 import { posix } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { Program } from "../../../containers/program.js";
 import { findStorageExcess, hasStorageLimit } from "../../../kubelet/programs/storage.js";
 import type { KubeletEnvironment, ProgramOptions } from "../../../kubelet/programs/types.js";
 import { newRuntime } from "../../../kubelet/runtime-manager/runtime.js";
+import type { Program } from "../../../simulation/program.js";
 import { statusOf } from "../one-pod.js";
 import { startKubeletHarness } from "./harness.js";
 import { PROGRAMS } from "./programs.js";

@@ -4,13 +4,13 @@ import { posix } from "node:path";
 import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Node, Pod } from "../../../client/api.js";
 import { hasUserPath } from "../../../client/helpers/disk-identity.js";
-import type { Mount, VolumeFile } from "../../../containers/container.js";
 import type { ConfigObject } from "../../../kubelet/config.js";
 import type { StoredService } from "../../../kubelet/endpoints.js";
 import { buildLaunchConfig } from "../../../kubelet/programs/launch-config/index.js";
 import { takeStartSnapshot } from "../../../kubelet/programs/launch-config/start.js";
 import type { LaunchConfig, PodEnvironment } from "../../../kubelet/programs/types.js";
 import type { ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
+import type { Mount, VolumeFile } from "../../../simulation/container.js";
 
 const POD: Pod = {
   metadata: {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { NetworkAttempt } from "../../../../containers/kernel/attempts.js";
 import { parseListeners } from "../../../../runtimes/oci/network/listeners.js";
 import { LookupRecorder } from "../../../../runtimes/oci/network/lookups.js";
+import type { NetworkAttempt } from "../../../../simulation/kernel/attempts.js";
 
 const SEARCH = { searchDomains: ["shop.svc.cluster.local", "svc.cluster.local", "cluster.local"], ndots: 5 };
 const EXISTING = "db.shop.svc.cluster.local";

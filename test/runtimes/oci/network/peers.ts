@@ -6,12 +6,12 @@ import { setImmediate } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { onTestFinished, vi } from "vitest";
 import type { ClusterOptions } from "../../../../cluster/index.js";
-import type { SocketPeer } from "../../../../containers/kernel/network.js";
-import type { PodProgram } from "../../../../containers/own/types.js";
-import type { NetworkStack } from "../../../../containers/program.js";
 import type { Frontend } from "../../../../kubelet/proxy.js";
 import * as commands from "../../../../runtimes/host/commands.js";
 import { RuleUpdater } from "../../../../runtimes/oci/network/updater.js";
+import type { SocketPeer } from "../../../../simulation/kernel/network.js";
+import type { PodProgram } from "../../../../simulation/own/types.js";
+import type { NetworkStack } from "../../../../simulation/program.js";
 import { pod } from "../../../cluster/run/fixtures.js";
 import { SMALL, startWithImages } from "../fixtures.js";
 

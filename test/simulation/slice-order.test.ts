@@ -1,0 +1,14 @@
+import { expect, it, onTestFinished, vi } from "vitest";
+import { TimeSlicer } from "../../simulation/kernel/turns.js";
+
+it("resumes a server that yields in its client's turn before the next immediate", async () => {
+  let now = 0;
+  // Every slice is used up at once.
+  const spy = vi.spyOn(performance, "now").mockImplementation(() => (now += 10));
+  onTestFinished(() => spy.mockRestore());
+  const slicer = new TimeSlicer();
+  await slicer.yieldIfDue({});
+  const server = slicer.yieldIfDue({})?.then(() => "server");
+  const idleCheck = new Promise((resolve) => setImmediate(resolve, "idle check"));
+  expect(await Promise.race([server, idleCheck])).toBe("server");
+});
