@@ -4,8 +4,8 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
 import { mockube } from "../../cli/mockube.js";
+import { container, DATA_MOUNT, DATA_VOLUME, script, start, startPod, workload } from "../../runtimes/fixtures.js";
 import { hasNamespaces } from "../../support/tools.js";
-import { container, DATA_MOUNT, DATA_VOLUME, script, start, startPod, workload } from "../run/fixtures.js";
 import { replaceCp } from "./attributes.js";
 import { testVolumeSnapshots } from "./volume-snapshots.js";
 

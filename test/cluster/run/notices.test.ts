@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type ClusterOptions, startCluster } from "../../../cluster/index.js";
+import { DATA_MOUNT, DATA_VOLUME, script, start, startPod } from "../../runtimes/fixtures.js";
 import { hasNamespaces } from "../../support/tools.js";
 import { createStateFolder } from "../faults/machines.js";
-import { DATA_MOUNT, DATA_VOLUME, script, start, startPod } from "./fixtures.js";
 
 describe("a notice of the library", () => {
   it("becomes a process warning and a line of the log, unless onNotice takes it", async () => {

@@ -4,7 +4,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 import { buildOnce } from "../../cli/mockube.js";
-import { countProcesses, DATA_MOUNT, DATA_VOLUME, ONCE, pod, script } from "../../cluster/run/fixtures.js";
+import { countProcesses, DATA_MOUNT, DATA_VOLUME, ONCE, pod, script } from "../fixtures.js";
 import { SERVING, SMALL } from "./fixtures.js";
 
 const HOME = path.join(process.env.MOCKUBE_TEST_IMAGES ?? "", "nobody");

@@ -3,17 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
-import {
-  container,
-  DATA_MOUNT,
-  DATA_VOLUME,
-  exitOf,
-  ONCE,
-  pod,
-  script,
-  startPod,
-  statusOf,
-} from "../../cluster/run/fixtures.js";
+import { container, DATA_MOUNT, DATA_VOLUME, exitOf, ONCE, pod, script, startPod, statusOf } from "../fixtures.js";
 import { podman, SERVING, SMALL, shell, startWithImages } from "./fixtures.js";
 
 const waitingOf = async (cluster: Cluster, name: string) =>

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
 import { replaceCp } from "../../cluster/copies/attributes.js";
 import { testVolumeSnapshots } from "../../cluster/copies/volume-snapshots.js";
-import { container, countProcesses, DATA_MOUNT, DATA_VOLUME, script, startPod } from "../../cluster/run/fixtures.js";
+import { container, countProcesses, DATA_MOUNT, DATA_VOLUME, script, startPod } from "../fixtures.js";
 import { SERVING, shell, startWithImages } from "./fixtures.js";
 
 /** Starts a cluster with a large volume. Its `cp` does not exit before `release` is called. */

@@ -3,17 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, statfsSync, writeFileSync } from "
 import path from "node:path";
 import { describe, expect, inject, it, onTestFinished, vi } from "vitest";
 import { findProgram, TOOL_PATH } from "../../../runtimes/host/tools.js";
-import {
-  container,
-  DATA_MOUNT,
-  DATA_VOLUME,
-  exitOf,
-  ONCE,
-  pod,
-  script,
-  startPod,
-  statusOf,
-} from "../../cluster/run/fixtures.js";
+import { container, DATA_MOUNT, DATA_VOLUME, exitOf, ONCE, pod, script, startPod, statusOf } from "../fixtures.js";
 import { podman, SERVING, SMALL, shell, startWithImages } from "./fixtures.js";
 
 const newFolder = (): string => mkdtempSync(path.join(inject("scratch"), "data-"));

@@ -3,7 +3,7 @@ import type { Cluster } from "../../../cluster/index.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
 import { Pauses } from "../../../runtimes/oci/pausing.js";
 import { ipOf, statusOf } from "../../cluster/faults/machines.js";
-import { DATA_MOUNT, DATA_VOLUME, script, startPod } from "../../cluster/run/fixtures.js";
+import { DATA_MOUNT, DATA_VOLUME, script, startPod } from "../fixtures.js";
 import { SMALL, shell, startWithImages } from "./fixtures.js";
 import { BRIEFLY, type Peer, startPeers } from "./network/peers.js";
 

@@ -1,7 +1,7 @@
 import request from "supertest";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Cluster, ClusterOptions } from "../../../cluster/index.js";
-import { DATA_MOUNT, DATA_VOLUME, pod, script, statusOf } from "../../cluster/run/fixtures.js";
+import { DATA_MOUNT, DATA_VOLUME, pod, script, statusOf } from "../fixtures.js";
 import { SERVING, SMALL, shell, startWithImages } from "./fixtures.js";
 
 /** Like a database, it takes any existing folder for a complete one. It initialises until it can read its rows. */

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { container, DATA_VOLUME, exitOf, ONCE, pod, script, startPod, statusOf } from "../../cluster/run/fixtures.js";
+import { container, DATA_VOLUME, exitOf, ONCE, pod, script, startPod, statusOf } from "../fixtures.js";
 import { SERVING, SMALL, shell, startWithImages } from "./fixtures.js";
 
 const AS_ROOT = { ...SMALL, securityContext: { runAsUser: 0 } };

@@ -3,16 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from "no
 import path from "node:path";
 import { describe, expect, inject, it } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
-import {
-  container,
-  DATA_MOUNT,
-  DATA_VOLUME,
-  exitOf,
-  ONCE,
-  script,
-  startPod,
-  statusOf,
-} from "../../cluster/run/fixtures.js";
+import { container, DATA_MOUNT, DATA_VOLUME, exitOf, ONCE, script, startPod, statusOf } from "../fixtures.js";
 import { podman, SERVING, SMALL, shell, startWithImages } from "./fixtures.js";
 
 const newFolder = (): string => mkdtempSync(path.join(inject("scratch"), "resume-"));

@@ -4,9 +4,9 @@ import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { formatReport } from "../../../diagnosis/report.js";
 import { buildOnce } from "../../cli/mockube.js";
-import { ONCE, pod } from "../../cluster/run/fixtures.js";
 import { check } from "../../diagnosis/support.js";
 import { scratch } from "../../storage/helpers.js";
+import { ONCE, pod } from "../fixtures.js";
 import { podman, SMALL, startWithImages } from "./fixtures.js";
 
 /** Runs a script in mount and PID namespaces of its own, and returns all that it has printed. */

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
 import { listChildren, listTrees } from "../../../runtimes/host/process-tree.js";
 import { listPrograms, TOOL_PATH } from "../../../runtimes/host/tools.js";
-import { exitOf, ONCE, pod, script, startPod, statusOf } from "../../cluster/run/fixtures.js";
+import { exitOf, ONCE, pod, script, startPod, statusOf } from "../fixtures.js";
 import { SMALL, shell, startWithImages } from "./fixtures.js";
 
 /** isolate.sh has given the tests a mount namespace of their own. */

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
 import { mockube, run, type Started } from "../../cli/mockube.js";
-import { countProcesses, pod, probed, SERVER, script } from "../../cluster/run/fixtures.js";
+import { countProcesses, pod, probed, SERVER, script } from "../../runtimes/fixtures.js";
 import { scratch } from "../../storage/helpers.js";
 import { buildOnce } from "../../support/build.js";
 import { hasNamespaces } from "../../support/tools.js";

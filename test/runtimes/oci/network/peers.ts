@@ -12,7 +12,7 @@ import { RuleUpdater } from "../../../../runtimes/oci/network/updater.js";
 import type { SocketPeer } from "../../../../simulation/kernel/network.js";
 import type { PodProgram } from "../../../../simulation/own/types.js";
 import type { NetworkStack } from "../../../../simulation/program.js";
-import { pod } from "../../../cluster/run/fixtures.js";
+import { pod } from "../../fixtures.js";
 import { SMALL, startWithImages } from "../fixtures.js";
 
 const PORTS = [80, 81];

@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { describe, expect, it, vi } from "vitest";
 import { PodAttachment } from "../../../../runtimes/oci/network/attachment.js";
 import type { ConnectError } from "../../../../simulation/kernel/attempts.js";
-import { container, countProcesses, exitOf, ONCE, pod, script, startPod } from "../../../cluster/run/fixtures.js";
+import { container, countProcesses, exitOf, ONCE, pod, script, startPod } from "../../fixtures.js";
 import { SERVING, SMALL, shell } from "../fixtures.js";
 import { BRIEFLY, breakNft, startPeers } from "./peers.js";
 

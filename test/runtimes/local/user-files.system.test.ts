@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { removeTreeSync } from "../../../client/helpers/remove-tree.js";
 import { buildOnce } from "../../cli/mockube.js";
 import { hasNamespaces, hasTool } from "../../support/tools.js";
-import { DATA_MOUNT, DATA_VOLUME, exitOf, ONCE, pod, script, start } from "./fixtures.js";
+import { DATA_MOUNT, DATA_VOLUME, exitOf, ONCE, pod, script, start } from "../fixtures.js";
 
 const mountedAt = (mountPath: string, fields = {}) => ({ volumeMounts: [{ name: "data", mountPath, ...fields }] });
 

@@ -17,7 +17,7 @@ import {
   startPod,
   statusOf,
   workload,
-} from "./fixtures.js";
+} from "../fixtures.js";
 
 const FORKS = process.env.MOCKUBE_LONG ? 30 : 3;
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, inject, it, onTestFinished } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
-import { pod } from "./fixtures.js";
+import { pod } from "../fixtures.js";
 
 const GUIDE = path.join(import.meta.dirname, "../../../docs/kubebuilder.md");
 const CERTIFICATES = "/tmp/k8s-webhook-server/serving-certs";

@@ -1,10 +1,10 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
-import { linkVolumes, writeVolume } from "../../../runtimes/host/volumes.js";
-import { createResolver } from "../../../runtimes/local/launcher/dns.js";
-import { argumentsOf, prefixMountPaths, processEnv } from "../../../runtimes/local/launcher/plan.js";
-import { scratch } from "../../storage/helpers.js";
-import { HOSTS } from "../../support/hosts.js";
+import { linkVolumes, writeVolume } from "../../../../runtimes/host/volumes.js";
+import { createResolver } from "../../../../runtimes/local/launcher/dns.js";
+import { argumentsOf, prefixMountPaths, processEnv } from "../../../../runtimes/local/launcher/plan.js";
+import { scratch } from "../../../storage/helpers.js";
+import { HOSTS } from "../../../support/hosts.js";
 
 const folder = scratch();
 afterAll(() => folder.remove());

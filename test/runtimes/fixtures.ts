@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import path from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { type Cluster, type ClusterOptions, type ImageMapping, startCluster } from "../../../cluster/index.js";
+import { type Cluster, type ClusterOptions, type ImageMapping, startCluster } from "../../cluster/index.js";
 
 export const SERVER = [process.execPath, path.join(import.meta.dirname, "server.mjs")];
 

@@ -20,7 +20,7 @@ import {
   startPod,
   statusOf,
   workload,
-} from "./fixtures.js";
+} from "../fixtures.js";
 
 const ask = async (cluster: Cluster, url: string) =>
   (await (await cluster.fetch(url)).json()) as Record<string, string>;

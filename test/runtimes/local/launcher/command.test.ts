@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { findMappingProblems } from "../../../cluster/options/mappings.js";
-import { isUsersCommand, planCommand } from "../../../runtimes/local/launcher/command.js";
-import type { RunImage } from "../../../runtimes/local/messages.js";
+import { findMappingProblems } from "../../../../cluster/options/mappings.js";
+import { isUsersCommand, planCommand } from "../../../../runtimes/local/launcher/command.js";
+import type { RunImage } from "../../../../runtimes/local/messages.js";
 
 describe("the command line of a mapped image", () => {
   it.each([
