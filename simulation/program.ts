@@ -1,6 +1,6 @@
 /**
  * The interface of the simulated programs that containers run. A program sees only what its Process gives it, and
- * nothing of the host. Only `files/` touches the host's disk, and no file in `containers` opens a socket or starts a
+ * nothing of the host. Only `files/` touches the host's disk, and no file in `simulation` opens a socket or starts a
  * process.
  */
 

@@ -1,5 +1,5 @@
 /**
- * TLS for connections between programs. No other file in `containers` may use node:tls, which opens a host socket
+ * TLS for connections between programs. No other file in `simulation` may use node:tls, which opens a host socket
  * unless it is given a connection.
  */
 import type { Socket } from "node:net";
