@@ -5,7 +5,10 @@ import type { Informers } from "../../client/index.js";
 import { type CheckSubject, ownerOf, subjectOf, WORKLOADS } from "../workloads.js";
 import { type Sign, textOf } from "./sign.js";
 
-/** How controllers name what they create: the kind of the object, the suffix, and the possible kinds of its owner. */
+/**
+ * How controllers name the objects that they create. Each row has the object's kind, the suffix that follows the
+ * owner's name, and the kinds that the owner may have.
+ */
 const NAMING: readonly (readonly [string, RegExp, readonly string[]])[] = [
   ["Pod", /-\d+$/, ["StatefulSet"]],
   ["Pod", /-?[a-z\d]{5}$/, ["ReplicaSet", "DaemonSet", "Job", "ReplicationController"]],
@@ -23,7 +26,7 @@ export const claimNamesOf = ({ metadata, spec }: Pod): Map<string, string> =>
     }),
   );
 
-/** Serves one pass over the cluster, during which it scans each namespace at most once. */
+/** Create a finder for each pass over the cluster, because it caches which pods use the claims of each namespace. */
 export class ConcernFinder {
   readonly #usersByNamespace = new Map<string, Map<string, Pod>>();
 
@@ -31,7 +34,7 @@ export class ConcernFinder {
 
   /**
    * Lists the objects that lead from the sign's object to its workload, such as a volume, its claim, a pod and its
-   * StatefulSet. Those that are gone are left out.
+   * StatefulSet. Deleted objects are left out.
    */
   pathOf({ about, object }: Pick<Sign, "about" | "object">): CheckSubject[] {
     const path: CheckSubject[] = [];
@@ -76,7 +79,7 @@ export class ConcernFinder {
     return found("PersistentVolume", volume);
   }
 
-  /** Returns a pod for each claim that is in use, if possible one that has not completed. */
+  /** Maps the name of each claim that is in use to a pod that uses it. A running pod is preferred. */
   private usersIn(namespace: string): Map<string, Pod> {
     const known = this.#usersByNamespace.get(namespace);
     if (known) return known;

@@ -36,7 +36,7 @@ export function readDeletion(context: CheckContext, { ref, object }: CheckSubjec
   const deadlines = [...awaited, ...contents].map(({ metadata }) => timeOf(metadata.deletionTimestamp));
   const isInUse = ref.kind.startsWith("PersistentVolume") && deadlines.includes(0);
   const isOverdue = [dueAt, ...deadlines].every((deadline) => context.now() - deadline >= PATIENCE_MS);
-  // A manual clock may never get further, so a finalizer that mockube does not know is mentioned at once.
+  // A manual clock may never reach the deadline, so a finalizer that mockube does not know gets a note at once.
   if (!isInUse && !isOverdue && !chains.some(({ rule }) => rule === "metadata.finalizers")) return [];
 
   const finalizers = object.metadata.finalizers?.join(", ");

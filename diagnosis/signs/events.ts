@@ -11,7 +11,10 @@ function listWarnings(context: CheckContext, namespace: string | undefined): rea
   return [...own, ...context.warningEvents("default").filter(({ involvedObject }) => !involvedObject.namespace)];
 }
 
-/** Returns the Warning Events of a namespace and of cluster-scoped objects, or all. The latest comes last. */
+/**
+ * Returns the Warning Events of the namespace `scope` and of cluster-scoped objects, oldest first. Without `scope`, it
+ * reads all namespaces.
+ */
 export function readEvents(context: CheckContext, scope?: string): Sign[] {
   const kindsByName = groupBy(context.kinds.stored, ({ kind }) => kind);
   const toSign = ({ involvedObject, series, metadata, ...event }: Event): Sign => {
@@ -21,7 +24,7 @@ export function readEvents(context: CheckContext, scope?: string): Sign[] {
     const type = candidates.find((candidate) => candidate.group === group) ?? candidates.at(0);
     const namespace = type?.namespaced === false ? "" : (involvedObject.namespace ?? "");
     const namesake = type && context.informers.informer(type).get(namespace, name);
-    // A kubelet gives the name of its node as the UID.
+    // In an Event about a node, the kubelet puts the node's name in the UID field.
     const isSame = !uid || uid === name || uid === namesake?.metadata.uid;
     const firstAt = timeOf(event.firstTimestamp ?? event.eventTime ?? metadata.creationTimestamp);
     return {

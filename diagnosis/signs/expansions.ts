@@ -1,4 +1,7 @@
-/** Finds claims that stay smaller than they were asked to be. No error says so if nothing tries to expand them. */
+/**
+ * Finds claims whose capacity stays below their request. If no controller tries to expand such a claim, no error
+ * reveals the problem.
+ */
 import { compareQuantity } from "../../api/machinery/quantity.js";
 import { PERSISTENT_VOLUME_CLAIMS } from "../../client/api.js";
 import type { CheckContext } from "../context.js";
@@ -18,7 +21,7 @@ export function readExpansion(context: CheckContext, subject: CheckSubject): Sig
   const [requested, actual] = [spec?.resources?.requests?.storage, status.capacity?.storage];
   if (!requested || !actual || compareQuantity(requested, actual) <= 0 || readStatus(subject).length > 0) return [];
 
-  // The last change of the claim is its request, or the latest progress.
+  // The claim last changed either when the new size was requested, or when the expansion last made progress.
   const changedAt = Math.max(0, ...(object.metadata.managedFields ?? []).map(({ time }) => timeOf(time)));
   if (context.now() - changedAt < PATIENCE_MS) return [];
   const condition = status.conditions?.findLast(({ type }) => type.includes("Resiz"))?.type;
@@ -32,7 +35,7 @@ export function readExpansion(context: CheckContext, subject: CheckSubject): Sig
       firstAt: changedAt,
       lastAt: changedAt,
       count: 1,
-      // A file system is meant to grow only when a pod next mounts it.
+      // This wait can be normal: some file systems grow only when a pod next mounts them.
       isNote: condition === "FileSystemResizePending",
     },
   ];

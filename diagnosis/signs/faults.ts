@@ -13,15 +13,15 @@ import { ConcernFinder } from "./concerned.js";
 export interface ActiveFault {
   readonly id: string;
   readonly description: Phrase;
-  /** False for a kill, whose effect the evidence of its container records. */
+  /** False for a kill, which is over at once. The evidence of the killed container records its effect. */
   readonly isLasting: boolean;
-  /** The objects that it acts on, and their workloads. */
+  /** The objects that the fault acts on, and their workloads. */
   readonly affected: readonly NamedObject[];
-  /** The objects that get a note. */
+  /** The nodes and workloads that get an `InjectedFault` note. */
   readonly noted: readonly NamedObject[];
 }
 
-/** The findings for which a fault may be to blame, unlike those about a manifest. */
+/** The findings that a fault can cause. A finding about a mistake in a manifest is never among them. */
 const SYMPTOMS: readonly FindingCode[] = [
   "NotReady",
   "Failed",
@@ -105,7 +105,9 @@ export const noteFaults = (faults: readonly ActiveFault[], namespace: string | u
     return (noted.length > 0 ? noted : [{ kind: "Fault", name: fault.id }]).map((ref) => noteFault(fault, ref));
   });
 
-/** Adds the faults that act on a workload to the findings about its symptoms, so that it is not blamed for them. */
+/**
+ * Adds the faults that act on a workload to the findings about its symptoms, so that readers do not blame the workload.
+ */
 export function nameFaults(faults: readonly ActiveFault[], findings: readonly RawFinding[]): RawFinding[] {
   const lasting = faults.filter(({ isLasting }) => isLasting);
   const byObject = groupBy(

@@ -18,7 +18,9 @@ import { describeDeletion, describeEvents, describeStatus, type PlacedSign } fro
 import type { Sign } from "./sign.js";
 import { isVerdict, readStatus } from "./statuses.js";
 
-/** The signs of one group share a finding. The pods and Jobs of a workload count as one object. */
+/**
+ * Returns the key by which signs are grouped into findings. The pods of a workload count as one object, as do its Jobs.
+ */
 const groupOf = ({ source, about, reason, target }: PlacedSign): string =>
   [
     source,
@@ -37,7 +39,10 @@ const isHarmless = ({ source, about, reason, count, message }: Sign): boolean =>
       (harmless.message?.test(message) ?? true),
   );
 
-/** Lists the objects of all kinds in a namespace, and the cluster-scoped objects, which may concern them. */
+/**
+ * Lists the objects in a namespace that have a status or are being deleted. Cluster-scoped objects are included,
+ * because a workload in the namespace may depend on them.
+ */
 const listObjects = ({ kinds, informers }: CheckContext, namespace: string | undefined): CheckSubject[] =>
   kinds.stored
     .filter(({ kind, schema, computed }) => !computed && (kind !== "Event" || !schema.builtIn))
@@ -57,7 +62,10 @@ function place(sign: Sign, path: readonly CheckSubject[]): PlacedSign {
 
 export interface SignScope {
   readonly namespace?: string | undefined;
-  /** Selects the signs that are about one of the wanted objects, or concern one. Default: all in the namespace. */
+  /**
+   * Selects the signs whose own object is wanted, or whose path leads through a wanted object. By default, every object
+   * in the namespace is wanted.
+   */
   readonly isWanted?: (object: NamedObject) => boolean;
 }
 
@@ -102,7 +110,8 @@ export function reportSigns(
 ): RawFinding[] {
   const findingsByObject = groupBy(findings, ({ object }) => keyOfObject(object));
   const open = signs.filter((sign) => !isExplained(sign, findingsByObject));
-  // The Events of an object that reports a failure are quoted with it, unless its replacement fails in the same way.
+  // If an object's status reports a failure, its Events are quoted in the same finding. Events that recur within a
+  // workload, for example in a pod and its replacement, get a finding of their own.
   const failing = new Set(open.flatMap(({ source, object }) => (source === "status" ? object : [])));
   const eventGroups = groupBy(
     open.filter(({ source }) => source === "event"),

@@ -1,6 +1,6 @@
 /**
- * Decides whether a sign has provably ended, and knows the rules that find its cause. A sign that is not listed here
- * needs no entry: it is quoted.
+ * Decides whether a sign has provably ended, and lists the findings that can explain it. The table does not have to be
+ * complete, because a sign without an entry is still quoted.
  */
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import { type ApiObject, CONTROLLER_REVISIONS, type Pod } from "../../client/api.js";
@@ -18,13 +18,15 @@ import { conditionsOf } from "./statuses.js";
 interface KnownSign {
   readonly kind: RegExp;
   readonly reason: RegExp;
-  /** Set for a step that is retried. Until this proves that the step has succeeded, the trouble continues. */
+  /** Set if the sign reports a step that is retried. The sign has ended only when this function returns true. */
   hasSucceeded?(context: CheckContext, subject: CheckSubject, sign: Sign): boolean;
   /** A finding with one of these codes states the cause, if it is about the object or its workload. */
   readonly explainedBy: readonly FindingCode[];
 }
 
-/** Probes fail while a container starts, so it takes this many later losses of readiness to show a pattern. */
+/**
+ * Probes often fail while a container starts. It counts as flapping only after it has lost readiness this many times.
+ */
 const MIN_READINESS_LOSSES = 2;
 
 const UNREADY: readonly FindingCode[] = [
@@ -37,13 +39,15 @@ const UNREADY: readonly FindingCode[] = [
   "StuckRun",
 ];
 
-/** When the object's condition of one of these types became true. */
+/** Returns the time at which a condition of one of these types became true, or -Infinity if none is true. */
 function trueSince(object: ConventionalObject, ...types: string[]): number {
   const condition = conditionsOf(object).find(({ type = "", status }) => types.includes(type) && status === "True");
   return condition ? timeOf(condition.lastTransitionTime) : -Infinity;
 }
 
-/** The failure of a pod is a sign of its own. */
+/**
+ * Whether a pod has finished or is being deleted. That ends its earlier signs, and a failed pod gets a separate sign.
+ */
 const isOver = ({ metadata, status }: ConventionalObject): boolean =>
   Boolean(metadata.deletionTimestamp) || status?.phase === "Succeeded" || status?.phase === "Failed";
 
@@ -61,11 +65,16 @@ function staysReady(context: CheckContext, subject: CheckSubject, sign: Sign): b
 const isReady = (context: CheckContext, subject: CheckSubject): boolean =>
   Boolean(subject.object.metadata.deletionTimestamp) || readinessOf(context, subject) === true;
 
-/** The controllers of these kinds record every reason for waiting. */
+/**
+ * Whether nothing blocks a claim or volume. That proves success, because their controllers record every reason to wait.
+ */
 const waitsForNothing = (context: CheckContext, { ref }: CheckSubject): boolean =>
   findChains(context, ref).length === 0;
 
-/** The condition is up to 15 seconds old, so the table of references knows better whether the target exists. */
+/**
+ * Whether an autoscaler can scale its target. Its condition can be 15 seconds old, so a missing target is left to the
+ * check of references, which sees the current state.
+ */
 function canScale(_context: CheckContext, subject: CheckSubject): boolean {
   const unable = conditionsOf(subject.object).find(({ type, status }) => type === "AbleToScale" && status === "False");
   return !unable || (unable.reason === "FailedGetScale" && referencesOf(subject).length > 0);
@@ -171,7 +180,7 @@ const KNOWN_SIGNS: readonly KnownSign[] = [
 export const findKnownSign = ({ about, reason }: Sign): KnownSign | undefined =>
   KNOWN_SIGNS.find((known) => known.kind.test(about.kind) && known.reason.test(reason));
 
-/** When the workload got its newest template. Pods from before that say nothing about the current template. */
+/** Returns the time at which the workload got its newest template. Older pods say nothing about that template. */
 function templateChangedAt({ informers }: CheckContext, workload: CheckSubject): number {
   const revisions = informers.informer(CONTROLLER_REVISIONS);
   addControllerIndex(revisions);
@@ -183,7 +192,7 @@ function templateChangedAt({ informers }: CheckContext, workload: CheckSubject):
   return Math.max(0, ...[...own, ...templates].map(({ metadata }) => timeOf(metadata.creationTimestamp)));
 }
 
-/** `path` leads from the sign's object to its workload. */
+/** Whether the trouble that a sign shows is provably over. `path` leads from the sign's object to its workload. */
 export function hasEnded(context: CheckContext, sign: Sign, path: readonly CheckSubject[]): boolean {
   const { about, object, source, lastAt } = sign;
   if (source === "deletion") return false;

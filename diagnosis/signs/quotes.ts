@@ -1,4 +1,6 @@
-/** Words the findings for signs whose cause no rule knows. They quote what kubectl shows, with Secrets masked. */
+/**
+ * Builds the findings for signs that no rule explains. These findings quote what kubectl shows, with Secrets masked.
+ */
 import { type Pod, SECRETS } from "../../client/api.js";
 import { isSameObject, type NamedObject } from "../../client/component/journal.js";
 import { incidental, type Phrase, say } from "../../client/component/phrase.js";
@@ -26,7 +28,10 @@ const MAX_TEXT_LENGTH = 500;
 const SPAM_FILTER = { burst: 25, intervalMs: 300_000 };
 const QUOTED_NAME = /"([a-z\d][a-z\d.-]*)"/g;
 
-/** Masks the Secrets of the pods on the path, and those that the spec of any other object names. */
+/**
+ * Returns a sign's message on one line, shortened and without the values of Secrets. It masks the Secrets that the pods
+ * on the path use, and any Secret that another object on the path names.
+ */
 function quote({ informers }: CheckContext, { message, path }: Pick<PlacedSign, "message" | "path">): string {
   let text = message;
   for (const subject of path) {
@@ -61,7 +66,7 @@ function describeEvent(context: CheckContext, event: PlacedSign): Phrase {
   return say`Warning Event ${event.reason}, ${age} ago: ${quote(context, event)}`;
 }
 
-/** Whether the Events have recurred, and the next one is not overdue. They are ordered by time. */
+/** Whether the Events have recurred, and their next occurrence is not overdue. `events` must be ordered by time. */
 function keepsRecurring(context: CheckContext, events: readonly PlacedSign[]): boolean {
   const intervals = events.flatMap(({ firstAt, lastAt, count }, i) => [
     ...(count > 1 ? [(lastAt - firstAt) / (count - 1)] : []),
@@ -84,13 +89,16 @@ function readySince({ object }: Sign): number | undefined {
   return ready && timeOf(ready.lastTransitionTime);
 }
 
-/** The count of an Event that began before its pod was ready, and went on afterwards, is mostly that of the start. */
+/**
+ * Whether a probe failed both before and after its pod became ready. Such an Event mostly counts failures during the
+ * start, so its count does not show that the failure recurs.
+ */
 const spansStart = (event: Sign): boolean => {
   const readyAt = readySince(event) ?? -Infinity;
   return event.reason === "Unhealthy" && event.firstAt <= readyAt && readyAt < event.lastAt;
 };
 
-/** `events` have the same reason, and are ordered by time. */
+/** Builds one finding from Events that have the same reason. `events` must be ordered by time. */
 export function describeEvents(context: CheckContext, events: readonly PlacedSign[]): RawFinding {
   const [latest, ...earlier] = latestOf(events);
   const count = events.reduce((sum, event) => sum + event.count, 0);
@@ -107,7 +115,10 @@ export function describeEvents(context: CheckContext, events: readonly PlacedSig
   };
 }
 
-/** A workload has replaced its failed pod or Job. Its Events tell whether that keeps happening. */
+/**
+ * Whether the sign is about a failed pod or Job that belongs to a workload, which replaces it. The Events show whether
+ * the failure keeps happening.
+ */
 const isPastRun = ({ about, target, reason }: PlacedSign): boolean =>
   !isSameObject(about, target) && (about.kind === "Job" || (about.kind === "Pod" && reason === "phase"));
 
@@ -146,7 +157,10 @@ export function describeDeletion(deletions: readonly PlacedSign[]): RawFinding {
   };
 }
 
-/** Quotes the last failed probe of each of these ready pods, which share a namespace. A probe may fail only at times. */
+/**
+ * Quotes the last failed probe of each pod, which reveals a probe that fails intermittently. The pods must be ready and
+ * in the same namespace.
+ */
 export function describeFailedProbes(context: CheckContext, pods: readonly Pod[]): Phrase[] {
   if (pods.length === 0) return [];
   const events = readEvents(context, pods[0].metadata.namespace);

@@ -10,20 +10,29 @@ export interface Sign {
   readonly object: ConventionalObject | undefined;
   /** The reason of an Event, the type of a condition, or the name of a field in the status. */
   readonly reason: string;
-  /** Not masked yet. For a status, it begins with the condition or field. */
+  /** The text, in which Secrets are not masked yet. For a status, it begins with the name of the condition or field. */
   readonly message: string;
-  /** When it was first and last seen, in whole seconds. A status has the time of its last change, or 0. */
+  /**
+   * When the sign was first and last seen, in milliseconds, rounded down to a second. For a status, both are the time
+   * of its last change, or 0 if that is unknown.
+   */
   readonly firstAt: number;
   readonly lastAt: number;
   readonly count: number;
-  /** Set for a status that a test may expect, or that only says what mockube does not simulate. */
+  /**
+   * Lowers the finding from a warning to a note, for example if a test may expect this status, or if the status only
+   * shows what mockube does not simulate.
+   */
   readonly isNote?: boolean;
   /** What holds up a deletion. */
   readonly facts?: readonly Phrase[];
 }
 
-/** A CRD without a schema admits values of any type. */
+/** Returns a trimmed string, or "" for any other value. A CRD without a schema admits values of any type. */
 export const textOf = (value: unknown): string => (typeof value === "string" ? value.trim() : "");
 
-/** Conditions have whole seconds, and some Events have microseconds. Returns 0 for anything that is no time. */
+/**
+ * Parses a timestamp into milliseconds, and returns 0 if it is invalid. The result is rounded down to a second, so that
+ * Events with microseconds can be compared with conditions, which have whole seconds.
+ */
 export const timeOf = (value: unknown): number => Math.floor((Date.parse(textOf(value)) || 0) / 1000) * 1000;

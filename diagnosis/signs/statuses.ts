@@ -7,11 +7,11 @@ import { type Sign, textOf, timeOf } from "./sign.js";
 
 /** The field manager of mockube's controllers. */
 const OWN_MANAGER = "kube-controller-manager";
-/** The types of conditions that report trouble if they are false, and those that do if they are true. */
+/** A condition reports trouble if it has a good type and is false, or if it has a bad type and is true. */
 const GOOD_TYPE =
   /^(Ready|Available|Healthy|Synced|Reconciled|Succeeded|Accepted|Programmed|ResolvedRefs|Established|NamesAccepted|AbleToScale|ScalingActive)$/;
 const BAD_TYPE = /(Stalled|Failed|Failure|Error|Degraded|Denied|Pressure|Unavailable|Infeasible)$|^PodResizePending$/;
-/** These may only show a limit of mockube: the server of an APIService is usually a placeholder. */
+/** These reasons may only reflect a limit of mockube. For example, an APIService's server is usually a placeholder. */
 const UNSIMULATED_REASONS = ["NotSimulated", "FailedDiscoveryCheck"];
 const ERROR_FIELD = /^(errors?|errorMessage|failureMessage)$|[a-z]Error$/;
 const PHASE_FIELD = /^(phase|state)$/;
@@ -19,7 +19,9 @@ const BAD_PHASE = /^(failed|failure|error|errored|lost|degraded)$/i;
 
 export const conditionsOf = ({ status }: ConventionalObject) => itemsOf(status?.conditions ?? []);
 
-/** `Ready` and `Stalled` are the conventions of kstatus, in which a controller gives its verdict. */
+/**
+ * Whether a sign is a controller's overall verdict on its object: `Ready` or `Stalled`, by the conventions of kstatus.
+ */
 export const isVerdict = ({ source, reason }: Sign): boolean =>
   source === "status" && (reason === "Ready" || reason === "Stalled");
 
@@ -36,14 +38,15 @@ const isOutdated = ({ metadata: { generation = 0 } }: ConventionalObject, observ
 function isBadCondition(kind: string, { type, status }: Partial<Condition>): boolean {
   if (status === "True") return BAD_TYPE.test(textOf(type));
   if (status === "False") return GOOD_TYPE.test(textOf(type));
-  // Other kinds are `Unknown` while their controllers work, but a node is when it has stopped reporting.
+  // For most kinds, `Unknown` means that a controller is still working. For a node, it means that the kubelet is
+  // silent.
   return kind === "Node" && type === "Ready";
 }
 
 const describeState = (state: string, reason: unknown, message: unknown): string =>
   [`${state}${textOf(reason) && ` (${textOf(reason)})`}`, textOf(message)].filter(Boolean).join(": ");
 
-/** An error is a text, an object with a message, or a list of those. */
+/** Returns the text of an error field, which may hold a string, an object with a message, or a list of either. */
 const errorTextOf = (value: unknown): string =>
   [value]
     .flat()

@@ -1,6 +1,14 @@
 /**
- * Selects what the address of `mockube/register` serves: the cluster of the running test, or else of the innermost
- * suite, or else a default one. The preload reports the running tests, and the helpers their clusters.
+ * Decides which cluster the Kubernetes clients of a test process reach.
+ *
+ * `mockube/register`, the preload, points KUBECONFIG at one fixed address. A forwarder in another thread listens there,
+ * and passes each request on to the selected cluster. This file makes that selection from two inputs:
+ *
+ * - The preload reports when tests and suite hooks begin and end (`noteRunningTest` and `noteSuiteHook`).
+ * - A runner's helper, such as `clusterPerTest`, adds a scope for each test or suite that has a cluster.
+ *
+ * During a test, clients reach that test's cluster. Outside tests, they reach the innermost suite's base cluster, or a
+ * default cluster if no suite has one. `testing/redirect/router.ts` describes how the forwarder treats each selection.
  */
 
 import { realProcess } from "../../client/helpers/real-process.js";
@@ -8,28 +16,37 @@ import { pointToKubeconfig } from "../../cluster/identity/environment.js";
 import type { ServedEndpoint, StallNotice, TargetSelection } from "../redirect/messages.js";
 import { type ForwarderThread, selectInThread } from "../redirect/thread.js";
 
-/** The time during which a test or a suite has a cluster. */
+/** A test or suite that has a cluster. It stays in `Redirect.scopes` until it gives that cluster up. */
 export interface RedirectScope {
   readonly level: "test" | "suite";
-  /** Undefined while the cluster is starting. */
+  /** The cluster's address and credentials. Undefined while the cluster is starting. */
   endpoint?: ServedEndpoint;
 }
 
 interface TrackedTest {
   readonly isConcurrent: boolean;
-  /** How a test asks for a cluster with this runner. */
+  /** A sentence for error messages, which explains how a test asks for a cluster with this runner. */
   readonly advice: string;
 }
 
+/** The state that the preload and the helpers of one test process share. */
 export interface Redirect {
   readonly thread: ForwarderThread;
   readonly kubeconfig: string;
+  /** The tests and suites that have a cluster now, outermost first. */
   readonly scopes: Set<RedirectScope>;
+  /** The running tests, with or without a cluster. */
   readonly tests: Set<TrackedTest>;
-  /** The port of the served cluster, in memory that the watchdog of `blocked-thread.ts` shares. */
+  /**
+   * The selected cluster's port, or 0. It is in shared memory, so that the watchdog in `blocked-thread.ts` can read it.
+   */
   readonly servedPort: Int32Array;
-  /** Whether a suite hook of the user is running. Undefined if the runner does not report them all. */
+  /**
+   * Whether one of the user's suite hooks, such as `beforeAll`, is running. Undefined if the runner does not report
+   * every such hook.
+   */
   isInSuiteHook?: boolean;
+  /** Whether any test has ended yet. Until then, no write can be a leftover from a test. */
   hasEndedTest?: boolean;
   /** Set by `mockube/vitest`. Starts a file's base cluster, and returns the function that stops it. */
   beginVitestFile?(file: unknown): Promise<() => Promise<void>>;
@@ -71,14 +88,21 @@ function chooseSelection(
 
   const scope = testScope ?? [...scopes].at(-1);
   if (!scope) return { serve: "default", delayed: hasScopeEnded };
+  // Between tests and outside the user's hooks, a write comes from work that a test has left running. The forwarder
+  // refuses such writes, because they would change what later tests see.
   const betweenTests = hasEndedTest && isInSuiteHook === false && !testScope?.endpoint;
   if (!scope.endpoint) return { serve: "later", betweenTests, stallNotice: START_NOTICE };
   return { serve: "cluster", ...scope.endpoint, delayed: hasScopeEnded, betweenTests };
 }
 
-/** Tells the forwarder what to serve, after a change of the scopes or the running tests. */
+/**
+ * Tells the forwarder what to serve. Call it after each change to the scopes or the running tests.
+ *
+ * Pass `hasScopeEnded` when a test or suite has just ended. The forwarder then holds requests briefly, so that
+ * background clients usually reach the next test's cluster instead of the base cluster.
+ */
 export function updateSelection(redirect: Redirect, { hasScopeEnded = false } = {}): Promise<void> {
-  // A test may have removed the variable, and clients would then read ~/.kube/config.
+  // A test may have removed KUBECONFIG, and clients would then read ~/.kube/config.
   for (const { env } of [process, realProcess]) {
     if (!env.KUBECONFIG) pointToKubeconfig(env, redirect.kubeconfig);
   }
@@ -99,13 +123,14 @@ export async function noteRunningTest(redirect: Redirect, test: TrackedTest): Pr
 
 const OWN_HOOK_KEY = Symbol.for("mockube.hook");
 
-/** Marks a suite hook as mockube's own, during which writes stay refused. */
+/** Marks a suite hook as mockube's own. Unlike a user's hook, it does not lift the ban on writes between tests. */
 export const markOwnHook = <F extends object>(hook: F): F => Object.assign(hook, { [OWN_HOOK_KEY]: true });
 
-/** Notes that a suite hook, which may write to the base cluster, begins or has ended. */
+/** Notes that a suite hook begins or has ended. While a user's hook runs, clients may write to the base cluster. */
 export async function noteSuiteHook(redirect: Redirect, hook: object, phase: "begin" | "end"): Promise<void> {
   if (OWN_HOOK_KEY in hook) return;
   redirect.isInSuiteHook = phase === "begin";
-  // The selection stays delayed, so that a short hook without requests does not make informers list again.
+  // The forwarder keeps holding requests, as it does after a test. Otherwise even a short hook that sends no request
+  // would switch informers to the base cluster, and make them list again.
   if (redirect.hasEndedTest && redirect.scopes.size > 0) await updateSelection(redirect, { hasScopeEnded: true });
 }
