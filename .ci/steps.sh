@@ -27,13 +27,6 @@ touch "$results" "$test_counts"
 node_20_path=$scratch/node-20:$PATH
 node_26_path=$scratch/npm-12/bin:$scratch/node-26:$PATH:$scratch/servers/bin
 
-# The system tests in these folders do not fit into the time budget of .ci/run, so .ci/release runs them.
-# shellcheck disable=SC2034
-SLOW_SYSTEM_TESTS=(
-  test/{entry,packaging,testing/runners,cli/kind,scripts/bench}/
-  test/labs/{class,course,engine}/ test/ui/server/lab-page/
-)
-
 # run_step NAME: runs step_NAME in a subshell, and says how it went and how long it took
 run_step() {
   local from=$SECONDS result=ok

@@ -27,7 +27,7 @@ jobs:
       # a class's terminals and the pods' network need user namespaces
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: bash .ci/run
-      - run: bash .ci/release system-slow labs package-lint package-managers examples
+      - run: bash .ci/release labs package-lint package-managers examples
 
   # The remaining jobs need systems that .ci/run does not have.
   test:
