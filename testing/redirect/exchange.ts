@@ -115,7 +115,11 @@ export class Exchange implements PendingRequest {
     if ((this.#isWatch || isServerError) && this.#retryIfDeselected(target)) return;
 
     const { request, response } = this;
-    if (incoming.headers.connection === "close") closeGracefully(request.socket);
+    if (incoming.headers.connection === "close") {
+      closeGracefully(request.socket);
+      // Discard the rest of a refused body, as the cluster does. Otherwise the client's write stalls, and ends in EPIPE.
+      incoming.once("end", () => request.unpipe().resume());
+    }
     response.writeHead(incoming.statusCode ?? 502, incoming.statusMessage, incoming.rawHeaders);
     if (incoming.headers["content-length"] === undefined) response.flushHeaders();
     if (!this.#isWatch || incoming.statusCode !== 200) return void relay(incoming, response);

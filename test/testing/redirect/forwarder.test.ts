@@ -4,7 +4,7 @@ import https from "node:https";
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { CoreV1Api, Exec, KubeConfig, makeInformer } from "@kubernetes/client-node";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
@@ -55,11 +55,11 @@ async function open(path: string, body?: object, extraHeaders = {}) {
   const headers = { authorization: `Bearer ${token}`, "content-type": "application/json", ...extraHeaders };
   const request = https.request(url + path, { agent, headers, method: body ? "POST" : "GET" });
   const [response] = (await once(request.end(JSON.stringify(body)), "response")) as [IncomingMessage];
-  return { response, isReused: request.reusedSocket };
+  return { request, response };
 }
 async function send(...args: Parameters<typeof open>) {
-  const { response, isReused } = await open(...args);
-  return { code: response.statusCode, body: JSON.parse(await text(response)), isReused };
+  const { request, response } = await open(...args);
+  return { code: response.statusCode, body: JSON.parse(await text(response)), isReused: request.reusedSocket };
 }
 
 async function startInformer() {
@@ -125,11 +125,20 @@ describe("the forwarder", () => {
     expect((await send(CONFIGMAPS, settings("red"))).code).toBe(201);
   });
 
-  it("passes on a reset, an oversized body's refusal, and the end of the cluster", async () => {
+  it("passes on an oversized body's refusal, and lets the client finish sending", async () => {
+    await beginTest();
+    // A timer resets the connection soon after the response. On a busy machine, the client would still be sending.
+    vi.useFakeTimers({ toFake: ["setTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { request, response } = await open(CONFIGMAPS, settings("x".repeat(16 << 20)));
+    const [body] = await Promise.all([text(response), once(request, "close")]);
+    expect([response.statusCode, JSON.parse(body).code]).toEqual([413, 413]);
+  });
+
+  it("passes on a reset, and the end of the cluster", async () => {
     const cluster = await beginTest();
     cluster.fault({ reset: true, times: 1 });
     await expect(send(CONFIGMAPS)).rejects.toMatchObject({ code: "ECONNRESET" });
-    expect((await send(CONFIGMAPS, settings("x".repeat(4 << 20)))).code).toBe(413);
     await cluster.stop();
     await expect.poll(() => send(CONFIGMAPS)).toMatchObject({ code: 502 });
   });
