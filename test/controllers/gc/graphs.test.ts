@@ -182,9 +182,15 @@ describe("garbage collection of owner graphs", () => {
 
   const seed = Number(process.env.MOCKUBE_SEED ?? 1);
   const count = longRunCount(3000) || 100;
-  it(`comes to rest after each step of ${count} generated graphs`, { timeout: 60_000 + count * 1000 }, async () => {
+  // Every graph leaves its CRDs behind, and each restart of the collector lists them all, so few graphs share a server.
+  const GRAPHS_PER_SERVER = 5;
+  const batches = Array.from({ length: Math.ceil(count / GRAPHS_PER_SERVER) }, (_, batch) => ({
+    first: batch * GRAPHS_PER_SERVER,
+    last: Math.min((batch + 1) * GRAPHS_PER_SERVER, count) - 1,
+  }));
+  it.each(batches)("comes to rest after each step of the generated graphs up to $last", async ({ first, last }) => {
     const { play, clock } = await startPlaying();
-    for (let index = 0; index < count; index++) {
+    for (let index = first; index <= last; index++) {
       const steps = generate(seed, index);
       const graph = `graph ${index} of seed ${seed}: ${JSON.stringify(steps)}`;
       await expect(play([...steps, { do: "stop" }, { do: "start" }]), graph).resolves.toBeDefined();
