@@ -4,6 +4,7 @@ import { BenchApi } from "./api.js";
 import { startCeiling } from "./ceiling-process.js";
 import { classroom } from "./measure/class.js";
 import { coldStart } from "./measure/cold-start.js";
+import { clientGo, commands, launch } from "./measure/cpu-time.js";
 import { customObjects, manyDefinitions } from "./measure/definitions.js";
 import { gone } from "./measure/deployments.js";
 import { forks } from "./measure/forks.js";
@@ -26,6 +27,8 @@ import type { Bench, BenchReport, BenchSettings, Figure, Measurement } from "./t
 
 /** In the order of the table. */
 export const MEASUREMENTS: readonly Measurement[] = [
+  commands,
+  launch,
   coldStart,
   memory,
   corrected,
@@ -35,6 +38,7 @@ export const MEASUREMENTS: readonly Measurement[] = [
   growing,
   gone,
   requests,
+  clientGo,
   policies,
   watch,
   scales,
@@ -56,6 +60,8 @@ export const MEASUREMENTS: readonly Measurement[] = [
 export interface RunOptions extends BenchSettings {
   /** The path of the built cli/main.js, which is measured by default. */
   readonly cli: string;
+  /** The cli/main.js of another build, which some measurements run in turns with this build. */
+  readonly baseline?: string;
   /** The path of the built ceiling.js; undefined: the ceiling is not measured. */
   readonly ceiling: string | undefined;
   /** The kubeconfig of another API server to measure. */
@@ -77,6 +83,7 @@ export async function run(options: RunOptions): Promise<BenchReport> {
   const settings: BenchSettings = { runs, scale, workers, ...(pods ? { pods } : {}) };
   const bench: Bench = {
     ...settings,
+    builds: target ? [] : [options.cli, options.baseline].filter((cli) => cli !== undefined),
     withSubject: (work, nodes) => (target ? withTarget(target, options.pid, work) : withOwn(options.cli, nodes, work)),
     coldStart: target ? undefined : () => timeColdStart(options.cli),
     start: target ? undefined : (nodes, folder) => startServer(options.cli, nodes, [], folder),

@@ -27,7 +27,7 @@ export function table(report: BenchReport): string {
     latency(figure),
     cpu(figure),
     show(figure.ceiling, figure.unit),
-    figure.note ?? "",
+    figure.note ?? shareOfBaseline(figure),
   ]);
   const all = [["", "measured", "latency p50 / p99", "server CPU", "ceiling", ""], ...rows];
   const lines = columns(all);
@@ -75,6 +75,9 @@ export function loadTable(figures: readonly DnsLoadComparison[]): string {
   ];
   return columns([head, ...rows]).join("\n");
 }
+
+const shareOfBaseline = ({ value, baseline, unit }: Figure): string =>
+  value && baseline ? `${DIGITS.format((100 * value) / baseline)} % of the baseline's ${show(baseline, unit)}` : "";
 
 const latency = ({ latency: l }: Figure): string => (l ? `${l.p50.toFixed(1)} / ${l.p99.toFixed(1)} ms` : "");
 

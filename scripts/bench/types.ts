@@ -24,6 +24,8 @@ export interface Figure {
   readonly cpuMs?: number;
   /** The same figure for Fastify over TLS with an SQLite insert, with the same bytes and the same client. */
   readonly ceiling?: number;
+  /** The same figure for the build of `--baseline`. */
+  readonly baseline?: number;
   readonly note?: string;
 }
 
@@ -49,6 +51,8 @@ export interface BenchSettings {
 
 /** What measurements can use. */
 export interface Bench extends BenchSettings {
+  /** The cli/main.js of this build, followed by the baseline's if there is one. Empty for a given API server. */
+  readonly builds: readonly string[];
   /**
    * Runs against the given API server, or against a new mockube with this many nodes (3), which is stopped afterwards.
    */

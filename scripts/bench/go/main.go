@@ -19,6 +19,7 @@ import (
 func main() {
 	var (
 		kubeconfig = flag.String("kubeconfig", "", "the API server to load")
+		useJSON    = flag.Bool("json", false, "send and accept JSON instead of protobuf")
 		size       = Size{}
 	)
 	flag.IntVar(&size.Pods, "pods", 4000, "pods made")
@@ -33,7 +34,7 @@ func main() {
 		size.Only = strings.Split(*only, ",")
 	}
 	ctx := context.Background()
-	client, err := clientOf(*kubeconfig)
+	client, err := clientOf(*kubeconfig, *useJSON)
 	failed(err)
 	figures, err := run(ctx, client, size)
 	failed(err)
@@ -60,11 +61,14 @@ func run(ctx context.Context, client kubernetes.Interface, size Size) (map[strin
 }
 
 // clientOf makes a client for the cluster in a kubeconfig. It has no rate limit, because the server is measured.
-func clientOf(kubeconfig string) (kubernetes.Interface, error) {
+func clientOf(kubeconfig string, useJSON bool) (kubernetes.Interface, error) {
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
 		return nil, err
 	}
 	config.QPS = -1
+	if useJSON {
+		config.ContentType = "application/json"
+	}
 	return kubernetes.NewForConfig(config)
 }

@@ -65,9 +65,16 @@ describe("bench", () => {
     "logs",
     "network",
   ];
-  // The last two need the private store of scripts/real-images/isolate.sh.
-  const excluded = [...BESIDE_CEILING, ...SHARED, "real-images", "real-network"];
+  // client-go needs Go and its modules. The last two need the private store of scripts/real-images/isolate.sh.
+  const excluded = [...BESIDE_CEILING, ...SHARED, "commands", "client-go", "real-images", "real-network"];
   const own = MEASUREMENTS.map(({ name }) => name).filter((name) => !excluded.includes(name));
+
+  it("measures commands in turns with a baseline", async () => {
+    const report = await bench("--only", "commands", "--baseline", built.cli);
+    wellFormed(report);
+    expect(report.figures.map(({ name }) => name)).toContain("CPU time: mockube why");
+    for (const { baseline } of report.figures) expect(baseline).toBeGreaterThan(0);
+  });
 
   it("reports mockube's figures together with the baseline server's", async () => {
     const report = await bench("--only", own.join(), "--pods", "40");
