@@ -43,7 +43,7 @@ export function startCommand(argv: readonly string[], { log, env }: HostCommandO
   const logEnd = logCommand(log, argv, child.pid);
   child.on("error", ({ message }) => (errors += message));
   child.on("close", (code, signal) => logEnd(code ?? signal, errors));
-  // A command that stops reading shows that by its exit.
+  // If a command stops reading its input, its exit code reports the failure.
   child.stdin.on("error", () => {});
   child.stderr.setEncoding("utf8").on("data", (chunk) => (errors = (errors + chunk).slice(-MAX_ERROR_OUTPUT)));
   return { child, readErrors: () => errors.trim() };
@@ -54,7 +54,7 @@ export function killCommand({ pid }: ChildProcess, signal: NodeJS.Signals = "SIG
   try {
     if (pid) process.kill(-pid, signal);
   } catch {
-    // They have all exited.
+    // The command and its children have already exited.
   }
 }
 

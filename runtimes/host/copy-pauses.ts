@@ -1,8 +1,8 @@
-/** What real containers and local programs share to pause for a copy of volumes. */
+/** Helpers that real containers and local programs both use to pause while their volumes are copied. */
 import path from "node:path";
 import type { VolumeMount } from "./volumes.js";
 
-/** Whether one of the mounts is the folder on the host, or is inside it. */
+/** Whether the source of any mount is `folder`, a path on the host, or lies inside that folder. */
 export const hasVolumeIn = (mounts: readonly VolumeMount<unknown>[], folder: string): boolean =>
   mounts.some((mount) => mount.kind === "folder" && isInFolder(mount.folder, folder));
 

@@ -14,7 +14,7 @@ export interface PlannedMount {
   readonly isUsers?: boolean;
 }
 
-/** A file, a link or, with neither field, a folder in the temporary folder of a start. */
+/** An entry to create in a process's temporary folder: a file, a link or, if neither field is set, a folder. */
 export interface GeneratedFile {
   readonly path: string;
   readonly text?: string;
@@ -30,6 +30,6 @@ export interface ProcessDescription {
   /** Default: the user's own IDs. */
   readonly user?: UserIds | undefined;
   readonly files: readonly GeneratedFile[];
-  /** Of several mounts at one path, the last applies. */
+  /** If several mounts have the same path, the last one applies. */
   readonly mounts: readonly PlannedMount[];
 }

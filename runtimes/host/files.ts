@@ -1,4 +1,4 @@
-/** Creates and reads the files in the temporary folder of a start. */
+/** Creates and reads the files in the temporary folder that each start of a process gets. */
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { readHead, readTail } from "../../client/helpers/read-head.js";
@@ -6,7 +6,7 @@ import { UserError } from "../../client/user-error.js";
 import { MAX_TERMINATION_MESSAGE_BYTES } from "../../simulation/container.js";
 import type { GeneratedFile } from "./description.js";
 
-/** Linux reads no more of a script's `#!` line. */
+/** Linux reads at most this much of a script's `#!` line. */
 const MAX_SHEBANG_BYTES = 256;
 
 /** The kernel takes a carriage return as part of the interpreter's name, and then reports the script as missing. */

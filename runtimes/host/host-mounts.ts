@@ -27,7 +27,7 @@ function parseMount(line: string): HostMount {
 }
 
 export class HostMounts {
-  /** Parents come first. */
+  /** The machine's mounts, with each parent before the mounts below it. */
   private readonly mounts = readFileSync("/proc/self/mountinfo", "utf8")
     .trimEnd()
     .split("\n")

@@ -1,6 +1,6 @@
 import { canonicalImage } from "../../kubelet/identity.js";
 import { findImageName } from "../../simulation/own/index.js";
 
-/** Whether one of the names stands for the image. */
+/** Whether any of the names matches the image. */
 export const matchesImage = (names: readonly string[], image: string): boolean =>
   names.includes("*") || findImageName(canonicalImage(image), (name) => names.includes(name)) !== undefined;

@@ -1,4 +1,7 @@
-/** Namespaces that file descriptors keep. They have no process that could be killed, and they end with mockube. */
+/**
+ * Keeps namespaces alive through file descriptors. No process holds them that could be killed, and they end with
+ * mockube.
+ */
 import { open } from "node:fs/promises";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 

@@ -1,4 +1,7 @@
-/** What the networks of local programs and real pods share: a pod's link to its gateway, and its other containers' ports. */
+/**
+ * Network code that local programs and real pods share: a pod's link to its gateway, and the forwarding of ports to the
+ * pod's other containers.
+ */
 import { readFile } from "node:fs/promises";
 import type { Server, Socket } from "node:net";
 import { createLimiter } from "../../client/limiter.js";
@@ -7,7 +10,7 @@ import type { SocketBroker } from "./socket-broker.js";
 /** Calico uses the same address. */
 export const GATEWAY_ADDRESS = "169.254.1.1";
 export const DNS_PORT = 53;
-/** The idle timeout of socket brokers. It is long, so that periodic probes do not restart one each time. */
+/** The idle timeout of socket brokers. It is long, so that periodic probes do not restart a broker each time. */
 export const BROKER_IDLE_MS = 60_000;
 
 /** Tries both loopback addresses, as containerd does for a forwarded port. */

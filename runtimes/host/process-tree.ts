@@ -17,7 +17,7 @@ interface HostProcess {
   readonly pid: number;
   readonly parent: number;
   readonly group: number;
-  /** As `ps` shows it. */
+  /** The process's state code, as `ps` shows it. */
   readonly state: string;
 }
 
@@ -59,7 +59,9 @@ function listProcesses(): HostProcess[] {
   return table.split("\n").flatMap((line) => (line ? toHostProcess(line.trim().split(/\s+/)) : []));
 }
 
-/** Only a Linux kernel with CONFIG_PROC_CHILDREN has these lists. Elsewhere, all processes must be read. */
+/**
+ * Only a Linux kernel with CONFIG_PROC_CHILDREN lists each thread's children. Elsewhere, all processes must be read.
+ */
 const hasChildLists = (): boolean => existsSync("/proc/thread-self/children");
 
 export function listChildren(ofPid: number): number[] {
@@ -107,13 +109,16 @@ export function signalIfAlive(pid: number, signal: NodeJS.Signals | number): voi
   }
 }
 
-/** Lists the other processes in the group of its leader, and the leader's children, which may have left the group. */
+/** Lists the other processes in the leader's group, and also the leader's children, which may have left the group. */
 export const listGroupMembers = (leader: number, init: number): number[] =>
   findContainerProcesses([{ leader, init }]).flatMap(({ pid, parent, group }) =>
     parent === leader || (group === leader && pid !== leader) ? pid : [],
   );
 
-/** A process group is not enough: PostgreSQL, for one, starts a session for each child. */
+/**
+ * Finds all processes of the containers. Their process groups would miss some: PostgreSQL, for example, starts a
+ * session for each child.
+ */
 function findContainerProcesses(roots: readonly ProcessRoots[]): HostProcess[] {
   const inits = roots.flatMap(({ init }) => init ?? []);
   // Without a PID namespace, an orphan leaves the tree, and only its group is known.

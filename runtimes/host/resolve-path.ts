@@ -1,4 +1,6 @@
-/** Follows links as a container would, so that an absolute one leads to the container's files and not to the host's. */
+/**
+ * Follows links as a container would, so that an absolute link leads to the container's files and not to the host's.
+ */
 import { readlinkSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
@@ -10,14 +12,14 @@ const MAX_LINKS = 40;
 
 type MountLocation = Pick<PlannedMount, "path" | "source">;
 
-/** The innermost mount that has the path. */
+/** Returns the innermost mount that contains the path. */
 export const findMount = <T extends MountLocation>(mounts: readonly T[], file: string): T | undefined =>
   mounts
     .filter((mount) => mount.path === "/" || isWithin(file, mount.path))
     .sort((a, b) => a.path.length - b.path.length)
     .at(-1);
 
-/** Returns the host's path for a container's path without links. */
+/** Translates a container's path into the host's path. The links in the path must already be resolved. */
 export function toHostPath(mounts: readonly MountLocation[], file: string): string {
   const mount = findMount(mounts, file);
   return mount ? path.join(mount.source, path.relative(mount.path, file)) : file;
@@ -31,7 +33,7 @@ function readLink(file: string): string | undefined {
   }
 }
 
-/** Returns a container's path without links. It need not exist. */
+/** Resolves the links in a container's path. The file need not exist. */
 export function resolveInContainer(mounts: readonly MountLocation[], file: string): string {
   const remaining = file.split("/");
   let resolved = "/";

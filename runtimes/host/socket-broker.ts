@@ -38,7 +38,7 @@ process.stdin.on("close", () => process.exit()).resume();
 `;
 /** How long the idle helper process is kept for further requests, because starting it is slow. */
 const IDLE_MS = 5000;
-/** Longer than the kernel tries to connect, so that only a helper which hangs is killed. */
+/** This is longer than the kernel's timeout for a connection attempt, so a helper is killed only if it hangs. */
 const REQUEST_TIMEOUT_MS = 2 * COMMAND_TIMEOUT_MS;
 
 interface BrokerResponse {
@@ -61,7 +61,7 @@ export interface SocketBroker {
 interface BrokerOptions {
   readonly log?: Logger | undefined;
   readonly idleMs?: number;
-  /** Called if the helper process ends by itself. Its requests fail, and the next one restarts it. */
+  /** Called if the helper process ends by itself. Its requests fail, and the next request restarts it. */
   onLost?(reason: string): void;
 }
 

@@ -65,7 +65,10 @@ export function offerToPty(pty: IPty, bytes: Uint8Array): number {
   }
 }
 
-/** Empties a pseudoterminal's input buffer, like tcflush(3). While it is full, the kernel does not notice Ctrl-C. */
+/**
+ * Empties a pseudoterminal's input buffer, like tcflush(3). While that buffer is full, the kernel does not notice
+ * Ctrl-C.
+ */
 export function discardPtyInput(pty: IPty): void {
   if (!isPtyOpen(pty)) return;
   const { ptsName } = pty as UnixPty;

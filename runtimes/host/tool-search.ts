@@ -1,6 +1,7 @@
 /**
- * Chooses the host's tools. The first program of a name on the PATH can be an unrelated one, such as the `nft` of an npm
- * package, or can fail in the environment that helper processes get. The next one is then tried.
+ * Chooses the host's tools. The first program of a name on the PATH can be unrelated, such as the `nft` of an npm
+ * package, or can fail in the environment that helper processes get. The search then tries the next program of that
+ * name.
  */
 import { realpathSync, statSync } from "node:fs";
 import path from "node:path";
@@ -19,9 +20,9 @@ interface Probe {
   readonly args: readonly string[];
   /** What the right program prints. */
   readonly expected: RegExp;
-  /** BusyBox's applet has the options that mockube uses. */
+  /** Set if BusyBox's applet of this name supports the options that mockube uses. */
   readonly acceptsBusyBox?: boolean;
-  /** The answer matters even if there is no alternative. */
+  /** Set if the probe must run even when there is no other candidate, because mockube needs its result. */
   readonly isAlwaysRun?: boolean;
 }
 
@@ -66,19 +67,20 @@ export interface ToolSearch {
   readonly name: ToolName;
   /** Undefined if no program of that name works. */
   readonly file?: string;
-  /** What the chosen program has printed, if it was asked. */
+  /** The chosen program's output, if it was probed. */
   readonly answer?: string;
   readonly rejected: readonly { readonly file: string; readonly reason: string }[];
 }
 
-/** The answers of the programs that work, for as long as their files stay the same. */
+/** Caches the output of successful probes, for as long as each program's file is unchanged. */
 const answers = new Map<string, string>();
 
 async function ask(name: ToolName, file: string, log: Logger | undefined): Promise<string> {
   const { args, expected } = PROBES[name];
   const { ino, ctimeMs } = statSync(file);
   const key = `${file} ${ino} ${ctimeMs}`;
-  // Podman runs in the user's environment. It is not given up for being slow, because another one may have another store.
+  // Podman runs in the user's environment. A slow Podman is not skipped, because the next one may use a different
+  // store.
   const options = name === "podman" ? { env: process.env } : { timeoutMs: PROBE_TIMEOUT_MS };
   const answer = answers.get(key) ?? (await runCommand([file, ...args], { ...options, log }));
   if (!expected.test(answer)) throw new Error("it is another program");
@@ -86,7 +88,10 @@ async function ask(name: ToolName, file: string, log: Logger | undefined): Promi
   return answer;
 }
 
-/** Most machines have one program of each name, from their distribution. Not asking it keeps the start quick. */
+/**
+ * Whether to accept a program without probing it. Most machines have one program of each name, from their distribution,
+ * and skipping the probe keeps the start quick.
+ */
 function isTakenOnTrust(name: ToolName, file: string, isLast: boolean): boolean {
   const { acceptsBusyBox, isAlwaysRun }: Probe = PROBES[name];
   const target = realpathSync(file);
@@ -113,7 +118,9 @@ export async function searchTool(
   return { name, rejected };
 }
 
-/** Lets scripts find the chosen tools by name. A folder that also has a rejected one comes after the others. */
+/**
+ * Lets scripts find the chosen tools by name. A folder that also contains a rejected tool comes later on their PATH.
+ */
 function offerToScripts(searches: readonly ToolSearch[]): void {
   const ofScripts = searches.filter(({ name }) => name in SCRIPT_TOOLS);
   preferFolders(

@@ -14,7 +14,7 @@ export type NamespaceTools<More extends OptionalTool = never> = Readonly<
 >;
 export type SandboxTools = NamespaceTools<SandboxTool>;
 
-/** Lists the programs of a name in these folders. One that several folders lead to is listed once. */
+/** Lists the programs with this name in the folders. A program that several folders link to is listed once. */
 export function listPrograms(name: string, folders: string): string[] {
   const byTarget = new Map<string, string>();
   for (const folder of folders.split(":").filter((entry) => path.isAbsolute(entry))) {
@@ -36,15 +36,15 @@ export const findProgram = (name: string, folders: string): string | undefined =
 const foldersOfChosen = new Set<string>();
 const foldersOfRejected = new Set<string>();
 
-/** Records where the search for tools has found working ones, and where others. */
+/** Records the folders in which the search has found working tools, and the folders in which it has rejected any. */
 export function preferFolders(chosen: readonly string[], rejected: readonly string[]): void {
   for (const folder of chosen) foldersOfChosen.add(folder);
   for (const folder of rejected) foldersOfRejected.add(folder);
 }
 
 /**
- * The PATH of mockube's own scripts. It begins with the folders of the chosen tools, so the scripts also get the system's
- * `rm` or `cat`, and not those of a project's packages.
+ * The PATH of mockube's own scripts. It begins with the folders of the chosen tools, so the scripts also get the
+ * system's `rm` or `cat`, and not a program of the same name from a project's packages.
  */
 export function scriptPath(): string {
   const rank = (folder: string): number => {

@@ -1,10 +1,13 @@
-/** With real images, mockube is root of Podman's user namespace. The user's own programs must not be. */
+/** With real images, mockube is root of Podman's user namespace. The user's own programs must not run as that root. */
 export interface UserIds {
   readonly uid: number;
   readonly gid: number;
 }
 
-/** The IDs that the user has outside the namespace. Undefined if a cluster with these options is not in it. */
+/**
+ * Returns the user's IDs outside Podman's namespace, or undefined if a cluster with these options does not run inside
+ * it.
+ */
 export function findOuterIds({ realImages }: { readonly realImages?: readonly string[] }): UserIds | undefined {
   const { _CONTAINERS_ROOTLESS_UID: uid, _CONTAINERS_ROOTLESS_GID: gid } = process.env;
   return realImages?.length && Number(uid) > 0 ? { uid: Number(uid), gid: Number(gid) } : undefined;

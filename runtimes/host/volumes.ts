@@ -47,7 +47,7 @@ export type VolumeMount<File = VolumeFile> = {
   | { readonly kind: "image" }
 );
 
-/** `hostPath` is where the mount of a folder is on the host, after its links and its subPath. */
+/** For a mounted folder, `hostPath` is its location on the host, with its links and its subPath resolved. */
 export function toVolumeMount({ path, subPath, source, readOnly }: Mount, hostPath: string | undefined): VolumeMount {
   if (source.kind === "files")
     return { path, subPath, readOnly: true, group: source.group, kind: "files", files: source.files() };

@@ -16,7 +16,7 @@ export interface RunContainerState {
   readonly pod: Pod;
   readonly container: Container;
   readonly config: ContainerConfig;
-  /** The simulated process that stands for the local one. */
+  /** The simulated process that represents the local process. */
   readonly process: Process;
   /** Set if the container's image is mapped. */
   readonly image?: StandInImage;

@@ -1,10 +1,16 @@
-/** Pauses the local processes of all launchers of a cluster: those of mapped images, and each `mockube run`. */
+/**
+ * Pauses the local processes of all launchers of a cluster. There is a launcher for each mapped image, and for each
+ * `mockube run`.
+ */
 import { LAUNCHER_TIMEOUT_MS, type LauncherLink, waitForLauncher } from "./link.js";
 
 interface LauncherTerms {
-  /** What it runs, such as `image shop`. */
+  /** What the launcher runs, such as `image shop`. */
   readonly subject: string;
-  /** Whether a fork or snapshot goes on without its pause. Before 1.4, `mockube run` could not pause a workload. */
+  /**
+   * Whether a fork or snapshot continues if this launcher fails to pause. Before 1.4, `mockube run` could not pause a
+   * workload.
+   */
   readonly isPauseOptional: boolean;
 }
 

@@ -20,7 +20,7 @@ export async function waitForLauncher(work: Promise<unknown>): Promise<boolean> 
   return Promise.race([work.then(() => true), timeout]).finally(() => clearTimeout(timer));
 }
 
-/** What the container does for its process. */
+/** The callbacks with which a container serves its local process. */
 export interface ProcessHandlers {
   onStarted(): void;
   onListening(ports: readonly number[]): void;
@@ -36,7 +36,7 @@ export interface LauncherTransport {
   send(message: FromProcess): Promise<void> | undefined;
   /** Connects a process to an address in the cluster. Resolves to undefined if that is refused. */
   connect(start: number, address: string, port: number): Promise<Duplex | undefined>;
-  /** Joins a connection to a process with the client that has asked for it. */
+  /** Joins a socket that is connected to a process with the client that has asked for that connection. */
   accept(id: number, socket: Socket): Promise<void>;
 }
 
@@ -120,7 +120,7 @@ export class LauncherLink {
     return callback;
   }
 
-  /** Whether one of its processes has a volume in the folder. */
+  /** Whether one of the launcher's processes has a volume in the folder. */
   usesFolder(folder: string): boolean {
     return [...this.processes.values()].some(({ container }) => hasVolumeIn(container.mounts, folder));
   }
@@ -155,7 +155,7 @@ export class LauncherLink {
     this.sentPorts = ports;
   }
 
-  /** Handles a message of the launcher. Those about a process that has exited are ignored. */
+  /** Handles a message from the launcher. Messages about a process that has exited are ignored. */
   receive(message: FromProcess): void {
     const handlers = "start" in message ? this.processes.get(Number(message.start))?.handlers : undefined;
     switch (message.type) {
@@ -204,7 +204,7 @@ export class LauncherLink {
     this.send({ type: "answer", id, message: response && Buffer.from(response).toString("base64") });
   }
 
-  /** Ends the containers of all processes with this code. The kubelet restarts them as simulated ones. */
+  /** Ends the containers of all processes with this code. The kubelet restarts them as simulated containers. */
   close(code = SIGKILL_EXIT_CODE): void {
     if (this.isClosed) return;
     this.isClosed = true;

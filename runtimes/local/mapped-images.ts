@@ -16,10 +16,10 @@ import { type ClusterPorts, serviceTargetPorts, watchClusterPorts } from "./port
 import { SharedProcess } from "./shared-process.js";
 import { checkSharedClaims, sharingWorkload } from "./sharing.js";
 
-/** Keeps a mistyped replica count from exhausting the machine. docs/reference/programs.md states it. */
+/** Keeps a mistyped replica count from exhausting the machine. docs/reference/programs.md states this limit. */
 const MAX_PROCESSES = 50;
 
-/** What the cluster knows of a mapping. It only shows the command, which the launcher runs. */
+/** What the cluster knows about a mapping. The cluster only displays the command, and the launcher runs it. */
 export interface AttachedMapping extends Pick<ImageMapping, "image" | "command" | "network" | "ports"> {
   /** Whether a fork starts processes of its own. */
   readonly isForked: boolean;
@@ -27,7 +27,7 @@ export interface AttachedMapping extends Pick<ImageMapping, "image" | "command" 
 
 interface MappedImage extends AttachedMapping {
   readonly link: LauncherLink;
-  /** By the container, or by the workload whose replicas share the process. */
+  /** The mapping's processes, keyed by their container, or by the workload whose replicas share a process. */
   readonly processes: Map<string, SharedProcess>;
   isUsed?: boolean;
 }

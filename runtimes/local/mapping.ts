@@ -2,13 +2,15 @@
 
 /** A program of this machine that runs in place of an image. */
 export interface ImageMapping {
-  /** The image's name. Without a registry or a tag, it matches any. */
+  /** The image's name. Without a registry or a tag, it matches every registry or tag. */
   readonly image: string;
   /** The program and its first arguments. No shell interprets them. */
   readonly command: readonly string[];
   /** With `pod`, each container has a process with its pod's address (Linux only). Default: `host`. */
   readonly network?: "host" | "pod";
-  /** The folder in which `command` is resolved and runs. Default: that of the config file, or else the current one. */
+  /**
+   * The folder in which `command` is resolved and runs. Default: the config file's folder, or else the current folder.
+   */
   readonly cwd?: string;
   /**
    * How the commands and scripts of manifests see `cwd`. `read` and `write` show your edits at once, and `write` lets
@@ -19,7 +21,7 @@ export interface ImageMapping {
   readonly args?: boolean;
   /** If false, volumes are under `$MOCKUBE_ROOT` instead of their mount paths. */
   readonly mounts?: boolean;
-  /** Maps ports of the pod to those on which the program listens. */
+  /** Maps the pod's ports to the ports on which the program listens. */
   readonly ports?: Readonly<Record<number, number>>;
 }
 

@@ -21,17 +21,20 @@ export const decodeFiles = (files: readonly RunFile[]): VolumeFile[] =>
 export const decodeMount = (mount: RunMount): VolumeMount =>
   mount.kind === "files" ? { ...mount, files: decodeFiles(mount.files) } : mount;
 
-/** The variables with which built-in images name their own folders. The user's shell may have them for the user's data. */
+/**
+ * The variables with which built-in images name their own folders. The user's shell may set the same variables to the
+ * user's own data.
+ */
 export const DATA_VARIABLES = ["PGDATA", "HTTPD_PREFIX"];
 
-/** What only the container of a mapped image passes on to its process. */
+/** The additional settings that a process gets if its container's image is mapped. */
 export interface RunImage {
   readonly namespace: string;
   readonly container: string;
   /** Set if the container has `runAsUser`. */
   readonly user?: { readonly uid: number; readonly gid: number; readonly name: string } | undefined;
   readonly workingDir: string;
-  /** Whether the container's spec has the working directory. */
+  /** Whether the container's spec sets the working directory. */
   readonly hasWorkingDir?: boolean;
   /** HOME, if the spec or a built-in image determines it. */
   readonly home?: string | undefined;
@@ -74,13 +77,13 @@ export interface RequestedPort {
   readonly isNamed: boolean;
   /** The connection comes from inside the pod, as with port forwarding, so it may reach 127.0.0.1. */
   readonly isLocal: boolean;
-  /** The client's address, unless it is local. */
+  /** The client's address, unless the connection comes from inside the pod. */
   readonly from?: string | undefined;
 }
 
 /**
- * Messages from the cluster to the launcher. The `start` field identifies one start of a process, so that late
- * messages about an earlier one can be ignored.
+ * Messages from the cluster to the launcher. The `start` field identifies one start of a process, so that late messages
+ * about an earlier start can be ignored.
  */
 export type ToProcess =
   /** The first message. `run` is the session's ID. */
@@ -94,8 +97,9 @@ export type ToProcess =
   /** The ports on which the other containers of the process's pod listen. */
   | { readonly type: "siblings"; readonly start: number; readonly ports: readonly number[] }
   /**
-   * Pauses the processes with a volume in `folder`, or all if either side is older than 1.7. The launcher replies with
-   * `paused`. The processes continue when each pause has had a `resume`. Pauses with a folder do not overlap.
+   * Pauses the processes with a volume in `folder`, or all processes if either side is older than 1.7. The launcher
+   * replies with `paused`. The processes continue when each pause has had a `resume`. Pauses with a folder do not
+   * overlap.
    */
   | { readonly type: "pause"; readonly id: number; readonly folder?: string }
   | { readonly type: "resume" }
@@ -111,7 +115,7 @@ export type ToProcess =
 export type FromProcess =
   | { readonly type: "started"; readonly start: number }
   | { readonly type: "listening"; readonly start: number; readonly ports: readonly number[] }
-  /** With a `problem`, the processes still run. */
+  /** Confirms a pause. If `problem` is set, the processes could not be paused and are still running. */
   | { readonly type: "paused"; readonly id: number; readonly problem?: string | undefined }
   /** The launcher is about to exit, and starts no further process. */
   | { readonly type: "detach" }

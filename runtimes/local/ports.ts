@@ -21,7 +21,7 @@ export const serviceTargetPorts = (informers: Informers, { metadata }: Pod): num
 export interface ClusterPorts {
   /** Returns the ports in ascending order. The same array is returned until the ports change. */
   list(): readonly number[];
-  /** Replaces the ports on which local processes listen, which no object may declare. */
+  /** Replaces the ports on which local processes listen, which might not be declared in any object. */
   setListening(ports: readonly number[]): void;
   stop(): void;
 }

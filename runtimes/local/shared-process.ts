@@ -19,7 +19,10 @@ interface SharedProcessOptions {
   readonly link: LauncherLink;
   /** The target ports of the Services that select the pod. */
   targetPorts(pod: Pod): readonly number[];
-  /** The ports on which the local processes of a pod listen. If it is set, the pod's containers share `localhost`. */
+  /**
+   * The ports on which the local processes of a pod listen. If this function is given, the pod's containers share
+   * `localhost`.
+   */
   localPorts?: ((pod: Pod) => readonly number[]) | undefined;
   /** Whether a port that neither the container nor a Service declares leads to the process of a mapped image. */
   forwardsUndeclared?(port: number): boolean;
@@ -193,7 +196,7 @@ export class SharedProcess {
         owner.earlyOutputBytes += bytes.length;
         if (!this.options.localPorts && owner.earlyOutputBytes <= MAX_EARLY_OUTPUT_BYTES)
           owner.earlyOutput.push([stream, bytes]);
-        // A pod that waits for its own template's process does not get the end of the old one's log.
+        // A pod that waits for its own template's process does not get the end of the old process's log.
         for (const each of this.members)
           if (!owner.isReplaced || templateHash(each) === templateHash(member)) writeLog(each, stream, bytes);
       }),

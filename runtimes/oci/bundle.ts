@@ -53,7 +53,7 @@ interface BundleSettings {
   readonly host: ImageHost;
   readonly imageRoot: string;
   readonly cgroup?: ContainerCgroup | undefined;
-  /** Files that replace those of /proc/sys. */
+  /** Mounts that replace files in /proc/sys. */
   readonly sysctlMounts?: readonly PlannedMount[];
   readonly hasTerminal: boolean;
   /** The process whose PID namespace the container joins, as runc sees it. */
@@ -77,7 +77,7 @@ function toRuntimeConfig(
   const { argv, env, workingDir, user, mounts } = description;
   const capabilities = chooseCapabilities(config, host.isMachineRoot).map((name) => `CAP_${name}`);
   const defaults = host.tools.isCrun ? planRuncDefaults(description, imageRoot, path.join(folder, "root")) : undefined;
-  // runc refuses mounts below /proc, so a hook makes them before it changes the root.
+  // runc refuses mounts below /proc, so a hook makes them before runc changes the root.
   const mountSysctls = {
     path: "/bin/sh",
     args: ["sh", "-c", MOUNT_SYSCTLS, host.tools.mount, path.join(folder, "sysctls")],

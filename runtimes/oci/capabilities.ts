@@ -1,10 +1,13 @@
-/** Decides which capabilities a real container gets, and which of those that it adds have no effect. Pure. */
+/** Decides which capabilities a real container gets, and which of its added capabilities have no effect. Pure. */
 import type { ContainerConfig } from "../../simulation/container.js";
 import { computeCapabilities, listCapabilities } from "../../simulation/files/capabilities.js";
 
 type Request = Pick<ContainerConfig, "isPrivileged" | "capabilities">;
 
-/** The kernel checks these only in the machine's own user namespace, in which no container runs. Source: user_namespaces(7). */
+/**
+ * The kernel checks these capabilities only in the machine's own user namespace, in which no container runs. Source:
+ * user_namespaces(7).
+ */
 const NEED_MACHINE = new Set([
   "AUDIT_CONTROL",
   "AUDIT_READ",
@@ -29,7 +32,7 @@ const NEED_MACHINE = new Set([
   "WAKE_ALARM",
 ]);
 
-/** A privileged container asks for what it could have had without that setting. As on a node, it drops nothing. */
+/** `privileged` adds no capabilities. As on a node, a privileged container ignores `capabilities.drop`. */
 const listRequested = ({ isPrivileged, capabilities }: Request): string[] =>
   listCapabilities(computeCapabilities(false, isPrivileged ? { add: capabilities?.add } : capabilities));
 
@@ -42,7 +45,7 @@ export function chooseCapabilities(request: Request, isMachineRoot: boolean): st
   return listRequested(request).filter((name) => name !== "SYS_ADMIN" || !withholdsSysAdmin);
 }
 
-/** Lists the capabilities that a container adds in vain. */
+/** Lists the capabilities that a container adds, but that have no effect. */
 export function listIgnoredCapabilities(request: Request, isMachineRoot: boolean): string[] {
   const added = (request.capabilities?.add ?? []).map((name) => name.toUpperCase());
   const granted = chooseCapabilities(request, isMachineRoot);

@@ -49,7 +49,10 @@ import { checkIds } from "./support.js";
 const REAL_OWNERS = { hasRealOwners: true };
 const EXIT_POLL_MS = 200;
 const KILL_POLL_MS = 10;
-/** How long an exit after a signal to all processes is kept from the kubelet, which that signal is about to stop. */
+/**
+ * If a signal to all processes has ended a container, the kubelet learns of the exit only after this delay. The same
+ * signal is about to stop the kubelet.
+ */
 const SIGNALLED_EXIT_DELAY_MS = 10_000;
 /** How often the generated volumes are updated, and the image is checked. */
 const POLL_MS = 1000;
@@ -60,7 +63,7 @@ interface Launched {
   readonly main: RuncProcess;
   readonly bundle: string;
   readonly sharedMemory: string;
-  /** Its own, and those of its volumes. */
+  /** The container's image and its image volumes. */
   readonly images: readonly MountedImage[];
   readonly user: ContainerUser;
   readonly stopSignal: number;
@@ -80,7 +83,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
   readonly exited: Promise<number>;
   isOomKilled = false;
   cgroup: ContainerCgroup | undefined;
-  /** From `performance.now()`. */
+  /** When the container was created, from `performance.now()`. */
   readonly createdAt = performance.now();
   readonly leaders = new Set<number>();
   isImageRemoved = false;
@@ -89,9 +92,12 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
   private readonly streams: ContainerStreams;
   private readonly mounts: VolumeMount[];
   private readonly killing = new AbortController();
-  /** A hook or a client may ask for a command before the container runs. Resolves to undefined if it never does. */
+  /**
+   * The launch, which `exec` awaits, because a hook or a client may send a command before the container runs. Resolves
+   * to undefined if the container never starts.
+   */
   private readonly launching: Promise<Launched | undefined>;
-  /** The commands of `exec` that run. */
+  /** The commands that `exec` has started, and that are still running. */
   private readonly commands = new Set<RuncProcess>();
   private readonly freezer: Freezer;
   /** Set by `powerOff`. */
@@ -103,7 +109,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
   private hasExited = false;
   private terminationMessage: string | undefined;
   private isStopping = false;
-  /** What the process was prepared to do before it got its stop signal. */
+  /** Whether the process handled or ignored its stop signal, as last seen before the signal was sent. */
   private stopReaction: SignalDisposition | undefined;
 
   /** The container starts once `admit` has resolved. With `isPrivate`, its writes to volumes are discarded. */
@@ -124,7 +130,8 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     this.exited = this.launching.then(async (launched) => {
       const code = launched ? await this.supervise(launched) : SIGKILL_EXIT_CODE;
       this.hasExited = true;
-      // The kubelet would restart the container with an empty VOLUME, or record that its pod has ended.
+      // Delay the exit. Otherwise the kubelet would restart the container with an empty VOLUME, or record that its pod
+      // has ended.
       if (!this.terms && this.isSignalledFromOutside)
         await sleep(SIGNALLED_EXIT_DELAY_MS, undefined, { signal: this.killing.signal }).catch(() => {});
       this.isOomKilled = this.cgroup?.isOomKilled === true;
@@ -180,7 +187,8 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     ]);
     await Promise.all([sandbox.network.syncSiblingPorts(), sandbox.network.awaitRules()]);
     signal.throwIfAborted();
-    // The container that repeats an init container is already preparing the sandbox.
+    // A private container is a repeated init container. It is part of the sandbox's setup, so it must not wait for that
+    // setup.
     if (!this.isPrivate) this.setup = this.pod.setupOf(sandbox);
     await this.setup?.prepare(this.asSetupClient());
     signal.throwIfAborted();
@@ -325,7 +333,8 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     this.pod.watchPorts();
 
     const mainPid = main.findHostPid();
-    // In a shared PID namespace, the kernel leaves the other processes, and runc waits for their output.
+    // In a shared PID namespace, the container's other processes survive its main process, and runc waits for their
+    // output.
     const killIfExited = (): void => void (main.findHostPid() || this.killRemaining(bundle, mainPid));
     const exitTimer = sharesProcesses ? setInterval(killIfExited, EXIT_POLL_MS) : undefined;
     const pollTimer = setInterval(() => this.poll(bundle), POLL_MS);
@@ -338,7 +347,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     return code;
   }
 
-  /** Returns whether the container had any process left. */
+  /** Kills the container's remaining processes, and returns whether there were any. */
   private killRemaining(bundle: string, mainPid: number | undefined): boolean {
     const candidates = [...listTrees(mainPid ? [mainPid] : []), ...this.pod.listProcessIds()];
     const remaining = candidates.filter((pid) => hasMounted(pid, bundle));
@@ -347,7 +356,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
   }
 
   private poll(bundle: string): void {
-    // The files come from the kubelet, which no longer knows the container.
+    // The files come from the kubelet, which forgets a container once it is killed or handed over for a shutdown.
     if (this.terms || this.isKilled) return;
     this.checkImage();
     this.checkSharedMemory();
@@ -381,7 +390,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
       request.onLargeSharedMemory?.();
   }
 
-  /** Call it after the exit. */
+  /** Removes the container's bundle. Call this after the container has exited. */
   async removeFiles(): Promise<void> {
     if (this.bundle) await runCommand(["rm", "-rf", this.bundle], this.context.host);
     if (this.cgroup) await removeCgroup(this.cgroup.folder, this.context.host.log);
@@ -399,7 +408,10 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     }
   }
 
-  /** TERM stands for the stop signal. That is sent once, because a second one often aborts a shutdown. */
+  /**
+   * Signals the container. TERM stands for its stop signal, which is sent only once, because a second signal often
+   * aborts a shutdown.
+   */
   signal(name: Signal): void {
     if (name === "TERM" && this.isStopping) return;
     if (name === "TERM") this.recordStopReaction();
@@ -417,7 +429,10 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     return this.launched !== undefined && this.pod.listOutsideSignals().includes(this.launched.stopSignal);
   }
 
-  /** The signal can also come from outside at any time, so this is polled. After that, only a new handler counts. */
+  /**
+   * Records whether the process handles its stop signal. This is polled, because the signal can come from outside at
+   * any time. Once the signal has been sent, only a newly installed handler changes the record.
+   */
   private recordStopReaction(): void {
     const pid = this.launched?.main.findHostPid();
     if (!this.launched || !pid || this.isStopping) return;
@@ -431,7 +446,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
   }
 
   hasIgnoredStopSignal(): boolean {
-    // A server may remove its handler while it shuts down, so what it had before the signal comes first.
+    // A server may remove its handler while it shuts down, so the record from before the signal takes precedence.
     if (!this.launched || this.stopReaction === "handles") return false;
     if (this.stopReaction !== "ignores" && this.isSignalledFromOutside) return false;
     const pid = this.launched.main.findHostPid();
@@ -462,10 +477,10 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     return [this.launched?.main, ...this.commands].flatMap((command) => command?.findRunc() ?? []);
   }
 
-  /** runc keeps running, so that it still reports a process that is killed. */
+  /** Suspends the container's processes. runc keeps running, so that it still reports a process that is killed. */
   private async suspend(): Promise<() => void> {
     const launched = await this.launching;
-    // In a shared PID namespace, a daemon is not below runc.
+    // In a shared PID namespace, a daemon does not descend from runc.
     const daemons = launched?.sharesProcesses
       ? this.pod.listProcessIds().filter((pid) => hasMounted(pid, launched.bundle))
       : [];
@@ -509,10 +524,10 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     return this.terminationMessage ?? (this.bundle ? readTerminationMessage(this.bundle) : "");
   }
 
-  /** A real process is never known to be idle, so nothing waits for that. */
+  /** Resolves at once, because mockube cannot tell when a real process is idle. */
   async whenIdle(): Promise<void> {}
 
-  /** A deleted pod gets its whole grace period at every pace. */
+  /** Always true, so that a deleted pod gets its whole grace period at every pace. */
   handlesSignal(): boolean {
     return true;
   }

@@ -12,7 +12,7 @@ import type { WorkFolder } from "./work-folder.js";
 
 /** What a cluster shares with its forks. */
 export interface ImageMachine {
-  /** The names of the `realImages` option. */
+  /** The image names in the `realImages` option. */
   readonly names: readonly string[];
   readonly host: ImageHost;
   readonly store: PodmanStore;

@@ -1,4 +1,7 @@
-/** Does for crun what runc does by itself. Older releases of crun, which distributions still have, leave some of it out. */
+/**
+ * Makes up for the setup that runc does by itself, and that crun partly omits in the older releases that distributions
+ * ship.
+ */
 import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
@@ -18,7 +21,7 @@ interface RuntimeHook {
 
 interface RuncDefaults {
   readonly env: NodeJS.ProcessEnv;
-  /** They run once the container's mounts exist, and before its root becomes read-only. */
+  /** Hooks that run once the container's mounts exist, and before its root becomes read-only. */
   readonly hooks: readonly RuntimeHook[];
 }
 
@@ -38,9 +41,9 @@ export function planRuncDefaults(
   const view = [image, ...volumes];
   const passwd = readHead(toHostPath(view, resolveInContainer(view, "/etc/passwd")), MAX_ACCOUNT_FILE_BYTES);
   const folder = resolveInContainer(view, workingDir);
-  // The way to a mount point gets its folders anyway.
+  // The runtime creates the folders above a mount point anyway.
   const needsFolder = !existsSync(toHostPath(view, folder)) && !volumes.some((mount) => isWithin(mount.path, folder));
-  // crun makes a volume read-only only afterwards, and would change it.
+  // crun makes a volume read-only only after the hooks have run, so creating the folder would change the volume.
   if (needsFolder && findMount(view, folder)?.access === "read")
     throw new UserError(`mkdir ${workingDir}: read-only file system`);
   const createFolder = {

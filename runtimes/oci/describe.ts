@@ -1,4 +1,4 @@
-/** Describes the process of a real image. Nothing in it comes from the host. */
+/** Describes the process of a real image. Nothing in the description comes from the host. */
 
 import { existsSync, statSync } from "node:fs";
 import path from "node:path";
@@ -50,7 +50,7 @@ function listNestedMountPoints({ volumes, folder }: ImageStart): GeneratedFile[]
   return volumes.flatMap((volume) => {
     const outer = findMount(volumes, path.dirname(volume.path));
     if (!outer || !isWithin(outer.source, folder) || !statSync(volume.source).isDirectory()) return [];
-    // Each level gets its mode, which the user's umask would otherwise decide.
+    // Set the mode of each folder on the path, which the user's umask would otherwise decide.
     const names = path.relative(outer.path, volume.path).split("/");
     const levels = names.map((_, last) => path.join(outer.source, ...names.slice(0, last + 1)));
     return levels.filter((level) => !existsSync(level)).map((level) => ({ path: level, mode: 0o755 }));

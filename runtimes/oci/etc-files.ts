@@ -12,7 +12,7 @@ export function shareEtcFiles(
   return volumes.map((volume) => {
     const source = mounts.find(({ path }) => path === volume.path)?.source;
     if (source?.kind !== "file" || !source.sharedPath) return volume;
-    // The kubelet writes this one anew for each container. Source: kubelet_pods.go ensureHostsFile.
+    // The kubelet rewrites /etc/hosts for each container. Source: kubelet_pods.go ensureHostsFile.
     if (volume.path === "/etc/hosts") containers.resetSharedFile(source);
     containers.storeSharedFile(source);
     return { ...volume, source: source.sharedPath };

@@ -18,7 +18,7 @@ export function connectCommand(
 ): ContainerCommand {
   const killing = new AbortController();
   const started = start(killing.signal);
-  // `startError` reports a failure.
+  // A failed start is ignored here, because `startError` reports it.
   const whenRunning = (action: (running: RuncProcess) => void): void => void started.then(action, () => {});
   const run = async (running: RuncProcess): Promise<number> => {
     if (stdin) stdin.pipe(running.stdin);
@@ -41,7 +41,7 @@ export function connectCommand(
       whenRunning((running) => {
         running.stdin.end();
         for (const output of [running.stdout, running.stderr]) output?.unpipe().resume();
-        // Only a command with a terminal can be resized.
+        // Only a command with a terminal gets SIGHUP, and only such a command has `resize`.
         if (running.resize) running.signal("SIGHUP");
       }),
   };

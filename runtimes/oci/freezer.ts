@@ -6,7 +6,10 @@ export class Freezer {
   private readonly inOrder = createLimiter();
   private readonly resumes: (() => void)[] = [];
 
-  /** `suspend` stops the processes that run, and returns the function that continues just those. A pause does the same. */
+  /**
+   * `suspend` stops the running processes, and returns a function that continues only the processes that it has
+   * stopped. A pause follows the same rule.
+   */
   constructor(
     private readonly pauses: Pauses,
     private readonly suspend: () => Promise<() => void>,
@@ -18,7 +21,8 @@ export class Freezer {
 
   freeze(): Promise<void> {
     return this.inOrder(async () => {
-      // A pause that begins meanwhile stops some of the processes itself, and will continue those.
+      // Repeat if a pause has begun meanwhile. That pause has stopped some of the processes itself, and will continue
+      // them.
       for (;;) {
         const { result: resume, wasPaused } = await this.pauses.runUnpaused(this.suspend);
         this.resumes.unshift(resume);
@@ -27,7 +31,10 @@ export class Freezer {
     });
   }
 
-  /** Waits for the end of a pause, because the processes would write to the files that are being copied. */
+  /**
+   * Ends the freeze. It first waits for any pause to end, because the processes would write to the files that are being
+   * copied.
+   */
   thaw(): Promise<void> {
     return this.inOrder(() =>
       this.pauses.whenUnpaused(() => {

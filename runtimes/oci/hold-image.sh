@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Keeps the image $1 mounted until its input closes, even if that is because mockube was killed. Podman counts the
-# mounts of an image, so that of another program stays. `podman rmi` removes a mount regardless. The working directory
+# mounts of an image, so another program's mount stays. `podman rmi` removes a mount regardless. The working directory
 # then differs from any later mount at that path, which is not this script's to release.
 # $2 is the mount of a holder that was killed.
 trap '' PIPE

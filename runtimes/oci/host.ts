@@ -9,17 +9,20 @@ import { findProgram, type NamespaceTools, TOOL_PATH } from "../host/tools.js";
 import { announceSlowPodman } from "./slow-podman.js";
 
 export interface ImageTools extends NamespaceTools<"podman" | "nft" | "ip" | "setpriv" | "flock" | "umount"> {
-  /** The path of runc, or else that of crun. */
+  /** The path of runc, or of crun if the machine has no runc. */
   readonly runc: string;
-  /** Either runtime can have either name. */
+  /**
+   * Whether the runtime is crun. Its file name does not tell, because either runtime can be installed under either
+   * name.
+   */
   readonly isCrun: boolean;
-  /** Its global flags, for a container with or without a cgroup. */
+  /** Returns the runtime's global flags, for a container with or without a cgroup. */
   runcFlags(hasCgroup: boolean): readonly string[];
   /** Undefined if the machine has no Perl that works. */
   readonly perl: string | undefined;
 }
 
-/** The IDs from `first` on that a user namespace has. */
+/** A range of IDs that a user namespace maps. */
 export interface IdRange {
   readonly first: number;
   readonly count: number;
@@ -37,8 +40,8 @@ export interface ImageHost {
 }
 
 /**
- * Debian's packages, where that is not util-linux. The package runc conflicts with Docker's containerd.io, so apt would
- * remove Docker to install it (moby/moby#38185).
+ * The Debian package of each tool that is not part of util-linux. The package runc conflicts with Docker's
+ * containerd.io, so apt would remove Docker to install it (moby/moby#38185).
  */
 const PACKAGES: Readonly<Record<string, string>> = {
   podman: "podman",
@@ -105,7 +108,10 @@ const readRanges = (file: string): IdRange[] =>
 export const hasId = (ranges: readonly IdRange[], id: number): boolean =>
   ranges.some(({ first, count }) => id >= first && id < first + count);
 
-/** A test runner's worker has a command line of its own, which the user has never typed. */
+/**
+ * Returns the command that the user has probably typed. In a test runner's worker, that is not the process's own
+ * command line.
+ */
 function describeOwnCommand({ env, argv0, execArgv, argv }: NodeJS.Process): string {
   if (env.npm_lifecycle_event && env.npm_lifecycle_event !== "npx") return `npm run ${env.npm_lifecycle_event}`;
   if (env.VITEST) return "npx vitest run";

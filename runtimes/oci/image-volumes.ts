@@ -22,13 +22,19 @@ interface ImageVolumeSettings {
 
 const keptFor = (restartCount: number): string => `kept-for-${restartCount}`;
 
-/** Finds the volumes of the run with this count. They are an earlier run's if that has left a mark for it. */
+/**
+ * Finds the volumes for the run with this restart count. If an earlier run has marked its volumes to be kept, they are
+ * reused.
+ */
 export function findRun(folder: string, restartCount: number): string | undefined {
   const runs = existsSync(folder) ? readdirSync(folder) : [];
   return runs.find((run) => run === String(restartCount) || existsSync(path.join(folder, run, keptFor(restartCount))));
 }
 
-/** Nothing is renamed, so the volumes are found whether or not the status has counted the restart when mockube ends. */
+/**
+ * Marks a run's volumes to be kept for the next run. Nothing is renamed, so they are found after mockube ends, whether
+ * or not the status has counted the restart by then.
+ */
 export function keepForNextRun(folder: string, restartCount: number): void {
   const run = findRun(folder, restartCount);
   if (run) writeFileSync(path.join(folder, run, keptFor(restartCount + 1)), "");

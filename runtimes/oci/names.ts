@@ -16,7 +16,10 @@ export interface ImageBuild {
   readonly createdAt: number;
 }
 
-/** Takes what is stored under `storeNames`, in that order. Reproducible builds share a date, so the local one wins a tie. */
+/**
+ * Chooses the newer of the images that are stored under `storeNames`, given in that order. Reproducible builds share a
+ * date, so the local build wins a tie.
+ */
 export function chooseNewest<T extends ImageBuild>([first, local]: readonly T[]): T | undefined {
   return local && local.storeId !== first.storeId && local.createdAt >= first.createdAt ? local : first;
 }

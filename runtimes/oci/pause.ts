@@ -1,4 +1,4 @@
-/** Process 1 of a pod whose containers share their processes. */
+/** The pause container: process 1 of a pod whose containers share their PID namespace. */
 
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { startNamespaceHolder } from "../host/holder.js";
@@ -8,7 +8,7 @@ import PAUSE from "./pause.sh" with { type: "text" };
 
 export interface PauseProcess {
   readonly hostPid: number;
-  /** As runc sees it. */
+  /** The PID as runc sees it. */
   readonly pid: number;
   readonly ended: Promise<void>;
 }
@@ -26,7 +26,7 @@ export async function startPause(
     host,
   );
   cleanup.add(() => pause.close());
-  // The line lists its PIDs from the outermost namespace to its own.
+  // The line lists the process's PIDs, from the outermost namespace to its own.
   const [, hostPid, pid] = /^NSpid:\s+(\d+).*\s(\d+)\s+1$/m.exec(pause.firstOutputLine) ?? [];
 
   const enterPause = [nsenter, `--target=${hostPid}`, "--user", "--mount"];

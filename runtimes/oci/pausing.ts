@@ -22,7 +22,10 @@ export class Pauses {
     return this.current !== undefined;
   }
 
-  /** Calls `task` outside a pause. A process that it starts must be among the roots before its first `await`. */
+  /**
+   * Calls `task` outside a pause. A process that the task starts must be among the roots before the task's first
+   * `await`.
+   */
   async whenUnpaused<T>(task: () => T | Promise<T>): Promise<T> {
     while (this.current) await this.current.ended.promise;
     return task();

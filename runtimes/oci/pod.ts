@@ -24,9 +24,9 @@ const PORT_POLL_MS = { first: 20, last: 1000, factor: 1.3 };
 
 export interface PodMember {
   readonly request: RealContainerRequest;
-  /** The processes that mockube has started for the container. All others descend from them. */
+  /** The processes that mockube has started for the container. All its other processes descend from them. */
   readonly leaders: ReadonlySet<number>;
-  /** The PID of its running main process, as runc sees it. */
+  /** The PID of the container's running main process, as runc sees it. */
   readonly innerPid: number | undefined;
   readonly cgroup: ContainerCgroup | undefined;
   /** The runc processes that have started their programs, and only relay output and signals. */
@@ -64,7 +64,7 @@ export class RealPod {
     return this.members.size === 0 && (!this.current || isPodTerminal(this.current));
   }
 
-  /** Opens the sandbox for the first container, and again if it has failed or its holder was killed. */
+  /** Opens the sandbox for the first container, and again if the sandbox has failed or its holder was killed. */
   openSandbox(mounts: readonly VolumeMount[]): Promise<PodSandbox> {
     this.opening ??= this.open(mounts);
     return this.opening;
@@ -116,7 +116,9 @@ export class RealPod {
     await this.sandbox.network.unplug();
   }
 
-  /** It is not known which container has connected, so each gets the record, and reports name only the pod. */
+  /**
+   * It is not known which container has connected, so each container gets the record, and reports name only the pod.
+   */
   private readonly onAttempt: OnAttempt = (attempt) => {
     for (const { request } of this.members) request.config.onAttempt?.(attempt);
   };
@@ -132,7 +134,7 @@ export class RealPod {
   listRoots(): ProcessRoots[] {
     if (!this.sandbox) return [];
     const init = this.sandbox.pause?.hostPid ?? this.sandbox.holderPid;
-    // runc would pass the SIGCONT that ends a pause on to a frozen program.
+    // Spare runc, because it would forward the SIGCONT at the end of a pause, and so wake a frozen program.
     const spared = [...this.members].flatMap((member) => member.listRuncs());
     return [
       { init, spared },
@@ -149,7 +151,7 @@ export class RealPod {
     return listProcessIds(this.listRoots());
   }
 
-  /** Call it when a container has started. */
+  /** Polls the ports on which the pod listens. Call this when a container has started. */
   watchPorts(known: readonly number[] = [], delayMs = PORT_POLL_MS.first): void {
     clearTimeout(this.portTimer);
     const timer = setTimeout(async () => {
@@ -166,7 +168,8 @@ export class RealPod {
     const { sandbox, current } = this;
     const { localPrograms } = this.context;
     await sandbox?.network.syncSiblingPorts();
-    // The kernel walks the sockets of the whole machine for this, and only early probes and local programs need it.
+    // Listing the ports makes the kernel walk all sockets of the machine, and only early probes and local programs need
+    // the list.
     if (!sandbox || (current && isPodReady(current) && !localPrograms.hasLaunchers)) return known;
     const ports = await sandbox.network.listeningPorts();
     if (ports.join() === known.join() || this.sandbox !== sandbox) return known;
@@ -189,7 +192,7 @@ export class RealPod {
   }
 
   async close(): Promise<void> {
-    // The container that asked for the sandbox has reported a failure.
+    // If the sandbox has failed to open, the container that asked for it has already reported that.
     await this.opening?.catch(() => {});
     await this.releaseSandbox();
   }

@@ -1,4 +1,4 @@
-/** One pull, which all containers that need the image share. It is given up if it makes no progress. */
+/** One pull, which all containers that need the image share. The pull is aborted if it makes no progress. */
 import { readHead } from "../../client/helpers/read-head.js";
 import type { CommandRunOptions } from "../host/commands.js";
 
@@ -9,7 +9,9 @@ const REJOINED_STALL_SECONDS = 15;
 /** An idle Podman still reads a few bytes. */
 const MIN_PROGRESS_BYTES = 4096;
 
-/** Podman reports progress only to a terminal, so this counts what it has read. Source: proc_pid_io(5). */
+/**
+ * Podman reports progress only to a terminal, so this counts the bytes that Podman has read. Source: proc_pid_io(5).
+ */
 function readProgress(pid: number): number | undefined {
   const [, bytes] = /^rchar: (\d+)/.exec(readHead(`/proc/${pid}/io`, 64)) ?? [];
   return bytes === undefined ? undefined : Number(bytes);

@@ -1,4 +1,4 @@
-/** Runs `runc run` and `runc exec` in a pod's sandbox, and tells their own failures from those of the program. */
+/** Runs `runc run` and `runc exec` in a pod's sandbox, and distinguishes runc's failures from the program's. */
 
 import { randomUUID } from "node:crypto";
 import { existsSync, readFileSync, rm, writeFileSync } from "node:fs";
@@ -26,12 +26,12 @@ const START_POLL_MS = { first: 4, last: 200 };
 export interface RuncProcess extends Spawned {
   /** The program's PID as runc sees it. */
   readonly innerPid: number;
-  /** Its PID on the host, unless it has exited. */
+  /** The program's PID on the host, unless the program has exited. */
   findHostPid(): number | undefined;
-  /** The host's PID of its parent, which is the shim or else runc, unless that has exited. */
+  /** The host PID of the program's parent, which is the shim or else runc. Empty if the parent has exited. */
   findRunc(): number[];
   signal(signal: NodeJS.Signals | number): void;
-  /** Kills the program, and also its parent, which would wait for the output of its children. */
+  /** Kills the program and its parent. The parent would otherwise wait for the output of the program's children. */
   kill(): void;
 }
 
@@ -42,13 +42,13 @@ interface RuncSettings {
   readonly hasCgroup: boolean;
   /** The container's folder. */
   readonly bundle: string;
-  /** Has the PID of each command from its start until it exits. */
+  /** Holds the PID of each command from its start until it exits. */
   readonly leaders: Set<number>;
 }
 
 export interface RuncStreams {
   readonly terminal: WindowSize | undefined;
-  /** Without it and a terminal, the program reads /dev/null. */
+  /** Whether the program gets standard input. With neither input nor a terminal, it reads /dev/null. */
   readonly hasInput: boolean;
 }
 
@@ -56,11 +56,14 @@ interface RuncCall extends RuncStreams {
   /** A script that runs its arguments. */
   readonly wrapper?: string;
   readonly subcommand: readonly string[];
-  /** Gives up the start. */
+  /** Aborts the start. */
   readonly signal: AbortSignal;
 }
 
-/** Returns the words before runc's command, and the flags of its subcommand. `files` begins the names of its files. */
+/**
+ * Returns the words before runc's command, and the flags of its subcommand. `files` is the common prefix of runc's file
+ * names.
+ */
 function planShim(
   perl: string | undefined,
   { terminal, hasInput }: RuncStreams,
@@ -86,12 +89,18 @@ function takeFile(file: string): string {
 export class Runc {
   constructor(private readonly settings: RuncSettings) {}
 
-  /** A new keyring for each container would use up the user's quota. */
+  /**
+   * Starts the container. It gets no keyring of its own, because a keyring for each container would use up the user's
+   * quota.
+   */
   run(streams: RuncStreams, signal: AbortSignal): Promise<RuncProcess> {
     return this.start({ wrapper: MOUNT_BUNDLE, subcommand: ["run", "--no-new-keyring"], ...streams, signal });
   }
 
-  /** The process is described in a file, because crun's flags replace what those of runc add to, such as the environment. */
+  /**
+   * Runs a command in the container. The process is described in a file, because the runtimes' flags differ: runc's
+   * flags add to settings such as the environment, whereas crun's flags replace them.
+   */
   async exec(args: readonly string[], streams: RuncStreams, signal: AbortSignal): Promise<RuncProcess> {
     const { bundle, holderPid } = this.settings;
     const main: { env: string[] } = JSON.parse(readFileSync(path.join(bundle, "config.json"), "utf8")).process;
@@ -151,7 +160,7 @@ export class Runc {
     }
   }
 
-  /** The PID file appears when the program runs. */
+  /** Waits for the PID file, which appears once the program runs. */
   private async awaitPid(spawned: Spawned, pidFile: string, signal: AbortSignal): Promise<number> {
     const { pauses, leaders } = this.settings;
     for (let waitedMs = 0; !existsSync(pidFile); ) {

@@ -22,11 +22,13 @@ import type { PodmanStore } from "./store.js";
 import { checkSupport, listIgnoredFields } from "./support.js";
 import { StoredSysctls } from "./sysctls.js";
 
-/** Keeps a mistyped replica count from exhausting the machine. docs/reference/programs.md states it. */
+/** Keeps a mistyped replica count from exhausting the machine. docs/reference/programs.md states this limit. */
 const MAX_CONTAINERS = 50;
 /** How long a stop waits for killed containers, before it ends their sandboxes. */
 const KILL_TIMEOUT_MS = 10_000;
-/** How long a copy or a graceful stop waits for a server's first start. docs/reference/programs.md states it. */
+/**
+ * How long a copy or a graceful stop waits for a server's first start. docs/reference/programs.md states this limit.
+ */
 const FIRST_START_MS = 30_000;
 const FIRST_START_POLL_MS = 50;
 
@@ -36,12 +38,12 @@ const IGNORED_LIMITS_NOTICE =
 interface UnreadyWriter {
   readonly container: OciContainer;
   readonly pod: string;
-  /** From `performance.now()`. */
+  /** When the container was started, from `performance.now()`. */
   readonly startedAt: number;
   readonly isRestart: boolean;
   readonly isFrozen: boolean;
   readonly isRunning: boolean;
-  /** Whether it was ready before its cluster was restarted or forked. */
+  /** Whether the container was ready before its cluster was restarted or forked. */
   readonly wasReady: boolean;
 }
 
@@ -61,7 +63,8 @@ export class OciRuntime implements RealRuntime {
   private handOver: Promise<void> | undefined;
 
   constructor(machine: ImageMachine, cluster: ClusterServices) {
-    // Each pod has its own pauses. These suspend nothing, and last while any pod is paused.
+    // Each pod has its own pauses. This cluster-wide instance suspends nothing, and counts as paused while any pod is
+    // paused.
     this.context = { ...machine, ...cluster, pauses: new Pauses(() => []) };
     this.store = machine.store;
     this.network = new RealNetwork(this.context);
@@ -133,7 +136,7 @@ export class OciRuntime implements RealRuntime {
 
   private async admit(container: OciContainer, pod: RealPod): Promise<void> {
     const { request, storedVolumes } = container;
-    // A resumed container has not passed the kubelet's check.
+    // Check again, because a resumed container skips the kubelet's check.
     const unsupported = this.checkSupport(request.pod, request.spec);
     if (unsupported) throw new UserError(unsupported);
     const killed = [...this.containers.keys()].filter(({ isKilled }) => isKilled);
@@ -144,9 +147,9 @@ export class OciRuntime implements RealRuntime {
       (other) => pod.members.has(other) || other.storedVolumes.some((folder) => storedVolumes.includes(folder)),
     );
     await Promise.all(predecessors.map(({ exited }) => exited));
-    // A stop that waits for the first start of one server must not interrupt the first start of the next.
+    // While a stop waits for one server's first start, no other server may start, because the stop would interrupt it.
     await this.handOver;
-    // The pause has begun before this container existed, so it may not have included its pod.
+    // The pause has begun before this container existed, so it may not cover the container's pod.
     if (this.mustPause?.(container)) await this.context.pauses.whenUnpaused(() => {});
   }
 
@@ -173,8 +176,8 @@ export class OciRuntime implements RealRuntime {
   }
 
   /**
-   * Suspends the pods that use the volume in a folder, or else all pods, and keeps such containers from starting. Returns
-   * the function that continues them. Call that before the next pause.
+   * Suspends the pods that use the volume in the folder `volume`, or all pods if none is given. Their containers cannot
+   * start meanwhile. Returns the function that continues the pods, which must be called before the next pause.
    */
   async pause(volume?: string): Promise<() => void> {
     const mustPause = ({ storedVolumes }: OciContainer): boolean =>
@@ -185,7 +188,7 @@ export class OciRuntime implements RealRuntime {
     return pauseTogether(all.map((pauses) => pauses.begin()));
   }
 
-  /** Resolves once the kernel drops exactly the packets that the cluster's faults do. */
+  /** Resolves once the kernel drops exactly the packets that the cluster's faults should drop. */
   applyNetworkFaults(): Promise<void> {
     return this.network.update();
   }
@@ -235,8 +238,8 @@ export class OciRuntime implements RealRuntime {
     const handOver = createDeferred();
     this.handOver = handOver.promise;
     const isFirstStart = (writer: UnreadyWriter): boolean => writer.isRunning && !writer.isRestart && !writer.wasReady;
-    // The other servers keep half of the time. After a signal to all processes, the kubelets must stop at once, or they would
-    // record the exits that it causes.
+    // Wait for first starts for at most half of the limit, which leaves the other servers time to stop. After a signal
+    // to all processes, the kubelets must stop at once, or they would record the exits that the signal causes.
     const canWait = (): boolean =>
       !cutShort.aborted &&
       performance.now() - startedAt < limitMs / 2 &&
@@ -248,7 +251,7 @@ export class OciRuntime implements RealRuntime {
       Math.min(writer.startedAt + FIRST_START_MS, startedAt + limitMs / 2);
     const starting = new Map(firstStarts.map((writer) => [writer.container, waitEndsAt(writer) - performance.now()]));
 
-    // The containers must end even if a kubelet has failed, so its error comes last.
+    // The containers must end even if a kubelet has failed, so the kubelet's error is thrown last.
     const kubelets = terms.stopKubelets();
     await kubelets.catch(() => {});
     const all = [...this.containers.keys()];

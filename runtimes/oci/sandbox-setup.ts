@@ -11,11 +11,11 @@ import type { Sink } from "../../simulation/container.js";
 import type { RuntimeContext } from "./context.js";
 import REPLACE_FOLDER from "./replace-folder.sh" with { type: "text" };
 
-/** docs/reference/programs.md states it. */
+/** How long a repeated init container may run. docs/reference/real-images.md states this limit. */
 const REPEAT_LIMIT_MS = 60_000;
 const MAX_QUOTED_OUTPUT = 300;
 
-/** The container whose start or exit needs the work. */
+/** The container on whose behalf the sandbox is set up or saved. */
 export interface SetupClient {
   readonly request: RealContainerRequest;
   /** Aborts when the container is killed. */
@@ -54,14 +54,15 @@ export class SandboxSetup {
     return prepared;
   }
 
-  /** Call it when an init container has succeeded, before the kubelet learns of that. */
+  /** Records that an init container has succeeded. Call this before the kubelet learns of the exit. */
   async recordSuccess({ request, signal, runHostCommand }: SetupClient): Promise<void> {
     const { spec, config } = request;
     this.completed.add(spec.name);
     try {
       if (readdirSync(this.sharedMemory).length === 0 && !existsSync(this.savedFolder)) return;
       this.context.containers.ensureVolumeSource({ kind: "folder", folder: this.savedFolder, mode: 0o700 });
-      // Each has its own copy, because a fork may not have seen its exit, and then runs it again.
+      // Each init container saves its own copy of /dev/shm, because a fork that has not seen the container exit runs it
+      // again.
       await runHostCommand(["sh", "-c", REPLACE_FOLDER, this.sharedMemory, path.join(this.savedFolder, spec.name)]);
     } catch (error) {
       if (signal.aborted) return;

@@ -19,8 +19,9 @@ import { installShim } from "./shim.js";
 import WITH_FOLDER from "./with-pod-folder.sh" with { type: "text" };
 
 /**
- * Since Linux 6.1, this gives each network namespace that is created from this one its own table of TCP sockets. Reading a
- * pod's /proc/net/tcp, as the relay does for each connection, otherwise walks the far larger table of the machine.
+ * Since Linux 6.1, this gives each network namespace that is created from the current namespace its own table of TCP
+ * sockets. Reading a pod's /proc/net/tcp, as the relay does for each connection, otherwise walks the far larger table
+ * of the machine.
  */
 const OWN_SOCKET_TABLES = "file=/proc/sys/net/ipv4/tcp_child_ehash_entries; [ ! -w $file ] || echo 16384 >$file";
 
@@ -30,12 +31,12 @@ export interface PodSandbox {
    * container of the pod.
    */
   readonly holderPid: number;
-  /** Has the folders of the pod's containers. */
+  /** The parent of the folders of the pod's containers. */
   readonly folder: string;
   readonly sharedMemory: string;
-  /** Only if limits are enforced. */
+  /** The pod's cgroup, if limits are enforced. */
   readonly cgroup: string | undefined;
-  /** Only with `shareProcessNamespace`. */
+  /** The pod's pause container, if the pod has `shareProcessNamespace`. */
   readonly pause: PauseProcess | undefined;
   readonly network: PodAttachment;
   /** Resolves when the holder has exited. */
@@ -45,7 +46,7 @@ export interface PodSandbox {
 }
 
 /**
- * Creates a user namespace with the same IDs as this one. In it, the capabilities of a container do
+ * Creates a user namespace with the same IDs as mockube's own. In the new namespace, the capabilities of a container do
  * not apply to the host, even if mockube runs as root.
  */
 export async function openUserNamespace(
@@ -69,7 +70,7 @@ export async function openUserNamespace(
   }
 }
 
-/** Creates a sandbox that has no network yet, unless it is on its node's. */
+/** Creates a sandbox that has no network yet, unless it shares its node's network. */
 export async function openPodNamespaces(
   { host, userNamespace, workFolder, cgroup: clusterCgroup }: ImageMachine,
   cleanup: ShutdownStack,
@@ -118,7 +119,7 @@ export async function openSandbox(
   const namespaces = await openPodNamespaces(machine, cleanup, node);
   const { holderPid, folder } = namespaces;
   const pause = pod.sharesProcesses ? await startPause(machine.host, holderPid, folder, cleanup) : undefined;
-  // No container can join the processes of a pause process that has ended, so the pod needs a new sandbox.
+  // No container can join the PID namespace of a pause process that has ended, so the pod needs a new sandbox.
   void pause?.ended.then(namespaces.end);
   const attachment =
     node?.attachment ?? (await network.attach({ address: pod.address, holderPid, members: new Set([pod]) }, cleanup));

@@ -8,7 +8,10 @@ import type { ImageTools } from "./host.js";
 const NAMESPACE_REMEDY =
   "Run mockube where no seccomp filter, security module or limit in /proc/sys/user prevents that";
 
-/** What each step of the start needs, and the remedy unless a restriction of the machine explains its failure. */
+/**
+ * What each step of the start needs, and the remedy if the step fails. If a restriction of the machine explains the
+ * failure, that restriction's remedy is given instead.
+ */
 const STEPS = {
   podmanUnshare: {
     problem: "real images need `podman unshare`, which failed",
@@ -55,7 +58,10 @@ const TOOLS_OF_STEP: Readonly<Record<SetupStep, readonly ImageToolName[]>> = {
   container: ["runc", "perl"],
 };
 
-/** A machine can have several programs of one name, so the user needs the path. Most begin an error with their name. */
+/**
+ * Names the program that has failed by its path, because a machine can have several programs of one name. Most programs
+ * begin an error message with their name.
+ */
 function nameFailedProgram(step: SetupStep, cause: string, tools: ToolPaths): string {
   const [, author = ""] = /^(?:\S*\/)?(\w+)(?::| run failed| ended with)/.exec(cause) ?? [];
   const named = Object.values(tools).filter((file) => typeof file === "string" && file.endsWith(`/${author}`));
@@ -94,7 +100,7 @@ export function describeSetupFailure(
   tools: ToolPaths = {},
 ): string {
   const { problem, remedy } = STEPS[step];
-  // nft goes on to quote each rule.
+  // Keep only the first line, because nft goes on to quote each rule.
   const [firstLine] = cause.trim().split("\n");
   const program = nameFailedProgram(step, firstLine, tools);
   return `${problem}: ${firstLine.replace(/\.$/, "")}${program}. ${remedyFor(cause, restriction) ?? remedy}`;
@@ -106,7 +112,10 @@ export const requireStep = <T>(step: SetupStep, work: Promise<T>, tools: ToolPat
     throw new UserError(describeSetupFailure(step, message, findRestriction(), tools));
   });
 
-/** For an error that has a remedy of its own, which does not help on a restricted machine. */
+/**
+ * Adds the remedy for the machine's restriction to an error, because the error's own remedy does not help on such a
+ * machine.
+ */
 export function addRestrictionRemedy({ message }: Error): UserError {
   const remedy = remedyFor(message, findRestriction());
   return new UserError(remedy ? `${message}. ${remedy}` : message);

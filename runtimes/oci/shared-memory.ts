@@ -1,4 +1,4 @@
-/** A node limits a pod's /dev/shm, and mockube does not, so it notices when a pod relies on that. */
+/** Detects a pod that uses more of /dev/shm than a real node allows. mockube itself does not enforce that limit. */
 import { statfsSync, statSync } from "node:fs";
 import { posix } from "node:path";
 import type { RealContainerRequest } from "../../kubelet/real-runtime.js";
@@ -6,7 +6,9 @@ import type { RealContainerRequest } from "../../kubelet/real-runtime.js";
 /** Source: defaultShmSize in containerd. */
 const NODE_LIMIT_BYTES = 64 * 1024 * 1024;
 
-/** With `hostIPC` or a volume there, the container would not have the limited folder on a node. */
+/**
+ * Whether a real node would limit the container's /dev/shm. It would not with `hostIPC`, or with a volume at that path.
+ */
 export const hasLimitedSharedMemory = ({ pod, spec }: RealContainerRequest): boolean =>
   !pod.spec.hostIPC &&
   !spec.volumeMounts?.some(({ mountPath }) => ["/dev", "/dev/shm"].includes(posix.resolve("/", mountPath)));
@@ -14,7 +16,7 @@ export const hasLimitedSharedMemory = ({ pod, spec }: RealContainerRequest): boo
 export function exceedsNodeLimit(folder: string): boolean {
   try {
     const { blocks, bfree, bsize } = statfsSync(folder);
-    // If the mount has failed, the figures are those of the machine's disk.
+    // If the mount has failed, the figures describe the machine's disk.
     return (blocks - bfree) * bsize > NODE_LIMIT_BYTES && statSync(folder).dev !== statSync(posix.dirname(folder)).dev;
   } catch {
     // The sandbox has ended.

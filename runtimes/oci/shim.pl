@@ -1,5 +1,5 @@
 # The parent of a container's process. Its arguments are the numbers of two system calls, a `ShimInput` of shim.ts, the
-# common start of the names of runc's files, and runc's command. It renames the PID file once it is the program's parent,
+# common prefix of runc's file names, and runc's command. It renames the PID file once it is the program's parent,
 # relays the streams, and exits with the program's code.
 use strict;
 
@@ -83,7 +83,7 @@ if ($input eq "terminal") {
 
 my $runc = fork // die "fork: $!\n";
 if ($runc == 0) {
-  # The shim inherits that these signals are ignored, and the program must not.
+  # The shim ignores these signals, and the program must not inherit that setting.
   @SIG{qw(HUP TERM)} = ("DEFAULT") x 2;
   open(STDIN, "<&", $ends[0]) && open(STDOUT, ">&", $ends[1]) && open(STDERR, ">&", $ends[2]) or die "$!\n" if @ends;
   exec(@command) or die "$command[0]: $!\n";
@@ -112,7 +112,7 @@ fcntl($_->{to}, $F_SETFL, $O_NONBLOCK) for @streams;
 while (@exit || grep { $_->{is_output} } @streams) {
   my $readable = bits(@exit, map { fileno $_->{from} } grep { !length $_->{data} } @streams);
   my $writable = bits(map { fileno $_->{to} } grep { length $_->{data} } @streams);
-  # A background process may keep a terminal open, so that is only drained after the exit.
+  # A background process may keep a terminal open, so after the program's exit the shim reads only what is left.
   my $count = select($readable, $writable, undef, $terminal && !@exit && $writable eq "" ? 0 : undef) or last;
   next if $count < 0;
   # A pipe closes when its stream is dropped.

@@ -1,7 +1,8 @@
 /**
- * The parent of a container's process, as containerd's shim is. In the foreground, runc always makes the input a pipe, and
- * moves a terminal's output processing to a second terminal. Running it detached avoids both, but takes a subreaper and
- * a terminal that arrives over a socket, and Node offers neither. Perl does, and every Debian or Ubuntu has it.
+ * The parent of a container's process, as containerd's shim is. In the foreground, runc always makes the input a pipe,
+ * and moves a terminal's output processing to a second terminal. Running runc detached avoids both, but requires a
+ * subreaper and a terminal that arrives over a socket, and Node offers neither. Perl offers both, and comes with every
+ * Debian and Ubuntu.
  */
 import { writeFileSync } from "node:fs";
 import SHIM from "./shim.pl" with { type: "text" };
@@ -16,7 +17,10 @@ export type ShimInput = "null" | "pipe" | "terminal";
 
 const CALLS = SYSTEM_CALLS[process.arch];
 
-/** Runs the shim in a sandbox, whose holder is process 1. If this returns undefined, runc stays in the foreground. */
+/**
+ * Returns the command that runs the shim in a sandbox, whose holder is process 1. If this returns undefined, runc stays
+ * in the foreground.
+ */
 export const shimCommand = (perl: string | undefined): string[] | undefined =>
   perl && CALLS ? [perl, "/proc/1/cwd/mockube-shim", String(CALLS.prctl), String(CALLS.recvmsg)] : undefined;
 

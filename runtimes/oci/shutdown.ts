@@ -7,14 +7,16 @@ const MIN_GRACE_MS = 2000;
 const REACTION_POLL_MS = 250;
 
 export interface StoppingContainer {
-  /** As `namespace/name`. */
+  /** The container's pod, as `namespace/name`. */
   readonly podName: string;
-  /** Whether it can write to a volume that outlives its process. */
+  /** Whether the container can write to a volume that outlives its process. */
   readonly hasData: boolean;
   readonly terms: ShutdownTerms | undefined;
   readonly exited: Promise<unknown>;
   signal(signal: "TERM"): void;
-  /** Whether its stop signal has been sent from outside to the other processes of its pod, and so probably to it too. */
+  /**
+   * Whether the container has probably received its stop signal from outside, because other processes of its pod have.
+   */
   mayHaveStopSignal(): boolean;
   handlesStopSignal(): boolean;
   /** Whether the stop signal is known to have had no effect. */
@@ -23,7 +25,7 @@ export interface StoppingContainer {
 }
 
 export interface KilledContainer extends Pick<StoppingContainer, "podName" | "hasData"> {
-  /** `limit` is the time limit of the whole stop. */
+  /** Why the container was killed. `limit` is the time limit of the whole stop. */
   readonly cause: "ignoredSignal" | "gracePeriod" | "limit" | "cutShort";
 }
 
@@ -34,14 +36,17 @@ export interface StoppedContainers {
 }
 
 export interface StopTerms {
-  /** For all hooks and grace periods together. */
+  /** The time limit for all hooks and grace periods together. */
   readonly limitMs: number;
-  /** Leaves each container two more seconds. For a quick stop, it is aborted from the start. */
+  /** Once this signal aborts, each container has two more seconds. For a quick stop, it is aborted from the start. */
   readonly cutShort: AbortSignal;
 }
 
 interface ContainerStopTerms extends StopTerms {
-  /** The containers that nothing could wait for in their first start, and how long each may still take. */
+  /**
+   * The containers that are still in their first start because the stop could not wait, and how long each may still
+   * take.
+   */
   readonly starting?: ReadonlyMap<StoppingContainer, number>;
 }
 
@@ -53,7 +58,7 @@ export const stopContainers = (
 ): Promise<KilledContainer[]> => new Shutdown(containers, onHookFailed).run(terms);
 
 class Shutdown {
-  /** From here on, no hook is awaited, and every container has two more seconds. */
+  /** Once this is fulfilled, no hook is awaited, and every container has two more seconds. */
   private readonly lastCall = createDeferred();
   private lastCallCause: "limit" | "cutShort" | undefined;
   private readonly timers = new Set<NodeJS.Timeout>();
@@ -86,7 +91,8 @@ class Shutdown {
   private async stop(container: StoppingContainer, limitMs: number, startMs = 0): Promise<KilledContainer | undefined> {
     const { podName, hasData, terms } = container;
     const exited = container.exited.then(() => undefined);
-    // An entry point has no handler, so the signal would be lost. The server that it starts in the end has one.
+    // An entry point script has no handler, so the signal would be lost. Wait for the server that the script starts,
+    // which has one.
     const mustAwaitHandler = startMs > 0 && !container.handlesStopSignal();
     if (mustAwaitHandler)
       await Promise.race([
@@ -101,7 +107,8 @@ class Shutdown {
       const hook = new AbortController();
       await Promise.race([exited, graceEnded, this.lastCall.promise, this.awaitTurn(podName, terms, hook.signal)]);
       hook.abort();
-      // A second signal aborts the shutdown of many servers. It is still sent in time, in case there was no first signal.
+      // A second signal aborts the shutdown of many servers, so mockube delays its own signal. It still sends the
+      // signal in time, in case the container never got the first.
       if (!mustAwaitHandler && container.mayHaveStopSignal()) {
         const halfTime = this.after(Math.min(terms.graceMs, limitMs) / 2);
         await Promise.race([exited, halfTime, this.lastCall.promise, this.when(isIgnored)]);

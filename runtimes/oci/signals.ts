@@ -19,17 +19,18 @@ const hasSignal = (hexMask: string, signal: number): boolean =>
 export type SignalDisposition = "handles" | "ignores" | "unknown";
 
 /**
- * Judges by a process's files in /proc. Process 1 receives only the signals that it catches, blocks or waits for
- * (pid_namespaces(7)). While an init such as tini waits in sigtimedwait(2), its masks look as if it ignored them all.
+ * Determines from a process's files in /proc how it reacts to a signal. Process 1 receives only the signals that it
+ * catches, blocks or waits for (pid_namespaces(7)). While an init such as tini waits in sigtimedwait(2), its masks look
+ * as if it ignored all signals.
  */
 export function parseReaction(status: string, waitChannel: string, signal: number): SignalDisposition {
   const masks = [...status.matchAll(/^Sig(?:Blk|Cgt):\s+([0-9a-f]+)$/gm)].map(([, mask]) => mask);
   if (masks.some((mask) => hasSignal(mask, signal)) || waitChannel.includes("sigtimedwait")) return "handles";
-  // The channel is 0 while the process runs, and where the kernel hides it.
+  // The wait channel is 0 while the process runs, and where the kernel hides it.
   return masks.length === 0 || ["", "0"].includes(waitChannel) ? "unknown" : "ignores";
 }
 
-/** Lists which of SIGHUP and SIGTERM a process that blocks them has received. */
+/** Lists which of SIGHUP and SIGTERM are pending for a process that blocks both signals. */
 export function readPendingSignals(pid: number): number[] {
   const [, mask = "0"] = /^ShdPnd:\s+([0-9a-f]+)$/m.exec(readHead(`/proc/${pid}/status`, 65_536)) ?? [];
   return [constants.signals.SIGHUP, constants.signals.SIGTERM].filter((signal) => hasSignal(mask, signal));

@@ -15,7 +15,7 @@ type PtyLibrary = Exclude<Awaited<ReturnType<typeof loadPty>>, string>;
 const TERMINAL_BUFFER_BYTES = 1024 * 1024;
 
 export interface Spawned {
-  /** That of nsenter, which is runc's parent. */
+  /** The PID of nsenter, which is runc's parent. */
   readonly pid: number;
   readonly stdin: Writable;
   readonly stdout: Readable;
@@ -27,7 +27,7 @@ export interface Spawned {
 
 function spawnWithPipes([program, ...args]: readonly string[]): Spawned {
   const child = spawn(program, args, { cwd: "/", env: commandEnv(), detached: true });
-  // Node reports the cause only in a later turn, so the caller gets the usual ones.
+  // Node reports why a spawn has failed only in a later turn, so the error below names the usual causes.
   child.on("error", () => {});
   if (!child.pid)
     throw new Error(`${program} cannot start: it is missing, or the limit of processes or open files is reached`);
@@ -41,7 +41,7 @@ function spawnWithPipes([program, ...args]: readonly string[]): Spawned {
   };
 }
 
-/** The shim, or else runc, relays between this terminal and the container's own. */
+/** The shim, or else runc, relays between this terminal and the container's terminal. */
 function spawnInTerminal(library: PtyLibrary, [program, ...args]: readonly string[], size: WindowSize): Spawned {
   const terminal = library.spawn(program, args, {
     cwd: "/",

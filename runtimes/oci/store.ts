@@ -53,7 +53,7 @@ interface ImageMount extends MountedImage {
 function readFileId(file: string): string | undefined {
   try {
     const { dev, ino, birthtimeMs } = statSync(file);
-    // A new folder can get the inode of a removed one.
+    // Include the creation time, because a new folder can reuse a removed folder's inode.
     return `${dev}:${ino}:${birthtimeMs}`;
   } catch {
     return undefined;
@@ -68,13 +68,13 @@ function shareWhilePending<T>(pending: Map<string, Promise<T>>, key: string, tas
 }
 
 export class PodmanStore {
-  /** By the `id` that a container's status shows. */
+  /** The images that have been found, by the `id` that a container's status shows. */
   private readonly known = new Map<string, PodmanImage>();
   private readonly mounts = new Map<string, ImageMount>();
   private readonly mounting = new Map<string, Promise<MountedImage>>();
   private readonly lookups = new Map<string, Promise<PodmanImage | undefined>>();
   private readonly pulls = new Map<string, Pull>();
-  /** Keeps a chart with many images from starting as many Podmans at once. */
+  /** Limits the number of concurrent Podman processes, because a chart can have many images. */
   private readonly inTurn = createLimiter(4);
   private readonly closing = new AbortController();
 
@@ -98,7 +98,7 @@ export class PodmanStore {
 
   /** Rejects if Podman cannot open its store. */
   async check(): Promise<void> {
-    // `podman unshare` sets this, and has opened the store.
+    // `podman unshare` sets this variable, and has already proved that the store opens.
     if (!process.env._CONTAINERS_USERNS_CONFIGURED) await this.inspect("localhost/mockube-trial");
   }
 
@@ -131,7 +131,7 @@ export class PodmanStore {
     });
   }
 
-  /** Finds the image that a container has started with, or else the one that has its name now. */
+  /** Finds the image that a container has started with, or else the image that now has that name. */
   async findAgain(id: string, image: string): Promise<PodmanImage | undefined> {
     return this.known.get(id) ?? (await this.find(id)) ?? this.find(image);
   }
@@ -154,7 +154,7 @@ export class PodmanStore {
     return pull.finished.finally(() => this.pulls.delete(name));
   }
 
-  /** The mount stays until the store is closed. */
+  /** Mounts an image. The mount stays until the store is closed. */
   async mount({ storeId }: PodmanImage): Promise<MountedImage> {
     this.closing.signal.throwIfAborted();
     return shareWhilePending(this.mounting, storeId, async () => {
@@ -170,7 +170,7 @@ export class PodmanStore {
       });
       const { folder } = holder;
       if (/\/vfs\/dir\/\w+$/.test(folder)) this.warn(VFS_NOTICE);
-      // A container outlives the mount of an overlay, as long as another image keeps the layer.
+      // A container survives the removal of the image's overlay mount, as long as another image keeps the layer.
       const layer = folder.replace(/\/merged$/, "");
       const layerId = readFileId(layer);
       const mount = { holder, folder, fileId: readFileId(folder), isRemoved: () => readFileId(layer) !== layerId };

@@ -13,7 +13,7 @@ import type { PlannedMount } from "../host/description.js";
 import { createFiles } from "../host/files.js";
 import type { ClusterServices } from "./context.js";
 
-/** docs/reference/programs.md lists them. */
+/** The settings that a privileged container may write. docs/reference/real-images.md lists them. */
 const NAMES = [
   "fs.aio-max-nr",
   "fs.file-max",
@@ -25,7 +25,10 @@ const NAMES = [
   "vm.overcommit_memory",
   "vm.swappiness",
 ];
-/** A plain file takes any text, such as the 1.048576e+06 that Helm makes of a large number. */
+/**
+ * Matches a valid value. Unlike the kernel, a plain file accepts any text, such as the 1.048576e+06 that Helm makes of
+ * a large number.
+ */
 const NUMBERS = /^(\d+|0x[\da-f]+)( |$)/i;
 const MAX_VALUE_BYTES = 32;
 
@@ -38,7 +41,9 @@ export class StoredSysctls implements NodeSysctls {
     private readonly pod: Pod,
   ) {}
 
-  /** A setting of the network belongs to the pod. */
+  /**
+   * Returns the file that stores a setting. A network setting belongs to the pod, and any other setting to the node.
+   */
   private fileOf(name: string): string {
     const { cluster, pod } = this;
     const folder = name.startsWith("net.")
@@ -47,7 +52,10 @@ export class StoredSysctls implements NodeSysctls {
     return path.join(folder, `sysctl-${name}`);
   }
 
-  /** A file that only repeats the machine's value has the time 0. */
+  /**
+   * Returns a setting's value if a container has changed it. A file that only repeats the machine's value has the
+   * modification time 0.
+   */
   private readChanged(name: string): string | undefined {
     const file = this.fileOf(name);
     const value = statSync(file, { throwIfNoEntry: false })?.mtimeMs ? readValue(file) : "";
@@ -69,9 +77,11 @@ export class StoredSysctls implements NodeSysctls {
     });
   }
 
-  /** A privileged container may write all of them. Any other sees those that have been changed. */
+  /**
+   * A privileged container may write all of these settings. Other containers see the settings that have been changed.
+   */
   prepareMounts({ isPrivileged, sysctls }: ContainerConfig): PlannedMount[] {
-    // runc writes those of the pod's securityContext to the kernel.
+    // Skip the settings in the pod's securityContext, which runc writes to the kernel.
     return NAMES.filter((name) => !sysctls?.has(name)).flatMap((name) => {
       const source = this.fileOf(name);
       const changed = this.readChanged(name);
@@ -92,7 +102,7 @@ export class StoredSysctls implements NodeSysctls {
     const file = this.fileOf(name);
     const value = readValue(procFile(name));
     const modified = statSync(file, { throwIfNoEntry: false })?.mtimeMs;
-    // Another container may be writing to it.
+    // Leave the file alone if possible, because another container may be writing to it.
     if (modified || (modified === 0 && readValue(file) === value)) return;
     this.set(name, value);
     utimesSync(file, 0, 0);

@@ -25,11 +25,16 @@ import { announceSlowPodman } from "./slow-podman.js";
 const SYSTEM_FOLDERS = ["/bin", "/lib", "/lib64", "/usr", "/nix/store", "/gnu/store"];
 /** No packet is sent, so any address will do. */
 const POD_ADDRESS = "192.0.2.1";
-/** From a dynamic loader that misses a library in another folder. The container has run all the same. */
+/**
+ * The exit code of a dynamic loader that cannot find a library outside `SYSTEM_FOLDERS`. It still proves that the
+ * container ran.
+ */
 const LOADER_EXIT_CODE = 127;
-/** unshare reports a limit on namespaces with the same error. */
+/**
+ * Matches the errors of a full disk. unshare is excluded, because it reports a limit on namespaces with the same error.
+ */
 const FULL_DISK = /(?<!unshare failed: )no space left|quota exceeded|disk is full/i;
-/** With less, an overlay can silently become read-only, and the error then does not name the disk. */
+/** With less free space, an overlay can silently become read-only, and the error then does not name the disk. */
 const MIN_FREE_BYTES = 1024 * 1024;
 
 const describeShell = (): ImageDescription => ({
@@ -78,7 +83,10 @@ async function tryContainer(
   if (code !== 0 && code !== LOADER_EXIT_CODE) throw new Error(errors || `it exited with ${code}`);
 }
 
-/** Pods can do without the rules that forward. An exit code of 0 alone does not show that the kernel has the table. */
+/**
+ * Tries only the relay's rules, because pods work without the forwarding rules. An exit code of 0 alone does not show
+ * that the kernel has the table.
+ */
 async function tryRules({ host, run }: RouterNamespace): Promise<void> {
   await run([host.tools.nft, "-f", "-"], createTable(false));
   const tables = await run([host.tools.nft, "list", "tables"]);

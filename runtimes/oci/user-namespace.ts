@@ -12,10 +12,13 @@ import { requireTools } from "./host.js";
 import { requireStep } from "./setup-errors.js";
 import { announceSlowPodman } from "./slow-podman.js";
 
-/** These tell a later Podman that it is in the namespace already, and whose store to use. */
+/** These variables tell a later Podman that it is in the namespace already, and whose store to use. */
 const PODMAN_VARIABLE = /^(_?CONTAINERS_\w+|XDG_RUNTIME_DIR)=(.*)/s;
 
-/** Podman takes the first newuidmap and newgidmap on its PATH. If that fails, it gets the PATH of mockube's scripts. */
+/**
+ * Podman takes the first newuidmap and newgidmap on its PATH. If that fails, Podman is run again with the PATH of
+ * mockube's scripts.
+ */
 async function startInUserNamespace(podman: string): Promise<NamespaceHolder> {
   const command = [podman, "--log-level=error", "unshare", "/bin/sh", "-c", "echo $$; read -r _"];
   try {
@@ -27,8 +30,8 @@ async function startInUserNamespace(podman: string): Promise<NamespaceHolder> {
 }
 
 /**
- * Starts a command in the namespace. `podman unshare` only opens it, because as the parent it would not pass signals
- * on. Unless it is detached, the command is killed with this process.
+ * Starts a command in the namespace. `podman unshare` only opens the namespace, because as the command's parent it
+ * would not pass signals on. Unless it is detached, the command is killed with this process.
  */
 export async function spawnInUserNamespace(
   argv: readonly string[],

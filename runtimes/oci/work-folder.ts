@@ -20,7 +20,7 @@ export class WorkFolder {
     private readonly stateFolder: string | undefined,
   ) {}
 
-  /** Resolves to its path. After a failure, as on a full disk, the next call tries again. */
+  /** Resolves to the folder's path. After a failure, as on a full disk, the next call tries again. */
   open(): Promise<string> {
     this.opening ??= this.create().catch((error: unknown) => {
       this.opening = undefined;

@@ -1,6 +1,6 @@
 /**
  * Temporary folders that are removed on exit, SIGINT or SIGTERM. The folders of a killed process are removed by a later
- * one.
+ * process.
  */
 import { mkdtempSync, rmdirSync } from "node:fs";
 import { lstat, readdir } from "node:fs/promises";

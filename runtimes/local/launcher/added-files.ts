@@ -1,12 +1,15 @@
 /**
  * A folder that lacks a mount point is recreated in the process's root (see root-folder.ts), so its new entries are
- * created there. This hands them to the user.
+ * created there. This module copies those entries back to the user's folder.
  */
 import { cpSync, lstatSync } from "node:fs";
 import path from "node:path";
 import { walk } from "./private-writes.js";
 
-/** Call it before the process starts, and its result after the process has ended. `folders` are real paths. */
+/**
+ * Call this before the process starts, and call the returned function after the process has ended. `folders` must be
+ * paths without links.
+ */
 export function trackAddedFiles(root: string, folders: readonly string[], warn: (line: string) => void): () => void {
   const list = (): Set<string> =>
     new Set(folders.flatMap((folder) => [...walk(path.join(root, folder))].map((name) => path.join(folder, name))));

@@ -21,7 +21,9 @@ import { describePrivateFiles } from "./private-files.js";
 const searchPathFor = ({ argv: [program] }: LocalStart): string =>
   [path.dirname(program), process.env.PATH].join(path.delimiter);
 
-/** The user's command leaves its folder only for a volume, or for the image's data folder. */
+/**
+ * The user's command runs in the mapping's `cwd`, unless the working directory is a volume or the image's data folder.
+ */
 function viewForMappedCommand(start: LocalStart, image: RunImage): MachineView {
   const view = viewForUsersCommand(start, { wantsOwnTmp: true });
   if (!image.isDataFolder && !isInVolume(start, image.workingDir)) return view;
@@ -66,7 +68,7 @@ export function describeMapping(start: LocalStart, image: RunImage): LocalDescri
   if (start.hasMounts) delete hostEnv.TMPDIR;
   if (view.home !== undefined) {
     hostEnv.HOME = view.home;
-    // These would lead back to the user's home.
+    // These variables would lead back to the user's home.
     for (const name of Object.keys(hostEnv)) if (/^XDG_\w+_HOME$/.test(name)) delete hostEnv[name];
   }
   for (const name of DATA_VARIABLES) delete hostEnv[name];

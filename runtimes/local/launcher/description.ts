@@ -8,27 +8,27 @@ export interface RunSettings extends Omit<ImageMapping, "image"> {
   readonly cwd: string;
   /** The API server's URL. */
   readonly server: string;
-  /** The namespace of a workload. The container of a mapped image names its own. */
+  /** The namespace of a workload. The container of a mapped image carries its own namespace. */
   readonly namespace?: string;
-  /** Set if the user has other IDs than this process. */
+  /** Set if the user's IDs differ from this process's IDs, as they do in Podman's user namespace. */
   readonly outerIds?: UserIds | undefined;
   readonly warn: (line: string) => void;
 }
 
-/** A process whose root folder is that of this machine. */
+/** Describes a process that sees this machine's root folder. */
 export interface LocalDescription extends ProcessDescription {
-  /** The access to whatever no mount covers. */
+  /** The process's access to the files that no mount covers. */
   readonly machineAccess: MountAccess;
-  /** Whether it gets PID and IPC namespaces. */
+  /** Whether the process gets its own PID and IPC namespaces. */
   readonly isolatesProcesses: boolean;
-  /** Whether it fails if another program has one of its ports, instead of starting with a warning. */
+  /** Whether the start fails if another program uses one of the process's ports. Otherwise there is only a warning. */
   readonly needsFreePorts: boolean;
   /** The real paths of the user's folders whose new files must outlive the process. */
   readonly keptFolders?: readonly string[] | undefined;
   readonly notice?: string | undefined;
 }
 
-/** What a description is made from. */
+/** The inputs from which a `LocalDescription` is built. */
 export interface LocalStart {
   readonly container: RunContainer;
   readonly settings: RunSettings;
@@ -37,6 +37,6 @@ export interface LocalStart {
   /** The user's command, with the path of its program first. */
   readonly argv: readonly string[];
   readonly volumes: readonly PlannedMount[];
-  /** Without mounts, those of the description are ignored. */
+  /** Whether the process gets a mount namespace. If not, the description's mounts are ignored. */
   readonly hasMounts: boolean;
 }

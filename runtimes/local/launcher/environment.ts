@@ -170,7 +170,9 @@ async function carryOut(
   };
 }
 
-/** Gives `prepare` a temporary folder, once the container's volumes are free. A failure unwinds the stack. */
+/**
+ * Gives `prepare` a temporary folder, once the container's volumes are free. After a failure, the cleanup stack runs.
+ */
 async function withStartFolder<T>(
   { mounts }: RunContainer,
   prepare: (folder: string, cleanup: ShutdownStack) => Promise<T>,
@@ -195,7 +197,7 @@ export async function prepareRunEnvironment(
   if (!existsSync(settings.cwd)) throw new UserError(`the folder ${settings.cwd} does not exist`);
   const argv = resolveProgram(settings.command, settings.cwd);
   refuseCrlfScript(argv[0]);
-  // Files such as the pod's resolv.conf apply only on its network.
+  // Files such as the pod's resolv.conf apply only on the pod's network.
   const unused = container.mounts.filter(({ kind }) => kind === "file" && settings.network !== "pod");
   const prepare = ({ hasMounts }: Pick<LocalStart, "hasMounts">): Promise<RunEnvironment> =>
     withStartFolder(container, (folder, cleanup) => {

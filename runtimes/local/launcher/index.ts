@@ -165,7 +165,8 @@ export class ProcessLauncher {
   }
 
   private beginPause(id: number, folder: string | undefined): void {
-    // A cluster that names no folder would not read the problem, and would copy the volumes without a notice.
+    // A cluster before 1.7 names no folder. It would ignore the reported problem, and copy the volumes without a
+    // notice.
     const problem = process.platform === "win32" && folder !== undefined ? "cannot be paused on Windows" : undefined;
     const covers = ({ mounts }: RunContainer): boolean => folder === undefined || hasVolumeIn(mounts, folder);
     const listRoots = (): ProcessRoots[] =>
@@ -187,7 +188,7 @@ export class ProcessLauncher {
     const { pause } = this;
     if (!pause) return;
     this.pause = undefined;
-    // A suspension that has failed has been reported, and has left no process stopped.
+    // A failed suspension has already been reported, and has left no process stopped.
     this.exclusively(async () => (await pause.suspended)()).catch(() => {});
     pause.ended.fulfill();
   }

@@ -11,7 +11,7 @@ interface Interpreter {
   readonly main?: RegExp;
 }
 
-/** docs/reference/programs.md lists them. */
+/** The interpreters that mockube recognises. docs/reference/local-programs.md lists them. */
 const INTERPRETERS: readonly Interpreter[] = [
   {
     name: /^(node|nodejs|bun|deno|tsx|ts-node)$/,
@@ -72,7 +72,8 @@ export function suppliesCode(
     if (SUBCOMMANDS.includes(word)) continue;
     if (isFromManifest && listCodePaths(word, interpreter).some(isInVolume)) return true;
     if (word.startsWith("-")) continue;
-    // Interpreters have too many options to list those with a value. In doubt, the search continues.
+    // Interpreters have too many options to list which take a value. If a word may be such a value, the search
+    // continues.
     const mayBeValue = /^-[^=]+$/.test(previous) && !main?.test(previous) && !SCRIPT_NAME.test(word);
     if (!mayBeValue && !loader?.test(previous)) return false;
   }

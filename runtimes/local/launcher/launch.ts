@@ -63,7 +63,7 @@ export class Launch {
       if (!this.isKilled) this.environment = await context.prepare();
       return this.environment;
     });
-    // The updates that have arrived meanwhile come first, so that the process finds its pod's other containers.
+    // Apply the updates that have arrived meanwhile first, so that the process finds its pod's other containers.
     await this.serialize(async () => {});
     await context.outsidePause(async () => {
       if (!environment || this.isKilled) return;
@@ -117,14 +117,16 @@ export class Launch {
     void this.spawned.then(() => (bytes ? this.process?.stdin?.write(bytes) : this.process?.stdin?.end()));
   }
 
-  /** Handles a signal of the container. The stop signal is sent once, because a second often aborts a shutdown. */
+  /**
+   * Handles a signal of the container. The stop signal is sent once, because a second signal often aborts a shutdown.
+   */
   signal(signal: NodeJS.Signals): void {
     if (signal === "SIGKILL") this.kill();
     else if (signal === this.stopSignal) this.stop();
     else this.deliver(signal);
   }
 
-  /** Sends a signal to the process as it is. */
+  /** Sends a signal to the process unchanged, without the rules of `signal`. */
   deliver(signal: NodeJS.Signals): void {
     void this.spawned.then(() => this.process?.signal(signal));
   }
@@ -134,7 +136,10 @@ export class Launch {
     this.isStopped = true;
   }
 
-  /** A process that has had no grace period, as when the cluster stops, gets a short one to save its data. */
+  /**
+   * Kills the process. If it has had no grace period, as when the cluster stops, it first gets a short time to save its
+   * data.
+   */
   private kill(): void {
     if (this.isKilled) return;
     this.isKilled = true;

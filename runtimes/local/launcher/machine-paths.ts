@@ -5,13 +5,13 @@ import { isWithin } from "../../../api/machinery/paths.js";
 import type { MountAccess, PlannedMount } from "../../host/description.js";
 import type { LocalStart } from "./description.js";
 
-/** A hidden folder of the machine appears again below this one. */
+/** If a mount hides a folder of the machine, that folder appears again below this path. */
 const MACHINE_FOLDER = "/.machine";
 
 const isOnMachine = (file: string): boolean => path.isAbsolute(file) && existsSync(file);
 const realPathOf = (file: string): string => (isOnMachine(file) ? realpathSync(file) : file);
 
-/** Shows a file or folder of the machine, if it exists. */
+/** Plans a mount that shows a file or folder of the machine, if it exists. */
 export const fromMachine = (file: string, access: MountAccess, at = file): PlannedMount[] =>
   isOnMachine(file) && at !== "/" ? [{ path: at, source: realpathSync(file), access, isUsers: true }] : [];
 
@@ -25,14 +25,19 @@ export function listUsedTmpEntries({ settings, argv }: LocalStart): string[] {
   return [...new Set(entries)].filter(isOnMachine);
 }
 
-/** The words of the user's command that are the user's files. Any other folder in it may well mean a volume. */
+/**
+ * Lists the words of the user's command that name the user's files. A folder outside `cwd` may name a volume instead.
+ */
 export const listCommandFiles = ({ argv, settings }: LocalStart): string[] =>
   argv.filter((word) => isOnMachine(word) && (statSync(word).isFile() || isWithin(word, settings.cwd)));
 
 export class MachinePaths {
   private readonly hiddenFolders: readonly string[];
 
-  /** `covered` are the paths at which the container has other files than the machine. `needed` must stay reachable. */
+  /**
+   * `covered` lists the paths at which the container's files hide the machine's. The files in `needed` must stay
+   * reachable.
+   */
   constructor(covered: readonly string[], needed: readonly string[]) {
     const files = needed.filter(isOnMachine).flatMap((file) => [file, realpathSync(file)]);
     this.hiddenFolders = [...new Set([...covered, ...covered.map(realPathOf)])].filter((folder) =>

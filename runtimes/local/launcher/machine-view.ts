@@ -1,6 +1,6 @@
 /**
- * What a command sees of this machine. The user's own command works on the user's files. One that a manifest chose was
- * written for a container, where it may delete whatever it finds, so its writes are private.
+ * What a command sees of this machine. The user's own command works on the user's files. A command that a manifest
+ * chose was written for a container, where it may delete whatever it finds, so its writes are private.
  */
 import { accessSync, constants, existsSync, readdirSync, realpathSync } from "node:fs";
 import os from "node:os";
@@ -20,7 +20,7 @@ export interface MachineView
   readonly home?: string | undefined;
 }
 
-/** A folder as the process finds it, and what it takes to put it there. */
+/** A folder's path as the process sees it, with the files and mounts that provide the folder. */
 type ProvidedFolder = Pick<MachineView, "files" | "mounts"> & { readonly path: string };
 
 const existing = (file: string): ProvidedFolder => ({ path: file, files: [], mounts: [] });
@@ -30,7 +30,9 @@ function emptyFolder({ folder }: LocalStart, name: string, at: string, access: M
   return { path: at, files: [{ path: source }], mounts: [{ path: at, source, access }] };
 }
 
-/** A folder of the image. Unless a volume has it, an empty one at another path stands in for it. */
+/**
+ * Provides a folder of the image. Unless the folder is in a volume, an empty folder at another path stands in for it.
+ */
 export const imageFolder = (start: LocalStart, name: string, file: string): ProvidedFolder =>
   isInVolume(start, file)
     ? existing(volumeFile(start, file))
@@ -41,7 +43,7 @@ const combine = (...parts: readonly (Pick<MachineView, "files" | "mounts"> | und
   mounts: parts.flatMap((part) => part?.mounts ?? []),
 });
 
-/** The mount paths that can hide the user's files. Those in /tmp are dealt with entry by entry. */
+/** The mount paths that can hide the user's files. The user's files in /tmp are handled entry by entry. */
 const listCovered = ({ volumes, settings, hasMounts }: LocalStart): string[] =>
   volumes.map((volume) => volume.path).filter((file) => hasMounts && (file !== "/tmp" || settings.cwd === "/tmp"));
 
@@ -82,7 +84,8 @@ export function viewForUsersCommand(start: LocalStart, { wantsOwnTmp }: { wantsO
   const links = tmpVolume ? linkTmpEntries(tmpVolume.source, linked, paths, listCovered(start)) : [];
   const hasOwnTmp = isInVolume(start, "/tmp") || (wantsOwnTmp && settings.cwd !== "/tmp");
   const shared = hasOwnTmp ? listUsedTmpEntries(start).filter((entry) => !linked.includes(entry)) : ["/tmp"];
-  // Mount points may be created in /tmp. Otherwise it would have to be recreated, and new files would not be shared.
+  // Mount points may be created in /tmp. Otherwise the folder would have to be recreated, and new files would not be
+  // shared.
   const sharedMounts = shared
     .flatMap((entry) => fromMachine(entry, "write"))
     .map((mount) => ({ ...mount, isUsers: false }));
@@ -114,7 +117,7 @@ function listFolder(folder: string): string[] | undefined {
   }
 }
 
-/** Links let the command read the project, while emptying its working directory removes only those. */
+/** Links let the command read the project, while emptying its working directory removes only the links. */
 function viewWithoutMounts(start: LocalStart, image: RunImage): MachineView {
   const { cwd } = start.settings;
   const hasWorkingDir = image.hasWorkingDir || image.isDataFolder || isInVolume(start, image.workingDir);
@@ -135,7 +138,7 @@ function viewWithoutMounts(start: LocalStart, image: RunImage): MachineView {
 /** Says why a manifest's command, which has the project at `shownAt`, may miss the user's edits. */
 function describeStaleProject(start: LocalStart, image: RunImage, shownAt: string): string | undefined {
   const { cwd, cwdAccess } = start.settings;
-  // An overlay keeps showing a file that has been replaced below it.
+  // An overlay keeps showing the old version of a file that has been replaced in its lower layer.
   if (cwdAccess === undefined && !image.isRootReadOnly)
     return `the commands and scripts of manifests may miss your edits in ${cwd} until their container restarts. To show it live, set the mapping's cwdAccess (--cwd-access) to read or write`;
   if (cwdAccess !== "read" && cwdAccess !== "write") return undefined;
@@ -184,7 +187,7 @@ export function viewForManifestCommand(start: LocalStart, image: RunImage, progr
   );
   const ownPaths = ["/tmp", image.workingDir, image.home ?? "", ...volumes.map((volume) => volume.path)];
   const tmpLinks = linkTmpEntries(path.join(folder, "tmp"), tmpEntries, paths, ownPaths);
-  // The user may write to these, although not to the folders above them.
+  // The user may write to these folders, although not to the folders above them.
   const usersFolders = ["/var/tmp", os.homedir(), project]
     .filter((file) => !isInVolume(start, paths.reach(file)))
     .flatMap((file) => fromMachine(file, accessTo(file), paths.reach(file)));

@@ -13,14 +13,17 @@ import { RootFolder } from "./root-folder.js";
 import SET_UP_MOUNTS from "./set-up-mounts.sh" with { type: "text" };
 
 const SETUP = SET_UP_MOUNTS + HOLD_AS_INIT;
-/** The script begins its error messages with this, and keeps the layers open at this descriptor. */
+/** The prefix of the script's error messages, and the descriptor with which the script keeps the layers open. */
 const MOUNT_FAILED = "cannot mount ";
 const LAYERS_FD = 9;
 
-/** Where the private layers are, in the order of trial. Not every file system can hold them, and Linux before 5.11 has none. */
+/**
+ * The places for private layers, in the order in which they are tried. Not every file system can hold the layers, and
+ * Linux before 5.11 does not support them.
+ */
 const LAYER_PLACES = ["disk", "memory", "none"] as const;
 
-/** The machine has no namespaces for this user, as opposed to a mount that has failed. */
+/** Thrown if the machine does not let this user create namespaces. A failed mount is a different error. */
 export class NoNamespacesError extends Error {}
 
 export const forbiddenNamespacesError = ({ message }: Error): NoNamespacesError =>
@@ -31,7 +34,7 @@ export interface MountNamespaces extends Pick<NamespaceHolder, "close">, Pick<Ro
   readonly holderPid: number;
   /** Runs a command in the namespaces, with the description's user and working directory. */
   readonly commandPrefix: readonly string[];
-  /** The caller must close it. */
+  /** Finds what the process has changed in its private layers. The caller must close it. */
   readonly privateWrites: PrivateWrites;
 }
 
@@ -74,7 +77,8 @@ export async function openMountNamespaces(
       return [layout, await startNamespaceHolder(command, { env })];
     } catch (caught) {
       const error = caught as NodeJS.ErrnoException;
-      // A failed system call, as when memory is short, says nothing about namespaces. Nor does a later attempt.
+      // Only the first attempt can show that namespaces are forbidden. A failed system call, as when memory is short,
+      // does not.
       if (error.syscall) throw error;
       if (place === LAYER_PLACES[0] && !error.message.startsWith(MOUNT_FAILED)) throw forbiddenNamespacesError(error);
       if (layout.layers.length > 0) return open(fallbacks);

@@ -18,7 +18,10 @@ export function argumentsOf({ command, args }: Pick<RunContainer, "command" | "a
 
 /** Matches an absolute path at the start of a text, or after `=`, a comma or white space. */
 const ABSOLUTE_PATH = /(?<=^|[=,\s])\/[^=,:\s]*/g;
-/** Also matches next to a shell's operators and in double quotes. Single quotes often hold a pattern of sed or awk. */
+/**
+ * Like `ABSOLUTE_PATH`, but also matches next to a shell's operators and in double quotes. Single quotes are left out,
+ * because they often hold a pattern of sed or awk.
+ */
 const PATH_IN_SCRIPT = /(?<=(?:^|[=,\s;&|<>(])"?)\/[^=,:\s;&|<>()"]*/g;
 
 /**
@@ -71,7 +74,7 @@ function noProxyEnv(hostEnv: NodeJS.ProcessEnv, container: RunContainer): NodeJS
   return { NO_PROXY: noProxy, no_proxy: noProxy };
 }
 
-/** Merges the container's environment into that of the user's shell. */
+/** Merges the container's environment into the environment of the user's shell. */
 export function processEnv(
   hostEnv: NodeJS.ProcessEnv,
   container: RunContainer,

@@ -7,7 +7,9 @@ import type { GeneratedFile, PlannedMount } from "../../host/description.js";
 import type { LocalStart } from "./description.js";
 import { kubeconfigFor, prefixMountPaths, processEnv } from "./plan.js";
 
-/** Where a process with mounts finds mockube's files for it. They are not in /tmp, which it may empty. */
+/**
+ * The mount path of the files that mockube generates for a process. It is outside /tmp, which the process may empty.
+ */
 const OWN_MOUNT = "/.mockube";
 /** glibc asks nscd and systemd-resolved before it reads resolv.conf, and they are outside the pod's network. */
 const RESOLVER_SOCKETS = ["/var/run/nscd/socket", "/run/systemd/resolve/io.systemd.Resolve"];

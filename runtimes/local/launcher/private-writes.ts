@@ -33,7 +33,7 @@ export class PrivateWrites {
     this.mountPoints = new Set(this.entries());
   }
 
-  /** Inner mounts come first, and with them the project. */
+  /** Yields the changes in inner mounts first, so that the project's files lead the list. */
   private *entries(): Generator<string> {
     for (const { name, source } of [...this.layers].reverse())
       for (const file of walk(`/proc/self/fd/${this.fd}/${name}`)) yield path.join(source, file);

@@ -21,7 +21,7 @@ interface ProcessLaunch extends WatchedFiles {
    */
   readonly pidNamespace?:
     | {
-        /** The PID of its process 1. */
+        /** The host PID of the namespace's process 1. */
         readonly init: number;
         /** Kills every process in the namespace. */
         kill(): void;
@@ -29,11 +29,11 @@ interface ProcessLaunch extends WatchedFiles {
     | undefined;
 }
 
-/** If it returns a promise, no further output of that stream is read until it resolves. */
+/** If the handler returns a promise, no further output of that stream is read until the promise resolves. */
 export type OutputHandler = (stream: "stdout" | "stderr", bytes: Buffer) => Promise<void> | undefined;
 
 export interface UserProcess {
-  /** Where all its processes are found. */
+  /** Returns the roots from which all of the program's processes can be found. */
   roots(): readonly ProcessRoots[];
   readonly stdin: Writable | null;
   /** Resolves to the exit code once all output has been read. */
@@ -44,7 +44,10 @@ export interface UserProcess {
 
 /** How long descendants may take to stop after the main process exits. */
 const DESCENDANT_GRACE_MS = 10_000;
-/** Without a PID namespace, a daemon can escape the kill and keep the output open. It is read for this much longer. */
+/**
+ * Without a PID namespace, a daemon can escape the kill and keep the output open. The output is read for this much
+ * longer.
+ */
 const LAST_OUTPUT_MS = 2000;
 const OUTPUT_STREAMS = ["stdout", "stderr"] as const;
 
@@ -88,7 +91,8 @@ export async function startProcess(launch: ProcessLaunch, onOutput: OutputHandle
   );
   const signal = (name: NodeJS.Signals): void => {
     if (name === "SIGKILL") pidNamespace?.kill();
-    // nsenter must survive to report the program's exit code. It is alone only before it has started the program.
+    // nsenter must survive to report the program's exit code. It gets the signal only if it has not started the program
+    // yet.
     const members = pidNamespace ? listGroupMembers(pid, pidNamespace.init) : [];
     for (const target of members.length > 0 ? members : [hasGroups ? -pid : pid]) signalIfAlive(target, name);
   };

@@ -1,7 +1,7 @@
 /**
  * Lays out the root folder of a process, and lists its mounts. No mount point is created among the user's files, and an
- * unprivileged user could not create /var/run/secrets anyway. So a folder that lacks one is recreated, and its entries
- * are bound into the copy.
+ * unprivileged user could not create /var/run/secrets anyway. So a folder that lacks a mount point is recreated, and
+ * its entries are bound into the copy.
  */
 import {
   accessSync,
@@ -25,7 +25,7 @@ import { fstabLine, HostMounts } from "../../host/host-mounts.js";
 import { findMount, resolveInContainer } from "../../host/resolve-path.js";
 import { entryExists } from "../../host/volumes.js";
 
-/** These hold no files of the user. */
+/** These folders hold none of the user's files. */
 const KERNEL_FOLDERS = ["/proc", "/sys"];
 
 /** A mount point, relative to the mount that holds it. */
@@ -34,7 +34,7 @@ interface MountPoint {
   readonly isFolder: boolean;
 }
 
-/** A folder that takes the writes meant for one of the machine's. */
+/** A folder that receives the writes that were meant for a folder of the machine. */
 export interface PrivateLayer {
   /** Relative to the folder `layers`. */
   readonly name: string;
@@ -47,7 +47,7 @@ const byDepth = (a: PlannedMount, b: PlannedMount): number => a.path.split("/").
 function makeMountPoints(folder: string, points: readonly MountPoint[]): void {
   for (const point of points) {
     const target = path.join(folder, point.name);
-    // If it has the wrong type, the mount fails and says so.
+    // If the existing entry has the wrong type, the mount fails with a clear error.
     if (entryExists(target)) continue;
     mkdirSync(point.isFolder ? target : path.dirname(target), { recursive: true });
     if (!point.isFolder) writeFileSync(target, "");
@@ -85,7 +85,8 @@ function resolveMounts(planned: readonly PlannedMount[]): PlannedMount[] {
     const earlier = [...resolved.values()];
     const parent = resolveInContainer(earlier, path.dirname(mount.path));
     const unfollowed = path.join(parent, path.basename(mount.path));
-    // The machine's link to a file is replaced. Its /etc/resolv.conf may lead to one that is renamed over, which unmounts it.
+    // A link to a file on the machine is replaced instead of followed. For example, the target of /etc/resolv.conf may
+    // be replaced by a rename, which would remove a mount on it.
     const replacesLink = !findMount(earlier, parent) && !isFolder(unfollowed);
     const target = replacesLink ? unfollowed : resolveInContainer(earlier, unfollowed);
     if (target === "/") throw new UserError(`cannot mount ${mount.path}: it is the root folder`);

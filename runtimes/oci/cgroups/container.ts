@@ -16,7 +16,10 @@ import {
 const WINDOW_MS = 15_000;
 
 export class ContainerCgroup {
-  /** runc creates it, and may delete it at the exit. The counters of its parent, `folder`, remain. */
+  /**
+   * The cgroup that runc creates, and may delete when the container exits. The counters of its parent, `folder`,
+   * remain.
+   */
   private readonly leaf: string;
   private readonly samples = [{ atMs: performance.now(), cpuUs: 0 }];
 
@@ -41,7 +44,7 @@ export class ContainerCgroup {
     return readCgroupCounter(this.folder, "memory.events", "oom_kill") > 0;
   }
 
-  /** Call it regularly. Returns the CPU usage in nanocores. */
+  /** Takes a sample, and returns the CPU usage in nanocores. Call this regularly. */
   sample(atMs = performance.now()): number {
     const cpuUs = readCgroupCounter(this.folder, "cpu.stat", "usage_usec");
     this.samples.push({ atMs, cpuUs });
@@ -50,7 +53,7 @@ export class ContainerCgroup {
     return Math.max(0, Math.round(((cpuUs - first.cpuUs) / (atMs - first.atMs)) * 1e6));
   }
 
-  /** The memory is the working set, which leaves out the inactive page cache. */
+  /** Returns the container's usage. Memory is measured as the working set, which leaves out the inactive page cache. */
   measure(): ComputeUsage {
     const inactive = readCgroupCounter(this.folder, "memory.stat", "inactive_file");
     return {

@@ -1,5 +1,5 @@
 /**
- * Gets mockube a cgroup v2 in which it may create others. Sources: systemd.io/CGROUP_DELEGATION; the kernel's
+ * Gets mockube a cgroup v2 in which it may create child cgroups. Sources: systemd.io/CGROUP_DELEGATION; the kernel's
  * admin-guide/cgroup-v2.rst.
  */
 import { accessSync, constants, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -14,7 +14,10 @@ import { CGROUP_ROOT, CONTROLLERS, enableControllers, readCgroupFile } from "./f
 import HOLD_CGROUP from "./hold-cgroup.sh" with { type: "text" };
 import REMOVE_CGROUP from "./remove-cgroup.sh" with { type: "text" };
 
-/** Has mockube's own processes, because a cgroup with processes cannot give its children controllers. */
+/**
+ * The cgroup for mockube's own processes. They need one, because a cgroup with processes cannot give its children
+ * controllers.
+ */
 const OWN_LEAF = "mockube-main";
 const SCOPE_TIMEOUT_MS = 30_000;
 const POLL_MS = 10;
@@ -28,7 +31,7 @@ const readOwnCgroup = (): string =>
 /** The user's ID outside Podman's user namespace. */
 const readOuterUid = (): number => Number(process.env._CONTAINERS_ROOTLESS_UID ?? 0);
 
-/** Asks systemd to move this process into a scope, which it removes with its last process. */
+/** Asks systemd to move this process into a scope. systemd removes the scope when its last process exits. */
 async function enterScope(log: Logger): Promise<void> {
   const uid = readOuterUid();
   const unit = `mockube-${process.pid}.scope`;
@@ -50,7 +53,10 @@ async function enterScope(log: Logger): Promise<void> {
   }
 }
 
-/** Root can write to all cgroups, but those of systemd and the machine's topmost one are not its own. */
+/**
+ * Whether mockube may manage this cgroup. Root can write to every cgroup, but must leave systemd's cgroups and the
+ * machine's root cgroup alone.
+ */
 function isDelegated(cgroup: string): boolean {
   if (readOuterUid() === 0 && existsSync("/run/systemd/system")) return false;
   try {
@@ -63,7 +69,7 @@ function isDelegated(cgroup: string): boolean {
 
 function moveProcessesToLeaf(cgroup: string): void {
   mkdirSync(path.join(cgroup, OWN_LEAF), { recursive: true });
-  // A process can fork before it is moved.
+  // Repeat, because a process can fork before it is moved.
   for (let round = 0; round < MAX_MOVES; round++) {
     const pids = readCgroupFile(cgroup, "cgroup.procs").match(/\d+/g);
     if (!pids) return;

@@ -27,7 +27,7 @@ function writeCgroupFiles(cgroup: string, files: Readonly<Record<string, string>
 export const enableControllers = (cgroup: string): void =>
   writeCgroupFiles(cgroup, { "cgroup.subtree_control": CONTROLLERS.map((name) => `+${name}`).join(" ") });
 
-/** Creates a cgroup that is to have others. */
+/** Creates a cgroup that will have child cgroups. */
 export function createParentCgroup(cgroup: string): string {
   mkdirSync(cgroup);
   enableControllers(cgroup);

@@ -1,10 +1,12 @@
 /**
- * Relays the TCP connections between one real pod and mockube, which decides about each before its handshake ends.
+ * Relays the TCP connections between one real pod and mockube, which accepts or refuses each connection before its
+ * handshake ends.
  *
  * The router drops and reports a SYN that it does not forward. If the cluster accepts the connection, mockube connects
- * back from the address and port that the pod has dialled. For the waiting client, that is a simultaneous open (RFC 9293,
- * 3.5), which completes its own connection. To refuse, mockube first signals the router to reject the client's reply.
- * A report that is lost, or a connection that a NetworkPolicy drops, is tried again when the client repeats its SYN.
+ * back from the address and port that the pod has dialled. For the waiting client, that is a simultaneous open (RFC
+ * 9293, 3.5), which completes its own connection. To refuse, mockube first signals the router to reject the client's
+ * reply. A report that is lost, or a connection that a NetworkPolicy drops, is tried again when the client repeats its
+ * SYN.
  */
 
 import { isIPv4, type Socket } from "node:net";
@@ -32,9 +34,9 @@ import type { LookupRecorder } from "./lookups.js";
 import { fromAlias } from "./node-ports.js";
 import type { RouterSignal } from "./table.js";
 
-/** How long a connection of an ended pod may be idle before what it still holds is discarded. */
+/** How long an ended pod's connection may be idle before its undelivered data is discarded. */
 const LAST_DATA_MS = 2000;
-/** An nft that hangs must not fail every exec probe. */
+/** Limits the wait for the router's rules, so that a hanging nft does not fail every exec probe. */
 const MAX_RULES_WAIT_MS = 5000;
 
 export interface NetworkedPod {
@@ -42,24 +44,28 @@ export interface NetworkedPod {
   readonly address: string;
   readonly nameServer: string | undefined;
   readonly lookups: LookupRecorder;
-  /** Takes the outcome of a connection, for `mockube why`. */
+  /** Records the outcome of a connection, for `mockube why`. */
   readonly onAttempt: OnAttempt;
 }
 
-/** A network namespace with a link to the router: that of a pod, or that of a node with its `hostNetwork` pods. */
+/**
+ * A network namespace with a link to the router. It belongs either to a pod, or to a node and its `hostNetwork` pods.
+ */
 export interface NetworkOwner {
   readonly address: string;
   /** A process in the namespace. */
   readonly holderPid: number;
   readonly members: ReadonlySet<NetworkedPod>;
-  /** Only a node has it. Takes the ports that mockube serves at the node's own addresses. */
+  /** Set only for a node. Receives the ports that mockube serves at the node's own addresses. */
   readonly setNodePorts?: (ports: readonly Frontend[]) => Promise<void>;
 }
 
 interface RelayOptions {
   readonly context: Pick<RuntimeContext, "containers" | "localPrograms" | "routing">;
   readonly routerBroker: SocketBroker;
-  /** Its helper starts only for traffic on the pod's loopback address. */
+  /**
+   * The socket broker in the pod's namespace. Its helper process starts only for traffic on the pod's loopback address.
+   */
   readonly podBroker: SocketBroker;
   signal(signal: RouterSignal, client: Place): Promise<void>;
   whenRulesSettled(): Promise<void>;
@@ -87,7 +93,10 @@ export class PodAttachment {
     return [...this.owner.members].flatMap(({ nameServer }) => nameServer ?? []);
   }
 
-  /** Of several pods on a node's network, it is not known which one has connected. */
+  /**
+   * Records an attempt only if the namespace has a single pod. If several pods share it, any of them may have
+   * connected.
+   */
   readonly onAttempt: OnAttempt = (attempt) => {
     const [member, other] = this.owner.members;
     if (!other) member?.onAttempt(attempt);
@@ -102,7 +111,7 @@ export class PodAttachment {
     return member.lookups.observe((onDenied) => routing.ask(query, address, onDenied));
   }
 
-  /** Takes the connections that mockube has for the pod, until the returned function is called. */
+  /** Accepts the connections that mockube relays to the pod, until the returned function is called. */
   acceptConnections(): () => void {
     const listSockets = () =>
       readListeners(this.owner.holderPid)?.filter(({ port }) => !this.siblingPorts.has(port)) ?? [];
@@ -125,7 +134,10 @@ export class PodAttachment {
     );
   }
 
-  /** Await it before a process starts, so that a test which applies a policy and then connects finds it in effect. */
+  /**
+   * Waits for pending rule updates. Await this before a process starts, so that a test which applies a policy and then
+   * connects finds the policy in effect.
+   */
   awaitRules(): Promise<void> {
     return waitAtMost(this.options.whenRulesSettled(), MAX_RULES_WAIT_MS);
   }
@@ -172,7 +184,10 @@ export class PodAttachment {
     }
   }
 
-  /** If mockube was busy, the client may have given up. Reports that arrive together share one look at its sockets. */
+  /**
+   * Whether a client is still connecting. It may have given up while mockube was busy. Reports that arrive together
+   * share one read of the pod's socket table.
+   */
   private async isWaiting({ port }: Place): Promise<boolean> {
     this.connectingPorts ??= nextTurn().then(() => {
       this.connectingPorts = undefined;

@@ -5,7 +5,10 @@ import type { NetworkAttempt } from "../../../simulation/kernel/attempts.js";
 import type { PacketReport } from "./reports.js";
 import type { ClusterRouting } from "./state.js";
 
-/** `frontend` is what the client has dialled, unless that is the server itself. */
+/**
+ * Records a connection's outcome. `frontend` is the address that the client has dialled, unless it dialled the server
+ * directly.
+ */
 export function recordOutcome(
   routing: ClusterRouting,
   { kind, protocol, client, server }: PacketReport,
@@ -14,7 +17,8 @@ export function recordOutcome(
 ): void {
   const { address: host, port } = frontend ?? server;
   const plan = frontend && protocol === "TCP" ? routing.plan(frontend, client.address, protocol) : undefined;
-  // This names the policies, and also updates the cluster's list of blocked connections.
+  // This call names the policies that denied the connection, and also updates the cluster's list of blocked
+  // connections.
   routing.allows(client.address, server, protocol, typeof plan === "object" ? plan.as : undefined, (refusal) => {
     if (kind === "denied" && protocol === "TCP") onAttempt({ host, port, refusal });
   });

@@ -1,4 +1,4 @@
-/** The network of the real pods of one cluster or fork. Its router starts with the first of them. */
+/** The network of the real pods of one cluster or fork. Its router starts with the first real pod. */
 
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import type { RuntimeContext } from "../context.js";
@@ -16,7 +16,7 @@ interface OpenRouter {
 
 export class RealNetwork {
   private current: OpenRouter | undefined;
-  /** By address. */
+  /** The nodes' namespaces, by node address. */
   private readonly nodes = new Map<string, NodeNamespace>();
 
   constructor(private readonly context: RuntimeContext) {}
@@ -35,7 +35,7 @@ export class RealNetwork {
       : new NodeNamespace(this.context, pod.address, (...args) => this.attach(...args));
     this.nodes.set(pod.address, node);
     const link = await node.join(pod, cleanup);
-    // The pod may have another name server than the node's earlier ones.
+    // Update the router, because this pod's name server may differ from the ones that the node's earlier pods use.
     await this.update();
     return link;
   }
@@ -51,7 +51,7 @@ export class RealNetwork {
     const router = openRouterNamespace(host, userNamespace, cleanup).then(
       (namespace) => new PodRouter(this.context, namespace, cleanup),
     );
-    // The waiting pods report a failed start, and the next one tries again.
+    // If the router fails to start, the waiting pods report that, and the next pod tries again.
     router
       .then(({ started }) => started)
       .catch(() => (this.current?.router === router ? this.close() : undefined))

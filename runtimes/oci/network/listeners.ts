@@ -8,7 +8,7 @@ const LISTENING_ROW = /^ *\d+: (\w+):(\w+) \w+:\w+ 0A /gm;
 /** 127.0.0.0/8, also mapped to IPv6, and ::1, in little-endian words. */
 const LOOPBACK = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;
 
-/** Tells only loopback from other addresses. */
+/** Lists the listeners in the tables. Every address other than loopback is reported as `ANY_ADDRESS`. */
 export const parseListeners = (tables: string): Place[] =>
   [...tables.matchAll(LISTENING_ROW)]
     .map(([, address, port]) => ({

@@ -1,14 +1,15 @@
 /**
- * Turns the DNS responses of one real pod into the lookups that a simulated resolver reports for `mockube why`. A resolver
- * tries a name in each search domain, so most failed queries are only steps of a lookup. The first step looks like a query
- * for an absolute name. It is recorded as one, because the program may exit at once, and the second step withdraws it.
+ * Turns the DNS responses of one real pod into the lookups that a simulated resolver reports for `mockube why`. A
+ * resolver tries a name in each search domain, so most failed queries are only steps of a lookup. The first step looks
+ * like a query for an absolute name. It is recorded as such a lookup, because the program may exit at once, and the
+ * second step withdraws that record.
  */
 
 import { readMessage } from "../../../dns/wire/read.js";
 import { FLAG, TYPE } from "../../../dns/wire/records.js";
 import type { NetworkAttempt, NetworkRefusal, OnDenied } from "../../../simulation/kernel/attempts.js";
 
-/** Queries that are further apart, in real time, belong to different lookups. */
+/** Queries that are further apart than this, in real time, belong to different lookups. */
 const LOOKUP_MS = 10_000;
 const MAX_NAMES = 512;
 
@@ -19,9 +20,9 @@ interface SearchSettings {
 }
 
 export class LookupRecorder {
-  /** From the oldest query to the latest. */
+  /** The outcomes of recent queries by name, oldest first. */
   private readonly recent = new Map<string, { readonly isFound: boolean; readonly at: number }>();
-  /** What a resolver appends to a name, in order. The last is empty. */
+  /** What a resolver appends to a name, in order. The last suffix is empty. */
   private readonly suffixes: readonly string[];
 
   constructor(
@@ -38,7 +39,8 @@ export class LookupRecorder {
     const response = await ask((denial) => (refusal = denial));
     this.onAttempt(response ? {} : { refusal });
     const reply = response && readMessage(Buffer.from(response));
-    // Resolvers also ask for IPv6 addresses and for the names of clients, which working clusters lack too.
+    // Only A queries count. Resolvers also ask for IPv6 addresses and clients' names, which fail in working clusters
+    // too.
     if (reply?.question?.type === TYPE.A) {
       const isTruncated = (reply.header.flags & FLAG.tc) !== 0;
       const isFound = isTruncated || reply.answers.some(({ data }) => data.type === TYPE.A);
@@ -47,7 +49,7 @@ export class LookupRecorder {
     return response;
   }
 
-  /** Takes the outcome of a query for a name without its trailing dot. */
+  /** Records the outcome of a query. `query` is a name without its trailing dot. */
   record(query: string, isFound: boolean): void {
     const { suffixes } = this;
     const nameWithout = (suffix: string): string => query.slice(0, query.length - suffix.length);
@@ -67,7 +69,10 @@ export class LookupRecorder {
     }
   }
 
-  /** Some programs ask in all domains at once, but none asks for the bare name after a success. */
+  /**
+   * Whether a query continues an earlier lookup of `name`. Some programs query all search domains at once, but no
+   * program asks for the bare name after a success.
+   */
   private isLaterStep(name: string, step: number): boolean {
     const earlier = this.suffixes.slice(0, step).map((suffix) => this.outcomeOf(name + suffix));
     return this.suffixes[step] ? earlier[0] !== undefined : earlier.every((isFound) => isFound === false);
@@ -77,7 +82,8 @@ export class LookupRecorder {
     const { suffixes } = this;
     this.onAttempt({ host: `${name}${suffixes[0]}.` });
     this.withdrawAbsolute(name);
-    // Not every resolver ends with the bare name. If that is found, it clears the failure.
+    // Not every resolver tries the bare name, so the last search domain ends the lookup. If the bare name is found
+    // afterwards, that clears the failure.
     const isLast = step === Math.max(1, suffixes.length - 2);
     if (isLast && !suffixes.slice(0, step + 1).some((suffix) => this.outcomeOf(name + suffix))) this.fail(name);
   }
@@ -90,7 +96,7 @@ export class LookupRecorder {
     this.onAttempt({ host, refusal: { reason: "noName" } });
   }
 
-  /** Whether a recent query has found the name, or undefined if there was none. */
+  /** Whether a recent query has found the name, or undefined if there was no such query. */
   private outcomeOf(query: string): boolean | undefined {
     const outcome = this.recent.get(query);
     return outcome && this.now() - outcome.at < LOOKUP_MS ? outcome.isFound : undefined;

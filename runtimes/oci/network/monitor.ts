@@ -11,7 +11,10 @@ import { toEnterArguments } from "../../host/namespace-files.js";
 import type { RouterNamespace } from "./namespace.js";
 import { createReportParser, type PacketReport } from "./reports.js";
 
-/** $0 is nft, and $1 is mockube, which may have been killed before setpriv asked for a signal at its death. */
+/**
+ * $0 is nft, and $1 is mockube's PID. The script checks its parent, because mockube may have been killed before setpriv
+ * asked for a signal at its death.
+ */
 const SCRIPT = '[ "$PPID" = "$1" ] && echo entered && exec "$0" --numeric monitor trace';
 /** A row of /proc/net/netlink for a netfilter socket, protocol 12, that has joined a multicast group. */
 const SUBSCRIBED = /^\S+ +12 +\S+ +0*[1-9a-f]/m;
@@ -70,7 +73,7 @@ export class TraceMonitor {
     return child;
   }
 
-  /** No connection is lost meanwhile, because clients repeat their SYNs. */
+  /** Handles the monitor's exit. No connection is lost until it restarts, because clients repeat their SYNs. */
   private onEnd(child: ChildProcess, reason: string): void {
     if (this.child !== child) return;
     this.child = undefined;

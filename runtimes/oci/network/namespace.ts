@@ -1,4 +1,7 @@
-/** The router's network namespace. A file descriptor keeps it, so it has no process to lose, and ends with mockube. */
+/**
+ * The router's network namespace. A file descriptor keeps it alive, so it depends on no helper process, and ends with
+ * mockube.
+ */
 
 import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { runCommand } from "../../host/commands.js";
@@ -7,7 +10,7 @@ import { keepNamespaces, type NamespaceFiles, toEnterArguments } from "../../hos
 import type { ImageHost } from "../host.js";
 import SETUP from "./set-up-router.sh" with { type: "text" };
 
-/** The old rules stay in force while nft hangs, so this is shorter than the default. */
+/** The old rules stay in force while nft hangs, so this timeout is shorter than the default. */
 const TIMEOUT_MS = 20_000;
 
 export interface RouterNamespace {

@@ -1,6 +1,7 @@
 /**
- * A node's own address and its loopback also have node ports, host ports and the kubelet, which its kernel knows nothing
- * of. Rules in the node's namespace send those to the router, under addresses that stand for the two. Pure.
+ * Node ports, host ports and the kubelet's port are reachable at a node's own address and on its loopback, but the
+ * kernel does not know them. Rules in the node's namespace therefore send those connections to the router, with an
+ * alias in place of each of the two addresses. Pure.
  */
 
 import type { Frontend } from "../../../kubelet/proxy.js";
@@ -10,7 +11,10 @@ import { GATEWAY_ADDRESS } from "../../host/pod-link.js";
 export const LOOPBACK_ADDRESS = "127.0.0.1";
 const LOOPBACK_ALIAS = "169.254.1.2";
 
-/** Returns the address that the router uses for `address` with the pod or node at `own`, which would discard the others. */
+/**
+ * Returns the address that the router uses for `address` when it talks to the pod or node at `own`. Loopback and `own`
+ * need aliases, because the receiver would discard packets from those addresses.
+ */
 export function toAlias(address: string, own: string): string {
   if (isLoopback(address)) return LOOPBACK_ALIAS;
   return address === own ? GATEWAY_ADDRESS : address;

@@ -10,7 +10,7 @@ import type { ImageMachine } from "../context.js";
 import type { NetworkedPod, NetworkOwner, PodAttachment } from "./attachment.js";
 import { planNodeRules } from "./node-ports.js";
 
-/** kube-proxy sets the same, for node ports on loopback. */
+/** kube-proxy also sets route_localnet, so that node ports work on loopback. */
 const HOLD_NETWORK = "echo 1 >/proc/sys/net/ipv4/conf/all/route_localnet; echo $$; read -r _";
 
 export interface NodeLink {
@@ -38,12 +38,12 @@ export class NodeNamespace {
     this.opening = this.open(attach);
   }
 
-  /** False once a new pod needs a new namespace. */
+  /** False once the namespace has ended or has been unplugged. The next pod then needs a new namespace. */
   get isUsable(): boolean {
     return !this.hasEnded && !this.attachment?.isUnplugged;
   }
 
-  /** The namespace ends with the `cleanup` of its last pod. */
+  /** Adds a pod. The namespace ends with the `cleanup` of its last pod. */
   join(member: NetworkedPod, cleanup: ShutdownStack): Promise<NodeLink> {
     this.members.add(member);
     cleanup.add(async () => {

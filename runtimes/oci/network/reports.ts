@@ -1,9 +1,9 @@
-/** Parses what `nft monitor trace` prints for the `report_` chains of `table.ts`. It has no JSON for traces. */
+/** Parses what `nft monitor trace` prints for the `report_` chains of `table.ts`. nft has no JSON output for traces. */
 import type { Place, Protocol } from "../../../simulation/container.js";
 import type { Outcome } from "./table.js";
 
 export interface PacketReport {
-  /** `relay` is a SYN or a datagram for mockube. The others tell what the kernel has done with a connection. */
+  /** `relay` is a SYN or a datagram for mockube. The other kinds tell what the kernel has done with a connection. */
   readonly kind: "relay" | Outcome;
   readonly protocol: Protocol;
   readonly client: Place;

@@ -31,7 +31,7 @@ interface Link {
 }
 
 export class PodRouter {
-  /** By the pod's address. */
+  /** The router's links, by the address of their pod or node. */
   private readonly links = new Map<string, Link>();
   private readonly signalSockets = new Map<string, DatagramSocket>();
   private readonly broker: SocketBroker;
@@ -42,7 +42,7 @@ export class PodRouter {
   private nodeUpdates: readonly Promise<void>[] = [];
   private lastLink = 0;
   private isClosed = false;
-  /** Pods are linked meanwhile, because the helpers are slow to start. */
+  /** Resolves when the router's helper processes have started. They are slow to start, so pods are linked meanwhile. */
   readonly started: Promise<unknown>;
 
   constructor(
@@ -150,14 +150,17 @@ export class PodRouter {
     return new Promise((resolve, reject) => {
       const socket = this.signalSockets.get(signal);
       if (!socket) return resolve();
-      // The rule that takes a signal also drops it, which its sender sees as EPERM.
+      // The rule that receives a signal datagram also drops it, which the sender sees as EPERM.
       socket.send("", port, address, (error: NodeJS.ErrnoException | null) =>
         error && error.code !== "EPERM" ? reject(error) : resolve(),
       );
     });
   }
 
-  /** Also opens the UDP ports that the state names, and updates the nodes' own rules. */
+  /**
+   * Reads the router's state from the cluster. It also opens the UDP ports that the state names, and updates the nodes'
+   * own rules.
+   */
   private readState(): RouterState {
     const informers = this.context.informers();
     const pods = informers.informer(PODS);

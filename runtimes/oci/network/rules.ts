@@ -1,8 +1,9 @@
 /**
  * Turns the router's state into nftables rules, and two sets of rules into an update. Pure.
  *
- * A chain is named after its content, and never changes. An update adds the new ones, switches the root chains in one
- * transaction, and removes the old ones. So it is atomic, although the kernel takes only small batches in a user namespace.
+ * A chain is named after its content, and never changes. An update adds the new chains, switches the root chains in one
+ * transaction, and removes the old chains. The update is therefore atomic, although the kernel takes only small batches
+ * in a user namespace.
  */
 import { createHash } from "node:crypto";
 import type { Allowance } from "../../../kubelet/policies/plan.js";
@@ -53,7 +54,7 @@ class RuleObjects {
     return name;
   }
 
-  /** The clients whose session is with an endpoint. */
+  /** Declares the set of clients whose session affinity binds them to this endpoint. */
   sessions({ key, seconds }: NonNullable<KernelRoute["affinity"]>, endpoint: Place): string {
     const name = nameAfter("sessions", `${key} ${seconds} ${placeText(endpoint)}`);
     this.byName.set(name, {
@@ -101,7 +102,7 @@ function endpointChain(objects: RuleObjects, { protocol }: Frontend, { endpoints
     const remember = sessions ? `update @${sessions} { ip saddr } ` : "";
     const translate = `meta l4proto ${protocol.toLowerCase()} ${remember}dnat to ${placeText(endpoint)}`;
     if (sessions) resumed.push(`ip saddr @${sessions} ${translate}`);
-    // One of those that remain, which gives each endpoint the same chance.
+    // Each rule matches with a probability of one over the number of remaining endpoints, so all get the same chance.
     chosen.push(`numgen random mod ${endpoints.length - index} 0 ${translate}`);
   }
   return objects.chain("endpoints", [...resumed, ...chosen]);
@@ -164,7 +165,9 @@ function policyRules(objects: RuleObjects, pods: readonly RoutedPod[], snatAddre
   return { egress: objects.lookUp("ip saddr", egress), ingress: objects.lookUp("ip daddr", ingress) };
 }
 
-/** Drops a packet whose field `podField` has a real pod, and whose `hostField` has a host which that pod cannot reach. */
+/**
+ * Drops a packet if its `podField` is a real pod's address, and its `hostField` is a host that the pod cannot reach.
+ */
 function faultRules(
   objects: RuleObjects,
   podField: string,
@@ -180,7 +183,7 @@ function faultRules(
   return objects.lookUp(podField, entries);
 }
 
-/** Unless the kernel `forwards`, the rules only say who answers a ping. */
+/** Plans the ruleset for a state. If the kernel cannot forward, the rules only decide which addresses answer a ping. */
 export function planRules(
   { pods, frontends, hosts: hostAddresses, unreachable }: RouterState,
   forwards: boolean,

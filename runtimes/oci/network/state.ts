@@ -36,20 +36,23 @@ export interface RoutedCluster {
 /** A pod or node that has a link to the router. */
 interface LinkedPod {
   readonly address: string;
-  /** Its latest version. A pod keeps its policies while it outlives its object. Undefined for a node. */
+  /** The pod's latest object. A pod that still runs after its deletion keeps its policies. Undefined for a node. */
   readonly pod: Pod | undefined;
 }
 
 export interface RoutedPod {
   readonly address: string;
-  /** Set if the pod has other containers too. Only mockube knows who serves its remaining ports. */
+  /**
+   * The ports of the pod's real containers. Set only if the pod also has other containers, in which case only mockube
+   * knows who serves its remaining ports.
+   */
   readonly realPorts: readonly Frontend[] | undefined;
   /** Undefined if everything is allowed. */
   readonly egress: readonly Allowance[] | undefined;
   readonly ingress: readonly Allowance[] | undefined;
 }
 
-/** A plan whose endpoints are all real. Without `clients`, it is for every pod. */
+/** A plan whose endpoints are all real. Without `clients`, the route applies to every pod. */
 export interface KernelRoute extends RoutePlan {
   readonly clients?: readonly string[];
 }

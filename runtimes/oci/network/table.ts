@@ -26,8 +26,9 @@ export const ROOT_CHAINS = [
 export type RootChain = (typeof ROOT_CHAINS)[number];
 
 /**
- * A datagram from one of these ports of the gateway is a signal, which changes a set without running nft. The first two
- * choose the error for the client at its destination. `suspend` relays all new connections until the next update.
+ * A datagram from one of these ports of the gateway is a signal, which changes a set without running nft. `refuse` and
+ * `unreachable` choose the error for the client to which the datagram is addressed. `suspend` relays all new
+ * connections until the next update.
  */
 export const SIGNAL_PORTS = { refuse: 9, unreachable: 10, suspend: 11 } as const;
 export type RouterSignal = keyof typeof SIGNAL_PORTS;
@@ -38,10 +39,12 @@ const expiringSet = (name: string, type: string, seconds: number): string =>
 
 const PLACE = "ipv4_addr . inet_service";
 const CLIENT = "ip saddr . tcp sport";
-/** The protocol of the packet that an ICMP error quotes is UDP. */
+/** Matches an ICMP error that quotes a UDP packet. */
 const QUOTES_UDP = "@th,136,8 17";
 
-/** Needs neither conntrack nor NAT. `reports.ts` reads the traces of the `report_` chains. */
+/**
+ * The rules of the relay, which need neither conntrack nor NAT. `reports.ts` reads the traces of the `report_` chains.
+ */
 const RELAY = `
   ${ROOT_CHAINS.map((name) => `chain ${name} { }`).join("\n")}
   ${expiringSet("refused", PLACE, 5)}
@@ -77,8 +80,8 @@ const OUTCOMES = ["accepted", "closed", "denied"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
 /**
- * Reports an outcome at most once a second for each client and destination, unless there was another in between. The
- * packet must then reach its hook's policy, because only that line of a trace has the mark.
+ * Reports an outcome at most once a second for each client and destination, unless a different outcome came in between.
+ * The packet must then reach its hook's policy, because only that line of a trace has the mark.
  */
 function outcomeChains(outcome: Outcome): string {
   const forgetOthers = OUTCOMES.filter((other) => other !== outcome).map(

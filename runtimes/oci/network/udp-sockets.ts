@@ -1,6 +1,7 @@
 /**
- * Carries datagrams between real pods and mockube. Node cannot tell where a datagram was sent, so the router has a socket
- * for each address and port. Those that the cluster knows are opened in advance, and others on first use.
+ * Carries datagrams between real pods and mockube. Node cannot tell where a datagram was sent, so the router has a
+ * socket for each address and port. The ports that the cluster knows are opened in advance, and all others on first
+ * use.
  */
 
 import type { Socket } from "node:dgram";
@@ -10,7 +11,10 @@ import { isLoopback } from "../../../simulation/kernel/network.js";
 import type { SocketBroker } from "../../host/socket-broker.js";
 import { fromAlias, toAlias } from "./node-ports.js";
 
-/** The limit for each of the two kinds of sockets, which use mockube's file descriptors. */
+/**
+ * Limits the sockets that are opened in advance, and separately those opened on first use. Each takes a file
+ * descriptor.
+ */
 const MAX_SOCKETS = 512;
 
 const keyOf = ({ address, port }: Place): string => `${address}:${port}`;
@@ -18,7 +22,7 @@ const isBindable = ({ address, port }: Place): boolean =>
   isIPv4(address) && !isLoopback(address) && address !== "0.0.0.0" && port > 0;
 
 export class UdpSockets {
-  /** From the least to the most recently used. */
+  /** The open sockets, from the least to the most recently used. */
   private readonly sockets = new Map<string, Promise<Socket | undefined>>();
   private known = new Set<string>();
   private isClosed = false;
@@ -29,7 +33,7 @@ export class UdpSockets {
     private readonly onError: (error: Error) => void,
   ) {}
 
-  /** Opens these ports, and keeps them open. Earlier ones take precedence. */
+  /** Opens these ports, and keeps them open. If there are too many, the first ports in the list are kept. */
   setKnown(ports: readonly Place[]): void {
     const kept = [...new Map(ports.map((port) => [keyOf(port), port]))].slice(0, MAX_SOCKETS);
     this.known = new Set(kept.map(([key]) => key));
@@ -40,7 +44,7 @@ export class UdpSockets {
     await Promise.all(this.sockets.values());
   }
 
-  /** Resolves to undefined after a failure. The next use tries again. */
+  /** Opens a socket. Resolves to undefined after a failure. The next use tries again. */
   async open(local: Place): Promise<Socket | undefined> {
     if (this.isClosed || !isBindable(local)) return undefined;
     const key = keyOf(local);

@@ -20,7 +20,7 @@ interface UpdaterOptions {
 }
 
 export class RuleUpdater {
-  /** Undefined while the table's content is not known. */
+  /** The rules that are in the kernel. Undefined while the table's content is not known. */
   private installed: Ruleset | undefined;
   /** Whether the kernel can forward. Undefined until it has accepted a table. */
   private forwards: boolean | undefined;
@@ -32,7 +32,7 @@ export class RuleUpdater {
 
   constructor(private readonly options: UpdaterOptions) {}
 
-  /** Resolves once the current state is in effect. Changes that arrive during an update share the next one. */
+  /** Resolves once the current state is in effect. Changes that arrive during an update share the next update. */
   update(): Promise<void> {
     if (this.queued) return this.queued;
     this.queued = this.settled.then(async () => {
@@ -79,7 +79,9 @@ export class RuleUpdater {
     this.forwards = forwards;
   }
 
-  /** The old rules may allow what a new policy forbids, so they must not decide any more. */
+  /**
+   * Recovers from a failed update. The old rules may allow what a new policy forbids, so they must no longer decide.
+   */
   private async recover({ message }: Error): Promise<void> {
     const { suspend, warn } = this.options;
     this.installed = undefined;
