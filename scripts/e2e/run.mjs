@@ -1,20 +1,23 @@
-// Runs Kubernetes' own end-to-end tests against a cluster, each in a process of its own. README.md says how to begin.
+// Runs Kubernetes' own end-to-end tests against one or more clusters. README.md says how to begin.
 import { spawn, spawnSync } from "node:child_process";
-import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { focusOf, isSerial, LISTS, namesIn, verdictOf } from "./tests.mjs";
+import { focusOf, isSerial, LISTS, namesIn, toBatches, verdictOf, verdictsIn } from "./tests.mjs";
 
-const HELP = `Usage: node scripts/e2e/run.mjs PROGRAM KUBECONFIG [options]
+const HELP = `Usage: node scripts/e2e/run.mjs PROGRAM KUBECONFIG... [options]
 
-Runs the tests of PROGRAM, an e2e.test of Kubernetes, against the cluster in KUBECONFIG, and goes on where the results end.
+Runs the tests of PROGRAM, an e2e.test of Kubernetes, and skips those that already have a result.
+With several kubeconfigs, it divides the tests between their clusters.
 
   --list NAME        ${Object.keys(LISTS).join(" or ")}, or a file with the name of a test on each line (default: conformance)
   --focus REGEXP     only tests whose names match
   --results FILE     the table of verdicts (default: e2e-results.tsv); logs of tests that did not pass go to FILE.logs
   --again            run those again that did not pass
-  --at-once COUNT    how many tests run at the same time (default: 4)
-  --limit SECONDS    how long one may take (default: 900)
+  --at-once COUNT    how many tests run at the same time in each cluster (default: 4)
+  --batch COUNT      how many tests one process of PROGRAM runs, one after another (default: 1)
+  --limit SECONDS    how long a test may take; the tests of a batch pool their time (default: 900)
   --kubectl PATH     the kubectl that tests run (default: kubectl)
   --dry-run          only print the names
 `;
@@ -25,6 +28,7 @@ const OPTIONS = {
   results: { type: "string", default: "e2e-results.tsv" },
   again: { type: "boolean", default: false },
   "at-once": { type: "string", default: "4" },
+  batch: { type: "string", default: "1" },
   limit: { type: "string", default: "900" },
   kubectl: { type: "string", default: "kubectl" },
   "dry-run": { type: "boolean", default: false },
@@ -79,7 +83,9 @@ function selectTests(program, { list, focus }) {
 /** How long a test may clean up after its limit, in seconds. */
 const GRACE_SECONDS = 60;
 
-function run(program, kubeconfig, name, { limit, kubectl }) {
+/** Runs tests in one process. The verdict is for the process as a whole. */
+function run({ program, kubeconfig, kubectl, limitPerTest }, names, moreFlags = []) {
+  const limit = limitPerTest * names.length;
   const flags = [
     `--kubeconfig=${kubeconfig}`,
     `--kubectl-path=${kubectl}`,
@@ -92,7 +98,8 @@ function run(program, kubeconfig, name, { limit, kubectl }) {
     "--dump-logs-on-failure=false",
     "--ginkgo.no-color",
     `--ginkgo.timeout=${limit}s`,
-    `--ginkgo.focus=${focusOf(name)}`,
+    `--ginkgo.focus=${names.map(focusOf).join("|")}`,
+    ...moreFlags,
   ];
   return new Promise((resolve) => {
     const chunks = [];
@@ -115,6 +122,39 @@ function run(program, kubeconfig, name, { limit, kubectl }) {
   });
 }
 
+/** Returns no suites if the process has died before it has finished its report. */
+function readReport(file) {
+  try {
+    return JSON.parse(readFileSync(file, "utf8"));
+  } catch {
+    return [];
+  }
+}
+
+/** Runs several tests in one process, and returns the results that Ginkgo's report has for them. */
+async function runTogether(settings, names) {
+  const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-e2e-"));
+  try {
+    const report = path.join(folder, "report.json");
+    const { output } = await run(settings, names, [`--ginkgo.json-report=${report}`]);
+    return verdictsIn(readReport(report), names).map((result) => ({ ...result, output }));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** Yields a result for each test. A test that gets no verdict in its batch, as after a crash, runs again alone. */
+async function* runBatch(settings, names) {
+  const reported = names.length > 1 ? await runTogether(settings, names) : [];
+  yield* reported;
+  for (const name of names) {
+    if (reported.some((result) => result.name === name)) continue;
+    const startedAt = Date.now();
+    const result = await run(settings, [name]);
+    yield { ...result, name, seconds: Math.round((Date.now() - startedAt) / 1000) };
+  }
+}
+
 /** The rows of the results so far. */
 const readRows = (file) =>
   existsSync(file)
@@ -123,23 +163,33 @@ const readRows = (file) =>
         .filter((line) => line.includes("\t"))
     : [];
 
-async function runAll(program, kubeconfig, { names, left, verdicts, results, limits, atOnce }) {
-  const work = async (queue) => {
-    for (let name = queue.shift(); name !== undefined; name = queue.shift()) {
-      const startedAt = Date.now();
-      const { verdict, why, output } = await run(program, kubeconfig, name, limits);
-      const seconds = Math.round((Date.now() - startedAt) / 1000);
-      verdicts.set(name, verdict);
-      appendFileSync(results, `${[verdict, seconds, name, why.replaceAll("\t", " ").slice(0, 200)].join("\t")}\n`);
-      process.stdout.write(`${verdict.padEnd(8)}${String(seconds).padStart(4)} s  ${name}\n`);
-      if (verdict === "passed") continue;
-      mkdirSync(`${results}.logs`, { recursive: true });
-      writeFileSync(path.join(`${results}.logs`, `${name.replace(/\W+/g, "-").slice(0, 150)}.log`), output);
+function record(results, { name, verdict, seconds, why, output }) {
+  appendFileSync(results, `${[verdict, seconds, name, why.replace(/\s/g, " ").slice(0, 200)].join("\t")}\n`);
+  process.stdout.write(`${verdict.padEnd(8)}${String(seconds).padStart(4)} s  ${name}\n`);
+  if (verdict === "passed") return;
+  mkdirSync(`${results}.logs`, { recursive: true });
+  writeFileSync(path.join(`${results}.logs`, `${name.replace(/\W+/g, "-").slice(0, 150)}.log`), output);
+}
+
+async function runAll(settings, kubeconfigs, { names, left, verdicts, results, atOnce, batchSize }) {
+  const work = async (kubeconfig, queue) => {
+    for (let batch = queue.shift(); batch !== undefined; batch = queue.shift()) {
+      for await (const result of runBatch({ ...settings, kubeconfig }, batch)) {
+        verdicts.set(result.name, result.verdict);
+        record(results, result);
+      }
     }
   };
-  const parallel = left.filter((name) => !isSerial(name));
-  await Promise.all(Array.from({ length: atOnce }, () => work(parallel)));
-  await work(left.filter(isSerial));
+  const parallelNames = left.filter((name) => !isSerial(name));
+  const parallel = toBatches(parallelNames, batchSize, kubeconfigs.length * atOnce);
+  const serial = toBatches(left.filter(isSerial), batchSize, kubeconfigs.length);
+  await Promise.all(
+    kubeconfigs.map(async (kubeconfig) => {
+      await Promise.all(Array.from({ length: atOnce }, () => work(kubeconfig, parallel)));
+      // A serial test needs its cluster to itself.
+      await work(kubeconfig, serial);
+    }),
+  );
   const counts = new Map();
   for (const name of names) counts.set(verdicts.get(name), (counts.get(verdicts.get(name)) ?? 0) + 1);
   process.stdout.write(
@@ -151,10 +201,12 @@ async function runAll(program, kubeconfig, { names, left, verdicts, results, lim
 async function main() {
   const { values, positionals } = parseCommandLine();
   if (values.help) return void process.stdout.write(HELP);
-  if (positionals.length !== 2) return fail(HELP);
-  const [program, kubeconfig] = positionals.map((file) => path.resolve(file));
-  if (!existsSync(kubeconfig)) return fail(`there is no kubeconfig ${kubeconfig}`);
-  const limits = { limit: countOf(values, "limit"), kubectl: values.kubectl };
+  if (positionals.length < 2) return fail(HELP);
+  const [program, ...kubeconfigs] = positionals.map((file) => path.resolve(file));
+  const missing = kubeconfigs.find((file) => !existsSync(file));
+  if (missing) return fail(`there is no kubeconfig ${missing}`);
+  const settings = { program, kubectl: values.kubectl, limitPerTest: countOf(values, "limit") };
+  const batchSize = countOf(values, "batch");
   const atOnce = countOf(values, "at-once");
   const { results } = values;
   const rows = readRows(results);
@@ -165,7 +217,7 @@ async function main() {
   // a test that runs again gets a new row
   const kept = rows.filter((row) => !left.includes(row.split("\t")[2]));
   if (kept.length < rows.length) writeFileSync(results, kept.map((row) => `${row}\n`).join(""));
-  await runAll(program, kubeconfig, { names, left, verdicts, results, limits, atOnce });
+  await runAll(settings, kubeconfigs, { names, left, verdicts, results, atOnce, batchSize });
 }
 
 await main();

@@ -40,3 +40,39 @@ export function verdictOf(output, { code, isLate }) {
   // a test that does not fit the cluster ends without a verdict of its own
   return code === 0 ? { verdict: "skipped", why: messages.at(-1) ?? "" } : { verdict: "broken", why };
 }
+
+/**
+ * Divides tests into batches of at most `size`, with at least one batch for each worker if possible. Slow tests are
+ * often neighbours in the list, so neighbours go to different batches.
+ */
+export function toBatches(names, size, workers) {
+  const count = Math.max(Math.ceil(names.length / size), Math.min(workers, names.length));
+  return Array.from({ length: count }, (_, batch) => names.filter((_name, i) => i % count === batch));
+}
+
+const VERDICT_OF_STATE = {
+  passed: "passed",
+  skipped: "skipped",
+  failed: "failed",
+  panicked: "failed",
+  timedout: "late",
+};
+const withSingleSpaces = (text) => text.trim().replace(/\s+/g, " ");
+const nameOfSpec = (spec) => withSingleSpaces([...(spec.ContainerHierarchyTexts ?? []), spec.LeafNodeText].join(" "));
+
+/** The results of the named tests in Ginkgo's JSON report. Tests that did not run are left out. */
+export function verdictsIn(suites, names) {
+  // Ginkgo also calls a test skipped if it was never started. Only a test that skips itself has a message.
+  const specs = suites
+    .flatMap((suite) => suite.SpecReports ?? [])
+    .filter((spec) => spec.State !== "skipped" || spec.Failure?.Message);
+  const failedHook = specs.find((spec) => spec.LeafNodeType !== "It" && spec.State !== "passed");
+  return names.flatMap((name) => {
+    const matching = specs.filter((spec) => nameOfSpec(spec) === withSingleSpaces(name));
+    if (matching.length === 0) return [];
+    // Several specs can share a name. The test passes only if they all do, and the suite's own hooks too.
+    const { State, Failure } = matching.find((spec) => spec.State !== "passed") ?? failedHook ?? matching[0];
+    const seconds = Math.round(matching[0].RunTime / 1e9);
+    return { name, verdict: VERDICT_OF_STATE[State] ?? "broken", seconds, why: Failure?.Message ?? "" };
+  });
+}

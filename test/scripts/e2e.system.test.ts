@@ -8,7 +8,7 @@ import { ROOT } from "../repository/files.js";
 
 const SCRIPT = path.join(ROOT, "scripts/e2e/run.mjs");
 
-/** A fake e2e.test binary: it lists tests, and runs the one that `--ginkgo.focus` selects. */
+/** A fake e2e.test binary: it lists tests, and runs those that `--ginkgo.focus` selects. It logs each call. */
 const PROGRAM = `#!${process.execPath}
 const names = ["[sig-a] one (a+b) [Conformance]", "[sig-a] one (a+b) [Conformance] more", "[sig-a] wrong [Conformance]", "[sig-a] other", "[sig-a] long [Slow]"];
 const flag = (name) => process.argv.find((word) => word.startsWith(name + "="))?.slice(name.length + 1);
@@ -17,6 +17,18 @@ if (process.argv.includes("--list-tests")) {
   process.exit(0);
 }
 const [name, ...more] = names.filter((spec) => new RegExp(flag("--ginkgo.focus")).test(spec));
+const fs = require("node:fs");
+fs.appendFileSync("calls", require("node:path").basename(flag("--kubeconfig")) + " " + (more.length + 1) + "\\n");
+if (flag("--ginkgo.json-report")) {
+  if (more.includes("[sig-a] long [Slow]")) process.exit(2);
+  const SpecReports = names.map((spec) => {
+    const report = { ContainerHierarchyTexts: ["[sig-a]"], LeafNodeType: "It", LeafNodeText: spec.slice(8), RunTime: 0 };
+    if (![name, ...more].includes(spec)) return { ...report, State: "skipped" };
+    return spec.includes("wrong") ? { ...report, State: "failed", Failure: { Message: "expected\\ntwo" } } : { ...report, State: "passed" };
+  });
+  fs.writeFileSync(flag("--ginkgo.json-report"), JSON.stringify([{ SpecReports }]));
+  process.exit(SpecReports.some(({ State }) => State === "failed") ? 1 : 0);
+}
 if (name === undefined || more.length > 0) process.exit(9);
 const isWrong = name.includes("wrong");
 if (name.includes("other")) console.log("  [SKIPPED] needs a cloud\\nRan 0 of 5 Specs\\nSUCCESS! -- 0 Passed | 0 Failed | 0 Pending | 5 Skipped");
@@ -51,7 +63,8 @@ function prepared() {
       .filter((line) => line !== "")
       .map((line) => line.replace(/\t\d+\t/, "\t"))
       .sort();
-  return { folder, run, table };
+  const calls = (): string[] => readFileSync(path.join(folder, "calls"), "utf8").trim().split("\n").sort();
+  return { folder, run, table, calls };
 }
 
 describe("the runner for Kubernetes' e2e tests", () => {
@@ -79,6 +92,24 @@ describe("the runner for Kubernetes' e2e tests", () => {
     expect(await run("--list", "presubmit", "--dry-run")).toEqual(["[sig-a] other\n", 0]);
     writeFileSync(path.join(folder, "mine"), "[sig-a] other\n[sig-a] long [Slow]\n");
     expect((await run("--list", "mine"))[1]).toBe(0);
+    expect(table()).toEqual(["passed\t[sig-a] long [Slow]\t", "skipped\t[sig-a] other\tneeds a cloud"]);
+  });
+  it("divides batches between clusters, and records each test's own verdict", async () => {
+    const { folder, run, table, calls } = prepared();
+    writeFileSync(path.join(folder, "second"), "");
+    expect((await run("second", "--batch", "10", "--at-once", "1"))[1]).toBe(1);
+    expect(calls()).toEqual(["kubeconfig 2", "second 1"]);
+    expect(table()).toEqual([
+      "failed\t[sig-a] wrong [Conformance]\texpected two",
+      "passed\t[sig-a] one (a+b) [Conformance]\t",
+      "passed\t[sig-a] one (a+b) [Conformance] more\t",
+    ]);
+  });
+  it("runs the tests of a crashed batch one by one", async () => {
+    const { folder, run, table, calls } = prepared();
+    writeFileSync(path.join(folder, "mine"), "[sig-a] other\n[sig-a] long [Slow]\n");
+    await run("--list", "mine", "--batch", "10", "--at-once", "1");
+    expect(calls()).toEqual(["kubeconfig 1", "kubeconfig 1", "kubeconfig 2"]);
     expect(table()).toEqual(["passed\t[sig-a] long [Slow]\t", "skipped\t[sig-a] other\tneeds a cloud"]);
   });
   it.each([
