@@ -14,6 +14,8 @@ export function flagOption(key: FlagKey, defaults: FlagValues = FLAG_DEFAULTS): 
   const argumentSuffix = argument ? ` <${argument}>` : "";
   const usage = `${shortPrefix}--${flagName(key)}${argumentSuffix}`;
   const option = new Option(usage, description).default(defaults[key]);
+  // Commander has now parsed both names, and accepts either. Help and errors show only the preferred name.
+  if (preferredName) option.flags = `--${preferredName}${argumentSuffix}`;
   if (type.schema.enum) return option.choices(type.schema.enum);
   return type.parse ? option.argParser(argumentParser(type.parse)) : option;
 }
