@@ -30,6 +30,8 @@ export interface Finding {
   readonly causeId?: string;
   /** For a note about a skipped command, the name of its container. */
   readonly skippedIn?: string;
+  /** True for a `RealProgram` note about a real image. A note about a local program has the same code. */
+  readonly isRealImage?: boolean;
   /** The lines with the error from the log of the container that failed. */
   readonly log?: readonly string[];
   /** The workload whose failure causes this one, such as the server of a client that cannot connect. */
@@ -57,7 +59,7 @@ export interface FailedContainer {
 /** A finding before it is translated. */
 export type RawFinding = Classification & FindingContent;
 
-export interface FindingContent extends Pick<Finding, "object" | "field" | "causedBy" | "skippedIn"> {
+export interface FindingContent extends Pick<Finding, "object" | "field" | "causedBy" | "skippedIn" | "isRealImage"> {
   /** Set if `field` is one side of a mismatch, and the other may as well be wrong. The report then only mentions it. */
   readonly isMismatch?: boolean | undefined;
   /** The cause, in about 160 characters. */

@@ -128,7 +128,7 @@ export function completeFinding(
   translate: PhraseTranslator,
   withLog = true,
 ): Finding {
-  const { severity, code, object, field, isMismatch, causedBy, skippedIn, facts = [] } = raw;
+  const { severity, code, object, field, isMismatch, causedBy, skippedIn, isRealImage, facts = [] } = raw;
   const lines = [raw.message, ...facts];
   const side = isMismatch && field ? [say`one side of the mismatch is ${field}`] : [];
   const failed = withLog ? raw.failedContainer : undefined;
@@ -143,6 +143,7 @@ export function completeFinding(
     hasFix: raw.fix !== undefined,
     causeId: raw.causeId ?? causeIdOf([field, ...lines]),
     ...(skippedIn && { skippedIn }),
+    ...(isRealImage && { isRealImage }),
     ...(causedBy && { causedBy }),
     ...(log && { log }),
   };

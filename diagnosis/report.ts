@@ -24,13 +24,12 @@ function summarizeSkips(findings: readonly Finding[], caller: Caller): Finding[]
   });
 }
 
-/** The notes on local programs have the same code, and stay apart, because each names its mapping. */
-const isAboutRealImage = ({ code, message }: Finding): boolean =>
-  code === "RealProgram" && message.split("\n", 1)[0].endsWith("runs its real image");
-
-/** Replaces the notes on real containers with one, which has each of their facts once. */
+/**
+ * Replaces the notes on real containers with a single note, which has each of their facts once. The notes on local
+ * programs stay apart, because each names its mapping.
+ */
 function summarizeRealContainers(findings: readonly Finding[], caller: Caller): readonly Finding[] {
-  const notes = findings.filter(isAboutRealImage);
+  const notes = findings.filter(({ isRealImage }) => isRealImage);
   if (notes.length < 2) return findings;
   const listTargets = (group: readonly Pick<Finding, "object">[]): string =>
     formatList(group.map(({ object }) => formatTarget(object)));
@@ -45,7 +44,7 @@ function summarizeRealContainers(findings: readonly Finding[], caller: Caller): 
     `${notes.length} containers run their real images (in ${listTargets(notes)}); ${allNotes} lists them`,
     ...[...groupBy(facts, ({ text }) => text)].map(([text, group]) => `${listTargets(group)}: ${text}`),
   ];
-  return [...findings.filter((finding) => !isAboutRealImage(finding)), { ...notes[0], message: lines.join("\n") }];
+  return [...findings.filter(({ isRealImage }) => !isRealImage), { ...notes[0], message: lines.join("\n") }];
 }
 
 /** Findings with one cause are printed once, unless their containers logged errors that differ in more than numbers. */

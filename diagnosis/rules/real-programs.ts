@@ -25,12 +25,13 @@ function describeProgram(
   context: CheckContext,
   uid: string,
   name: string,
-): Pick<RawFinding, "message" | "facts"> | undefined {
+): Pick<RawFinding, "message" | "facts" | "isRealImage"> | undefined {
   const realRun = context.realRunOf(uid, name);
   if (realRun) {
     return {
       message: say`container ${name} runs its real image`,
       facts: describeRealRun(realRun),
+      isRealImage: true,
     };
   }
   const standIn = context.standInOf(uid, name);
