@@ -5,6 +5,7 @@
 
 import { secondsToMs } from "../../api/machinery/int64.js";
 import type { Pod } from "../../client/api.js";
+import { MIN_GRACE_MS } from "../../client/helpers/grace-period.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { analyzeCommand } from "../command.js";
 import { killingEvent, type PodEvent } from "../events.js";
@@ -25,12 +26,6 @@ import {
 
 /** The time that the containers of a pod have to stop, in milliseconds. */
 export const gracePeriodMs = ({ spec }: Pod): number => secondsToMs(spec.terminationGracePeriodSeconds ?? 30);
-
-/**
- * A container has at least this time after the signal, even if its preStop hook has used up the grace period. Source:
- * minimumGracePeriodInSeconds.
- */
-const MIN_GRACE_MS = 2000;
 
 /** The usual time from the signal until the kubelet sees the container's exit. */
 const SHUTDOWN_MS: PacedDuration = { brisk: 300, real: 1500 };

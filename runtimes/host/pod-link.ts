@@ -2,7 +2,6 @@
  * Network code that local programs and real pods share: a pod's link to its gateway, and the forwarding of ports to the
  * pod's other containers.
  */
-import { readFile } from "node:fs/promises";
 import type { Server, Socket } from "node:net";
 import { createLimiter } from "../../client/limiter.js";
 import type { SocketBroker } from "./socket-broker.js";
@@ -16,20 +15,6 @@ export const BROKER_IDLE_MS = 60_000;
 /** Tries both loopback addresses, as containerd does for a forwarded port. */
 export const connectToLoopback = (broker: SocketBroker, port: number): Promise<Socket> =>
   broker.connect(port).catch(() => broker.connect(port, "::1"));
-
-const TCP_STATES = { connecting: "02", listening: "0A" } as const;
-
-/** Returns the local TCP ports in a state, in a process's network namespace, or none without /proc. Source: proc(5). */
-export async function readPorts(pid: number | "self", state: keyof typeof TCP_STATES): Promise<number[]> {
-  const tables = await Promise.all(
-    ["tcp", "tcp6"].map((name) => readFile(`/proc/${pid}/net/${name}`, "utf8").catch(() => "")),
-  );
-  // A row is `slot: local-address:port remote-address:port state`, in hexadecimal.
-  const row = new RegExp(`^ *\\d+: \\w+:(\\w+) \\w+:\\w+ ${TCP_STATES[state]} `, "gm");
-  return [...tables.join("").matchAll(row)].map(([, port]) => Number.parseInt(port, 16));
-}
-
-export const readListeningPorts = (pid: number | "self" = "self"): Promise<number[]> => readPorts(pid, "listening");
 
 /** The listeners in one namespace that forward the process's connections. */
 export class ForwardedPorts {

@@ -431,7 +431,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
 
   /**
    * Records whether the process handles its stop signal. This is polled, because the signal can come from outside at
-   * any time. Once the signal has been sent, only a newly installed handler changes the record.
+   * any time. After a signal from outside, only a newly installed handler changes the record.
    */
   private recordStopReaction(): void {
     const pid = this.launched?.main.findHostPid();

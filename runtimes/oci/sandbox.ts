@@ -14,7 +14,7 @@ import type { IdRange, ImageHost } from "./host.js";
 import INIT_POD from "./init-pod.sh" with { type: "text" };
 import type { NetworkedPod, PodAttachment, RealNetwork } from "./network/index.js";
 import type { NodeLink } from "./network/node.js";
-import { type PauseProcess, startPause } from "./pause.js";
+import { type PauseProcess, startPause } from "./pause-container.js";
 import { installShim } from "./shim.js";
 import WITH_FOLDER from "./with-pod-folder.sh" with { type: "text" };
 

@@ -1,9 +1,8 @@
 /** Stops the real containers of a cluster side by side, after its kubelets have stopped. */
 import { createDeferred } from "../../client/helpers/deferred.js";
+import { MIN_GRACE_MS } from "../../client/helpers/grace-period.js";
 import type { ShutdownTerms } from "../../kubelet/real-runtime.js";
 
-/** Source: pkg/kubelet/kuberuntime minimumGracePeriodInSeconds. */
-const MIN_GRACE_MS = 2000;
 const REACTION_POLL_MS = 250;
 
 export interface StoppingContainer {

@@ -14,7 +14,7 @@ import type { ImageDescription } from "./describe.js";
 import type { ImageHost } from "./host.js";
 import { openRouterNamespace, type RouterNamespace } from "./network/namespace.js";
 import { createTable, TABLE } from "./network/table.js";
-import { startPause } from "./pause.js";
+import { startPause } from "./pause-container.js";
 import { Pauses } from "./pausing.js";
 import { Runc } from "./runc.js";
 import { openPodNamespaces, type PodSandbox } from "./sandbox.js";

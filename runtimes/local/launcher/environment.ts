@@ -6,7 +6,7 @@ import type { Socket } from "node:net";
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { UserError } from "../../../client/user-error.js";
 import { createFiles, readTerminationMessage, refuseCrlfScript } from "../../host/files.js";
-import { readListeningPorts } from "../../host/pod-link.js";
+import { readListeningPorts } from "../../host/tcp-sockets.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { findTools } from "../../host/tool-search.js";
 import { withIds } from "../../host/user-ids.js";

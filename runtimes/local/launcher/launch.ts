@@ -1,5 +1,6 @@
 /** One start of a local process, from preparing its environment to removing it. */
 import type { Socket } from "node:net";
+import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
 import { createLimiter, type Limiter } from "../../../client/limiter.js";
 import type { ProcessRoots } from "../../host/process-tree.js";
 import { SIGKILL_EXIT_CODE } from "../link.js";
@@ -7,8 +8,6 @@ import type { ProcessExit, RequestedPort, RunContainer } from "../messages.js";
 import type { RunEnvironment } from "./environment.js";
 import type { OutputHandler, UserProcess } from "./process.js";
 
-/** Source: pkg/kubelet/kuberuntime minimumGracePeriodInSeconds. */
-const MIN_GRACE_MS = 2000;
 /** The process's ports are polled at growing intervals, because a server opens them soon after its start. */
 const PORT_POLL_MS = { first: 20, last: 1000, factor: 1.3 };
 

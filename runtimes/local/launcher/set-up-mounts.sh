@@ -1,10 +1,11 @@
 # shellcheck shell=sh
-# Makes a local process's mounts. PIPES is set in a new PID namespace, and is the folder for the output pipes. Where /proc is partly
-# masked, as in Docker, the kernel refuses a new one, and the host's stays. The script uses pivot_root because chroot
-# would forbid nested user namespaces, and then detaches the old root.
+# Makes a local process's mounts. PIPES is set in a new PID namespace, and is the folder for the output pipes. Where
+# /proc is partly masked, as in Docker, the kernel refuses to mount a new /proc, so the process sees the host's. The
+# script uses pivot_root because chroot would forbid nested user namespaces, and then detaches the old root.
 #
 # The new root is in the temporary folder, so it must be unbindable while that folder is bound into it. Otherwise the
-# host's folders would appear again below /tmp. Only the process of a workload, which is no script, may do without.
+# host's folders would appear again below /tmp. Only the process of `mockube run WORKLOAD` may start without that
+# protection, because it never runs a manifest's script.
 set -eu
 read -r pid _ </proc/self/stat
 [ -z "$POD_HOSTNAME" ] || hostname "$POD_HOSTNAME" 2>/dev/null || true

@@ -19,15 +19,10 @@ import type { OnAttempt, Place } from "../../../simulation/container.js";
 import { isLoopback } from "../../../simulation/kernel/network.js";
 import type { NetworkStack } from "../../../simulation/program.js";
 import { pipeBothWays } from "../../host/pipe.js";
-import {
-  connectToLoopback,
-  ForwardedPorts,
-  GATEWAY_ADDRESS,
-  readListeningPorts,
-  readPorts,
-} from "../../host/pod-link.js";
+import { connectToLoopback, ForwardedPorts, GATEWAY_ADDRESS } from "../../host/pod-link.js";
 import { recordConnection } from "../../host/record-connection.js";
 import type { SocketBroker } from "../../host/socket-broker.js";
+import { readListeningPorts, readPorts } from "../../host/tcp-sockets.js";
 import type { RuntimeContext } from "../context.js";
 import { readListeners } from "./listeners.js";
 import type { LookupRecorder } from "./lookups.js";

@@ -2,19 +2,15 @@
 import { readFileSync } from "node:fs";
 import type { Place } from "../../../simulation/container.js";
 import { ANY_ADDRESS } from "../../../simulation/kernel/network.js";
+import { parseTcpSockets } from "../../host/tcp-sockets.js";
 
-/** `slot: local-address:port remote-address:port state`, in hexadecimal. */
-const LISTENING_ROW = /^ *\d+: (\w+):(\w+) \w+:\w+ 0A /gm;
 /** 127.0.0.0/8, also mapped to IPv6, and ::1, in little-endian words. */
 const LOOPBACK = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;
 
 /** Lists the listeners in the tables. Every address other than loopback is reported as `ANY_ADDRESS`. */
 export const parseListeners = (tables: string): Place[] =>
-  [...tables.matchAll(LISTENING_ROW)]
-    .map(([, address, port]) => ({
-      address: LOOPBACK.test(address) ? "127.0.0.1" : ANY_ADDRESS,
-      port: Number.parseInt(port, 16),
-    }))
+  parseTcpSockets(tables, "listening")
+    .map(({ hexAddress, port }) => ({ address: LOOPBACK.test(hexAddress) ? "127.0.0.1" : ANY_ADDRESS, port }))
     .sort((a, b) => a.port - b.port);
 
 function readTable(pid: number, name: string): string {

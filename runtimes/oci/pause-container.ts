@@ -4,7 +4,7 @@ import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { startNamespaceHolder } from "../host/holder.js";
 import HIDE_HOST from "./hide-host.sh" with { type: "text" };
 import type { ImageHost } from "./host.js";
-import PAUSE from "./pause.sh" with { type: "text" };
+import PAUSE from "./pause-container.sh" with { type: "text" };
 
 export interface PauseProcess {
   readonly hostPid: number;

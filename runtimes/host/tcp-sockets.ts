@@ -1,0 +1,28 @@
+/** Reads the TCP sockets of a network namespace from /proc/net/tcp and tcp6. Source: proc(5). */
+import { readFile } from "node:fs/promises";
+
+const TCP_STATES = { connecting: "02", listening: "0A" } as const;
+type TcpState = keyof typeof TCP_STATES;
+
+interface LocalEnd {
+  /** The address as the kernel prints it: in hexadecimal, in little-endian words. */
+  readonly hexAddress: string;
+  readonly port: number;
+}
+
+/** Returns the local end of each socket that is in this state. */
+export function parseTcpSockets(tables: string, state: TcpState): LocalEnd[] {
+  // A row is `slot: local-address:port remote-address:port state`, in hexadecimal.
+  const row = new RegExp(`^ *\\d+: (\\w+):(\\w+) \\w+:\\w+ ${TCP_STATES[state]} `, "gm");
+  return [...tables.matchAll(row)].map(([, hexAddress, port]) => ({ hexAddress, port: Number.parseInt(port, 16) }));
+}
+
+/** Lists the local ports of the sockets in this state, in a process's network namespace. Empty without /proc. */
+export async function readPorts(pid: number | "self", state: TcpState): Promise<number[]> {
+  const tables = await Promise.all(
+    ["tcp", "tcp6"].map((name) => readFile(`/proc/${pid}/net/${name}`, "utf8").catch(() => "")),
+  );
+  return parseTcpSockets(tables.join(""), state).map(({ port }) => port);
+}
+
+export const readListeningPorts = (pid: number | "self" = "self"): Promise<number[]> => readPorts(pid, "listening");
