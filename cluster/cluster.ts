@@ -50,7 +50,7 @@ export interface Cluster extends ClusterMethods {
    * StorageClasses.
    */
   readonly isNew: boolean;
-  /** The former name of `isNew`. */
+  /** @deprecated Use `isNew`. */
   readonly made: boolean;
   /** The DNS domain of Services and pods, such as `cluster.local`. */
   readonly clusterDomain: string;
@@ -191,7 +191,7 @@ export interface Cluster extends ClusterMethods {
    */
   stop(): Promise<void>;
   /**
-   * Stops the cluster. With `graceful`, real containers first get the time to save their data.
+   * With `graceful`, real containers get time to save their data before the cluster stops.
    *
    * @example
    * await cluster.stop({ graceful: true });

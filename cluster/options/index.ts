@@ -257,9 +257,12 @@ export interface ClusterOptions extends ServiceAccountOptions {
    * call `requests.clear()`. Default: the last 10,000 client requests, without bodies.
    */
   readonly requests?: RequestRecordingOptions | boolean;
-  /** Returns the URL that `mockube ui` opens. Default: the cluster has no web UI. */
+  /** @hidden For the CLI. Returns the URL that `mockube ui` opens. Default: the cluster has no web UI. */
   readonly page?: () => string | undefined;
-  /** Handles the requests of `mockube status` and `mockube down`. Default: only your program can stop the cluster. */
+  /**
+   * @hidden For the CLI. Handles the requests of `mockube status` and `mockube down`. Default: only your program can
+   * stop the cluster.
+   */
   readonly lifecycle?: {
     status(): Promise<object>;
     /** Call `stopPods` last, and await it. It throws, and leaves them running, if a pod's data cannot be saved. */
@@ -274,8 +277,10 @@ export interface ClusterOptions extends ServiceAccountOptions {
   /** Called before each startup step. */
   onProgress?(step: string): void;
   /**
-   * Called with each one-line notice, such as that a pod's data was lost, or that `from` contains no objects. Default: the
-   * notice becomes a process warning, and also goes to `log`.
+   * Called with a one-line notice whenever you should know of something that does not fail a call. Notices report data
+   * that was lost or may be incomplete in a copy, options that had no effect, a full disk, an upgrade, long waits, and
+   * problems with ports, kubeconfigs, real images and local programs. Default: the notice becomes a process warning,
+   * and also goes to `log`.
    */
   onNotice?(notice: string): void;
   /**

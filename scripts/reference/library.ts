@@ -104,7 +104,7 @@ function memberTable(api: Api, members: readonly Item[]): string {
       return [
         code(member.name + (isOptional ? "?" : "")),
         target ? link(shown, headingOf(api, target)) : shown,
-        member.doc,
+        member.doc.replace("@deprecated ", "Deprecated. "),
       ];
     }),
   );
@@ -118,7 +118,6 @@ function memberSection(api: Api, member: Item): string {
   if (arrow) calls.push(`${arrow[1]}: ${arrow[2]}`);
   const signatures = calls.length > 0 ? calls.map((call) => member.name + call) : [member.code];
   return blocks(
-    `### ${memberHeading(member)}`,
     member.doc,
     fence("ts", member.example!),
     signatures.length > 1 ? "Signatures:" : "Signature:",
@@ -133,10 +132,13 @@ const memberHeading = ({ name }: Item): string => (name.startsWith("[") ? `clust
 function itemSection(api: Api, name: string): string {
   const item = api.items.get(name);
   if (!item) throw new Error(`${name} is in SECTIONS of scripts/reference/library.ts, but not in the library`);
-  const members = membersOf(api, item);
+  // Unlike an internal member, a hidden member stays in the package's types.
+  const members = membersOf(api, item).filter(({ doc }) => !doc.startsWith("@hidden "));
   const detailed = members
     .filter(({ example }) => example)
     .sort((a, b) => memberHeading(a).localeCompare(memberHeading(b), "en"));
+  // The overloads of a method share one row and one heading.
+  const firstOverloads = detailed.filter((member, i) => member.name !== detailed[i - 1]?.name);
   const bases = item.bases.filter((base) => mentioned(base).length > 0);
   const isShownAsCode = !item.members && !item.code.startsWith("class ") && !name.includes(".");
   return blocks(
@@ -152,7 +154,7 @@ function itemSection(api: Api, name: string): string {
     ...bases.map((base) => `Extends ${link(code(readable(api, base)), headingOf(api, mentioned(base)[0]))}.`),
     table(
       ["Member", "Summary"],
-      detailed.map((member) => [
+      firstOverloads.map((member) => [
         link(code(memberHeading(member)), memberHeading(member)),
         member.doc.split(/(?<=\.)\s/)[0],
       ]),
@@ -161,7 +163,9 @@ function itemSection(api: Api, name: string): string {
       api,
       members.filter(({ example }) => !example),
     ),
-    ...detailed.map((member) => memberSection(api, member)),
+    ...detailed.map((member) =>
+      blocks(firstOverloads.includes(member) && `### ${memberHeading(member)}`, memberSection(api, member)),
+    ),
   );
 }
 

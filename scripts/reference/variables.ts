@@ -4,7 +4,7 @@ import { blocks, code, table } from "./markdown.js";
 const READ = {
   MOCKUBE_CODE_CACHE: "`off` turns off the per-user cache of compiled code.",
   MOCKUBE_COMMAND:
-    "The command with which the Python and Go packages start mockube. By default, they look in `node_modules` and then on the PATH, and a wheel falls back to its own copy.",
+    "The command with which the Python, Go and Java packages start mockube. By default, they look in `node_modules` and then on the PATH, and a wheel falls back to its own copy.",
   MOCKUBE_CONTROLLERS: "The controllers that run under [envtest](../envtest.md), such as `gc,namespace` or `all`.",
   MOCKUBE_KIND_CONFIG:
     "A mockube config file for the clusters that the [stand-in for kind](../moving-from-kind.md) creates.",
