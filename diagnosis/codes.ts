@@ -162,11 +162,11 @@ export const FINDINGS = {
   ),
   RealProgram: finding(
     ["note"],
-    "A container runs its [real image](../what-runs.md#a-real-image), or a [local program](programs.md#map-an-image) in its place.",
+    "A container runs its [real image](../what-runs.md#a-real-image), or a [local program](local-programs.md#map-an-image) in its place.",
   ),
   InvalidSysctl: finding(
     ["warning"],
-    "A [privileged container](programs.md#privileged-containers) on the node has written a value that a kernel would refuse.",
+    "A [privileged container](real-images.md#kernel-settings) on the node has written a value that a kernel would refuse.",
   ),
   UnusedMapping: finding(["note"], "An image is mapped to a local program, but no container has started with it."),
   UnusedRealImage: finding(["note"], "A name in `--real-images` has matched no container since the cluster started."),

@@ -22,8 +22,8 @@ describe("the README's test", () => {
 });
 
 describe("README", () => {
-  const text = read("README.md");
   it("creates the StatefulSet and resolves web-0 without kubectl", async () => {
+    const text = read("docs/getting-started.md");
     const [create, resolve] = marked(text, "sh without-kubectl")!.replaceAll("npx mockube ", "").split("\n");
     const home = mkdtempSync(path.join(os.tmpdir(), "mockube-readme-"));
     const surroundings = { cwd: ROOT, env: { HOME: home } };

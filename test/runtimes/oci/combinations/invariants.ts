@@ -1,4 +1,4 @@
-/** What docs/reference/programs.md promises about a server's data. Each function returns the promises that are broken. */
+/** What docs/reference/real-images.md promises about a server's data. Each function returns the promises that are broken. */
 import { ADDED_ADDRESS, SHARED_MEMORY_FILE, type Store } from "./manifests.js";
 import type { Observation, StoreContents, Writes } from "./observe.js";
 
