@@ -56,7 +56,7 @@ export const FINDINGS = {
   ),
   UndeclaredProbePort: finding(
     ["warning", "note"],
-    "A container declares ports, but not that of its probe. It is a note if its configuration suggests that the port is open.",
+    "A container declares ports, but not its probe's port. It is a note if its configuration suggests that the port is open.",
   ),
   ClosedTargetPort: finding(
     ["warning", "note"],

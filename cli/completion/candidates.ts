@@ -66,7 +66,11 @@ function candidatesAfter(program: Command, before: readonly string[], current: s
 
   const help = command.createHelp();
   if (current.startsWith("-"))
-    return help.visibleOptions(command).flatMap(({ long, description }) => (long ? { word: long, description } : []));
+    return help.visibleOptions(command).flatMap(({ flags, description }) => {
+      // Offer the name that the help shows, because an option's `long` can be a hidden alias.
+      const word = flags.match(/--[\w-]+/g)?.at(-1);
+      return word ? { word, description } : [];
+    });
   const subcommands = argumentIndex === 0 ? help.visibleCommands(command) : [];
   return [
     ...subcommands.map((child) => ({ word: child.name(), description: child.description() })),

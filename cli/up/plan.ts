@@ -105,7 +105,7 @@ function formatFlag(key: FlagKey, value: FlagValues[FlagKey]): string[] {
     return [`the run entries for ${value.map(({ image }) => image).join(", ")}`];
   const items = formatItems(key, value);
   const args = COMMA_SEPARATED.includes(key) ? [items.join(",")] : items;
-  return args.map((arg) => `--${flagName(key)} ${quoteForHostShell(arg)}`);
+  return args.map((arg) => `--${FLAGS[key].preferredName ?? flagName(key)} ${quoteForHostShell(arg)}`);
 }
 
 /** Formats options as a command line, followed by those that have no flag. Returns "" if there are none. */
