@@ -11,6 +11,8 @@ describe("completion", () => {
     ["snapshot re", ["restore", "remove"]],
     ["image ls --j", ["--json"]],
     ["down --de", ["--delete"]],
+    ["up --prog", ["--program"]],
+    ["up --ima", ["--images"]],
     ["up --no-", ["--no-anonymous-auth", "--no-page"]],
     ["up --pace ", ["instant", "brisk", "real"]],
     ["up --detach --pace=r", ["--pace=real"]],
