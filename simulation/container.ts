@@ -337,6 +337,8 @@ export interface ProcessStreams {
 export interface ContainerCommandStreams extends ProcessStreams {
   /** Receives the errors about commands that are missing or not simulated, even if they do not reach `stderr`. */
   readonly onUnavailable?: ((message: string) => void) | undefined;
+  /** Receives each command that a shell is about to run, with the name of its script. */
+  readonly onShellCommand?: ((script: string, line: number, args: readonly string[]) => void) | undefined;
 }
 
 export interface WindowSize {

@@ -127,6 +127,8 @@ export interface Process {
    * @internal Told when a command is missing or not simulated, even if the script hides the error. Children inherit it.
    */
   readonly onUnavailable?: ((message: string) => void) | undefined;
+  /** @internal Told of each command that a shell is about to run. Children inherit it. */
+  readonly onShellCommand?: ((script: string, line: number, args: readonly string[]) => void) | undefined;
   /** @internal */
   readonly causes: ProcessCauses;
   /** Sets a file descriptor, like dup2. Pass `undefined` to close it. */

@@ -19,6 +19,7 @@ import { dim, print, printStderr, warn } from "../print.js";
 import { untilSignal } from "../signals.js";
 import { createSpinner } from "../spinner.js";
 import { createLocalSandboxFactory } from "./sandbox.js";
+import { createSetupWarnings } from "./setup-warnings.js";
 
 export interface ClassFlags {
   readonly learners?: number;
@@ -86,12 +87,14 @@ export async function startClass(flags: ClassFlags): Promise<void> {
     progress.step(`Starting: ${ready} of ${total} clusters are ready`);
   // This is a string with the reason if no sandbox is available.
   const openSandbox = await createLocalSandboxFactory();
+  const setupWarnings = createSetupWarnings();
   adoptAcceptedConnections();
   const labClass = await openClass({
     ...listed,
     ...{ folder, address, publicUrl, lab, labs, again, withhold, port, language, isLanguageSet, pace, onProgress },
     ...(typeof openSandbox === "string" ? { sandboxProblem: openSandbox } : { openSandbox }),
     onBug: printClusterBug,
+    onSetupWarning: setupWarnings.add,
   }).finally(() => progress.fail());
   isStarting = false;
 
@@ -107,6 +110,7 @@ export async function startClass(flags: ClassFlags): Promise<void> {
     if (isLocal(address) && publicUrl)
       warn(`the kubeconfigs work only on this machine. If learners use their own kubectl, add ${suggestHostFlags()}`);
     else if (isLocal(address)) warn(`only this machine can open these links. To share them, use ${suggestHostFlags()}`);
+    setupWarnings.startPrinting();
 
     releaseMemoryWhenIdle();
     await signalled;

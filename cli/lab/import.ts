@@ -1,33 +1,27 @@
 /** Implements `mockube lab import`. Loaded on demand, to keep other commands fast. */
 
+import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { escapeControlCharacters } from "../../api/kinds/text.js";
-import { importCourse } from "../../labs/import/course.js";
-import { importScenario, isScenario } from "../../labs/import/index.js";
+import { importCourse, importOneScenario } from "../../labs/import/course.js";
+import { isScenario } from "../../labs/import/index.js";
 import { importPhrasesFor } from "../../labs/import/phrases.js";
+import { formatDetails, formatSummary } from "../../labs/import/report.js";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import { print } from "../print.js";
-
-function printList(heading: string, lines: readonly string[]): void {
-  if (lines.length > 0) print(heading);
-  for (const line of lines) print(`  ${escapeControlCharacters(line)}`);
-}
 
 export async function importLab(source: string, target: string | undefined, language: string): Promise<void> {
   const phrases = importPhrasesFor(language);
   const folder = target ?? `${path.basename(path.resolve(source))}-lab`;
+  const isCourse = !isScenario(source);
+  const result = await (isCourse ? importCourse : importOneScenario)(source, folder, phrases);
+  print(isCourse ? phrases.importedCourse(result.labs.length, folder) : phrases.imported(folder));
+  print(...formatSummary(result, phrases));
+
+  const reportFile = path.join(folder, "import-report.txt");
+  const details = formatDetails(result, phrases).map((line) => `${escapeControlCharacters(line)}\n`);
+  await writeFile(reportFile, details.join(""));
   // Without a slash, the name could be that of a built-in lab.
   const argument = quoteForHostShell(folder.includes("/") ? folder : `./${folder}`);
-  if (isScenario(source)) {
-    const notes = await importScenario(source, folder, phrases);
-    print(phrases.imported(folder));
-    printList(phrases.toReplace, notes);
-    print(phrases.next(argument));
-  } else {
-    const { labCount, notes, leftOut } = await importCourse(source, folder, phrases);
-    print(phrases.importedCourse(labCount, folder));
-    printList(phrases.toReplace, notes);
-    printList(phrases.leftOut, leftOut);
-    print(phrases.nextForCourse(argument));
-  }
+  print(phrases.details(reportFile), isCourse ? phrases.nextForCourse(argument) : phrases.next(argument));
 }

@@ -1,7 +1,7 @@
 /** Implements `mockube lab test`. Loaded on demand, to keep other commands fast. */
 import { UserError } from "../../client/user-error.js";
 import { BUILT_IN, readEntry } from "../../labs/engine/catalog.js";
-import { isBuiltIn } from "../../labs/engine/format.js";
+import { isBuiltIn, type Lab } from "../../labs/engine/format.js";
 import { imagesOf, readImage } from "../../labs/engine/images.js";
 import type { FindSandbox } from "../../labs/engine/machine.js";
 import { playAll } from "../../labs/play/index.js";
@@ -10,6 +10,7 @@ import type { ClassConditions } from "../../labs/play/stage.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { createLocalSandboxFactory } from "../class/sandbox.js";
 import { linesOf, print, warn } from "../print.js";
+import { createTestProgress } from "./test-progress.js";
 
 export interface LabTestFlags {
   readonly solutions?: boolean;
@@ -22,6 +23,23 @@ async function localClassConditions(findSandbox: FindSandbox): Promise<ClassCond
   if (typeof openSandbox !== "string") return { openSandbox };
   warn(`testing for a class without terminals: ${openSandbox}`);
   return {};
+}
+
+const OUTCOMES = [
+  "passed",
+  "passed with warnings",
+  "started, but had no solution to test",
+  "had an error in the setup",
+  "failed",
+] as const;
+type Outcome = (typeof OUTCOMES)[number];
+
+function formatSummary(labs: readonly Lab[], outcomes: readonly Outcome[], unreadableCount: number): string[] {
+  const lines = OUTCOMES.flatMap((outcome) => {
+    const names = labs.filter((_, i) => outcomes[i] === outcome).map(({ name }) => name);
+    return names.length > 0 ? `${names.length} ${outcome}: ${names.join(", ")}` : [];
+  });
+  return unreadableCount > 0 ? [...lines, `${unreadableCount} could not be read`] : lines;
 }
 
 export async function testLabs(names: readonly string[], flags: LabTestFlags): Promise<void> {
@@ -38,19 +56,33 @@ export async function testLabs(names: readonly string[], flags: LabTestFlags): P
   const isClassEnough = flags.solutions && flags.class && names.length === 0;
   if (isClassEnough)
     warn(`playing the built-in labs only as in a class: add the argument ${BUILT_IN} to play them alone too`);
-  const options = { isQuick: flags.solutions, classConditions, isClassEnough, findSandbox };
-  let failed = unreadable.length;
-  for (const [i, report] of playAll(labs, options).entries()) {
-    const { problems, warnings } = await report;
-    for (const name of imagesOf(labs[i])) await readImage(labs[i], name).catch(({ message }) => warnings.push(message));
-    warnings.push(...reviewLab(labs[i]));
-    const hostCommands = isBuiltIn(labs[i]) ? [] : await listHostCommands(labs[i]);
-    if (problems.length > 0) failed++;
+  const progress = createTestProgress(labs);
+  const failedSetups = new Set<Lab>();
+  const reports = playAll(labs, {
+    isQuick: flags.solutions,
+    classConditions,
+    isClassEnough,
+    findSandbox,
+    onProgress: progress.update,
+    onSetupFailure: (lab) => failedSetups.add(lab),
+  });
+
+  async function printReport(lab: Lab, index: number): Promise<Outcome> {
+    const { problems, warnings } = await reports[index].finally(() => progress.finish(lab));
+    for (const name of imagesOf(lab)) await readImage(lab, name).catch(({ message }) => warnings.push(message));
+    warnings.push(...reviewLab(lab));
+    const hostCommands = isBuiltIn(lab) ? [] : await listHostCommands(lab);
     const findings = [...problems, ...warnings.map((warning) => `warning: ${warning}`), ...hostCommands];
-    print(
-      `${problems.length > 0 ? "✗" : "✓"} ${labs[i].name}`,
-      ...findings.flatMap(linesOf).map((line) => `    ${line}`),
-    );
+    print(`${problems.length > 0 ? "✗" : "✓"} ${lab.name}`, ...findings.flatMap(linesOf).map((line) => `    ${line}`));
+    if (problems.length > 0) return "failed";
+    if (failedSetups.has(lab)) return "had an error in the setup";
+    if (lab.steps.some(({ checks, solution }) => checks.length > 0 && !solution))
+      return "started, but had no solution to test";
+    return warnings.length > 0 ? "passed with warnings" : "passed";
   }
+
+  const outcomes = await Promise.all(labs.map(printReport));
+  print("", ...formatSummary(labs, outcomes, unreadable.length));
+  const failed = unreadable.length + outcomes.filter((outcome) => outcome === "failed").length;
   if (failed > 0) throw new UserError(`${failed} of ${labs.length + unreadable.length} labs failed`);
 }

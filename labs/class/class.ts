@@ -22,6 +22,7 @@ import { createClassroom } from "./classroom.js";
 import { deriveJoinCodes } from "./codes.js";
 import { type ClassRound, type Enrollment, enroll, type LearnerAccess } from "./enrollment.js";
 import type { ClassCourse, ClassRules, LearnerSeat } from "./learner.js";
+import type { Lesson } from "./lesson.js";
 import { createCheckLimiter } from "./limits.js";
 import { describeLostFiles } from "./lost-files.js";
 import { assignLearnerIds, type LearnerName } from "./names.js";
@@ -31,7 +32,7 @@ import type { OpenSandbox } from "./sandbox/types.js";
 import { createSiteFinder } from "./sites.js";
 import { createLaptops } from "./terminal/laptops.js";
 
-interface ClassSettings {
+interface ClassSettings extends Pick<Lesson, "onSetupWarning"> {
   readonly folder: string;
   readonly address: ClassAddress;
   /** The URL of a proxy in front of the web pages, which the links then use. */
@@ -174,7 +175,7 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
   const ports = await assignPorts(learnerNames, settings.port, roster, address.bindAddress);
 
   const limiters = { checkLimiter: createCheckLimiter(), setupLimiter: createLimiter(MAX_CONCURRENT_SETUPS) };
-  const lesson = { lab, language, isLanguageSet, ...limiters };
+  const lesson = { lab, language, isLanguageSet, onSetupWarning: settings.onSetupWarning, ...limiters };
   const firstRound = { number: (roster?.round ?? 0) + (again ? 1 : 0), lesson };
   const { isExamWithheld = false, areSolutionsWithheld = false } = settings.withhold ? ALL_WITHHELD : (roster ?? {});
   const withholding = { isExamWithheld, areSolutionsWithheld };

@@ -30,6 +30,8 @@ export interface Lesson {
   readonly setupLimiter: Limiter;
   /** Lets the commands that run on this machine use a withheld diagnosis. */
   readonly diagnosisKey?: string;
+  /** Called for each learner who goes on, or resumes, after an error in a setup. Only the teacher may see the message. */
+  readonly onSetupWarning?: (lab: Lab, step: number, message: string) => void;
 }
 
 /** Clamps a number read from the cluster, where learners can edit it. */
@@ -49,7 +51,7 @@ interface LessonHooks extends Pick<LabSession, "home"> {
 export async function openLesson(
   cluster: Cluster,
   folder: string,
-  { lab, language, checkLimiter, setupLimiter, diagnosisKey }: Lesson,
+  { lab, language, checkLimiter, setupLimiter, diagnosisKey, onSetupWarning }: Lesson,
   { home, onPrepare }: LessonHooks,
 ): Promise<() => Promise<LabSession>> {
   const kubeconfig = path.join(folder, "kubeconfig");
@@ -66,6 +68,7 @@ export async function openLesson(
     },
     home,
     progress: initialProgress(lab, files, language),
+    onSetupWarning: (step, message) => onSetupWarning?.(lab, step, message),
   };
 
   await recoverSetup(api);
@@ -79,6 +82,9 @@ export async function openLesson(
       0,
     );
   } else if (!(await hasStepSnapshot(api))) await snapshotStep(api);
+  // Learners can edit the saved message, so the teacher does not get it.
+  if (savedProgress?.setupFailure)
+    onSetupWarning?.(lab, clampCount(savedProgress.step, lab.steps.length), "It ran before the class was restarted.");
 
   const waitUntilProgressSaved = restoreProgressOnDelete(cluster, api);
   return async () => {

@@ -11,7 +11,10 @@ import type { Lab, LabCheck } from "./format.js";
 import { phrasesFor } from "./phrases.js";
 
 /** The commands or script of a check, or of a setup. */
-export type LabCommands = Pick<LabCheck, "run" | "script" | "timeout">;
+export interface LabCommands extends Pick<LabCheck, "run" | "script" | "timeout"> {
+  /** In the sandbox, called before each command, apart from those of other scripts that this one runs. */
+  readonly onCommand?: (line: number, args: readonly string[]) => void;
+}
 
 export interface LearnerHome {
   folder(): Promise<LabFolder>;

@@ -23,6 +23,7 @@ export const QUIET_MS = 2000;
 /** The scripts of a scenario sleep and wait for as long as a real cluster needs. */
 const SCENARIO_SETUP_SECONDS = 180;
 const MAX_FAILURE_LENGTH = 400;
+const MAX_COMMAND_LENGTH = 160;
 
 /** A lab that a learner works on. */
 export interface LabSession extends LabCheckContext {
@@ -31,6 +32,8 @@ export interface LabSession extends LabCheckContext {
   readonly language?: string;
   /** Called if a setup in the sandbox meets a command that is missing or not simulated, or if its failure is ignored. */
   readonly onSetupWarning?: (step: number, message: string) => void;
+  /** Called with each setup script that starts, and in the sandbox with each of its commands. */
+  readonly onSetupProgress?: (step: number, position: string) => void;
   /** Whether the error of a failed setup script has the end of its output, which only the lab's author may see. */
   readonly showsSetupOutput?: boolean;
 }
@@ -54,12 +57,41 @@ const lastLines = (output: string): string[] =>
     .slice(-3)
     .map((line) => `  ${line}`);
 
-function describeFailedScript(name: string, { exitCode, stdout, stderr }: ScriptResult, session: LabSession): string[] {
-  const summary = `scripts/${name} exited with code ${exitCode}.`;
-  if (session.showsSetupOutput) return [summary, ...lastLines(stdout), ...lastLines(stderr)];
+interface SetupResult extends ScriptResult {
+  /** Known only in the sandbox. */
+  readonly lastCommand: string | undefined;
+}
+
+const lastCommandLines = ({ lastCommand }: SetupResult): string[] =>
+  lastCommand ? [`  Last command, on ${lastCommand}`] : [];
+
+function describeFailedScript(name: string, result: SetupResult, isForTeacher = false): string[] {
+  const { exitCode, timedOut, stdout, stderr } = result;
+  const summary = `scripts/${name} ${timedOut ? "did not finish" : `exited with code ${exitCode}`}.`;
+  if (isForTeacher) return [summary, ...lastLines(stdout), ...lastLines(stderr), ...lastCommandLines(result)];
   // Learners see this message, so it leaves out the commands that `set -x` prints.
   const lastError = stderr.split("\n").findLast((line) => /^[^+]/.test(line)) ?? "";
   return [`${summary} ${lastError}`.trim()];
+}
+
+async function runSetup(session: LabSession, step: number, commands: LabCommands): Promise<SetupResult> {
+  const { commandEnvironment, home, lab } = session;
+  const source = commands.script ? `scripts/${commands.script.name}` : "before";
+  let lastCommand: string | undefined;
+  function onCommand(line: number, args: readonly string[]): void {
+    const text = args.join(" ");
+    const [start] = text.slice(0, MAX_COMMAND_LENGTH).split("\n");
+    lastCommand = `line ${line}: ${start}${start === text ? "" : "…"}`;
+    session.onSetupProgress?.(step, `${source}, ${lastCommand}`);
+  }
+
+  session.onSetupProgress?.(step, source);
+  const setUp = () => runLabCommands({ ...commands, onCommand }, session);
+  const result = await withLimit(commandEnvironment, () =>
+    home && !lab.sandbox ? shareSetupFiles(commandEnvironment.folder, home, setUp) : setUp(),
+  );
+  if (result.unavailable) session.onSetupWarning?.(step, `its setup could not run a command: ${result.unavailable}`);
+  return { ...result, lastCommand };
 }
 
 /**
@@ -68,40 +100,32 @@ function describeFailedScript(name: string, { exitCode, stdout, stderr }: Script
  * imported scenario has gone past.
  */
 export async function prepareStep(session: LabSession, step: number): Promise<string | undefined> {
-  const { commandEnvironment, home, lab } = session;
+  const { lab, showsSetupOutput } = session;
   const definition: StepDefinition | undefined = lab.steps[step];
   if (!definition) return undefined;
 
   const { before, namespace, setup = [] } = definition;
-  const run = async (commands: LabCommands) => {
-    const setUp = () => runLabCommands(commands, session);
-    const result = await withLimit(commandEnvironment, () =>
-      home && !lab.sandbox ? shareSetupFiles(commandEnvironment.folder, home, setUp) : setUp(),
-    );
-    if (result.unavailable) session.onSetupWarning?.(step, `its setup could not run a command: ${result.unavailable}`);
-    return result;
-  };
   const failure = (reason: string | string[]) =>
     prefixError(`step ${step + 1} could not be prepared`, new UserError(reason));
   const recreate =
     namespace && `kubectl delete namespace ${namespace} --ignore-not-found\nkubectl create namespace ${namespace}`;
   for (const commands of [recreate, before]) {
     if (!commands) continue;
-    const { exitCode, stderr } = await run({ run: String(commands) });
-    if (exitCode !== 0) throw failure(stderr.trim());
+    const result = await runSetup(session, step, { run: String(commands) });
+    if (result.exitCode !== 0)
+      throw failure([result.stderr.trim(), ...(showsSetupOutput ? lastCommandLines(result) : [])]);
   }
   // A script that times out has often waited for an earlier one that failed.
   const reasons: string[] = [];
   let missingCommand: string | undefined;
   for (const script of setup) {
-    const result = await run({ script, timeout: lab.dialect && SCENARIO_SETUP_SECONDS });
+    const result = await runSetup(session, step, { script, timeout: lab.dialect && SCENARIO_SETUP_SECONDS });
     missingCommand ??= result.unavailable;
     if (result.exitCode === 0) continue;
-    const reason = describeFailedScript(script.name, result, session);
-    reasons.push(...reason);
+    reasons.push(...describeFailedScript(script.name, result, showsSetupOutput));
     // A scenario goes on whatever its scripts exit with, so many end with a command that fails harmlessly.
     if (!lab.dialect || result.timedOut) throw failure(reasons);
-    session.onSetupWarning?.(step, reason.join("\n"));
+    session.onSetupWarning?.(step, describeFailedScript(script.name, result, true).join("\n"));
   }
 
   await recordInitialUids(definition, atStep(session, step));

@@ -1,33 +1,12 @@
 /** Derives the files that make a scenario a lab. The scenario itself becomes the lab's `scripts` folder. Pure. */
-import { posix } from "node:path";
 import { stringify } from "yaml";
-import { LAB_SCRIPTS_PATH } from "../../simulation/images/laptop.js";
-import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import { LEVELS } from "../engine/format.js";
 import { type ScenarioFiles, textIn } from "./folder.js";
-import { type Scenario, type ScenarioAsset, type ScenarioPage, sourcesOf } from "./scenario.js";
+import { formatMachineScript } from "./machine.js";
+import { hasWorkerNode, type Scenario, type ScenarioPage, sourcesOf } from "./scenario.js";
 
 const MACHINE_SCRIPT = "mockube-machine.sh";
 const MINUTES_PER_STEP = 5;
-
-const MACHINE_SETUP = `#!/bin/bash
-# Makes the learner's machine resemble the one that the scenario was written for.
-set -e
-kubectl label node controlplane node-role.kubernetes.io/control-plane= --overwrite
-kubectl config rename-context mockube kubernetes-admin@kubernetes 2>/dev/null || true
-# A foreground script is typed into a terminal there, so it can use the alias k.
-printf '#!/bin/sh\\nexec kubectl "$@"\\n' >/usr/local/bin/k
-chmod +x /usr/local/bin/k
-`;
-
-function copyCommands({ file, target, chmod }: ScenarioAsset): string {
-  const commands = [
-    ["mkdir", "-p", posix.dirname(target)],
-    ["cp", posix.join(LAB_SCRIPTS_PATH, file), target],
-    ...(chmod ? [["chmod", chmod, target]] : []),
-  ];
-  return commands.map((words) => `${words.map((word) => quoteForHostShell(word)).join(" ")}\n`).join("");
-}
 
 function minutesOf({ time, steps }: Scenario): number {
   const [, amount, hours] = /(\d+(?:\.\d+)?)(?:-\d+)? *(h)?/i.exec(time) ?? [];
@@ -45,7 +24,7 @@ function formatDefinition(scenario: Scenario, files: ScenarioFiles): string {
     order,
     sandbox: true,
     dialect: "killercoda",
-    nodes: image.includes("2nodes") ? ["controlplane", "node01"] : ["controlplane"],
+    nodes: hasWorkerNode(scenario) ? ["controlplane", "node01"] : ["controlplane"],
     nodeCapacity: { cpu: 1, memory: `${gigabytes}Gi`, "ephemeral-storage": "20Gi", pods: 110 },
     nodeNetwork: true,
     controlPlanePods: true,
@@ -74,7 +53,7 @@ function formatText({ title, description, intro, steps }: Scenario, name: string
 
 /** Returns the text of each new file, by its path in the lab. */
 export const convertScenario = (scenario: Scenario, files: ScenarioFiles, name: string): Record<string, string> => ({
-  [`scripts/${MACHINE_SCRIPT}`]: MACHINE_SETUP + scenario.assets.map(copyCommands).join(""),
+  [`scripts/${MACHINE_SCRIPT}`]: formatMachineScript(scenario, files),
   "en.md": formatText(scenario, name),
   "lab.yaml": formatDefinition(scenario, files),
 });

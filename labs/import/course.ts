@@ -1,19 +1,12 @@
-/** Writes a folder of labs from a repository of scenarios. */
+/** Writes the labs for a folder of scenarios, and accounts for each scenario in it. */
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { describeError, UserError } from "../../client/user-error.js";
 import { createNewFolder, importScenario } from "./index.js";
 import type { ImportPhrases } from "./phrases.js";
+import { formatLeftOut, type ImportedLab, type ImportResult, summarizeLeftOut } from "./report.js";
 import { findScenarios } from "./structure.js";
-
-interface ImportedCourse {
-  readonly labCount: number;
-  /** What the teacher has to replace, as `FILE:LINE: MESSAGE`. */
-  readonly notes: readonly string[];
-  /** The scenarios that became no lab, as `FOLDER: REASON`. */
-  readonly leftOut: readonly string[];
-}
 
 /** Names each lab after its scenario's folder, or after its whole path if two folders share a name. */
 function nameLabs(folders: readonly string[]): string[] {
@@ -31,26 +24,34 @@ function nameLabs(folders: readonly string[]): string[] {
 }
 
 /** A broken scenario does not stop the others. If none is left, throws a UserError and leaves no folder. */
-export async function importCourse(source: string, target: string, phrases: ImportPhrases): Promise<ImportedCourse> {
+export async function importCourse(source: string, target: string, phrases: ImportPhrases): Promise<ImportResult> {
   if (!existsSync(source)) throw new UserError(phrases.noIndex(source));
-  const { scenarios, missing } = await findScenarios(source, phrases);
-  const leftOut = missing.map((folder) => `${path.join(source, folder)}: ${phrases.noScenario}`);
-  if (scenarios.length === 0) throw new UserError([phrases.noIndex(source), ...leftOut]);
+  const { scenarios, leftOut } = await findScenarios(source, phrases);
+  if (scenarios.length === 0) throw new UserError([phrases.noIndex(source), ...leftOut.map(formatLeftOut)]);
 
   await createNewFolder(target, phrases);
   const names = nameLabs(scenarios.map(({ folder }) => folder));
-  const notesByLab: string[][] = [];
+  const labs: ImportedLab[] = [];
   for (const [i, { folder, ...titles }] of scenarios.entries()) {
     const from = path.join(source, folder);
     try {
-      notesByLab.push(await importScenario(from, path.join(target, names[i]), phrases, { ...titles, order: i + 1 }));
+      labs.push(await importScenario(from, path.join(target, names[i]), phrases, { ...titles, order: i + 1 }));
     } catch (error) {
-      leftOut.push(`${from}: ${describeError(error)}`);
+      leftOut.push({ folder: from, reason: describeError(error) });
     }
   }
-  if (notesByLab.length === 0) {
+  if (labs.length === 0) {
     await rm(target, { recursive: true, force: true });
-    throw new UserError(leftOut);
+    throw new UserError(leftOut.map(formatLeftOut));
   }
-  return { labCount: notesByLab.length, notes: notesByLab.flat(), leftOut };
+  return { labs, leftOut };
+}
+
+/** Imports a folder that has an index.json. That file may be a stray one, so the scenarios below it are reported. */
+export async function importOneScenario(source: string, target: string, phrases: ImportPhrases): Promise<ImportResult> {
+  const { leftOut } = await findScenarios(source, phrases);
+  const lab = await importScenario(source, target, phrases).catch((error: unknown) => {
+    throw error instanceof UserError ? new UserError([...error.lines, ...summarizeLeftOut(leftOut, phrases)]) : error;
+  });
+  return { labs: [lab], leftOut };
 }

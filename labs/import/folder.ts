@@ -6,7 +6,7 @@ import { isWithin } from "../../api/machinery/paths.js";
 import { UserError } from "../../client/user-error.js";
 import { isStrayFile } from "../engine/format.js";
 import { MAX_FOLDER_MIB } from "../engine/scripts.js";
-import type { ImportPhrases } from "./phrases.js";
+import type { ImportCause, ImportPhrases } from "./phrases.js";
 
 const MAX_ENTRIES = 2000;
 
@@ -20,6 +20,9 @@ export type ScenarioFiles = ReadonlyMap<string, ScenarioFile>;
 
 /** Something that the teacher has to replace. */
 export interface ImportNote {
+  readonly cause: ImportCause;
+  /** The command, host, image or file that the summary names. */
+  readonly subject?: string;
   readonly file: string;
   readonly line?: number;
   readonly message: string;
@@ -54,7 +57,7 @@ export async function readScenarioFolder(folder: string, phrases: ImportPhrases)
     } else if (file && stats?.isFile()) {
       files.set(name.normalize(), { content: await readFile(file), mode: stats.mode & 0o100 ? 0o755 : 0o644 });
     } else {
-      notes.push({ file: name, message: phrases.notCopied });
+      notes.push({ cause: "file", subject: name, file: name, message: phrases.notCopied });
     }
   }
   return { files, notes };

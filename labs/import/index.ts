@@ -6,19 +6,13 @@ import path from "node:path";
 import { UserError } from "../../client/user-error.js";
 import { readLab } from "../engine/format.js";
 import { convertScenario } from "./convert.js";
-import { type ImportNote, readScenarioFolder, textIn } from "./folder.js";
+import { readScenarioFolder, textIn } from "./folder.js";
 import { relocateImages } from "./images.js";
 import type { ImportPhrases } from "./phrases.js";
 import { findPlaceholders } from "./placeholders.js";
+import type { ImportedLab } from "./report.js";
 import { reviewScenario } from "./review.js";
 import { INDEX, parseScenario, type Scenario, scriptsOf, textFilesOf } from "./scenario.js";
-
-function formatNotes(notes: readonly ImportNote[], labFolder: string): string[] {
-  const lines = notes
-    .toSorted((a, b) => a.file.localeCompare(b.file, "en", { numeric: true }) || (a.line ?? 0) - (b.line ?? 0))
-    .map(({ file, line, message }) => `${path.join(labFolder, "scripts", file)}${line ? `:${line}` : ""}: ${message}`);
-  return [...new Set(lines)];
-}
 
 export async function createNewFolder(folder: string, phrases: ImportPhrases): Promise<void> {
   await mkdir(path.dirname(folder), { recursive: true });
@@ -29,13 +23,13 @@ export async function createNewFolder(folder: string, phrases: ImportPhrases): P
 
 export const isScenario = (folder: string): boolean => existsSync(path.join(folder, INDEX));
 
-/** Returns what the teacher has to replace, as `FILE:LINE: MESSAGE`. Throws a UserError, and then leaves no lab. */
+/** Returns what the teacher has to replace. Throws a UserError, and then leaves no lab. */
 export async function importScenario(
   source: string,
   labFolder: string,
   phrases: ImportPhrases,
   { title, description, order }: Partial<Pick<Scenario, "title" | "description" | "order">> = {},
-): Promise<string[]> {
+): Promise<ImportedLab> {
   const folder = isScenario(source) ? await readScenarioFolder(source, phrases) : undefined;
   if (!folder?.files.has(INDEX)) throw new UserError(phrases.noIndex(source));
   const { files } = folder;
@@ -74,5 +68,5 @@ export async function importScenario(
     await rm(labFolder, { recursive: true, force: true });
     throw error;
   }
-  return formatNotes(notes, labFolder);
+  return { folder: labFolder, notes };
 }

@@ -1,5 +1,7 @@
 /** The messages of `mockube lab import`, by language. */
 
+const scenarios = (count: number): string => `${count} ${count === 1 ? "scenario" : "scenarios"}`;
+
 const en = {
   noIndex: (folder: string) =>
     `${folder} has no index.json: name the folder of a scenario, or of a repository of scenarios`,
@@ -14,6 +16,7 @@ const en = {
   unlistedAsset: (name: string) => `index.json does not list ${name}: copy it to files/${name} in the lab`,
   download: (source: string) => `downloads ${source}`,
   missingCommand: (name: string) => `the terminal has no ${name}`,
+  nodeFile: (folder: string) => `the terminal lacks a node's files in ${folder}`,
   unparsed: "the terminal's shell cannot parse these commands",
   trafficLink: "a browser cannot open the lab's ports; use curl in the terminal",
   imported: (folder: string) => `Imported the scenario into ${folder}.`,
@@ -21,15 +24,32 @@ const en = {
   invalidStructure: (file: string, problem: string) => `${file} is not valid: ${problem}`,
   largeStructure: "it is larger than 1 MiB",
   noScenario: "structure.json lists it, but the repository has no scenario there",
-  importedCourse: (count: number, folder: string) =>
-    `Imported ${count} ${count === 1 ? "scenario" : "scenarios"} into ${folder}.`,
-  leftOut: "These were left out:",
+  importedCourse: (count: number, folder: string) => `Imported ${scenarios(count)} into ${folder}.`,
+  unlisted: "not listed in structure.json",
+  hidden: "in a hidden folder",
+  belowScenario: (index: string) => `inside another scenario; to take them, move ${index} away and import again`,
+  leftOut: (count: number) => `Left out ${scenarios(count)}:`,
   nextForCourse: (folder: string) => `Next, run \`mockube lab test ${folder}\` and \`mockube course --labs ${folder}\``,
-  toReplace: "Replace or remove these:",
+  ready: (count: number) => `Found nothing to edit in ${scenarios(count)}:`,
+  toReplace: (count: number) => `Found something to replace or remove in ${scenarios(count)}:`,
+  causes: {
+    download: "Downloads",
+    command: "Commands that the terminal lacks",
+    nodeFile: "A node's files",
+    unparsed: "Commands that cannot be parsed",
+    file: "Missing files",
+    trafficLink: "Links to the lab's ports",
+    placeholder: "Placeholder images, which matter only if a task needs their programs",
+  },
+  scenarios,
+  inLabs: (names: string) => `in ${names}`,
+  more: (count: number) => `and ${count} more`,
+  details: (file: string) => `The full report is in ${file}.`,
   next: (folder: string) => `Next, run \`mockube lab test ${folder}\` and \`mockube lab start ${folder}\``,
 };
 
 export type ImportPhrases = typeof en;
+export type ImportCause = keyof ImportPhrases["causes"];
 
 const ko: ImportPhrases = {
   noIndex: (folder) => `${folder}에 index.json이 없습니다. 시나리오 폴더나 시나리오 저장소 폴더를 지정하세요`,
@@ -44,6 +64,7 @@ const ko: ImportPhrases = {
   unlistedAsset: (name) => `index.json에 ${name} 파일이 없습니다. 실습의 files/${name} 경로로 복사하세요`,
   download: (source) => `다운로드가 필요합니다: ${source}`,
   missingCommand: (name) => `터미널에 ${name} 명령이 없습니다`,
+  nodeFile: (folder) => `터미널에는 노드의 ${folder} 경로에 있는 파일이 없습니다`,
   unparsed: "터미널의 셸이 이 명령을 해석하지 못합니다",
   trafficLink: "브라우저로는 실습의 포트를 열 수 없습니다. 터미널에서 curl을 사용하세요",
   imported: (folder) => `시나리오를 ${folder} 폴더로 가져왔습니다.`,
@@ -52,10 +73,28 @@ const ko: ImportPhrases = {
   largeStructure: "크기가 1 MiB를 넘습니다",
   noScenario: "structure.json에 있지만 저장소의 해당 경로에 시나리오가 없습니다",
   importedCourse: (count, folder) => `시나리오 ${count}개를 ${folder} 폴더로 가져왔습니다.`,
-  leftOut: "다음 항목은 제외했습니다.",
+  unlisted: "structure.json에 없습니다",
+  hidden: "숨김 폴더에 있습니다",
+  belowScenario: (index) =>
+    `다른 시나리오 안에 있습니다. 포함하려면 ${index} 파일을 다른 곳으로 옮기고 다시 가져오세요`,
+  leftOut: (count) => `제외한 시나리오 ${count}개:`,
   nextForCourse: (folder) =>
     `이제 \`mockube lab test ${folder}\` 명령과 \`mockube course --labs ${folder}\` 명령을 실행하세요`,
-  toReplace: "다음 항목을 바꾸거나 지우세요.",
+  ready: (count) => `고칠 곳이 발견되지 않은 시나리오 ${count}개:`,
+  toReplace: (count) => `바꾸거나 지울 곳이 있는 시나리오 ${count}개:`,
+  causes: {
+    download: "다운로드",
+    command: "터미널에 없는 명령",
+    nodeFile: "노드의 파일",
+    unparsed: "해석할 수 없는 명령",
+    file: "빠진 파일",
+    trafficLink: "실습의 포트로 연결되는 링크",
+    placeholder: "과제에 원래 프로그램이 필요할 때만 문제가 되는 플레이스홀더 이미지",
+  },
+  scenarios: (count) => `시나리오 ${count}개`,
+  inLabs: (names) => `해당 실습: ${names}`,
+  more: (count) => `외 ${count}개`,
+  details: (file) => `전체 보고서는 ${file} 파일에 있습니다.`,
   next: (folder) => `이제 \`mockube lab test ${folder}\` 명령과 \`mockube lab start ${folder}\` 명령을 실행하세요`,
 };
 

@@ -29,7 +29,13 @@ export function findPlaceholders(scenario: Scenario, files: ScenarioFiles, phras
     for (const [i, text] of textIn(files, file).split("\n").entries()) {
       for (const [, name] of text.matchAll(IMAGE_MENTION))
         if (!notes.has(name) && isPlaceholder(name))
-          notes.set(name, { file, line: i + 1, message: phrases.placeholder(name) });
+          notes.set(name, {
+            cause: "placeholder",
+            subject: name,
+            file,
+            line: i + 1,
+            message: phrases.placeholder(name),
+          });
     }
   }
   return [...notes.values()];

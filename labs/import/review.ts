@@ -1,4 +1,4 @@
-/** Finds the downloads and the missing commands of a scenario, by parsing its scripts and the code in its text. Pure. */
+/** Finds what a scenario needs and the terminal lacks, by parsing its scripts and the code in its text. Pure. */
 import { posix } from "node:path";
 import { ALL_PACKAGES } from "../../simulation/images/packages.js";
 import { ShellParser } from "../../simulation/shell/language/parser.js";
@@ -6,9 +6,10 @@ import { isInternetHost } from "../../simulation/supervision/knowledge.js";
 import type { ShellCommand } from "../../simulation/syntax.js";
 import { commandsIn, terminalCommandTest } from "../class/terminal/unsupported.js";
 import { textOf } from "../play/review.js";
+import { clusterHostTest } from "./cluster-hosts.js";
 import { type ImportNote, type ScenarioFiles, textIn } from "./folder.js";
 import type { ImportPhrases } from "./phrases.js";
-import { ASSETS, type Scenario, scriptsOf, textFilesOf } from "./scenario.js";
+import { ASSETS, type Scenario, scriptsOf, sourcesOf, textFilesOf } from "./scenario.js";
 import { type Snippet, snippetsIn } from "./snippets.js";
 
 /** The commands that run another one, and the words that may come before it. */
@@ -28,14 +29,26 @@ function parse(code: string): ShellCommand[] | undefined {
   }
 }
 
+/** A placeholder such as `<pod>` is a syntax error, which must not hide the other lines of a sample. */
+function parseSnippet<T extends Snippet>(snippet: T): (T & { commands: ShellCommand[] | undefined })[] {
+  const commands = parse(snippet.code);
+  if (commands || !snippet.isSample) return [{ ...snippet, commands }];
+  return snippet.code
+    .split("\n")
+    .map((code, i) => ({ ...snippet, line: snippet.line + i, code, commands: parse(code) }));
+}
+
 /** Returns a command line, and those that it wraps. */
 function unwrap(words: readonly string[]): (readonly string[])[] {
   const start = WRAPPER.test(words[0]) ? words.findIndex((word, i) => i > 0 && !WRAPPER_ARGUMENT.test(word)) : -1;
   return start < 0 ? [words] : [words, ...unwrap(words.slice(start))];
 }
 
+const SCHEME_AND_HOST = /^(\w+:\/\/)?([\w.-]+)(?:[:/]|$)/;
+const hostOf = (url: string): string => SCHEME_AND_HOST.exec(url)?.[2] ?? "";
+
 function isInternetUrl(word: string): boolean {
-  const [, scheme, host = ""] = /^(\w+:\/\/)?([\w.-]+)(?:[:/]|$)/.exec(word) ?? [];
+  const [, scheme, host = ""] = SCHEME_AND_HOST.exec(word) ?? [];
   if (!scheme) return isInternetHost(host) && !word.endsWith(".sh");
   // Names in the cluster are rarely served over HTTPS, apart from those of Services and made-up domains.
   const isLocalName = /^[^.]*$|\.(?:\d*|svc|default|local|localhost|internal|test)$/.test(host);
@@ -43,13 +56,17 @@ function isInternetUrl(word: string): boolean {
 }
 
 /** Returns what a command line fetches from the internet. */
-function findDownload([name, ...args]: readonly string[]): string | undefined {
+function findDownload(
+  [name, ...args]: readonly string[],
+  isClusterHost: (host: string) => boolean,
+): string | undefined {
   const operands = args.filter((arg) => !arg.startsWith("-"));
   switch (posix.basename(name)) {
     case "curl":
     case "wget":
     case "git":
-      return args.includes("--resolve") ? undefined : operands.find(isInternetUrl);
+      if (args.includes("--resolve") || args.includes("--connect-to")) return undefined;
+      return operands.find((arg) => isInternetUrl(arg) && !isClusterHost(hostOf(arg)));
     case "helm":
       return operands.find((arg) => /^\w+:\/\//.test(arg));
     case "k":
@@ -100,12 +117,24 @@ function scriptSnippet(text: string): Snippet {
 const trafficLinkLines = (text: string): number[] =>
   text.split("\n").flatMap((line, i) => (/\{\{TRAFFIC_|\[\[HOST\d*_SUBDOMAIN/.test(line) ? i + 1 : []));
 
+const NODE_FOLDER =
+  /(?<![\w/])\/(?:etc\/(?:kubernetes|cni|containerd|rancher|killercoda)|var\/lib\/(?:kubelet|etcd)|var\/log\/(?:pods|containers))(?![\w.-])/;
+/** A comment, a message, or a line of a manifest. */
+const NOT_A_FILE_ACCESS = /^\s*(?:#|echo [^>$]*$|- |[\w.-]+: )/;
+
+function* nodeFoldersIn(code: string): Generator<{ offset: number; folder: string }> {
+  for (const [offset, line] of code.split("\n").entries()) {
+    const folder = NODE_FOLDER.exec(line)?.[0];
+    if (folder && !NOT_A_FILE_ACCESS.test(line)) yield { offset, folder };
+  }
+}
+
 export function reviewScenario(scenario: Scenario, files: ScenarioFiles, phrases: ImportPhrases): ImportNote[] {
   const textFiles = [...textFilesOf(scenario)];
   const snippets = [
     ...[...scriptsOf(scenario, files)].map((file) => ({ file, ...scriptSnippet(textIn(files, file)) })),
     ...textFiles.flatMap((file) => [...snippetsIn(textIn(files, file))].map((snippet) => ({ file, ...snippet }))),
-  ].map((snippet) => ({ ...snippet, commands: parse(snippet.code) }));
+  ].flatMap(parseSnippet);
 
   const hasCommand = terminalCommandTest();
   const ownCommands = new Set([
@@ -118,23 +147,39 @@ export function reviewScenario(scenario: Scenario, files: ScenarioFiles, phrases
   const isUnlistedAsset = (name: string): boolean =>
     name.startsWith(ASSETS) && files.has(name) && !scenario.assets.some(({ file }) => file === name);
 
-  function* messagesFor(words: readonly string[], isSample = false): Generator<string> {
+  const sources = sourcesOf(scenario, files).map((file) => textIn(files, file));
+  const isClusterHost = clusterHostTest(sources.join("\n"));
+
+  function* findingsFor(words: readonly string[], isSample = false): Generator<Omit<ImportNote, "file">> {
     const [name] = words;
-    const download = findDownload(words);
-    if (download) yield phrases.download(download);
+    const download = findDownload(words, isClusterHost);
+    if (download)
+      yield { cause: "download", subject: hostOf(download) || download, message: phrases.download(download) };
     const pathsInHome = words.map((word) => word.replace(/^(?:\.|~|\$HOME|\/root)\//, ""));
-    yield* pathsInHome.filter(isUnlistedAsset).map(phrases.unlistedAsset);
+    for (const asset of pathsInHome.filter(isUnlistedAsset))
+      yield { cause: "file", subject: asset, message: phrases.unlistedAsset(asset) };
     const isProgram = (isSample ? WELL_KNOWN : PROGRAM_NAME).test(name);
-    if (isProgram && !hasCommand(name) && !ownCommands.has(posix.basename(name))) yield phrases.missingCommand(name);
+    if (isProgram && !hasCommand(name) && !ownCommands.has(posix.basename(name)))
+      yield { cause: "command", subject: name, message: phrases.missingCommand(name) };
   }
 
-  const notes: ImportNote[] = textFiles.flatMap((file) =>
-    trafficLinkLines(textIn(files, file)).map((line) => ({ file, line, message: phrases.trafficLink })),
-  );
-  for (const { file, line: firstLine, commands, isSample } of snippets) {
-    if (!commands && !isSample) notes.push({ file, line: firstLine, message: phrases.unparsed });
+  const notes: ImportNote[] = [];
+  for (const file of textFiles) {
+    for (const line of trafficLinkLines(textIn(files, file)))
+      notes.push({ cause: "trafficLink", file, line, message: phrases.trafficLink });
+  }
+  for (const { file, line: firstLine, code, commands, isSample } of snippets) {
+    if (!commands && !isSample) notes.push({ cause: "unparsed", file, line: firstLine, message: phrases.unparsed });
     for (const { line, words } of commandLinesOf(commands ?? []))
-      for (const message of messagesFor(words, isSample)) notes.push({ file, line: firstLine + line - 1, message });
+      for (const finding of findingsFor(words, isSample)) notes.push({ ...finding, file, line: firstLine + line - 1 });
+    for (const { offset, folder } of nodeFoldersIn(code))
+      notes.push({
+        cause: "nodeFile",
+        subject: folder,
+        file,
+        line: firstLine + offset,
+        message: phrases.nodeFile(folder),
+      });
   }
   return notes;
 }

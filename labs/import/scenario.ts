@@ -122,7 +122,8 @@ class IndexParser {
   /** Adds a note at the first line that has this string. */
   private note(value: string, message: string): void {
     const offset = Math.max(this.source.indexOf(JSON.stringify(value)), 0);
-    this.notes.push({ file: INDEX, line: this.source.slice(0, offset).split("\n").length, message });
+    const line = this.source.slice(0, offset).split("\n").length;
+    this.notes.push({ cause: "file", subject: value, file: INDEX, line, message });
   }
 
   private page(value: unknown, field: string, defaultTitle: string): ScenarioPage {
@@ -169,6 +170,8 @@ class IndexParser {
 /** Throws a UserError if index.json is not valid. */
 export const parseScenario = (files: ScenarioFiles, phrases: ImportPhrases): Scenario =>
   new IndexParser(files, phrases).parse();
+
+export const hasWorkerNode = ({ image }: Scenario): boolean => image.includes("2nodes");
 
 /** Lists the scripts that the scenario runs, and those among its assets. */
 export function scriptsOf({ intro, steps, assets }: Scenario, files: ScenarioFiles): ReadonlySet<string> {

@@ -5,12 +5,18 @@ export interface Snippet {
   /** The number of the code's first line in its file. */
   readonly line: number;
   readonly code: string;
-  /** Set for a block that learners only read or copy, which may hold output or placeholders. */
+  /** Set for code that learners only read or copy, which may hold output or placeholders. */
   readonly isSample?: boolean;
 }
 
 const FENCE = /^([ \t>]*)(`{3,}|~{3,})([^`]*)$/;
-const INLINE_COMMAND = /`([^`]+)`+\{\{exec/g;
+const INLINE_CODE = /`([^`]+)`+(\{\{exec)?/g;
+
+/** A single word without `{{exec}}` only names something, unless it is a path. */
+const inlineSnippets = (text: string, line: number): Snippet[] =>
+  [...text.matchAll(INLINE_CODE)].flatMap(([, code, exec]) =>
+    exec || /^\/| /.test(code) ? { line, code, isSample: !exec } : [],
+  );
 
 export function* snippetsIn(markdown: string): Generator<Snippet> {
   const lines = markdown.split("\n");
@@ -30,7 +36,7 @@ export function* snippetsIn(markdown: string): Generator<Snippet> {
     } else if (fence) {
       open ??= { index, indent: prefix.length, fence, language: info.trim() };
     } else if (!open) {
-      for (const [, code] of text.matchAll(INLINE_COMMAND)) yield { line: index + 1, code };
+      yield* inlineSnippets(text, index + 1);
     }
   }
 }

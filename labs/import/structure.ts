@@ -7,6 +7,7 @@ import { isRecord } from "../../api/machinery/exact.js";
 import { describeError, UserError } from "../../client/user-error.js";
 import { resolveWithin } from "./folder.js";
 import type { ImportPhrases } from "./phrases.js";
+import type { LeftOutScenario } from "./report.js";
 import { INDEX, oneLine } from "./scenario.js";
 
 const STRUCTURE = "structure.json";
@@ -51,11 +52,33 @@ async function listSubfolders(root: string, folder: string): Promise<CourseItem[
     .map((name) => ({ folder: path.join(folder, name) }));
 }
 
-/** A scenario that is listed twice keeps its first position. `missing` has the listed paths that lead to none. */
+/** Yields each scenario below `folder` that is not among the `chosen` folders. */
+async function* findUnchosen(
+  repository: string,
+  chosen: ReadonlySet<string>,
+  phrases: ImportPhrases,
+  { folder, reason }: LeftOutScenario,
+): AsyncGenerator<LeftOutScenario> {
+  const location = path.join(repository, folder);
+  const entries = await readdir(location, { withFileTypes: true }).catch(() => []);
+  const hasIndex = entries.some(({ name }) => name === INDEX);
+  if (hasIndex && !chosen.has(folder)) yield { folder: location, reason };
+  const reasonBelow = chosen.has(folder) ? phrases.belowScenario(path.join(location, INDEX)) : reason;
+  for (const { name } of entries.filter((entry) => entry.isDirectory())) {
+    // An index.json among a scenario's assets is data.
+    if (name === ".git" || name === "node_modules" || (hasIndex && name === "assets")) continue;
+    yield* findUnchosen(repository, chosen, phrases, {
+      folder: path.join(folder, name),
+      reason: name.startsWith(".") ? phrases.hidden : reasonBelow,
+    });
+  }
+}
+
+/** A scenario that is listed twice keeps its first position. `leftOut` also has the listed paths that lead to none. */
 export async function findScenarios(repository: string, phrases: ImportPhrases) {
   const root = await realpath(repository);
   const scenarios: CourseItem[] = [];
-  const missing: string[] = [];
+  const leftOut: LeftOutScenario[] = [];
   const visited = new Set<string>();
 
   /** Returns whether the item leads to a scenario, or has been seen before. */
@@ -74,11 +97,14 @@ export async function findScenarios(repository: string, phrases: ImportPhrases) 
     let hasScenario = false;
     for (const child of listed ?? (await listSubfolders(root, folder))) {
       if (await visit(child)) hasScenario = true;
-      else if (listed) missing.push(child.folder);
+      else if (listed) leftOut.push({ folder: path.join(repository, child.folder), reason: phrases.noScenario });
     }
     return hasScenario;
   }
 
   await visit({ folder: "." });
-  return { scenarios, missing };
+  const chosen = new Set(scenarios.map(({ folder }) => folder));
+  for await (const scenario of findUnchosen(repository, chosen, phrases, { folder: "", reason: phrases.unlisted }))
+    leftOut.push(scenario);
+  return { scenarios, leftOut };
 }

@@ -6,7 +6,7 @@ import type { Lab } from "../engine/format.js";
 import { type FindSandbox, findSandboxFor } from "../engine/machine.js";
 import { beginStep, type LabSession } from "../engine/steps.js";
 import { type ClassConditions, type LabFixture, needsRealTime, withLabFixture } from "./stage.js";
-import { testHalfFinished, testOtherAnswers, testSolution, testUnsolved } from "./step.js";
+import { testAlternatives, testHalfFinished, testSolution, testUnsolved, testWrongAnswers } from "./step.js";
 
 /** The time that a step's checks get to pass. It is ample, because the cluster's clock skips idle time. */
 const CHECK_TIMEOUT_MS = 10_000;
@@ -28,6 +28,10 @@ interface PlayOptions {
   /** Whether a lab that passes in a class is not also played alone. */
   readonly isClassEnough?: boolean;
   readonly findSandbox?: FindSandbox;
+  /** Called with what a lab is about to do. */
+  readonly onProgress?: (lab: Lab, activity: string) => void;
+  /** Called when a lab goes on after an error in its setup. */
+  readonly onSetupFailure?: (lab: Lab) => void;
 }
 
 interface LabReport {
@@ -50,26 +54,41 @@ async function playOnce(
     timeoutMs = needsRealTime(lab) ? REAL_TIME_CHECK_TIMEOUT_MS : CHECK_TIMEOUT_MS,
     isQuick,
     classConditions,
+    onProgress,
+    onSetupFailure,
   }: PlayOptions,
 ): Promise<LabReport> {
   const problems: string[] = [];
   const warnings: string[] = [];
   const conditions = lab.sandbox ? "" : describeConditions(classConditions);
+  const reportProgress = (step: number, activity: string): void =>
+    onProgress?.(lab, `step ${step + 1} of ${lab.steps.length}, ${activity}`);
 
   async function playSteps(stage: LabFixture): Promise<void> {
     let session: LabSession = {
       ...stage.session,
       showsSetupOutput: true,
-      onSetupWarning: (step, message) => warnings.push(`${lab.name}, step ${step + 1}: ${message}`),
+      onSetupProgress: (step, position) => reportProgress(step, `setup: ${position}`),
+      onSetupWarning(step, message) {
+        warnings.push(`${lab.name}, step ${step + 1}: ${message}`);
+        onSetupFailure?.(lab);
+      },
     };
+    let deadEnds: string[] = [];
     for (const [i, step] of lab.steps.entries()) {
       session = await beginStep(session, i);
+      reportProgress(i, "answers and checks");
       const trial = { ...stage, session, step, timeoutMs };
       const withLocation = (finding: string): string => `${lab.name}, step ${i + 1}${conditions}: ${finding}`;
 
       const hasChecks = step.checks.length > 0;
       problems.push(...(await testUnsolved(trial)).map(withLocation));
-      if (!isQuick) problems.push(...(await testOtherAnswers(trial)).map(withLocation));
+      const earlierDeadEnds = deadEnds;
+      if (!isQuick) {
+        const wrong = await testWrongAnswers(trial);
+        deadEnds = wrong.deadEnds.map(withLocation);
+        problems.push(...[...wrong.problems, ...(await testAlternatives(trial))].map(withLocation));
+      }
       if (hasChecks && !step.solution) {
         warnings.push(withLocation("it has no solution, so its checks were not seen to pass"));
         continue;
@@ -77,12 +96,13 @@ async function playOnce(
       const halfFinishedProblems = isQuick || !hasChecks ? [] : await testHalfFinished(trial);
       const solutionProblems = await testSolution(trial);
       problems.push(...solutionProblems.map(withLocation));
-      // Report failures after partial work only if the solution works from a clean start. Otherwise they would just
-      // repeat that problem.
-      if (solutionProblems.length === 0) warnings.push(...halfFinishedProblems.map(withLocation));
+      // Report failures after mistakes or partial work only if the solution works from a clean start. Otherwise they
+      // would just repeat that problem.
+      if (solutionProblems.length === 0) warnings.push(...earlierDeadEnds, ...halfFinishedProblems.map(withLocation));
     }
   }
 
+  onProgress?.(lab, "starting its cluster");
   await withLabFixture(lab, classConditions, playSteps).catch(({ message }: Error) => {
     problems.push(`${lab.name}${conditions}: ${message}`);
   });

@@ -1,11 +1,12 @@
 /** The tests of one step. Each returns the problems that it finds. */
+import { UserError } from "../../client/user-error.js";
 import { parseScript } from "../../simulation/syntax.js";
 import { allChecksPass, type CheckFailure } from "../engine/check.js";
-import { shellOf } from "../engine/commands.js";
+import { type ScriptResult, shellOf } from "../engine/commands.js";
 import { compareOutput, firstError, lastOutputLines } from "../engine/evidence.js";
 import type { StepDefinition } from "../engine/format.js";
 import { phrasesFor } from "../engine/phrases.js";
-import { waitForStep } from "../engine/steps.js";
+import { prepareStep, waitForStep } from "../engine/steps.js";
 import { type LabFixture, needsRealTime } from "./stage.js";
 
 /**
@@ -25,24 +26,68 @@ export interface StepTrial extends LabFixture {
   readonly timeoutMs: number;
 }
 
-/** Tests that the checks reject the step's wrong answers (`wrong`) and accept its alternative solutions (`also`). */
-export async function testOtherAnswers({
-  step,
-  session,
-  timeoutMs,
-  runAsLearner,
-  tryAndUndo,
-}: StepTrial): Promise<string[]> {
+/** Runs a solution with `set +e`, to continue after errors such as "already exists", as an interactive terminal does. */
+const pasteSolution = ({ runAsLearner }: StepTrial, { solution }: StepDefinition): Promise<ScriptResult> =>
+  runAsLearner(`#!/bin/${shellOf(solution)}\nset +e\n${solution}`);
+
+/** Whether the step's checks pass before the cluster settles. */
+async function isAccepted({ session }: StepTrial): Promise<boolean> {
+  const slowdown = needsRealTime(session.lab) ? REAL_TIME_SLOWDOWN : 1;
+  return (await waitForStep(session, slowdown * WRONG_ANSWER_TIMEOUT_MS, slowdown * QUIET_MS)).length === 0;
+}
+
+/**
+ * Goes on from a wrong answer with the solutions of this step and the next, and returns why the next step fails. That is
+ * a dead end, because restarting the next step restores the mistake too.
+ */
+async function findDeadEnd(trial: StepTrial): Promise<string | undefined> {
+  const { step, session, timeoutMs } = trial;
+  const nextIndex = session.progress.step + 1;
+  const next = session.lab.steps.at(nextIndex);
+  // The tasks of an exam do not build on each other.
+  if (session.lab.exam || !step.solution || !next?.solution) return undefined;
+  await pasteSolution(trial, step);
+  // A learner who is held in this step can restart it.
+  if (!(await isAccepted(trial))) return undefined;
+
+  // `beginStep` would replace the snapshot that undoes this attempt.
+  const nextSession = {
+    ...session,
+    onSetupWarning: undefined,
+    onSetupProgress: undefined,
+    progress: { ...session.progress, step: nextIndex },
+  };
+  try {
+    await prepareStep(nextSession, nextIndex);
+  } catch (error) {
+    if (error instanceof UserError) return "its setup fails";
+    throw error;
+  }
+  await pasteSolution(trial, next);
+  const [failure] = await waitForStep(nextSession, timeoutMs);
+  return failure && `the check "${failure.check.name}" fails`;
+}
+
+/** Tests that the checks reject the step's wrong answers (`wrong`), and that a learner can go on after each. */
+export async function testWrongAnswers(trial: StepTrial): Promise<{ problems: string[]; deadEnds: string[] }> {
   const problems: string[] = [];
-  for (const commands of step.wrong ?? []) {
-    await tryAndUndo(async () => {
-      await runAsLearner(commands);
-      const slowdown = needsRealTime(session.lab) ? REAL_TIME_SLOWDOWN : 1;
-      const failures = await waitForStep(session, slowdown * WRONG_ANSWER_TIMEOUT_MS, slowdown * QUIET_MS);
-      if (failures.length === 0) problems.push(`its checks accept a wrong answer: ${commands.trim()}`);
+  const deadEnds: string[] = [];
+  for (const commands of trial.step.wrong ?? []) {
+    await trial.tryAndUndo(async () => {
+      await trial.runAsLearner(commands);
+      if (await isAccepted(trial)) problems.push(`its checks accept a wrong answer: ${commands.trim()}`);
+      const cause = await findDeadEnd(trial);
+      if (cause)
+        deadEnds.push(`the next step cannot be solved (${cause}) if the learner has first run: ${commands.trim()}`);
     });
   }
+  return { problems, deadEnds };
+}
 
+/** Tests that the checks accept the step's alternative solutions (`also`). */
+export async function testAlternatives(trial: StepTrial): Promise<string[]> {
+  const { step, session, timeoutMs, runAsLearner, tryAndUndo } = trial;
+  const problems: string[] = [];
   for (const commands of step.also ?? []) {
     await tryAndUndo(async () => {
       const { exitCode, stderr } = await runAsLearner(commands);
@@ -68,19 +113,13 @@ export function prefixesOf(script: string): string[] {
  * Tests that the solution still works if a learner has already done part of the step, and then pastes the whole
  * solution.
  */
-export async function testHalfFinished({
-  step,
-  session,
-  timeoutMs,
-  runAsLearner,
-  tryAndUndo,
-}: StepTrial): Promise<string[]> {
+export async function testHalfFinished(trial: StepTrial): Promise<string[]> {
+  const { step, session, timeoutMs, runAsLearner, tryAndUndo } = trial;
   const problems: string[] = [];
   for (const commands of [...prefixesOf(step.solution), ...(step.partial ?? [])]) {
     await tryAndUndo(async () => {
       await runAsLearner(commands);
-      // Use `set +e` to continue after errors such as "already exists", as an interactive terminal does.
-      await runAsLearner(`#!/bin/${shellOf(step.solution)}\nset +e\n${step.solution}`);
+      await pasteSolution(trial, step);
       const [failure] = await waitForStep(session, timeoutMs);
       if (failure)
         problems.push(

@@ -62,6 +62,7 @@ export interface KernelOptions {
 /** The initial state of a process that has no parent. */
 export interface RootProcessState {
   readonly onUnavailable?: Task["onUnavailable"];
+  readonly onShellCommand?: Task["onShellCommand"];
   readonly onAttempt?: OnAttempt | undefined;
   readonly env: ReadonlyMap<string, string>;
   readonly files: ProcessFiles;
@@ -300,6 +301,7 @@ export class Kernel implements ContainerMachine {
       skip: from.skip ?? (() => false),
       onAttempt: from.onAttempt,
       onUnavailable: from.onUnavailable,
+      onShellCommand: from.onShellCommand,
       supervisor: chooseSupervisor(start, from),
     });
     if (parent?.trace) task.trace?.inheritFrom(parent.trace);

@@ -33,6 +33,7 @@ interface TaskStart {
   readonly skip: Process["skip"];
   readonly onAttempt: OnAttempt | undefined;
   readonly onUnavailable: Process["onUnavailable"];
+  readonly onShellCommand: Process["onShellCommand"];
   readonly supervisor: Supervisor | undefined;
 }
 
@@ -70,6 +71,7 @@ export class Task implements Process, Child {
   readonly skip: Process["skip"];
   readonly onAttempt: OnAttempt | undefined;
   readonly onUnavailable: Process["onUnavailable"];
+  readonly onShellCommand: Process["onShellCommand"];
   readonly causes = new ProcessCauses();
   readonly trace: ProcessTrace | undefined;
   readonly exited: Promise<number>;
@@ -105,6 +107,7 @@ export class Task implements Process, Child {
       skip,
       onAttempt,
       onUnavailable,
+      onShellCommand,
       supervisor,
     }: TaskStart,
   ) {
@@ -113,6 +116,7 @@ export class Task implements Process, Child {
     this.skip = skip;
     this.onAttempt = onAttempt;
     this.onUnavailable = onUnavailable;
+    this.onShellCommand = onShellCommand;
     this.isCommand = parent === 0;
     if (this.isCommand) onAttempt?.(startEventOf(this.causes));
     this.env = new Map(env);

@@ -127,7 +127,7 @@ export class KernelContainer implements RunningContainer {
 
   exec(
     args: readonly string[],
-    { onUnavailable, ...streams }: ContainerCommandStreams,
+    { onUnavailable, onShellCommand, ...streams }: ContainerCommandStreams,
     size?: WindowSize,
     onSkipped?: OnSkipped,
     onAttempt?: OnAttempt,
@@ -138,7 +138,7 @@ export class KernelContainer implements RunningContainer {
     const env = size ? new Map([["TERM", "xterm"], ...boot.env]) : boot.env;
     // Only probes and hooks pass `onSkipped`.
     const files = this.filesForCommand(onSkipped === undefined);
-    const initialState = { env, files, descriptors: stdio.descriptors, onAttempt, onUnavailable };
+    const initialState = { env, files, descriptors: stdio.descriptors, onAttempt, onUnavailable, onShellCommand };
     const task = onSkipped
       ? startSupervised(kernel, main, args, initialState, onSkipped)
       : kernel.start({ args }, initialState);

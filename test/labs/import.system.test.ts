@@ -18,15 +18,18 @@ import { readCatalog } from "../../labs/engine/catalog.js";
 import { readLab, textsInLanguage } from "../../labs/engine/format.js";
 import { imagesOf, readImage } from "../../labs/engine/images.js";
 import { openLab } from "../../labs/engine/start.js";
-import { importCourse } from "../../labs/import/course.js";
+import { importCourse, importOneScenario } from "../../labs/import/course.js";
 import { importScenario } from "../../labs/import/index.js";
 import { importPhrasesFor } from "../../labs/import/phrases.js";
+import { formatNotes } from "../../labs/import/report.js";
 import { playLab } from "../../labs/play/index.js";
 import { CHROMIUM } from "../../scripts/bench/browser.js";
 import { useChromium } from "../support/chromium.js";
 import { press, SMALL_LAPTOP, shown, type } from "../ui/server/lab-page/page.js";
 import { describeSandboxed, SANDBOX } from "./class/terminal/sandbox.js";
 import { writeLabFiles } from "./course/own-labs.js";
+
+const TAINT = "kubectl taint node controlplane node-role.kubernetes.io/control-plane:NoSchedule";
 
 function writeScenario(index: object, files: Record<string, string> = {}) {
   const root = mkdtempSync(path.join(os.tmpdir(), "import-"));
@@ -37,7 +40,9 @@ function writeScenario(index: object, files: Record<string, string> = {}) {
     writeFileSync(path.join(source, name), text);
   }
   const run = async (language = "en"): Promise<string[]> =>
-    (await importScenario(source, lab, importPhrasesFor(language))).map((note) => note.replace(`${lab}/scripts/`, ""));
+    formatNotes(await importScenario(source, lab, importPhrasesFor(language))).map((note) =>
+      note.replace(`${lab}/scripts/`, ""),
+    );
   return { source, lab, run };
 }
 
@@ -61,6 +66,60 @@ describe("importing a scenario", () => {
       "b.sh:6: downloads cowsay",
       "c:1: the terminal has no python3",
     ]);
+  });
+  it.each([
+    ["echo 127.0.0.1 tea.shop.io >>/etc/hosts", "http://tea.shop.io/menu"],
+    ["k create ingress tea --rule='tea.shop.io/*=tea:80'", "tea.shop.io:30080"],
+    ["k apply -f - <<E\n  - host: tea.shop.io\nE", "https://tea.shop.io"],
+    ["k apply -f - <<E\n  hostnames:\n  - a.io\n  - '*.shop.io'\nE", "http://tea.shop.io"],
+    ["k -n shop expose pod tea", "https://tea.shop"],
+  ])("tells a download from a request to the cluster after %j", async (setup, url) => {
+    const { run } = writeScenario(
+      { details: { steps: [{ background: "a.sh", verify: "b.sh" }] } },
+      { "a.sh": setup, "b.sh": `curl ${url}\ncurl https://vendor.io/list >>/etc/hosts` },
+    );
+    expect(await run()).toEqual(["b.sh:2: downloads https://vendor.io/list"]);
+  });
+  it("finds commands in unmarked code, also beside a placeholder", async () => {
+    const text = "Not `docker`, but `crictl ps`.\n```\nkubectl logs <pod>\nssh node01\n```";
+    expect(await writeScenario({ details: { intro: { text: "a.md" } } }, { "a.md": text }).run()).toEqual([
+      "a.md:1: the terminal has no crictl",
+      "a.md:4: the terminal has no ssh",
+    ]);
+  });
+  it("lists the commands that use a node's files", async () => {
+    const script = "# /etc/cni\ncat >/etc/kubernetes/manifests/a.yaml <<E\n  path: /var/lib/etcd\nE";
+    expect(await writeScenario({ details: { intro: { background: "a.sh" } } }, { "a.sh": script }).run()).toEqual([
+      "a.sh:2: the terminal lacks a node's files in /etc/kubernetes",
+    ]);
+  });
+  it.each([
+    { nodes: "2nodes", setup: "", text: "", isTainted: false },
+    { nodes: "2nodes", setup: "", text: `${TAINT}-`, isTainted: true },
+    { nodes: "2nodes", setup: TAINT, text: `${TAINT}-`, isTainted: false },
+    { nodes: "2nodes", setup: `# ${TAINT}-`, text: "", isTainted: false },
+    { nodes: "1node", setup: `${TAINT}-`, text: "", isTainted: true },
+    { nodes: "1node", setup: `${TAINT}- || true`, text: "", isTainted: false },
+    { nodes: "1node", setup: "", text: `${TAINT}-`, isTainted: false },
+  ])("taints the control plane only for a scenario that needs it: %j", async ({ nodes, setup, text, isTainted }) => {
+    const { lab, run } = writeScenario(
+      {
+        details: { steps: [{ background: "a.sh", text: "a.md" }] },
+        backend: { imageid: `kubernetes-kubeadm-${nodes}` },
+      },
+      { "a.sh": setup, "a.md": text },
+    );
+    await run();
+    expect(readFileSync(`${lab}/scripts/mockube-machine.sh`, "utf8").includes(TAINT)).toBe(isTainted);
+  });
+  it("reports the scenarios below it, even if it is broken itself", async () => {
+    const { source, lab } = writeScenario({}, { "tea/green/index.json": "{}", "assets/index.json": "[]" });
+    const run = () => importOneScenario(source, lab, importPhrasesFor("en"));
+    expect((await run()).leftOut).toEqual([
+      { folder: `${source}/tea/green`, reason: expect.stringContaining(`move ${source}/index.json away`) },
+    ]);
+    writeFileSync(`${source}/index.json`, "{");
+    await expect(run()).rejects.toThrow(/is not valid.*tea\/green/s);
   });
   it("lists an asset that a script uses, but index.json does not copy", async () => {
     const details = { intro: { background: "a.sh" }, assets: { host01: [{ file: "db.yaml", target: "~/assets" }] } };
@@ -144,13 +203,13 @@ describe("importing a repository", () => {
   }
 
   it("follows structure.json through groups, repeats and cycles", async () => {
-    const { course, run } = writeRepository(["pods", "draft", "a/10", "a/9", "a/quiz", "b/quiz"], {
+    const { source, course, run } = writeRepository(["pods", "draft", "a/10", "a/9", "a/quiz", "b/quiz"], {
       "structure.json": structure("pods", "b", "a"),
       "b/structure.json": JSON.stringify({
         items: [{ path: "quiz", title: "Quiz B" }, { path: "../pods" }, { path: ".." }],
       }),
     });
-    expect(await run()).toEqual({ labCount: 5, notes: [], leftOut: [] });
+    expect((await run()).leftOut).toEqual([{ folder: `${source}/draft`, reason: "not listed in structure.json" }]);
     const { labs } = await readCatalog([course]);
     expect(labs.map(({ name }) => name)).toEqual(["pods", "b-quiz", "9", "10", "a-quiz"]);
     expect(textsInLanguage(labs[1], "en").title).toBe("Quiz B");
@@ -162,7 +221,7 @@ describe("importing a repository", () => {
       "broken/index.json": "{",
     });
     symlinkSync("../outside", `${source}/link`);
-    expect((await run()).leftOut.map((line) => path.basename(line.split(": ")[0]))).toEqual([
+    expect((await run()).leftOut.map(({ folder }) => path.basename(folder))).toEqual([
       "gone",
       "outside",
       "link",
@@ -194,10 +253,12 @@ describeSandboxed("an imported scenario", () => {
     const { problems } = await playLab({ ...lab, steps }, { findSandbox: async () => SANDBOX as OpenSandbox });
     expect(problems).toEqual([
       expect.stringContaining("the solution fails: exit code 3"),
-      expect.stringMatching(/could not be prepared.*lost.yaml: No such file.*wait.sh/s),
+      expect.stringMatching(
+        /could not be prepared.*lost.yaml: No such file.*wait.sh did not finish.*Last command, on line 1: /s,
+      ),
     ]);
   });
-  it("gets its nodes, metrics, control plane, assets and scripts, also after a reset", async () => {
+  it("gets its nodes, storage, metrics, control plane, assets and scripts, also after a reset", async () => {
     const host01 = [
       { file: "**/*.txt", target: "~/" },
       { file: "deploy", target: "/usr/bin", chmod: "+x" },
@@ -213,8 +274,10 @@ describeSandboxed("an imported scenario", () => {
         "assets/my app/a.txt": "a",
         "assets/deploy": "#!/bin/bash\nk run web --image=nginx --port=80 --expose",
         "setup.sh": "deploy\r\ntouch /tmp/done\r\nfalse\r\n",
-        "wait.sh": "test -f /tmp/done",
+        "wait.sh": `set -e; test -f /tmp/done; ${TAINT}-
+          k label nodes --all topology.kubernetes.io/zone=east`,
         "verify.sh": `set -e; curl -f node01; cat ~/'my app/a.txt'; [ $(hostname) = controlplane ]
+          [ "$(kubectl get storageclass --no-headers | cut -d' ' -f1,2)" = 'local-path (default)' ]
           kubectl top nodes; kubectl -n kube-system get pod etcd-controlplane | grep Running
           kubectl --context kubernetes-admin@kubernetes get node node01 -o yaml | grep 'memory: 2Gi'`,
       },

@@ -265,7 +265,9 @@ describeSandboxed("a lab with `sandbox: true`", () => {
   it("shows the output of a failed setup script to its author, but not to a learner", async () => {
     const lab = sandboxedLab([{ setup: "setup.sh" }], { "scripts/setup.sh": "echo Installing; set -ex; false" });
     const { problems } = await playLab(await readLab(lab), { findSandbox });
-    expect(problems).toEqual([expect.stringMatching(/exited with code 1\.\n {2}Installing\n {2}\+ false$/)]);
+    expect(problems).toEqual([
+      expect.stringMatching(/exited with code 1\.\n {2}Installing\n {2}\+ false\n {2}Last command, on line 1: false$/),
+    ]);
     const options = { state: newFolder(), language: "en", executable: "", pagePort: 0, findSandbox };
     await expect(openLab(lab, options)).rejects.toThrow(/exited with code 1\.$/);
   });

@@ -48,6 +48,21 @@ describe("mockube lab test", () => {
       warnings: ['own, step 1: the solution fails the check "answer" if the learner has already run: mkdir a'],
     });
   });
+  it("warns of a wrong answer after which the step passes, but the next cannot be solved", async () => {
+    // After `mkdir a`, the first step itself does not pass, so the learner can restart it.
+    const first = await labWith("cat a", "ok", {
+      solution: "echo ok > a",
+      wrong: ["mkdir a", "mkdir b", "touch c", "true"],
+    });
+    const second = await labWith("cat b", "ok", { before: "mkdir c", solution: "echo ok > b" });
+    expect(await playLab({ ...first, steps: [...first.steps, ...second.steps] }, { timeoutMs: 0 })).toEqual({
+      problems: [],
+      warnings: [
+        'own, step 1: the next step cannot be solved (the check "answer" fails) if the learner has first run: mkdir b',
+        "own, step 1: the next step cannot be solved (its setup fails) if the learner has first run: touch c",
+      ],
+    });
+  });
   it("interrupts a solution only between whole commands", () => {
     const [first, second] = ["cat <<E\nx\nE", "a |\n  b"];
     expect(prefixesOf(`${first}\n${second}\nc\n`)).toEqual([first, `${first}\n${second}`, `${first}\n${second}\nc`]);

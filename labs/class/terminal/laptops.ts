@@ -51,8 +51,12 @@ const homeOf = (laptop: Laptop, unsupported: Map<string, Promise<string | undefi
     return reason;
   },
   runAsLearner: async (script) => runScript(await laptop.container(), script, { shell: "bash" }),
-  async runCheck({ run = "", script, timeout }, credentialsFile) {
-    const options = { isCheck: true, timeoutMs: timeout && timeout * 1000 };
+  async runCheck({ run = "", script, timeout, onCommand }, credentialsFile) {
+    const ownName = script ? path.join(LAB_SCRIPTS_PATH, script.name) : shellOf(run);
+    const onShellCommand: Process["onShellCommand"] = (name, line, args) => {
+      if (name === ownName) onCommand?.(line, args);
+    };
+    const options = { isCheck: true, timeoutMs: timeout && timeout * 1000, onShellCommand };
     const kubeconfig = credentialsFile ? `"$PWD/${credentialsFile}":${CHECK_KUBECONFIG}` : CHECK_KUBECONFIG;
     // As on one real machine, the lab's scripts share the learner's contexts. A score must not depend on those.
     const { sandbox, exam, dialect } = laptop.owner.lab;

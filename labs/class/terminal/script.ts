@@ -23,7 +23,7 @@ function createCollector(onOverflow: () => void) {
 /** Whether `runScript` has started the process, or an ancestor of it, for a check. A learner cannot imitate that. */
 export const isPartOfCheck = ({ onUnavailable }: Process): boolean => onUnavailable !== undefined;
 
-interface TerminalScriptOptions {
+interface TerminalScriptOptions extends Pick<Process, "onShellCommand"> {
   readonly shell?: "sh" | "bash";
   readonly input?: Buffer;
   readonly timeoutMs?: number;
@@ -38,7 +38,7 @@ interface TerminalScriptOptions {
 export async function runScript(
   container: RunningContainer,
   script: string,
-  { shell = "sh", input, timeoutMs = SCRIPT_TIMEOUT_MS, isCheck }: TerminalScriptOptions = {},
+  { shell = "sh", input, timeoutMs = SCRIPT_TIMEOUT_MS, isCheck, onShellCommand }: TerminalScriptOptions = {},
 ): Promise<ScriptResult> {
   let killReason = "";
   function kill(reason: string): void {
@@ -54,7 +54,7 @@ export async function runScript(
     unavailable ??= message;
   };
   const args = [`/bin/${shell}`, "-e", "-c", script, shell];
-  const command = container.exec(args, isCheck ? { ...streams, onUnavailable } : streams);
+  const command = container.exec(args, isCheck ? { ...streams, onUnavailable, onShellCommand } : streams);
   const timer = setTimeout(() => kill(timeoutMessage(timeoutMs)), timeoutMs);
   const exitCode = await command.exited;
   clearTimeout(timer);

@@ -14,6 +14,11 @@ steps:
     kubectl wait node/node-0 --for=condition=Ready=Unknown --timeout=90s
   wrong:
   - kubectl cordon node-0
+  # the next step needs redis-0 on the lost node
+  - |
+    kubectl annotate node node-0 simulate.mockube.dev/powered-off=true
+    kubectl wait node/node-0 --for=condition=Ready=Unknown --timeout=90s
+    kubectl delete pod redis-0 --force --grace-period=0
   checks:
   - &powered-off
     name: power
@@ -24,6 +29,10 @@ steps:
     get: node/node-0
     quiet: true
     holds: object.status.conditions.exists(c, c.type == "Ready" && c.status == "Unknown")
+  - name: stranded
+    get: pod/redis-0
+    quiet: true
+    holds: object.spec.nodeName == "node-0"
 - solution: |
     kubectl delete pod redis-0 --wait=false
     kubectl scale statefulset redis --replicas=3

@@ -32,6 +32,7 @@ export function* runSimple(shell: Shell, parsed: SimpleCommand, isLast: boolean)
   if (args.length === 0) return yield* runAssignments(shell, parsed);
 
   const [name] = args;
+  shell.process.onShellCommand?.(shell.sourcedFileName ?? shell.name, parsed.line, args);
   beforeCommand(shell, name, parsed.words);
   const shellFunction = shell.functions.get(name);
   const builtin = shellFunction ? undefined : findBuiltin(shell.dialect, name);

@@ -1,0 +1,33 @@
+/** Tells the teacher of a failed setup once for each step, however many learners meet it. */
+import { type Lab, labReference } from "../../labs/engine/format.js";
+import { quoteForHostShell } from "../../testing/process/shell-quote.js";
+import { linesOf, warn } from "../print.js";
+
+interface SetupWarnings {
+  add(lab: Lab, step: number, message: string): void;
+  /** Until this is called, warnings are held back, because the learners' links would push them off the screen. */
+  startPrinting(): void;
+}
+
+export function createSetupWarnings(): SetupWarnings {
+  const reportedSteps = new Set<string>();
+  const pendingLines: string[] = [];
+  let isPrinting = false;
+  return {
+    add(lab, step, message) {
+      const key = `${step} ${lab.folder}`;
+      if (reportedSteps.has(key)) return;
+      reportedSteps.add(key);
+      pendingLines.push(
+        `the setup of ${lab.name}, step ${step + 1}, had an error, so learners may be unable to solve the step:`,
+        ...linesOf(message).map((line) => `  ${line}`),
+        `  To repeat it, run \`mockube lab test ${quoteForHostShell(labReference(lab))}\``,
+      );
+      if (isPrinting) warn(...pendingLines.splice(0));
+    },
+    startPrinting() {
+      isPrinting = true;
+      warn(...pendingLines.splice(0));
+    },
+  };
+}
