@@ -14,7 +14,7 @@ type LoadCommand = () => Promise<Command>;
 /** The commands by their headings in the help. */
 const GROUPS: Readonly<Record<string, Readonly<Record<string, LoadCommand>>>> = {
   "Cluster commands:": {
-    up: async () => (await import("./up/index.js")).upCommand(),
+    up: async () => (await import("./up/command.js")).upCommand(),
     status: async () => (await import("./lifecycle/status.js")).statusCommand(),
     list: async () => (await import("./lifecycle/list.js")).listCommand(),
     down: async () => (await import("./lifecycle/down.js")).downCommand(),

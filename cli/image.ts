@@ -8,7 +8,7 @@ import { parseReference } from "../kubelet/images/reference.js";
 import { matchesImage } from "../runtimes/host/image-names.js";
 import { describeMapping } from "../runtimes/local/mapping.js";
 import type { MappingSummary } from "../simulation/container.js";
-import { findImageName } from "../simulation/own/index.js";
+import { findImageName } from "../simulation/own/names.js";
 import { print, printJson, printStderr, warn } from "./print.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 

@@ -33,7 +33,7 @@ function withSharedSettings(program: Command): Command {
 
 // Wrapped in a function, because the bundle is a script and cannot use top-level await.
 async function main(): Promise<void> {
-  // Node's default handler prints the failing source line, which in the minified bundle is the entire program.
+  // Node's default handler prints the failing source line, which is unreadable in the minified bundle.
   process.on("uncaughtException", (error) => {
     if (reportToBoundary(error) || endFailedContainer(error)) return;
     printCrash(error);

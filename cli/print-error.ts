@@ -22,7 +22,7 @@ export function printUsageError(text: string): void {
 export function printCrash(error: unknown): void {
   const { stack = "" } = error instanceof Error ? error : {};
   warn(String(error));
-  // Stack traces show the bundle under a fixed relative path (see entry/load.ts). Replace that with its real path.
+  // Stack traces show the bundle under a fixed relative path (see entry/code-cache.ts). Replace that with its real path.
   const located = stack.replace(/(?<=[ (])node_modules\/mockube\/dist\/bundle\/mockube\.cjs/g, () =>
     fileURLToPath(import.meta.url),
   );

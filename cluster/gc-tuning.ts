@@ -7,6 +7,7 @@
  *   650 MB instead of 1,300 MB. After 2,000 pods on Node 26, the process peaks at 265 MB instead of 330 MB.
  */
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import { loaderHooks } from "./loader-hooks.js";
 
 /** A sample of the process's event loop utilization and heap size. */
 export interface IdleSample {
@@ -120,21 +121,32 @@ export function heapGrowth(live: number, isLoadingCode: boolean): number {
  */
 export function limitHeapGrowth(): () => void {
   let live = 0;
-  let loadingThreads = 1;
+  let loadsInProgress = 1;
   let currentGrowth = 0;
   const update = (): void => {
-    const growth = heapGrowth(live, loadingThreads > 0);
+    const growth = heapGrowth(live, loadsInProgress > 0);
     if (growth === currentGrowth) return;
     currentGrowth = growth;
     setFlagsFromString(`--heap-growing-percent=${growth}`);
   };
-  const markLoaded = (): void => {
-    loadingThreads--;
+  const markLoading = (): void => {
+    loadsInProgress++;
     update();
   };
-  process.on("worker", () => {
-    loadingThreads++;
+  const markLoaded = (): void => {
+    loadsInProgress--;
     update();
+  };
+  loaderHooks.withDefaultFlags = (action) => {
+    markLoading();
+    try {
+      return action();
+    } finally {
+      markLoaded();
+    }
+  };
+  process.on("worker", () => {
+    markLoading();
     setTimeout(markLoaded, WORKER_LOADING_MS).unref();
   });
   afterEachCollection((bytes) => {

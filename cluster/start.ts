@@ -36,7 +36,7 @@ import { removeStaging, rollBackFiles } from "./copies/snapshots/staging.js";
 import { listen } from "./http-server.js";
 import { kubeconfigDestinations } from "./identity/kubeconfig-file.js";
 import { launcherSettings } from "./launcher-settings.js";
-import { reportMilestone } from "./milestones.js";
+import { loaderHooks } from "./loader-hooks.js";
 import { publishNodePorts } from "./network/node-ports.js";
 import { notify } from "./notify.js";
 import type { ClusterOptions } from "./options/index.js";
@@ -91,8 +91,8 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
   const settings = resolveSettings(options);
   const startObjects = await readStartObjects(options.from);
   const cluster = await new ClusterStartup(options, settings, startObjects, shutdown).run();
-  shutdown.add(() => reportMilestone("stopping"));
-  reportMilestone("started");
+  shutdown.add(() => loaderHooks.onMilestone("stopping"));
+  loaderHooks.onMilestone("started");
   return cluster;
 }
 

@@ -4,10 +4,10 @@
  */
 
 import { pathToFileURL } from "node:url";
-import type { Bundle } from "./bundle.js";
-import { instantiate } from "./instantiate.js";
+import { type Bundle, instantiate } from "./instantiate.js";
 // @ts-expect-error the build resolves this import to dist/bundle/mockube.cjs
-import factory from "./mockube.cjs";
+import chunks from "./mockube.cjs";
 
 // Fall back to `__filename`, because a bundler that outputs CommonJS leaves `import.meta` empty.
-export const load = (): Bundle => instantiate(factory, import.meta.url ?? pathToFileURL(__filename).href);
+export const load = (): Bundle =>
+  instantiate((name) => chunks[name], import.meta.url ?? pathToFileURL(__filename).href);

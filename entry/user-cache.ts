@@ -2,7 +2,7 @@
  * Stores V8's code caches in the user's cache folder. V8 runs such a file without verifying it, so an entry is read only
  * from a private folder, and only with a correct checksum. The cache only saves time, so every error is ignored.
  *
- * An entry is a SHA-256 checksum, a line of JSON with its milestones, and V8's data.
+ * An entry is an archive. Each section begins with its own SHA-256 checksum, so a process verifies only what it uses.
  */
 import { createHash, randomUUID } from "node:crypto";
 import {
@@ -12,7 +12,6 @@ import {
   lstatSync,
   openSync,
   readdirSync,
-  readFileSync,
   renameSync,
   rmSync,
   statSync,
@@ -20,24 +19,18 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { cachedDataVersionTag } from "node:v8";
+import { type Archive, openArchive, packArchive, readSections, type Sections } from "./archive.js";
 import { isPrivate, resolvePrivateFolder } from "./private-folder.js";
 
-export interface CacheEntry {
-  /** The points that processes had reached when they added their compiled code, such as "up started". */
-  readonly milestones: readonly string[];
-  readonly data: Buffer;
-}
-
 export interface UserCache {
-  read(): CacheEntry | undefined;
-  /** Replaces the entry atomically. `createData` is slow, and is called only if a file can be created. */
-  write(milestones: readonly string[], createData: () => Buffer): void;
+  /** Opens the entry. A damaged section reads as missing. */
+  read(): Archive | undefined;
+  /** Replaces the entry atomically. `update` is slow, and is called only if a file can be created. */
+  write(update: (saved: Sections) => Sections): void;
 }
 
 const CHECKSUM_BYTES = 32;
-/** V8 copies data that is not aligned. */
-const ALIGNMENT = 8;
-/** An entry has less than 10 MB. */
+/** An entry has less than 15 MB. */
 const MAX_ENTRY_BYTES = 64 * 1024 * 1024;
 const MAX_ENTRIES = 8;
 /** An older temporary file was left by a process that was killed. */
@@ -79,31 +72,45 @@ const describeRuntime = (): string =>
     cachedDataVersionTag(),
   ]);
 
-function readEntry(folder: string, name: string): CacheEntry | undefined {
+/** The checksum also covers both names, so that V8 never gets the code of another script. */
+const checksum = (entry: string, section: string, data: Buffer): Buffer => sha256(`${entry} ${section}\n`, data);
+
+function readEntry(folder: string, name: string): Archive | undefined {
   // Without O_NONBLOCK, opening a named pipe would wait for a writer.
   const file = openSync(path.join(folder, name), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-  try {
-    const stats = fstatSync(file);
-    if (!stats.isFile() || !isPrivate(stats) || stats.size > MAX_ENTRY_BYTES) return undefined;
-    const bytes = readFileSync(file);
-    const content = bytes.subarray(CHECKSUM_BYTES);
-    if (!sha256(name, content).equals(bytes.subarray(0, CHECKSUM_BYTES))) return undefined;
-    const dataStart = content.indexOf("\n") + 1;
-    return { milestones: JSON.parse(content.toString("utf8", 0, dataStart)), data: content.subarray(dataStart) };
-  } finally {
+  const stats = fstatSync(file);
+  const archive = stats.isFile() && isPrivate(stats) && stats.size <= MAX_ENTRY_BYTES ? openArchive(file) : undefined;
+  if (!archive) {
     closeSync(file);
+    return undefined;
   }
+  return {
+    ...archive,
+    read(section) {
+      const bytes = ignoringErrors(() => archive.read(section));
+      if (!bytes) return undefined;
+      const data = bytes.subarray(CHECKSUM_BYTES);
+      return checksum(name, section, data).equals(bytes.subarray(0, CHECKSUM_BYTES)) ? data : undefined;
+    },
+  };
 }
 
-function writeEntry(folder: string, name: string, milestones: readonly string[], createData: () => Buffer): void {
-  const json = JSON.stringify(milestones);
-  const header = `${json}${" ".repeat(ALIGNMENT - 1 - (Buffer.byteLength(json) % ALIGNMENT))}\n`;
+function readIntactSections(folder: string, name: string): Sections {
+  const entry = ignoringErrors(() => readEntry(folder, name));
+  const sections = readSections(entry);
+  entry?.close();
+  return sections;
+}
+
+function writeEntry(folder: string, name: string, update: (saved: Sections) => Sections): void {
   const temporary = path.join(folder, `${name}.${randomUUID()}`);
   try {
     // This fails early in a read-only folder and on a full disk. There is no fsync: the checksum detects a torn file.
     writeFileSync(temporary, Buffer.alloc(CHECKSUM_BYTES), { flag: "wx", mode: 0o600 });
-    const data = createData();
-    writeFileSync(temporary, Buffer.concat([sha256(name, header, data), Buffer.from(header), data]), { mode: 0o600 });
+    const sections = new Map<string, Buffer>();
+    for (const [section, data] of update(readIntactSections(folder, name)))
+      sections.set(section, Buffer.concat([checksum(name, section, data), data]));
+    writeFileSync(temporary, packArchive(sections), { mode: 0o600 });
     renameSync(temporary, path.join(folder, name));
   } finally {
     rmSync(temporary, { force: true });
@@ -125,23 +132,26 @@ function prune(folder: string, current: string): void {
 }
 
 /**
- * Returns the cache of the script `source` for the Node that is running, with its current flags. Calls `onRefused` when
+ * Returns the cache of a build for the Node that is running, with its current flags. Calls `onRefused` when
  * it writes nothing because of the folder's permissions.
  */
-export function openUserCache(folder: string, source: Buffer, onRefused?: () => void): UserCache {
-  const name = `${sha256(describeRuntime(), source).toString("hex")}.v8`;
+export function openUserCache(folder: string, buildId: string, onRefused?: () => void): UserCache {
+  const name = `${sha256(describeRuntime(), buildId).toString("hex")}.v8`;
+  const tag = cachedDataVersionTag();
   return {
     read: () =>
       ignoringErrors(() => {
         const real = resolvePrivateFolder(folder);
         return real === undefined ? undefined : readEntry(real, name);
       }),
-    write: (milestones, createData) =>
+    write: (update) =>
       ignoringErrors(() => {
+        // V8 accepts code only under the flags that it was saved with.
+        if (cachedDataVersionTag() !== tag) return;
         const real = resolvePrivateFolder(folder, { create: true });
         if (real === undefined) return onRefused?.();
         try {
-          writeEntry(real, name, milestones, createData);
+          writeEntry(real, name, update);
         } finally {
           prune(real, name);
         }

@@ -1,20 +1,22 @@
 // Builds dist/ with esbuild: one bundle of the product, the thin entry points in entry/ that load it, the helpers for
 // test runners, the web UI, the type declarations, and V8's code cache for the bundle.
-// usage: node scripts/build.mjs [--outdir FOLDER] [--no-types] [--sourcemap]
+// usage: node scripts/build.mjs [--outdir FOLDER] [--no-types]
 import { execFileSync } from "node:child_process";
-import { chmodSync, copyFileSync, cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, copyFileSync, cpSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import * as esbuild from "esbuild";
 import { commitOf, stamp } from "./build-stamp.mjs";
+import { bundleProduct } from "./bundle/index.mjs";
 import { writeThirdPartyNotices } from "./third-party-licenses.mjs";
 import { runners, writeTypes } from "./types.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const fromRoot = (file) => path.join(root, file);
 const { values: flags } = parseArgs({
-  options: { outdir: { type: "string" }, "no-types": { type: "boolean" }, sourcemap: { type: "boolean" } },
+  options: { outdir: { type: "string" }, "no-types": { type: "boolean" } },
 });
 const target = path.resolve(flags.outdir ?? fromRoot("dist"));
 const commit = commitOf(root);
@@ -35,7 +37,9 @@ async function build(options) {
     legalComments: "none",
     logLevel: "warning",
   };
-  metafiles.push((await esbuild.build({ ...common, ...options })).metafile);
+  const result = await esbuild.build({ ...common, ...options });
+  metafiles.push(result.metafile);
+  return result;
 }
 
 /** A plugin that resolves the imports that match `filter` to `result`. */
@@ -55,7 +59,6 @@ const node = {
   minifyWhitespace: true,
   // Node prints the source line of an uncaught error, so lines must be short
   lineLimit: 160,
-  sourcemap: flags.sourcemap,
 };
 const esm = { ...node, format: "esm" };
 const cjs = {
@@ -82,29 +85,6 @@ const realTime = {
   ],
 };
 
-// The product, inside the function that entry/instantiate.ts describes. As in a UMD file, the function is exported
-// where there is a `module`, and is the value of the script otherwise. The extra parentheses make V8 compile the
-// function at once. Without them and without a code cache, V8 first preparses the whole bundle as one function, which
-// takes 70 MB instead of 20 MB, and the allocator keeps that memory.
-const EXPORT_FACTORY = '((factory) => (typeof module === "object" ? (module.exports = factory) : factory))';
-await build({
-  ...cjs,
-  ...realTime,
-  entryPoints: { "bundle/mockube": "entry/bundle.ts" },
-  define: { ...cjs.define, MOCKUBE_COMMIT: JSON.stringify(commit) ?? "undefined" },
-  banner: { js: `${EXPORT_FACTORY}((function (module, require, __moduleUrl, __import) {` },
-  footer: { js: "}));" },
-  supported: { "dynamic-import": false },
-  plugins: [
-    ...realTime.plugins,
-    redirect(/^@sqlite\.org\/sqlite-wasm$/, { path: "./sqlite3.cjs", external: true }),
-    redirect(/^markdown-it$/, { path: "./markdown-it.cjs", external: true }),
-  ],
-});
-// V8 needs half the memory for an ASCII script. esbuild escapes other characters, except in regular expressions.
-const product = `${outdir}/bundle/mockube.cjs`;
-const escapeCodeUnit = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
-writeFileSync(product, readFileSync(product, "utf8").replace(/[\u0080-\uffff]/g, escapeCodeUnit));
 // SQLite for simulated databases and the Markdown parser for labs are in files of their own, which are read on demand.
 await build({
   ...cjs,
@@ -146,6 +126,24 @@ await build({
 await build({ ...cjs, ...entry, entryPoints: { "cli/main": "entry/cli.ts" }, outExtension: {} });
 writeFileSync(`${outdir}/cli/package.json`, '{ "type": "commonjs" }\n');
 chmodSync(`${outdir}/cli/main.js`, 0o755);
+
+// The product.
+const sections = await bundleProduct(
+  root,
+  {
+    ...node,
+    ...realTime,
+    define: { ...cjs.define, MOCKUBE_COMMIT: JSON.stringify(commit) ?? "undefined" },
+    plugins: [
+      ...realTime.plugins,
+      redirect(/^@sqlite\.org\/sqlite-wasm$/, { path: "./sqlite3.cjs", external: true }),
+      redirect(/^markdown-it$/, { path: "./markdown-it.cjs", external: true }),
+    ],
+  },
+  build,
+);
+const { packArchive } = createRequire(import.meta.url)(`${outdir}/bundle/load.cjs`);
+writeFileSync(`${outdir}/bundle/mockube.cjs`, packArchive(sections));
 
 // The library's entry point for users' bundlers.
 await build({

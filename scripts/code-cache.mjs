@@ -1,22 +1,22 @@
-// Records V8's code cache for the bundle (entry/load.ts). The cache holds only functions that have run, so this script
-// starts a cluster like `mockube up` and one like a test, and sends the usual first requests.
+// Records V8's code cache for the bundle (entry/README.md). The cache holds only functions that have run, so this script
+// starts a cluster like `mockube up` and one like a test, sends the usual first requests, and runs the usual
+// commands.
 // usage: node scripts/code-cache.mjs DIST
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import https from "node:https";
 import { createRequire } from "node:module";
 import os from "node:os";
 import path from "node:path";
-import { setFlagsFromString } from "node:v8";
+import { promisify } from "node:util";
 
 // The build must neither depend on the user's cache nor write to it.
 process.env.MOCKUBE_CODE_CACHE = "off";
-const { load, saveCodeCache } = createRequire(import.meta.url)(path.resolve(process.argv[2], "bundle/load.cjs"));
-function save() {
-  // V8 accepts a cache only under the flags that it was saved with, and `up` has changed this one (cluster/gc-tuning.ts).
-  setFlagsFromString("--heap-growing-percent=0");
-  saveCodeCache();
-}
+const dist = path.resolve(process.argv[2]);
+const loader = path.join(dist, "bundle/load.cjs");
+const { chunkNames, load, saveCodeCache } = createRequire(import.meta.url)(loader);
 const home = mkdtempSync(path.join(os.tmpdir(), "mockube-build-"));
+const state = path.join(home, "state");
 const kubeconfig = path.join(home, "kubeconfig");
 process.argv.splice(
   2,
@@ -25,7 +25,7 @@ process.argv.splice(
   "--pace",
   "instant",
   "--state",
-  path.join(home, "state"),
+  state,
   "--port",
   "0",
   "--dns-port",
@@ -36,7 +36,7 @@ process.argv.splice(
 process.stdout.write = () => true;
 process.stderr.write = () => true;
 // if no cluster can start, the code that was compiled until then is still useful
-process.on("exit", (code) => code && save());
+process.on("exit", (code) => code && saveCodeCache());
 load().cli();
 
 /** The kubeconfig is written when the cluster is ready. */
@@ -108,6 +108,7 @@ await send(
 );
 const map = JSON.parse(await send("GET", `${maps}/a`));
 await send("PUT", `${maps}/a`, { ...map, data: { a: "c" } });
+await send("GET", "/mockube/why?object=pod/web-0&namespace=default");
 await send("DELETE", `${maps}/a`);
 await send("DELETE", `${pods}/web-1`);
 
@@ -115,10 +116,24 @@ await send("DELETE", `${pods}/web-1`);
 const cluster = await load().library().startCluster();
 const fork = await cluster.fork();
 await fork.apply({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" } });
+await fork.apply("{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [{name: a, image: nginx}]}}");
+await fork.wait("pod/a", "ready");
+await fork.exec("pod/a", ["sh", "-c", "echo a"]);
+await fork.check();
 await fork.settle();
 await fork.get("configmap/a");
 await fork.stop();
 await cluster.stop();
-save();
+
+// the top level of all other chunks, except the programs of threads
+for (const name of chunkNames()) if (!name.endsWith("-main.js")) load().loadChunk(name);
+saveCodeCache();
+
+// Each command adds its code to the cache.
+const recorder = path.join(home, "record.cjs");
+writeFileSync(recorder, `process.on("exit", require(${JSON.stringify(loader)}).saveCodeCache);`);
+for (const args of [["--help"], ["status", "--state", state], ["why", "pod/web-0", "--kubeconfig", kubeconfig]])
+  await promisify(execFile)(process.execPath, ["--require", recorder, path.join(dist, "cli/main.js"), ...args]);
+
 process.on("exit", () => rmSync(home, { recursive: true, force: true }));
 process.emit("SIGTERM");

@@ -68,7 +68,6 @@ async function resolveNames(flags: ClassFlags): Promise<ListedLearners> {
 
 export async function startClass(flags: ClassFlags): Promise<void> {
   requirePosixShell("mockube class");
-  const startedAt = performance.now();
   const signalled = untilSignal();
   let isStarting = true;
   // On a signal during startup, exit without a graceful shutdown. No learner is working yet, and the next start repairs
@@ -100,7 +99,7 @@ export async function startClass(flags: ClassFlags): Promise<void> {
 
   try {
     const handouts = await writeHandouts(folder, labClass.learners);
-    const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
+    const seconds = process.uptime().toFixed(1);
     print(...formatLinksTable(labClass.learners), "", ...formatSummary(labClass, handouts, seconds));
     warn(...labClass.problems.flat());
     for (const { name, error } of labClass.failed)

@@ -1,4 +1,4 @@
-import { json } from "node:stream/consumers";
+import type { Readable } from "node:stream";
 import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
 import { createTransport } from "../../client/remote/transport.js";
 
@@ -12,6 +12,9 @@ export interface ControlResponse {
   };
 }
 
+/** `node:stream/consumers` has this function, but loading that module takes longer than the request. */
+const readJson = async (body: Readable): Promise<unknown> => JSON.parse(Buffer.concat(await body.toArray()).toString());
+
 /** Sends a request to the control API. Rejects if there is no response. */
 export async function controlRequest(
   access: ServerAccess,
@@ -22,7 +25,7 @@ export async function controlRequest(
   const transport = createTransport(access);
   try {
     const response = await transport.request(method, `/mockube/${route}`, { timeoutMs });
-    return { code: response.statusCode, body: (await json(response).catch(() => ({}))) as ControlResponse["body"] };
+    return { code: response.statusCode, body: (await readJson(response).catch(() => ({}))) as ControlResponse["body"] };
   } finally {
     transport.close();
   }

@@ -5,14 +5,13 @@
 
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import { Command, Option } from "commander";
+import type { Command } from "commander";
 import { UserError } from "../../client/user-error.js";
 import { openAuditLog } from "../../cluster/audit/flags.js";
 import { limitHeapGrowth, releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { Cluster, ClusterOptions } from "../../cluster/index.js";
 import { createControllerFilter } from "../../cluster/options/controller-names.js";
 import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js";
-import { FLAG_DEFAULTS } from "../../cluster/options/flags/definitions.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { shortestStopFor } from "../../cluster/options/index.js";
 import { unsupportedNodeMessage } from "../../cluster/options/node-version.js";
@@ -23,10 +22,9 @@ import { SLOW_PODMAN_NOTICE } from "../../runtimes/oci/slow-podman.js";
 import { StorageError } from "../../storage/index.js";
 import { assertPortFree, type ClusterPage, serveClusterPage } from "../../ui/server/index.js";
 import { probePipe } from "../broken-pipe.js";
-import { addClusterFlags, anonymousAccessWarning } from "../cluster-flags.js";
+import { anonymousAccessWarning } from "../cluster-flags.js";
 import { findMissingClasses } from "../data/storage-classes.js";
 import { watchForMissingDefaultClass } from "../default-class-notice.js";
-import { DEFAULT_STATE_FOLDER } from "../flags.js";
 import { markForKind, removeStaleKindMarker, withKindSettings } from "../kind/marker.js";
 import { findLauncher, type Launcher, startDetached } from "../lifecycle/detach.js";
 import { recordIdentity } from "../lifecycle/process-identity.js";
@@ -44,28 +42,9 @@ import { UpShutdown } from "./shutdown.js";
 import { acquireStartLock } from "./start-lock.js";
 import { buildStatus, downCommandLine, formatSummary } from "./summary.js";
 
-export function upCommand(): Command {
-  const command = new Command("up")
-    .description("start a cluster, and run it until Ctrl-C or `mockube down`")
-    .optionsGroup("Process:");
-  return addClusterFlags(command, { ...FLAG_DEFAULTS, state: DEFAULT_STATE_FOLDER })
-    .addOption(new Option("--for-kind", "create a cluster for the stand-in for kind").hideHelp())
-    .helpOption(true)
-    .addHelpText(
-      "after",
-      `
-Examples:
-  $ mockube up
-  $ mockube up --detach
-  $ mockube up --detach --if-not-running --name e2e --config mockube.yaml
-  $ mockube up --memory --port 0 --dns-port 0 --kubeconfig ./kubeconfig
-  $ mockube up --environment kind --nodes 1 --pace real
-`,
-    )
-    .action(() => {
-      const launcher = findLauncher();
-      return up(command, launcher).catch(launcher?.fail);
-    });
+export function runUp(command: Command): Promise<void> {
+  const launcher = findLauncher();
+  return up(command, launcher).catch(launcher?.fail);
 }
 
 async function up(command: Command, launcher: Launcher | undefined): Promise<void> {
@@ -133,7 +112,6 @@ async function reuseRunning(plan: UpPlan, launcher?: Launcher, wasLocked?: boole
 }
 
 async function upDetached(flags: UpFlags, config: FlagValues | undefined): Promise<void> {
-  const startedAt = performance.now();
   if (flags.memory && !flags.kubeconfig)
     throw new UserError("--detach with --memory requires --kubeconfig FILE, for `mockube down --kubeconfig FILE`");
   const progress = await createSpinner(flags.json);
@@ -145,16 +123,11 @@ async function upDetached(flags: UpFlags, config: FlagValues | undefined): Promi
     flags,
   );
   if (typeof result === "number") process.exitCode = result;
-  else printReport(result, flags, progress, startedAt);
+  else printReport(result, flags, progress);
 }
 
-function printReport(
-  { status, summary, wasRunning }: StartReport,
-  { json }: UpFlags,
-  progress?: Spinner,
-  startedAt = 0,
-): void {
-  const seconds = ((performance.now() - startedAt) / 1000).toFixed(2);
+function printReport({ status, summary, wasRunning }: StartReport, { json }: UpFlags, progress?: Spinner): void {
+  const seconds = process.uptime().toFixed(2);
   if (json) printJson(JSON.stringify(status));
   else {
     if (!wasRunning) progress?.done(`mockube is ready (Kubernetes ${status.kubernetesVersion}, ${seconds} s)`);
@@ -165,7 +138,6 @@ function printReport(
 /** Starts the cluster in this process, reports it, waits until it should stop, and shuts it down. */
 async function runCluster(plan: UpPlan, launcher: Launcher | undefined, releaseStartLock: () => void): Promise<void> {
   const { flags } = plan;
-  const startedAt = performance.now();
   // Listen early, so that Ctrl-C during startup also stops the cluster cleanly.
   const shutdown = new UpShutdown(flags);
 
@@ -178,7 +150,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined, releaseS
   const createdFolders = await createRequiredFolders(flags);
   const audit = await openAuditLog(flags, warn);
   const progress = await createSpinner(flags.json);
-  // Import the cluster code lazily, so that it does not slow down `--help`.
+  // Import the cluster code lazily, because `--detach` and `--if-not-running` may not need it.
   const { startCluster } = await import("../../cluster/index.js");
 
   // The notices of the start follow its summary, except the one that says why it takes long.
@@ -237,7 +209,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined, releaseS
   if (!flags.memory || launcher) registerCluster(status);
   shutdown.markReady(cluster, { ...status, settings });
   const report = { status, summary: await formatSummary(cluster, plan, status) };
-  if (!launcher) printReport(report, flags, progress, startedAt);
+  if (!launcher) printReport(report, flags, progress);
   warn(...notices, ...anonymousAccessWarning(flags), ...ignoredFlags);
   onNotice = warn;
   await warnAboutStorageClasses(plan, cluster, options);

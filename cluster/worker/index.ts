@@ -1,6 +1,7 @@
 import path from "node:path";
 import { type AdminConnection, forgetKubeconfig, writeKubeconfig } from "../../client/kubeconfig/index.js";
 import { kubeconfigDestinations } from "../identity/kubeconfig-file.js";
+import { loaderHooks } from "../loader-hooks.js";
 import type { ClusterOptions, DnsSettings } from "../options/index.js";
 import { validateOptionsStrictly } from "../options/validate.js";
 import { createThreadClusterProxy, type ThreadCluster } from "./cluster.js";
@@ -49,6 +50,7 @@ export async function startClusterInThread(options: ThreadOptions = {}): Promise
   try {
     // No cluster exists yet, so the cluster ID (0) is ignored.
     const description = await thread.call<ClusterDescription>(caller, 0, "start", threadOptions);
+    loaderHooks.onMilestone("thread started");
     const [file] = kubeconfigDestinations({ kubeconfig, state });
     if (!kubeconfig) return createThreadClusterProxy(thread, description, undefined, file);
 

@@ -1,5 +1,5 @@
 import { canonicalImage } from "../../kubelet/identity.js";
-import { findImageName } from "../../simulation/own/index.js";
+import { findImageName } from "../../simulation/own/names.js";
 
 /** Whether any of the names matches the image. */
 export const matchesImage = (names: readonly string[], image: string): boolean =>

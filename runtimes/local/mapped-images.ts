@@ -5,7 +5,7 @@ import type { Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
 import { resolveImage } from "../../kubelet/identity.js";
 import { LAUNCHER_PREFIX, type MappingSummary, type StandIn } from "../../simulation/container.js";
-import { findImageName } from "../../simulation/own/index.js";
+import { findImageName } from "../../simulation/own/names.js";
 import type { KilledContainer } from "../oci/shutdown.js";
 import { type RunContainerState, referencedPorts } from "./container.js";
 import type { Launchers } from "./launchers.js";

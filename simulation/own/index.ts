@@ -1,10 +1,11 @@
 /** Images for user-supplied programs. They are registered per cluster, and take precedence over built-in images. */
 import { debianSystem } from "../images/debian.js";
-import { type IdleServer, type Image, nameSuffixes } from "../images/image.js";
+import type { IdleServer, Image } from "../images/image.js";
 import { ALL_PACKAGES } from "../images/packages.js";
 import { markIncomplete } from "../images/present.js";
 import { createProgramLayer, mergeLayers } from "../images/system.js";
 import type { Program } from "../program.js";
+import { findImageName } from "./names.js";
 import { SIGTERM_EXIT_CODE, wrapPodProgram, wrapWebProgram } from "./run.js";
 import type { PodProgram, Programs, WebProgram } from "./types.js";
 
@@ -31,16 +32,6 @@ function buildUserImage(name: string, program: PodProgram | WebProgram): Image {
     isUnknown: true,
     idleServer: typeof program === "function" ? undefined : webProgramServer(program),
   });
-}
-
-/**
- * Finds the name under which the user has registered an image. For `docker.io/library/shop:1`, it tries
- * `library/shop:1`, `shop:1`, `library/shop` and `shop`, after the full names.
- */
-export function findImageName(fullName: string, isRegistered: (name: string) => boolean): string | undefined {
-  const withoutDigest = fullName.replace(/@.*$/, "");
-  const withoutTag = withoutDigest.replace(/:[^/:]*$/, "");
-  return [withoutDigest, withoutTag].flatMap(nameSuffixes).find(isRegistered);
 }
 
 /** Creates a lookup for the images of user-supplied programs. */

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { transformSync } from "esbuild";
+import { buildSync } from "esbuild";
 import { describe, expect, it } from "vitest";
 import { createIdleDetector, heapGrowth, type IdleSample, releaseMemory } from "../../cluster/gc-tuning.js";
-import { read } from "../repository/files.js";
+import { ROOT } from "../repository/files.js";
 
 const MB = 1024 * 1024;
 const quiet: IdleSample = { busy: 0.01, total: 90 * MB, live: 50 * MB };
@@ -40,8 +40,10 @@ describe("idle garbage collection", () => {
   });
 
   // In its own process, because the limit depends on the size of the heap, and cannot be removed again.
-  it("lets V8 accept code caches during the start, and while a new worker thread loads", () => {
-    const input = `${transformSync(read("cluster/gc-tuning.ts"), { loader: "ts" }).code}
+  it("lets V8 accept code caches during the start, and while a chunk or a new worker thread loads", () => {
+    const entryPoints = [`${ROOT}/cluster/gc-tuning.ts`];
+    const { outputFiles } = buildSync({ entryPoints, bundle: true, platform: "node", format: "esm", write: false });
+    const input = `${outputFiles[0].text}
       import { once } from "node:events";
       import { cachedDataVersionTag } from "node:v8";
       import { Worker } from "node:worker_threads";
@@ -56,13 +58,14 @@ describe("idle garbage collection", () => {
       const markCodeLoaded = limitHeapGrowth();
       report("starting:");
       markCodeLoaded();
+      loaderHooks.withDefaultFlags(() => report("new chunk:"));
       report("started:");
       await once(new Worker("", { eval: true }), "exit");
       report("new thread:");
       runTimer();
       report("later:");`;
     expect(execFileSync(process.execPath, ["--input-type=module"], { input, encoding: "utf8" })).toBe(
-      "starting: accepts\nstarted: rejects\nnew thread: accepts\nlater: rejects\n",
+      "starting: accepts\nnew chunk: accepts\nstarted: rejects\nnew thread: accepts\nlater: rejects\n",
     );
   });
 

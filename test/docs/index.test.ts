@@ -51,6 +51,7 @@ describe("files and folders", () => {
     "simulation",
     "controllers",
     "diagnosis",
+    "entry",
     "labs",
     "runtimes",
     "server",

@@ -85,6 +85,16 @@ describe.skipIf(process.platform === "win32")("an installed, read-only package",
     expect(await isCacheUsed()).toBe(true);
   });
 
+  it("adds the chunks that a later cluster loads after its start", async () => {
+    const check = script(`mockube.startCluster().then(async (cluster) => {
+      await cluster.check();
+      console.log(loader.isCodeCacheUsed());
+      await cluster.stop();
+    })`);
+    await node(start());
+    expect([await node([...check, dist]), await node([...check, dist])]).toEqual(["false", "true"]);
+  });
+
   it("saves a cache from a cluster in a thread", async () => {
     await node(start("startClusterInThread"));
     const saved = inodes();

@@ -5,6 +5,7 @@ import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { readSections } from "../../entry/archive.js";
 import { openUserCache, userCacheFolder } from "../../entry/user-cache.js";
 import { failEachWrite } from "../support/full-disk.js";
 
@@ -25,8 +26,8 @@ describe("userCacheFolder", () => {
 });
 
 describe.skipIf(process.platform === "win32")("the user's code cache", () => {
-  const DATA = Buffer.from("compiled\ncode");
-  const ENTRY = { milestones: ["up started"], data: DATA };
+  const ENTRY = new Map([["chunk", Buffer.from("compiled\ncode")]]);
+  const NEW_ENTRY = new Map([["chunk", Buffer.from("new code")]]);
   const OTHER_USER = 54321;
   const isRoot = process.geteuid?.() === 0;
   let root: string;
@@ -44,28 +45,35 @@ describe.skipIf(process.platform === "win32")("the user's code cache", () => {
     fs.rmSync(root, { recursive: true, force: true });
   });
 
-  const open = (source = "bundle") => openUserCache(folder, Buffer.from(source));
+  const open = (source = "bundle") => openUserCache(folder, source);
+  /** Returns the intact sections, if there are any. */
+  function read() {
+    const entry = open().read();
+    const sections = readSections(entry);
+    entry?.close();
+    return sections.size > 0 ? sections : undefined;
+  }
   const names = (): string[] => fs.readdirSync(folder);
   /** Writes an entry, and returns its file. */
   function save(source?: string): string {
     const before = fs.existsSync(folder) ? names() : [];
-    open(source).write(ENTRY.milestones, () => DATA);
+    open(source).write(() => ENTRY);
     return path.join(folder, names().find((name) => !before.includes(name)) ?? "");
   }
   function expectUnused(): void {
-    const createData = vi.fn(() => DATA);
-    expect(open().read()).toBeUndefined();
-    open().write([], createData);
+    const createData = vi.fn(() => ENTRY);
+    expect(read()).toBeUndefined();
+    open().write(createData);
     expect(createData).not.toHaveBeenCalled();
   }
   function expectRepaired(): void {
-    expect(open().read()).toBeUndefined();
+    expect(read()).toBeUndefined();
     save();
-    expect(open().read()).toEqual(ENTRY);
+    expect(read()).toEqual(ENTRY);
   }
 
   it("creates nothing when it reads a missing entry", () => {
-    expect(open().read()).toBeUndefined();
+    expect(read()).toBeUndefined();
     expect(fs.readdirSync(home)).toEqual([]);
   });
 
@@ -77,12 +85,12 @@ describe.skipIf(process.platform === "win32")("the user's code cache", () => {
     } finally {
       process.umask(umask);
     }
-    expect(open().read()).toEqual(ENTRY);
+    expect(read()).toEqual(ENTRY);
   });
 
   it("ignores the entry of another bundle, even under its own name", () => {
     const old = save("bundlf");
-    expect(open().read()).toBeUndefined();
+    expect(read()).toBeUndefined();
     fs.copyFileSync(old, save());
     expectRepaired();
   });
@@ -94,13 +102,22 @@ describe.skipIf(process.platform === "win32")("the user's code cache", () => {
     expect(names()).toHaveLength(2);
   });
 
+  it("keeps the intact sections of a damaged entry", () => {
+    const file = save();
+    open().write((saved) => new Map(saved).set("other", Buffer.from("other code")));
+    expect(read()?.size).toBe(2);
+    fs.writeFileSync(file, fs.readFileSync(file, "latin1").replace("other code", "wrong code"), "latin1");
+    open().write((saved) => saved);
+    expect(read()).toEqual(ENTRY);
+  });
+
   it("rejects an entry with any byte changed, and any part of it", () => {
     const file = save();
     const bytes = fs.readFileSync(file);
     for (const [at, byte] of bytes.entries()) {
       for (const damaged of [bytes.subarray(0, at), Buffer.from(bytes).fill(byte ^ 1, at, at + 1)]) {
         fs.writeFileSync(file, damaged);
-        expect(open().read()).toBeUndefined();
+        expect(read()).toBeUndefined();
       }
     }
     expectRepaired();
@@ -117,7 +134,7 @@ describe.skipIf(process.platform === "win32")("the user's code cache", () => {
   });
 
   /** Spies on a function that the cache imports by name. */
-  function spyOnFs<Name extends "readFileSync" | "openSync" | "closeSync" | "writeFileSync">(name: Name) {
+  function spyOnFs<Name extends "readSync" | "openSync" | "closeSync" | "writeFileSync">(name: Name) {
     const spy = vi.spyOn(fs, name as "openSync");
     syncBuiltinESMExports();
     onTestFinished(() => {
@@ -132,9 +149,9 @@ describe.skipIf(process.platform === "win32")("the user's code cache", () => {
     ["a named pipe", (file) => [fs.rmSync(file), execFileSync("mkfifo", ["-m", "600", file])]],
   ])("closes an entry that is %s without reading it", (_, change) => {
     change(save());
-    const [opened, read, closed] = (["openSync", "readFileSync", "closeSync"] as const).map(spyOnFs);
-    expect(open().read()).toBeUndefined();
-    expect(read).not.toHaveBeenCalled();
+    const [opened, readSync, closed] = (["openSync", "readSync", "closeSync"] as const).map(spyOnFs);
+    expect(read()).toBeUndefined();
+    expect(readSync).not.toHaveBeenCalled();
     expect(closed.mock.calls).toEqual([[opened.mock.results[0].value]]);
   });
 
@@ -147,8 +164,8 @@ describe.skipIf(process.platform === "win32")("the user's code cache", () => {
       fs.symlinkSync(target, temporary);
       writeFileSync(temporary, ...rest);
     }) as never);
-    open().write(["new"], () => DATA);
-    expect([fs.readFileSync(target, "utf8"), open().read(), names()]).toEqual(["mine", ENTRY, [path.basename(file)]]);
+    open().write(() => NEW_ENTRY);
+    expect([fs.readFileSync(target, "utf8"), read(), names()]).toEqual(["mine", ENTRY, [path.basename(file)]]);
   });
 
   it("neither reads nor writes through a link in place of an entry", () => {
@@ -156,7 +173,7 @@ describe.skipIf(process.platform === "win32")("the user's code cache", () => {
     const target = path.join(root, "target");
     fs.renameSync(file, target);
     fs.symlinkSync(target, file);
-    expect(open().read()).toBeUndefined();
+    expect(read()).toBeUndefined();
     fs.writeFileSync(target, "mine");
     expectRepaired();
     expect(fs.readFileSync(target, "utf8")).toBe("mine");
@@ -174,7 +191,7 @@ describe.skipIf(process.platform === "win32")("the user's code cache", () => {
 
   it("reports a folder that it refuses", () => {
     const onRefused = vi.fn();
-    const write = () => openUserCache(folder, Buffer.from("bundle"), onRefused).write([], () => DATA);
+    const write = () => openUserCache(folder, "bundle", onRefused).write(() => ENTRY);
     write();
     fs.chmodSync(home, 0o775);
     write();
@@ -184,7 +201,7 @@ describe.skipIf(process.platform === "win32")("the user's code cache", () => {
   it("accepts a sticky folder such as /tmp above its own, but not as its own", () => {
     save();
     fs.chmodSync(path.dirname(folder), 0o1777);
-    expect(open().read()).toEqual(ENTRY);
+    expect(read()).toEqual(ENTRY);
     fs.chmodSync(folder, 0o1777);
     expectUnused();
   });
@@ -221,7 +238,7 @@ describe.skipIf(process.platform === "win32")("the user's code cache", () => {
     fs.mkdirSync(disk, { mode: 0o755 });
     fs.renameSync(path.join(root, name), path.join(disk, "moved"));
     fs.symlinkSync(path.join(disk, "moved"), path.join(root, name));
-    expect(open().read()).toEqual(ENTRY);
+    expect(read()).toEqual(ENTRY);
     fs.chmodSync(disk, 0o777);
     expectUnused();
   });
@@ -243,20 +260,20 @@ describe.skipIf(process.platform === "win32")("the user's code cache", () => {
     await failEachWrite((fill) => {
       save();
       const disk = fill(fs.realpathSync(root));
-      open().write(["new"], () => DATA);
-      expect(open().read()?.milestones).toEqual(disk.free() ? ENTRY.milestones : ["new"]);
+      open().write(() => NEW_ENTRY);
+      expect(read()).toEqual(disk.free() ? ENTRY : NEW_ENTRY);
       expect(names()).toEqual([path.basename(file)]);
     });
   });
 
   it("shows a whole entry while another process writes it", () => {
     save();
-    open().write(["first"], () => {
-      expect(open().read()).toEqual(ENTRY);
-      open().write(["second"], () => Buffer.from("other code"));
-      return DATA;
+    open().write(() => {
+      expect(read()).toEqual(ENTRY);
+      open().write(() => new Map([["chunk", Buffer.from("other code")]]));
+      return NEW_ENTRY;
     });
-    expect(open().read()).toEqual({ milestones: ["first"], data: DATA });
+    expect(read()).toEqual(NEW_ENTRY);
     expect(names()).toHaveLength(1);
   });
 
