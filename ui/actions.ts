@@ -31,6 +31,8 @@ export interface Actions {
   showSolution(): void;
   /** Goes to the next step. */
   nextStep(): void;
+  /** Has mockube solve the step, and goes to the next. */
+  skipStep(): void;
   /** Goes to a task of an exam, counted from 1. */
   goToTask(number: number): void;
   /** Restarts the current step. */

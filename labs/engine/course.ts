@@ -140,6 +140,7 @@ export async function solutions(session: LabSession): Promise<readonly Solution[
  */
 export async function solveStep(
   session: LabSession,
+  reset = restartStep,
 ): Promise<{ readonly solved: LabSession; readonly executedCommands?: string }> {
   const step = currentStep(session);
   if (!step?.solution) return { solved: session };
@@ -147,7 +148,7 @@ export async function solveStep(
   const failures = await waitForStep(session, 0);
   if (failures.length === 0 && step.checks.length > 0) return { solved: session };
 
-  const restarted = await restartStep(session);
+  const restarted = await reset(session);
   const commands = prependCommands(await prepareFileCommands(restarted), step.solution);
   const { exitCode, stderr } = await (requiredSandbox(restarted)?.runAsLearner(commands) ??
     runHostScript(commands, restarted.commandEnvironment));

@@ -3,7 +3,7 @@
 import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
-import type { CheckResult, ExamSummary, LabCourse, ShownSolution } from "../../ui/lab/state.js";
+import type { CheckResult, ExamSummary, LabCourse, ShownSolution, StepChange } from "../../ui/lab/state.js";
 import { nameButtons, withButtonNames } from "./buttons.js";
 import type { CheckFailure } from "./check.js";
 import {
@@ -18,6 +18,7 @@ import {
   restartStep,
   revealCauses,
   solutions,
+  solveStep,
 } from "./course.js";
 import { describeFailures, failureMessage, scriptOutputOf } from "./evidence.js";
 import { minutesLeft } from "./exam.js";
@@ -38,6 +39,8 @@ interface LabRouteOptions {
   readonly terminalProblem?: LabCourse["terminalProblem"];
   /** Returns how the next lab is started. Default: by the teacher. */
   readonly startedBy?: () => LabCourse["startedBy"];
+  /** Whether the learner may have mockube solve a step. In a class, only the teacher may. */
+  readonly canSkip?: boolean;
   readonly skippedSteps?: () => LabCourse["skippedSteps"];
   readonly findNextLab?: () => Promise<Lab | undefined>;
   readonly isKubectlMissing?: () => Promise<boolean>;
@@ -68,6 +71,7 @@ async function describeCourse(
     isLanguageSet,
     isKubectlMissing,
     skippedSteps,
+    canSkip,
   }: LabRouteOptions,
 ): Promise<LabCourse> {
   const { lab } = session;
@@ -94,6 +98,7 @@ async function describeCourse(
     step: progress.step,
     passedSteps: progress.passedSteps,
     skippedSteps: skippedSteps?.(),
+    canSkip,
     begun: progress.begun,
     steps: lab.steps.length,
     ...(now ? { now } : {}),
@@ -201,7 +206,17 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
     return { ...(await describeCourse(session, options)), ...(checked ? { checked } : {}) };
   }
 
+  /** Does what `mockube lab next --anyway` does. */
+  async function skipStep(query: URLSearchParams): Promise<StepChange> {
+    const session = await loadSession(query);
+    // The learner may have gone on in a terminal since the page asked, and must not lose that step's work.
+    if (Number(requiredParameter(query, "step")) !== session.progress.step) return describeCourseWithLastCheck(session);
+    const { solved, executedCommands } = await solveStep(session, reset);
+    return { ...(await describeCourseWithLastCheck(await nextStep(solved))), executedCommands };
+  }
+
   const routes: ControlRoutes = {
+    ...(options.canSkip && { "POST lab/skip": skipStep }),
     "GET lab": async (query) => describeCourseWithLastCheck(await loadSession(query)),
     "GET lab/image": async (query) => ({
       url: await readImage((await loadSession(query)).lab, requiredParameter(query, "name")),

@@ -257,6 +257,7 @@ export async function runLab(
       ...labRoutes({
         loadSession: loadScoredSession,
         reset,
+        canSkip: !lab.exam,
         // A saved language that differs from the default also counts as set, because it may have been chosen in an
         // earlier run. The course page passes on its own language.
         isLanguageSet: !isCourse && (isLanguageChosen || progress.language !== language),

@@ -31,9 +31,10 @@ const pasteSolution = ({ runAsLearner }: StepTrial, { solution }: StepDefinition
   runAsLearner(`#!/bin/${shellOf(solution)}\nset +e\n${solution}`);
 
 /** Whether the step's checks pass before the cluster settles. */
-async function isAccepted({ session }: StepTrial): Promise<boolean> {
+async function isAccepted({ session }: StepTrial, minTimeoutMs = 0): Promise<boolean> {
   const slowdown = needsRealTime(session.lab) ? REAL_TIME_SLOWDOWN : 1;
-  return (await waitForStep(session, slowdown * WRONG_ANSWER_TIMEOUT_MS, slowdown * QUIET_MS)).length === 0;
+  const timeoutMs = Math.max(minTimeoutMs, slowdown * WRONG_ANSWER_TIMEOUT_MS);
+  return (await waitForStep(session, timeoutMs, slowdown * QUIET_MS)).length === 0;
 }
 
 /**
@@ -48,7 +49,7 @@ async function findDeadEnd(trial: StepTrial): Promise<string | undefined> {
   if (session.lab.exam || !step.solution || !next?.solution) return undefined;
   await pasteSolution(trial, step);
   // A learner who is held in this step can restart it.
-  if (!(await isAccepted(trial))) return undefined;
+  if (!(await isAccepted(trial, timeoutMs))) return undefined;
 
   // `beginStep` would replace the snapshot that undoes this attempt.
   const nextSession = {

@@ -13,6 +13,7 @@ export function openBrowser(language = "en"): HTMLElement {
     KeyboardEvent,
     ResizeObserver: window.ResizeObserver,
     getComputedStyle: window.getComputedStyle.bind(window),
+    matchMedia: window.matchMedia.bind(window),
     // Node 26 has its own, which would carry one test's choices into the next
     localStorage: window.localStorage,
     sessionStorage: window.sessionStorage,

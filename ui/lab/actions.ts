@@ -5,7 +5,16 @@ import { confirmInDialog } from "../dialog.js";
 import type { ClusterHistory } from "../history/history.js";
 import type { Texts } from "../texts/index.js";
 import { throttle } from "../throttle.js";
-import type { CheckResult, ExamSummary, LabCourse, LabPanelState, LabState, NoCourse, ShownSolution } from "./state.js";
+import type {
+  CheckResult,
+  ExamSummary,
+  LabCourse,
+  LabPanelState,
+  LabState,
+  NoCourse,
+  ShownSolution,
+  StepChange,
+} from "./state.js";
 
 interface LabView extends LabPanelState {
   readonly history: ClusterHistory;
@@ -26,6 +35,7 @@ interface LabActions
     | "revealCause"
     | "showSolution"
     | "nextStep"
+    | "skipStep"
     | "goToTask"
     | "resetStep"
     | "finishExam"
@@ -102,9 +112,12 @@ class LabPanelUpdater {
 
   async moveToStep(path: string, query?: Record<string, string>): Promise<void> {
     this.setState({ isLabPending: true });
-    const course = await this.request<LabCourse>(path, {}, query).finally(() => this.setState({ isLabPending: false }));
+    const { executedCommands, ...course } = await this.request<StepChange>(path, {}, query).finally(() =>
+      this.setState({ isLabPending: false }),
+    );
     this.latestRequest++;
     this.showStep(course);
+    if (executedCommands) this.update({ executedCommands });
   }
 
   /** Refreshes the panel periodically, until the signal is aborted. */
@@ -194,6 +207,13 @@ export function createLabActions(
     revealCause: () => panel.runExclusively(() => panel.askForHelp("/lab/reveal")),
     showSolution: () => panel.runExclusively(() => panel.showSolution()),
     nextStep: () => panel.runExclusively(() => panel.moveToStep("/lab/next")),
+    async skipStep() {
+      const { lab, texts } = getState();
+      if (!lab || lab.isBusy) return;
+      const { now, step } = lab.course;
+      if (await confirmInDialog(now?.hasNoSolution ? texts.sureToSkipUnsolved : texts.sureToSkip))
+        panel.runExclusively(() => panel.moveToStep("/lab/skip", { step: String(step) }));
+    },
     goToTask: (number) => panel.runExclusively(() => panel.moveToStep("/lab/step", { number: String(number) })),
     async resetStep() {
       if (!getState().lab?.isBusy && (await confirmInDialog(getState().texts.sureToReset)))

@@ -56,6 +56,8 @@ export interface LabCourse {
   readonly startedBy?: "command" | "page" | "classPage";
   /** The command that begins the lab again, if labs are started with a command. */
   readonly again?: string;
+  /** Whether the learner may have mockube solve the step. */
+  readonly canSkip?: boolean | undefined;
   /** Whether the page has a terminal. */
   readonly terminal: boolean;
   /** Set if the introduction was written for a page of its own. */
@@ -79,6 +81,12 @@ export interface LabCourse {
   readonly hasNoMoreHints?: boolean;
   /** Whether the page must hide the causes of faults, now or as soon as the next step is being prepared. */
   readonly causes?: "hidden" | "hiddenNext" | undefined;
+}
+
+/** The response to a request that begins a step. */
+export interface StepChange extends LabCourse {
+  /** The commands with which mockube has solved a skipped step. */
+  readonly executedCommands?: string | undefined;
 }
 
 /** The response to `GET lab` when no lab is running. */
@@ -141,7 +149,7 @@ export interface LabPanelState {
   readonly isLabPending?: boolean;
 }
 
-export interface LabState {
+export interface LabState extends Pick<StepChange, "executedCommands"> {
   readonly course: LabCourse;
   readonly isBusy: boolean;
   /** The number of times Check was pressed. Each increment scrolls the result into view, even if it is unchanged. */

@@ -47,6 +47,10 @@ interface LabProps {
 const showsEnd = (course: LabCourse): boolean =>
   completionOf(course, course.steps).isFinished && course.step + 1 >= course.steps;
 
+/** Skipping is for a learner who is stuck, so it is offered after a failed check. */
+const offersSkip = (course: LabCourse): boolean =>
+  course.canSkip === true && Boolean(course.checked?.missing.length) && !showsEnd(course);
+
 /** Renders the buttons of a step; an exam offers no help until it is over. */
 function Buttons({ state: { course, isBusy }, texts, actions }: LabProps) {
   const { exam, step: stepIndex, steps: stepCount, checked: lastCheck, hasNoMoreHints } = course;
@@ -81,6 +85,7 @@ function Buttons({ state: { course, isBusy }, texts, actions }: LabProps) {
       {!hasNoMoreHints && !isPassed && <Button label={texts.hint} onClick={actions.showHint} isBusy={isBusy} />}
       {!hasNoSolution && <Button label={texts.solution} onClick={actions.showSolution} isBusy={isBusy} />}
       <Button label={texts.reset} onClick={actions.resetStep} isBusy={isBusy} />
+      {offersSkip(course) && <Button label={texts.skip} onClick={actions.skipStep} isBusy={isBusy} />}
     </div>
   );
 }
@@ -207,7 +212,7 @@ function LabHeading({ state: { course }, texts, actions, files }: LabProps) {
   );
 }
 
-const StepNotices = ({ course, texts }: { readonly course: LabCourse; readonly texts: Texts }) => (
+const StepNotices = ({ state: { course, executedCommands }, texts }: Pick<LabProps, "state" | "texts">) => (
   <>
     {course.isKubectlMissing && <KubectlNotice texts={texts} />}
     {course.terminalProblem && (
@@ -222,6 +227,12 @@ const StepNotices = ({ course, texts }: { readonly course: LabCourse; readonly t
       </details>
     )}
     {course.skippedSteps?.includes(course.step - 1) && <p class="hint">{texts.wasMovedOn}</p>}
+    {executedCommands && (
+      <div class="hint">
+        <p>{texts.solvedBy}</p>
+        <Code text={executedCommands} />
+      </div>
+    )}
   </>
 );
 
@@ -262,7 +273,7 @@ export function Lab({ state, texts, actions, files }: LabProps) {
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable area must be reachable with the keyboard */}
       <div key={stepStartedAt} class="lab-text" tabIndex={0}>
         <InlineCodeRenderer.Provider value={renderInlineCode}>
-          <StepNotices course={course} texts={texts} />
+          <StepNotices state={state} texts={texts} />
           <EarlierSteps course={course} texts={texts} />
           {currentStep && stepIndex === 0 && intro && (
             <Intro course={course} texts={texts}>

@@ -191,6 +191,10 @@ export const en = {
   earlierSteps: "Earlier steps",
   noKubectl:
     "**The labs need kubectl, which is not on your PATH.** On a Mac with Homebrew, run `brew install kubectl`. Otherwise, follow the [installation guide](https://kubernetes.io/docs/tasks/tools/). If this notice stays, restart mockube in a new terminal.",
+  skip: "Skip",
+  sureToSkip: "Skip this step? mockube will undo your changes to the cluster in this step, run the solution and go on.",
+  sureToSkipUnsolved: "Skip this step? It has no solution that mockube could run, so later steps may lack something.",
+  solvedBy: "mockube ran the previous step's solution:",
   sureToReset: "Restart this step? Your changes to the cluster in this step will be lost. Your files are kept.",
   noResponse: "mockube did not respond. Try again.",
   useButton: (label: string) =>

@@ -189,6 +189,10 @@ export const ko: PageTexts = {
   earlierSteps: "이전 단계",
   noKubectl:
     "**실습에 필요한 kubectl이 PATH에 없습니다.** Homebrew가 있는 Mac에서는 `brew install kubectl`을 실행하세요. 그 밖의 경우에는 [설치 안내](https://kubernetes.io/ko/docs/tasks/tools/)를 따르세요. 이 알림이 사라지지 않으면 새 터미널에서 mockube를 다시 시작하세요.",
+  skip: "건너뛰기",
+  sureToSkip: "이 단계를 건너뛸까요? 이 단계에서 클러스터에 한 작업을 되돌리고, 정답을 실행한 뒤 다음으로 넘어갑니다.",
+  sureToSkipUnsolved: "이 단계를 건너뛸까요? mockube가 실행할 정답이 없어서 이후 단계에 필요한 것이 빠질 수 있습니다.",
+  solvedBy: "mockube가 이전 단계의 정답을 실행했습니다.",
   sureToReset: "이 단계를 처음부터 다시 시작할까요? 이 단계에서 클러스터에 한 작업은 사라지고, 파일은 유지됩니다.",
   noResponse: "mockube가 응답하지 않았습니다. 다시 시도하세요.",
   useButton: (label) =>

@@ -33,7 +33,8 @@ steps:
     holds: >-
       rolledOut && object.spec.replicas == 2 &&
       object.spec.template.spec.containers.exists(c, c.image.matches("(^|^docker.io/|library/)nginx:1[.]27([.@-]|$)"))
-- solution: kubectl delete $(kubectl get pods -l app=web -o name | head -1)
+# Only the Deployment's pods have pod-template-hash. The learner may have made others with app=web.
+- solution: kubectl delete $(kubectl get pods -l app=web,pod-template-hash -o name | head -1)
   also:
   - kubectl delete pods --all
   # after a long break
@@ -66,7 +67,7 @@ steps:
     # a relabelled pod is replaced too
     get: pods
     holds: before.exists(uid, object.items.all(p, p.metadata.uid != uid || has(p.metadata.deletionTimestamp)))
-- solution: kubectl label $(kubectl get pods -l app=web -o name | head -1) app=test --overwrite
+- solution: kubectl label $(kubectl get pods -l app=web,pod-template-hash -o name | head -1) app=test --overwrite
   also:
   - kubectl label $(kubectl get pods -l app=web -o name | tail -1) app-
   wrong:

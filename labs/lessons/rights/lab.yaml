@@ -29,6 +29,11 @@ steps:
     holds: >-
       rolledOut && object.spec.template.spec.serviceAccountName == "reporter" &&
       pods.all(p, p.spec.volumes.exists(v, v.name.startsWith("kube-api-access-")))
+  - name: stray
+    # `kubectl exec deploy/reporter` picks any pod with this label
+    get: pods -l app=reporter
+    quiet: true
+    holds: object.items.all(p, has(p.metadata.ownerReferences))
 - solution: |
     kubectl delete role/pod-reader rolebinding/reporter-reads --ignore-not-found
     kubectl create role pod-reader --verb=get,list --resource=pods

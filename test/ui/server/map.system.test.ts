@@ -23,9 +23,17 @@ const service = (namespace: string, name: string, spec: object = {}) => ({
   spec: { selector: { app: name }, ports: [{ port: 80 }], ...spec },
 });
 const HEADLESS = { clusterIP: "None" };
+const CLAIM = {
+  metadata: { name: "data" },
+  spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
+};
 const APPS = Array.from({ length: 20 }, (_, i) => `app-${i}`);
 const OBJECTS = [
-  ...["big", "names", "broken", "ports"].map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } })),
+  ...["big", "names", "broken", "ports", "disks"].map((name) => ({
+    apiVersion: "v1",
+    kind: "Namespace",
+    metadata: { name },
+  })),
   ...APPS.flatMap((name) => [workload("Deployment", "big", name, { replicas: 15 }), service("big", name)]),
   workload("StatefulSet", "names", "db", { serviceName: "db" }),
   workload("StatefulSet", "names", "typo", { serviceName: "tpyo" }),
@@ -36,6 +44,14 @@ const OBJECTS = [
   workload("Deployment", "broken", "thumbnails", {}, { image: "nginx:9.99" }),
   workload("Deployment", "broken", "settings", {}, { envFrom: [{ configMapRef: { name: "missing" } }] }),
   service("broken", "thumbnails"),
+  service("disks", "db", HEADLESS),
+  workload("StatefulSet", "disks", "db", { serviceName: "db", volumeClaimTemplates: [CLAIM] }),
+  {
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name: "disk" },
+    spec: { accessModes: ["ReadWriteOnce"], capacity: { storage: "1Gi" }, hostPath: { path: "/disk" } },
+  },
   workload("Deployment", "ports", "web", {}),
   service("ports", "web", { clusterIP: "10.96.200.200", ports: [{ port: 8080 }] }),
   {
@@ -55,6 +71,10 @@ const CUT_TEXTS = `[...document.querySelectorAll(".map :is(.pod-name, .status, .
   const [inner, outer] = [text.getBoundingClientRect(), element.getBoundingClientRect()];
   return inner.right > Math.min(outer.right, innerWidth) + 1 || inner.bottom > outer.bottom + 3;
 }).map((element) => element.textContent)`;
+const CARDS_OFF_SCREEN = `[...document.querySelectorAll(".map .tile")].filter((element) => {
+  const { left, right } = element.getBoundingClientRect();
+  return left < 0 || right > innerWidth;
+}).map((element) => element.title)`;
 
 describe.runIf(CHROMIUM)("the cluster panel in a browser", () => {
   const browser = useChromium();
@@ -138,6 +158,19 @@ describe.runIf(CHROMIUM)("the cluster panel in a browser", () => {
     await page.close();
   });
 
+  it("keeps claims, volumes and Ingresses on a phone's screen, and names what they belong to", async () => {
+    const page = await open("disks", 844, 390);
+    await page.locator('[data-choose="PersistentVolume//disk"]').waitFor();
+    await page.setViewportSize({ width: 390, height: 844 });
+    await expect.poll(() => page.evaluate(CARDS_OFF_SCREEN)).toEqual([]);
+    expect(await page.locator(".storage-rows li").innerText()).toMatch(/db-0\s+data-db-0.*disk/s);
+    expect(await accessibilityViolations(page)).toEqual([]);
+    await page.getByRole("combobox", { name: "Namespace" }).selectOption("broken");
+    await page.locator(".routing-rows", { hasText: "→ thumbnails" }).waitFor();
+    expect(await page.evaluate(CARDS_OFF_SCREEN)).toEqual([]);
+    await page.close();
+  });
+
   it("truncates no name or status on a phone, and has no accessibility violations in any view", async () => {
     let diagnose = (): void => {};
     const diagnosed = new Promise<void>((resolve) => {
@@ -148,7 +181,6 @@ describe.runIf(CHROMIUM)("the cluster panel in a browser", () => {
       await page.locator(".status", { hasText: status }).waitFor();
     await page.locator(".cause", { hasText: "not found" }).waitFor();
     expect(await page.evaluate(CUT_TEXTS)).toEqual([]);
-    // The problem of the Ingress widens a column before the pods.
     diagnose();
     await page.locator(".of-ingresses", { hasText: "no ingress controller" }).waitFor();
     await page.unrouteAll({ behavior: "wait" });

@@ -75,24 +75,26 @@ function Card({ objectKey, text, model, texts }: MapCardProps) {
   );
 }
 
-export function Cards({ column, cards, model, texts }: CardsProps) {
+/** Returns a function that renders one of a column's cards, without its position. */
+export function createCardRenderer(column: CardsProps["column"], model: ViewModel, texts: Texts) {
   const textsByKey = cardTextsOf(column, model, texts);
   // A folded card stands for several claims or volumes, and shows only their number.
   const formatCount = column === "claims" ? texts.claimCount : texts.volumeCount;
+  return ({ key, folded }: MapCard) =>
+    folded ? (
+      <div class="tile">{formatCount(folded.length)}</div>
+    ) : (
+      <Card objectKey={key} text={textsByKey.get(key) ?? missingClaimText(model, texts)} model={model} texts={texts} />
+    );
+}
+
+export function Cards({ column, cards, model, texts }: CardsProps) {
+  const renderCard = createCardRenderer(column, model, texts);
   return (
     <List class="cards" label={columnTitle(column, model, texts)}>
-      {cards.map(({ key, top, height, folded }) => (
-        <li key={key} style={{ top: toCssLength(top), height: toCssLength(height - GAP) }}>
-          {folded ? (
-            <div class="tile">{formatCount(folded.length)}</div>
-          ) : (
-            <Card
-              objectKey={key}
-              text={textsByKey.get(key) ?? missingClaimText(model, texts)}
-              model={model}
-              texts={texts}
-            />
-          )}
+      {cards.map((card) => (
+        <li key={card.key} style={{ top: toCssLength(card.top), height: toCssLength(card.height - GAP) }}>
+          {renderCard(card)}
         </li>
       ))}
     </List>

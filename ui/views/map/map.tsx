@@ -9,6 +9,7 @@ import { keyOf } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
 import type { MapColumn } from "../../model/map/cards.js";
 import { layOutMaps, type MapBand, type MapSheet, type NamespaceMap } from "../../model/map/map.js";
+import { narrowBand } from "../../model/map/stacked.js";
 import { problemTextOf } from "../../model/problems.js";
 import { relatedTo } from "../../model/related.js";
 import type { ViewModel } from "../../model/view-model.js";
@@ -22,6 +23,7 @@ import { Faults } from "./faults.js";
 import { fitBand, onWidthChange } from "./fit.js";
 import { WorkloadGroup } from "./group.js";
 import { Legend } from "./legend.js";
+import { RoutingRows, StorageRows, useIsPhone } from "./stacked.js";
 import { columnTitle } from "./texts.js";
 import { ConnectorLines, formatRoute } from "./track.js";
 import { toCssLength } from "./units.js";
@@ -149,6 +151,21 @@ function Band({ of: band, hasHeads, texts, onToggle }: MapBandProps) {
   );
 }
 
+/** Renders a band on a phone: for each sheet its routing, then its Services and pods, then its storage. */
+function StackedBand({ of: band, hasHeads, texts, onToggle }: MapBandProps) {
+  return band.sheets.map((sheet) => {
+    const middle = narrowBand({ ...band, sheets: [sheet] });
+    return (
+      <div key={hasHeads ? "" : sheet.key} class="stacked">
+        <RoutingRows of={sheet} column="gateways" texts={texts} />
+        <RoutingRows of={sheet} column="ingresses" texts={texts} />
+        {middle && <Band of={middle} hasHeads={hasHeads} texts={texts} onToggle={onToggle} />}
+        <StorageRows of={sheet} hasHeads={hasHeads} texts={texts} />
+      </div>
+    );
+  });
+}
+
 interface NamespaceSectionProps extends Pick<SheetProps, "texts" | "onToggle"> {
   readonly of: NamespaceMap;
   /** Shows the next page of objects. */
@@ -168,11 +185,12 @@ function NamespaceSection({
 }: NamespaceSectionProps) {
   // The width, in columns, of the widest row of side-by-side sheets. Each sheet counts half a column extra.
   const mostColumns = Math.max(...bands.map(({ columns, sheets }) => (columns.length + 0.5) * sheets.length));
+  const ShownBand = useIsPhone() ? StackedBand : Band;
   return (
     <div class="land" data-key={keyOf("Namespace", "", namespace)} style={{ "--most-columns": mostColumns }}>
       {hasTitle && <h3>{namespace}</h3>}
       {bands.map((band) => (
-        <Band
+        <ShownBand
           key={hasHeads ? "" : band.columns.join()}
           of={band}
           hasHeads={hasHeads}
