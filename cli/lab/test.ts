@@ -32,9 +32,9 @@ const OUTCOMES = [
   "had an error in the setup",
   "failed",
 ] as const;
-type Outcome = (typeof OUTCOMES)[number];
+type LabOutcome = (typeof OUTCOMES)[number];
 
-function formatSummary(labs: readonly Lab[], outcomes: readonly Outcome[], unreadableCount: number): string[] {
+function formatSummary(labs: readonly Lab[], outcomes: readonly LabOutcome[], unreadableCount: number): string[] {
   const lines = OUTCOMES.flatMap((outcome) => {
     const names = labs.filter((_, i) => outcomes[i] === outcome).map(({ name }) => name);
     return names.length > 0 ? `${names.length} ${outcome}: ${names.join(", ")}` : [];
@@ -67,7 +67,7 @@ export async function testLabs(names: readonly string[], flags: LabTestFlags): P
     onSetupFailure: (lab) => failedSetups.add(lab),
   });
 
-  async function printReport(lab: Lab, index: number): Promise<Outcome> {
+  async function printReport(lab: Lab, index: number): Promise<LabOutcome> {
     const { problems, warnings } = await reports[index].finally(() => progress.finish(lab));
     for (const name of imagesOf(lab)) await readImage(lab, name).catch(({ message }) => warnings.push(message));
     warnings.push(...reviewLab(lab));

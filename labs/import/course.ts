@@ -5,7 +5,7 @@ import path from "node:path";
 import { describeError, UserError } from "../../client/user-error.js";
 import { createNewFolder, importScenario } from "./index.js";
 import type { ImportPhrases } from "./phrases.js";
-import { formatLeftOut, type ImportedLab, type ImportResult, summarizeLeftOut } from "./report.js";
+import { formatLeftOut, type ImportedLab, type ImportedLabs, summarizeLeftOut } from "./report.js";
 import { findScenarios } from "./structure.js";
 
 /** Names each lab after its scenario's folder, or after its whole path if two folders share a name. */
@@ -24,7 +24,7 @@ function nameLabs(folders: readonly string[]): string[] {
 }
 
 /** A broken scenario does not stop the others. If none is left, throws a UserError and leaves no folder. */
-export async function importCourse(source: string, target: string, phrases: ImportPhrases): Promise<ImportResult> {
+export async function importCourse(source: string, target: string, phrases: ImportPhrases): Promise<ImportedLabs> {
   if (!existsSync(source)) throw new UserError(phrases.noIndex(source));
   const { scenarios, leftOut } = await findScenarios(source, phrases);
   if (scenarios.length === 0) throw new UserError([phrases.noIndex(source), ...leftOut.map(formatLeftOut)]);
@@ -48,7 +48,7 @@ export async function importCourse(source: string, target: string, phrases: Impo
 }
 
 /** Imports a folder that has an index.json. That file may be a stray one, so the scenarios below it are reported. */
-export async function importOneScenario(source: string, target: string, phrases: ImportPhrases): Promise<ImportResult> {
+export async function importOneScenario(source: string, target: string, phrases: ImportPhrases): Promise<ImportedLabs> {
   const { leftOut } = await findScenarios(source, phrases);
   const lab = await importScenario(source, target, phrases).catch((error: unknown) => {
     throw error instanceof UserError ? new UserError([...error.lines, ...summarizeLeftOut(leftOut, phrases)]) : error;

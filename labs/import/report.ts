@@ -20,7 +20,7 @@ export interface LeftOutScenario {
   readonly reason: string;
 }
 
-export interface ImportResult {
+export interface ImportedLabs {
   readonly labs: readonly ImportedLab[];
   readonly leftOut: readonly LeftOutScenario[];
 }
@@ -93,7 +93,7 @@ export function summarizeLeftOut(leftOut: readonly LeftOutScenario[], phrases: I
 const readyNames = (labs: readonly ImportedLab[]): string[] =>
   labs.filter(({ notes }) => notes.length === 0).map(nameOf);
 
-export function formatSummary({ labs, leftOut }: ImportResult, phrases: ImportPhrases): string[] {
+export function formatSummary({ labs, leftOut }: ImportedLabs, phrases: ImportPhrases): string[] {
   const ready = readyNames(labs);
   const isShort = labs.flatMap(formatNotes).length <= MAX_NOTES;
   function summarize(affected: readonly ImportedLab[]): string[] {
@@ -110,7 +110,7 @@ export function formatSummary({ labs, leftOut }: ImportResult, phrases: ImportPh
 
 export const formatLeftOut = ({ folder, reason }: LeftOutScenario): string => `${folder}: ${reason}`;
 
-export function formatDetails({ labs, leftOut }: ImportResult, phrases: ImportPhrases): string[] {
+export function formatDetails({ labs, leftOut }: ImportedLabs, phrases: ImportPhrases): string[] {
   const ready = readyNames(labs);
   const causes = sectionsByCause(labs, phrases, (affected) => affected.flatMap(formatNotes));
   return [
