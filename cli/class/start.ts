@@ -94,7 +94,13 @@ export async function startClass(flags: ClassFlags): Promise<void> {
     ...(typeof openSandbox === "string" ? { sandboxProblem: openSandbox } : { openSandbox }),
     onBug: printClusterBug,
     onSetupWarning: setupWarnings.add,
-  }).finally(() => progress.fail());
+    onSetupProgress: setupWarnings.trackProgress,
+  })
+    .finally(() => progress.fail())
+    .catch((error: unknown) => {
+      setupWarnings.startPrinting();
+      throw error;
+    });
   isStarting = false;
 
   try {

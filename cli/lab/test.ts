@@ -4,7 +4,7 @@ import { BUILT_IN, readEntry } from "../../labs/engine/catalog.js";
 import { isBuiltIn, type Lab } from "../../labs/engine/format.js";
 import { imagesOf, readImage } from "../../labs/engine/images.js";
 import type { FindSandbox } from "../../labs/engine/machine.js";
-import { playAll } from "../../labs/play/index.js";
+import { type LabReport, playAll } from "../../labs/play/index.js";
 import { listHostCommands, reviewLab } from "../../labs/play/review.js";
 import type { ClassConditions } from "../../labs/play/stage.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
@@ -29,10 +29,21 @@ const OUTCOMES = [
   "passed",
   "passed with warnings",
   "started, but had no solution to test",
+  "started, but had no check",
   "had an error in the setup",
   "failed",
 ] as const;
 type LabOutcome = (typeof OUTCOMES)[number];
+const MARKS: Partial<Record<LabOutcome, string>> = { "had an error in the setup": "!", failed: "✗" };
+
+function outcomeOf({ steps }: Lab, { problems, warnings }: LabReport, hasSetupError: boolean): LabOutcome {
+  if (problems.length > 0) return "failed";
+  if (hasSetupError) return "had an error in the setup";
+  const checkedSteps = steps.filter(({ checks }) => checks.length > 0);
+  if (checkedSteps.length === 0) return "started, but had no check";
+  if (checkedSteps.some(({ solution }) => !solution)) return "started, but had no solution to test";
+  return warnings.length > 0 ? "passed with warnings" : "passed";
+}
 
 function formatSummary(labs: readonly Lab[], outcomes: readonly LabOutcome[], unreadableCount: number): string[] {
   const lines = OUTCOMES.flatMap((outcome) => {
@@ -73,12 +84,9 @@ export async function testLabs(names: readonly string[], flags: LabTestFlags): P
     warnings.push(...reviewLab(lab));
     const hostCommands = isBuiltIn(lab) ? [] : await listHostCommands(lab);
     const findings = [...problems, ...warnings.map((warning) => `warning: ${warning}`), ...hostCommands];
-    print(`${problems.length > 0 ? "✗" : "✓"} ${lab.name}`, ...findings.flatMap(linesOf).map((line) => `    ${line}`));
-    if (problems.length > 0) return "failed";
-    if (failedSetups.has(lab)) return "had an error in the setup";
-    if (lab.steps.some(({ checks, solution }) => checks.length > 0 && !solution))
-      return "started, but had no solution to test";
-    return warnings.length > 0 ? "passed with warnings" : "passed";
+    const outcome = outcomeOf(lab, { problems, warnings }, failedSetups.has(lab));
+    print(`${MARKS[outcome] ?? "✓"} ${lab.name}`, ...findings.flatMap(linesOf).map((line) => `    ${line}`));
+    return outcome;
   }
 
   const outcomes = await Promise.all(labs.map(printReport));

@@ -32,7 +32,7 @@ import type { OpenSandbox } from "./sandbox/types.js";
 import { createSiteFinder } from "./sites.js";
 import { createLaptops } from "./terminal/laptops.js";
 
-interface ClassSettings extends Pick<Lesson, "onSetupWarning"> {
+interface ClassSettings extends Pick<Lesson, "onSetupWarning" | "onSetupProgress"> {
   readonly folder: string;
   readonly address: ClassAddress;
   /** The URL of a proxy in front of the web pages, which the links then use. */
@@ -175,7 +175,8 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
   const ports = await assignPorts(learnerNames, settings.port, roster, address.bindAddress);
 
   const limiters = { checkLimiter: createCheckLimiter(), setupLimiter: createLimiter(MAX_CONCURRENT_SETUPS) };
-  const lesson = { lab, language, isLanguageSet, onSetupWarning: settings.onSetupWarning, ...limiters };
+  const { onSetupWarning, onSetupProgress } = settings;
+  const lesson = { lab, language, isLanguageSet, onSetupWarning, onSetupProgress, ...limiters };
   const firstRound = { number: (roster?.round ?? 0) + (again ? 1 : 0), lesson };
   const { isExamWithheld = false, areSolutionsWithheld = false } = settings.withhold ? ALL_WITHHELD : (roster ?? {});
   const withholding = { isExamWithheld, areSolutionsWithheld };

@@ -30,8 +30,9 @@ export interface Lesson {
   readonly setupLimiter: Limiter;
   /** Lets the commands that run on this machine use a withheld diagnosis. */
   readonly diagnosisKey?: string;
-  /** Called for each learner who goes on, or resumes, after an error in a setup. Only the teacher may see the message. */
+  /** Called for each learner whose setup has had an error, also on resuming. Only the teacher may see the message. */
   readonly onSetupWarning?: (lab: Lab, step: number, message: string) => void;
+  readonly onSetupProgress?: (lab: Lab, position: string) => void;
 }
 
 /** Clamps a number read from the cluster, where learners can edit it. */
@@ -51,7 +52,7 @@ interface LessonHooks extends Pick<LabSession, "home"> {
 export async function openLesson(
   cluster: Cluster,
   folder: string,
-  { lab, language, checkLimiter, setupLimiter, diagnosisKey, onSetupWarning }: Lesson,
+  { lab, language, checkLimiter, setupLimiter, diagnosisKey, onSetupWarning, onSetupProgress }: Lesson,
   { home, onPrepare }: LessonHooks,
 ): Promise<() => Promise<LabSession>> {
   const kubeconfig = path.join(folder, "kubeconfig");
@@ -69,6 +70,7 @@ export async function openLesson(
     home,
     progress: initialProgress(lab, files, language),
     onSetupWarning: (step, message) => onSetupWarning?.(lab, step, message),
+    onSetupProgress: (_step, position) => onSetupProgress?.(lab, position),
   };
 
   await recoverSetup(api);

@@ -74,6 +74,12 @@ function describeFailedScript(name: string, result: SetupResult, isForTeacher = 
   return [`${summary} ${lastError}`.trim()];
 }
 
+/** Most scenarios lack `set -e`, so a script can succeed although kubectl or Helm has failed in the middle. */
+function describeIgnoredError(name: string, { stderr }: SetupResult): string | undefined {
+  const [error] = /^(?:[Ee]rror:|Error from server|The \w+ "[^"\n]*" is invalid).*/m.exec(stderr) ?? [];
+  return error && `scripts/${name} went on after this error: ${error.slice(0, MAX_FAILURE_LENGTH)}`;
+}
+
 async function runSetup(session: LabSession, step: number, commands: LabCommands): Promise<SetupResult> {
   const { commandEnvironment, home, lab } = session;
   const source = commands.script ? `scripts/${commands.script.name}` : "before";
@@ -121,11 +127,18 @@ export async function prepareStep(session: LabSession, step: number): Promise<st
   for (const script of setup) {
     const result = await runSetup(session, step, { script, timeout: lab.dialect && SCENARIO_SETUP_SECONDS });
     missingCommand ??= result.unavailable;
-    if (result.exitCode === 0) continue;
+    if (result.exitCode === 0) {
+      const ignored = lab.dialect && describeIgnoredError(script.name, result);
+      if (ignored) session.onSetupWarning?.(step, ignored);
+      continue;
+    }
     reasons.push(...describeFailedScript(script.name, result, showsSetupOutput));
     // A scenario goes on whatever its scripts exit with, so many end with a command that fails harmlessly.
-    if (!lab.dialect || result.timedOut) throw failure(reasons);
-    session.onSetupWarning?.(step, describeFailedScript(script.name, result, true).join("\n"));
+    const isFatal = !lab.dialect || result.timedOut;
+    // The teacher gets the details once: in the error if it may show them, and otherwise as a warning.
+    if (!(isFatal && showsSetupOutput))
+      session.onSetupWarning?.(step, describeFailedScript(script.name, result, true).join("\n"));
+    if (isFatal) throw failure(reasons);
   }
 
   await recordInitialUids(definition, atStep(session, step));

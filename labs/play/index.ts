@@ -34,7 +34,7 @@ interface PlayOptions {
   readonly onSetupFailure?: (lab: Lab) => void;
 }
 
-interface LabReport {
+export interface LabReport {
   readonly problems: string[];
   /** Findings that do not fail the test. */
   readonly warnings: string[];

@@ -53,9 +53,24 @@ describeSandboxed("a failed setup", () => {
     expect(stderr).toContain("… endless (2 of 3)");
     expect(stdout).toMatch(/a.sh exited with code 3.\s+Last command, on line 2: sh -c exit 3/);
     expect(stdout).toMatch(/a.sh did not finish.*Last command, on line 2: yes/s);
-    expect(stdout).toMatch(/\n\n1 passed: fine\n1 had an error in the setup: broken\n1 failed: endless\n$/);
+    expect(stdout).toMatch(/\n\n1 started, but had no check: fine\n1 had an error in the setup: broken\n1 failed: endless\n$/);
     expect(code).toBe(1);
   });
+
+  it("is noticed when a script goes on after an error of kubectl", async () => {
+    const lab = writeLab("careless", "kubectl create configmap a -n missing\necho ready");
+    const { stdout } = await run(["lab", "test", lab], inHome);
+    expect(stdout).toMatch(/^! careless\n.*a.sh went on after this error: .*"missing" not found/);
+  });
+
+  it("is explained when it keeps a class from starting", async () => {
+    const lab = writeLab("stuck", "true\nyes");
+    const args = ["class", "--learners", "1", "--lab", lab, "--state", "stuck-class", "--port", "0"];
+    const { code, stderr } = await run(args, inHome);
+    expect(stderr).toMatch(/the setup of stuck.*Last command, on line 2: yes.*mockube lab test/s);
+    expect(code).toBe(1);
+  });
+
   it("is reported once by mockube class, and again after a restart", async () => {
     const lab = writeLab("taught", FAILING);
     for (const detail of ["Last command, on line 2", "before the class was restarted"]) {
