@@ -12,7 +12,7 @@ export interface Archive {
   close(): void;
 }
 
-interface Range {
+interface SectionRange {
   readonly start: number;
   readonly length: number;
 }
@@ -27,7 +27,7 @@ export function packArchive(sections: Sections): Buffer {
   return Buffer.concat([Buffer.from(prefix + index), ...sections.values()]);
 }
 
-function readRange(file: number, { start, length }: Range): Buffer | undefined {
+function readRange(file: number, { start, length }: SectionRange): Buffer | undefined {
   const bytes = Buffer.allocUnsafe(length);
   for (let filled = 0; filled < length; ) {
     const count = readSync(file, bytes, filled, length - filled, start + filled);
@@ -45,7 +45,7 @@ export function openArchive(file: number): Archive | undefined {
   const index = readRange(file, { start: PREFIX_BYTES, length: indexLength })?.toString();
   if (!index?.endsWith("\n")) return undefined;
 
-  const ranges = new Map<string, Range>();
+  const ranges = new Map<string, SectionRange>();
   let start = PREFIX_BYTES + indexLength;
   for (const match of index.matchAll(/ ([^=]+)=(\d+)/g)) {
     const length = Number(match[2]);
