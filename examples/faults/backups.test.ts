@@ -23,12 +23,12 @@ async function stopsWriting(bug?: Bug): Promise<void> {
   // Wait until a reconcile has written nothing, or there is something to report.
   const updates = () => cluster.requests({ verb: "update", resource: "configmaps" }).length;
   let report = "";
-  await expect
-    .poll(async () => {
-      report = await cluster.diagnose();
-      return report !== "" || updates() < operator.reconciles;
-    })
-    .toBe(true);
+  const isDecided = async () => {
+    report = await cluster.diagnose();
+    return report !== "" || updates() < operator.reconciles;
+  };
+  // The operator shares this thread, so constant checks would slow its loop.
+  await expect.poll(isDecided, { interval: 500, timeout: 60_000 }).toBe(true);
   expect(report, report).toBe("");
 }
 
