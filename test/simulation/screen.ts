@@ -47,7 +47,7 @@ export class Screen {
   }
 
   private empty(): string[][] {
-    return Array.from({ length: this.rows }, () => Array.from({ length: this.columns }, () => " "));
+    return Array.from({ length: this.rows }, () => new Array<string>(this.columns).fill(" "));
   }
 
   private down(): void {

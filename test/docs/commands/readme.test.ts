@@ -74,8 +74,8 @@ describe("README", () => {
     );
     expect(named.filter((flag) => !options.some(({ long }) => long === flag))).toEqual([]);
   });
+  const files = projectFiles();
   it.each(DOCUMENTS)("has no broken links in %s", (document) => {
-    const files = projectFiles();
     const broken = [...read(document).matchAll(/\]\((?!https?:|#)([^)#]+)/g)]
       .map((m) => path.posix.normalize(path.posix.join(path.posix.dirname(document), m[1])))
       .filter(
