@@ -11,9 +11,15 @@ const LONG_SUITES = [
   "test/controllers/statefulset/invariants/",
   "test/crash/",
   "test/diagnosis/advice/",
+  "test/diagnosis/planted/",
   "test/docs/commands/",
+  "test/labs/class/",
   "test/labs/play.system.test.ts",
+  "test/packaging/",
   "test/random/",
+  "test/scripts/bench/",
+  "test/storage/store.test.ts",
+  "test/testing/runners/",
 ].map((prefix) => path.join(ROOT, prefix));
 
 const isLong = ({ moduleId }: TestSpecification): boolean => LONG_SUITES.some((prefix) => moduleId.startsWith(prefix));
