@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import path from "node:path";
-import { defaultExclude, defineConfig } from "vitest/config";
+import { defaultExclude, defineConfig, mergeConfig, type TestUserConfig, type ViteUserConfig } from "vitest/config";
+import { parseCLI } from "vitest/node";
 import { LongSuitesFirst } from "./test/support/sequencer.js";
 import { MissingTools } from "./test/support/tools.js";
 
@@ -23,7 +24,20 @@ export const SAMPLED_TESTS = [
 /** These variables choose the cases, which then all run in one project. */
 const areCasesChosen = ["MOCKUBE_SEED", "MOCKUBE_LONG", "MOCKUBE_MINUTES"].some((name) => process.env[name]);
 
-export default defineConfig({
+/**
+ * A single run imports the sources with Node's own loader, which saves Vite's costly transform for its module runner.
+ * Watch mode and coverage need Vite's module graph and source maps. Node 20 has no synchronous module hooks, and those
+ * of Node 22 and 24 have not been tried.
+ */
+const { run, watch, coverage } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true }).options;
+const NODE_LOADER: TestUserConfig = {
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  setupFiles: ["test/support/loader/register.mjs"],
+};
+const hasModuleHooks = Number.parseInt(process.versions.node, 10) >= 26;
+const loader = hasModuleHooks && run && !watch && !coverage ? NODE_LOADER : {};
+
+const SHARED: ViteUserConfig = {
   // Vite does not know the attribute `type: "text"`, with which the sources import scripts
   plugins: [
     {
@@ -53,50 +67,56 @@ export default defineConfig({
       MOCKUBE_CODE_CACHE: "off",
       // no test reaches another machine, and every Node process would parse these certificates
       NODE_EXTRA_CA_CERTS: "",
+      // kubectl would spend a quarter of its short life on garbage collection
+      GOGC: "400",
       // Before 1.34, kubectl reads WebSocket messages before it has created its streams. On a busy machine it then
       // discards output, and prints "Unknown stream id". Source: readyChan in client-go's remotecommand/websocket.go.
       KUBECTL_REMOTE_COMMAND_WEBSOCKETS: "false",
     },
     // a new worker for each file would load all sources again
     isolate: false,
+    setupFiles: ["test/support/setup.ts"],
+  },
+};
+const project = (test: TestUserConfig): ViteUserConfig => mergeConfig({ test }, SHARED);
+
+export default defineConfig({
+  test: {
     // the default is one worker on two cores, but many tests only wait for a child process
     maxWorkers: Math.max(3, availableParallelism() - 1),
-    sequence: { sequencer: LongSuitesFirst },
+    // setup files run in turn, because the first registers the loader for the second
+    sequence: { sequencer: LongSuitesFirst, setupFiles: "list" },
     experimental: { fsModuleCache: true },
     globalSetup: ["test/support/build.ts", "test/support/locale.ts"],
     reporters: ["default", new MissingTools()],
     projects: [
-      {
-        extends: true,
-        test: {
-          name: "core",
-          include: ["test/**/*.test.ts", "examples/**/*.test.ts"],
-          exclude: [...defaultExclude, SYSTEM_PATTERN, IMAGES_PATTERN],
-          provide: { cases: areCasesChosen ? "all" : "sample" },
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: "system",
-          include: [SYSTEM_PATTERN, ...(areCasesChosen ? [] : SAMPLED_TESTS)],
-          provide: { cases: "rest" },
-          // one more on two cores, because many of these tests wait for pods in real time
-          maxWorkers: Math.max(4, availableParallelism() - 1),
-          // Vitest requires this of a project with its own number of workers
-          sequence: { groupOrder: 1 },
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: "images",
-          include: process.env.MOCKUBE_TEST_IMAGES ? [IMAGES_PATTERN] : [],
-          // the files share one store
-          maxWorkers: 1,
-          sequence: { groupOrder: 2 },
-        },
-      },
+      project({
+        ...loader,
+        name: "core",
+        // with these heap sizes in MiB, most tests' clusters are garbage before V8 copies or marks them
+        execArgv: ["--min-semi-space-size=64", "--max-semi-space-size=64", "--initial-old-space-size=1000"],
+        include: ["test/**/*.test.ts", "examples/**/*.test.ts"],
+        exclude: [...defaultExclude, SYSTEM_PATTERN, IMAGES_PATTERN],
+        provide: { cases: areCasesChosen ? "all" : "sample" },
+      }),
+      project({
+        ...loader,
+        name: "system",
+        include: [SYSTEM_PATTERN, ...(areCasesChosen ? [] : SAMPLED_TESTS)],
+        provide: { cases: "rest" },
+        // one more on two cores, because many of these tests wait for pods in real time
+        maxWorkers: Math.max(4, availableParallelism() - 1),
+        // Vitest requires this of a project with its own number of workers
+        sequence: { groupOrder: 1 },
+      }),
+      project({
+        // on Vite's module runner, because these tests spy on a module's export
+        name: "images",
+        include: process.env.MOCKUBE_TEST_IMAGES ? [IMAGES_PATTERN] : [],
+        // the files share one store
+        maxWorkers: 1,
+        sequence: { groupOrder: 2 },
+      }),
     ],
     coverage: {
       provider: "v8",

@@ -1,12 +1,13 @@
 import { onTestFinished } from "vitest";
-import { type Cluster, type ClusterOptions, type Finding, startCluster } from "../../cluster/index.js";
+import type { Cluster, ClusterOptions, Finding } from "../../cluster/index.js";
 import type { CheckReport } from "../../diagnosis/check.js";
+import { freshCluster } from "../support/fresh-cluster.js";
 import { HttpClient } from "../support/http.js";
 
 export const OPTIONS: ClusterOptions = { nodes: 1, environment: "kind", clock: "manual", dnsPort: false };
 
 export async function start(options: ClusterOptions = {}): Promise<Cluster> {
-  const cluster = await startCluster({ ...OPTIONS, ...options });
+  const cluster = await freshCluster({ ...OPTIONS, ...options });
   onTestFinished(() => cluster.stop());
   return cluster;
 }

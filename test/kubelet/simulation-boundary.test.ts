@@ -1,12 +1,13 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
+import type { Cluster, ClusterOptions } from "../../cluster/index.js";
+import { freshCluster } from "../support/fresh-cluster.js";
 
 const SHOP = "example.com/shop:2";
 const sh = (script: string): string[] => ["sh", "-c", script];
 const exec = (command: string[]) => ({ exec: { command } });
 
 async function start(options: ClusterOptions = {}): Promise<Cluster> {
-  const cluster = await startCluster({ nodes: 1, clock: "manual", ...options });
+  const cluster = await freshCluster({ nodes: 1, clock: "manual", ...options });
   onTestFinished(() => cluster.stop());
   return cluster;
 }

@@ -16,7 +16,10 @@ export interface TestServer {
 
 /** A cluster in memory with two clients: supertest, and `HttpClient` for streams. */
 export async function startTestServer(options: ClusterOptions = {}): Promise<TestServer> {
-  const cluster = await startCluster({ dnsPort: false, ...options });
+  return withClients(await startCluster({ dnsPort: false, ...options }));
+}
+
+export function withClients(cluster: Cluster): TestServer {
   const api = new HttpClient(cluster.url, cluster);
   const agent = keepAliveAgent(cluster.ca);
   const http = supertest(cluster.url);

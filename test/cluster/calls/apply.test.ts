@@ -3,7 +3,8 @@ import os from "node:os";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type Cluster, startCluster } from "../../../cluster/index.js";
+import type { Cluster } from "../../../cluster/index.js";
+import { freshCluster } from "../../support/fresh-cluster.js";
 
 const SET = `# the database
 apiVersion: apps/v1
@@ -55,7 +56,7 @@ const file = (name: string, content: string | Uint8Array): string => {
 };
 beforeEach(async () => {
   folder = mkdtempSync(path.join(os.tmpdir(), "mockube-apply-"));
-  cluster = await startCluster({ dnsPort: false, nodes: 1 });
+  cluster = await freshCluster({ dnsPort: false, nodes: 1 });
 });
 afterEach(async () => {
   await cluster.stop();

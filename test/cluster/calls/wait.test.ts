@@ -3,6 +3,7 @@ import { KINDS } from "../../../api/kinds/registry.js";
 import { createWaitCheck } from "../../../cluster/calls/conditions.js";
 import { type Cluster, startCluster, WaitError } from "../../../cluster/index.js";
 import type { WaitVerdict } from "../../../diagnosis/context.js";
+import { freshCluster } from "../../support/fresh-cluster.js";
 
 const POD = { containers: [{ name: "web", image: "nginx:1.27" }] };
 const workload = (name: string, spec: object = {}) => ({
@@ -19,7 +20,7 @@ const PODS = { group: "", version: "v1", resource: "pods" };
 describe("cluster.wait", () => {
   let cluster: Cluster;
   beforeEach(async () => {
-    cluster = await startCluster({ dnsPort: false, nodes: 1 });
+    cluster = await freshCluster({ dnsPort: false, nodes: 1 });
   });
   afterEach(() => cluster.stop());
   const createDatabase = () =>

@@ -1,12 +1,13 @@
 import { Resolver } from "node:dns/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type Cluster, type FaultOptions, startCluster } from "../../../cluster/index.js";
+import type { Cluster, FaultOptions } from "../../../cluster/index.js";
+import { freshCluster } from "../../support/fresh-cluster.js";
 import { HttpClient } from "../../support/http.js";
 
 let cluster: Cluster;
 let api: HttpClient;
 beforeEach(async () => {
-  cluster = await startCluster({ nodes: 1, environment: "kind", clock: "manual" });
+  cluster = await freshCluster({ nodes: 1, environment: "kind", clock: "manual" });
   api = new HttpClient(cluster.url, cluster);
 });
 afterEach(async () => {

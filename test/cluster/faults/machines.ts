@@ -5,7 +5,8 @@ import path from "node:path";
 import { onTestFinished } from "vitest";
 import type { Container, PodSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import { PODS } from "../../../client/api.js";
-import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
+import type { Cluster, ClusterOptions } from "../../../cluster/index.js";
+import { freshCluster } from "../../support/fresh-cluster.js";
 import { HttpClient } from "../../support/http.js";
 
 export const podOn = (
@@ -27,7 +28,7 @@ export const DATA_VOLUME = {
 };
 
 export async function startWith(objects: readonly object[], options: ClusterOptions = {}): Promise<Cluster> {
-  const cluster = await startCluster({ nodes: 3, clock: "manual", ...options });
+  const cluster = await freshCluster({ nodes: 3, clock: "manual", ...options });
   onTestFinished(() => cluster.stop());
   for (const object of objects) await cluster.apply(JSON.stringify(object));
   await cluster.time.advance(1000);

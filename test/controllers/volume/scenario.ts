@@ -1,7 +1,8 @@
 /** Manifests and steps for tests of volumes in a whole cluster. */
 import { onTestFinished } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
+import type { Cluster, ClusterOptions } from "../../../cluster/index.js";
+import { freshCluster } from "../../support/fresh-cluster.js";
 
 export const EBS = "ebs.csi.aws.com";
 
@@ -63,7 +64,7 @@ export class VolumeScenario {
   }
 
   static async start(options: ClusterOptions = {}): Promise<VolumeScenario> {
-    return new VolumeScenario(await startCluster({ dnsPort: false, clock: "manual", ...options }));
+    return new VolumeScenario(await freshCluster({ dnsPort: false, clock: "manual", ...options }));
   }
 
   /** Lets enough time pass for a few retries. */

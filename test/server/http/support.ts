@@ -1,7 +1,8 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import type { ClusterOptions } from "../../../cluster/index.js";
 import { indentJson, stringify } from "../../../server/codec/encode.js";
-import { startTestServer, type TestServer } from "../../support/cluster.js";
+import { startTestServer, type TestServer, withClients } from "../../support/cluster.js";
+import { settledFork } from "../../support/fresh-cluster.js";
 import type { Json } from "../../support/http.js";
 
 export const CORE_DEFAULT = "/api/v1/namespaces/default";
@@ -52,14 +53,21 @@ export interface RequestOptions {
 
 export type Method = "get" | "post" | "put" | "patch" | "delete" | "head" | "options";
 
-/** Starts a cluster for the enclosing suite, or for each of its tests. `request` sends a request with supertest. */
+/** Starts a cluster for the enclosing suite. With the scope "test", each test gets a fork. `request` uses supertest. */
 export function useTestServer(options: ClusterOptions = { controllers: false }, scope: "suite" | "test" = "suite") {
   let server: TestServer;
-  const [before, after] = scope === "suite" ? [beforeAll, afterAll] : [beforeEach, afterEach];
-  before(async () => {
-    server = await startTestServer(options);
+  let origin: TestServer;
+  beforeAll(async () => {
+    origin = await startTestServer(options);
+    server = origin;
   });
-  after(() => server?.stop());
+  afterAll(() => origin?.stop());
+  if (scope === "test") {
+    beforeEach(async () => {
+      server = withClients(await settledFork(origin.cluster));
+    });
+    afterEach(() => server.stop());
+  }
   const request = async (
     method: Method,
     path: string,

@@ -3,15 +3,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { EVENTS, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "../../../../client/api.js";
-import { type Cluster, type ClusterOptions, type KubeObject, startCluster } from "../../../../cluster/index.js";
+import type { Cluster, ClusterOptions, KubeObject } from "../../../../cluster/index.js";
 import { SNAPSHOT_CLASSES, SNAPSHOT_CONTENTS, SNAPSHOTS } from "../../../../controllers/volume/snapshots/api.js";
 import { snapshotDefinitions } from "../../../../controllers/volume/snapshots/definitions.js";
 import type { Fixture } from "../../../support/fixture.js";
+import { freshCluster } from "../../../support/fresh-cluster.js";
 
 const DRIVER = "pd.csi.storage.gke.io";
 const GROUP = { apiVersion: "snapshot.storage.k8s.io/v1" };
 const start = (options: ClusterOptions = {}): Promise<Cluster> =>
-  startCluster({ environment: "gke", pace: "instant", nodes: 1, dnsPort: false, clock: "manual", ...options });
+  freshCluster({ environment: "gke", pace: "instant", nodes: 1, dnsPort: false, clock: "manual", ...options });
 const storage = (name: string, provisioner = DRIVER): object => ({
   apiVersion: "storage.k8s.io/v1",
   kind: "StorageClass",

@@ -1,0 +1,4 @@
+import { registerHooks } from "node:module";
+import { load, resolve } from "./hooks.mjs";
+
+registerHooks({ resolve, load });

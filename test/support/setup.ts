@@ -1,0 +1,5 @@
+/** Runs before each test file. */
+import { afterAll } from "vitest";
+import { stopOrigins } from "./origins.js";
+
+afterAll(stopOrigins);
