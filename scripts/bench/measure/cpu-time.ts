@@ -71,7 +71,8 @@ export const commands: Measurement = {
     ]),
 };
 
-const IDLE_MS = 2000;
+/** Long enough for the server to release the memory that only its start needed. */
+const IDLE_MS = 30_000;
 /** The time for what a request sets off, such as starting a pod. */
 const SETTLE_MS = 200;
 const NAMESPACE = "/api/v1/namespaces/default";
@@ -90,8 +91,9 @@ export const launch: Measurement = {
   run: (bench) =>
     inTurns(bench, async (server) => {
       const samples = [cpuSample("launch to ready", threadsCpuMs(server.pid))];
-      await pause(IDLE_MS);
-      samples.push(cpuSample(`launch to ${IDLE_MS / 1000} s after ready`, threadsCpuMs(server.pid)));
+      const idleMs = scaled(IDLE_MS, bench);
+      await pause(idleMs);
+      samples.push(cpuSample(`launch to ${idleMs / 1000} s after ready`, threadsCpuMs(server.pid)));
       samples.push({ name: "resident memory at that time", unit: "MB", value: Number(await rssOf(server.pid)) / 1e6 });
 
       const api = new BenchApi(server.access);
