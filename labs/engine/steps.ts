@@ -80,6 +80,16 @@ function describeIgnoredError(name: string, { stderr }: SetupResult): string | u
   return error && `scripts/${name} went on after this error: ${error.slice(0, MAX_FAILURE_LENGTH)}`;
 }
 
+/** A scenario goes on whatever its scripts exit with, so many end with a command that fails harmlessly. */
+const isFatal = ({ lab }: LabSession, { timedOut }: SetupResult): boolean => !lab.dialect || timedOut === true;
+
+/** The teacher gets the details of a failure once: in the error if that may show them, and otherwise as a warning. */
+function describeSetupWarning(session: LabSession, name: string, result: SetupResult): string | undefined {
+  if (result.exitCode === 0) return session.lab.dialect && describeIgnoredError(name, result);
+  if (isFatal(session, result) && session.showsSetupOutput) return undefined;
+  return describeFailedScript(name, result, true).join("\n");
+}
+
 async function runSetup(session: LabSession, step: number, commands: LabCommands): Promise<SetupResult> {
   const { commandEnvironment, home, lab } = session;
   const source = commands.script ? `scripts/${commands.script.name}` : "before";
@@ -127,18 +137,11 @@ export async function prepareStep(session: LabSession, step: number): Promise<st
   for (const script of setup) {
     const result = await runSetup(session, step, { script, timeout: lab.dialect && SCENARIO_SETUP_SECONDS });
     missingCommand ??= result.unavailable;
-    if (result.exitCode === 0) {
-      const ignored = lab.dialect && describeIgnoredError(script.name, result);
-      if (ignored) session.onSetupWarning?.(step, ignored);
-      continue;
-    }
+    const warning = describeSetupWarning(session, script.name, result);
+    if (warning) session.onSetupWarning?.(step, warning);
+    if (result.exitCode === 0) continue;
     reasons.push(...describeFailedScript(script.name, result, showsSetupOutput));
-    // A scenario goes on whatever its scripts exit with, so many end with a command that fails harmlessly.
-    const isFatal = !lab.dialect || result.timedOut;
-    // The teacher gets the details once: in the error if it may show them, and otherwise as a warning.
-    if (!(isFatal && showsSetupOutput))
-      session.onSetupWarning?.(step, describeFailedScript(script.name, result, true).join("\n"));
-    if (isFatal) throw failure(reasons);
+    if (isFatal(session, result)) throw failure(reasons);
   }
 
   await recordInitialUids(definition, atStep(session, step));

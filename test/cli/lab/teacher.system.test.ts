@@ -53,7 +53,9 @@ describeSandboxed("a failed setup", () => {
     expect(stderr).toContain("… endless (2 of 3)");
     expect(stdout).toMatch(/a.sh exited with code 3.\s+Last command, on line 2: sh -c exit 3/);
     expect(stdout).toMatch(/a.sh did not finish.*Last command, on line 2: yes/s);
-    expect(stdout).toMatch(/\n\n1 started, but had no check: fine\n1 had an error in the setup: broken\n1 failed: endless\n$/);
+    expect(stdout).toMatch(
+      /\n\n1 started, but had no check: fine\n1 had an error in the setup: broken\n1 failed: endless\n$/,
+    );
     expect(code).toBe(1);
   });
 
