@@ -40,7 +40,7 @@ import { lazyObjects } from "./components/lazy-objects.js";
 import { metricsReaderRole } from "./components/metrics-server.js";
 import { quietAfterStop } from "./components/quiet-log.js";
 import { createSimulatedPods, type SimulatedPods } from "./components/simulated-pods.js";
-import { StartupGate } from "./components/startup-gate.js";
+import { type KubeletProgress, StartupGate } from "./components/startup-gate.js";
 import { createChildForks } from "./copies/fork/child-forks.js";
 import { faultInjectingClient } from "./faults/fault-injecting-client.js";
 import { createFaults } from "./faults/index.js";
@@ -242,6 +242,14 @@ interface SimulatedPodsParts
   getPlane(): ControlPlane;
 }
 
+function readKubeletProgress(getPods: () => SimulatedPods | undefined): KubeletProgress {
+  return {
+    hasSyncedPod: (uid) => getPods()?.kubelet.containerAccess.hasSynced(uid) !== false,
+    hasResumedPods: () => getPods()?.hasResumed() !== false,
+    hasRestartingServer: () => getPods()?.kubelet.containerAccess.hasRestartingServer() === true,
+  };
+}
+
 function createClusterPods(
   config: SharedClusterConfig,
   { store, clock, folder, seed }: ControlPlaneOptions,
@@ -345,10 +353,8 @@ export function createControlPlane(
 
   // Waiting for the components, and moving time.
   const activity = createActivity(ensureStarted);
-  const startupGate = new StartupGate(planeOptions, activity, {
-    hasSyncedPod: (uid) => pods?.kubelet.containerAccess.hasSynced(uid) !== false,
-    hasResumedPods: () => pods?.hasResumed() !== false,
-  });
+  const kubeletProgress = readKubeletProgress(() => pods);
+  const startupGate = new StartupGate(planeOptions, activity, kubeletProgress);
   const manualTime = createTimeControls(planeOptions, activity);
 
   // The clients and informers.

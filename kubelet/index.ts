@@ -79,6 +79,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       container: async (uid, name) => inside?.container(uid, name),
       hasSynced: (uid) => inside?.hasSynced(uid) ?? false,
       hasResumed: (uid) => inside?.hasResumed(uid) ?? false,
+      hasRestartingServer: () => inside?.hasRestartingServer() ?? false,
       hasSlowServer: () => inside?.hasSlowServer() ?? false,
       standInOf: (uid, name) => inside?.standInOf(uid, name),
       realRunOf: (uid, name) => inside?.realRunOf(uid, name),

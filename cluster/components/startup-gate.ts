@@ -12,6 +12,8 @@ import type { ActivityTracker } from "../../client/component/types.js";
 
 /** The limit of a wait for the controllers, which are never idle while a client is in a write loop. */
 const MAX_WAIT_MS = 2000;
+/** The limit of the further wait for a server that is busy starting. A program that only computes is never idle. */
+const MAX_SERVER_START_MS = 15_000;
 /** How long after the gate has opened a busy kubelet may still be on its way to a pod. */
 const MAX_POD_SYNC_MS = 30_000;
 /** How long the API server's calls wait for other controllers, whose work may be queued behind the call. */
@@ -36,10 +38,11 @@ interface LateComponents {
   readonly deferredStart?: { whenAcceptingWork(): Promise<void> } | undefined;
 }
 
-interface KubeletProgress {
+export interface KubeletProgress {
   hasSyncedPod(uid: string): boolean;
   /** Whether all ready pods run their commands again. */
   hasResumedPods(): boolean;
+  hasRestartingServer(): boolean;
 }
 
 /** The three waits, for one start of the components. */
@@ -85,6 +88,8 @@ export class StartupGate {
     const forComponents = shared(async () => {
       await whenStarted();
       await withinLimit(activity.whenIdle());
+      const deadline = performance.now() + MAX_SERVER_START_MS;
+      while (kubelet.hasRestartingServer() && performance.now() < deadline) await sleep(POLL_INTERVAL_MS);
       openedAt = performance.now();
     });
     const forPod = async (uid: string): Promise<void> => {

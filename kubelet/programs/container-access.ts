@@ -35,6 +35,12 @@ const isProbedReady = ({ ready, program, spec }: ContainerRuntime): boolean =>
 const isSlowServer = ({ containers }: PodRuntime): boolean =>
   containers.some(({ program }) => program?.isSlow) && containers.some(isProbedReady);
 
+const isRestartingServer = ({ program, probes, spec }: ContainerRuntime): boolean =>
+  program?.isRestarting === true &&
+  !program.hasListened &&
+  spec.readinessProbe !== undefined &&
+  !probes?.readiness?.hasPassed;
+
 /** Whether the real container may listen on a port on which its simulated programs do not. */
 function mayListenOn({ program, prediction, isResuming }: ContainerRuntime, port: number): boolean {
   if (!program || program.isExternal || program.hasSkippedProgram || program.isWaking || isResuming) return true;
@@ -85,6 +91,10 @@ export function createContainerAccess({
     },
     hasSlowServer() {
       for (const runtime of pods()) if (isSlowServer(runtime)) return true;
+      return false;
+    },
+    hasRestartingServer() {
+      for (const { containers } of pods()) if (containers.some(isRestartingServer)) return true;
       return false;
     },
     configAtStart(uid, name) {

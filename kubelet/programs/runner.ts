@@ -325,9 +325,14 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     void c.program?.restoreChanges();
     // What is predicted of a deferred program holds only for its image's files.
     if (c.program?.isDeferrable && c.program.hasSavedChanges) this.wake(runtime, c);
-    if (!c.program || c.program.isDeferrable) return;
-    if (c.program.isDeferred) c.program.ensureStarted();
-    this.work.track(runtime, c.program.whenIdle());
+    const { program } = c;
+    if (!program || program.isDeferrable) return;
+    if (program.isDeferred) program.ensureStarted();
+    program.isRestarting = c.ready;
+    const restarted = program.whenIdle().finally(() => {
+      program.isRestarting = false;
+    });
+    this.work.track(runtime, restarted);
   }
 
   wake(runtime: PodRuntime, c: ContainerRuntime): void {

@@ -20,7 +20,11 @@ function busy(kind: "new" | "fork" | "large") {
     fork: { ensureStarted: async () => {} },
     large: { ensureStarted: () => createDeferred().promise, deferredStart: { whenAcceptingWork: async () => {} } },
   };
-  const kubelet = { hasSyncedPod: (uid: string) => known.has(uid), hasResumedPods: () => known.has("unseen") };
+  const kubelet = {
+    hasSyncedPod: (uid: string) => known.has(uid),
+    hasRestartingServer: () => false,
+    hasResumedPods: () => known.has("unseen"),
+  };
   return { activity, known, gate: new StartupGate(components[kind], activity, kubelet) };
 }
 
