@@ -101,7 +101,9 @@ describe.runIf(CHROMIUM)("the page in a browser", () => {
     for (const width of [1280, 800, 360, 1920]) {
       await page.setViewportSize({ width, height: 600 });
       await page.mouse.wheel(0, 100);
-      expect(await page.evaluate(LOOSE_LINES)).toEqual({ lines: 4, loose: 0 });
+      // on a phone, the Ingress and the claim are rows without lines to the Service and the pod
+      const lines = width === 360 ? 2 : 4;
+      await expect.poll(() => page.evaluate(LOOSE_LINES)).toEqual({ lines, loose: 0 });
     }
     // the arrow keys follow the lines
     await page.locator(".map [data-choose='Ingress/default/door']").focus();
