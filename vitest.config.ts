@@ -55,7 +55,7 @@ const SHARED: ViteUserConfig = {
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
   test: {
     // timeouts only end tests that hang: no test may fail because the machine is busy
-    testTimeout: 120_000,
+    testTimeout: 240_000,
     hookTimeout: 240_000,
     expect: { poll: { timeout: 60_000 } },
     // values in the titles of table tests are cut at 40 characters by default
