@@ -246,7 +246,7 @@ function readKubeletProgress(getPods: () => SimulatedPods | undefined): KubeletP
   return {
     hasSyncedPod: (uid) => getPods()?.kubelet.containerAccess.hasSynced(uid) !== false,
     hasResumedPods: () => getPods()?.hasResumed() !== false,
-    hasRestartingServer: () => getPods()?.kubelet.containerAccess.hasRestartingServer() === true,
+    hasResumingServer: () => getPods()?.kubelet.containerAccess.hasResumingServer() === true,
   };
 }
 

@@ -42,7 +42,7 @@ export interface KubeletProgress {
   hasSyncedPod(uid: string): boolean;
   /** Whether all ready pods run their commands again. */
   hasResumedPods(): boolean;
-  hasRestartingServer(): boolean;
+  hasResumingServer(): boolean;
 }
 
 /** The three waits, for one start of the components. */
@@ -89,7 +89,7 @@ export class StartupGate {
       await whenStarted();
       await withinLimit(activity.whenIdle());
       const deadline = performance.now() + MAX_SERVER_START_MS;
-      while (kubelet.hasRestartingServer() && performance.now() < deadline) await sleep(POLL_INTERVAL_MS);
+      while (kubelet.hasResumingServer() && performance.now() < deadline) await sleep(POLL_INTERVAL_MS);
       openedAt = performance.now();
     });
     const forPod = async (uid: string): Promise<void> => {

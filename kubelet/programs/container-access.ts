@@ -35,8 +35,8 @@ const isProbedReady = ({ ready, program, spec }: ContainerRuntime): boolean =>
 const isSlowServer = ({ containers }: PodRuntime): boolean =>
   containers.some(({ program }) => program?.isSlow) && containers.some(isProbedReady);
 
-const isRestartingServer = ({ program, probes, spec }: ContainerRuntime): boolean =>
-  program?.isRestarting === true &&
+const isResumingServer = ({ program, probes, spec }: ContainerRuntime): boolean =>
+  program?.isBusyResuming === true &&
   !program.hasListened &&
   spec.readinessProbe !== undefined &&
   !probes?.readiness?.hasPassed;
@@ -93,8 +93,8 @@ export function createContainerAccess({
       for (const runtime of pods()) if (isSlowServer(runtime)) return true;
       return false;
     },
-    hasRestartingServer() {
-      for (const { containers } of pods()) if (containers.some(isRestartingServer)) return true;
+    hasResumingServer() {
+      for (const { containers } of pods()) if (containers.some(isResumingServer)) return true;
       return false;
     },
     configAtStart(uid, name) {

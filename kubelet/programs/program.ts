@@ -109,7 +109,7 @@ export class ContainerProgram {
   /** Set while a deferred program starts and catches up. */
   waking: Promise<void> | undefined;
   /** Whether the program was resumed in a ready container, and has not been idle since. */
-  isRestarting: boolean | undefined;
+  isBusyResuming: boolean | undefined;
   /** Whether the container needed time to start: its hook took a while, or a probe did not pass right away. */
   isSlow: boolean;
   hasListened = false;

@@ -328,11 +328,11 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     const { program } = c;
     if (!program || program.isDeferrable) return;
     if (program.isDeferred) program.ensureStarted();
-    program.isRestarting = c.ready;
-    const restarted = program.whenIdle().finally(() => {
-      program.isRestarting = false;
+    program.isBusyResuming = c.ready;
+    const resumed = program.whenIdle().finally(() => {
+      program.isBusyResuming = false;
     });
-    this.work.track(runtime, restarted);
+    this.work.track(runtime, resumed);
   }
 
   wake(runtime: PodRuntime, c: ContainerRuntime): void {

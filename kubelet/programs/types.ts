@@ -160,7 +160,7 @@ export interface ContainerAccess {
   /** Whether a ready container took a while to pass its readiness probe, and would do so again in a fork. */
   hasSlowServer(): boolean;
   /** Whether a resumed container is still busy starting, although its status has the result of an earlier probe. */
-  hasRestartingServer(): boolean;
+  hasResumingServer(): boolean;
   /** What has replaced the program of a container in its latest run, if anything. */
   standInOf(uid: string, name: string): StandIn | undefined;
   /** Undefined unless the latest run of a container had its real image. */

@@ -22,7 +22,7 @@ function busy(kind: "new" | "fork" | "large") {
   };
   const kubelet = {
     hasSyncedPod: (uid: string) => known.has(uid),
-    hasRestartingServer: () => false,
+    hasResumingServer: () => false,
     hasResumedPods: () => known.has("unseen"),
   };
   return { activity, known, gate: new StartupGate(components[kind], activity, kubelet) };
