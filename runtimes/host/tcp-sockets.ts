@@ -4,17 +4,26 @@ import { readFile } from "node:fs/promises";
 const TCP_STATES = { connecting: "02", listening: "0A" } as const;
 type TcpState = keyof typeof TCP_STATES;
 
-interface LocalEnd {
-  /** The address as the kernel prints it: in hexadecimal, in little-endian words. */
+interface TcpSocketRow {
+  /** The local address as the kernel prints it: in hexadecimal, in little-endian words. */
   readonly hexAddress: string;
   readonly port: number;
+  readonly remotePort: number;
+  /** The links in /proc/PID/fd identify a socket by its inode. */
+  readonly inode: string;
 }
 
-/** Returns the local end of each socket that is in this state. */
-export function parseTcpSockets(tables: string, state: TcpState): LocalEnd[] {
-  // A row is `slot: local-address:port remote-address:port state`, in hexadecimal.
-  const row = new RegExp(`^ *\\d+: (\\w+):(\\w+) \\w+:\\w+ ${TCP_STATES[state]} `, "gm");
-  return [...tables.matchAll(row)].map(([, hexAddress, port]) => ({ hexAddress, port: Number.parseInt(port, 16) }));
+/** Returns the sockets that are in this state, or all sockets if no state is given. */
+export function parseTcpSockets(tables: string, state?: TcpState): TcpSocketRow[] {
+  // A row is `slot: local-address:port remote-address:port state` in hexadecimal, five other columns, and the inode.
+  const statePattern = state ? TCP_STATES[state] : "\\w+";
+  const row = new RegExp(`^ *\\d+: (\\w+):(\\w+) \\w+:(\\w+) ${statePattern}(?: +\\S+){5} +(\\d+)`, "gm");
+  return [...tables.matchAll(row)].map(([, hexAddress, port, remotePort, inode]) => ({
+    hexAddress,
+    port: Number.parseInt(port, 16),
+    remotePort: Number.parseInt(remotePort, 16),
+    inode,
+  }));
 }
 
 /** Lists the local ports of the sockets in this state, in a process's network namespace. Empty without /proc. */

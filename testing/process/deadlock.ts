@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import type { MessagePort } from "node:worker_threads";
+import { parseTcpSockets } from "../../runtimes/host/tcp-sockets.js";
 
 /** Stands for a cluster that is still starting. Its clients wait at the forwarder. */
 export const NO_PORT = 0;
@@ -15,7 +16,7 @@ export interface DeadlockWatch {
   readonly heartbeats: Int32Array;
   /** How many commands were terminated. */
   readonly terminated: Int32Array;
-  /** The port of `mockube/register`, and that of the cluster that it serves at the moment. */
+  /** The port of `mockube/register`, and the port of the cluster that it serves at the moment. */
   readonly forwarder?: { readonly port: number; readonly servedPort: Int32Array };
 }
 
@@ -26,8 +27,6 @@ export interface BackgroundCommands {
   readonly isSpawning: boolean;
 }
 
-/** The index of the socket's inode in a row of /proc/net/tcp. */
-const INODE_COLUMN = 9;
 const CHECK_INTERVAL_MS = 250;
 /**
  * The number of checks without a heartbeat that indicates a deadlock. This is two seconds, well within the default
@@ -104,14 +103,11 @@ const findSynchronousCommand = (thread: string, { pids, isSpawning }: Background
     // A process with its own session, such as one that the cluster runs for a container, is never the command.
     .findLast((pid) => readStat(pid, "session") !== String(pid));
 
-/** Whether one of the processes has a connection to one of the ports. Source: proc_net(5). */
+/** Whether one of the processes has a connection to one of the ports. */
 function isConnected(pids: readonly number[], ports: readonly number[]): boolean {
-  // Column 2 is the remote `address:port` in hex. Column 9 is the socket's inode, which the links in /proc/PID/fd name.
-  const sockets = ["tcp", "tcp6"]
-    .flatMap((table) => tryOnProcess(() => readFileSync(`/proc/net/${table}`, "utf8").split("\n")) ?? [])
-    .map((line) => line.trim().split(/\s+/))
-    .filter(([, , remote = ""]) => ports.includes(Number.parseInt(remote.split(":")[1], 16)))
-    .map((fields) => `socket:[${fields[INODE_COLUMN]}]`);
+  const sockets = parseTcpSockets(readProc("net/tcp") + readProc("net/tcp6"))
+    .filter(({ remotePort }) => ports.includes(remotePort))
+    .map(({ inode }) => `socket:[${inode}]`);
   return pids.some((pid) => hasOpenSocket(pid, sockets));
 }
 

@@ -47,7 +47,7 @@ it("tells a real pod's listeners on loopback from the others", () => {
     "1: 00000000:0050 00000000:0000 0A ",
     "2: 0100007F:0053 0100007F:0051 01 ",
     `0: ${"0".repeat(24)}01000000:0052 ${"0".repeat(32)}:0000 0A `,
-  ];
+  ].map((start) => `${start}00000000:00000000 00:00000000 00000000  1000        0 4711 1`);
   const listeners = parseListeners(rows.join("\n")).map(({ address, port }) => `${address}:${port}`);
   expect(listeners).toEqual(["0.0.0.0:80", "127.0.0.1:81", "127.0.0.1:82"]);
 });
