@@ -173,7 +173,7 @@ export interface StandInImage {
 /** An image's name, and the local program that runs in its place. */
 export interface MappingSummary {
   readonly image: string;
-  /** `mockube run` sends only the program, because its request is logged. That of 1.4 sends nothing. */
+  /** `mockube run` sends only the program, because its request is logged. Version 1.4 sends nothing. */
   readonly command: readonly string[];
   readonly network: "host" | "pod";
 }

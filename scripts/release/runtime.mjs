@@ -27,7 +27,7 @@ function assemble(node, packages, packageFiles) {
   // without the binaries for other platforms
   const needed = packageFiles.filter(([name]) => (name.endsWith(".node") ? binaries.includes(name) : !isSource(name)));
   const files = new Map([["runtime/LICENSE", node.license], [NODE, node.content], ...needed]);
-  // libsql's binaries come without a licence file. That of the package that loads them applies.
+  // libsql's binaries come without a licence file. The licence of the package that loads them applies.
   for (const { name } of packages)
     if (name.startsWith("@libsql/"))
       files.set(`node_modules/${name}/LICENSE`, files.get("node_modules/libsql/LICENSE"));

@@ -53,7 +53,7 @@ const getTagFinder = memoizePerSchema((release: Release) => {
         const field = fieldInRelease(release, type.name, sharedField);
         const tags: ValidationTags | undefined = table[field.name];
         const isTagged = tags && (!tags.since || release.features[tags.since]);
-        // The metadata of templates is not validated. That of the object itself is added by the caller.
+        // The metadata of templates is not validated. The caller adds the object's own metadata.
         const nested = tags?.opaque || field.name === "metadata" ? [] : findTaggedFields(field.type);
         return isTagged || nested.length > 0 ? [{ ...field, tags: isTagged ? tags : {}, nested }] : [];
       });
