@@ -43,7 +43,7 @@ export function faultCommand(): Command {
     "inject failures into API requests, DNS, volumes, nodes, containers and the network",
   );
   const add = new Command("add")
-    .description("add a fault, which lasts until you remove it or the cluster stops")
+    .description("add a fault; a restart of mockube ends it, unless it stops or powers off a node")
     .argument("<option=value...>", "what to match, and how it fails")
     .action(addFault);
   const list = new Command("list")

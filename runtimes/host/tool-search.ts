@@ -119,7 +119,8 @@ export async function searchTool(
 }
 
 /**
- * Lets scripts find the chosen tools by name. A folder that also contains a rejected tool comes later on their PATH.
+ * Lets scripts find the chosen tools by name. On the scripts' PATH, a folder with a rejected program comes later, so
+ * that this program does not shadow a chosen tool.
  */
 function offerToScripts(searches: readonly ToolSearch[]): void {
   const ofScripts = searches.filter(({ name }) => name in SCRIPT_TOOLS);

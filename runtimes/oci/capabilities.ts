@@ -37,8 +37,8 @@ const listRequested = ({ isPrivileged, capabilities }: Request): string[] =>
   listCapabilities(computeCapabilities(false, isPrivileged ? { add: capabilities?.add } : capabilities));
 
 /**
- * With SYS_ADMIN, a container could remove the mounts that protect /proc/sys. Those files belong to the container's own
- * root if mockube runs as the machine's root.
+ * With SYS_ADMIN, a container could remove the mounts that protect /proc/sys. If mockube runs as the machine's root,
+ * the container's root user owns the files in /proc/sys, and could then write to them.
  */
 export function chooseCapabilities(request: Request, isMachineRoot: boolean): string[] {
   const withholdsSysAdmin = request.isPrivileged || isMachineRoot;

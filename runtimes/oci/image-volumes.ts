@@ -32,8 +32,8 @@ export function findRun(folder: string, restartCount: number): string | undefine
 }
 
 /**
- * Marks a run's volumes to be kept for the next run. Nothing is renamed, so they are found after mockube ends, whether
- * or not the status has counted the restart by then.
+ * Marks a run's volumes to be kept for the next run. The folders keep their names, so a restarted mockube finds them
+ * whether or not the container's restart count was updated.
  */
 export function keepForNextRun(folder: string, restartCount: number): void {
   const run = findRun(folder, restartCount);

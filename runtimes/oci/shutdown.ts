@@ -43,8 +43,8 @@ export interface StopTerms {
 
 interface ContainerStopTerms extends StopTerms {
   /**
-   * The containers that are still in their first start because the stop could not wait, and how long each may still
-   * take.
+   * The containers that are still starting for the first time, because the stop could not wait for them. Each value is
+   * the time that the container has left.
    */
   readonly starting?: ReadonlyMap<StoppingContainer, number>;
 }
@@ -106,7 +106,7 @@ class Shutdown {
       const hook = new AbortController();
       await Promise.race([exited, graceEnded, this.lastCall.promise, this.awaitTurn(podName, terms, hook.signal)]);
       hook.abort();
-      // A second signal aborts the shutdown of many servers, so mockube delays its own signal. It still sends the
+      // Many servers abort their shutdown at a second signal, so mockube delays its own signal. It still sends the
       // signal in time, in case the container never got the first.
       if (!mustAwaitHandler && container.mayHaveStopSignal()) {
         const halfTime = this.after(Math.min(terms.graceMs, limitMs) / 2);
