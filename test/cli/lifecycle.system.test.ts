@@ -73,7 +73,9 @@ describe("a cluster in the background", () => {
     const atExit = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2500)";
     write(linger, `process.on("exit", () => { ${atExit}; require("fs").writeFileSync("exited", ""); });`);
     const { cwd, env } = surroundings();
-    const up = mockube(UP, { cwd, env: { ...env, NODE_OPTIONS: `--require ${linger}` } });
+    // The inherited options can select the macOS branches, which `up` and `down` must both take.
+    const nodeOptions = `${process.env.NODE_OPTIONS ?? ""} --require ${JSON.stringify(linger)}`;
+    const up = mockube(UP, { cwd, env: { ...env, NODE_OPTIONS: nodeOptions } });
     await expect.poll(async () => (await status()).status).toBe("running");
     expect((await cli("down")).stdout).toBe("mockube has stopped\n");
     expect(fs.existsSync(path.join(home, "exited"))).toBe(true);
