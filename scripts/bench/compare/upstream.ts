@@ -74,6 +74,8 @@ export async function startUpstream(folder: string): Promise<UpstreamServer> {
     "--etcd-servers", etcd[0],
     "--secure-port", String(port), "--bind-address", "127.0.0.1", "--cert-dir", inHome("certs"),
     "--service-account-key-file", inHome("sa.key"), "--service-account-signing-key-file", inHome("sa.key"), "--service-account-issuer", "https://kubernetes.default.svc",
+    // By default, it needs a default route to find its address. Its Endpoints could not hold a loopback address.
+    "--advertise-address", "127.0.0.1", "--endpoint-reconciler-type", "none",
     "--service-cluster-ip-range", "10.96.0.0/16",
     "--token-auth-file", inHome("tokens"), "--authorization-mode", "RBAC",
   ]);
