@@ -27,6 +27,7 @@ describe("redis-cli", () => {
         container,
         ["redis-cli"],
         ["SET color 'dark blue'", "get color", 'echo "a\\nb', "select 2", "multi", "incr n", "exec", "quit"],
+        "> ",
       ),
     ).toBe(
       [
