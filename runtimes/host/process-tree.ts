@@ -23,6 +23,8 @@ interface HostProcess {
 
 /** Stopped, stopped by a debugger, or dead. */
 const INACTIVE_STATE = /^[TtZX]/;
+/** PF_EXITING. Source: Linux's include/linux/sched.h. */
+const EXITING_FLAG = 0x4;
 const SUSPEND_TIMEOUT_MS = 8000;
 
 const toHostProcess = ([pid, state, parent, group]: readonly string[]): HostProcess => ({
@@ -40,13 +42,23 @@ function unlessGone<T>(read: () => T[]): T[] {
   }
 }
 
-/** Reads a process or thread, unless it has exited. Source: proc(5). */
-const readStat = (folder: string): HostProcess[] =>
-  unlessGone(() => {
-    // The second field is the command's name in parentheses, which may contain anything.
-    const fields = readFileSync(`${folder}/stat`, "latin1").replace(/ \(.*\)/s, "");
-    return [toHostProcess(fields.split(" "))];
-  });
+/** Omits the second field, which is the command's name in parentheses and may contain anything. Source: proc(5). */
+const readStatFields = (folder: string): string[] =>
+  readFileSync(`${folder}/stat`, "latin1")
+    .replace(/ \(.*\)/s, "")
+    .split(" ");
+
+/** Reads a process or thread, unless it has exited. */
+const readStat = (folder: string): HostProcess[] => unlessGone(() => [toHostProcess(readStatFields(folder))]);
+
+/**
+ * Whether a Linux process is gone or has begun to exit. For process 1 of a PID namespace, this is true before the kernel
+ * kills the namespace's other processes.
+ */
+export function hasBegunToExit(pid: number): boolean {
+  const flags = unlessGone(() => readStatFields(`/proc/${pid}`)).at(7);
+  return flags === undefined ? !existsSync(`/proc/${pid}`) : (Number(flags) & EXITING_FLAG) !== 0;
+}
 
 const readProcFolder = (folder: string): HostProcess[] =>
   unlessGone(() => readdirSync(folder)).flatMap((id) => (/^\d+$/.test(id) ? readStat(`${folder}/${id}`) : []));

@@ -154,7 +154,9 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
   }
 
   get awaitedInit(): string | undefined {
-    return this.launched ? undefined : this.setup?.repeating;
+    const name = this.launched ? undefined : this.setup?.repeating;
+    const isNeeded = this.request.completedInits.some(({ spec, mustRepeat }) => mustRepeat && spec.name === name);
+    return isNeeded ? name : undefined;
   }
 
   get isKilled(): boolean {

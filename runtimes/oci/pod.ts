@@ -14,7 +14,7 @@ import { writeLimits } from "./cgroups/files.js";
 import type { RuntimeContext } from "./context.js";
 import type { RealNetwork } from "./network/index.js";
 import { LookupRecorder } from "./network/lookups.js";
-import { openSandbox, type PodSandbox } from "./sandbox.js";
+import { isSandboxDead, openSandbox, type PodSandbox } from "./sandbox.js";
 import { SandboxSetup } from "./sandbox-setup.js";
 import { readPendingSignals } from "./signals.js";
 import { StoredSysctls } from "./sysctls.js";
@@ -66,6 +66,7 @@ export class RealPod {
 
   /** Opens the sandbox for the first container, and again if the sandbox has failed or its holder was killed. */
   openSandbox(mounts: readonly VolumeMount[]): Promise<PodSandbox> {
+    if (this.sandbox && isSandboxDead(this.sandbox)) this.opening = undefined;
     this.opening ??= this.open(mounts);
     return this.opening;
   }

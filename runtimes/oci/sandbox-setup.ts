@@ -32,7 +32,8 @@ export class SandboxSetup {
   /** The init containers that have succeeded in this sandbox. */
   private readonly completed = new Set<string>();
   private hasSharedMemory = false;
-  private queue: Promise<unknown> = Promise.resolve();
+  /** The latest attempt at each step. */
+  private readonly attempts = new Map<string, Promise<unknown>>();
   private readonly savedFolder: string;
 
   constructor(
@@ -43,15 +44,22 @@ export class SandboxSetup {
     this.savedFolder = path.join(context.podFolder(uid), "shared-memory");
   }
 
-  /** Resolves once the client may start. Containers that start together take turns, so each step is done once. */
-  prepare(client: SetupClient): Promise<void> {
-    const prepared = this.queue.then(async () => {
-      await this.restoreSharedMemory(client);
-      for (const init of client.request.completedInits)
-        if (init.mustRepeat && !this.completed.has(init.spec.name)) await this.repeat(init, client);
-    });
-    this.queue = prepared.catch(() => {});
-    return prepared;
+  /**
+   * Resolves once the client may start. The client waits only for the steps that it needs, because a repeated init
+   * container may itself be waiting for a sidecar that restarts later than the main containers.
+   */
+  async prepare(client: SetupClient): Promise<void> {
+    await this.takeTurn("/dev/shm", () => this.restoreSharedMemory(client));
+    for (const init of client.request.completedInits)
+      if (init.mustRepeat) await this.takeTurn(init.spec.name, () => this.repeat(init, client));
+  }
+
+  /** Containers that start together take turns at a step, so the step is attempted again only after a failure. */
+  private takeTurn(step: string, attempt: () => Promise<void>): Promise<void> {
+    const previous = this.attempts.get(step) ?? Promise.resolve();
+    const current = previous.then(attempt, attempt);
+    this.attempts.set(step, current);
+    return current;
   }
 
   /** Records that an init container has succeeded. Call this before the kubelet learns of the exit. */
@@ -79,6 +87,7 @@ export class SandboxSetup {
   }
 
   private async repeat({ spec, restartCount, describe }: CompletedInit, client: SetupClient): Promise<void> {
+    if (this.completed.has(spec.name)) return;
     let output = "";
     let startError: string | undefined;
     const tail: Sink = {

@@ -8,6 +8,7 @@ import { createFiles } from "../host/files.js";
 import HOLD_AS_INIT from "../host/hold-as-init.sh" with { type: "text" };
 import { startNamespaceHolder } from "../host/holder.js";
 import { keepNamespaces, type NamespaceFiles, namespacesOf, toEnterArguments } from "../host/namespace-files.js";
+import { hasBegunToExit } from "../host/process-tree.js";
 import { createParentCgroup, removeCgroup } from "./cgroups/files.js";
 import type { ImageMachine } from "./context.js";
 import type { IdRange, ImageHost } from "./host.js";
@@ -39,11 +40,15 @@ export interface PodSandbox {
   /** The pod's pause container, if the pod has `shareProcessNamespace`. */
   readonly pause: PauseProcess | undefined;
   readonly network: PodAttachment;
-  /** Resolves when the holder has exited. */
+  /** Resolves when the holder has exited, and the shell around it has removed the folder. */
   readonly ended: Promise<void>;
   /** Ends the holder, and with it all containers. */
   end(): Promise<void>;
 }
+
+/** Whether the sandbox can start no more containers. Its containers' exits can be seen long before `ended` resolves. */
+export const isSandboxDead = ({ holderPid, pause }: PodSandbox): boolean =>
+  hasBegunToExit(holderPid) || (pause !== undefined && hasBegunToExit(pause.hostPid));
 
 /**
  * Creates a user namespace with the same IDs as mockube's own. In the new namespace, the capabilities of a container do

@@ -102,12 +102,16 @@ describe("a stop in a server's first start", () => {
 });
 
 describe("the death of a helper process", () => {
+  const HOLDER = /^cat $/;
+  const HOLDER_SHELL = /^\S*sh -c .*\/pod-\w+ \S*nsenter/s;
+  const PAUSE = /^cat \/proc\/self\/status/;
+
   it.each([
     ["the shim", /^\S*perl .*mockube-shim/, {}],
     ["the shim's parent", /^\S*nsenter .*mockube-shim/s, {}],
-    ["the pod's holder", /^cat $/, {}],
-    ["the shell around the pod's holder", /^\S*sh -c .*\/pod-\w+ \S*nsenter/s, {}],
-    ["the pause process", /^cat \/proc\/self\/status/, { shareProcessNamespace: true }],
+    ["the pod's holder", HOLDER, {}],
+    ["the shell around the pod's holder", HOLDER_SHELL, {}],
+    ["the pause process", PAUSE, { shareProcessNamespace: true }],
   ])("leaves no second writer and no folder, if it is %s", async (_, command, spec) => {
     const { cluster, state } = await start();
     await startPod(cluster, "app", { ...SMALL, command: ["sleep", "777"] }, spec);
@@ -120,6 +124,23 @@ describe("the death of a helper process", () => {
     await expect.poll(() => findProcesses(/^sleep 777/)).toHaveLength(1);
     const [workFolder] = readdirSync(state).filter((name) => name.startsWith(".mockube-runtime"));
     expect(readdirSync(path.join(state, workFolder)).filter((name) => name.startsWith("pod-"))).toHaveLength(1);
+  });
+
+  it.each([
+    ["the pod's holder", HOLDER, {}],
+    ["the pause process", PAUSE, { shareProcessNamespace: true }],
+  ])("causes only one restart if it is %s, and the sandbox is slow to be removed", async (_, command, spec) => {
+    const { cluster } = await start({ clock: "manual" });
+    await startPod(cluster, "app", { ...SMALL, command: ["sleep", "777"] }, spec);
+    const [holderShell] = findProcesses(HOLDER_SHELL);
+    process.kill(holderShell, "SIGSTOP");
+    try {
+      process.kill(findProcesses(command)[0], "SIGKILL");
+      await expect.poll(() => statusOf(cluster, "app")).toMatchObject({ restartCount: 1 });
+    } finally {
+      process.kill(holderShell, "SIGCONT");
+    }
+    await expect.poll(() => statusOf(cluster, "app")).toMatchObject({ restartCount: 1, ready: true });
   });
 
   it("lets later pods start, and leaves nothing behind, if the cluster's holders are killed", async () => {

@@ -143,8 +143,8 @@ function killHolder(argument: string): void {
 }
 
 describe("a new sandbox", () => {
-  it("gets the network and /dev/shm that init containers set up, after the sidecars before them", async () => {
-    const cluster = await startWithImages();
+  /** Starts a pod whose init container `net` needs the sidecar before it. */
+  async function startProxiedPod(cluster: Cluster): Promise<void> {
     const initContainers = [
       init("proxy", `httpd -p 81; ${IDLE}`, { restartPolicy: "Always", startupProbe: { tcpSocket: { port: 81 } } }),
       init("seed", "echo seed | tee -a /dev/shm/log >>/data/log", { ...DATA_MOUNT, securityContext: { runAsUser: 7 } }),
@@ -156,11 +156,18 @@ describe("a new sandbox", () => {
     ];
     const app = { ...SMALL, ...DATA_MOUNT, ...script("trap exit USR1; sleep 987 & wait") };
     await startPod(cluster, "app", app, { ...DATA_VOLUME, initContainers });
-    const expectSetUp = async (copy: Cluster): Promise<void> => {
-      const report =
-        "ip addr | grep -c 192.0.2.7; grep -cx net /etc/resolv.conf; stat -c %u /dev/shm/log; cat /dev/shm/log /data/log; ls /dev/shm";
-      expect(await shell(copy, "app", `${report}; touch /dev/shm/later`)).toBe("1\n1\n7\nseed\nnet\nseed\nnet\nlog\n");
-    };
+  }
+
+  async function expectSetUp(cluster: Cluster): Promise<void> {
+    const report =
+      "ip addr | grep -c 192.0.2.7; grep -cx net /etc/resolv.conf; stat -c %u /dev/shm/log; cat /dev/shm/log /data/log; ls /dev/shm";
+    const output = await shell(cluster, "app", `${report}; touch /dev/shm/later`);
+    expect(output).toBe("1\n1\n7\nseed\nnet\nseed\nnet\nlog\n");
+  }
+
+  it("gets the network and /dev/shm that init containers set up, after the sidecars before them", async () => {
+    const cluster = await startWithImages();
+    await startProxiedPod(cluster);
     await expectSetUp(cluster);
 
     killHolder("987");
@@ -169,6 +176,22 @@ describe("a new sandbox", () => {
     const fork = await cluster.fork();
     await fork.wait("pod/app", "ready");
     await expectSetUp(fork);
+  });
+
+  it("starts a sidecar while a repeated init container waits for that sidecar", async () => {
+    const cluster = await startWithImages({ clock: "manual" });
+    await startProxiedPod(cluster);
+    // After this first exit, the sidecar's next restart has a back-off, so the main container restarts first.
+    await cluster.exec("pod/app", ["kill", "-USR1", "1"], { container: "proxy" });
+    await expect
+      .poll(async () => (await cluster.get("pod/app")).status?.initContainerStatuses?.[0])
+      .toMatchObject({ ready: true, restartCount: 1 });
+
+    killHolder("987");
+    await expect.poll(async () => (await cluster.why("pod/app")).text).toContain("waits for init container net");
+    await cluster.time.advance(10_000);
+    await expect.poll(() => statusOf(cluster, "app")).toMatchObject({ ready: true, restartCount: 1 });
+    await expectSetUp(cluster);
   });
 
   it("fails a pod whose network cannot be set up again, and reports the loss of its VOLUME", async () => {
