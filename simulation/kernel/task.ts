@@ -56,7 +56,7 @@ const startEventOf = (causes: ProcessCauses): CommandEvent => ({
 
 /**
  * A simulated process: it runs a program, and implements the system calls that `Process` documents. It counts as busy
- * unless it is blocked in `wait`. When it exits, its pending waits reject with ProcessEnded.
+ * unless it is blocked in `wait` and has no paused work. When it exits, its pending waits reject with ProcessEnded.
  */
 export class Task implements Process, Child {
   args: readonly string[];
@@ -168,12 +168,23 @@ export class Task implements Process, Child {
   turn(): Promise<void> | undefined {
     if (this.hasExited) throw new ProcessEnded();
     if (this.frozen?.isHeld) return this.wait((done) => done());
-    this.pause ??= this.kernel.timeSlicer.yieldIfDue(this.kernel)?.then(() => {
+    this.pause ??= this.yieldIfDue();
+    return this.pause && markHandled(this.pause);
+  }
+
+  /** A pause counts as busy. A server's main loop is blocked in `wait`, but its paused handler still owes a reply. */
+  private yieldIfDue(): Promise<void> | undefined {
+    const resumed = this.kernel.timeSlicer.yieldIfDue(this.kernel);
+    if (!resumed) return undefined;
+    const markIdle = (): void => this.kernel.markIdle();
+    this.kernel.markBusy();
+    this.exitCleanups.add(markIdle);
+    return resumed.then(() => {
+      if (this.exitCleanups.delete(markIdle)) markIdle();
       this.pause = undefined;
       this.assertRunning();
       return this.frozen?.isHeld ? this.turn() : undefined;
     });
-    return this.pause && markHandled(this.pause);
   }
 
   allocate(bytes: number): void {

@@ -85,33 +85,18 @@ export async function execute(
   return { code, out: String(readBuffered(stdout)), error: String(readBuffered(stderr)) };
 }
 
-async function readUntil(stream: PassThrough, ending: string): Promise<string> {
-  let text = "";
-  for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
-    text += chunk;
-    if (text.endsWith(ending)) break;
-  }
-  return text;
-}
-
-/**
- * What a user sees who types these lines. A client is also idle while it waits for its server, so pass its `prompt` to
- * type each line only after the previous reply.
- */
+/** What a user sees who types these lines. */
 export async function typed(
   container: RunningContainer,
   command: readonly string[],
   lines: readonly string[],
-  prompt?: string,
 ): Promise<string> {
   const [stdin, stdout] = [new PassThrough(), new PassThrough()];
   const running = container.exec(command, { stdin, stdout }, { columns: 120, rows: 40 });
-  let shown = "";
   for (const line of lines) {
-    if (prompt) shown += await readUntil(stdout, prompt);
     await container.whenIdle();
     stdin.write(`${line}\r`);
   }
   await running.exited;
-  return (shown + String(readBuffered(stdout))).replaceAll("\r\n", "\n");
+  return String(readBuffered(stdout)).replaceAll("\r\n", "\n");
 }

@@ -1,5 +1,6 @@
 import { PassThrough } from "node:stream";
 import { describe, expect, it } from "vitest";
+import { recordBlockedTime } from "../../../../api/machinery/work.js";
 import type { RedisData } from "../../../../simulation/images/redis/keyspace.js";
 import { Hash, RedisKeyspace, RedisSortedSet } from "../../../../simulation/images/redis/keyspace.js";
 import {
@@ -27,7 +28,6 @@ describe("redis-cli", () => {
         container,
         ["redis-cli"],
         ["SET color 'dark blue'", "get color", 'echo "a\\nb', "select 2", "multi", "incr n", "exec", "quit"],
-        "> ",
       ),
     ).toBe(
       [
@@ -41,6 +41,18 @@ describe("redis-cli", () => {
         "127.0.0.1:6379[2]> quit\n",
       ].join("\n"),
     );
+  });
+  it("has its reply once the container is idle, even if the server had to yield to other work", async () => {
+    const { container } = await server();
+    const [stdin, stdout] = [new PassThrough(), new PassThrough()];
+    const client = container.exec(["redis-cli"], { stdin, stdout });
+    await container.whenIdle();
+    stdin.write("ping\n");
+    recordBlockedTime(200);
+    await container.whenIdle();
+    expect(String(readBuffered(stdout))).toBe("PONG\n");
+    stdin.end();
+    await client.exited;
   });
   it.each([
     ["printf 'SET a 1\\nINCR a\\nLPUSH l x y\\nLRANGE l 0 -1\\n' | redis-cli", 0, "OK\n2\n2\ny\nx\n"],

@@ -140,7 +140,7 @@ Waiting for the cluster to join
     expect(await cli(first, "set foo 1")).toBe("MOVED 12182 10.244.1.4:6379");
     expect(await cli(first, "-c set foo 1")).toBe("OK");
     expect(await cli(third, "get foo")).toBe("1");
-    expect(await typed(first.container, ["redis-cli", "-c"], ["get foo", "quit"], "> ")).toBe(
+    expect(await typed(first.container, ["redis-cli", "-c"], ["get foo", "quit"])).toBe(
       '127.0.0.1:6379> get foo\n-> Redirected to slot [12182] located at 10.244.1.4:6379\n"1"\n10.244.1.4:6379> quit\n',
     );
     expect(await cli(first, "mset foo 1 hello 2")).toBe("CROSSSLOT Keys in request don't hash to the same slot");
