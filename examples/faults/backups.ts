@@ -2,12 +2,14 @@
  * A small operator with four common bugs, each of which can be switched on. For every ConfigMap with the label
  * `backup`, it creates a Secret with the database's address and one Job, and then marks the ConfigMap as scheduled.
  */
+import { Agent } from "node:https";
 import {
   type ApiException,
   BatchV1Api,
   CoreV1Api,
   KubeConfig,
   makeInformer,
+  type RequestContext,
   type V1ConfigMap,
 } from "@kubernetes/client-node";
 
@@ -22,8 +24,22 @@ const unlessConflict = (write: Promise<unknown>): Promise<boolean> =>
     (error: ApiException<unknown>) => (error.code === 409 ? false : Promise.reject(error)),
   );
 
+/**
+ * Reuses connections. By default, the client makes a TLS handshake for each request, and on a busy machine that slows a
+ * write loop to less than the rate that mockube reports.
+ */
+class KeepAliveConfig extends KubeConfig {
+  private agent: Agent | undefined;
+
+  override async applySecurityAuthentication(request: RequestContext): Promise<void> {
+    await super.applySecurityAuthentication(request);
+    this.agent ??= new Agent({ ...(request.getAgent() as Agent).options, keepAlive: true });
+    request.setAgent(this.agent);
+  }
+}
+
 export async function startOperator(kubeconfig: string, bug?: Bug) {
-  const config = new KubeConfig();
+  const config = new KeepAliveConfig();
   config.loadFromString(kubeconfig);
   const core = config.makeApiClient(CoreV1Api);
   const batch = config.makeApiClient(BatchV1Api);
