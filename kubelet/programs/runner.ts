@@ -35,7 +35,7 @@ import { type HandlerTarget, type ProbeResult, predictDeferredProbe, runProbe, U
 import type { RuntimeHelper } from "./runtime-helper.js";
 import { describeShutdown } from "./shutdown-terms.js";
 import type { ContainerAccess, ProgramOptions, RealRun } from "./types.js";
-import { createWaker } from "./waking.js";
+import { createWaker, MAX_WAKE_MS } from "./waking.js";
 
 interface RunnerOptions extends ProgramOptions {
   readonly kubernetesVersion: string;
@@ -44,6 +44,8 @@ interface RunnerOptions extends ProgramOptions {
   readonly helper: Pick<RuntimeHelper, "takeSnapshot" | "podOf" | "launchConfigOf">;
   pods(): Iterable<PodRuntime>;
   find(uid: string): PodRuntime | undefined;
+  /** Whether an annotation ends the container without a delay. */
+  exitsAtOnce(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): boolean;
   /** Called when a program changes something that requires a sync of the pod. */
   onChange(runtime: PodRuntime): void;
   recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
@@ -301,6 +303,8 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     // If stdin is open, delay the status update briefly in case the program exits at once. Otherwise, a client would
     // see a running container and try to attach to it.
     this.work.track(runtime, c.spec.stdin ? program.whenExited() : program.whenIdle());
+    // The annotated exit kills the program, which must first have the time to write its log, even on a busy machine.
+    if (this.options.exitsAtOnce(pod, runtime, c)) this.work.track(runtime, program.whenIdle(), MAX_WAKE_MS);
     return undefined;
   }
 

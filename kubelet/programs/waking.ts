@@ -7,7 +7,7 @@ import { type PodWork, waitAtMost } from "./pod-work.js";
 import type { ContainerProgram } from "./program.js";
 
 /** The maximum real time that a client waits for a program to start. */
-const MAX_WAKE_MS = 2000;
+export const MAX_WAKE_MS = 2000;
 
 interface WakerOptions {
   readonly clock: Clock;
