@@ -51,6 +51,7 @@ import { issueClientCertificate } from "./identity/users.js";
 import { launcherSettings } from "./launcher-settings.js";
 import { isHeapLow } from "./options/heap-limits.js";
 import { randomUuid, seededRandom } from "./random.js";
+import { randomStream } from "./seeds.js";
 import type { SharedClusterConfig } from "./shared-config.js";
 import { flushInVolume } from "./state/flush.js";
 import { watchRelevantChanges } from "./time/changes.js";
@@ -212,14 +213,14 @@ function createTimeControls(
  */
 function createLoopbackClient(
   { services }: ApiServer,
-  { store, seed, audit }: ControlPlaneOptions,
+  { store, seeds, audit }: ControlPlaneOptions,
   childForks: ControlPlane["childForks"],
   getPlane: () => ControlPlane,
 ) {
   const auditBroadcaster = new AuditBroadcaster();
   if (audit) auditBroadcaster.subscribe(audit);
   const externalAudit = new AuditBroadcaster(auditBroadcaster);
-  const faults = createFaults(services.kinds, seededRandom(seed ^ FAULT_SEED), () => store.revision, getPlane, {
+  const faults = createFaults(services.kinds, seededRandom(seeds.names ^ FAULT_SEED), () => store.revision, getPlane, {
     childForks,
   });
   const rawClient = createClient(services, LOOPBACK_USER, LOOPBACK_USER_AGENT);
@@ -252,7 +253,7 @@ function readKubeletProgress(getPods: () => SimulatedPods | undefined): KubeletP
 
 function createClusterPods(
   config: SharedClusterConfig,
-  { store, clock, folder, seed }: ControlPlaneOptions,
+  { store, clock, folder, seeds }: ControlPlaneOptions,
   parts: SimulatedPodsParts,
 ): SimulatedPods {
   const { options, serviceRanges } = config;
@@ -282,7 +283,8 @@ function createClusterPods(
     informers: () => informers,
     issueToken: tokens.issueForPod,
     usage,
-    random: seededRandom(seed ^ PROXY_SEED),
+    random: seededRandom(seeds.names ^ PROXY_SEED),
+    randomStreams: randomStream(seeds, "containers"),
     pace: options.pace ?? "instant",
     images: options.images ?? "known",
     programs: options.programs,
@@ -330,8 +332,8 @@ export function createControlPlane(
   shutdown: ShutdownStack,
 ): ControlPlane {
   const { options, log, isComponentEnabled, credentials } = config;
-  const { store, clock, folder, seed, ensureStarted = async () => {} } = planeOptions;
-  const random = seededRandom(seed);
+  const { store, clock, folder, seeds, ensureStarted = async () => {} } = planeOptions;
+  const random = seededRandom(seeds.names);
 
   // The API server.
   const tokens = createClusterTokens(config, planeOptions, (): Client => client);
@@ -460,6 +462,7 @@ export function createControlPlane(
       clock,
       log: quietAfterStop(log, shutdown),
       random,
+      uuids: randomStream(seeds, "controllers"),
       activity,
       heartbeats,
       journal,

@@ -1,4 +1,3 @@
-import { randomInt } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { manualClock, systemClock } from "../client/clock/clock.js";
@@ -43,6 +42,7 @@ import type { ClusterOptions } from "./options/index.js";
 import { validateClusterOptions } from "./options/validate.js";
 import { attachConfiguredMappings } from "./run/configured.js";
 import { withdrawStaleReadiness } from "./run/stale-readiness.js";
+import { chooseSeeds } from "./seeds.js";
 import { type ClusterSettings, resolveSettings, withCredentials } from "./shared-config.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
@@ -283,9 +283,7 @@ class ClusterStartup {
     const { config, whenSaved: credentialsSaved } = await withCredentials(settings, folder, state.clusterDomain);
     shutdown.add(() => credentialsSaved.catch(() => {}));
 
-    // On a restart, add the store's revision to the seed. An unchanged seed would repeat the UIDs and names of objects
-    // that still exist.
-    const seed = (options.seed ?? randomInt(2 ** 32)) + (isFirstStart ? 0 : store.revision);
+    const seeds = await chooseSeeds(options.seed, state);
     const audit = options.audit && (await openAudit(options.audit, () => clock.now(), settings.log));
     const whenReady = this.ready.promise;
     // A large cluster serves requests before its controllers start. The exception is a start that imports objects,
@@ -304,7 +302,7 @@ class ClusterStartup {
         folder: dataFolder,
         audit,
         snapshots: folder === undefined ? undefined : { folder: path.join(folder, "snapshots"), store },
-        seed,
+        seeds,
         createControlRoutes,
       },
       shutdown,

@@ -27,6 +27,7 @@ import type { Gateways } from "./network/gateway/index.js";
 import type { IngressPorts } from "./network/ingress/types.js";
 import type { InProcessListener } from "./network/pod-network.js";
 import type { Random } from "./random.js";
+import type { Seeds } from "./seeds.js";
 import type { SharedClusterConfig } from "./shared-config.js";
 import type { ManualTime } from "./time/settle.js";
 
@@ -38,8 +39,7 @@ export interface ControlPlaneOptions {
   readonly onClockMoved?: (now: number) => Promise<void>;
   /** The folder for volumes, logs and the disks of nodes. */
   readonly folder: string;
-  /** The seed of all random choices. */
-  readonly seed: number;
+  readonly seeds: Seeds;
   /**
    * Starts the controllers, kubelets and DNS if necessary, and resolves when they run. Absent if they start with the
    * cluster.

@@ -220,6 +220,8 @@ export interface ContainerConfig {
   /** The container's pod, as `namespace/name`, for `UnsavedData`. */
   readonly pod?: string;
   readonly name?: string;
+  /** Tells this run of the container from all others in the cluster. Its random values follow from it. */
+  readonly runId?: string;
   readonly standIn?: StandIn | undefined;
   /** The fully qualified name, such as `docker.io/library/nginx:1.27`. */
   readonly image: string;

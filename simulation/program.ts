@@ -5,6 +5,7 @@
  */
 
 import type { Duplex } from "node:stream";
+import type { RandomStream } from "../api/machinery/random-stream.js";
 import type { SystemError } from "./errors.js";
 import type { ProcessFiles, ProcessUser } from "./files/files.js";
 import type { FolderNode } from "./files/node.js";
@@ -65,6 +66,8 @@ export interface Process {
   readonly machine: ContainerMachine;
   /** Returns the cluster's time in milliseconds since the epoch. */
   now(): number;
+  /** @internal The container's random values, which follow from the cluster's seed. */
+  readonly random: RandomStream;
   /** Sleeps on the cluster's clock. */
   sleep(ms: number): Promise<void>;
   /**
@@ -185,6 +188,8 @@ export interface ProcessInfo {
 export interface ContainerMachine {
   /** @internal */
   readonly name?: ContainerName | undefined;
+  /** @internal */
+  readonly random: RandomStream;
   readonly hostname: string;
   /** The PID of the container's main process. It is 1 unless containers share a process namespace. */
   readonly first: number;

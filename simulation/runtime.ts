@@ -1,4 +1,5 @@
 /** The container runtime for the kubelet: makes containers from images and starts their programs. */
+import type { RandomStream } from "../api/machinery/random-stream.js";
 import type { Containers } from "./container.js";
 import { FileSystemSetUpError } from "./errors.js";
 import { Disks, type HasDiskRoom } from "./files/disks.js";
@@ -27,6 +28,10 @@ import { isInternetHost } from "./supervision/knowledge.js";
 
 export interface ContainersOptions extends VirtualNetworkOptions {
   readonly clock: KernelClock;
+  /** Whether the clock is manual or skips, so that files never keep the time that the host gives them. */
+  readonly hasSimulatedClock?: boolean;
+  /** The stream from which each container's own is derived. Default: unpredictable values. */
+  readonly randomStreams?: RandomStream | undefined;
   /** The state folder, which contains the mounted folders. */
   readonly stateFolder: string;
   /** True once the state folder was removed, moved or replaced. */
@@ -67,6 +72,8 @@ const noopTracker: KernelOptions["activity"] = { begin() {}, end() {} };
 /** Creates the container runtime that all nodes of a cluster share. */
 export function createContainers({
   clock,
+  hasSimulatedClock,
+  randomStreams,
   stateFolder,
   isFolderLost,
   hasDiskRoom,
@@ -92,9 +99,17 @@ export function createContainers({
   };
 
   const openDisks = (): Disks =>
-    new Disks(stateFolder, () => clock.now(), undefined, { isFolderLost, hasDiskRoom, flushFile, volumeOwners });
+    new Disks(stateFolder, () => clock.now(), undefined, {
+      isFolderLost,
+      hasDiskRoom,
+      flushFile,
+      volumeOwners,
+      hasSimulatedClock,
+    });
   let disks = openDisks();
   let pidNamespaces = new PidNamespaces(() => clock.now());
+  /** Containers resume with their old `runId` after a snapshot is restored, and must not repeat their random values. */
+  let resumeCount = 0;
   const quota = new FileQuota({
     bytes: Math.max(MIN_FILE_BYTES, 4 * memoryLimitBytes),
     entries: memoryLimitBytes / ENTRY_BYTES,
@@ -121,6 +136,7 @@ export function createContainers({
     portsOf: (name) => resolveImage(name).idleServer?.ports ?? [],
     lookUpFolder: (image, path) => lookUpFolder(resolveImage(image).layer, path),
     start(config) {
+      const random = randomStreams?.derive(`${resumeCount}/${config.runId}`);
       const stack = networkStackOf(config.address, config.ports);
       const networkStack: NetworkStack = {
         ...(config.wrapNetwork?.(stack) ?? stack),
@@ -135,7 +151,7 @@ export function createContainers({
       return startContainer(
         config,
         resolveImage,
-        { ...kernelOptions, activity: limitBusyTime(activity), network: networkStack, isStrict: strict },
+        { ...kernelOptions, activity: limitBusyTime(activity), network: networkStack, isStrict: strict, random },
         { disks, quota },
         pidNamespaces,
       );
@@ -166,6 +182,7 @@ export function createContainers({
       disks = openDisks();
     },
     forgetProcesses() {
+      resumeCount++;
       pidNamespaces = new PidNamespaces(() => clock.now());
     },
     connect: (address, port, from) => podNetwork.connect(address, port, from),

@@ -1,5 +1,6 @@
 import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Release } from "../../api/kinds/releases/types.js";
+import { RandomStream } from "../../api/machinery/random-stream.js";
 import type { Client, Informers } from "../client.js";
 import { createEventNameGenerator, type EventNameGenerator } from "../events/names.js";
 import { createRecorders } from "../events/recorder.js";
@@ -16,6 +17,8 @@ interface ControllerContextDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly random: () => number;
+  /** The source of `newUuid`. Default: an unpredictable one. */
+  readonly uuids?: RandomStream;
   readonly activity?: ActivityTracker;
   readonly heartbeats?: Heartbeats;
   readonly journal?: DecisionJournal;
@@ -36,7 +39,7 @@ interface ControllerContextDeps {
 
 /** Creates the context that all controllers share. They also share one generator of Event names. */
 export function createControllerContext(deps: ControllerContextDeps): ControllerContext {
-  const { client, informers, clock, log, random } = deps;
+  const { client, informers, clock, log, random, uuids = new RandomStream() } = deps;
   const { isResumed, hasWriteBacklog, isInitialSync, whenReady, maxRetryDelayMs } = deps;
   const activity = deps.activity ?? createActivity();
   const eventNames = deps.eventNames ?? createEventNameGenerator();
@@ -49,6 +52,7 @@ export function createControllerContext(deps: ControllerContextDeps): Controller
     clock,
     log,
     random,
+    newUuid: () => uuids.uuid(),
     activity,
     recorder: eventRecorderFor,
     eventNames,

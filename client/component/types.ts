@@ -71,6 +71,8 @@ export interface ControllerContext {
   readonly journal: DecisionJournal;
   /** Seeded random numbers in [0,1), for jitter, names and placement. */
   random(): number;
+  /** Returns a seeded UUID, without affecting the sequence of `random`. */
+  newUuid(): string;
   /**
    * True in a fork, and after a restart that defers starting the controllers. Earlier controllers have already handled
    * the existing objects, so Events are not repeated.

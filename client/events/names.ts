@@ -1,5 +1,5 @@
-import { randomBytes } from "node:crypto";
 import { isDNS1123Subdomain } from "../../api/machinery/names.js";
+import { RandomStream } from "../../api/machinery/random-stream.js";
 import type { Event } from "../api.js";
 import type { ResourceClient } from "../client.js";
 import { isAlreadyExists } from "../errors.js";
@@ -19,14 +19,9 @@ export function createEventNameGenerator(): EventNameGenerator {
     last = ns > last ? ns : last + 1n;
     const name = `${objectName}.${last.toString(16)}`;
     const isValidName = isDNS1123Subdomain(name).length === 0;
-    return isValidName ? name : uuid();
+    // Upstream falls back to a random UUID. This one is as unique as the name, and repeats in a seeded run.
+    return isValidName ? name : new RandomStream(name).uuid();
   };
-}
-
-/** Generates a random UUID. It is used as the Event's name if a name derived from the object would be invalid. */
-function uuid(): string {
-  const hex = randomBytes(16).toString("hex");
-  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20)}`;
 }
 
 /**

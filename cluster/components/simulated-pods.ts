@@ -2,8 +2,10 @@
 
 import path from "node:path";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
+import type { RandomStream } from "../../api/machinery/random-stream.js";
 import { NODES, PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
+import { isManual } from "../../client/clock/clock.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
 import { hasDiskRoom } from "../../client/helpers/disk-headroom.js";
@@ -69,6 +71,8 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   informers(): Informers;
   /** The random source for choosing a Service endpoint. */
   readonly random: () => number;
+  /** The stream from which each container's own is derived. Default: unpredictable values. */
+  readonly randomStreams?: RandomStream;
   /** The cluster's DNS; undefined if it is off. */
   dns(): Pick<DnsResponder, "exchange" | "createPodServer"> | undefined;
   readonly usage: UsageProvider;
@@ -287,6 +291,8 @@ export function createSimulatedPods({
   });
   const containers = createContainers({
     clock,
+    hasSimulatedClock: isManual(clock),
+    randomStreams: options.randomStreams,
     stateFolder: folder,
     wake: (address) => kubelet.containerAccess.wakeAddress(address),
     isCertainlyClosed: (address, port) =>

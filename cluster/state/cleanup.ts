@@ -9,6 +9,7 @@ import { KUBECONFIG_LIST } from "./kubeconfig-list.js";
 import { PENDING_SNAPSHOT_FILE } from "./pending-snapshot.js";
 import { PROCESS_FILE } from "./process-file.js";
 import { REAL_IMAGES_FILE } from "./real-images-file.js";
+import { RESTART_COUNT_FILE } from "./restart-count.js";
 import { UP_OPTIONS_FILE } from "./up-options.js";
 
 /**
@@ -36,6 +37,7 @@ const STATE_ENTRIES = [
   PENDING_SNAPSHOT_FILE,
   PROCESS_FILE,
   REAL_IMAGES_FILE,
+  RESTART_COUNT_FILE,
   UP_OPTIONS_FILE,
 ];
 const STORE_FILES = ["store.db", "store.db-wal", "store.db-shm", "store.db-journal", "store.db-reserve"];

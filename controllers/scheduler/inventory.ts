@@ -2,7 +2,6 @@
  * Tracks the cluster's devices for the scheduler, including allocations that it has chosen but not yet written. Source:
  * dynamicresources/dra_manager.go.
  */
-import { randomUUID } from "node:crypto";
 import type { Features } from "../../api/kinds/releases/index.js";
 import { SelectorPrograms } from "../../api/kinds/resource/matching.js";
 import { DEVICE_TAINT_RULES } from "../../api/kinds/resources.js";
@@ -47,7 +46,6 @@ export class DeviceInventory implements DeviceListers {
   readonly claims: Informer<ResourceClaim>;
   readonly allocated = new AllocatedDevices();
   readonly selectors = new SelectorPrograms();
-  readonly newId = randomUUID;
   readonly slices: SliceLister;
   private readonly deviceClasses: Informer<DeviceClass>;
   private readonly allSlices: Informer<ResourceSlice>;
@@ -61,6 +59,7 @@ export class DeviceInventory implements DeviceListers {
     informers: Informers,
     readonly now: () => number,
     readonly features: Features,
+    readonly newId: () => string,
   ) {
     this.taintRules = features.DRADeviceTaintRules ? informers.informer(DEVICE_TAINT_RULES) : undefined;
     this.claims = informers.informer<ResourceClaim>(RESOURCE_CLAIMS);

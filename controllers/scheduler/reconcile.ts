@@ -84,7 +84,7 @@ export class Scheduler implements RunningController {
 
   constructor(private readonly ctx: ControllerContext) {
     this.client = ctx.client.as("system:kube-scheduler", "kube-scheduler");
-    this.cache = new SchedulerCache(ctx.informers, () => ctx.clock.now(), ctx.release.features);
+    this.cache = new SchedulerCache(ctx.informers, () => ctx.clock.now(), ctx.release.features, ctx.newUuid);
     addClaimIndex(this.cache.pods);
     this.recordEvent = createEventSeriesRecorder(ctx, this.client, NAME);
     this.notes = ctx.journal.createNotes(NAME, "Pod");

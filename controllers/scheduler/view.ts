@@ -68,12 +68,13 @@ export class SchedulerCache {
     private readonly informers: Informers,
     now: () => number,
     features: Features,
+    newUuid: () => string,
   ) {
     this.pods = informers.informer(PODS);
     this.claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);
     this.volumes = informers.informer(PERSISTENT_VOLUMES);
     this.classes = informers.informer<StorageClass>(CLASSES);
-    this.devices = new DeviceInventory(informers, now, features);
+    this.devices = new DeviceInventory(informers, now, features, newUuid);
     const budgets = informers.informer(POD_DISRUPTION_BUDGETS);
     const namespaces = informers.informer(NAMESPACES);
     this.volumes.addIndex(VOLUMES_BY_USE, (volume) => {

@@ -61,6 +61,8 @@ export { snapshotDefinitionsFor } from "./snapshots/definitions.js";
 interface VolumeOptions {
   /** The directory for provisioned volumes of all drivers: `<volumesDir>/<name of the PV>`. Created on first use. */
   readonly volumesDir: string;
+  /** Dates the directories of new volumes. Default: the host does. */
+  readonly clock?: ControllerContext["clock"];
   /** Copies snapshots and clones. The default suits simulated programs, and flushes nothing. */
   readonly copier?: VolumeCopier;
   /** The platform to imitate, for driver details that differ between platforms. */
@@ -77,8 +79,14 @@ const LOCAL_PATH_ROOT: Readonly<Partial<Record<ClusterEnvironment, string>>> = {
   k3s: "/var/lib/rancher/k3s/storage",
 };
 
-export const driversOf = ({ drivers, volumesDir, copier, environment = "none" }: VolumeOptions): VolumeDriverLookup =>
-  drivers ?? createSimulatedDrivers(createDirectories(volumesDir, copier), LOCAL_PATH_ROOT[environment]);
+export const driversOf = ({
+  drivers,
+  volumesDir,
+  copier,
+  clock,
+  environment = "none",
+}: VolumeOptions): VolumeDriverLookup =>
+  drivers ?? createSimulatedDrivers(createDirectories(volumesDir, copier, clock), LOCAL_PATH_ROOT[environment]);
 
 /** The interval at which claims and volumes that are not Bound are reconciled again. */
 const RESYNC_MS = 15_000;
@@ -260,7 +268,7 @@ function startResync(
 function start(ctx: ControllerContext, options: VolumeOptions): RunningController {
   const informers = createIndexedInformers(ctx);
   const { claims, volumes, pods } = informers;
-  const directories = createDirectories(options.volumesDir);
+  const directories = createDirectories(options.volumesDir, undefined, ctx.clock);
   const drivers = driversOf(options);
   const reconcilers: VolumeReconcilers = {
     binder: new Binder(ctx, informers, directories, (key) => queues.claims.add(key)),

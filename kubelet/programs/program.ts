@@ -346,6 +346,7 @@ export class ContainerProgram {
       ...launchConfig,
       pod: `${runtime.namespace}/${runtime.name}`,
       name: containerRuntime.spec.name,
+      runId: `${runtime.uid}/${this.spec.name}/${containerRuntime.restartCount}${this.isReleased ? "/released" : ""}`,
       imageId: containerRuntime.image?.id,
       stdin,
       sharedSysctls: launchConfig.isPrivileged ? host.realRuntime?.sysctlsOf(host.podOf(runtime)) : undefined,

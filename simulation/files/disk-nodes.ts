@@ -121,17 +121,17 @@ export class DiskFile extends DiskNode implements FileNode {
     const fd = callHost(() => openSync(this.hostPath, (toWrite ? O_RDWR : O_RDONLY) | O_NOFOLLOW | O_NONBLOCK));
     const { disk, diskSpace } = this;
     const size = (): number => callHost(() => fstatSync(fd)).size;
-    let isChanged = false;
     /** Runs a write that takes the file from `oldSize` to `newSize`. If it fails, only what was written is counted. */
     const resize = (oldSize: number, newSize: number, write: () => void): void => {
       diskSpace.reserve(newSize - oldSize);
-      isChanged = true;
       try {
         callHost(write);
       } catch (error) {
         diskSpace.correct(size() - newSize);
         throw error;
       }
+      const now = disk.clusterTime();
+      if (now !== undefined) callHost(() => futimesSync(fd, now / 1000, now / 1000));
     };
     return {
       stat: () =>
@@ -158,11 +158,7 @@ export class DiskFile extends DiskNode implements FileNode {
         return end;
       },
       truncate: (length) => resize(size(), length, () => ftruncateSync(fd, length)),
-      close() {
-        const now = isChanged ? disk.clusterTime() : undefined;
-        if (now !== undefined) callHost(() => futimesSync(fd, now / 1000, now / 1000));
-        callHost(() => closeSync(fd));
-      },
+      close: () => callHost(() => closeSync(fd)),
     };
   }
 }

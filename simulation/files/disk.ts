@@ -23,6 +23,7 @@ import type { VolumeOwners } from "./volume-owners.js";
 interface DiskEnvironment {
   /** Returns the cluster's time. */
   now(): number;
+  readonly hasSimulatedClock: boolean;
   /** Throws EIO if the cluster no longer owns its state folder. */
   assertAvailable(): void;
   hasDiskRoom(path: string, bytes: number): boolean;
@@ -214,10 +215,10 @@ export class DiskRoot {
     this.anchors.move(from, to);
   }
 
-  /** Returns the cluster's time, or undefined if it is within a second of the host's time. */
+  /** Returns the cluster's time, or undefined if its clock is real and within a second of the host's time. */
   clusterTime(): number | undefined {
     const now = this.environment.now();
-    return Math.abs(now - Date.now()) < 1000 ? undefined : now;
+    return !this.environment.hasSimulatedClock && Math.abs(now - Date.now()) < 1000 ? undefined : now;
   }
 
   /** Sets a file's modification time. By default, it does so only if the cluster's time differs from the host's. */

@@ -21,6 +21,7 @@ interface DiskGuards {
   readonly hasDiskRoom?: HasDiskRoom;
   readonly flushFile?: (path: string) => void;
   readonly volumeOwners?: VolumeOwners;
+  readonly hasSimulatedClock?: boolean;
 }
 
 /**
@@ -45,6 +46,10 @@ export class Disks {
 
   readonly hasDiskRoom: HasDiskRoom = (path, bytes) => this.guards.hasDiskRoom?.(path, bytes) ?? true;
   readonly flushFile = (path: string): void => this.guards.flushFile?.(path);
+
+  get hasSimulatedClock(): boolean {
+    return this.guards.hasSimulatedClock === true;
+  }
 
   get volumeOwners(): VolumeOwners {
     return this.guards.volumeOwners ?? SIMULATED_OWNERS;
@@ -116,6 +121,7 @@ export class Disks {
     const names = this.hostNamesForGroup(group);
     names.clearListings();
     const disk = new DiskRoot(join(this.root, key), stats, join(this.root, group, journalFileName(name)), this, names);
+    if (isNew) disk.touch({ path: "", hostPath: disk.folder });
     // Ownership records are stale if the folder is new or was recreated.
     if (isNew || cachedDisk) disk.owners.clear();
     this.cachedDisks.set(key, new WeakRef(disk));

@@ -175,6 +175,7 @@ function procEntries(context: ProcContext): FolderContents {
     // The target depends on the process that follows the link.
     self: generatedLink("", (pid) => `${pid}`),
     sys: sysctlFolder({
+      random: machine.random,
       hostname: machine.hostname,
       sysctls: context.sysctls,
       sharedSysctls: context.sharedSysctls,

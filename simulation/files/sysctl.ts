@@ -1,4 +1,5 @@
 /** `/proc/sys`: the kernel settings that scripts and programs read. */
+import type { RandomStream } from "../../api/machinery/random-stream.js";
 import type { SharedSysctls } from "../container.js";
 import { generatedFile, generatedFolder } from "./generated.js";
 import type { FileTreeNode, FolderNode } from "./node.js";
@@ -43,6 +44,7 @@ const NAMES = [...Object.keys(SETTINGS), "kernel.hostname", "kernel.random.uuid"
 
 interface KernelSettings {
   readonly hostname: string;
+  readonly random: RandomStream;
   /** Sysctl values that override the defaults. */
   readonly sysctls?: Map<string, string>;
   readonly sharedSysctls?: SharedSysctls | undefined;
@@ -54,7 +56,7 @@ interface KernelSettings {
 export function sysctlFolder(kernel: KernelSettings, prefix = ""): FolderNode {
   const { hostname, sysctls = new Map<string, string>(), sharedSysctls, isPrivileged } = kernel;
   const readSetting = (name: string): string => {
-    if (name === "kernel.random.uuid") return crypto.randomUUID();
+    if (name === "kernel.random.uuid") return kernel.random.uuid();
     return sysctls.get(name) ?? sharedSysctls?.get(name) ?? (name === "kernel.hostname" ? hostname : SETTINGS[name]);
   };
   const writeSetting = (name: string, text: string): void => {

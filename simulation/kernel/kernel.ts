@@ -1,4 +1,5 @@
 import type { Duplex } from "node:stream";
+import { RandomStream } from "../../api/machinery/random-stream.js";
 import { ProcessEnded, SystemError } from "../errors.js";
 import { DEFAULT_CAPABILITIES } from "../files/capabilities.js";
 import type { ProcessFiles } from "../files/files.js";
@@ -30,6 +31,8 @@ export interface KernelClock {
 }
 
 export interface KernelOptions {
+  /** Default: an unpredictable stream. */
+  readonly random?: RandomStream | undefined;
   readonly hostname: string;
   readonly network: NetworkStack;
   readonly clock: KernelClock;
@@ -100,6 +103,7 @@ function chooseSupervisor(start: ProcessStart, from: Task | RootProcessState): S
 export class Kernel implements ContainerMachine {
   private readonly tasks = new Map<number, Task>();
   private readonly pids: PidAllocator;
+  readonly random: RandomStream;
   /** The root of the container's file system, without mounts. */
   root: FolderNode | undefined;
   rootQuota: FileQuota | undefined;
@@ -124,6 +128,7 @@ export class Kernel implements ContainerMachine {
   constructor(private readonly options: KernelOptions) {
     this.network = this.trackSockets(guardNetwork(options.network, (error) => this.fail(error)));
     this.pids = options.pids ?? new PidAllocator();
+    this.random = options.random ?? new RandomStream();
   }
 
   /** Wraps a network stack to track ports and connections, so that `kill` can close them. */

@@ -49,22 +49,22 @@ function createFileDescriptor(handle: Handle): Descriptor {
 }
 
 /** Creates an endless stream, such as `/dev/zero` or `/dev/urandom`. */
-const endlessStream = (fill: (bytes: Uint8Array) => Uint8Array): Descriptor => ({
+const endlessStream = (generate: (length: number) => Uint8Array): Descriptor => ({
   ...DEV_NULL,
   source: {
     read(done) {
-      done(fill(new Uint8Array(CHUNK_BYTES)));
+      done(generate(CHUNK_BYTES));
       return noop;
     },
     unread: noop,
   },
 });
 
-const DEVICES: Readonly<Record<string, () => Descriptor>> = {
+const DEVICES: Readonly<Record<string, (process: Process) => Descriptor>> = {
   "/dev/null": () => DEV_NULL,
-  "/dev/zero": () => endlessStream((bytes) => bytes),
-  "/dev/urandom": () => endlessStream((bytes) => crypto.getRandomValues(bytes)),
-  "/dev/random": () => endlessStream((bytes) => crypto.getRandomValues(bytes)),
+  "/dev/zero": () => endlessStream((length) => new Uint8Array(length)),
+  "/dev/urandom": ({ random }) => endlessStream((length) => random.bytes(length)),
+  "/dev/random": ({ random }) => endlessStream((length) => random.bytes(length)),
 };
 /** Each path's index is its file descriptor. */
 const STANDARD_STREAM_PATHS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
@@ -73,7 +73,7 @@ const MAX_LINKS = 40;
 
 /** The descriptor that a path such as `/dev/stdout` refers to. */
 function descriptorAt(process: Process, path: string): Descriptor | undefined {
-  if (Object.hasOwn(DEVICES, path)) return DEVICES[path]();
+  if (Object.hasOwn(DEVICES, path)) return DEVICES[path](process);
   if (path === "/dev/tty") {
     const terminal = [...process.descriptors.values()].find((descriptor) => descriptor.terminal);
     if (!terminal) throw new SystemError("ENOENT");

@@ -139,6 +139,10 @@ export class Task implements Process, Child {
     void this.runProgram(program);
   }
 
+  get random(): Process["random"] {
+    return this.kernel.random;
+  }
+
   get machine(): ContainerMachine {
     return this.kernel;
   }

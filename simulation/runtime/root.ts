@@ -101,7 +101,7 @@ export function createRootFileSystem(
     mounts: () => tree.listMounts(),
   };
   const systemMounts = [
-    { path: "/dev", volume: devVolume(now, quota) },
+    { path: "/dev", volume: devVolume(now, kernel.random, quota) },
     { path: "/proc", volume: procVolume(procContext) },
     { path: "/sys", volume: sysVolume(procContext), readOnly: true },
     { path: "/sys/fs/cgroup", volume: cgroupVolume(procContext), readOnly: true },

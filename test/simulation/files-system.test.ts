@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { RandomStream } from "../../api/machinery/random-stream.js";
 import { devVolume } from "../../simulation/files/dev.js";
 import { folder } from "../../simulation/files/layer.js";
 import { type ProcContext, procVolume, sysVolume } from "../../simulation/files/proc.js";
@@ -20,7 +21,7 @@ function container() {
     now: at("2026-01-02T03:04:05Z"),
     startedAt: Date.parse("2026-01-02T03:04:00Z"),
   };
-  const volume = devVolume(facts.now);
+  const volume = devVolume(facts.now, new RandomStream());
   const box = boot({
     layer: folder({ proc: folder({}), sys: folder({}), "a b": folder({}) }),
     programs: { waits },

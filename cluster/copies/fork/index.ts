@@ -24,6 +24,7 @@ import { createControlPlane } from "../../control-plane.js";
 import { attachConfiguredMappings } from "../../run/configured.js";
 import { reportForkNotices } from "../../run/notices.js";
 import { withdrawStaleReadiness } from "../../run/stale-readiness.js";
+import { forkSeeds } from "../../seeds.js";
 import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
 import { whenCopyable } from "../files/index.js";
@@ -136,10 +137,10 @@ async function startFork(
       () => url,
     );
   const updateApiEndpoints = createEndpointsUpdate(() => listening.then(() => plane));
-  const seed = origin.random.nextSeed();
+  const seeds = forkSeeds(origin.seeds, origin.random);
   const plane: ControlPlane = createControlPlane(
     config,
-    { store, clock, folder, seed, ensureStarted, updateApiEndpoints, audit, forkLease, createControlRoutes },
+    { store, clock, folder, seeds, ensureStarted, updateApiEndpoints, audit, forkLease, createControlRoutes },
     shutdown,
   );
   attachConfiguredMappings(plane, { isFork: true, server: () => url });

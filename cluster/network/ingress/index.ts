@@ -1,4 +1,5 @@
 /** Serves Ingresses on ports of this machine or of the simulated nodes, like ingress-nginx. */
+
 import { createServer, type RequestListener, type Server } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -11,6 +12,7 @@ import { assertNoListener } from "../../../client/helpers/host-ports.js";
 import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { INGRESS_CONTROLLER } from "../../../kubelet/policies/index.js";
 import { routeUpgrades } from "../../../server/http/upgrade.js";
+import { randomStream } from "../../seeds.js";
 import type { ControlPlane } from "../../types.js";
 import { asSocket } from "../kubelet-server.js";
 import { createEndpointResolver } from "../reverse-proxy/endpoints.js";
@@ -89,6 +91,7 @@ export async function openIngress(
       pods?.streamingRuntime.connect(address, portNumber, INGRESS_CONTROLLER) ??
       Promise.reject(new Error("no pod runs here")),
     securePort: () => securePort,
+    random: randomStream(plane.seeds, "ingress"),
   });
 
   const startServer = async (

@@ -1,9 +1,9 @@
 /** Proxies requests as ingress-nginx does. Source: its rootfs/etc/nginx/template/nginx.tmpl. */
 
-import { randomBytes } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import path from "node:path";
 import type { Duplex } from "node:stream";
+import type { RandomStream } from "../../../api/machinery/random-stream.js";
 import { isPauseDue, withWorkLimit } from "../../../api/machinery/work.js";
 import type { ProxyRecord, ProxyRequestFailure } from "../../../diagnosis/refusals/proxy-record.js";
 import type { ProxyHeaders } from "../../../server/proxy/headers.js";
@@ -16,6 +16,8 @@ import { backendTarget, type IngressRoute, matchHost, matchRoute } from "./match
 import { DEFAULT_MAX_BODY_BYTES, type IngressHost } from "./table.js";
 
 interface IngressProxyOptions {
+  /** The source of request IDs. */
+  readonly random: RandomStream;
   readonly record: ProxyRecord;
   getRoutingTable(): ReadonlyMap<string, IngressHost>;
   endpoints(backend: ServiceBackend): readonly BackendAddress[];
@@ -70,7 +72,7 @@ function sendPayloadTooLarge(request: IncomingMessage, response: ServerResponse)
   request.once("end", () => response.end()).resume();
 }
 
-function upstreamHeaders(request: IncomingMessage, isSecure: boolean): ProxyHeaders {
+function upstreamHeaders(request: IncomingMessage, isSecure: boolean, random: RandomStream): ProxyHeaders {
   const { headers, socket } = request;
   const result = forwardableHeaders(request);
 
@@ -80,7 +82,7 @@ function upstreamHeaders(request: IncomingMessage, isSecure: boolean): ProxyHead
   const forwardedFor = result.get("X-Forwarded-For");
   if (forwardedFor) result.set("X-Original-Forwarded-For", forwardedFor);
   const forwardedHeaders = {
-    "X-Request-Id": headers["x-request-id"]?.toString() ?? randomBytes(16).toString("hex"),
+    "X-Request-Id": headers["x-request-id"]?.toString() ?? random.hex(16),
     "X-Real-Ip": clientAddress,
     "X-Forwarded-For": clientAddress,
     "X-Forwarded-Host": headers.host ?? "",
@@ -113,7 +115,14 @@ const ingressesOf = (site: IngressHost | undefined) =>
   new Set(site?.locations.map(({ backend }) => backend?.ingressUid));
 
 /** Creates the HTTP handler that routes requests to the backends of Ingresses. */
-export function createIngressProxy({ record, getRoutingTable, endpoints, connect, securePort }: IngressProxyOptions) {
+export function createIngressProxy({
+  record,
+  getRoutingTable,
+  endpoints,
+  connect,
+  securePort,
+  random,
+}: IngressProxyOptions) {
   let roundRobinIndex = 0;
   const turns = new TimeSlicer();
   const proxyRequest = async (
@@ -133,7 +142,7 @@ export function createIngressProxy({ record, getRoutingTable, endpoints, connect
 
     const failure = await relayExchange(request, response, connection, {
       target: backendTarget(route, request.url ?? "/"),
-      headers: upstreamHeaders(request, isSecure),
+      headers: upstreamHeaders(request, isSecure, random),
       maxBodyBytes: route.maxBodyBytes,
       editResponseHeaders: hideServerHeaders,
     });

@@ -1,6 +1,4 @@
 /** Turns the driver models of models.ts into working drivers that store each volume in a directory. */
-import { mkdir } from "node:fs/promises";
-import { join } from "node:path";
 import { quantityToNumber } from "../amount.js";
 import { hasAnnotation, type PersistentVolume, PROVISIONED_BY } from "../api.js";
 import { volumeCapacity } from "../match.js";
@@ -75,8 +73,7 @@ function createDriver(model: DriverModel, directories: VolumeDirectories, localP
       await populate(directories, request.name, request.source);
       // A new ext file system has a `lost+found` directory, created by mke2fs. Simulate that, because some databases
       // refuse to initialize in a directory that contains it.
-      if (!request.source && provisioned.fsType?.startsWith("ext"))
-        await mkdir(join(directories.path(request.name), "lost+found"), { recursive: true, mode: 0o700 });
+      if (!request.source && provisioned.fsType?.startsWith("ext")) await directories.createLostAndFound(request.name);
       return provisioned;
     },
     async delete(volume) {

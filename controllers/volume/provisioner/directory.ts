@@ -1,6 +1,9 @@
 /** The directories that back disks. A provisioned disk's directory is named after its volume. */
+import { utimesSync } from "node:fs";
 import { mkdir, rm } from "node:fs/promises";
 import { join, sep } from "node:path";
+import { isManual } from "../../../client/clock/clock.js";
+import type { Clock } from "../../../client/component/types.js";
 import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../client/helpers/disk-folders.js";
 import { removeTree } from "../../../client/helpers/remove-tree.js";
 import { moveToTrash } from "../../../client/helpers/trash.js";
@@ -12,6 +15,7 @@ export interface VolumeDirectories {
   path(volumeName: string): string;
   /** Makes the directory if it does not exist, and resolves to its path. */
   create(volumeName: string): Promise<string>;
+  createLostAndFound(volumeName: string): Promise<void>;
   /** Removes the directory and its contents. Does nothing if the directory does not exist. */
   remove(volumeName: string): Promise<void>;
   /** Removes the directory of the volume's disk, even if that directory is not named after the volume. */
@@ -28,14 +32,18 @@ export interface VolumeDirectories {
  * Manages the volume directories under `root`, which is created on first use. Volume names must be DNS subdomains, so
  * no path can escape `root`.
  */
-export function createDirectories(root: string, copier?: VolumeCopier): VolumeDirectories {
+export function createDirectories(root: string, copier?: VolumeCopier, clock?: Clock): VolumeDirectories {
   const path = (name: string): string => {
     if (!isDiskFolderName(name)) throw new Error(`"${name}" is no name of a volume`);
     return join(root, name);
   };
+  /** Pods see the modification time, so it must come from the cluster's clock. */
+  const touch = (directory: string): void => {
+    if (clock && isManual(clock)) utimesSync(directory, clock.now() / 1000, clock.now() / 1000);
+  };
   const create = async (name: string): Promise<string> => {
     const directory = path(name);
-    await mkdir(directory, { recursive: true });
+    if (await mkdir(directory, { recursive: true })) touch(directory);
     return directory;
   };
   const remove = async (name: string): Promise<void> => {
@@ -58,6 +66,12 @@ export function createDirectories(root: string, copier?: VolumeCopier): VolumeDi
   return {
     path,
     create,
+    async createLostAndFound(name) {
+      const directory = join(path(name), "lost+found");
+      await mkdir(directory, { recursive: true, mode: 0o700 });
+      touch(directory);
+      touch(path(name));
+    },
     remove,
     async removeDisk(volume) {
       const name = directoryOf(volume);

@@ -1,4 +1,5 @@
 /** agnhost's one-shot commands. Source: test/images/agnhost/<command>. */
+import type { RandomStream } from "../../../api/machinery/random-stream.js";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { dial, OperationTimeoutError, withTimeout } from "../../shell/system/connection.js";
@@ -32,13 +33,12 @@ export const entrypointTester: AgnhostCommand = (process) =>
 const METHODS = ["GET", "POST", "PUT"];
 const NAMESPACES = ["kube-system", "default", "ns"];
 const LETTERS = "bcdfghjklmnpqrstvwxz2456789";
-const randomBelow = (limit: number): number => Math.floor(Math.random() * limit);
 
 /** Generates a line such as `GET /api/v1/namespaces/default/pods/x7k 404`. */
-function randomRequestLine(): string {
-  const name = Array.from({ length: 3 + randomBelow(2) }, () => LETTERS[randomBelow(LETTERS.length)]).join("");
-  const path = `/api/v1/namespaces/${NAMESPACES[randomBelow(NAMESPACES.length)]}/pods/${name}`;
-  return `${METHODS[randomBelow(METHODS.length)]} ${path} ${200 + randomBelow(400)}`;
+function randomRequestLine(random: RandomStream): string {
+  const name = Array.from({ length: 3 + random.below(2) }, () => LETTERS[random.below(LETTERS.length)]).join("");
+  const path = `/api/v1/namespaces/${NAMESPACES[random.below(NAMESPACES.length)]}/pods/${name}`;
+  return `${METHODS[random.below(METHODS.length)]} ${path} ${200 + random.below(400)}`;
 }
 
 export const logsGenerator: AgnhostCommand = async (process, args) => {
@@ -65,7 +65,7 @@ export const logsGenerator: AgnhostCommand = async (process, args) => {
 
   const startTime = process.now();
   for (let id = 0; id < total; id++) {
-    await writeKlog(process, `${id} ${randomRequestLine()}`, "I", "logs_generator.go:76");
+    await writeKlog(process, `${id} ${randomRequestLine(process.random)}`, "I", "logs_generator.go:76");
     // Spread the lines evenly over the duration.
     await process.sleep(Math.max(0, startTime + ((id + 1) * duration) / total - process.now()));
   }

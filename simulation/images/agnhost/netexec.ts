@@ -148,7 +148,7 @@ async function handleUpload(child: Process, request: WebRequest): Promise<WebRes
   await writeKlog(child, "GET /upload");
   const file = extractUpload(request);
   if (!file) return createTextResponse(marshalJson({ error: "Unable to upload file." }));
-  const path = `/uploads/upload${Math.floor(Math.random() * 1e9)}`;
+  const path = `/uploads/upload${child.random.below(1e9)}`;
   child.files.write(path, file, { mode: 0o700 });
   await writeKlog(child, `Wrote upload to ${path}`);
   return createTextResponse(marshalJson({ output: path }), 201);

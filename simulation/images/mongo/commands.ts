@@ -35,7 +35,7 @@ function insert(call: MongoCall): MongoDocument {
   const added = new Map<string, MongoDocument>();
   const errors: MongoDocument[] = [];
   for (const [index, given] of asDocuments(command.documents).entries()) {
-    const document = given._id === undefined ? { _id: objectId(server.process.now()), ...given } : given;
+    const document = given._id === undefined ? { _id: objectId(server.process), ...given } : given;
     const key = keyOf(document);
     if (existing.has(key) || added.has(key)) {
       const errmsg = `E11000 duplicate key error collection: ${collection} index: _id_ dup key: { _id: ${key} }`;
@@ -51,7 +51,7 @@ function insert(call: MongoCall): MongoDocument {
 /** Builds the document that an upsert inserts, by applying the update to the filter's plain equality conditions. */
 function buildUpsertedDocument(server: MongoServer, filter: MongoDocument, change: MongoDocument): MongoDocument {
   const equalities = Object.entries(filter).filter(([name, value]) => !name.startsWith("$") && !isDocument(value));
-  const { _id = objectId(server.process.now()), ...rest } = applyUpdate(Object.fromEntries(equalities), change);
+  const { _id = objectId(server.process), ...rest } = applyUpdate(Object.fromEntries(equalities), change);
   return { _id, ...rest };
 }
 

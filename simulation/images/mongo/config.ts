@@ -1,6 +1,6 @@
 /** The configuration of a replica set. Source: repl_set_config.cpp and member_config.idl. */
 import { MongoError } from "./errors.js";
-import { isDocument, long, type MongoDocument, objectId } from "./values.js";
+import { isDocument, long, type MongoDocument } from "./values.js";
 
 export const DEFAULT_PORT = 27_017;
 
@@ -73,7 +73,7 @@ function checkMembersAreUnique(members: readonly MongoMember[]): void {
 }
 
 /** Validates a client's configuration and applies defaults. Throws MongoError. */
-export function readConfig(value: unknown, replicaSetName: string, now: number): MongoSetConfig {
+export function readConfig(value: unknown, replicaSetName: string, replicaSetId: MongoDocument): MongoSetConfig {
   if (!isDocument(value) || typeof value._id !== "string") throw missingFieldError("ReplSetConfig._id");
   if (value._id !== replicaSetName)
     throw new MongoError(
@@ -102,7 +102,7 @@ export function readConfig(value: unknown, replicaSetName: string, now: number):
     writeConcernMajorityJournalDefault: true,
     settings: {
       ...defaults,
-      replicaSetId: objectId(now),
+      replicaSetId,
       ...userSettings,
       electionTimeoutMillis: Number(userSettings.electionTimeoutMillis ?? defaults.electionTimeoutMillis),
     },

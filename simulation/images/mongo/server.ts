@@ -1,6 +1,5 @@
 /** One MongoDB server: its data and its replica set membership. */
 
-import { randomBytes } from "node:crypto";
 import { SystemError } from "../../errors.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
@@ -56,7 +55,7 @@ const isMessage = (value: unknown): value is MemberMessage =>
 
 export class MongoServer implements PeerHandler {
   /** A random ID by which the server recognizes itself, whichever host name it is reached under. */
-  readonly id = randomBytes(12).toString("hex");
+  readonly id: string;
   readonly startedAt: number;
   /** When the oplog last changed, or else when the server started. */
   writtenAt: number;
@@ -76,6 +75,7 @@ export class MongoServer implements PeerHandler {
     readonly process: Process,
     private readonly settings: MongoSettings,
   ) {
+    this.id = process.random.hex(12);
     this.startedAt = process.now();
     this.writtenAt = this.startedAt;
     this.store = new MongoStore(process.files, `${settings.folder}/changes.json`);
@@ -125,7 +125,7 @@ export class MongoServer implements PeerHandler {
   write(changes: readonly Omit<MongoChange, "id">[]): void {
     if (changes.length === 0) return;
     const from = this.store.oplogLength;
-    const entries = changes.map((change) => ({ id: randomBytes(6).toString("hex"), ...change }));
+    const entries = changes.map((change) => ({ id: this.process.random.hex(6), ...change }));
     this.store.appendToOplog(entries);
     this.writtenAt = this.process.now();
     for (const to of this.view.connectedMembers.keys())

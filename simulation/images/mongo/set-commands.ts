@@ -6,7 +6,7 @@ import { type MongoSetConfig, readConfig } from "./config.js";
 import { MongoError } from "./errors.js";
 import { checkQuorum } from "./quorum.js";
 import type { MongoServer } from "./server.js";
-import { date, isDocument, long, type MongoDocument } from "./values.js";
+import { date, isDocument, long, type MongoDocument, objectId } from "./values.js";
 
 const STATES = { PRIMARY: 1, SECONDARY: 2, ARBITER: 7, DOWN: 8, REMOVED: 10 } as const;
 
@@ -140,7 +140,7 @@ async function initiate({ server, target }: MongoCall): Promise<MongoDocument> {
   const config = readConfig(
     isDefault ? { _id: replicaSetName, members: [{ _id: 0, host: me }] } : target,
     replicaSetName,
-    process.now(),
+    objectId(process),
   );
   const host = await checkQuorum(process, config, server.id, true);
   server.configure({ ...config, version: 1, term: 1 }, host);
@@ -157,7 +157,7 @@ async function reconfigure({ server, target, command }: MongoCall): Promise<Mong
     const reason = `replSetReconfig should only be run on a writable PRIMARY. Current state ${view.role};`;
     throw new MongoError("NotWritablePrimary", `New config is rejected :: caused by :: ${reason}`);
   }
-  const config = readConfig(target, old._id, process.now());
+  const config = readConfig(target, old._id, objectId(process));
   if (config.version <= old.version && !isForced)
     throw new MongoError(
       "NewReplicaSetConfigurationIncompatible",

@@ -2,10 +2,11 @@
  * Values of documents as JSON: `{ $oid }`, `{ $date }` and `{ $numberLong }` stand for types that JSON does not have,
  * as in MongoDB's Extended JSON.
  */
-import { randomBytes } from "node:crypto";
+
 import { compareValues } from "../../../api/machinery/compare.js";
 import { isRecord } from "../../../api/machinery/exact.js";
 import { countWork, STEPS_PER_ITEM, withWorkLimit } from "../../../api/machinery/work.js";
+import type { Process } from "../../program.js";
 
 export type MongoValue = string | number | boolean | null | undefined | readonly MongoValue[] | MongoDocument;
 export interface MongoDocument {
@@ -24,9 +25,9 @@ export const long = (value: number): MongoDocument => ({ $numberLong: String(val
 export const date = (ms: number): MongoDocument => ({ $date: new Date(ms).toISOString() });
 
 /** Generates an ObjectId: a 4-byte timestamp in seconds, followed by 8 random bytes. */
-export function objectId(now: number): MongoDocument {
-  const seconds = Math.floor(now / 1000);
-  return { $oid: seconds.toString(16).padStart(8, "0") + randomBytes(8).toString("hex") };
+export function objectId(process: Process): MongoDocument {
+  const seconds = Math.floor(process.now() / 1000);
+  return { $oid: seconds.toString(16).padStart(8, "0") + process.random.hex(8) };
 }
 
 /** Unwraps an Extended JSON value to its string or number, for comparison. */

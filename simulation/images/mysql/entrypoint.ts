@@ -1,4 +1,3 @@
-import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
 import { ignoreSystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
@@ -108,7 +107,7 @@ class MysqlEntrypoint {
     }
 
     const isRandom = Boolean(this.setting("RANDOM_ROOT_PASSWORD"));
-    const password = isRandom ? randomBytes(24).toString("base64") : (this.setting("ROOT_PASSWORD") ?? "");
+    const password = isRandom ? process.random.bytes(24).toString("base64") : (this.setting("ROOT_PASSWORD") ?? "");
     if (!(await passesStartupRules("firstLogin", startup))) {
       // When the real entry point fails here, it has created only the root account. Remove the variables for the other
       // user and database, so that `initialize` does the same.

@@ -1,5 +1,4 @@
 /** Simulates mysqld: initializes its data directory and accounts, sets its variables, and serves clients. */
-import { randomUUID } from "node:crypto";
 import type { Process, Program } from "../../program.js";
 import { reportServer } from "../../supervision/servers.js";
 import { tryLockFile } from "../lock.js";
@@ -178,7 +177,7 @@ function setVariables(server: SqlServer, settings: ReadonlyMap<string, string>):
   const { files, machine } = process;
   const logsBinaryByDefault = dialect.product === "MySQL" && isAtLeast(dialect.version, "8");
   if (!files.kind(`${folder}/auto.cnf`))
-    replaceFile(process, `${folder}/auto.cnf`, `[auto]\nserver-uuid=${randomUUID()}\n`);
+    replaceFile(process, `${folder}/auto.cnf`, `[auto]\nserver-uuid=${process.random.uuid()}\n`);
   const logName = settings.get("log_bin");
   const values = {
     ...DEFAULTS,

@@ -56,7 +56,12 @@ export const readPersistedVariables = ({ process, folder }: SqlServer): Record<s
 function evaluate(session: SqlSession, sql: string): SqlScalar {
   const { store } = session.server;
   const statements = [`SELECT ${sql}`];
-  const event = { statements, now: session.process.now(), seed: String(Math.random()), checksForeignKeys: true };
+  const event = {
+    statements,
+    now: session.process.now(),
+    seed: session.process.random.uuid(),
+    checksForeignKeys: true,
+  };
   // The first column of the first row of the first result.
   const [[[value]]] = (store.isLockedBy(session) ? store.writer : store.reader).run(event).results;
   session.process.allocate(String(value).length);

@@ -76,11 +76,11 @@ function requireCommand(name: string, args: readonly string[], hasHello: boolean
 }
 
 export class RedisServer {
-  readonly runId = newId();
+  readonly runId: string;
   readonly startedAt: number;
   readonly log: RedisLog;
   readonly databases: readonly RedisKeyspace[];
-  readonly replicationStream = new ReplicationStream();
+  readonly replicationStream: ReplicationStream;
   readonly blockedClients: BlockedClients;
   readonly replicas = new RedisReplicas(this);
   /** The connection to this server's master. `link.master` is set only on a replica. */
@@ -108,6 +108,8 @@ export class RedisServer {
     readonly config: RedisConfig,
     readonly version: string,
   ) {
+    this.runId = newId(process.random);
+    this.replicationStream = new ReplicationStream(process.random);
     this.startedAt = process.now();
     this.hasHello = this.isVersionAtLeast(6);
     // The log shows the role as S for a replica and M for a master.

@@ -1,15 +1,15 @@
 /** The replication stream. Its backlog lets a replica resume after a short disconnect. */
-import { randomBytes } from "node:crypto";
+import type { RandomStream } from "../../../api/machinery/random-stream.js";
 import { encode } from "./protocol.js";
 
 const NO_ID = "0".repeat(40);
 /** The amount of the stream, in bytes, that is kept for replicas that reconnect. Source: repl-backlog-size. */
 export const BACKLOG_SIZE = 1024 * 1024;
 
-export const newId = (): string => randomBytes(20).toString("hex");
+export const newId = (random: RandomStream): string => random.hex(20);
 
 export class ReplicationStream {
-  id = newId();
+  id: string;
   /** The previous replication ID. */
   formerId = NO_ID;
   /** The offset at which the previous ID was replaced, or -1 if there was none. */
@@ -24,10 +24,14 @@ export class ReplicationStream {
   /** The database of the last SELECT in the stream. */
   private db: number | undefined;
 
+  constructor(private readonly random: RandomStream) {
+    this.id = newId(random);
+  }
+
   rotateId(): void {
     this.formerId = this.id;
     this.formerEndOffset = this.offset + 1;
-    this.id = newId();
+    this.id = newId(this.random);
   }
 
   /** Adopts another stream's ID and offset, with an empty backlog. */

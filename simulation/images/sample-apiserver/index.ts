@@ -159,7 +159,7 @@ const sampleApiServer: Program = async (process) => {
   const { flags } = parseGoFlags(process.args.slice(1), FLAGS, { v: "v" });
   const identity = await loadTlsIdentity(process, flags, "run.go:72");
   if (!identity) return FATAL_EXIT_CODE;
-  const objects = new SampleObjectStore(() => process.now());
+  const objects = new SampleObjectStore(process);
   const respond: WebHandler = (request) => handleRequest(objects, request);
   await writeKlog(process, `Serving securely on [::]:${flags["secure-port"]}`, "I", "secure_serving.go:210");
   return serve(process, [[flags["secure-port"], respond, identity]]);

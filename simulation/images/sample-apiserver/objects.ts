@@ -2,11 +2,12 @@
  * Stores the sample API server's objects in memory, and implements its REST verbs. Source: the REST handlers of
  * apiserver, as far as tests and tutorials need them.
  */
-import { randomUUID } from "node:crypto";
+
 import { isObject } from "../../../api/kinds/go-fmt.js";
 import { parseLabelSelector } from "../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { byEntryKey } from "../../../api/machinery/compare.js";
+import type { Process } from "../../program.js";
 
 export const GROUP = "wardle.example.com";
 
@@ -59,7 +60,7 @@ export class SampleObjectStore {
   private readonly objects = new Map<string, ApiObject>();
   private revision = 1;
 
-  constructor(private readonly now: () => number) {}
+  constructor(private readonly process: Process) {}
 
   private keyOf = ({ resource, namespace, name }: SampleApiPath): string => `${resource.name}/${namespace}/${name}`;
 
@@ -100,7 +101,8 @@ export class SampleObjectStore {
   }
 
   create(path: SampleApiPath, { metadata = {}, ...rest }: Partial<ApiObject>): ApiObject {
-    const name = metadata.name ?? (metadata.generateName ? metadata.generateName + randomUUID().slice(0, 5) : "");
+    const { random } = this.process;
+    const name = metadata.name ?? (metadata.generateName ? metadata.generateName + random.uuid().slice(0, 5) : "");
     const apiPath = { ...path, name };
     if (name === "")
       throw statusError(
@@ -112,8 +114,8 @@ export class SampleObjectStore {
     if (this.objects.has(this.keyOf(apiPath))) throw statusError(apiPath, 409, "AlreadyExists", "already exists");
 
     const generatedFields = {
-      uid: randomUUID(),
-      creationTimestamp: new Date(this.now()).toISOString().replace(/\.\d+/, ""),
+      uid: random.uuid(),
+      creationTimestamp: new Date(this.process.now()).toISOString().replace(/\.\d+/, ""),
     };
     const namespaceField = apiPath.resource.namespaced ? { namespace: apiPath.namespace } : {};
     const defaults = apiPath.resource.name === "flunders" ? { spec: {}, status: {} } : {};

@@ -2,7 +2,7 @@
  * A server's binary log, and its record of executed transactions. Both are in the same SQLite file as the tables, so
  * they survive a crash together, and backups include them. Methods that write need the store's lock and a transaction.
  */
-import { createHash, randomUUID } from "node:crypto";
+import { createHash } from "node:crypto";
 import type { SqlEvent } from "./connection.js";
 import { type BinlogEvent, toLogText } from "./events.js";
 import { BINLOG_START_POSITION, type SqlStore, setCatalogEntrySql } from "./store.js";
@@ -156,7 +156,7 @@ export class SqlBinlog {
       writer.query("DELETE FROM catalog WHERE instr(key, ?) = 1", prefix);
     // Sequence numbers restart at 1. Change this server's origin, so that other servers can tell the new transactions
     // from the old ones.
-    writer.query(setCatalogEntrySql("log generation", randomUUID()));
+    writer.query(setCatalogEntrySql("log generation", this.store.process.random.uuid()));
     this.loggedOrigins = undefined;
   }
 

@@ -3,7 +3,6 @@
  * writes holds the store's single write lock until its transaction ends, and collects events for the binary log.
  */
 
-import { randomUUID } from "node:crypto";
 import { runInTurn } from "../../kernel/turns.js";
 import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
@@ -331,7 +330,8 @@ export class SqlSession {
     const { commandTag, statements, notice, autoIncrement } = plan;
     const checksForeignKeys =
       context.lookUpConstant("@@foreign_key_checks") !== 0 && !/^(?:DROP|TRUNCATE)/.test(commandTag);
-    const event = { statements, now: this.process.now(), seed: randomUUID(), checksForeignKeys, autoIncrement };
+    const seed = this.process.random.uuid();
+    const event = { statements, now: this.process.now(), seed, checksForeignKeys, autoIncrement };
     const connection = store.isLockedBy(this) ? store.writer : store.reader;
     const isLogged =
       isWrite && context.lookUpConstant("@@log_bin") === 1 && context.lookUpConstant("@@sql_log_bin") !== 0;

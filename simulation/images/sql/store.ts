@@ -78,7 +78,7 @@ export class SqlStore {
   private readonly sequences = new Map<string, number>();
 
   constructor(
-    private readonly process: Process,
+    readonly process: Process,
     private readonly folder: string,
     private readonly seed: SqlSeed,
   ) {}

@@ -1,4 +1,3 @@
-import { randomInt } from "node:crypto";
 import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
@@ -57,7 +56,8 @@ export const mktemp: Program = async (process) => {
   const hasEnoughXs = trailingXs.length >= (withGnu ? GNU_MIN_XS : BUSYBOX_MIN_XS);
   if (withGnu && !hasEnoughXs) throw new UsageError(`too few X's in template '${options.operands[0]}'`);
 
-  const randomPath = (): string => prefix + Array.from(trailingXs, () => LETTERS[randomInt(LETTERS.length)]).join("");
+  const randomPath = (): string =>
+    prefix + Array.from(trailingXs, () => LETTERS[process.random.below(LETTERS.length)]).join("");
   const error = hasEnoughXs ? await createAndPrint(process, options, randomPath) : new SystemError("EINVAL");
   if (!error) return 0;
 

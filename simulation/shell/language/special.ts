@@ -18,7 +18,7 @@ const COMMON: SpecialParameters = {
 };
 const ASH_PARAMETERS: SpecialParameters = {
   ...COMMON,
-  RANDOM: () => Math.floor(Math.random() * 32768),
+  RANDOM: ({ process }) => process.random.below(32768),
   EPOCHSECONDS: ({ process }) => Math.floor(process.now() / 1000),
   HOSTNAME: ({ process }) => process.machine.hostname,
 };
@@ -35,7 +35,7 @@ const BASH_PARAMETERS: SpecialParameters = {
   HOSTTYPE: () => "x86_64",
   OSTYPE: () => "linux-gnu",
   SECONDS: ({ process, startedAt }) => Math.floor((process.now() - startedAt) / 1000),
-  SRANDOM: () => Math.floor(Math.random() * 2 ** 32),
+  SRANDOM: ({ process }) => process.random.below(2 ** 32),
   UID: ({ process }) => process.files.user.uid,
 };
 const PARAMETERS_BY_DIALECT: Readonly<Record<Dialect, SpecialParameters>> = {

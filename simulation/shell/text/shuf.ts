@@ -1,4 +1,3 @@
-import { randomInt } from "node:crypto";
 import { OutOfMemory } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
 import { STRING_OVERHEAD } from "../memory.js";
@@ -29,8 +28,8 @@ async function inputLines(
 }
 
 /** One step of a Fisher-Yates shuffle: swaps a random line from `position` onwards into `position`, and returns it. */
-function drawWithoutRepeats(lines: string[], position: number): string {
-  const index = position + randomInt(lines.length - position);
+function drawWithoutRepeats(process: Process, lines: string[], position: number): string {
+  const index = position + process.random.below(lines.length - position);
   [lines[index], lines[position]] = [lines[position], lines[index]];
   return lines[position];
 }
@@ -46,7 +45,7 @@ export const shuf: Program = async (process) => {
   const file = openOutputFile(process, options.value("o") ?? "-");
   const output = new BufferedOutput(file);
   for (let i = 0; i < count; i++) {
-    const line = allowsRepeats ? lines[randomInt(lines.length)] : drawWithoutRepeats(lines, i);
+    const line = allowsRepeats ? lines[process.random.below(lines.length)] : drawWithoutRepeats(process, lines, i);
     await output.add(line + terminator);
     if (i % LINES_PER_TURN === 0) await process.turn();
   }

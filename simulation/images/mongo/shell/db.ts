@@ -1,5 +1,5 @@
 /** Implements mongosh's `db` object, with its collections and cursors. */
-import { isDocument, type MongoDocument, type MongoValue, objectId } from "../values.js";
+import { isDocument, type MongoDocument, type MongoValue } from "../values.js";
 import { asDocument, ShellObject, type ShellServer } from "./object.js";
 import { type MongoshFunction, ScriptError, type ScriptValue } from "./values.js";
 
@@ -82,7 +82,7 @@ class Collection extends ShellObject {
   /** Inserts documents and returns their IDs. */
   private async insert(documents: readonly ScriptValue[]): Promise<readonly MongoValue[]> {
     const documentsWithIds = documents.map((document) => ({
-      _id: objectId(this.server.now()),
+      _id: this.server.newObjectId(),
       ...asDocument(document),
     }));
     const { writeErrors } = await this.server.runCommand(this.db, { insert: this.name, documents: documentsWithIds });

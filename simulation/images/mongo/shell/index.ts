@@ -98,15 +98,17 @@ class Mongosh implements ShellServer {
       stringifyWithLimit(value, Number(indent ?? 0));
     return {
       Date: (given) =>
-        date(given === undefined ? this.now() : new Date(typeof given === "number" ? given : String(given)).getTime()),
+        date(
+          given === undefined ? process.now() : new Date(typeof given === "number" ? given : String(given)).getTime(),
+        ),
       EJSON: { stringify },
-      ISODate: (given) => date(given === undefined ? this.now() : Date.parse(String(given))),
+      ISODate: (given) => date(given === undefined ? process.now() : Date.parse(String(given))),
       JSON: { stringify },
       Number: (value) => Number(value),
       NumberInt: (value) => Number(value),
       NumberLong: (value) => ({ $numberLong: String(value) }),
       Object: { keys: (value) => Object.keys((value ?? {}) as object) },
-      ObjectId: (text) => (text === undefined ? objectId(this.now()) : { $oid: String(text) }),
+      ObjectId: (text) => (text === undefined ? this.newObjectId() : { $oid: String(text) }),
       String: (value) => String(value),
       console: { log: print, error: print },
       db: new MongoshDatabase(this),
@@ -120,7 +122,7 @@ class Mongosh implements ShellServer {
     };
   }
 
-  now = (): number => this.process.now();
+  newObjectId = (): MongoDocument => objectId(this.process);
 
   async runCommand(db: string, command: MongoDocument): Promise<MongoDocument> {
     const reply = await this.client.runCommand(db, command);

@@ -6,7 +6,7 @@ import { type MongoshFunction, ScriptError, ScriptObject, type ScriptValue } fro
 export interface ShellServer {
   /** The current database. */
   db: string;
-  now(): number;
+  newObjectId(): MongoDocument;
   /** Runs a database command. Throws ScriptError if the reply is an error. */
   runCommand(db: string, command: MongoDocument): Promise<MongoDocument>;
 }

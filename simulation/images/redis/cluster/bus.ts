@@ -58,14 +58,18 @@ export class ClusterBus implements PeerHandler {
     };
 
     const stored = this.loadNodesFile();
-    const savedIdentity = stored?.nodes.find(({ isMe }) => isMe) ?? { id: newId(), epoch: 0, main: undefined };
+    const savedIdentity = stored?.nodes.find(({ isMe }) => isMe) ?? {
+      id: newId(process.random),
+      epoch: 0,
+      main: undefined,
+    };
     this.view = new ClusterView(
       { ...announcedAddress, id: savedIdentity.id, epoch: savedIdentity.epoch, main: savedIdentity.main },
       {
         nodeTimeoutMs: Number(config.get("cluster-node-timeout")),
         requiresFullCoverage: config.get("cluster-require-full-coverage") !== "no",
         mayFailOver: config.get("cluster-replica-no-failover") !== "yes",
-        random: Math.random,
+        random: () => process.random.fraction(),
         log: (text) => log("*", text),
       },
     );

@@ -176,7 +176,7 @@ const reset: ClusterHandler = ({ view, db, server }, word = "soft") => {
     throw new RedisError("ERR CLUSTER RESET can't be called with master nodes containing keys");
   const others = view.peers.map(({ id }) => id);
   if (view.me.main) db.clear();
-  view.reset(/^hard$/i.test(word) ? newId() : view.me.id);
+  view.reset(/^hard$/i.test(word) ? newId(server.process.random) : view.me.id);
   for (const id of others) server.cluster?.disconnect(id);
   return OK;
 };

@@ -81,9 +81,9 @@ export const KEYS: CommandGroup = {
     "KEYS pattern": ({ db }, pattern) => [...db.entries().keys()].filter(compileWildcard(pattern)),
     "PEXPIRETIME key": timeToLiveCommand(MILLISECONDS, { isAbsolute: true }),
     "PTTL key": timeToLiveCommand(MILLISECONDS),
-    RANDOMKEY: ({ db }) => {
+    RANDOMKEY: ({ db, server }) => {
       const keys = [...db.entries().keys()];
-      return keys[Math.floor(Math.random() * keys.length)] ?? null;
+      return keys[server.process.random.below(keys.length)] ?? null;
     },
     // The first reply has all keys, which the protocol allows. Its cursor "0" ends the iteration.
     "SCAN cursor ...": ({ db }, cursor, ...args) => {

@@ -1,3 +1,4 @@
+import type { RandomStream } from "../../../../api/machinery/random-stream.js";
 import { type CommandGroup, parseInteger, type RedisCall, type RedisHandler, scanFilter } from "../command.js";
 import { estimateBytes, type RedisKeyspace } from "../keyspace.js";
 import { RedisError, type RedisReply, setReply } from "../protocol.js";
@@ -30,11 +31,11 @@ function remove(db: RedisKeyspace, key: string, members: readonly string[]): num
 }
 
 /** Picks `count` distinct members at random. */
-function randomMembers(set: ReadonlySet<string>, count: number): string[] {
+function randomMembers(set: ReadonlySet<string>, count: number, random: RandomStream): string[] {
   const members = [...set];
   const chosen: string[] = [];
   while (chosen.length < count && members.length > 0) {
-    const index = Math.floor(Math.random() * members.length);
+    const index = random.below(members.length);
     chosen.push(members[index]);
     // Remove the chosen member by moving the last one into its place.
     members[index] = members[members.length - 1];
@@ -75,7 +76,7 @@ function pop(call: RedisCall, key: string, ...args: string[]): RedisReply {
   const { db } = call;
   const count = parseInteger(args[0] ?? "1");
   if (count < 0) throw new RedisError("ERR value is out of range, must be positive");
-  const chosen = randomMembers(db.getSet(key) ?? new Set(), count);
+  const chosen = randomMembers(db.getSet(key) ?? new Set(), count, call.server.process.random);
   remove(db, key, chosen);
   call.propagateAs = ["SREM", key, ...chosen];
   return args.length > 0 ? setReply(chosen) : (chosen[0] ?? null);
@@ -90,18 +91,16 @@ export const SETS: CommandGroup = {
     "SMEMBERS key": ({ db }, key) => setReply(db.getSet(key) ?? []),
     "SMISMEMBER key member ...": ({ db }, key, ...members) =>
       members.map((member) => Number(db.getSet(key)?.has(member) ?? false)),
-    "SRANDMEMBER key ...": ({ db }, key, ...args) => {
+    "SRANDMEMBER key ...": ({ db, server }, key, ...args) => {
+      const { random } = server.process;
       const set = db.getSet(key) ?? new Set<string>();
-      if (args.length === 0) return randomMembers(set, 1)[0] ?? null;
+      if (args.length === 0) return randomMembers(set, 1, random)[0] ?? null;
       const count = parseInteger(args[0]);
-      if (count >= 0) return randomMembers(set, count);
+      if (count >= 0) return randomMembers(set, count, random);
       if (set.size === 0) return [];
       // A negative count allows the same member to be returned more than once.
       const members = [...set];
-      return Array.from(
-        { length: Math.min(-count, MAX_RANDOM_MEMBERS) },
-        () => members[Math.floor(Math.random() * members.length)],
-      );
+      return Array.from({ length: Math.min(-count, MAX_RANDOM_MEMBERS) }, () => members[random.below(members.length)]);
     },
     "SSCAN key cursor ...": ({ db }, key, cursor, ...args) => [
       FINAL_CURSOR,

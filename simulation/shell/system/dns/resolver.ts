@@ -1,7 +1,6 @@
 /**
  * Resolves names as a C library does: /etc/hosts first, then the name server with the search list of /etc/resolv.conf.
  */
-import { randomInt } from "node:crypto";
 import { ProcessEnded } from "../../../errors.js";
 import type { ProcessFiles } from "../../../files/files.js";
 import { runUnobserved } from "../../../files/observer.js";
@@ -91,7 +90,7 @@ export async function sendDnsQuery(
   type: RecordType,
   server = resolverConfig(process.files).servers[0],
 ): Promise<LookupAnswer | undefined> {
-  const queryId = randomInt(65_536);
+  const queryId = process.random.below(65_536);
   const answer = await exchange(process, encodeQuestion(queryId, name, type), server);
   process.trace?.onDnsLookup(name, answer?.rcode === RCODE_NOERROR);
   return answer;

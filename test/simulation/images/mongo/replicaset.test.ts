@@ -13,7 +13,7 @@ function members(...options: readonly Options[]) {
   const config = readConfig(
     { _id: "rs0", term: 1, members: options.map((overrides, i) => ({ _id: i, host: names[i], ...overrides })) },
     "rs0",
-    0,
+    { $oid: "0".repeat(24) },
   );
   const views = names.map(() => new ReplicaSetView(() => {}));
   const positions = names.map(() => 0);
