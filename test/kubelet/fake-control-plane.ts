@@ -108,6 +108,7 @@ export class FakeControlPlane {
       stop() {},
     } as Informers,
     clock: this.clock,
+    newUuid: () => crypto.randomUUID(),
     log: { debug() {}, info() {}, warn() {}, error() {} },
     recorder: (component, host) => ({
       event: (about, type, reason, message, fieldPath) => {
