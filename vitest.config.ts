@@ -19,6 +19,7 @@ export const SAMPLED_TESTS = [
   "test/controllers/scheduler/wake-ups/random.test.ts",
   "test/diagnosis/planted/planted.test.ts",
   "test/random/random.test.ts",
+  "test/random/repeat/repeat.test.ts",
   "test/random/traffic/traffic.test.ts",
 ];
 /** These variables choose the cases, which then all run in one project. */

@@ -269,7 +269,7 @@ function addMachineFault(plane: ControlPlane, options: MachineFault): Promise<Fa
   return guardCall(plane, async () => {
     const fault = await adding;
     const end = async (): Promise<void> => {
-      if (!plane.childForks.isClosed) await guardCall(plane, fault.end);
+      if (!plane.childForks.isClosed) await guardCall(plane, () => plane.callOrder.run(fault.end));
     };
     return { ...fault, end, [Symbol.asyncDispose]: end };
   });
@@ -374,7 +374,7 @@ export function createClusterHandle(
     ...abortedByStop(plane, { settle: () => controllerContext.activity.whenIdle() }),
     ...guardMethods(plane, {
       why,
-      snapshot: () => snapshotCluster(plane),
+      snapshot: () => snapshotCluster(plane).finally(() => plane.callOrder.catchUp()),
       restore: (snapshot: Snapshot) => restore(plane, snapshot),
     }),
   };

@@ -34,6 +34,7 @@ import { createAuditedClient } from "./audit/audited-client.js";
 import { recordRequests, resolveRecordingOptions } from "./audit/request-recorder.js";
 import { createReadyCheck } from "./calls/conditions.js";
 import { createLibraryClient } from "./calls/library-client.js";
+import { CallOrder } from "./calls/order.js";
 import { createWhy, type Why } from "./calls/why.js";
 import { servedResources } from "./components/controllers.js";
 import { lazyObjects } from "./components/lazy-objects.js";
@@ -179,12 +180,14 @@ function createClusterApiServer(
 function createClusterTokens(
   config: SharedClusterConfig,
   { store, clock }: ControlPlaneOptions,
+  activity: ControlPlane["controllerContext"]["activity"],
   getClient: () => Client,
 ): ServiceAccountTokens {
   const credentialTime = credentialClock(clock);
   const issuer = createTokens({
     store,
     now: credentialTime.now,
+    awaitHost: (operation) => activity.awaitHost(operation),
     trackLegacyToken: createLegacyTokenTracker(getClient),
     ...config.tokenSettings,
   });
@@ -194,6 +197,13 @@ function createClusterTokens(
       issuer.grant(account, bound, { ...terms, now: credentialTime.fromClusterTime(terms.now) }),
   };
 }
+
+const createClusterActivity = ({ store, clock, ensureStarted }: ControlPlaneOptions) =>
+  createActivity({
+    onWait: ensureStarted,
+    hasQueuedWrites: () => store.hasQueuedWrites === true,
+    isRepeatable: isManual(clock) && !isSkipping(clock),
+  });
 
 /** Creates the controls for moving the cluster's clock, if that clock is manual. */
 function createTimeControls(
@@ -247,7 +257,6 @@ function readKubeletProgress(getPods: () => SimulatedPods | undefined): KubeletP
   return {
     hasSyncedPod: (uid) => getPods()?.kubelet.containerAccess.hasSynced(uid) !== false,
     hasResumedPods: () => getPods()?.hasResumed() !== false,
-    hasResumingServer: () => getPods()?.kubelet.containerAccess.hasResumingServer() === true,
   };
 }
 
@@ -335,8 +344,10 @@ export function createControlPlane(
   const { store, clock, folder, seeds, ensureStarted = async () => {} } = planeOptions;
   const random = seededRandom(seeds.names);
 
+  const activity = createClusterActivity(planeOptions);
+
   // The API server.
-  const tokens = createClusterTokens(config, planeOptions, (): Client => client);
+  const tokens = createClusterTokens(config, planeOptions, activity, (): Client => client);
   const usage = createClusterUsage(config, () => ({ informers, pods }));
   const heartbeats = new Heartbeats();
   const writeLoops = new WriteLoopDetector();
@@ -354,7 +365,6 @@ export function createControlPlane(
   const { services } = server;
 
   // Waiting for the components, and moving time.
-  const activity = createActivity(ensureStarted);
   const kubeletProgress = readKubeletProgress(() => pods);
   const startupGate = new StartupGate(planeOptions, activity, kubeletProgress);
   const manualTime = createTimeControls(planeOptions, activity);
@@ -473,6 +483,7 @@ export function createControlPlane(
       maxRetryDelayMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
     }),
     manualTime,
+    callOrder: new CallOrder(activity),
     why: createGatedWhy(true),
     whyWithoutLogs: createGatedWhy(false),
     checkContext,

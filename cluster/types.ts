@@ -15,6 +15,7 @@ import type { ControlEndpoints } from "../server/http/control.js";
 import type { UnsavedData } from "../simulation/container.js";
 import type { Store } from "../storage/index.js";
 import type { RequestRecorder } from "./audit/request-recorder.js";
+import type { CallOrder } from "./calls/order.js";
 import type { Why } from "./calls/why.js";
 import type { SimulatedPods } from "./components/simulated-pods.js";
 import type { StartupGate } from "./components/startup-gate.js";
@@ -87,6 +88,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   readonly controllerContext: ControllerContext;
   /** Undefined if the clock cannot be moved by hand. */
   readonly manualTime: ManualTime | undefined;
+  readonly callOrder: CallOrder;
   /** Explains what an object is waiting for, as `mockube why` does. */
   readonly why: Why;
   readonly whyWithoutLogs: Why;

@@ -11,6 +11,7 @@ import { execID, networkNamespacePath, sandboxID } from "./identity.js";
 import type { ContainerLogs, LogChunks } from "./logs/index.js";
 import { execErrorMessage, RuntimeExecError } from "./prediction.js";
 import type { ContainerAccess } from "./programs/types.js";
+import { REAL_PROCESS_WAIT_MS } from "./real-processes.js";
 import { statusesOf } from "./runtime-manager/runtime.js";
 
 export interface ContainerKey {
@@ -32,8 +33,6 @@ export interface ServingOptions {
 /** The runtime has no such running container, whatever the pod's status says. */
 export class ContainerNotFoundError extends Error {}
 
-/** How long exec and attach wait for a real container whose turn to resume has not come. */
-const MAX_RESUME_WAIT_MS = 60_000;
 const RESUME_POLL_MS = 50;
 
 /** The exit code of a shell that does not find the command. */
@@ -61,7 +60,7 @@ const failedExecution = (code: number, refusal: string): ProcessSession & { read
 
 export function createStreamingRuntime({ containerAccess, logs, containers, pod: getPod, now }: ServingOptions) {
   const requireRunningContainer = async ({ uid, container: name }: ContainerKey) => {
-    const deadline = performance.now() + MAX_RESUME_WAIT_MS;
+    const deadline = performance.now() + REAL_PROCESS_WAIT_MS.resume;
     const mayResume = (): boolean => !!containerAccess.realRunOf(uid, name) && !containerAccess.hasResumed(uid);
     let container = await containerAccess.container(uid, name);
     while (!container && mayResume() && performance.now() < deadline) {

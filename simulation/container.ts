@@ -395,6 +395,8 @@ export interface RunEvidence extends ProgramInputs {
   readonly memoryLimit?: MemoryLimit | undefined;
   /** Whether mockube's limit for the files outside volumes has refused a write. */
   readonly hasFilledRoot?: boolean | undefined;
+  /** Whether the cluster has stopped waiting for the programs, because they worked for too many steps. */
+  readonly hasSpun?: boolean | undefined;
   readonly declaredUsage?: DeclaredUsage | undefined;
 }
 
@@ -408,8 +410,13 @@ export interface RunningContainer {
   readonly servers?: ServerUnknowns;
   /** Whether the container has created or written files outside its volumes. */
   readonly hasWrittenToRootFs?: boolean;
-  /** Resolves once all the container's processes are blocked or have exited. */
-  whenIdle(): Promise<void>;
+  /** Whether a program will go on by itself, and has not used up its budget of steps (simulation/kernel/work.ts). */
+  readonly isWorking?: boolean;
+  /**
+   * Resolves once all the container's processes are blocked or have exited, or else when the budget is used up. A
+   * "brief" wait has a small budget of its own.
+   */
+  whenIdle(patience?: "brief"): Promise<void>;
   /**
    * Whether the signal has an effect on the main process. PID 1 ignores signals that it has no handler for. TERM is
    * first mapped to the container's stop signal.
@@ -581,9 +588,3 @@ export interface Containers {
   /** Exchanges datagrams with real pods. */
   relayUdp(relay: UdpRelay): RelayedUdp;
 }
-
-/**
- * How long a program's clock and log stay backdated if it never becomes idle, in real milliseconds. A program that
- * starts long after its container is certain to become idle, so it gets as long as a busy machine may need.
- */
-export const maxBackdateMs = (lagMs: number): number => Math.min(Math.max(lagMs, 200), 5000);

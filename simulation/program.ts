@@ -93,6 +93,11 @@ export interface Process {
    * meanwhile. Rejects with `ProcessEnded` if the process ends first.
    */
   until<T>(promise: Promise<T>): Promise<T>;
+  /**
+   * Waits for an operation that Node does in the background, such as compression. The container counts as working.
+   * @internal
+   */
+  awaitHost<T>(operation: Promise<T>): Promise<T>;
   /** Monitors a promise that the program does not await. A rejection ends the process like an uncaught error. */
   background(work: Promise<unknown>): void;
   /**

@@ -13,15 +13,16 @@ import { imageOf as ourImageOf } from "./images/index.js";
 import { laptopImage } from "./images/laptop.js";
 import type { OnDenied } from "./kernel/attempts.js";
 import type { CheckpointHandler } from "./kernel/checkpoint.js";
-import { Kernel, type KernelClock, type KernelOptions } from "./kernel/kernel.js";
+import { Kernel, type KernelClock } from "./kernel/kernel.js";
 import { MemoryPool } from "./kernel/memory.js";
 import { VirtualNetwork, type VirtualNetworkOptions } from "./kernel/network.js";
 import { PidNamespaces } from "./kernel/pids.js";
 import { TimeSlicer } from "./kernel/turns.js";
+import { type ClusterActivity, ContainerWork, NO_ACTIVITY } from "./kernel/work.js";
 import { createUserImageLookup } from "./own/index.js";
+import { RealTimeMeter } from "./own/real-time.js";
 import type { Programs } from "./own/types.js";
 import type { NetworkStack, Program } from "./program.js";
-import { limitBusyTime } from "./runtime/busy-limit.js";
 import { createRootFileSystem, lookUpFolder } from "./runtime/root.js";
 import { startContainer } from "./runtime/start.js";
 import { isInternetHost } from "./supervision/knowledge.js";
@@ -47,8 +48,8 @@ export interface ContainersOptions extends VirtualNetworkOptions {
   /** Creates the DNS server for a pod that runs CoreDNS. */
   readonly serveNames?: NetworkStack["serveNames"];
   readonly omittedDnsService?: NetworkStack["omittedDnsService"];
-  /** Called when a container becomes busy or idle. */
-  readonly activity?: KernelOptions["activity"];
+  /** Where containers report their work. */
+  readonly activity?: ClusterActivity;
   /** How many bytes the programs of all containers may buffer together; unlimited when absent. */
   readonly memoryLimitBytes?: number;
   /** The user's own programs. */
@@ -67,8 +68,6 @@ const MIN_FILE_BYTES = 320 * 1024 * 1024;
 /** The heap that a file in memory needs, apart from its content. */
 const ENTRY_BYTES = 512;
 
-const noopTracker: KernelOptions["activity"] = { begin() {}, end() {} };
-
 /** Creates the container runtime that all nodes of a cluster share. */
 export function createContainers({
   clock,
@@ -82,7 +81,7 @@ export function createContainers({
   ask,
   serveNames,
   omittedDnsService,
-  activity = noopTracker,
+  activity = NO_ACTIVITY,
   programs,
   laptopCommands,
   strict = false,
@@ -92,7 +91,7 @@ export function createContainers({
   const podNetwork = new VirtualNetwork(network);
   const kernelOptions = {
     clock,
-    turns: new TimeSlicer(),
+    turns: new TimeSlicer(activity),
     memory: new MemoryPool(memoryLimitBytes),
     checkpointHandlers: new Set<CheckpointHandler>(),
     killsSingleProcess: laptopCommands !== undefined,
@@ -148,10 +147,12 @@ export function createContainers({
         ...(serveNames ? { serveNames } : {}),
         ...(omittedDnsService ? { omittedDnsService } : {}),
       };
+      const work = new ContainerWork(activity);
+      const meter = config.standIn || findUserImage?.(config.image) ? new RealTimeMeter(work) : undefined;
       return startContainer(
         config,
         resolveImage,
-        { ...kernelOptions, activity: limitBusyTime(activity), network: networkStack, isStrict: strict, random },
+        { ...kernelOptions, work, onBusyChange: meter?.setBusy.bind(meter), network: networkStack, isStrict: strict, random },
         { disks, quota },
         pidNamespaces,
       );
@@ -165,7 +166,7 @@ export function createContainers({
     changeVolumeGroup: (source, gid, policy) => changeVolumeGroup(source, gid, policy, disks),
     tryFileSystem(config) {
       const network = podNetwork.createStack("", async () => undefined);
-      const kernel = new Kernel({ ...kernelOptions, hostname: "", network, activity: noopTracker });
+      const kernel = new Kernel({ ...kernelOptions, hostname: "", network, work: new ContainerWork(NO_ACTIVITY) });
       try {
         createRootFileSystem(config, resolveImage, kernel, { disks, quota: new FileQuota({}) });
         return undefined;

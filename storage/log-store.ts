@@ -93,6 +93,10 @@ export class LogStore implements OpenedStore {
     return this.#log.savedHistory;
   }
 
+  get hasQueuedWrites(): boolean {
+    return this.#queue.length > 0;
+  }
+
   get hasWriteBacklog(): boolean {
     return this.#queue.hasWriteBacklog;
   }

@@ -195,6 +195,8 @@ export interface Store {
   readonly savedHistory?: SavedHistory | undefined;
   /** True while more low-priority writes are queued than fit into the next commit. */
   readonly hasWriteBacklog?: boolean;
+  /** True while any write waits for its commit. */
+  readonly hasQueuedWrites?: boolean;
   get(key: string): KeyValue | undefined;
   /** Entries sorted by the bytes of their keys. */
   list(prefix: string, options?: StoreListOptions): ListResult;

@@ -21,6 +21,8 @@ type WorkKind = keyof typeof LIMITS;
 /** The steps for creating or visiting one element, field or node. */
 export const STEPS_PER_ITEM = 20;
 const STEPS_PER_CHECK = 100_000;
+/** An upper bound can be far too high, so at most this many steps count between two offers to yield. */
+const MAX_COUNTED_STEPS = 50_000_000;
 /** Work that blocks the thread for longer than this is followed by a pause of the same length. */
 const SLOW_MS = 50;
 const MAX_PAUSE_MS = 1000;
@@ -36,7 +38,8 @@ interface WorkLimit {
 }
 
 let activeLimit: WorkLimit | undefined;
-let stepsUntilYield = STEPS_PER_CHECK;
+/** The steps since a program last offered to yield. */
+let countedSteps = MAX_COUNTED_STEPS;
 let pauseEnd: number | undefined;
 
 export function failAtWorkLimit(message = TOO_MUCH_WORK): never {
@@ -46,7 +49,7 @@ export function failAtWorkLimit(message = TOO_MUCH_WORK): never {
 
 /** Records work, or an upper bound of it. Only within `withWorkLimit` can this throw. */
 export function countWork(steps: number, messageAtLimit?: string): void {
-  if (stepsUntilYield > 0) stepsUntilYield -= steps;
+  if (countedSteps < MAX_COUNTED_STEPS) countedSteps += steps;
   if (!activeLimit) return;
   activeLimit.stepsUntilCheck -= steps;
   if (activeLimit.stepsUntilCheck > 0) return;
@@ -95,11 +98,19 @@ export function takePauseMs(): number {
 /** Counts `steps`, and returns whether the caller should now offer to yield. This is cheaper than reading the clock. */
 export function isYieldDue(steps = STEPS_PER_ITEM): boolean {
   countWork(steps);
-  return stepsUntilYield <= 0 || isPauseDue();
+  return countedSteps >= STEPS_PER_CHECK;
 }
 
-export function recordYieldOffer(): void {
-  stepsUntilYield = STEPS_PER_CHECK;
+/** Returns the steps since the last call. */
+export function takeCountedSteps(): number {
+  const steps = Math.min(countedSteps, MAX_COUNTED_STEPS);
+  countedSteps = 0;
+  return steps;
+}
+
+/** Makes a yield due until `takeCountedSteps` is called, so that other work on the thread cannot decide when. */
+export function requireYield(): void {
+  countedSteps = MAX_COUNTED_STEPS;
 }
 
 /** A computation that pauses with a bare `yield` when `isYieldDue`. */

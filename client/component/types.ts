@@ -93,19 +93,52 @@ export interface ControllerContext {
   readonly maxRetryDelayMs?: number;
 }
 
-/** Tracks queued and running work. Pending timers do not count. */
+export interface SettleOptions {
+  /** Gives up after this many tasks. */
+  readonly maxTasks?: number;
+  /** Gives up once work has waited this long, in real time, for something outside the cluster. */
+  readonly outsideMs?: number;
+  /** Ends the wait early. */
+  until?(): boolean;
+}
+
+/**
+ * Tracks queued and running work. Pending timers do not count. Work is measured in *tasks*: a task is one reconcile, or
+ * about as much of other work.
+ */
 export interface ActivityTracker {
-  /** Counts one piece of work as being in progress, until the matching call of `end`. */
+  /** Counts one task as being in progress, until the matching call of `end`. */
   begin(): void;
   end(): void;
+  /** Reports work that goes on over many turns of the event loop, without a call of `begin` or `end`. */
+  recordProgress(tasks: number): void;
+  readonly tasksDone: number;
   readonly isBusy: boolean;
+  /** Whether a caller, such as an advance of the clock, will go on once the cluster is idle. */
+  readonly isAwaited: boolean;
+  /** How often the cluster has become idle. */
+  readonly idleCount: number;
+  /** Whether the order of all work must be the same on every machine, as with a manual clock. */
+  readonly isRepeatable: boolean;
+  /**
+   * Waits for an operation that Node does in the background, such as file I/O, compression or an import. In a repeatable
+   * cluster, its result arrives when nothing else can go on. The operation must end without the cluster's help.
+   */
+  awaitHost<T>(operation: Promise<T>): Promise<T>;
   /** Resolves in the next turn in which nothing is queued or running. */
   whenIdle(): Promise<void>;
+  /** Like `whenIdle`, but gives up on a write loop or a silent webhook. Resolves to whether the cluster is idle. */
+  settle(options?: SettleOptions): Promise<boolean>;
   /**
-   * Calls `run` when only deferred work remains, or after `withinMs` of real time. The caller must call `begin` before,
-   * and `end` when the work is done.
+   * Resolves to true when no work can go on, or to false if the work does not end. Pending work may itself wait for
+   * this. Components hear of it before callers.
    */
-  defer(run: () => void, withinMs: number): void;
+  whenStill(role: "component" | "caller"): Promise<boolean>;
+  /**
+   * Calls `run` when no other work can go on, or after `maxTasks`. The caller must call `begin` before, and `end` when
+   * the work is done.
+   */
+  defer(run: () => void, maxTasks: number): void;
 }
 
 /** Returned by a reconcile to requeue its key after a delay. `periodic` is passed to `Clock.setTimeout`. */
@@ -134,12 +167,12 @@ export interface QueueOptions {
   /** How many keys run at a time; 1 by default. */
   readonly workers?: number;
   /**
-   * Delays reconciles until the cluster is otherwise idle, by at most this long. Use it if one reconcile can handle
-   * many accumulated changes.
+   * Delays reconciles until the cluster is otherwise idle, by at most this many tasks. Use it if one reconcile can
+   * handle many accumulated changes.
    */
-  readonly batchDelayMs?: number;
+  readonly batchDelayTasks?: number;
   /**
-   * Selects the keys that `batchDelayMs` applies to (all, by default). Enqueuing any other key also ends the delay of
+   * Selects the keys that `batchDelayTasks` applies to (all, by default). Enqueuing any other key also ends the delay of
    * the waiting keys.
    */
   canDelay?(key: string): boolean;

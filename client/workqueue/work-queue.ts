@@ -14,11 +14,11 @@ import { WorkQueueMetrics } from "./metrics.js";
 import { PendingKeys } from "./pending-keys.js";
 
 /**
- * The reconcile of a workload with at least this many pods is delayed by `DELAY_MS_PER_POD` per pod. That is about ten
+ * The reconcile of a workload with at least this many pods is delayed by `DELAY_TASKS_PER_POD`. That is about ten
  * times as long as the reconcile takes.
  */
 const LARGE_WORKLOAD_PODS = 500;
-const DELAY_MS_PER_POD = 0.03;
+const DELAY_TASKS_PER_POD = 0.3;
 
 /**
  * Whether more work may start in this event loop turn. The first two items are always allowed, so that no controller
@@ -80,19 +80,19 @@ export function createWorkQueue(
 ): WorkQueue {
   const workers = options.workers ?? 1;
   const backoff = exponentialBackoff(undefined, ctx.maxRetryDelayMs);
-  const { batchDelayMs } = options;
-  const isBatched = batchDelayMs !== undefined;
+  const { batchDelayTasks } = options;
+  const isBatched = batchDelayTasks !== undefined;
   const metrics = (ctx.queueMetrics ?? new WorkQueueMetrics()).forQueue(options.name);
 
   /**
    * The keys that need a reconcile, each with the time at which it was added. So that `settle()` waits for them, the
-   * queue calls `ctx.activity.begin()` for each added key or, if `batchDelayMs` is set, for each scheduled batch.
+   * queue calls `ctx.activity.begin()` for each added key or, if `batchDelayTasks` is set, for each scheduled batch.
    */
   const dirty = new Map<string, number>();
   const running = new Set<string>();
   /** The dirty keys that are ready for a worker: they are neither running nor delayed for their size. */
   const waiting = new PendingKeys();
-  /** The waiting keys that are exempt from `batchDelayMs`. */
+  /** The waiting keys that are exempt from `batchDelayTasks`. */
   const urgent = new Set<string>();
   const requeueTimers = new RequeueTimers(ctx, (key) => add(key));
   /** Whether processing is scheduled for the end of this turn (`soon`), and for when the cluster is idle (`quiet`). */
@@ -111,7 +111,7 @@ export function createWorkQueue(
       if (isBatched) ctx.activity.end();
     };
     if (when === "soon") setImmediate(run);
-    else ctx.activity.defer(run, batchDelayMs as number);
+    else ctx.activity.defer(run, batchDelayTasks as number);
   };
 
   const startWorkers = (): void => {
@@ -138,7 +138,7 @@ export function createWorkQueue(
       if (!stopped) markWaiting(key);
       scheduleWorkers();
       if (isBatched) ctx.activity.end();
-    }, size * DELAY_MS_PER_POD);
+    }, size * DELAY_TASKS_PER_POD);
   };
 
   const retryWithBackoff = (key: string, error: unknown): void => {

@@ -126,7 +126,7 @@ export function createApplyCall(context: CallContext): Apply {
   const wait = createWaitCall(context);
   return async <T extends object>(what: string | object, options: NamespacedOptions = {}): Promise<T[]> => {
     validateCallOptions("apply", options, NAMESPACE_RULES);
-    const manifests = await loadManifests(what);
+    const manifests = await loadManifests(what, () => context.callOrder.catchUp());
     if (manifests.length === 0) throw noObjectsError(what);
     validateManifests(context, manifests);
 

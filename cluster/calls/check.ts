@@ -14,11 +14,6 @@ import { describeTimeoutOption } from "./wait-timeout.js";
 
 const POLL_INTERVAL_MS = 200;
 const MANUAL_CLOCK_STEP_MS = 1000;
-/**
- * The longest wait for the controllers to finish their queued work. The limit is needed because a busy cluster is never
- * idle.
- */
-const MAX_IDLE_WAIT_MS = 1000;
 
 /**
  * Waits for workloads to settle. If the cluster has a manual clock, advances it as `cluster.wait` does, and measures
@@ -34,7 +29,7 @@ async function settle(
   const deadline = now() + Number(timeoutMs);
   await plane.startupGate.wait();
   for (;;) {
-    await Promise.race([controllerContext.activity.whenIdle(), sleep(MAX_IDLE_WAIT_MS, undefined, { ref: false })]);
+    await controllerContext.activity.settle();
     assertRunning(plane);
     const started = performance.now();
     if (timeoutMs === 0 || isSettled(plane.checkContext, namespace, Number(minUptimeMs))) return false;

@@ -1,6 +1,6 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { Caller } from "../../client/component/phrase.js";
-import type { Clock } from "../../client/component/types.js";
+import type { ActivityTracker, Clock } from "../../client/component/types.js";
 import type { Client, Informers } from "../../client/index.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import type { ExplainOptions, Explanation } from "../../diagnosis/why.js";
@@ -8,6 +8,7 @@ import type { AuditEvent } from "../../server/audit/index.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 import type { IdleResult } from "../components/idle.js";
 import type { ManualTime } from "../time/settle.js";
+import type { CallOrder } from "./order.js";
 import type { Stoppable } from "./stopped.js";
 import type { ObjectTarget } from "./targets.js";
 
@@ -44,4 +45,6 @@ export interface CallContext extends Stoppable, CallerSettings {
   recordedRequests(): readonly AuditEvent[];
   /** Waits until no controller has work to do, but at most this long. */
   settle(withinMs: number): Promise<IdleResult>;
+  readonly activity: ActivityTracker;
+  readonly callOrder: CallOrder;
 }

@@ -190,6 +190,8 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
     failedConnections: plane.failedConnections,
     recordedRequests: () => (plane.requestRecorder.isRecording ? plane.requestRecorder() : []),
     childForks: plane.childForks,
+    activity: plane.controllerContext.activity,
+    callOrder: plane.callOrder,
     settle: (withinMs) => waitForIdle(plane, withinMs),
   };
   return {

@@ -5,7 +5,7 @@ import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import { findContainer } from "./container.js";
 import type { CallContext } from "./context.js";
 import { BOOLEAN_RULE, CONTAINER_RULE, LINE_COUNT_RULE, NAMESPACE_RULES } from "./options.js";
-import { assertRunning, guardCall, type Stoppable } from "./stopped.js";
+import { assertRunning, type Callable, guardCall } from "./stopped.js";
 import type { NamespacedOptions, ObjectLike } from "./types.js";
 
 /** The options of `cluster.logs`. */
@@ -62,7 +62,7 @@ async function readLogText(log: LogStream): Promise<string> {
   return text + decoder.decode();
 }
 
-async function* readLogLines(cluster: Stoppable, open: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
+async function* readLogLines(cluster: Callable, open: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
   const log = await guardCall(cluster, open);
   // `childForks` closes when the cluster begins to stop.
   const unsubscribe = cluster.childForks.onClose(() => log.end());
@@ -92,7 +92,11 @@ export const createLogsCall = (context: CallContext): LogsCall =>
   ((reference: string | ObjectLike, options: LogOptions = {}) => {
     const start = async (): Promise<LogStream> => {
       validateCallOptions("logs", options, LOG_OPTION_RULES);
-      return openLog(context, reference, options);
+      // The files are read in the background, so nothing may write to them meanwhile.
+      await context.callOrder.catchUp();
+      const log = await openLog(context, reference, options);
+      await context.callOrder.catchUp();
+      return log;
     };
     return options?.follow ? readLogLines(context, start) : guardCall(context, () => start().then(readLogText));
   }) as LogsCall;

@@ -36,14 +36,15 @@ function fromObject(input: unknown): Promise<ManifestObject[]> {
 }
 
 /** Loads the objects in these manifests, preserving their order. Errors include the source location. */
-export async function loadManifests(input: unknown): Promise<ManifestObject[]> {
+export async function loadManifests(input: unknown, afterRead: () => unknown): Promise<ManifestObject[]> {
   if (Array.isArray(input)) {
     const objects: ManifestObject[] = [];
-    for (const item of input) objects.push(...(await loadManifests(item)));
+    for (const item of input) objects.push(...(await loadManifests(item, afterRead)));
     return objects;
   }
-  if (typeof input === "string") return isManifestText(input) ? parseManifests(input, "the text") : fromPath(input);
+  if (typeof input === "string")
+    return isManifestText(input) ? parseManifests(input, "the text") : fromPath(input).finally(afterRead);
   if (ArrayBuffer.isView(input)) return parseManifests(input as Uint8Array, "the text");
-  if (isUrl(input)) return fromPath(input.protocol === "file:" ? fileURLToPath(input) : input.href);
+  if (isUrl(input)) return fromPath(input.protocol === "file:" ? fileURLToPath(input) : input.href).finally(afterRead);
   return fromObject(withModelKind(input));
 }

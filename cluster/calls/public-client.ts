@@ -3,7 +3,7 @@ import type { KubeObject } from "../../api/kinds/object.js";
 import { bindResource } from "../../client/bind.js";
 import type { Client, Informer, Informers, ResourceClient, ResourceRef, WriteOptions } from "../../client/index.js";
 import { toPlainJson } from "./plain-json.js";
-import { guardCall, type Stoppable } from "./stopped.js";
+import { type Callable, guardCall } from "./stopped.js";
 import type { ObjectLike } from "./types.js";
 
 // The library's types let users read any field of an object. Internally, only `metadata` is known without a type.
@@ -94,7 +94,7 @@ function convertBodyArgument(methodName: string, args: unknown[]): void {
 }
 
 /** Creates `cluster.client`. Its methods can be destructured, as in `const { get } = client.resource(pods)`. */
-export function createPublicClient(client: Client, plane: Stoppable): ClusterClient {
+export function createPublicClient(client: Client, plane: Callable): ClusterClient {
   const resource = (ref: ResourceRef): object => {
     const methods = Object.entries(bindResource(client.resource(ref))).map(([name, method]) => [
       name,

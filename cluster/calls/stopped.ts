@@ -1,9 +1,14 @@
 /** Makes calls on a stopped cluster fail with a clear error, instead of returning stale data or an internal error. */
 import { type ChildForks, clusterStoppedError } from "../copies/fork/child-forks.js";
+import type { CallOrder } from "./order.js";
 
 export interface Stoppable {
   /** The cluster's forks. A shutdown closes them first, so their state tells whether the cluster is stopping. */
   readonly childForks: Pick<ChildForks, "isClosed" | "onClose" | "stopCause">;
+}
+
+export interface Callable extends Stoppable {
+  readonly callOrder: CallOrder;
 }
 
 /**
@@ -21,7 +26,7 @@ export function assertRunning({ childForks }: Stoppable): void {
  * Runs a call, and rejects with "this cluster has stopped" if a shutdown prevents it. A call that is in progress when
  * the shutdown begins has `graceMs` to succeed.
  */
-export async function guardCall<T>(cluster: Stoppable, call: () => Promise<T>, graceMs = GRACE_MS): Promise<T> {
+export async function guardCall<T>(cluster: Callable, call: () => Promise<T>, graceMs = GRACE_MS): Promise<T> {
   assertRunning(cluster);
   let timer: NodeJS.Timeout | undefined;
   let unsubscribe = (): void => {};
@@ -42,21 +47,22 @@ export async function guardCall<T>(cluster: Stoppable, call: () => Promise<T>, g
   } finally {
     unsubscribe();
     clearTimeout(timer);
+    cluster.callOrder.noteReturn();
   }
 }
 
 type AsyncMethod = (...args: never[]) => Promise<unknown>;
 
-/** Wraps each method in `guardCall`. */
+/** Wraps each method in `guardCall`, and gives its calls their place in the order of work. */
 export const guardMethods = <T extends Record<keyof T, AsyncMethod>>(
-  cluster: Stoppable,
+  cluster: Callable,
   methods: T,
   graceMs?: number,
 ): T =>
   Object.fromEntries(
     Object.entries<AsyncMethod>(methods).map(([name, method]) => [
       name,
-      (...args: never[]) => guardCall(cluster, () => method(...args), graceMs),
+      (...args: never[]) => guardCall(cluster, () => cluster.callOrder.run(() => method(...args)), graceMs),
     ]),
   ) as T;
 
@@ -64,5 +70,5 @@ export const guardMethods = <T extends Record<keyof T, AsyncMethod>>(
  * Wraps methods to reject as soon as shutdown begins. Otherwise a side effect of the shutdown, such as a killed
  * command's exit code, would look like a normal result.
  */
-export const abortedByStop = <T extends Record<keyof T, AsyncMethod>>(cluster: Stoppable, methods: T): T =>
+export const abortedByStop = <T extends Record<keyof T, AsyncMethod>>(cluster: Callable, methods: T): T =>
   guardMethods(cluster, methods, 0);

@@ -69,8 +69,6 @@ const RULES: Readonly<Record<keyof WaitSelectorOptions, OptionRule>> = {
 
 /** How far a wait may advance a manual clock. The same limit as for `settle`. */
 const MAX_ADVANCE_MS = 3_600_000;
-const ENDPOINTS_SETTLE_MS = 1000;
-const GATEWAY_SETTLE_MS = 500;
 const REAL_TIME_STEP_MS = 50;
 
 /** The states that an object can reach only once its volumes are available. */
@@ -140,10 +138,10 @@ export function createWaitCall(context: CallContext): Wait {
     const goal = createGoal(context, reference, until, options);
     // The status of a route or Gateway depends on other objects, so its generation does not show that it is outdated.
     if (goal.selection.kind.group === GATEWAY_GROUP && context.checkContext.gateways && isReadyState(goal.state))
-      await context.settle(GATEWAY_SETTLE_MS);
+      await context.activity.settle();
     const reached = await awaitGoal(context, goal, options.timeoutMs);
     // A webhook call reaches the process only once the EndpointSlices have followed the pods.
-    if (isLocalReadyState(goal.state)) await context.settle(ENDPOINTS_SETTLE_MS);
+    if (isLocalReadyState(goal.state)) await context.activity.settle();
 
     if (isDeletedState(goal.state)) return undefined;
     const objects = reached.map(({ object }) => cloneJson(object));
@@ -224,7 +222,10 @@ function watchUntil(
     // The timers do not keep the process alive.
     const timeoutTimer = setTimeout(() => finish(() => resolve("timeout")), timeoutMs).unref();
     const failIfBlocked = async (): Promise<void> => {
-      if (await findPermanentBlocker(context, goal)) finish(() => resolve("failed"));
+      if (!(await findPermanentBlocker(context, goal))) return;
+      // On a slow machine, the work that removes the blocker may still be pending.
+      await context.activity.whenStill("caller");
+      if (!isFinished && (await findPermanentBlocker(context, goal))) finish(() => resolve("failed"));
     };
     const failFastTimer = failsFast
       ? setTimeout(() => failIfBlocked().catch(fail), FAIL_FAST_DELAY_MS).unref()

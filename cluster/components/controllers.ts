@@ -1,6 +1,6 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { ALL_VERBS, groupOf, type Kind } from "../../api/kinds/kind.js";
-import type { Clock, Controller } from "../../client/component/types.js";
+import type { Controller, ControllerContext } from "../../client/component/types.js";
 import { toRunningController } from "../../client/workqueue/work-queue.js";
 import { type AggregatedServers, createAvailabilityController } from "../../controllers/apiservice/index.js";
 import { type CertificateSigner, createCertificatesController } from "../../controllers/certificates/index.js";
@@ -62,7 +62,7 @@ export interface ControllerDeps {
   readonly issueToken: TokenControllerOptions["issueToken"];
   readonly volumesDir: string;
   readonly copier?: VolumeCopier;
-  readonly clock?: Clock;
+  readonly cluster?: Pick<ControllerContext, "clock" | "activity">;
   readonly environment: Environment;
   /** Default: `instant`. */
   readonly pace?: Pace;
@@ -150,7 +150,7 @@ export function createControllers({
   issueToken,
   volumesDir,
   copier,
-  clock,
+  cluster,
   environment,
   pace = "instant",
   kubelet,
@@ -162,7 +162,7 @@ export function createControllers({
 }: ControllerDeps): Controller[] {
   const { features } = kinds.release;
   const served = servedResources(kinds);
-  const drivers = injectFaults(driversOf({ volumesDir, copier, clock, environment }));
+  const drivers = injectFaults(driversOf({ volumesDir, copier, cluster, environment }));
   return [
     serviceAccountController,
     clusterRoleAggregationController,

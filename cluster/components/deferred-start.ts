@@ -29,8 +29,8 @@ const PRELOADED_RESOURCES: readonly string[] = [
   ...["services", "endpoints", "endpointslices", "deployments", "replicasets", "statefulsets"],
   ...["persistentvolumes", "persistentvolumeclaims", "volumeattachments", "csinodes"],
 ];
-/** The maximum time that the initial sync is postponed in favor of new work. */
-const MAX_DEFER_MS = 3000;
+/** For how many tasks the initial sync is postponed in favor of new work. */
+const MAX_DEFER_TASKS = 15_000;
 
 export const isLargeCluster = (store: Pick<Store, "count">): boolean =>
   store.count("/registry/pods/") > LARGE_CLUSTER_PODS;
@@ -66,7 +66,6 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
       yield;
     }
   }
-  const runInTimeSlices = (steps: Iterable<unknown>): Promise<void> => forEachYielding(untilStopped(steps), () => {});
 
   async function startEach(components: readonly { start(): void }[]): Promise<void> {
     for (const component of components) {
@@ -76,6 +75,9 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
   }
 
   async function run(plane: ControlPlane): Promise<void> {
+    const { activity } = plane.controllerContext;
+    const runInTimeSlices = (steps: Iterable<unknown>): Promise<void> =>
+      forEachYielding(untilStopped(steps), () => activity.recordProgress(0));
     await runInTimeSlices(preloadObjects(plane, REQUIRED_RESOURCES));
     if (isStopped) return;
 
@@ -85,7 +87,7 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
     acceptingWork.fulfill();
     if (isStopped) return;
 
-    await new Promise<void>((resolve) => plane.controllerContext.activity.defer(resolve, MAX_DEFER_MS));
+    await new Promise<void>((resolve) => activity.defer(resolve, MAX_DEFER_TASKS));
     await runInTimeSlices(preloadObjects(plane, PRELOADED_RESOURCES));
     await startEach(components.filter(({ readsAllKinds }) => readsAllKinds));
     await runInTimeSlices(initialSync.replayDeferred());

@@ -1,4 +1,6 @@
 /** Limited waits for the controllers. A cluster with a write loop, or millions of replicas, never comes to rest. */
+
+import { OUTSIDE_CLIENT_WAIT_MS } from "../../client/component/outside-clients.js";
 import { inEnglish } from "../../client/component/phrase.js";
 import { formatNameList } from "../../controllers/runtime/explanations.js";
 import type { ControlPlane } from "../types.js";
@@ -6,41 +8,42 @@ import type { ControlPlane } from "../types.js";
 type Plane = Pick<ControlPlane, "store" | "controllerContext">;
 
 export interface IdleResult {
-  /** False if the time was over first. */
+  /** False if the wait has reached its limit. */
   readonly idle: boolean;
   /** The revision of the store after the wait. */
   readonly revision: number;
 }
 
-/** Waits until no controller has queued or running work, but at most `withinMs` of real time. */
+/** The number of tasks that stand for a millisecond of a client's patience. */
+const TASKS_PER_MS = 5;
+
+/** Waits until no controller has queued or running work, but only for about as much work as fits into `withinMs`. */
 export async function waitForIdle({ store, controllerContext }: Plane, withinMs: number): Promise<IdleResult> {
-  let timer: NodeJS.Timeout | undefined;
-  const idle = await new Promise<boolean>((resolve) => {
-    timer = setTimeout(resolve, withinMs, false);
-    void controllerContext.activity.whenIdle().then(() => resolve(true));
-  });
-  clearTimeout(timer);
+  const idle = await controllerContext.activity.settle({ maxTasks: withinMs * TASKS_PER_MS, outsideMs: withinMs });
   return { idle, revision: store.revision };
 }
 
-/** The time that a start gives its controllers grows with the number of objects, up to the maximum. */
-const START_WAIT = { baseMs: 10_000, perObjectMs: 5, maxMs: 300_000 };
-const POLL_INTERVAL_MS = 100;
+/** The tasks that a start gives its controllers grow with the number of objects, up to the maximum. */
+const START_TASKS = { base: 50_000, perObject: 25, max: 1_500_000 };
+/** How long the work of a cluster that has not come to rest is observed. */
+const SAMPLE_MS = 100;
 
-/** Gives a starting cluster a limited time and number of writes to come to rest. Otherwise returns what is busy. */
+/** Gives a starting cluster a limited number of tasks and writes to come to rest. Otherwise returns what is busy. */
 export async function waitForRest(plane: Plane, maxWrites: number): Promise<string | undefined> {
   const { store, controllerContext } = plane;
+  const { activity } = controllerContext;
   const { revision } = store;
-  const startedAt = performance.now();
-  const { baseMs, perObjectMs, maxMs } = START_WAIT;
-  const hasTime = () => performance.now() - startedAt < Math.min(baseMs + perObjectMs * store.count(""), maxMs);
-  while (hasTime() && store.revision - revision <= maxWrites)
-    if ((await waitForIdle(plane, POLL_INTERVAL_MS)).idle) return undefined;
+  const { tasksDone } = activity;
+  const { base, perObject, max } = START_TASKS;
+  const until = (): boolean =>
+    store.revision - revision > maxWrites || activity.tasksDone - tasksDone > base + perObject * store.count("");
+  if (await activity.settle({ maxTasks: max, outsideMs: OUTSIDE_CLIENT_WAIT_MS.responseAtStart, until }))
+    return undefined;
 
   const changed = new Set<string>();
   const onEvents = (events: readonly { key: string }[]) => events.map(({ key }) => changed.add(key));
   const watcher = store.watch({ prefix: "", afterRevision: store.revision, onEvents });
-  const { idle } = await waitForIdle(plane, POLL_INTERVAL_MS).finally(() => watcher.stop());
+  const { idle } = await waitForIdle(plane, SAMPLE_MS).finally(() => watcher.stop());
   if (idle) return undefined;
   const list = (names: string[]): string => inEnglish(formatNameList(names)).replaceAll("/registry/", "");
   if (changed.size > 0) return `objects keep changing: ${list([...changed])}`;

@@ -46,7 +46,7 @@ export async function startComponentsAndDns(
   // Containers that resume look up names at once.
   if (dnsPort !== false) {
     onProgress("Starting DNS");
-    await startClusterDns(plane, dnsPort, shutdown);
+    await controllerContext.activity.awaitHost(startClusterDns(plane, dnsPort, shutdown));
   }
 
   if (isSkipping(clock)) {
@@ -118,7 +118,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
     sign: (request, terms) => signRequest(ca, request, { ...terms, now: credentialTime.fromClusterTime(terms.now) }),
     issueToken: tokens.issueForSecret,
     volumesDir,
-    clock: controllerContext.clock,
+    cluster: controllerContext,
     copier: createVolumeCopier(plane),
     environment,
     pace: config.options.pace,

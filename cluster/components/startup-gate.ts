@@ -7,20 +7,10 @@
  * - The API server's call of a webhook or an aggregated API waits only until the ready pods run again, because a
  *   component may itself be waiting for the call. In a large cluster, it waits until the components accept work.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import type { ActivityTracker } from "../../client/component/types.js";
 
-/** The limit of a wait for the controllers, which are never idle while a client is in a write loop. */
-const MAX_WAIT_MS = 2000;
-/** The limit of the further wait for a server that is busy starting. A program that only computes is never idle. */
-const MAX_SERVER_START_MS = 15_000;
-/** How long after the gate has opened a busy kubelet may still be on its way to a pod. */
-const MAX_POD_SYNC_MS = 30_000;
-/** How long the API server's calls wait for other controllers, whose work may be queued behind the call. */
-const CALL_GRACE_MS = 100;
-const POLL_INTERVAL_MS = 10;
-
-const withinLimit = (waiting: Promise<void>) => Promise.race([waiting, sleep(MAX_WAIT_MS, undefined, { ref: false })]);
+/** The limit for the wait until a busy kubelet reaches a pod. The pod's node may be offline. */
+const MAX_POD_SYNC_TASKS = 300_000;
 
 /** Starts a wait at the first call, and shares it with all later ones. */
 function shared(wait: () => Promise<void>): () => Promise<void> {
@@ -42,7 +32,6 @@ export interface KubeletProgress {
   hasSyncedPod(uid: string): boolean;
   /** Whether all ready pods run their commands again. */
   hasResumedPods(): boolean;
-  hasResumingServer(): boolean;
 }
 
 /** The three waits, for one start of the components. */
@@ -83,30 +72,27 @@ export class StartupGate {
   private createWaits(whenStarted: () => Promise<void>): StartupWaits {
     const { activity, kubelet } = this;
     const { deferredStart } = this.components;
-    let openedAt = Number.POSITIVE_INFINITY;
+    let isOpen = false;
 
     const forComponents = shared(async () => {
       await whenStarted();
-      await withinLimit(activity.whenIdle());
-      const deadline = performance.now() + MAX_SERVER_START_MS;
-      while (kubelet.hasResumingServer() && performance.now() < deadline) await sleep(POLL_INTERVAL_MS);
-      openedAt = performance.now();
+      await activity.settle();
+      isOpen = true;
     });
     const forPod = async (uid: string): Promise<void> => {
       const opened = forComponents();
       await (deferredStart?.whenAcceptingWork() ?? opened);
-      await this.whileBusy(() => !kubelet.hasSyncedPod(uid) && performance.now() < openedAt + MAX_POD_SYNC_MS);
+      const until = (): boolean => kubelet.hasSyncedPod(uid);
+      if (activity.isBusy && !until()) await activity.settle({ maxTasks: MAX_POD_SYNC_TASKS, until });
     };
     const forReadyPods = shared(async () => {
-      await withinLimit(deferredStart?.whenAcceptingWork() ?? whenStarted());
-      const deadline = performance.now() + MAX_WAIT_MS;
-      if (!deferredStart) await this.whileBusy(() => !kubelet.hasResumedPods() && performance.now() < deadline);
-      await new Promise<void>((resolve) => activity.defer(resolve, CALL_GRACE_MS));
+      // The start itself may be waiting for the call, so it gets the limit of any work that is stalled.
+      activity.begin();
+      const started = deferredStart?.whenAcceptingWork() ?? whenStarted();
+      await Promise.race([started, activity.settle()]).finally(() => activity.end());
+      if (!deferredStart) await activity.settle({ until: kubelet.hasResumedPods });
+      await activity.whenStill("component");
     });
-    return { forComponents, forPod, forReadyPods: () => (Number.isFinite(openedAt) ? undefined : forReadyPods()) };
-  }
-
-  private async whileBusy(isPending: () => boolean): Promise<void> {
-    while (this.activity.isBusy && isPending()) await sleep(POLL_INTERVAL_MS);
+    return { forComponents, forPod, forReadyPods: () => (isOpen ? undefined : forReadyPods()) };
   }
 }

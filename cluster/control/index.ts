@@ -40,6 +40,15 @@ function callRoutes({ clock, config }: ControlPlane, calls: ClusterMethods): Con
   };
 }
 
+/** For routes that change the cluster without going through the library's methods. */
+const inCallOrder = ({ callOrder }: ControlPlane, routes: ControlEndpoints): ControlEndpoints =>
+  Object.fromEntries(
+    Object.entries(routes).map(([key, route]): [string, ControlEndpoints[string]] => [
+      key,
+      { ...route, handle: (...request) => callOrder.run(async () => route.handle(...request)) },
+    ]),
+  );
+
 export function createControlRoutes(plane: ControlPlane): ControlEndpoints {
   const { clock, auditBroadcaster, config } = plane;
   const hostAccess = createHostAccess(plane);
@@ -55,14 +64,14 @@ export function createControlRoutes(plane: ControlPlane): ControlEndpoints {
   ]);
   const routes = {
     ...forkRoutes(plane),
-    ...snapshotRoutes(createSnapshots(plane)),
+    ...inCallOrder(plane, snapshotRoutes(createSnapshots(plane))),
     ...clockRoutes(plane),
     ...Object.fromEntries(perCaller),
     ...settleRoutes(plane),
     ...renumberRoutes(plane),
     ...whyRoutes(plane),
     ...problemRoutes(plane),
-    ...faultRoutes(plane.faults),
+    ...inCallOrder(plane, faultRoutes(plane.faults)),
     ...recordedRequestRoutes(plane.requestRecorder),
     ...requestRoutes(auditBroadcaster, () => clock.now(), plane.server.services.kinds),
     ...userRoutes(plane),

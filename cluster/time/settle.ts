@@ -70,24 +70,28 @@ export function nextLeapTarget(
 
 /**
  * One call stops for at most this many background timers, so that an endless loop cannot make a long advance endless
- * too. The limit in real time is for loops whose rounds are expensive. docs/clock.md states both.
+ * too. The limit on tasks is for loops whose rounds are expensive. docs/clock.md states both.
  */
 const MAX_WAKE_UPS = 20_000;
-const MAX_WAKE_UP_REAL_MS = 60_000;
+const MAX_WAKE_UP_TASKS = 400_000;
 
 /** Decides whether one advance still stops for the background timers of pods. */
 class WakeUpBudget {
   private wakeUps = 0;
-  private realMs = 0;
+  private tasks = 0;
   private firedCount: number;
-  private chargedAt = performance.now();
+  private tasksDone: number;
 
-  constructor(private readonly timers: ManualClock["background"]) {
+  constructor(
+    private readonly timers: ManualClock["background"],
+    private readonly activity: Pick<ActivityTracker, "tasksDone">,
+  ) {
+    this.tasksDone = activity.tasksDone;
     this.firedCount = timers?.firedCount() ?? 0;
   }
 
   private get isSpent(): boolean {
-    return this.wakeUps > MAX_WAKE_UPS || this.realMs > MAX_WAKE_UP_REAL_MS;
+    return this.wakeUps > MAX_WAKE_UPS || this.tasks > MAX_WAKE_UP_TASKS;
   }
 
   /** The time that the clock must not jump past. */
@@ -98,11 +102,11 @@ class WakeUpBudget {
   /** Accounts for one step of the clock. Returns whether it has woken a pod within the budget. */
   charge(): boolean {
     const count = (this.timers?.firedCount() ?? 0) - this.firedCount;
-    const now = performance.now();
+    const { tasksDone } = this.activity;
     this.firedCount += count;
     this.wakeUps += count;
-    if (count > 0) this.realMs += now - this.chargedAt;
-    this.chargedAt = now;
+    if (count > 0) this.tasks += tasksDone - this.tasksDone;
+    this.tasksDone = tasksDone;
     return count > 0 && !this.isSpent;
   }
 }
@@ -119,7 +123,7 @@ interface ManualTimeOptions {
 
 export function createManualTime(
   clock: ManualClock,
-  activity: Pick<ActivityTracker, "whenIdle">,
+  activity: Pick<ActivityTracker, "whenIdle" | "tasksDone">,
   { onMoved = async () => {}, subscribeToChanges }: ManualTimeOptions = {},
 ): ManualTime {
   const serialize = createLimiter();
@@ -137,7 +141,7 @@ export function createManualTime(
 
     try {
       await activity.whenIdle();
-      const budget = new WakeUpBudget(clock.background);
+      const budget = new WakeUpBudget(clock.background, activity);
       while (shouldContinue()) {
         const nextTimerAt = clock.next();
         if (nextTimerAt === undefined || nextTimerAt > until) break;

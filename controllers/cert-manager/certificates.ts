@@ -65,7 +65,7 @@ async function issue(
       "SecretMismatch",
       "the Secret's key does not match spec.privateKey, and rotationPolicy is Never",
     );
-  const privateKey = keptKey ?? (await generatePrivateKey(desired.key));
+  const privateKey = keptKey ?? (await objects.ctx.activity.awaitHost(generatePrivateKey(desired.key)));
 
   // TLS peers go by the machine's clock, so the certificate has to be valid by both.
   const start = toWholeSeconds(objects.ctx.clock.now());

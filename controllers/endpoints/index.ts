@@ -6,7 +6,7 @@ import { createWorkQueue, toRunningController } from "../../client/workqueue/wor
 import { watchServicesAndPods } from "../runtime/endpoints/handlers.js";
 import {
   ENDPOINT_WEIGHT,
-  ENDPOINTS_BATCH_PERIOD_MS,
+  ENDPOINTS_BATCH_TASKS,
   hasManagedEndpoints,
   MIN_ENDPOINTS_TO_BATCH,
   podsForService,
@@ -48,7 +48,7 @@ export const endpointsController: Controller = {
     const queue = createWorkQueue(ctx, {
       name: "endpoints-controller",
       workers: 5,
-      batchDelayMs: ENDPOINTS_BATCH_PERIOD_MS,
+      batchDelayTasks: ENDPOINTS_BATCH_TASKS,
       canDelay: (key) => {
         const { namespace, name } = splitKey(key);
         const subsets = endpoints.get(namespace, name)?.subsets ?? [];

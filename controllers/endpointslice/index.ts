@@ -8,7 +8,7 @@ import { createWorkQueue, toRunningController } from "../../client/workqueue/wor
 import { watchServicesAndPods } from "../runtime/endpoints/handlers.js";
 import {
   ENDPOINT_WEIGHT,
-  ENDPOINTS_BATCH_PERIOD_MS,
+  ENDPOINTS_BATCH_TASKS,
   hasManagedEndpoints,
   MIN_ENDPOINTS_TO_BATCH,
   podsForService,
@@ -150,7 +150,7 @@ export const endpointSliceController: Controller = {
     const queue = createWorkQueue(ctx, {
       name: "endpointslice-controller",
       workers: 5,
-      batchDelayMs: ENDPOINTS_BATCH_PERIOD_MS,
+      batchDelayTasks: ENDPOINTS_BATCH_TASKS,
       canDelay: (key) => countEndpoints(slices.byIndex(SERVICE_INDEX, key)) >= MIN_ENDPOINTS_TO_BATCH,
       podCountOf: (key) => triggerTimes.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: sync,

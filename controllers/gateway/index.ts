@@ -126,7 +126,7 @@ export const createGatewayController = (objects: GatewayObjects): Controller => 
     const recount = async (key: string) => void queues.get("Gateway")?.add(key);
     queues.set(
       ROUTE_COUNTS,
-      createWorkQueue(ctx, { name: ROUTE_COUNTS, workers: 8, batchDelayMs: 100, reconcile: recount }),
+      createWorkQueue(ctx, { name: ROUTE_COUNTS, workers: 8, batchDelayTasks: 1000, reconcile: recount }),
     );
 
     let watched: readonly unknown[] = [];

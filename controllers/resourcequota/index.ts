@@ -49,8 +49,8 @@ import { blocksReplacements, hasUsageForAllLimits, plan } from "./plan.js";
  * counting against the quota, and no watch event announces that.
  */
 const FULL_RESYNC_MS = 5 * 60_000;
-/** Changes within this period are batched into one recount. */
-const BATCH_DELAY_MS = 50;
+/** Changes within this many tasks of a busy cluster are batched into one recount. */
+const BATCH_DELAY_TASKS = 500;
 
 /** Creates the ResourceQuota controller, which can count the resources in `served`. */
 export function createResourceQuotaController(served: ServedResources): Controller {
@@ -84,7 +84,7 @@ class QuotaController implements RunningController {
     this.queue = createWorkQueue(ctx, {
       name: "resourcequota",
       workers: 5,
-      batchDelayMs: BATCH_DELAY_MS,
+      batchDelayTasks: BATCH_DELAY_TASKS,
       canDelay: (key) => {
         const { namespace, name } = splitKey(key);
         const quota = this.quotas.get(namespace, name);

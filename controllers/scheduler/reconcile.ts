@@ -46,8 +46,10 @@ import { SchedulerCache } from "./view.js";
 const NAME = "default-scheduler";
 /** The node name that clears a pod's nomination. */
 const NO_NOMINATION = "";
-/** How long scheduling may run before it yields to the event loop. */
-const TIME_SLICE_MS = 4;
+/** Scheduling yields to the event loop after it has checked about this many nodes. */
+const NODE_CHECKS_PER_TURN = 4000;
+/** The rest of a scheduling cycle costs about as much as checking this many nodes. */
+const NODE_CHECKS_PER_POD = 100;
 /** Unschedulable pods are retried after this time even if nothing has changed. */
 const MAX_UNSCHEDULABLE_MS = 5 * 60_000;
 
@@ -323,16 +325,17 @@ export class Scheduler implements RunningController {
   }
 
   /**
-   * Schedules the active pods one by one. Continues in a later turn when the time slice ends or no more work may start.
+   * Schedules the active pods one by one. Continues in a later turn after enough node checks, or if no more work may start.
    */
   private drainQueue(): void {
     if (this.stopped) return;
-    const sliceEnd = performance.now() + TIME_SLICE_MS;
+    const maxCount = NODE_CHECKS_PER_TURN / (NODE_CHECKS_PER_POD + this.cache.context.cluster.nodes.length);
     let scheduledCount = 0;
     for (let key = this.queue.pop(); key !== undefined; key = this.queue.pop()) {
       this.schedule(key);
       scheduledCount++;
-      const mustYield = performance.now() > sliceEnd || !canStartWork(this.ctx, scheduledCount);
+      this.ctx.activity.recordProgress(1);
+      const mustYield = scheduledCount >= maxCount || !canStartWork(this.ctx, scheduledCount);
       if (mustYield && this.queue.length > 0) {
         setImmediate(() => this.drainQueue());
         return;

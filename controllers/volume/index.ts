@@ -61,8 +61,8 @@ export { snapshotDefinitionsFor } from "./snapshots/definitions.js";
 interface VolumeOptions {
   /** The directory for provisioned volumes of all drivers: `<volumesDir>/<name of the PV>`. Created on first use. */
   readonly volumesDir: string;
-  /** Dates the directories of new volumes. Default: the host does. */
-  readonly clock?: ControllerContext["clock"];
+  /** Dates the directories of new volumes, and waits for the removal of old directories. */
+  readonly cluster?: Pick<ControllerContext, "clock" | "activity">;
   /** Copies snapshots and clones. The default suits simulated programs, and flushes nothing. */
   readonly copier?: VolumeCopier;
   /** The platform to imitate, for driver details that differ between platforms. */
@@ -83,10 +83,10 @@ export const driversOf = ({
   drivers,
   volumesDir,
   copier,
-  clock,
+  cluster,
   environment = "none",
 }: VolumeOptions): VolumeDriverLookup =>
-  drivers ?? createSimulatedDrivers(createDirectories(volumesDir, copier, clock), LOCAL_PATH_ROOT[environment]);
+  drivers ?? createSimulatedDrivers(createDirectories(volumesDir, copier, cluster), LOCAL_PATH_ROOT[environment]);
 
 /** The interval at which claims and volumes that are not Bound are reconciled again. */
 const RESYNC_MS = 15_000;
@@ -268,7 +268,7 @@ function startResync(
 function start(ctx: ControllerContext, options: VolumeOptions): RunningController {
   const informers = createIndexedInformers(ctx);
   const { claims, volumes, pods } = informers;
-  const directories = createDirectories(options.volumesDir, undefined, ctx.clock);
+  const directories = createDirectories(options.volumesDir, undefined, ctx);
   const drivers = driversOf(options);
   const reconcilers: VolumeReconcilers = {
     binder: new Binder(ctx, informers, directories, (key) => queues.claims.add(key)),

@@ -98,6 +98,15 @@ function describeSkippedRounds(context: CheckContext, pod: Pod, { name }: Contai
   return say`the clock jumped while container ${name} was waiting, so rounds of its work may have been skipped; one advance does only a limited amount of work`;
 }
 
+function describeEndlessWork(
+  context: CheckContext,
+  { metadata: { uid = "" } }: Pod,
+  { name }: Container,
+): Phrase | undefined {
+  if (!context.evidence(uid, name)?.run?.hasSpun) return undefined;
+  return say`mockube stopped waiting for container ${name}, because its programs worked too long without a pause; they were not interrupted, but their progress depends on this machine's speed`;
+}
+
 /** The containers of a pod share the folder, so only the first of them is named. */
 function findLargeSharedMemory(context: CheckContext, { metadata, spec }: Pod): [field: string, Phrase] | undefined {
   const [container, field] =
@@ -126,7 +135,10 @@ export const checkAssumptions: CheckRule = (context, subject) => {
     for (const [container, field] of containersWithFields(pod.spec)) {
       add(`${field}.resources.limits.memory`, describeMemory(container));
       add(`${field}.lifecycle.stopSignal`, describeStopSignal(container));
-      add(`${field}.command`, describeSkippedRounds(context, pod, container));
+      add(
+        `${field}.command`,
+        describeEndlessWork(context, pod, container) ?? describeSkippedRounds(context, pod, container),
+      );
       add(`${field}.image`, describeUser(context, pod, container));
       add(`${field}.securityContext.capabilities`, describeCapabilities(pod, container));
     }

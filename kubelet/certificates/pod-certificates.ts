@@ -32,7 +32,7 @@ async function createRequest(
   const { nodeName = "", serviceAccountName = "" } = pod.spec;
   const client = kubeletClientFor(ctx.client, nodeName);
   const account = await client.resource(SERVICE_ACCOUNTS).get(namespace, serviceAccountName);
-  const { privateKey, stubPKCS10Request } = await generateKeyAndProof(source.keyType ?? "");
+  const { privateKey, stubPKCS10Request } = await ctx.activity.awaitHost(generateKeyAndProof(source.keyType ?? ""));
   const request = await client.resource(POD_CERTIFICATE_REQUESTS).create(namespace, {
     apiVersion: "certificates.k8s.io/v1",
     kind: "PodCertificateRequest",

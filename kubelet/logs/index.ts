@@ -6,7 +6,7 @@
 import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
-import { maxBackdateMs, type Sink } from "../../simulation/container.js";
+import type { Sink } from "../../simulation/container.js";
 import { isPodFolder } from "../programs/folders.js";
 import type { ContainerAttempt, LogWriter } from "../programs/types.js";
 import { LogFollower } from "./follower.js";
@@ -77,7 +77,6 @@ class OpenLog implements LogWriter {
    * output.
    */
   private readonly isResumed: boolean;
-  private backdatedUntil = 0;
 
   constructor(
     folder: string,
@@ -87,19 +86,16 @@ class OpenLog implements LogWriter {
     private backdateTo?: number,
   ) {
     this.isResumed = backdateTo !== undefined && listSegments(folder).length > 0;
-    this.backdate(backdateTo);
     const oldestFollowedSegment = (): number => Math.min(...[...this.followers].map(({ segment }) => segment));
     this.segments = new LogSegments(folder, oldestFollowedSegment);
   }
 
   backdate(time: number | undefined): void {
     this.backdateTo = time;
-    if (time !== undefined) this.backdatedUntil = performance.now() + maxBackdateMs(this.options.now() - time);
   }
 
-  /** Returns the timestamp for new output. Also ends backdating once its time limit has passed. */
+  /** Returns the timestamp for new output. */
   private now(): number {
-    if (this.backdateTo !== undefined && performance.now() > this.backdatedUntil) this.backdateTo = undefined;
     return this.backdateTo ?? this.options.now();
   }
 

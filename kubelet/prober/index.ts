@@ -30,9 +30,6 @@ interface ProberOptions {
   onChange(runtime: PodRuntime): void;
 }
 
-/** A server that passes its readiness probe later than this after its start counts as slow. */
-const PROMPT_START_MS = 1000;
-
 const stateOf = ({ started, ready, failedProbe }: ContainerRuntime): string => `${started} ${ready} ${failedProbe}`;
 
 /** Whether the container's start is complete. Upstream's workers see a container only once it is in the status. */
@@ -70,14 +67,6 @@ function isRoutine(task: ProbeTask, worker: ProbeWorker, predicted: ProbeResult 
   if (predicted?.result === "error") return worker.hasRun;
   if (task.annotated || predicted?.result === "failure") return false;
   return task.type === "liveness" || (task.type === "readiness" && task.container.ready);
-}
-
-/** Whether a probe's first attempt leaves open that the container needs time to pass it. */
-function isSlowStart({ container, type, probe }: ProbeTask, worker: ProbeWorker, attempt: ProbeAttempt): boolean {
-  if (type === "liveness") return false;
-  // An idle server is known to listen at once, however late it is probed.
-  const mayHaveWaited = !container.program?.idle || probe.exec !== undefined;
-  return worker.successes === 0 || (mayHaveWaited && attempt.startedAt - container.runningSince >= PROMPT_START_MS);
 }
 
 /** A step that changes the status directly, for a container without the probe in question. */
@@ -219,7 +208,6 @@ export class Prober {
     const { container, type, probe } = task;
     const finish = (result: ProbeResult): void => {
       const before = stateOf(container);
-      const isFirst = !worker.hasRun;
       const wasListening = container.program?.hasListened;
       const port = result.isRefused ? ownProbePort(container.spec, probe) : undefined;
       // The other probes kill the container, and its sockets go with it.
@@ -231,7 +219,6 @@ export class Prober {
       if (stateOf(container) !== before) runtime.needsStatusWrite = true;
       // A resumed sidecar is `started` already, but holds back the next container until it passes again.
       else if (type === "startup" && worker.hasPassed && container.role === "sidecar") this.options.onChange(runtime);
-      if (isFirst && container.program && isSlowStart(task, worker, attempt)) container.program.isSlow = true;
     };
 
     worker.earlyAt = NEVER;

@@ -31,15 +31,16 @@ const isProbedReady = ({ ready, program, spec }: ContainerRuntime): boolean =>
   (spec.readinessProbe !== undefined || program?.hasRealProcess === true) &&
   program?.placeholder === undefined;
 
-/** Whether the pod would be unready for a while if its commands ran again. A slow container holds back later ones. */
-const isSlowServer = ({ containers }: PodRuntime): boolean =>
-  containers.some(({ program }) => program?.isSlow) && containers.some(isProbedReady);
-
-const isResumingServer = ({ program, probes, spec }: ContainerRuntime): boolean =>
-  program?.isBusyResuming === true &&
-  !program.hasListened &&
-  spec.readinessProbe !== undefined &&
-  !probes?.readiness?.hasPassed;
+/** Whether anything in the container runs again when it is resumed. That also holds back later containers. */
+const worksOnResume = (container: ContainerRuntime): boolean => {
+  const { program, spec } = container;
+  if (!isRunning(container) || !program?.runsCommand) return false;
+  return (
+    !program.isDeferrable ||
+    spec.lifecycle?.postStart !== undefined ||
+    (!program.isDeferred && isProbedReady(container))
+  );
+};
 
 /** Whether the real container may listen on a port on which its simulated programs do not. */
 function mayListenOn({ program, prediction, isResuming }: ContainerRuntime, port: number): boolean {
@@ -89,12 +90,9 @@ export function createContainerAccess({
       const runtime = find(uid);
       return runtime !== undefined && !hasWork(runtime) && !runtime.containers.some(({ isResuming }) => isResuming);
     },
-    hasSlowServer() {
-      for (const runtime of pods()) if (isSlowServer(runtime)) return true;
-      return false;
-    },
-    hasResumingServer() {
-      for (const { containers } of pods()) if (containers.some(isResumingServer)) return true;
+    mayLoseReadiness() {
+      for (const { containers } of pods())
+        if (containers.some(isProbedReady) && containers.some(worksOnResume)) return true;
       return false;
     },
     configAtStart(uid, name) {

@@ -3,6 +3,7 @@ import { Writable } from "node:stream";
 import type { Clock } from "../../client/component/types.js";
 import type { ContainerCommand, OnAttempt, OnSkipped, RunningContainer } from "../../simulation/container.js";
 import { RuntimeExecError } from "../prediction.js";
+import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
 
 export interface ExecTarget {
   readonly running: RunningContainer;
@@ -33,9 +34,6 @@ function createOutputCollector(): { readonly stream: Writable; readonly chunks: 
   return { stream, chunks };
 }
 
-/** On a busy machine, runc may need this much real time beyond a probe's timeout to start its command. */
-const START_ALLOWANCE_MS = 10_000;
-const MAX_START_MS = 120_000;
 const TIMED_OUT = Symbol("timed out");
 
 /** A probe whose command never starts must fail, or its container would stay ready. */
@@ -44,12 +42,10 @@ async function awaitStart(
   timeoutMs: number,
 ): Promise<string | undefined | typeof TIMED_OUT> {
   if (!Number.isFinite(timeoutMs)) return execution.startError;
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<typeof TIMED_OUT>((resolve) => {
-    timer = setTimeout(resolve, Math.min(timeoutMs + START_ALLOWANCE_MS, MAX_START_MS), TIMED_OUT);
-  });
-  const outcome = await Promise.race([execution.startError, timeout]);
-  clearTimeout(timer);
+  const { execStart, longestExecStart } = REAL_PROCESS_WAIT_MS;
+  const started = Promise.resolve(execution.startError);
+  await waitAtMost(started, Math.min(timeoutMs + execStart, longestExecStart));
+  const outcome = await Promise.race([started, TIMED_OUT] as const);
   if (outcome === TIMED_OUT) execution.kill();
   return outcome;
 }

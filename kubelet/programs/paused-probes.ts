@@ -1,12 +1,10 @@
 /** Keeps a pause for a copy of volumes from failing probes. */
 import { createDeferred } from "../../client/helpers/deferred.js";
-import { waitAtMost } from "./pod-work.js";
+import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
 import type { ProbeResult } from "./run-probe.js";
 
 /** Frequent copies must not hide a probe that really fails. */
 const MAX_ATTEMPTS = 3;
-/** How long a pause waits for the last attempts. */
-const LAST_ATTEMPT_WAIT_MS = 5000;
 
 /** All probes wait during any pause, because the probe of any container may depend on one that is paused. */
 export class ProbePauses {
@@ -20,7 +18,8 @@ export class ProbePauses {
     const { promise, fulfill } = createDeferred();
     this.ended = promise;
     // Otherwise, a series of copies would interrupt every attempt, and fail a healthy container.
-    if (this.lastAttempts.size > 0) await waitAtMost(Promise.allSettled(this.lastAttempts), LAST_ATTEMPT_WAIT_MS);
+    if (this.lastAttempts.size > 0)
+      await waitAtMost(Promise.allSettled(this.lastAttempts), REAL_PROCESS_WAIT_MS.lastProbes);
     this.count++;
     return () => {
       this.ended = undefined;

@@ -1,33 +1,43 @@
 import type { ActivityTracker } from "../../client/component/types.js";
+import type { RunningContainer } from "../../simulation/container.js";
+import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 
-/** The maximum wall-clock time that a status update waits for programs to become idle. Some programs never do. */
-const IDLE_TIMEOUT_MS = 200;
+/** Work can begin more work, as when a program starts and is then probed. Overlapping probes would never end. */
+const MAX_ROUNDS = 8;
 
-/** Resolves when `work` settles, or after `ms` of real time. Never rejects. */
-export const waitAtMost = (work: Promise<unknown>, ms = IDLE_TIMEOUT_MS): Promise<void> =>
-  new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms);
-    const done = (): void => {
-      clearTimeout(timer);
-      resolve();
-    };
-    work.then(done, done);
-  });
+const ignore = (): void => {};
 
 /** Tracks work in pods' containers. The sync of the pod waits for it, and so do callers that wait for an idle cluster. */
 export class PodWork {
   private readonly pending = new Map<PodRuntime, Set<Promise<void>>>();
   private readonly awaited = new Set<PodRuntime>();
 
-  constructor(private readonly activity: Pick<ActivityTracker, "begin" | "end">) {}
+  /** Whether a real process or a user's module has run. Any program may then be waiting for its response. */
+  hasUncountedPrograms = false;
 
-  /** Registers work, which counts for at most `ms` of real time. */
-  track(runtime: PodRuntime, work: Promise<unknown>, ms?: number): void {
+  constructor(private readonly activity: ActivityTracker) {}
+
+  /** Waits for something that a program may never do, such as a response, for as long as any work can lead to it. */
+  async awaitOutcome(running: RunningContainer, outcome: Promise<unknown>): Promise<void> {
+    const ended = outcome.then(() => true);
+    if (await Promise.race([ended, running.whenIdle("brief")])) return;
+    if (running.isWorking || (await Promise.race([ended, this.activity.whenStill("component").then(ignore)]))) return;
+    if (this.hasUncountedPrograms) await waitAtMost(ended, REAL_PROCESS_WAIT_MS.result);
+  }
+
+  /** Registers work that the cluster waits for, but the pod's sync does not. */
+  trackInBackground(work: Promise<unknown>): void {
+    this.activity.begin();
+    void work.catch(ignore).then(() => this.activity.end());
+  }
+
+  /** Registers work, which must end without the help of the clock or the sync. */
+  track(runtime: PodRuntime, work: Promise<unknown>): void {
     const promises = this.pending.get(runtime) ?? new Set();
     this.pending.set(runtime, promises);
     this.activity.begin();
-    const finished: Promise<void> = waitAtMost(work, ms).then(() => {
+    const finished: Promise<void> = work.catch(ignore).then(() => {
       promises.delete(finished);
       if (promises.size === 0) this.pending.delete(runtime);
       this.activity.end();
@@ -51,11 +61,8 @@ export class PodWork {
 
   private async waitForAll(runtime: PodRuntime): Promise<void> {
     this.awaited.add(runtime);
-    // Work can begin more work, as when a program starts and is then probed. Probes that overlap must not hold the
-    // sync forever, so later work is awaited only for a while.
-    const deadline = performance.now() + IDLE_TIMEOUT_MS;
-    do await Promise.all(this.pending.get(runtime) ?? []);
-    while (this.pending.has(runtime) && performance.now() < deadline);
+    for (let round = 0; round < MAX_ROUNDS && this.pending.has(runtime); round++)
+      await Promise.all(this.pending.get(runtime) ?? []);
     this.awaited.delete(runtime);
   }
 }

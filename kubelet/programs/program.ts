@@ -17,6 +17,7 @@ import {
 import type { SkippedCommand, SkipSource } from "../logs/skipped.js";
 import { NEVER } from "../pod-workers/step.js";
 import { realStartErrorMessage, SIGKILL_EXIT_CODE } from "../prediction.js";
+import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
 import type { CompletedInit, RealContainer, RealRuntime, ShutdownTerms } from "../real-runtime.js";
 import {
   type ContainerRuntime,
@@ -29,7 +30,6 @@ import { stopSignalOf } from "../stop-signal.js";
 import { listCompletedInits } from "./completed-inits.js";
 import { isForeignVolume } from "./foreign-volumes.js";
 import type { StartSnapshot } from "./launch-config/start.js";
-import { waitAtMost } from "./pod-work.js";
 import type { RefusalRecorder } from "./refusals.js";
 import type { RuntimeHelper } from "./runtime-helper.js";
 import type { ContainerAttempt, LaunchConfig, LogWriter, ProgramOptions } from "./types.js";
@@ -38,8 +38,6 @@ import type { ContainerAttempt, LaunchConfig, LogWriter, ProgramOptions } from "
 const FALLBACK_LOG_LINES = 80;
 const FALLBACK_LOG_BYTES = 2048;
 const MAX_RECORDED_SKIPS = 100;
-/** The maximum real time that saved changes wait for a busy command. */
-const RESTORE_WAIT_MS = 5000;
 
 /** The runner's services and callbacks for a program. */
 export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf" | "podOf" | "takeSnapshot"> {
@@ -108,10 +106,6 @@ export class ContainerProgram {
   hasIgnoredSignal: boolean | undefined;
   /** Set while a deferred program starts and catches up. */
   waking: Promise<void> | undefined;
-  /** Whether the program was resumed in a ready container, and has not been idle since. */
-  isBusyResuming: boolean | undefined;
-  /** Whether the container needed time to start: its hook took a while, or a probe did not pass right away. */
-  isSlow: boolean;
   hasListened = false;
   /** Set until the process of a mapped or real image has started. The container is neither probed nor ready before. */
   isLaunching: boolean;
@@ -164,7 +158,6 @@ export class ContainerProgram {
     this.standIn = standIn;
     this.realRuntime = realRuntime;
     this.isLaunching = this.hasRealProcess;
-    this.isSlow = this.isLaunching;
     this.mustEnd = isExpectedToExit;
   }
 
@@ -295,7 +288,7 @@ export class ContainerProgram {
     this.log = log;
 
     const { container } = this;
-    void container.whenIdle().then(() => log.backdate(undefined));
+    void container.whenIdle("brief").then(() => log.backdate(undefined));
     void this.restoreChanges();
     // A fault may have frozen a real container while it waited for its turn to resume.
     if (this.realContainer && this.isFrozen) void container.setFrozen(true);
@@ -318,7 +311,7 @@ export class ContainerProgram {
   restoreChanges(hasHookEnded = false): Promise<void> | undefined {
     const { container } = this;
     if (!container || !this.hasSavedChanges) return undefined;
-    return waitAtMost(container.whenIdle(), RESTORE_WAIT_MS).then(() => {
+    return container.whenIdle().then(() => {
       const { isResuming, postStart } = this.containerRuntime;
       const isHookRunning = !hasHookEnded && postStart?.endsAt === NEVER;
       if (!isResuming && !isHookRunning) container.restoreChanges?.();
@@ -446,16 +439,20 @@ export class ContainerProgram {
     log?.end();
   }
 
-  async whenIdle(): Promise<void> {
-    await this.container?.whenIdle();
+  get isWorking(): boolean {
+    return this.container?.isWorking === true;
   }
 
-  /** Resolves when the program has opened a port or exited, or `ms` of real time after the first call. */
-  async whenListening(ms: number): Promise<void> {
+  async whenIdle(patience?: "brief"): Promise<void> {
+    await this.container?.whenIdle(patience);
+  }
+
+  /** Resolves when a real process has opened a port or exited, or some time after the first call. */
+  async whenListening(): Promise<void> {
     if (this.hasListened) return;
     this.listening ??= waitAtMost(
       Promise.race([new Promise<void>((resolve) => (this.onListening = resolve)), this.whenExited()]),
-      ms,
+      REAL_PROCESS_WAIT_MS.port,
     );
     await this.listening;
   }

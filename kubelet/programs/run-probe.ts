@@ -2,6 +2,7 @@
 
 import { fromHeaderBytes, UnsendableError } from "../../api/http/headers.js";
 import type { Pod } from "../../client/api.js";
+import type { ActivityTracker } from "../../client/component/types.js";
 import type { Containers, OnSkipped } from "../../simulation/container.js";
 import { execID, resolveImage } from "../identity.js";
 import type { SkippedCommands } from "../logs/skipped.js";
@@ -39,6 +40,7 @@ export interface ProbeResult extends Pick<ProbeFailure, "closed"> {
 /** The container that a probe or hook runs against. */
 export interface HandlerTarget extends ExecTarget {
   readonly kubernetesVersion: string;
+  readonly activity: Pick<ActivityTracker, "awaitHost">;
   readonly pod: Pod;
   readonly runtime: PodRuntime;
   readonly container: ContainerRuntime;
@@ -125,7 +127,7 @@ async function httpProbe(
   signal: AbortSignal,
 ): Promise<ProbeResult> {
   const { scheme = "HTTP", httpHeaders: headers = [] } = httpGet ?? {};
-  const h2c = httpGet?.protocol === "HTTP2" ? await import("./h2c.js") : undefined;
+  const h2c = httpGet?.protocol === "HTTP2" ? await target.activity.awaitHost(import("./h2c.js")) : undefined;
   let path = probeTarget(httpGet?.path);
   const origin = `${scheme}://${host.includes(":") ? `[${host}]` : host}:${port}`;
   if (!URL.canParse(origin)) throw new UnsendableError(`invalid host ${JSON.stringify(host)}`);
@@ -176,7 +178,7 @@ async function grpcProbe(
   signal: AbortSignal,
 ): Promise<ProbeResult> {
   // Import lazily, because HTTP/2 is slow to load and few probes need it.
-  const { checkHealth } = await import("./grpc.js");
+  const { checkHealth } = await target.activity.awaitHost(import("./grpc.js"));
   const connection = await dialFromNode(target, host, port);
   if (target.running.servers?.mayRespondDifferently && !target.containers.isStrict) {
     connection.destroy();

@@ -28,24 +28,22 @@ import { createContainerAccess } from "./container-access.js";
 import { secretsMountedAt } from "./foreign-volumes.js";
 import { runHook } from "./hooks.js";
 import { probeUnpaused } from "./paused-probes.js";
-import { PodWork, waitAtMost } from "./pod-work.js";
+import { PodWork } from "./pod-work.js";
 import { ContainerProgram, type ProgramHost } from "./program.js";
 import { RefusalRecorder } from "./refusals.js";
 import { type HandlerTarget, type ProbeResult, predictDeferredProbe, runProbe, UNKNOWN } from "./run-probe.js";
 import type { RuntimeHelper } from "./runtime-helper.js";
 import { describeShutdown } from "./shutdown-terms.js";
 import type { ContainerAccess, ProgramOptions, RealRun } from "./types.js";
-import { createWaker, MAX_WAKE_MS } from "./waking.js";
+import { createWaker } from "./waking.js";
 
 interface RunnerOptions extends ProgramOptions {
   readonly kubernetesVersion: string;
   readonly clock: Clock;
-  readonly activity: Pick<ActivityTracker, "begin" | "end">;
+  readonly activity: ActivityTracker;
   readonly helper: Pick<RuntimeHelper, "takeSnapshot" | "podOf" | "launchConfigOf">;
   pods(): Iterable<PodRuntime>;
   find(uid: string): PodRuntime | undefined;
-  /** Whether an annotation ends the container without a delay. */
-  exitsAtOnce(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): boolean;
   /** Called when a program changes something that requires a sync of the pod. */
   onChange(runtime: PodRuntime): void;
   recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
@@ -69,6 +67,8 @@ export interface Runner extends ContainerAccess {
   resume(runtime: PodRuntime, c: ContainerRuntime): void;
   /** Starts a deferred program. */
   wake(runtime: PodRuntime, c: ContainerRuntime): void;
+  /** Makes the pod's sync wait until the program has finished its current work. */
+  awaitWork(runtime: PodRuntime, c: ContainerRuntime): void;
   /** Runs an `exec` or `httpGet` hook. `done` gets the error message if it fails, and the pod is then synced. */
   runHook(
     runtime: PodRuntime,
@@ -96,14 +96,6 @@ export interface Runner extends ContainerAccess {
    */
   stopAll(): void;
 }
-
-/**
- * The maximum real time that a probe or an `httpGet` hook waits for the program to finish starting. A probe sent too
- * early would fail, and would not be repeated until its next period.
- */
-const STARTUP_WAIT_MS = 5_000;
-/** A container whose hook takes this long counts as slow to start. */
-const PROMPT_HOOK_MS = 100;
 
 const restartsAlways = (pod: Pod, c: ContainerRuntime): boolean =>
   (c.spec.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") === "Always";
@@ -170,11 +162,14 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
   };
 }
 
-const isOpaque = ({ containers, containerMode }: RunnerOptions, pod: Pod, { spec, role }: ContainerRuntime): boolean =>
+const hasUserProgram = ({ containers }: RunnerOptions, { spec }: ContainerRuntime): boolean =>
+  containers.hasUserProgram(resolveImage(spec.image ?? "").canonicalName);
+
+const isOpaque = (options: RunnerOptions, pod: Pod, c: ContainerRuntime): boolean =>
   // Ephemeral containers are never opaque, because `kubectl debug` must work just as `kubectl exec` does.
-  role !== "ephemeral" &&
-  (readContainerMode(pod, spec) ?? containerMode) === "opaque" &&
-  !containers.hasUserProgram(resolveImage(spec.image ?? "").canonicalName);
+  c.role !== "ephemeral" &&
+  (readContainerMode(pod, c.spec) ?? options.containerMode) === "opaque" &&
+  !hasUserProgram(options, c);
 
 /**
  * Runs an exec probe while a local process has no port yet. A failure is retried like a refused connection. An unknown
@@ -186,7 +181,7 @@ async function probeStartingProcess(
   program: ContainerProgram,
 ): Promise<ProbeResult> {
   const outcome = await runProbe(target, probe);
-  if (outcome.result === "unknown" && target.container.spec.ports?.length) await program.whenListening(STARTUP_WAIT_MS);
+  if (outcome.result === "unknown" && target.container.spec.ports?.length) await program.whenListening();
   return { ...outcome, isRefused: outcome.result === "failure" };
 }
 
@@ -239,6 +234,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     this.hasStartedAnyContainer = true;
     const { standIn, realRuntime } = chooseReplacement(options, pod, c);
     const isSimulated = !standIn && !realRuntime;
+    if (!isSimulated || hasUserProgram(options, c)) this.work.hasUncountedPrograms = true;
     const opaque = isSimulated && isOpaque(options, pod, c);
     const isBatchMain = c.role === "main" && isBatchPod(pod);
     if (opaque) c.prediction = predictPlaceholder(c.prediction, isBatchMain);
@@ -290,8 +286,9 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     if (!program) return c.prediction?.fault;
     if (c.role === "ephemeral") this.wakeForDebugging(runtime, c);
     if (program.isDeferrable) return undefined;
+    let running: RunningContainer;
     try {
-      program.start();
+      running = program.start();
     } catch (error) {
       c.program = undefined;
       const { code, place, message } = error as { code?: string; place?: string; message: string };
@@ -302,9 +299,8 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     }
     // If stdin is open, delay the status update briefly in case the program exits at once. Otherwise, a client would
     // see a running container and try to attach to it.
-    this.work.track(runtime, c.spec.stdin ? program.whenExited() : program.whenIdle());
-    // The annotated exit kills the program, which must first have the time to write its log, even on a busy machine.
-    if (this.options.exitsAtOnce(pod, runtime, c)) this.work.track(runtime, program.whenIdle(), MAX_WAKE_MS);
+    const started = c.spec.stdin ? this.work.awaitOutcome(running, running.exited) : program.whenIdle("brief");
+    this.work.track(runtime, started);
     return undefined;
   }
 
@@ -332,11 +328,11 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     const { program } = c;
     if (!program || program.isDeferrable) return;
     if (program.isDeferred) program.ensureStarted();
-    program.isBusyResuming = c.ready;
-    const resumed = program.whenIdle().finally(() => {
-      program.isBusyResuming = false;
-    });
-    this.work.track(runtime, resumed);
+    this.work.track(runtime, program.whenIdle("brief"));
+  }
+
+  awaitWork(runtime: PodRuntime, { program }: ContainerRuntime): void {
+    if (program) this.work.track(runtime, program.whenIdle());
   }
 
   wake(runtime: PodRuntime, c: ContainerRuntime): void {
@@ -346,7 +342,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
   signal(runtime: PodRuntime, { program }: ContainerRuntime): void {
     if (!program?.runsCommand || !program.isRunning) return;
     program.terminate();
-    this.work.track(runtime, program.whenIdle());
+    this.work.track(runtime, program.whenIdle("brief"));
   }
 
   private targetOf(
@@ -355,9 +351,20 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     running: RunningContainer,
     onSkipped: HandlerTarget["onSkipped"],
   ): HandlerTarget {
-    const { containers, logs, clock, kubernetesVersion, helper } = this.options;
+    const { containers, logs, clock, kubernetesVersion, helper, activity } = this.options;
     const pod = helper.podOf(runtime);
-    return { pod, runtime, container, running, containers, skipped: logs.skipped, clock, kubernetesVersion, onSkipped };
+    return {
+      pod,
+      runtime,
+      container,
+      running,
+      containers,
+      skipped: logs.skipped,
+      clock,
+      activity,
+      kubernetesVersion,
+      onSkipped,
+    };
   }
 
   /**
@@ -376,13 +383,20 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
   ): void {
     const onSkipped = c.program?.createSkipRecorder(source) ?? (() => {});
     const onAttempt: OnAttempt = (attempt) => this.host.refusals.record(c, source, attempt);
+    const send = (running: RunningContainer | undefined): void => {
+      const finished = run(running && { ...this.targetOf(runtime, c, running, onSkipped), onAttempt });
+      // A real container's command reports its result whenever it ends.
+      if (isCommand && running && c.realRun)
+        this.work.track(runtime, Promise.race([finished, new Promise(setImmediate)]));
+      else this.work.track(runtime, running ? this.work.awaitOutcome(running, finished) : finished);
+    };
     const begin = async (): Promise<void> => {
       const running = await this.wakeContainer(runtime, c);
-      if (running && waitsForIdle) await waitAtMost(running.whenIdle(), STARTUP_WAIT_MS);
-      const finished = run(running && { ...this.targetOf(runtime, c, running, onSkipped), onAttempt });
-      // A command that sleeps has blocked. A command that has exited reports its result in the next turn.
-      const blocked = isCommand ? running?.whenIdle().then(() => new Promise(setImmediate)) : undefined;
-      this.work.track(runtime, blocked ? Promise.race([finished, blocked]) : finished);
+      if (!running || !waitsForIdle) return send(running);
+      // A probe sent too early would fail, and would not be repeated until its next period. The status cannot wait that long.
+      await running.whenIdle("brief");
+      if (running.isWorking) this.work.trackInBackground(running.whenIdle().then(() => send(running)));
+      else send(running);
     };
     this.work.track(runtime, begin());
   }
@@ -397,7 +411,6 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     const handler = spec.lifecycle?.[type] ?? {};
     const recordEvent = (event: PodEvent): void => this.options.recordEvents(runtime, [event]);
     const isCommand = handler.exec !== undefined;
-    const startedAt = this.options.clock.now();
     this.runHandler(
       runtime,
       c,
@@ -406,8 +419,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
         let error = await runHook(target, handler, { runtime, name: spec.name, recordEvent });
         // Before reporting a failure, let the main command run until it is idle. It may still reach an unsimulated
         // program that the hook depends on, and then the failure is ignored.
-        if (error !== undefined && program && type === "postStart") await waitAtMost(program.whenIdle());
-        if (program && this.options.clock.now() - startedAt >= PROMPT_HOOK_MS) program.isSlow = true;
+        if (error !== undefined && program && type === "postStart") await program.whenIdle("brief");
         if (!program?.runsCommand) error = undefined;
         if (error !== undefined && type === "preStop") recordEvent(hookFailedEvent(c, "PreStop"));
         if (type === "postStart" && program?.hasSavedChanges) await program.restoreChanges(true);
@@ -441,9 +453,14 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
       return probeStartingProcess(target, probe, program);
     if (probe.exec) return runProbe(target, probe);
     const previous = this.networkProbes.get(container);
-    const whenServerIsIdle = previous?.then(() => new Promise(setImmediate)).then(() => running.whenIdle());
+    const whenServerIsIdle =
+      previous &&
+      this.work
+        .awaitOutcome(running, previous)
+        .then(() => new Promise(setImmediate))
+        .then(() => running.whenIdle("brief"));
     const send = (): Promise<ProbeResult> => runProbe(target, probe);
-    const result = whenServerIsIdle ? waitAtMost(whenServerIsIdle).then(send) : send();
+    const result = whenServerIsIdle ? whenServerIsIdle.then(send) : send();
     this.networkProbes.set(container, result);
     try {
       return await result;
@@ -466,8 +483,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
       c.program = undefined;
       this.work.track(
         runtime,
-        waitAtMost(program.whenIdle(), STARTUP_WAIT_MS).then(() => program.end(0)),
-        STARTUP_WAIT_MS,
+        program.whenIdle().then(() => program.end(0)),
       );
     }
   }

@@ -157,10 +157,8 @@ export interface ContainerAccess {
   hasSynced(uid: string): boolean;
   /** Whether the pod was synced, and its programs have started again after a restart of mockube. */
   hasResumed(uid: string): boolean;
-  /** Whether a ready container took a while to pass its readiness probe, and would do so again in a fork. */
-  hasSlowServer(): boolean;
-  /** Whether a resumed container is still busy starting, although its status has the result of an earlier probe. */
-  hasResumingServer(): boolean;
+  /** Whether a copy of the cluster must run the programs of a ready pod to know if that pod is still ready. */
+  mayLoseReadiness(): boolean;
   /** What has replaced the program of a container in its latest run, if anything. */
   standInOf(uid: string, name: string): StandIn | undefined;
   /** Undefined unless the latest run of a container had its real image. */

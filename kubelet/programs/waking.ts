@@ -3,11 +3,8 @@ import type { Clock } from "../../client/component/types.js";
 import type { RunningContainer } from "../../simulation/container.js";
 import { takeUnsentProbes } from "../prober/worker.js";
 import { type ContainerRuntime, isAwaitingResume, type PodRuntime, type Probe } from "../runtime-manager/runtime.js";
-import { type PodWork, waitAtMost } from "./pod-work.js";
+import type { PodWork } from "./pod-work.js";
 import type { ContainerProgram } from "./program.js";
-
-/** The maximum real time that a client waits for a program to start. */
-export const MAX_WAKE_MS = 2000;
 
 interface WakerOptions {
   readonly clock: Clock;
@@ -28,11 +25,12 @@ export function createWaker({ clock, work, sendProbe, onChange }: WakerOptions) 
     const unsent = takeUnsentProbes(container, clock.now());
     const running = program.ensureStarted();
     if (!running) return;
-    await waitAtMost(running.whenIdle(), MAX_WAKE_MS);
+    await running.whenIdle();
     // The unsent probes of a placeholder were not predicted, but unknown.
     for (const { probe, at } of program.idle ? unsent : []) {
       program.backdate(at);
-      await waitAtMost(sendProbe(runtime, container, running, probe).then(() => running.whenIdle()));
+      await work.awaitOutcome(running, sendProbe(runtime, container, running, probe));
+      await running.whenIdle("brief");
     }
     program.backdate(undefined);
   };
@@ -47,7 +45,7 @@ export function createWaker({ clock, work, sendProbe, onChange }: WakerOptions) 
       if (container.stop?.signalledAt !== undefined) program.terminate();
       onChange(runtime);
     });
-    work.track(runtime, program.waking, MAX_WAKE_MS);
+    work.track(runtime, program.waking);
   };
 
   return async (runtime: PodRuntime, container: ContainerRuntime): Promise<RunningContainer | undefined> => {

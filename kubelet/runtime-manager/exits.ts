@@ -106,6 +106,11 @@ function observe(view: PodView): StepEffects {
   for (const container of running) {
     const exit = nextExit(view, container);
     if (!exit || exit.at > now) continue;
+    // The exit kills the program, which must first do what it would have done by now, such as writing its log.
+    if (exit.isAnnotated && container.program?.isWorking) {
+      runner?.awaitWork(runtime, container);
+      continue;
+    }
     const repetition = handleResumedExit(view, container, exit);
     if (repetition) {
       events.push(repetition);

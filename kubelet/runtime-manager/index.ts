@@ -147,8 +147,6 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       kubernetesVersion: ctx.release.version,
       pods: () => runtimes.values(),
       find,
-      exitsAtOnce: (pod, { node }, container) =>
-        options.behaviourOn(node).annotatedExit?.(pod, container)?.seconds === 0,
       onChange,
       recordEvents,
     });

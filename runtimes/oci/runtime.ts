@@ -6,7 +6,7 @@ import { PODS, type Pod } from "../../client/api.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { createDeferred } from "../../client/helpers/deferred.js";
 import { UserError } from "../../client/user-error.js";
-import { waitAtMost } from "../../kubelet/programs/pod-work.js";
+import { waitAtMost } from "../../kubelet/real-processes.js";
 import type { RealContainer, RealContainerRequest, RealRuntime } from "../../kubelet/real-runtime.js";
 import { statusesOf } from "../../kubelet/runtime-manager/runtime.js";
 import type { ComputeUsage } from "../../kubelet/usage.js";

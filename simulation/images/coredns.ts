@@ -49,14 +49,13 @@ export const coredns: Program = async (process) => {
 
   // Ignore write errors, because the process may have exited by the time a query is logged.
   const print = (line: string): void => void process.stdout.write(`${line}\n`).catch(() => {});
-  // Do not wrap this call in `process.until`, which would mark the process as idle. Clients wait for a process to open
-  // its ports only while it is busy.
-  const serverOrError = await serveNames({
+  const starting = serveNames({
     corefile,
     hosts: readTextFile(process, "/etc/hosts"),
     env: Object.fromEntries(process.env),
     print,
   });
+  const serverOrError = await process.awaitHost(starting);
   await process.turn();
 
   // If the Corefile uses something that mockube does not support, treat CoreDNS as not simulated instead of failing.

@@ -1,5 +1,6 @@
 import type { Duplex } from "node:stream";
 import { RandomStream } from "../../api/machinery/random-stream.js";
+import { countWork } from "../../api/machinery/work.js";
 import { ProcessEnded, SystemError } from "../errors.js";
 import { DEFAULT_CAPABILITIES } from "../files/capabilities.js";
 import type { ProcessFiles } from "../files/files.js";
@@ -15,12 +16,13 @@ import type { Descriptor } from "./descriptor.js";
 import { type Executable, findExecutableOrStub } from "./find.js";
 import { callGuarded, guardNetwork } from "./guard.js";
 import type { DeclaredUsage, MemoryLimit, MemoryPool } from "./memory.js";
-import { markServer, peerOf } from "./network.js";
+import { markServer, peerOf, serverWorkOf, setOwner } from "./network.js";
 import { PidAllocator } from "./pids.js";
 import type { Signal } from "./signals.js";
 import { holdInput } from "./stalls.js";
 import { Task } from "./task.js";
 import type { TimeSlicer } from "./turns.js";
+import { BRIEF_WAIT_STEPS, type ContainerWork, STEP_COSTS } from "./work.js";
 
 /** The parts of the cluster's clock that programs need. */
 export interface KernelClock {
@@ -55,11 +57,9 @@ export interface KernelOptions {
   /** The container's pod, as `namespace/name`. */
   readonly pod?: string | undefined;
   readonly container?: string | undefined;
-  /**
-   * Callbacks that track activity. `begin` is called when the container becomes busy, and `end` when all its processes
-   * are blocked or have exited.
-   */
-  readonly activity: { begin(): void; end(): void };
+  readonly work: ContainerWork;
+  /** Called when a process starts or ends a wait in a system call. Only programs that count no steps need it. */
+  readonly onBusyChange?: ((isBusy: boolean) => void) | undefined;
 }
 
 /** The initial state of a process that has no parent. */
@@ -114,8 +114,6 @@ export class Kernel implements ContainerMachine {
   private allocated = 0;
   private usageByTask: Map<Task, DeclaredUsage> | undefined;
   private mainPid: number | undefined;
-  private busyCount = 0;
-  private idleWaiters: (() => void)[] = [];
   readonly network: NetworkStack;
   /** The lowest port that the container's processes may bind. */
   lowestPort = 0;
@@ -138,7 +136,8 @@ export class Kernel implements ContainerMachine {
     };
     const listen: NetworkStack["listen"] = (port, accept, hosts) => {
       checkPermission(port);
-      const track = (connection: Duplex): Duplex => this.connections.track(markServer(connection, this.name));
+      const track = (connection: Duplex): Duplex =>
+        this.connections.track(setOwner(markServer(connection, this.name), this.work));
       const stop = network.listen(port, (connection) => accept(this.stallIfFrozen(track(connection))), hosts);
       this.portClosers.add(stop);
       this.hasListened = true;
@@ -163,7 +162,8 @@ export class Kernel implements ContainerMachine {
     };
     const connect: NetworkStack["connect"] = async (address, port) => {
       const wasRunning = this.tasks.size > 0;
-      const connection = this.connections.track(await network.connect(address, port));
+      countWork(STEP_COSTS.connection);
+      const connection = this.connections.track(setOwner(await network.connect(address, port), this.work));
       // The container exited while the connection was being opened.
       if (wasRunning && this.tasks.size === 0) connection.destroy();
       return connection;
@@ -240,6 +240,10 @@ export class Kernel implements ContainerMachine {
     return () => checkpointHandlers?.delete(handler);
   }
 
+  get work(): ContainerWork {
+    return this.options.work;
+  }
+
   get timeSlicer(): TimeSlicer {
     return this.options.turns;
   }
@@ -277,6 +281,7 @@ export class Kernel implements ContainerMachine {
   }
 
   private spawn(start: ProcessStart, from: Task | RootProcessState, reusedPid?: number): Task {
+    countWork(STEP_COSTS.process);
     const parent = from instanceof Task ? from : undefined;
     const env = start.env ?? from.env;
     const inheritedFiles = start.files ?? from.files.fork();
@@ -425,24 +430,24 @@ export class Kernel implements ContainerMachine {
     this.thaw();
   }
 
-  /** Resolves once every process is blocked or has exited. */
-  whenIdle(): Promise<void> {
-    return new Promise((resolve) => {
-      this.idleWaiters.push(resolve);
-      this.checkIdle();
-    });
+  /** See `RunningContainer.whenIdle`. */
+  async whenIdle(patience?: "brief"): Promise<void> {
+    let stepsLeft = BRIEF_WAIT_STEPS;
+    for (let work: ContainerWork | undefined = this.work; work && stepsLeft > 0; work = this.findWorking()) {
+      const { totalSteps } = work;
+      const isLimited = patience === "brief" || work !== this.work;
+      await work.whenIdle(isLimited ? stepsLeft : undefined);
+      stepsLeft -= STEP_COSTS.turn + work.totalSteps - totalSteps;
+    }
   }
 
-  markBusy(): void {
-    this.busyCount++;
-    if (this.busyCount === 1) this.options.activity.begin();
+  /** A server that has yielded may not have replied to this container yet. */
+  private findWorking(): ContainerWork | undefined {
+    return [this.work, ...this.connections.list().map(serverWorkOf)].find((work) => work?.isWorking);
   }
 
-  markIdle(): void {
-    this.busyCount--;
-    if (this.busyCount > 0) return;
-    this.options.activity.end();
-    this.checkIdle();
+  setBusy(isBusy: boolean): void {
+    this.options.onBusyChange?.(isBusy);
   }
 
   /**
@@ -466,13 +471,5 @@ export class Kernel implements ContainerMachine {
     for (const task of this.tasks.values()) {
       if (task.parent === pid) task.parent = this.first;
     }
-  }
-
-  private checkIdle(): void {
-    if (this.busyCount > 0 || this.idleWaiters.length === 0) return;
-    setImmediate(() => {
-      if (this.busyCount > 0) return;
-      for (const resolve of this.idleWaiters.splice(0)) resolve();
-    });
   }
 }

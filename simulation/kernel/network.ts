@@ -8,6 +8,7 @@ import { type Backlog, deliverThrough } from "./backlog.js";
 import { type RelayedUdp, UdpNetwork, type UdpRelay } from "./datagrams.js";
 import { isBroken, OpenPaths, type PathFaults } from "./paths.js";
 import type { StallableEnd } from "./stalls.js";
+import type { ContainerWork } from "./work.js";
 
 /** The net.Socket properties that servers read from a connection. */
 export interface SocketPeer {
@@ -26,6 +27,10 @@ class ConnectionEnd extends Duplex implements StallableEnd {
   peer!: ConnectionEnd;
   /** On the client's end, the container that has accepted the connection. */
   server: ContainerName | undefined;
+  /** The work of the container that has this end. */
+  owner: ContainerWork | undefined;
+  /** Whether Node's TLS or HTTP/2 runs on this end. */
+  isLayered = false;
   inbox: Backlog | undefined;
   private stalledBytes = 0;
   private resumeWrite: (() => void) | undefined;
@@ -88,7 +93,12 @@ class ConnectionEnd extends Duplex implements StallableEnd {
     if (isBuffered) done();
   }
 
+  awaitPackets(): void {
+    for (const { owner } of [this, this.peer]) void owner?.awaitPackets();
+  }
+
   private deliver(chunk: Uint8Array, done: () => void): void {
+    if (this.isLayered || this.peer.isLayered) this.awaitPackets();
     if (this.peer.destroyed) done();
     else if (this.peer.push(chunk)) done();
     else this.resumeWrite = done;
@@ -160,6 +170,24 @@ export function markServer(accepted: Duplex, server: ContainerName | undefined):
   if (accepted instanceof ConnectionEnd) accepted.peer.server = server;
   return accepted;
 }
+
+export function setOwner<T extends Duplex>(connection: T, work: ContainerWork): T {
+  if (connection instanceof ConnectionEnd) connection.owner = work;
+  return connection;
+}
+
+/** Call this before a connection is passed to Node's TLS or HTTP/2, so that the cluster waits for their work. */
+export function markLayered(connection: Duplex): Duplex {
+  if (connection instanceof ConnectionEnd) {
+    connection.isLayered = true;
+    connection.awaitPackets();
+  }
+  return connection;
+}
+
+/** On a client's end, returns the work of the container that has accepted the connection. */
+export const serverWorkOf = (connection: Duplex): ContainerWork | undefined =>
+  connection instanceof ConnectionEnd && connection.server ? connection.peer.owner : undefined;
 
 /** Returns the other end of a connection between simulated programs. */
 export const peerOf = (connection: Duplex): Duplex | undefined =>

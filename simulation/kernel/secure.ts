@@ -5,6 +5,7 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect, createSecureContext, type SecureContext, TLSSocket } from "node:tls";
+import { markLayered } from "./network.js";
 
 /** The CAs that a client trusts, and its own certificate. */
 export interface TlsTrust {
@@ -62,7 +63,7 @@ export function connectTls(
       const credentials = { ca: (ca as string | undefined) ?? [], cert: cert as string, key: key as string };
       const socket = connect({
         ...credentials,
-        socket: stream as Socket,
+        socket: markLayered(stream) as Socket,
         host,
         ...(isHostName ? { servername: host } : {}),
         rejectUnauthorized: !skipsVerification && !verify,
@@ -144,7 +145,7 @@ export function createTlsAcceptor(
   const contextFor = createSniLookup(identity);
 
   const startHandshake = (connection: Duplex): void => {
-    const socket = new TLSSocket(connection as Socket, {
+    const socket = new TLSSocket(markLayered(connection) as Socket, {
       isServer: true,
       secureContext,
       requestCert: identity.requestsClientCertificate,

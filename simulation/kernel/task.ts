@@ -1,3 +1,4 @@
+import { countWork } from "../../api/machinery/work.js";
 import { OutOfMemory, ProcessEnded, SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import type {
@@ -55,8 +56,8 @@ const startEventOf = (causes: ProcessCauses): CommandEvent => ({
 });
 
 /**
- * A simulated process: it runs a program, and implements the system calls that `Process` documents. It counts as busy
- * unless it is blocked in `wait` and has no paused work. When it exits, its pending waits reject with ProcessEnded.
+ * A simulated process: it runs a program, and implements the system calls that `Process` documents. When it exits,
+ * its pending waits reject with ProcessEnded.
  */
 export class Task implements Process, Child {
   args: readonly string[];
@@ -135,7 +136,7 @@ export class Task implements Process, Child {
 
     this.startedAt = kernel.now();
     this.exited = new Promise((resolve) => (this.resolveExited = resolve));
-    kernel.markBusy();
+    kernel.setBusy(true);
     void this.runProgram(program);
   }
 
@@ -176,15 +177,15 @@ export class Task implements Process, Child {
     return this.pause && markHandled(this.pause);
   }
 
-  /** A pause counts as busy. A server's main loop is blocked in `wait`, but its paused handler still owes a reply. */
   private yieldIfDue(): Promise<void> | undefined {
-    const resumed = this.kernel.timeSlicer.yieldIfDue(this.kernel);
+    const { work, timeSlicer } = this.kernel;
+    const resumed = timeSlicer.yieldIfDue(work);
     if (!resumed) return undefined;
-    const markIdle = (): void => this.kernel.markIdle();
-    this.kernel.markBusy();
-    this.exitCleanups.add(markIdle);
+    const endPause = (): void => work.end();
+    work.begin();
+    this.exitCleanups.add(endPause);
     return resumed.then(() => {
-      if (this.exitCleanups.delete(markIdle)) markIdle();
+      if (this.exitCleanups.delete(endPause)) endPause();
       this.pause = undefined;
       this.assertRunning();
       return this.frozen?.isHeld ? this.turn() : undefined;
@@ -208,6 +209,10 @@ export class Task implements Process, Child {
     // After exit, `wait` never subscribes to the promise, so a rejection would be reported as unhandled.
     if (this.hasExited) void markHandled(promise);
     return this.wait((done, fail) => void promise.then(done, fail));
+  }
+
+  awaitHost<T>(operation: Promise<T>): Promise<T> {
+    return this.kernel.work.awaitHost(operation);
   }
 
   background(work: Promise<unknown>): void {
@@ -312,7 +317,7 @@ export class Task implements Process, Child {
     this.exitCleanups.clear();
     this.files.close();
     for (const descriptor of this.descriptors.values()) descriptor.release();
-    if (this.isBusy) this.kernel.markIdle();
+    if (this.isBusy) this.kernel.setBusy(false);
     this.kernel.removeTask(this);
     this.resolveExited(code);
   }
@@ -380,6 +385,7 @@ export class Task implements Process, Child {
     if (!sink) throw new SystemError("EBADF");
     if (typeof data === "string") this.trace?.onOutput(data, fd === 2);
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
+    countWork(bytes.length);
     const isReaderOpen = await this.wait<boolean>((done) => sink.write(bytes, done));
     if (isReaderOpen) return;
     this.signal("PIPE");
@@ -429,7 +435,6 @@ export class Task implements Process, Child {
   private setBusy(isBusy: boolean): void {
     if (this.hasExited || this.isBusy === isBusy) return;
     this.isBusy = isBusy;
-    if (isBusy) this.kernel.markBusy();
-    else this.kernel.markIdle();
+    this.kernel.setBusy(isBusy);
   }
 }

@@ -3,22 +3,28 @@ import {
   isPauseDue,
   type Pausable,
   recordBlockedTime,
-  recordYieldOffer,
+  requireYield,
+  takeCountedSteps,
   takePauseMs,
 } from "../../api/machinery/work.js";
 import type { Process } from "../program.js";
+import { type ClusterActivity, ContainerWork, NO_ACTIVITY, STEP_COSTS } from "./work.js";
 
-/** How long programs may block the event loop, in real milliseconds. */
+/** How many steps programs may take before other work runs. */
+const SLICE_STEPS = 500_000;
+/** Steps only estimate time, so a slice also ends after this long, unless its order must be repeatable. */
 const SLICE_MS = 8;
-/** Waiting programs divide a slice among them, but each may run for at least this long. */
-const MIN_TURN_MS = 1;
+/** Even a repeatable slice ends after this much CPU time, so that the API keeps responding. */
+const MAX_SLICE_MS = 1000;
+/** Waiting programs divide a slice among them, but each gets at least this share. */
+const MIN_SHARE = 1 / 8;
 /** So many programs of a container resume together unless the cluster is busy. A pause then keeps their order. */
 const MAX_PROGRAMS_IN_STEP = 8;
 /** For this many consecutive slices, the programs of different containers resume together too. */
 const MAX_SHARED_SLICES = 3;
 const MAX_PROGRAMS_PER_SLICE = 256;
-/** A slice that takes longer than this had a step that could not pause. */
-const SLOW_SLICE_MS = 100;
+/** A slice that exceeds either limit had an operation that could not pause. */
+const SLOW_SLICE = { steps: 10 * SLICE_STEPS, ms: 100 };
 /** After this many consecutive slices, other work gets an equal share of the time. */
 const MAX_CONSECUTIVE_SLICES = 25;
 /** An event loop iteration shorter than this is considered idle. */
@@ -34,24 +40,45 @@ function afterOtherWork(done: () => void, waitStart = performance.now(), iterati
   });
 }
 
+interface Slice {
+  steps: number;
+  readonly elapsedMs: () => number;
+}
+
+/** The part of a slice in which the programs of one container run, and the servers that they call. */
+interface Turn {
+  readonly slice: Slice;
+  readonly container: ContainerWork;
+  stepsLeft: number;
+  readonly deadline: number;
+}
+
 /**
  * Time slicing for all containers of a cluster. Programs share the cluster's thread, so a long-running one must yield.
  * Under load, programs resume one at a time, so that their slow steps do not add up. Containers take turns, so that one
- * with many processes does not starve the others.
+ * with many processes does not starve the others. A program that wakes up outside a turn yields at its first offer.
  */
 export class TimeSlicer {
-  /** When the running program must yield. */
-  private deadline = 0;
+  private turn: Turn | undefined;
   private consecutiveSlices = 0;
+  private wasSlow = false;
   private isSliceScheduled = false;
   /** The callbacks that resume programs, by container. The first container is next. */
-  private readonly queues = new Map<object, (() => void)[]>();
+  private readonly queues = new Map<ContainerWork, (() => void)[]>();
   private waitingCount = 0;
+  /** Stands for callers that are in no container. */
+  private readonly ownWork = new ContainerWork(NO_ACTIVITY);
 
-  /** Returns a promise to await if the caller's time is used up, and otherwise undefined. */
-  yieldIfDue(container: object = this): Promise<void> | undefined {
-    recordYieldOffer();
-    if (!isPauseDue() && performance.now() < this.deadline) return undefined;
+  constructor(private readonly activity: ClusterActivity = NO_ACTIVITY) {}
+
+  /** Returns a promise to await if the caller's turn is over, and otherwise undefined. */
+  yieldIfDue(container = this.ownWork): Promise<void> | undefined {
+    const { turn } = this;
+    if (turn) {
+      this.charge(turn, container);
+      if (turn.stepsLeft > 0 && !this.isOutOfTime(turn)) return undefined;
+      this.endTurn();
+    }
     return new Promise((resume) => {
       const queue = this.queues.get(container);
       if (queue) queue.push(resume);
@@ -61,75 +88,113 @@ export class TimeSlicer {
     });
   }
 
+  private charge(turn: Turn, container: ContainerWork): void {
+    const steps = STEP_COSTS.turn + takeCountedSteps();
+    turn.stepsLeft -= steps;
+    turn.slice.steps += steps;
+    container.charge(steps);
+  }
+
+  private isOutOfTime({ slice, container, deadline }: Turn): boolean {
+    if (performance.now() < deadline) return false;
+    return !this.activity.isRepeatable || !container.isAwaited || slice.elapsedMs() > MAX_SLICE_MS;
+  }
+
+  private endTurn(): void {
+    if (this.turn) this.charge(this.turn, this.turn.container);
+    this.turn = undefined;
+    requireYield();
+  }
+
+  private get hasAwaitedProgram(): boolean {
+    for (const container of this.queues.keys()) if (container.isAwaited) return true;
+    return false;
+  }
+
+  /** One turn of the event loop is not enough after slow work, because a client's request needs several. */
+  private get needsBreak(): boolean {
+    if (this.wasSlow || this.consecutiveSlices > MAX_CONSECUTIVE_SLICES) return true;
+    return !this.activity.isRepeatable && isPauseDue();
+  }
+
   private scheduleSlice(): void {
     this.isSliceScheduled = true;
-    if (this.isQuiet()) {
-      this.startSharedSlice();
-      return;
-    }
-    const start = (): void => this.startSlice();
+    if (this.isQuiet()) this.startSharedSlice();
+    else if (this.needsBreak) void this.takeBreak().then(() => this.startSlice());
+    else this.startSlice();
+  }
+
+  private takeBreak(): Promise<void> {
     const pauseMs = takePauseMs();
-    // One turn of the event loop is not enough after slow work, because a client's request needs several.
-    if (pauseMs > 0) setTimeout(start, pauseMs);
-    else if (this.consecutiveSlices > MAX_CONSECUTIVE_SLICES) afterOtherWork(start);
-    else start();
+    const ended = new Promise<void>((resolve) =>
+      pauseMs > 0 ? setTimeout(resolve, pauseMs) : afterOtherWork(resolve),
+    );
+    return this.hasAwaitedProgram ? this.activity.awaitHost(ended) : ended;
   }
 
   private isQuiet(): boolean {
-    return this.consecutiveSlices < MAX_SHARED_SLICES && this.waitingCount <= MAX_PROGRAMS_IN_STEP && !isPauseDue();
+    return this.consecutiveSlices < MAX_SHARED_SLICES && this.waitingCount <= MAX_PROGRAMS_IN_STEP && !this.needsBreak;
   }
 
-  /** The pause lasts one immediate, so a server responds before its waiting client counts as idle. */
   private startSharedSlice(): void {
-    let elapsedMs: (() => number) | undefined;
+    let slice: Slice | undefined;
     setImmediate(() => {
       if (!this.isQuiet()) {
         this.scheduleSlice();
         return;
       }
-      elapsedMs = startCpuStopwatch();
+      slice = { steps: 0, elapsedMs: startCpuStopwatch() };
       this.isSliceScheduled = false;
-      while (this.waitingCount > 0) this.resumeNext();
+      while (this.waitingCount > 0) this.resumeNext(slice);
     });
     setImmediate(() => {
-      if (elapsedMs) this.recordSlice(elapsedMs());
+      if (slice) this.endSlice(slice);
     });
   }
 
   /** Node runs all microtasks between two immediates, so each turn has ended before the next one begins. */
   private startSlice(): void {
     const programCount = Math.min(this.waitingCount, MAX_PROGRAMS_PER_SLICE);
-    let elapsedMs: (() => number) | undefined;
+    const maxMs = this.activity.isRepeatable ? MAX_SLICE_MS : SLICE_MS;
+    // A program that waits behind spinning programs will still go on.
+    if (this.hasAwaitedProgram) this.activity.recordProgress(0);
+    let slice: Slice | undefined;
     for (let i = 0; i < programCount; i++) {
       setImmediate(() => {
-        elapsedMs ??= startCpuStopwatch();
-        if (i === 0 || elapsedMs() < SLICE_MS) this.resumeNext();
+        this.endTurn();
+        slice ??= { steps: 0, elapsedMs: startCpuStopwatch() };
+        if (i === 0 || (slice.steps < SLICE_STEPS && slice.elapsedMs() < maxMs)) this.resumeNext(slice);
       });
     }
-    setImmediate(() => this.endSlice(elapsedMs?.() ?? 0));
+    setImmediate(() => {
+      this.isSliceScheduled = false;
+      if (slice) this.endSlice(slice);
+      if (this.waitingCount > 0) this.scheduleSlice();
+    });
   }
 
-  private resumeNext(): void {
+  private resumeNext(slice: Slice): void {
     if (this.waitingCount === 0) return;
     const [[container, queue]] = this.queues;
     const staysInStep = queue.length <= MAX_PROGRAMS_IN_STEP && this.consecutiveSlices <= MAX_CONSECUTIVE_SLICES;
     const resumed = queue.splice(0, staysInStep ? queue.length : 1);
     this.queues.delete(container);
     if (queue.length > 0) this.queues.set(container, queue);
-    this.deadline = performance.now() + Math.max(MIN_TURN_MS, (SLICE_MS * resumed.length) / this.waitingCount);
+    const share = Math.max(MIN_SHARE, resumed.length / this.waitingCount);
+    // The steps since the last turn were not those of a program.
+    takeCountedSteps();
+    this.turn = { slice, container, stepsLeft: share * SLICE_STEPS, deadline: performance.now() + share * SLICE_MS };
     this.waitingCount -= resumed.length;
     for (const resume of resumed) resume();
   }
 
-  private recordSlice(elapsedMs: number): void {
+  private endSlice(slice: Slice): void {
+    this.endTurn();
     this.consecutiveSlices = this.waitingCount > 0 ? this.consecutiveSlices + 1 : 0;
-    if (elapsedMs > SLOW_SLICE_MS) recordBlockedTime(elapsedMs);
-  }
-
-  private endSlice(elapsedMs: number): void {
-    this.isSliceScheduled = false;
-    this.recordSlice(elapsedMs);
-    if (this.waitingCount > 0) this.scheduleSlice();
+    const elapsedMs = slice.elapsedMs();
+    const slowMs = this.activity.isRepeatable ? MAX_SLICE_MS : SLOW_SLICE.ms;
+    this.wasSlow = slice.steps > SLOW_SLICE.steps || elapsedMs > slowMs;
+    if (this.wasSlow) recordBlockedTime(elapsedMs);
   }
 }
 
@@ -144,13 +209,7 @@ export async function runPausable<T>(process: Pick<Process, "turn">, work: Pausa
 
 /** Runs a step that may be slow and cannot pause. Other work gets its time between two slow ones. */
 export async function runInTurn<T>(process: Pick<Process, "turn">, step: () => T): Promise<T> {
-  await process.turn();
-  while (isPauseDue()) await process.turn();
-  const elapsedMs = startCpuStopwatch();
-  try {
-    return step();
-  } finally {
-    const ms = elapsedMs();
-    if (ms > SLOW_SLICE_MS) recordBlockedTime(ms);
-  }
+  // Another program may resume first, and use up the turn.
+  for (let pause = process.turn(); pause; pause = process.turn()) await pause;
+  return step();
 }

@@ -1,4 +1,3 @@
-import { maxBackdateMs } from "../container.js";
 import type { KernelClock } from "../kernel/kernel.js";
 
 interface ContainerTimer {
@@ -9,7 +8,6 @@ interface ContainerTimer {
 /** The clock of a lazily started container. It stays at the container's start time until its programs first block. */
 export class ContainerClock implements KernelClock {
   private frozenAt: number | undefined;
-  private frozenUntil = 0;
   private readonly timers = new Set<ContainerTimer>();
 
   constructor(
@@ -17,14 +15,13 @@ export class ContainerClock implements KernelClock {
     startedAt: number,
     /** Whether the container's timers are scheduled as background work. */
     private readonly isRoutine: boolean,
-    /** Called before a timer fires, with its delay and how late it is. */
-    private readonly onWakeUp: (delayMs: number, lateMs: number) => void,
+    /** Called before a timer fires, with how late it is. */
+    private readonly onWakeUp?: (lateMs: number) => void,
   ) {
     if (startedAt < time.now()) this.backdate(startedAt);
   }
 
   now(): number {
-    if (this.frozenAt !== undefined && performance.now() > this.frozenUntil) this.backdate(undefined);
     return this.frozenAt ?? this.time.now();
   }
 
@@ -37,7 +34,7 @@ export class ContainerClock implements KernelClock {
     const timer: ContainerTimer = { due: this.time.now() + Math.max(wait, 0) };
     const fire = (): void => {
       this.timers.delete(timer);
-      this.onWakeUp(ms, this.time.now() - timer.due);
+      this.onWakeUp?.(this.time.now() - timer.due);
       run();
     };
     this.timers.add(timer);
@@ -57,6 +54,5 @@ export class ContainerClock implements KernelClock {
   /** Freezes the clock at an earlier time, or lets it show the cluster's current time again. */
   backdate(time: number | undefined): void {
     this.frozenAt = time;
-    if (time !== undefined) this.frozenUntil = performance.now() + maxBackdateMs(this.time.now() - time);
   }
 }

@@ -71,6 +71,7 @@ export class KernelContainer implements RunningContainer {
       missingPaths,
       memoryLimit: kernel.exceededLimit,
       hasFilledRoot: kernel.rootQuota?.hasRefused,
+      hasSpun: kernel.work.hasSpun,
       declaredUsage: kernel.declaredUsage,
     };
   }
@@ -87,8 +88,12 @@ export class KernelContainer implements RunningContainer {
     return this.parts.hasWritten();
   }
 
-  whenIdle(): Promise<void> {
-    return this.parts.kernel.whenIdle();
+  get isWorking(): boolean {
+    return this.parts.kernel.work.isWorking;
+  }
+
+  whenIdle(patience?: "brief"): Promise<void> {
+    return this.parts.kernel.whenIdle(patience);
   }
 
   handlesSignal(signal: Signal): boolean {

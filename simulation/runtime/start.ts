@@ -11,7 +11,6 @@ import { DEFAULT_PATH } from "../kernel/find.js";
 import { Kernel, type KernelOptions } from "../kernel/kernel.js";
 import type { PidNamespaces } from "../kernel/pids.js";
 import { resolveAccount } from "./account.js";
-import type { BusyTimeLimiter } from "./busy-limit.js";
 import { ContainerClock } from "./clock.js";
 import { ContainerInput } from "./input.js";
 import { MainProcess } from "./main-process.js";
@@ -56,7 +55,6 @@ function mayBindLowPorts({ standIn }: ContainerConfig, image: Image, uid: number
 }
 
 interface ContainerStartOptions extends Omit<KernelOptions, "hostname"> {
-  readonly activity: BusyTimeLimiter;
   readonly isStrict: boolean;
 }
 
@@ -90,11 +88,12 @@ export function startContainer(
   pidNamespaces: PidNamespaces,
 ): RunningContainer {
   const image = imageOf(config.image);
-  const onWakeUp = (delayMs: number, lateMs: number): void => {
-    kernelOptions.activity.noteSleep(delayMs);
-    config.onWakeUp?.(lateMs);
-  };
-  const clock = new ContainerClock(kernelOptions.clock, config.startedAt, config.isBackgroundWork === true, onWakeUp);
+  const clock = new ContainerClock(
+    kernelOptions.clock,
+    config.startedAt,
+    config.isBackgroundWork === true,
+    config.onWakeUp,
+  );
   const kernel: Kernel = new Kernel({
     ...kernelOptions,
     printsStackTraces: image.main !== undefined,
@@ -134,7 +133,7 @@ export function startContainer(
   quota.attach(storage.quota);
   void main.exited.then(() => quota.detach());
   setForeground(stdio, main.pid);
-  void kernel.whenIdle().then(() => clock.backdate(undefined));
+  void kernel.whenIdle("brief").then(() => clock.backdate(undefined));
   return new KernelContainer({
     kernel,
     clock,

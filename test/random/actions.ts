@@ -1,8 +1,7 @@
 /** The actions that sequences are made of. An action is a line of words, such as `apply default db 3 nginx:1.27`. */
-import { setImmediate } from "node:timers/promises";
-import type { ManualClock } from "../../cluster/index.js";
+import type { Cluster, ManualClock } from "../../cluster/index.js";
 import { checkAtRest } from "./convergence.js";
-import { IMAGES, NAMESPACES, NODES, SERVICE_TYPES, WORKLOADS } from "./manifests.js";
+import { core, IMAGES, NAMESPACES, NODES, SERVICE_TYPES, WORKLOADS } from "./manifests.js";
 import type { Simulation } from "./simulation.js";
 import { sleepAndWake } from "./sleep.js";
 import * as user from "./user-actions.js";
@@ -15,7 +14,7 @@ export interface Action {
   run(simulation: Simulation, ...args: string[]): unknown;
 }
 
-const action = (weight: number, args: Action["args"], run: Action["run"]): Action => ({ weight, args, run });
+export const action = (weight: number, args: Action["args"], run: Action["run"]): Action => ({ weight, args, run });
 
 /** Selects one of the objects that exist when the action runs, modulo their number. */
 const INDEX = Array.from({ length: 12 }, (_, i) => i);
@@ -87,16 +86,18 @@ export const CLUSTER_ACTIONS: Readonly<Record<string, Action>> = {
 
 const TURNS = Array.from({ length: 24 }, (_, i) => i + 1);
 
-async function yieldTurns(turns: number): Promise<void> {
-  for (let i = 0; i < turns; i++) await setImmediate();
+/** An empty patch takes one turn. After any pause that is not a call, the next call would let the cluster finish. */
+async function yieldTurns({ client }: Cluster, turns: number): Promise<void> {
+  const namespaces = client.resource(core("namespaces"));
+  for (let i = 0; i < turns; i++) await namespaces.patch("", "default", "application/merge-patch+json", {});
 }
 
 /** These let the controllers do part of their work, so that the next action finds them between two writes. */
 export const PAUSES: Readonly<Record<string, Action>> = {
-  yield: action(3, [TURNS], (_, turns) => yieldTurns(Number(turns))),
+  yield: action(3, [TURNS], ({ current }, turns) => yieldTurns(current.cluster, Number(turns))),
   "run-timers": action(1, [[1, 3, 10], TURNS], ({ current }, seconds, turns) => {
     (current.cluster.clock as ManualClock).advance(ms(seconds));
-    return yieldTurns(Number(turns));
+    return yieldTurns(current.cluster, Number(turns));
   }),
 };
 

@@ -25,8 +25,8 @@ const STEP_SHAPES = [
   [USER_ACTIONS, PAUSES, CLUSTER_ACTIONS],
 ];
 
-/** A sequence depends only on its seed, never on what the cluster does. */
-export function generate(seed: number, length: number): Sequence {
+/** A sequence depends only on its seed, never on what the cluster does. Half of its steps begin with an extra action. */
+export function generate(seed: number, length: number, extraActions?: Readonly<Record<string, Action>>): Sequence {
   const random = seededRandom(seed);
   const pick = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)];
   const actionFrom = (group: Readonly<Record<string, Action>>): string => {
@@ -35,6 +35,7 @@ export function generate(seed: number, length: number): Sequence {
   };
   const step = (): string => {
     const actions = pick(STEP_SHAPES).map(actionFrom);
+    if (extraActions && random() < 0.5) actions.unshift(actionFrom(extraActions));
     return [...actions, ...(random() < 0.4 ? ["rest"] : [])].join("; ");
   };
   return {

@@ -9,6 +9,7 @@ import { type Descriptor, readableDescriptor, writableDescriptor } from "../../s
 import { Kernel } from "../../simulation/kernel/kernel.js";
 import { VirtualNetwork, type VirtualNetworkOptions } from "../../simulation/kernel/network.js";
 import { TimeSlicer } from "../../simulation/kernel/turns.js";
+import { ContainerWork, NO_ACTIVITY } from "../../simulation/kernel/work.js";
 import type { Child, Program } from "../../simulation/program.js";
 import { COMMANDS } from "../../simulation/shell/commands.js";
 
@@ -91,13 +92,12 @@ export function boot({
   });
   const tree = new FileTree(volume, mounts);
   const wires = new VirtualNetwork(route ? { route } : {});
-  let working = 0;
   const kernel = new Kernel({
     hostname: "web-0",
     network: wires.createStack("10.244.1.2", queryDns),
     clock,
     turns: new TimeSlicer(),
-    activity: { begin: () => void working++, end: () => void working-- },
+    work: new ContainerWork(NO_ACTIVITY),
   });
   const files = new FileTreeView(tree, user);
   const variables = new Map(Object.entries({ PATH: "/bin", HOME: "/root", ...env }));
@@ -121,7 +121,7 @@ export function boot({
     wires,
     start,
     /** Whether any process is busy. */
-    isAtWork: () => working > 0,
+    isAtWork: () => kernel.work.isWorking,
     /** Runs a command to its end; time does not pass by itself. */
     async run(args: readonly string[], stdin: string | Uint8Array = ""): Promise<Result> {
       const [out, error] = [collector(), collector()];

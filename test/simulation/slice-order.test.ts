@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { TimeSlicer } from "../../simulation/kernel/turns.js";
+import { ContainerWork, NO_ACTIVITY } from "../../simulation/kernel/work.js";
 
 it("resumes a server that yields in its client's turn before the next immediate", async () => {
   let now = 0;
@@ -7,8 +8,8 @@ it("resumes a server that yields in its client's turn before the next immediate"
   const spy = vi.spyOn(performance, "now").mockImplementation(() => (now += 10));
   onTestFinished(() => spy.mockRestore());
   const slicer = new TimeSlicer();
-  await slicer.yieldIfDue({});
-  const server = slicer.yieldIfDue({})?.then(() => "server");
+  await slicer.yieldIfDue(new ContainerWork(NO_ACTIVITY));
+  const server = slicer.yieldIfDue(new ContainerWork(NO_ACTIVITY))?.then(() => "server");
   const idleCheck = new Promise((resolve) => setImmediate(resolve, "idle check"));
   expect(await Promise.race([server, idleCheck])).toBe("server");
 });

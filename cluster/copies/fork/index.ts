@@ -98,7 +98,11 @@ async function startForkComponents(plane: ControlPlane, listening: Promise<unkno
     await Promise.all([plane.server.start({ bootstrap: false }), plane.updateApiEndpoints?.()]);
     // Unless DNS is turned off, port 0 lets the system choose a free port.
     await startComponentsAndDns(plane, options.dnsPort === false ? false : 0, shutdown);
-    if (plane.ingress) (await import("../../network/ingress/index.js")).startIngressStatus(plane, shutdown);
+    if (plane.ingress)
+      (await controllerContext.activity.awaitHost(import("../../network/ingress/index.js"))).startIngressStatus(
+        plane,
+        shutdown,
+      );
   } catch (error) {
     plane.haltError = error as Error;
     log.error({ error: String(error) }, "part of a fork failed to start");
@@ -112,7 +116,7 @@ async function startForkComponents(plane: ControlPlane, listening: Promise<unkno
  * or stops meanwhile.
  */
 export const createFork = (origin: ControlPlane, forkLease?: ForkLease): Promise<Fork> =>
-  whenCopyable(origin, (copyVolumes) => startFork(origin, forkLease, copyVolumes));
+  origin.callOrder.run(() => whenCopyable(origin, (copyVolumes) => startFork(origin, forkLease, copyVolumes)));
 
 async function startFork(
   origin: ControlPlane,
@@ -126,7 +130,8 @@ async function startFork(
   let starting: Promise<void> | undefined;
   let stopping: Promise<void> | undefined;
   const { store, folder } = copyState(origin, shutdown, copyVolumes);
-  const hasSlowServer = origin.pods?.kubelet.containerAccess.hasSlowServer();
+  const mayLoseReadiness = origin.pods?.kubelet.containerAccess.mayLoseReadiness();
+  const hasUnfinishedWork = origin.controllerContext.activity.isBusy;
   const clock = forkClock(origin.clock);
   let url = "";
   const audit =
@@ -199,11 +204,10 @@ async function startFork(
   try {
     const { port, dnsPort, server } = await listening;
     if (stopping) throw clusterStoppedError();
-    // If the origin's controllers are busy, the copied state contains unfinished work, so start the fork's controllers
-    // now.
-    if (origin.controllerContext.activity.isBusy) void ensureStarted();
-    // A slow server starts over in the fork, so its pod must be unready before a client can see it.
-    if (hasSlowServer) await plane.startupGate.wait();
+    if (hasUnfinishedWork) void ensureStarted();
+    // A server starts over in the fork. If it needs time for that, its pod must be unready before a client can see it.
+    if (mayLoseReadiness) await plane.startupGate.wait();
+    await Promise.all([origin.callOrder.catchUp(), plane.callOrder.catchUp()]);
     // These DNS ports are known only once they are open.
     if (config.options.dns?.grpc || config.options.dns?.extra) await ensureStarted();
     if (stopping) throw clusterStoppedError();

@@ -46,7 +46,8 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
   port = listener.port;
   plane.apiListener = {
     port,
-    accept: async (connection) => config.tlsTerminator().acceptInProcess(connection, await getServer()),
+    accept: async (connection) =>
+      config.tlsTerminator().acceptInProcess(connection, await plane.controllerContext.activity.awaitHost(getServer())),
   };
   shutdown.add(() => listener.close());
   shutdown.add(async () => (await lazyHttpServer)?.closeStreams());

@@ -4,12 +4,14 @@ import type { FaultFacts } from "../../../diagnosis/faults.js";
 import type { SimulatedPods } from "../../components/simulated-pods.js";
 import type { StartupGate } from "../../components/startup-gate.js";
 import type { MachineFault } from "./options.js";
+import type { CallOrder } from "../../calls/order.js";
 
 /** The parts of the control plane that these faults act on. */
 export interface MachineContext {
   readonly client: Client;
   readonly informers: Informers;
   readonly pods: SimulatedPods | undefined;
+  readonly callOrder: CallOrder;
   readonly startupGate: Pick<StartupGate, "wait">;
   readonly controllerContext: { readonly activity: ActivityTracker };
 }

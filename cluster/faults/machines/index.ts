@@ -1,6 +1,5 @@
 /** Applies the faults of nodes, containers and the network. */
 
-import { waitAtMost } from "../../../kubelet/programs/pod-work.js";
 import { checkOptionNames, checkStrings, invalidFault } from "../../../server/faults/check.js";
 import { freeze, kill } from "./containers.js";
 import type { AppliedFault, MachineContext } from "./context.js";
@@ -8,8 +7,6 @@ import { powerOff, stopKubelet } from "./nodes.js";
 import { MACHINE_FAULT_OPTIONS, type MachineFault, machineTypesOf } from "./options.js";
 import { partition } from "./partitions.js";
 
-/** The controllers are never idle while a client is in a write loop. */
-const MAX_REACTION_MS = 2000;
 const LIST_OPTIONS = ["partition", "from"];
 
 export function checkMachineFault(fault: MachineFault): void {
@@ -35,12 +32,12 @@ function apply(context: MachineContext, options: MachineFault): Promise<AppliedF
 async function awaitReaction({ controllerContext, pods }: MachineContext, options: MachineFault): Promise<void> {
   if (options.node !== undefined) return;
   await pods?.realRuntime?.applyNetworkFaults();
-  await waitAtMost(controllerContext.activity.whenIdle(), MAX_REACTION_MS);
+  await controllerContext.activity.settle();
 }
 
 export async function applyMachineFault(context: MachineContext, options: MachineFault): Promise<AppliedFault> {
   // A fork's containers must run before they can fail.
-  await context.startupGate.wait();
+  await context.callOrder.run(() => context.startupGate.wait());
   const fault = await apply(context, options);
   await awaitReaction(context, options).catch(async (error) => {
     await fault.end();

@@ -22,21 +22,13 @@ export interface HostAccess {
   listen(key: string, connect: () => Promise<Duplex>, port?: number): Promise<number>;
 }
 
-/**
- * Before connecting, wait at most this long for the controllers to finish their work. A busy cluster may never become
- * idle.
- */
-const MAX_SETTLE_MS = 2000;
 /** The limit on forwarded ports, because each one uses a file descriptor. */
 const MAX_PORTS = 500;
 
 /** Waits for pending work, so that a pod that has just become ready is also in DNS and in its Services. */
 async function waitForControllers({ controllerContext: { activity }, startupGate }: ControlPlane): Promise<void> {
   await startupGate.wait();
-  // `defer` calls back when no other work remains. It must be called between `begin` and `end`.
-  activity.begin();
-  await new Promise<void>((resolve) => activity.defer(resolve, MAX_SETTLE_MS));
-  activity.end();
+  await activity.settle();
 }
 
 export function createHostAccess(plane: ControlPlane): HostAccess {

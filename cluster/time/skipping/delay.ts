@@ -1,3 +1,5 @@
+import { OUTSIDE_CLIENT_WAIT_MS } from "../../../client/component/outside-clients.js";
+
 /**
  * The inputs for deciding when an idle cluster may skip ahead to its next timer. Times come from `performance.now()`.
  */
@@ -15,8 +17,7 @@ export interface SkipState {
   readonly skipCount: number;
 }
 
-/** How long a watching client has to react to a change before time skips. */
-export const REACTION_MS = 20;
+export const REACTION_MS = OUTSIDE_CLIENT_WAIT_MS.reaction;
 /** Once no request has arrived for this long, the pauses between skips start to grow. */
 const SLOWDOWN_AFTER_MS = 1000;
 /**

@@ -1,5 +1,6 @@
 /** Advances the cluster's time automatically. docs/testing.md describes it for users. */
 
+import { OUTSIDE_CLIENT_WAIT_MS } from "../../../client/component/outside-clients.js";
 import type { ActivityTracker } from "../../../client/component/types.js";
 import { MAX_TIMER_MS } from "../../../client/helpers/time.js";
 import type { Store } from "../../../storage/index.js";
@@ -9,7 +10,7 @@ import { delayBeforeSkip, type SkipState } from "./delay.js";
 
 interface SkippingOptions {
   readonly clock: SkippingClock;
-  readonly activity: Pick<ActivityTracker, "whenIdle">;
+  readonly activity: Pick<ActivityTracker, "whenIdle" | "settle">;
   readonly store: Pick<Store, "watch" | "revision">;
   /** Whether something that runs in real time, such as a local process, keeps the clock from skipping. */
   readonly isHeld?: () => boolean;
@@ -19,21 +20,10 @@ interface SkippingOptions {
   onError(error: unknown): void;
 }
 
-/**
- * After firing a timer, wait at most this long (in real time) for the resulting work before firing the next. Otherwise
- * a slow webhook could block all other timers.
- */
-const TIMER_WORK_TIMEOUT_MS = 100;
 const HELD_POLL_MS = 200;
 
-/** Waits until the cluster is idle, but no longer than `TIMER_WORK_TIMEOUT_MS`. */
 async function waitForTimerWork(activity: SkippingOptions["activity"]): Promise<void> {
-  let timeout: NodeJS.Timeout | undefined;
-  await Promise.race([
-    activity.whenIdle(),
-    new Promise((resolve) => (timeout = setTimeout(resolve, TIMER_WORK_TIMEOUT_MS))),
-  ]);
-  clearTimeout(timeout);
+  await activity.settle({ outsideMs: OUTSIDE_CLIENT_WAIT_MS.responseBetweenTimers });
 }
 
 /** A sleep that can be ended early. It does not keep the process alive. */

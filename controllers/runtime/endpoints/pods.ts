@@ -12,8 +12,8 @@ import { formatTimestamp, parseTime } from "../../../client/helpers/time.js";
 import { indexBySelector, listByLabels } from "../label-index.js";
 
 export const HEADLESS_SERVICE_LABEL = "service.kubernetes.io/headless";
-/** How long the endpoints of a service may lag behind changes of its pods, in real milliseconds. */
-export const ENDPOINTS_BATCH_PERIOD_MS = 50;
+/** By how many tasks of a busy cluster the endpoints of a service may lag behind changes of its pods. */
+export const ENDPOINTS_BATCH_TASKS = 500;
 /** Services with fewer endpoints are updated immediately, as upstream does: batching only helps large ones. */
 export const MIN_ENDPOINTS_TO_BATCH = 16;
 /** The cost of writing one endpoint, if examining one pod costs 1. */

@@ -1,11 +1,10 @@
 /** The directories that back disks. A provisioned disk's directory is named after its volume. */
-import { utimesSync } from "node:fs";
-import { mkdir, rm } from "node:fs/promises";
+import { mkdirSync, rmSync, utimesSync } from "node:fs";
 import { join, sep } from "node:path";
 import { isManual } from "../../../client/clock/clock.js";
-import type { Clock } from "../../../client/component/types.js";
+import type { ControllerContext } from "../../../client/component/types.js";
 import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../client/helpers/disk-folders.js";
-import { removeTree } from "../../../client/helpers/remove-tree.js";
+import { removeTree, removeTreeSync } from "../../../client/helpers/remove-tree.js";
 import { moveToTrash } from "../../../client/helpers/trash.js";
 import type { PersistentVolume } from "../api.js";
 import { createSnapshotFolders, type SnapshotFolders, type VolumeCopier } from "./snapshot-folders.js";
@@ -32,7 +31,8 @@ export interface VolumeDirectories {
  * Manages the volume directories under `root`, which is created on first use. Volume names must be DNS subdomains, so
  * no path can escape `root`.
  */
-export function createDirectories(root: string, copier?: VolumeCopier, clock?: Clock): VolumeDirectories {
+export function createDirectories(root: string, copier?: VolumeCopier, cluster?: Pick<ControllerContext, "clock" | "activity">): VolumeDirectories {
+  const { clock, activity } = cluster ?? {};
   const path = (name: string): string => {
     if (!isDiskFolderName(name)) throw new Error(`"${name}" is no name of a volume`);
     return join(root, name);
@@ -43,16 +43,17 @@ export function createDirectories(root: string, copier?: VolumeCopier, clock?: C
   };
   const create = async (name: string): Promise<string> => {
     const directory = path(name);
-    if (await mkdir(directory, { recursive: true })) touch(directory);
+    if (mkdirSync(directory, { recursive: true })) touch(directory);
     return directory;
   };
   const remove = async (name: string): Promise<void> => {
     const trash = join(root, `.${name}.gone`);
-    await removeTree(trash);
+    removeTreeSync(trash);
     moveToTrash(path(name), trash);
-    await removeTree(trash);
+    const removal = removeTree(trash);
+    await (activity?.awaitHost(removal) ?? removal);
     // Also remove the record of file ownership (simulation/files/disks.ts).
-    await rm(join(root, `.${name}.owners`), { force: true });
+    rmSync(join(root, `.${name}.owners`), { force: true });
   };
   const disks = createDiskFolders(root);
   /**
@@ -68,7 +69,7 @@ export function createDirectories(root: string, copier?: VolumeCopier, clock?: C
     create,
     async createLostAndFound(name) {
       const directory = join(path(name), "lost+found");
-      await mkdir(directory, { recursive: true, mode: 0o700 });
+      mkdirSync(directory, { recursive: true, mode: 0o700 });
       touch(directory);
       touch(path(name));
     },

@@ -16,9 +16,9 @@ import { type BoundObjects, createClaims, getPodNode, type ObjectFinder } from "
 import { isDiscoverable, type OpenIdDocuments, openIdDocuments } from "./discovery.js";
 import type { PublicKey, SigningKey } from "./keys.js";
 import { createSecretClaims, type TokenTracker } from "./secret-tokens.js";
-import { serviceAccountTokenAuthenticator } from "./verify.js";
+import { serviceAccountTokenAuthenticator, type TokenVerifierOptions } from "./verify.js";
 
-export interface TokenOptions {
+export interface TokenOptions extends Pick<TokenVerifierOptions, "awaitHost"> {
   readonly store: Pick<StoreView, "get">;
   /** The cluster's clock. */
   now(): number;
@@ -107,6 +107,7 @@ export function createTokens({
   keys,
   jwksUri,
   trackLegacyToken,
+  awaitHost,
 }: TokenOptions): ServiceAccountTokens {
   const find = createObjectFinder(store);
   const grant: ServiceAccountTokens["grant"] = (
@@ -141,6 +142,7 @@ export function createTokens({
       find,
       now,
       trackLegacyToken,
+      awaitHost,
     }),
     grant,
     issueForSecret: (account, tokenSecret) => signToken(createSecretClaims(account, tokenSecret), keys.signing()),

@@ -16,7 +16,7 @@ import type { PublicKey } from "./keys.js";
 import { parseClaims, parseSecretClaims } from "./payload.js";
 import { SECRET_ISSUER, type SecretTokenOptions, validateSecretToken } from "./secret-tokens.js";
 
-interface TokenVerifierOptions extends SecretTokenOptions {
+export interface TokenVerifierOptions extends SecretTokenOptions {
   /** The issuers whose tokens are checked. */
   readonly issuers: readonly string[];
   /** The audiences to assume for a token that has no `aud` claim. */
@@ -24,6 +24,8 @@ interface TokenVerifierOptions extends SecretTokenOptions {
   keys(): readonly PublicKey[];
   /** The cluster's clock. */
   now(): number;
+  /** Lets the cluster wait for the check of a signature, which Node does in the background. */
+  readonly awaitHost?: <T>(operation: Promise<T>) => Promise<T>;
 }
 
 const loadJose = loadOnce(() => import("jose"));
@@ -137,6 +139,7 @@ export function serviceAccountTokenAuthenticator({
   audiences: apiAudiences,
   keys,
   now,
+  awaitHost = (operation) => operation,
   ...secretOptions
 }: TokenVerifierOptions): TokenAuthenticator {
   /** An LRU cache of verified tokens, keyed by digest. */
@@ -179,7 +182,7 @@ export function serviceAccountTokenAuthenticator({
     const isSecretToken = parsed.issuer === SECRET_ISSUER && !(isKnownIssuer && parsed.isBound);
     if (!isKnownIssuer && !isSecretToken) return undefined;
 
-    return verifySignature(token, parsed.header, keys).then((payload) => {
+    return awaitHost(verifySignature(token, parsed.header, keys)).then((payload) => {
       const signed = isSecretToken
         ? toSecretToken(payload, token, secretOptions)
         : toBoundToken(parseClaims(payload), secretOptions);

@@ -1,6 +1,7 @@
 /** Answers gRPC's health checks. Source: test/images/agnhost/grpc-health-checking. */
 import type { ServerHttp2Stream } from "node:http2";
 import { formatDuration } from "../../../api/kinds/time.js";
+import { markLayered } from "../../kernel/network.js";
 import type { Process } from "../../program.js";
 import { reportServer } from "../../supervision/servers.js";
 import { parseGoFlags } from "../go/flags.js";
@@ -64,7 +65,7 @@ export const grpcHealthChecking: AgnhostCommand = async (process, args) => {
   const hasDelayPassed = (): boolean => delay >= 0 && process.now() - startedAt >= delay * 1000;
   const isUnhealthy = (): boolean => isMarkedUnhealthy || hasDelayPassed();
 
-  const { createServer } = await import("node:http2");
+  const { createServer } = await process.awaitHost(import("node:http2"));
   const server = createServer();
   server.on("stream", (stream, headers) => {
     const chunks: Buffer[] = [];
@@ -81,7 +82,11 @@ export const grpcHealthChecking: AgnhostCommand = async (process, args) => {
       else sendServingStatus(stream, isUnhealthy() ? NOT_SERVING : SERVING);
     });
   });
-  const close = acceptConnections(process, flags.port, (connection) => void server.emit("connection", connection));
+  const close = acceptConnections(
+    process,
+    flags.port,
+    (connection) => void server.emit("connection", markLayered(connection)),
+  );
 
   const setHealth = async (child: Process, { isFailing }: { readonly isFailing: boolean }) => {
     await writeKlog(child, isFailing ? "Mark as unhealthy" : "Mark as healthy");

@@ -1,5 +1,5 @@
 /** Answers and logs a request. */
-import { isPauseDue } from "../../../api/machinery/work.js";
+import { isYieldDue } from "../../../api/machinery/work.js";
 import { CLOSE_CONNECTION, type WebHandler } from "../web/http.js";
 import { appendToLogFile } from "../write.js";
 import { accessLine, logTime } from "./messages.js";
@@ -58,7 +58,7 @@ export const createHandler = (
   // connections.
   let connections = 0;
   return async (request, process) => {
-    if (isPauseDue()) await process.turn();
+    if (isYieldDue()) await process.turn();
     connections++;
     const site = selectSite(sites, port, (request.headers.host ?? "").replace(/:\d+$/, "")) as NginxSite;
     const context: NginxRequest = {

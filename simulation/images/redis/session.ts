@@ -1,7 +1,7 @@
 /** A client's connection. */
 
 import type { Duplex } from "node:stream";
-import { isPauseDue, isYieldDue } from "../../../api/machinery/work.js";
+import { isYieldDue } from "../../../api/machinery/work.js";
 import { markRefusedLogin, referencesIn, variablesWith } from "../../kernel/logins.js";
 import type { SocketPeer } from "../../kernel/network.js";
 import {
@@ -151,7 +151,7 @@ export class RedisSession {
     const hasPaused = this.isPaused;
     for (let count = 0; this.requests.length > 0 && !this.isQuitting && (hasPaused || !this.isClosed); count++) {
       // Slow pipelined commands must not add up.
-      const mayPause = count === 0 ? isPauseDue() : isYieldDue(STEPS_PER_COMMAND + this.unsentReplies.length);
+      const mayPause = isYieldDue(count === 0 ? 0 : STEPS_PER_COMMAND + this.unsentReplies.length);
       const pause = mayPause ? this.server.process.turn()?.then(() => undefined) : undefined;
       this.isPaused = pause !== undefined;
       const reply = pause ?? this.server.handleCommand(this, this.requests.shift() as readonly string[]);

@@ -6,6 +6,7 @@
 import { createHash } from "node:crypto";
 import type { Database, PreparedStatement } from "@sqlite.org/sqlite-wasm";
 import { startCpuStopwatch } from "../../../api/machinery/cpu-stopwatch.js";
+import { countWork } from "../../../api/machinery/work.js";
 import { type AutoIncrementTarget, IdAllocator } from "./auto-increment.js";
 import { COLLATIONS } from "./collations.js";
 import { fail, SqlError } from "./errors.js";
@@ -25,6 +26,7 @@ const MAX_DATABASE_BYTES = 64 * MIB;
 const PAGE_BYTES = 4096;
 /** SQLite's virtual machine runs this many instructions between two checks of the deadline. */
 const INSTRUCTIONS_PER_CHECK = 200;
+const STEPS_PER_INSTRUCTION = 4;
 /** The estimated size of a value in a result, in addition to its text. */
 const VALUE_OVERHEAD_BYTES = 16;
 /**
@@ -76,7 +78,11 @@ export class SqlConnection {
     const authorize = (_: number, action: number, name: unknown) =>
       action === capi.SQLITE_PRAGMA && name !== "defer_foreign_keys" ? capi.SQLITE_DENY : 0;
     capi.sqlite3_set_authorizer(database, authorize, 0);
-    capi.sqlite3_progress_handler(database, INSTRUCTIONS_PER_CHECK, () => Number(this.isPastDeadline()), 0);
+    const onProgress = (): number => {
+      countWork(INSTRUCTIONS_PER_CHECK * STEPS_PER_INSTRUCTION);
+      return Number(this.isPastDeadline());
+    };
+    capi.sqlite3_progress_handler(database, INSTRUCTIONS_PER_CHECK, onProgress, 0);
 
     this.defineCollations();
     this.defineFunctions(

@@ -3,6 +3,7 @@
  * writes holds the store's single write lock until its transaction ends, and collects events for the binary log.
  */
 
+import { countWork, STEPS_PER_ITEM } from "../../../api/machinery/work.js";
 import { runInTurn } from "../../kernel/turns.js";
 import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
@@ -20,6 +21,8 @@ import { type SqlPlan, tableKey } from "./tables.js";
 import { isAtLeast, SqlTokens } from "./tokens.js";
 import { isNumeric, type SqlScalar } from "./types.js";
 import { formatValue } from "./values.js";
+
+const STEPS_PER_STATEMENT = 10_000;
 
 /** The default of innodb_lock_wait_timeout. */
 const LOCK_WAIT_SECONDS = 50;
@@ -160,6 +163,7 @@ export class SqlSession {
     try {
       if (sql.includes("\0")) fail("other", "the statement contains a NUL byte; is it UTF-16 instead of UTF-8?");
       await server.store.open();
+      countWork(STEPS_PER_STATEMENT + sql.length * STEPS_PER_ITEM);
       const tokens = await runInTurn(this.process, () => new SqlTokens(sql, server.dialect));
       const transactionReply = this.controlTransaction(tokens);
       if (transactionReply) return transactionReply;

@@ -97,7 +97,7 @@ export class SqlStore {
 
   async open(): Promise<void> {
     if (this.file) return;
-    const file = await openSqlite(this.process.files, `${this.folder}/${DATA_FILE}`);
+    const file = await this.process.awaitHost(openSqlite(this.process.files, `${this.folder}/${DATA_FILE}`));
     // While SQLite was loading, another call may have opened or closed the store.
     if (this.file || this.isClosed) return file.detach();
     const product = this.seed.release.split(" ")[0] as SqlProduct;

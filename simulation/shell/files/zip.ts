@@ -24,12 +24,11 @@ export async function* streamThroughZlib(
   let wake = (): void => {};
   engine.on("close", () => wake());
   const runAndWait = async (operation: (done: () => void) => void): Promise<void> => {
-    await process.until(
-      new Promise<void>((resolve) => {
-        wake = resolve;
-        operation(resolve);
-      }),
-    );
+    const ended = new Promise<void>((resolve) => {
+      wake = resolve;
+      operation(resolve);
+    });
+    await process.until(process.awaitHost(ended));
     if (failure) throw failure;
   };
 

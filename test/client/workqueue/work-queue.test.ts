@@ -54,7 +54,7 @@ describe("work queue", () => {
     expect(log).toHaveLength(4);
   });
 
-  it("delays and deduplicates keys with batchDelayMs while other queues are busy", async () => {
+  it("delays and deduplicates keys with batchDelayTasks while other queues are busy", async () => {
     const ctx = setup();
     const log: string[] = [];
     let release: () => void = () => {};
@@ -63,7 +63,7 @@ describe("work queue", () => {
       reconcile: () => new Promise<void>((resolve) => (release = resolve)),
     });
     const patient = ["p", "q"].map((name) =>
-      createWorkQueue(ctx, { name, batchDelayMs: 60_000, reconcile: async (key) => void log.push(name + key) }),
+      createWorkQueue(ctx, { name, batchDelayTasks: 60_000, reconcile: async (key) => void log.push(name + key) }),
     );
     hasty.add("x");
     for (const queue of patient) queue.add("1");
@@ -87,7 +87,7 @@ describe("work queue", () => {
     ctx.activity.begin();
     await new Promise<void>((resolve) => {
       const reconcile = async (key: string): Promise<void> => void (done.push(key) === 3 && resolve());
-      const queue = createWorkQueue(ctx, { name: "p", batchDelayMs: 60_000, canDelay: patient, reconcile });
+      const queue = createWorkQueue(ctx, { name: "p", batchDelayTasks: 60_000, canDelay: patient, reconcile });
       for (const key of ["a", "b", "urgent"]) queue.add(key);
     });
     ctx.activity.end();
@@ -96,14 +96,14 @@ describe("work queue", () => {
   });
 
   it.each([undefined, 60_000])(
-    "delays only very large keys while the cluster is busy (batchDelayMs: %s)",
+    "delays only very large keys while the cluster is busy (batchDelayTasks: %s)",
     async (patienceMs) => {
       const ctx = setup();
       const done: string[] = [];
       const sizeOf = (key: string): number => (key === "large" ? 2_000_000 : 499);
       const queue = createWorkQueue(ctx, {
         name: "q",
-        batchDelayMs: patienceMs,
+        batchDelayTasks: patienceMs,
         canDelay: () => false,
         podCountOf: sizeOf,
         reconcile: async (key) => void done.push(key),
@@ -137,11 +137,11 @@ describe("work queue", () => {
     expect(begun).toBe(10);
   });
 
-  it("runs a key after batchDelayMs even if the cluster stays busy", async () => {
+  it("runs a key after batchDelayTasks even if the cluster stays busy", async () => {
     const ctx = setup();
     ctx.activity.begin();
     await new Promise<void>((resolve) => {
-      const queue = createWorkQueue(ctx, { name: "p", batchDelayMs: 1, reconcile: async () => resolve() });
+      const queue = createWorkQueue(ctx, { name: "p", batchDelayTasks: 1, reconcile: async () => resolve() });
       queue.add("1");
     });
     ctx.activity.end();

@@ -22,7 +22,6 @@ function busy(kind: "new" | "fork" | "large") {
   };
   const kubelet = {
     hasSyncedPod: (uid: string) => known.has(uid),
-    hasResumingServer: () => false,
     hasResumedPods: () => known.has("unseen"),
   };
   return { activity, known, gate: new StartupGate(components[kind], activity, kubelet) };

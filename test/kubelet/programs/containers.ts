@@ -8,10 +8,11 @@ import { memoryVolume } from "../../../simulation/files/memory.js";
 import { FileTree } from "../../../simulation/files/tree.js";
 import { FileTreeView } from "../../../simulation/files/view.js";
 import { DEV_NULL, type Descriptor, writableDescriptor } from "../../../simulation/kernel/descriptor.js";
-import { Kernel, type KernelOptions } from "../../../simulation/kernel/kernel.js";
+import { Kernel } from "../../../simulation/kernel/kernel.js";
 import { VirtualNetwork } from "../../../simulation/kernel/network.js";
 import { toByteSink } from "../../../simulation/kernel/node-streams.js";
 import { TimeSlicer } from "../../../simulation/kernel/turns.js";
+import { type ClusterActivity, ContainerWork } from "../../../simulation/kernel/work.js";
 import type { Program } from "../../../simulation/program.js";
 import type { StartTime } from "../../simulation/start-time.js";
 
@@ -19,7 +20,7 @@ const IDLE_SERVER: IdleProgram = { seconds: Number.POSITIVE_INFINITY, ports: [80
 
 export interface FakeOptions {
   readonly clock: Clock;
-  readonly work: KernelOptions["activity"];
+  readonly work: ClusterActivity;
   /** What containers can run, in any image. */
   readonly programs: Readonly<Record<string, Program>>;
   /** By a command's first word, or the last part of an image's name; `acts` where neither is listed. */
@@ -36,7 +37,7 @@ export function fakeContainers({
   wake,
 }: FakeOptions): Containers & { readonly started: ContainerConfig[] } {
   const wires = new VirtualNetwork(wake ? { wake } : {});
-  const turns = new TimeSlicer();
+  const turns = new TimeSlicer(work);
   const bin = folder(
     Object.fromEntries(Object.entries(programs).map(([name, program]) => [name, executable(program)])),
   );
@@ -65,7 +66,13 @@ export function fakeContainers({
       return stack.listen(...args);
     };
     const network = { ...stack, listen };
-    const kernel = new Kernel({ hostname: config.hostname, network, clock: time, turns, activity: work });
+    const kernel = new Kernel({
+      hostname: config.hostname,
+      network,
+      clock: time,
+      turns,
+      work: new ContainerWork(work),
+    });
     const run = (args: readonly string[], stdout: Descriptor, stderr: Descriptor) => {
       const descriptors = new Map([
         [0, DEV_NULL],
@@ -83,7 +90,10 @@ export function fakeContainers({
       exited: task.exited,
       isOomKilled: false,
       setFrozen: async () => {},
-      whenIdle: () => kernel.whenIdle(),
+      whenIdle: (patience) => kernel.whenIdle(patience),
+      get isWorking() {
+        return kernel.work.isWorking;
+      },
       handlesSignal: (signal) => kernel.handlesSignal(signal),
       signal: (signal) => task.signal(signal),
       kill: () => kernel.kill(),

@@ -1,4 +1,4 @@
-import { isPauseDue, isYieldDue } from "../../../../api/machinery/work.js";
+import { isYieldDue } from "../../../../api/machinery/work.js";
 import { SystemError } from "../../../errors.js";
 import type { Process, Program, ProgramInput } from "../../../program.js";
 import { commandName, printError, withErrorExitCode } from "../../complain.js";
@@ -73,7 +73,7 @@ class GrepFileScan {
       const turn = this.process.turn();
       if (turn) await turn;
       // Another program may have resumed first, and made a slow match.
-      if (isPauseDue()) await this.process.turn();
+      if (isYieldDue()) await this.process.turn();
       this.lineNumber++;
       if (this.matchCount < maxCount && isSelected(line)) {
         this.recordMatch();

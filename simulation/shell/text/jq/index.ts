@@ -1,10 +1,4 @@
-import {
-  isPauseDue,
-  isYieldDue,
-  type Pausable,
-  WorkLimitError,
-  withWorkLimit,
-} from "../../../../api/machinery/work.js";
+import { isYieldDue, type Pausable, WorkLimitError, withWorkLimit } from "../../../../api/machinery/work.js";
 import { SystemError } from "../../../errors.js";
 import { runPausable } from "../../../kernel/turns.js";
 import type { Process, Program } from "../../../program.js";
@@ -160,7 +154,7 @@ class Jq {
       if (isYieldDue()) await this.process.turn();
       const output = this.formatResults(value);
       for (;;) {
-        while (isPauseDue()) await this.process.turn();
+        while (isYieldDue()) await this.process.turn();
         const { done, value: text } = withWorkLimit("command", () => output.next());
         if (done) return;
         await (text === undefined ? this.process.turn() : this.process.stdout.write(text));
