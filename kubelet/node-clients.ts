@@ -1,13 +1,11 @@
 import { PODS, type Pod } from "../client/api.js";
 import type { Client, ResourceClient } from "../client/client.js";
 import type { ControllerContext, EventRecorder } from "../client/component/types.js";
-import { isConflict, isNotFound } from "../client/errors.js";
+import { ignoreErrors, isNotFound } from "../client/errors.js";
 import { PerNode } from "./per-node.js";
 
-/** Ignores a write error that means that the object was deleted or replaced. */
-export function ignoreGone(error: unknown): undefined {
-  if (!isNotFound(error) && !isConflict(error)) throw error;
-}
+/** Ignores a write error that means that the object was deleted. */
+export const ignoreGone = ignoreErrors(isNotFound);
 
 /** API clients and an Event recorder with the identity of one node's kubelet. */
 interface NodeClient {

@@ -14,7 +14,7 @@ import type {
   ReconcileResult,
   RunningController,
 } from "../../client/component/types.js";
-import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { explainRequest } from "./explanations.js";
 import { isDueForDeletion, planApproval, planSigning } from "./plan.js";
@@ -113,7 +113,7 @@ async function writeStatus(
   const { resourceVersion, name = "" } = request.metadata;
   const change = (latest: CertificateSigningRequest): CertificateSigningRequest | undefined =>
     latest.metadata.resourceVersion === resourceVersion ? { ...latest, status } : undefined;
-  await client.modify("", name, change, { subresource }).catch(ignoreErrors(isNotFound, isConflict));
+  await client.modify("", name, change, { subresource }).catch(ignoreErrors(isNotFound));
 }
 
 /** Deletes the old CSRs, and schedules the next cleanup. */

@@ -16,6 +16,9 @@ import { CRON_JOB, findJobsOverLimit, msUntilNextStart, planCronJob, Unschedulab
 import { loadTimeZone, parseCronJobSchedule } from "./schedule.js";
 import { observeJobs } from "./status.js";
 
+/** The delay before the refused deletion of an old Job is tried again. */
+const PRUNE_RETRY_MS = 10_000;
+
 interface CronJobDeps {
   readonly features: Features;
   /** A client that authenticates as the controller's service account. */
@@ -138,14 +141,17 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       .filter((job) => controllerOf(job)?.[ownerField] === cronJob.metadata[ownerField]);
 
     const sync: CronJobSync = { cronJob, jobClient, recordEvent, status: cronJob.status ?? {} };
-    for (const job of findJobsOverLimit(cronJob, children)) await tryDeleteJob(sync, job);
+    let isPruned = true;
+    for (const job of findJobsOverLimit(cronJob, children)) isPruned = (await tryDeleteJob(sync, job)) && isPruned;
     const observed = observeJobs(sync.status, children, isNameInUse);
     sync.status = observed.status;
     for (const { type, reason, message } of observed.events) recordEvent(type, reason, message);
 
     try {
       if (cronJob.metadata.deletionTimestamp) return undefined;
-      return await startDueJob(sync, clock);
+      const next = await startDueJob(sync, clock);
+      // Throwing would retry too, but its growing backoff could delay the next run.
+      return isPruned || (next && next.requeueAfterMs < PRUNE_RETRY_MS) ? next : { requeueAfterMs: PRUNE_RETRY_MS };
     } finally {
       // Save the changes made so far, even if the Job could not be started.
       const { status } = sync;

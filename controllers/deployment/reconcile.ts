@@ -129,7 +129,7 @@ interface RolloutMove {
   readonly steps: readonly ScaleStep[];
   /** When old revisions may be deleted, provided that the rollout is complete. */
   readonly prune: "never" | "unlessResized" | "always";
-  /** Whether a failed step is ignored in releases without DeploymentStatusAfterScaleError. */
+  /** Whether the status is written after a failed step even in releases without DeploymentStatusAfterScaleError. */
   readonly isBestEffort?: boolean;
 }
 
@@ -194,8 +194,8 @@ class DeploymentSync {
       resizedCount = await this.scaleAll(steps);
     } catch (error) {
       const reportsFailure = this.context.release.features.DeploymentStatusAfterScaleError;
-      if (reportsFailure) await this.updateRolloutStatus(sets);
-      if (reportsFailure || !isBestEffort) throw error;
+      if (reportsFailure || isBestEffort) await this.updateRolloutStatus(sets);
+      throw error;
     }
     const mayPrune = prune === "always" || (prune === "unlessResized" && resizedCount === 0);
     if (mayPrune && isComplete(this.deployment, this.deployment.status)) await this.deleteOldRevisions(sets);

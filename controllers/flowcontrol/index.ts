@@ -4,7 +4,7 @@ import { typedResource } from "../../api/kinds/resources.js";
 import type { FlowSchema, PriorityLevelConfiguration } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import type { ResourceClient } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
-import { ignoreErrors, isAlreadyExists, isConflict, isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { planDefaultObjects } from "./plan.js";
 
@@ -25,9 +25,9 @@ async function ensureDefaults(
 ): Promise<void> {
   for (const step of planDefaultObjects(kind, objects)) {
     if (step.action === "create") {
-      await client.create("", step.object).catch(ignoreErrors(isAlreadyExists));
+      await client.create("", step.object);
     } else if (step.action === "update") {
-      await client.update("", step.object).catch(ignoreErrors(isConflict, isNotFound));
+      await client.update("", step.object).catch(ignoreErrors(isNotFound));
     } else {
       await client.delete("", step.name).catch(ignoreErrors(isNotFound));
     }

@@ -8,7 +8,6 @@ import type { CSINodeDriver, CSINode as CSINodeFields } from "../../api/kinds/sc
 import { CSI_NODES, NODES, type Node } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
-import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import { azureDiskLimit, ebsLimit, hasNoAttachLimit, persistentDiskLimit } from "./attach-limits.js";
@@ -106,7 +105,7 @@ export function startCSINodes(ctx: ControllerContext, environment: ClusterEnviro
       const node = nodes.get("", name);
       if (!node || node.metadata.deletionTimestamp || csiNodes.get("", name)) return;
       const client = ctx.client.as(`system:node:${name}`, "kubelet").resource(CSI_NODES);
-      await client.create("", buildCSINode(node, environment)).catch(ignoreErrors(isAlreadyExists));
+      await client.create("", buildCSINode(node, environment));
     },
   });
   const enqueue = ({ metadata }: { metadata: { name?: string } }): void => queue.add(metadata.name ?? "");

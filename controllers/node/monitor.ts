@@ -56,6 +56,8 @@ class NodeHealthChecker {
    * `markPodsNotReady`.
    */
   private readonly nodesWithUnmarkedPods = new Set<string>();
+  /** Nodes that keep their eviction taints although evictions have paused, because a write failed. */
+  private readonly nodesToUntaint = new Set<string>();
   private readonly zones = new Zones();
   private lastCheckAt: number | undefined;
 
@@ -186,15 +188,17 @@ class NodeHealthChecker {
 
   /** Removes the eviction taints when evictions pause, and restarts every node's grace period when they resume. */
   private updateZoneStates(): void {
-    const { ctx, nodes, zones, healthByNode } = this;
+    const { ctx, nodes, zones, healthByNode, nodesToUntaint } = this;
     const now = ctx.clock.now();
     const allNodes = nodes.list();
     const change = zones.update(allNodes, now);
-    if (change === "stop") {
-      for (const node of allNodes) {
+    if (change !== "resume") {
+      const toUntaint = change === "stop" ? allNodes : [...nodesToUntaint].flatMap((name) => nodes.get("", name) ?? []);
+      for (const node of toUntaint) {
         if ((node.spec?.taints ?? []).some(isEvictionTaint)) void this.markNodeAsReachable(node);
       }
     }
+    nodesToUntaint.clear();
     if (change === "resume") {
       for (const [name, health] of healthByNode) healthByNode.set(name, { ...health, lastSeenAt: now });
     }
@@ -207,6 +211,7 @@ class NodeHealthChecker {
     try {
       await client.resource(NODES).modify("", node.metadata.name ?? "", withoutEvictionTaints);
     } catch (error) {
+      this.nodesToUntaint.add(node.metadata.name ?? "");
       ctx.log.debug({ node: node.metadata.name, error: String(error) }, "a node keeps its taints");
     } finally {
       ctx.activity.end();

@@ -202,7 +202,9 @@ class QuotaController implements RunningController {
       // objects that were created just before the write.
       if (!hasUsageForAllLimits(quota)) return { requeueAfterMs: 0 };
     } catch (error) {
-      if (isConflict(error)) return { requeueAfterMs: 0 };
+      // Skip the backoff only if there is a newer quota to work with.
+      const hasChanged = this.quotas.get(namespace, name)?.metadata.resourceVersion !== quota.metadata.resourceVersion;
+      if (isConflict(error) && hasChanged) return { requeueAfterMs: 0 };
       if (!isNotFound(error)) throw error;
     }
   };

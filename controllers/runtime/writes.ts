@@ -2,7 +2,7 @@
 
 import type { ApiObject, Pod } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
-import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { withPodCondition } from "../../client/helpers/pod-util.js";
 
 /**
@@ -20,7 +20,7 @@ export function modifyIfSameUid<T extends ApiObject>(
 }
 
 /**
- * Adds the DisruptionTarget condition to a pod, then deletes the pod. NotFound and Conflict errors are ignored. `now`
+ * Adds the DisruptionTarget condition to a pod, then deletes the pod. A pod that is already gone is no error. `now`
  * is an RFC 3339 timestamp. Source: addConditionAndDeletePod.
  */
 export async function addConditionAndDeletePod(
@@ -38,5 +38,5 @@ export async function addConditionAndDeletePod(
   const { namespace = "", name = "", uid } = pod.metadata;
   await modifyIfSameUid(pods, pod, withDisruptionCondition, "status")
     .then(() => pods.delete(namespace, name, { preconditions: { uid } }))
-    .catch(ignoreErrors(isNotFound, isConflict));
+    .catch(ignoreErrors(isNotFound));
 }

@@ -38,10 +38,6 @@ export class Evictions {
     try {
       const activeVictims = victims.filter(({ pod }) => !pod.metadata.deletionTimestamp);
       await Promise.all(activeVictims.map(({ pod }) => this.preempt(pod, preemptor.pod, node)));
-    } catch (error) {
-      // Retry the pod, so that the scheduler selects the remaining victims again.
-      this.needsRetryByPreemptor.set(key, true);
-      throw error;
     } finally {
       const needsRetry = this.needsRetryByPreemptor.get(key);
       this.needsRetryByPreemptor.delete(key);

@@ -108,6 +108,11 @@ export class SchedulingQueue {
     );
   }
 
+  /** Requeues an unschedulable pod with backoff. A change that may help it still activates it earlier. */
+  retryIfUnschedulable(key: string): void {
+    if (this.parked.has(key)) this.retry(key);
+  }
+
   /** Activates the unschedulable pods that a change may help. */
   activateMatching(mayHelp: (info: PodInfo, plugins: ReadonlySet<SchedulerPlugin>) => boolean): void {
     for (const [key, { info, plugins }] of this.parked) if (mayHelp(info, plugins)) this.add(key);

@@ -437,17 +437,17 @@ export class Scheduler implements RunningController {
         : explainUnschedulable(pod, filterMessage, plugins, info.pvcKeys),
       ...claimStatements,
     ]);
-    this.runInBackground(this.reportFailure(pod, "Unschedulable", message, nominatedNode));
+    this.runInBackground(this.reportFailure(pod, "Unschedulable", message, nominatedNode), key);
 
-    if (claimToRelease) this.runInBackground(this.binding.reservations.deallocate(claimToRelease));
+    if (claimToRelease) this.runInBackground(this.binding.reservations.deallocate(claimToRelease), key);
     if (nominatedNode && victims.length > 0) this.preempt(info, nominatedNode, victims);
   }
 
   /** Makes room for a pod on its nominated node. */
   private preempt(info: PodInfo, nominated: string, victims: NoFit["victims"]): void {
     const displaced = this.cache.nominations.podsOn(nominated).filter((other) => other.priority < info.priority);
-    for (const other of displaced) this.runInBackground(this.displace(other));
-    this.runInBackground(this.evictions.run(info, nominated, victims));
+    for (const other of displaced) this.runInBackground(this.displace(other), other.key);
+    this.runInBackground(this.evictions.run(info, nominated, victims), info.key);
   }
 
   /** Clears a pod's nominated node, because a higher-priority pod needs the capacity. */
@@ -464,10 +464,14 @@ export class Scheduler implements RunningController {
     );
   }
 
-  private runInBackground(work: Promise<void>): void {
+  /** If the work fails, the unschedulable pod `retryKey` gets another scheduling cycle, which repeats the work. */
+  private runInBackground(work: Promise<void>, retryKey?: string): void {
     this.ctx.activity.begin();
     void work
-      .catch((error) => this.ctx.log.warn({ error: describeError(error) }, "scheduling"))
+      .catch((error) => {
+        this.ctx.log.warn({ error: describeError(error) }, "scheduling");
+        if (retryKey) this.queue.retryIfUnschedulable(retryKey);
+      })
       .finally(() => this.ctx.activity.end());
   }
 

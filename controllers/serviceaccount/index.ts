@@ -3,7 +3,7 @@ import type { ConfigMap, Namespace, ServiceAccount } from "../../api/kinds/schem
 import { CONFIG_MAPS, NAMESPACES, SERVICE_ACCOUNTS } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
-import { ignoreErrors, isAlreadyExists, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { ROOT_CA_NAME, rootCAConfigMap, rootCAIsCorrect } from "./plan.js";
 
@@ -11,8 +11,8 @@ const DEFAULT_ACCOUNT = "default";
 
 const isActive = (namespace: Namespace | undefined): boolean =>
   namespace?.status?.phase === "Active" && !namespace.metadata.deletionTimestamp;
-/** Retrying does not help if the namespace is gone or the object exists. */
-const ignorePermanentErrors = ignoreErrors(isNamespaceTerminating, isNotFound, isAlreadyExists);
+/** Retrying does not help if the namespace is gone. */
+const ignorePermanentErrors = ignoreErrors(isNamespaceTerminating, isNotFound);
 
 /**
  * Creates the ServiceAccount "default" in every active namespace. Source:

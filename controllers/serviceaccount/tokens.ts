@@ -3,7 +3,7 @@ import type { Secret, ServiceAccount } from "../../api/kinds/schema/api/core.v1.
 import { SECRETS, SERVICE_ACCOUNTS } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
-import { isConflict, isNotFound } from "../../client/errors.js";
+import { isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { belongsTo, isTokenSecret, needsUpdate, serviceAccountNameOf, withoutSecret, withTokenData } from "./plan.js";
 
@@ -66,7 +66,7 @@ export const createTokenController = ({ caCert, issueToken }: TokenControllerOpt
         if (account !== undefined) await removeSecretReference(namespace, name, account);
         else if (secret && isTokenSecret(secret)) await syncTokenSecret(secret);
       } catch (error) {
-        if (!isNotFound(error) && !isConflict(error)) throw error;
+        if (!isNotFound(error)) throw error;
       }
     }
 

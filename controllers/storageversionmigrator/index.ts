@@ -106,10 +106,12 @@ class MigrationRunner {
         await this.client
           .resource(kind)
           .patch(namespace, name, "application/merge-patch+json", emptyPatch, { fieldManager: NAME })
-          .catch(ignoreErrors(isConflict, isNotFound));
+          .catch(ignoreErrors(isNotFound));
         remaining--;
       }
     } catch (error) {
+      // The retry skips an object that someone else has written in the meantime.
+      if (isConflict(error)) throw error;
       if (isTransient(error)) {
         await this.setConditions(migration, runningCondition(remaining, objects.length, errorMessage(error)));
         throw error;

@@ -3,7 +3,7 @@ import type { Secret } from "../../api/kinds/schema/api/core.v1.js";
 import { keyOf, SECRETS, splitKey } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
 import type { Controller } from "../../client/component/types.js";
-import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 
 /** Deletes bootstrap token Secrets when they expire. */
@@ -24,7 +24,7 @@ export const tokenCleanerController: Controller = {
         if (remainingMs > 0) return { requeueAfterMs: remainingMs, periodic: "periodic" };
         await client
           .delete(namespace, name, { preconditions: { uid: secret?.metadata.uid } })
-          .catch(ignoreErrors(isNotFound, isConflict));
+          .catch(ignoreErrors(isNotFound));
         return undefined;
       },
     });

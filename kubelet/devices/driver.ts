@@ -3,7 +3,7 @@
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { NODES, type Node } from "../../client/api.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
-import { ignoreErrors, isAlreadyExists, isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isAlreadyExists, isForbidden, isNotFound } from "../../client/errors.js";
 import {
   DEVICE_CLASSES,
   type DeviceClass,
@@ -29,15 +29,22 @@ export function runGPUDriver(ctx: ControllerContext): RunningController {
   const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
   const sliceClient = client.resource<ResourceSlice>(RESOURCE_SLICES);
 
+  const ensureClass = async (): Promise<void> => {
+    const classes = client.resource<DeviceClass>(DEVICE_CLASSES);
+    const created = await classes.create("", GPU_CLASS).catch(ignoreErrors(isAlreadyExists));
+    // No informer watches the class, so confirm that it exists. A remote cluster may allow only its creation.
+    if (!created) await classes.get("", GPU_DRIVER).catch(ignoreErrors(isForbidden));
+  };
+
   const publishSlice = async (nodeName: string, wanted: ResourceSlice): Promise<void> => {
     const existingSlice = slices.get("", sliceName(nodeName));
-    await client.resource<DeviceClass>(DEVICE_CLASSES).create("", GPU_CLASS).catch(ignoreErrors(isAlreadyExists));
+    await ensureClass();
     if (existingSlice) {
       await sliceClient
         .modify("", sliceName(nodeName), (current) => updatedSlice(current, wanted))
         .catch(ignoreErrors(isNotFound));
     } else {
-      await sliceClient.create("", wanted).catch(ignoreErrors(isAlreadyExists));
+      await sliceClient.create("", wanted);
     }
   };
 

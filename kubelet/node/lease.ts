@@ -7,7 +7,7 @@ import type * as coordination from "../../api/kinds/schema/api/coordination.v1.j
 import type { Node } from "../../client/api.js";
 import type { Informer, ResourceRef } from "../../client/client.js";
 import type { ControllerContext, RunningController, Timer } from "../../client/component/types.js";
-import { isAlreadyExists, isForbidden, isNotFound } from "../../client/errors.js";
+import { isForbidden, isNotFound } from "../../client/errors.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { formatMicroTimestamp } from "../../client/helpers/time.js";
 import { describeError } from "../../client/user-error.js";
@@ -50,11 +50,11 @@ function buildLease(name: string, uid: string, renewTime: string): NodeLease {
 }
 
 /**
- * Ignores a failure to create a Lease if it already exists, or if its namespace does not exist yet or is being deleted.
+ * Ignores a failure to create a Lease if its namespace does not exist yet or is being deleted.
  * The next renewal tries again.
  */
 function ignoreExpectedCreateFailure(failure: unknown): void {
-  if (!isAlreadyExists(failure) && !isNotFound(failure) && !isForbidden(failure)) throw failure;
+  if (!isNotFound(failure) && !isForbidden(failure)) throw failure;
 }
 
 export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOptions): Leases {

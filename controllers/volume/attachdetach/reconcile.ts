@@ -3,7 +3,7 @@ import type { Client, Informer } from "../../../client/client.js";
 import { controllerClient } from "../../../client/component/context.js";
 import type { DecisionStatement } from "../../../client/component/journal.js";
 import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
-import { ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
+import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import { parseTime } from "../../../client/helpers/time.js";
 import {
   NODES,
@@ -265,10 +265,7 @@ export class AttachDetach {
       metadata: { name: attachmentName(attachable, node) },
       spec: { attacher: attachable.driver, nodeName: node, source: { persistentVolumeName: nameOf(volume) } },
     };
-    await this.client
-      .resource<VolumeAttachment>(VOLUME_ATTACHMENTS)
-      .create("", attachment)
-      .catch(ignoreErrors(isAlreadyExists));
+    await this.client.resource<VolumeAttachment>(VOLUME_ATTACHMENTS).create("", attachment);
   }
 
   /** Deletes an attachment, after removing the volume from the node's status so that the kubelet stops using it. */

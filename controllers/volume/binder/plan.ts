@@ -246,7 +246,9 @@ export function deletionFinalizers(volume: PersistentVolume): string[] | undefin
     [EXTERNAL_FINALIZER, !isMigrated],
   ]);
   const kept = finalizers.filter((finalizer) => !isObsolete.get(finalizer));
-  if (!isMigrated && policy === "Delete" && !kept.includes(IN_TREE_FINALIZER)) return [...kept, IN_TREE_FINALIZER];
+  // The deleter removes the finalizer of a released volume. If its deletion is then refused, adding it back would loop.
+  const needsFinalizer = !isMigrated && policy === "Delete" && volume.status?.phase !== "Released";
+  if (needsFinalizer && !kept.includes(IN_TREE_FINALIZER)) return [...kept, IN_TREE_FINALIZER];
   return kept.length < finalizers.length ? kept : undefined;
 }
 

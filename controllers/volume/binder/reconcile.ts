@@ -361,7 +361,8 @@ export class Binder {
     try {
       await this.client.resource<PersistentVolume>(PERSISTENT_VOLUMES).create("", volume);
     } catch (error) {
-      if (isAlreadyExists(error)) return;
+      // The informer may lag, so retry without reporting a failure.
+      if (isAlreadyExists(error)) throw error;
       this.reportProvisioningFailure(
         claim,
         `Error creating provisioned PV object for claim ${keyOf(claim)}: ${errorMessage(error)}. Deleting the volume.`,

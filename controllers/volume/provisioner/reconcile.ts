@@ -217,7 +217,8 @@ export class ExternalProvisioner {
     try {
       await this.provision(claim, storageClass, driver, volumeName);
     } catch (error) {
-      if (isAlreadyExists(error)) return;
+      // The informer may lag, so retry without reporting a failure.
+      if (isAlreadyExists(error)) throw error;
       const prefix = `failed to provision volume with StorageClass "${storageClass.metadata.name}": `;
       this.reportFailure(claim, driver, errorMessage(error), prefix);
       throw error;

@@ -6,7 +6,7 @@ import type { Client, Informer, ResourceClient } from "../../../client/client.js
 import type { DecisionNotes } from "../../../client/component/journal.js";
 import { say, verbatim } from "../../../client/component/phrase.js";
 import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
-import { ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
+import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import type { PlannedEvent } from "../../runtime/planned-event.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
@@ -132,7 +132,7 @@ export class SnapshotBinder {
       case "release-claim":
         return this.setClaimProtection(action.claim, action.do === "protect-claim");
       case "create-content":
-        await this.contents.create("", action.content).catch(ignoreErrors(isAlreadyExists));
+        await this.contents.create("", action.content);
         return this.recordEvent(snapshot, {
           type: "Normal",
           reason: "CreatingSnapshot",
