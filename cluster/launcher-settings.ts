@@ -1,5 +1,6 @@
-/** Settings that only the stand-ins, worker threads and labs pass to `startCluster`. They are not in the library's API. */
+/** Settings that only the stand-ins, worker threads, labs and tests pass to `startCluster`. They are not public. */
 
+import type { Controller } from "../client/component/types.js";
 import type { ControlEndpoints } from "../server/http/control.js";
 import type { PortRange } from "../server/pipeline/resources/node-ports.js";
 import type { KindSettings } from "./kind/settings.js";
@@ -10,6 +11,8 @@ export const LAUNCHER_SETTINGS = Symbol("launcher settings");
 interface LauncherSettings {
   /** Wraps the control API of the cluster and of its forks. */
   readonly wrapControlRoutes?: (routes: ControlEndpoints) => ControlEndpoints;
+  /** Wraps each component of the cluster and of its forks, so that a test can tell their requests apart. */
+  readonly wrapComponent?: (component: Controller) => Controller;
   /** Whether the files that exec and attach change outside volumes survive a stop, and are part of snapshots. */
   readonly savesExecChanges?: boolean;
   /** Whether Ingresses are served at ports 80 and 443 of the simulated nodes. */

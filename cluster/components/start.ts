@@ -86,11 +86,12 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
   plane.components = running;
   const controllers: RunningController[] = [];
   running.shutdown.add(() => controllers.reverse().map((controller) => controller.stop()));
+  const { wrapComponent = (component) => component } = launcherSettings(config.options);
   const toStartStep = (component: Controller): ComponentStartStep => ({
     readsAllKinds: component.readsAllKinds,
     start() {
       // A large cluster can be stopped between two steps.
-      if (!running.stopping) controllers.push(component.start(controllerContext));
+      if (!running.stopping) controllers.push(wrapComponent(component).start(controllerContext));
     },
   });
 
