@@ -14,6 +14,7 @@ import { type ClusterClient, createPublicClient } from "./calls/public-client.js
 import { abortedByStop, assertRunning, guardCall, guardMethods } from "./calls/stopped.js";
 import type { Why } from "./calls/why.js";
 import { clusterStoppedError } from "./copies/fork/child-forks.js";
+import { type ForkOptions, readForkOptions } from "./copies/fork/options.js";
 import { restore } from "./copies/snapshots/restore.js";
 import { snapshotCluster } from "./copies/snapshots/take.js";
 import type { Snapshot } from "./copies/snapshots/types.js";
@@ -25,7 +26,6 @@ import { type UserCredential, type UserOptions, validateUserOptions } from "./id
 import { createHostAccess, type DialCluster } from "./network/host-access/index.js";
 import type { IngressPorts } from "./network/ingress/types.js";
 import { registerNodeNetwork } from "./network/node-network.js";
-import { assertNoOptions } from "./options/rules.js";
 import type { SharedClusterConfig } from "./shared-config.js";
 import type { ManualTime } from "./time/settle.js";
 import { trackCalls } from "./time/skipping/track-calls.js";
@@ -163,7 +163,7 @@ export interface Cluster extends ClusterMethods {
    * expect(await cluster.list("secrets")).toHaveLength(0);
    * await fork.stop();
    */
-  fork(): Promise<Cluster>;
+  fork(options?: ForkOptions): Promise<Cluster>;
   /**
    * Saves the cluster's current state for `restore`. The snapshot is valid until the cluster stops.
    *
@@ -255,7 +255,7 @@ interface ClusterHandleOptions extends Pick<Cluster, "port" | "isNew" | "context
   /** The DNS port of a fork, which is open before its DNS starts. */
   readonly dnsPort?: number | undefined;
   /** Injected to avoid an import cycle: the fork module imports this file. */
-  forkCluster(origin: ControlPlane): Promise<Cluster>;
+  forkCluster(origin: ControlPlane, options: ForkOptions): Promise<Cluster>;
 }
 
 /**
@@ -367,10 +367,7 @@ export function createClusterHandle(
       return plane.faults.add(options);
     }) as AddFault,
     requests: createRequestsHandle(plane),
-    fork(...args: unknown[]) {
-      assertNoOptions("fork", args);
-      return forkCluster(plane);
-    },
+    fork: (options) => forkCluster(plane, readForkOptions(options)),
     ...abortedByStop(plane, { settle: () => controllerContext.activity.whenIdle() }),
     ...guardMethods(plane, {
       why,

@@ -150,7 +150,12 @@ function createClusterApiServer(
     expireEventsAfter: deferredStart && ensureStarted?.(),
     random,
     uid: () => randomUuid(random),
-    authenticator: createClusterAuthenticator(config, planeOptions, tokens, certificateClock(clock).now),
+    authenticator: createClusterAuthenticator(
+      config,
+      planeOptions,
+      tokens,
+      certificateClock(clock, planeOptions.seeds).now,
+    ),
     tokens,
     kubernetesVersion: config.release.version,
     featureGates: config.release.gateOverrides,
@@ -507,7 +512,7 @@ export function createControlPlane(
     shutdown,
     issueUserCredential(userOptions) {
       if (!config.hasOwnCa) throw badRequest("this cluster has no certificate authority of its own");
-      return issueClientCertificate(credentials.certificates.ca, userOptions, certificateClock(clock).now());
+      return issueClientCertificate(credentials.certificates.ca, userOptions, certificateClock(clock, seeds).now());
     },
   };
   return plane;

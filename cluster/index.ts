@@ -42,6 +42,7 @@ export type {
 } from "./calls/public-client.js";
 export type { Explanation, Reason, Why, WhyOptions } from "./calls/why.js";
 export type { Cluster, StopOptions, User } from "./cluster.js";
+export type { ForkOptions } from "./copies/fork/options.js";
 export type { Snapshot } from "./copies/snapshots/types.js";
 export * from "./deprecated.js";
 export type { AddFault, Fault, FaultOptions } from "./faults/index.js";

@@ -40,9 +40,10 @@ import { publishNodePorts } from "./network/node-ports.js";
 import { notify } from "./notify.js";
 import type { ClusterOptions } from "./options/index.js";
 import { validateClusterOptions } from "./options/validate.js";
+import { readReplayVariable } from "./replay.js";
 import { attachConfiguredMappings } from "./run/configured.js";
 import { withdrawStaleReadiness } from "./run/stale-readiness.js";
-import { chooseSeeds } from "./seeds.js";
+import { chooseSeeds, type Seeds } from "./seeds.js";
 import { type ClusterSettings, resolveSettings, withCredentials } from "./shared-config.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
@@ -110,6 +111,7 @@ interface OpenedClusterState {
   readonly savedClock: ClockFile | undefined;
   readonly clusterDomain: string;
   readonly isFirstStart: boolean;
+  readonly seeds: Seeds;
 }
 
 /** An API server that is listening, but does not report itself as ready yet. */
@@ -198,12 +200,15 @@ class ClusterStartup {
 
   private async openState(): Promise<OpenedClusterState> {
     const { options, shutdown } = this;
+    const replayed = readReplayVariable(process.env);
     this.onProgress("Opening the store");
     const folder = options.state === undefined ? undefined : path.resolve(options.state);
     const removeNewFiles = folder === undefined ? undefined : prepareStateCleanup(folder);
     if (folder) await mkdir(folder, { recursive: true });
     const savedClock = folder === undefined ? undefined : clockFile(folder);
-    const clock = await createClock(options.clock ?? "real", savedClock);
+    const isNew = folder === undefined || !hasCluster(folder);
+    // The time of an existing cluster must not go backwards.
+    const clock = await createClock(options.clock ?? "real", savedClock, isNew ? replayed?.startTime : undefined);
 
     // Mark the folder before it has a store, which would make it look like an existing cluster.
     if (folder && !hasCluster(folder)) setPendingSnapshot(folder, options.fromSnapshot);
@@ -232,7 +237,8 @@ class ClusterStartup {
     const dataFolder = folder ?? (await this.createDataFolder());
 
     const isFirstStart = store.count("/registry/namespaces/default") === 0;
-    return { folder, dataFolder, store, clock, savedClock, clusterDomain, isFirstStart };
+    const seeds = await chooseSeeds(options, { folder, store, clock, isFirstStart, isNew, replayed });
+    return { folder, dataFolder, store, clock, savedClock, clusterDomain, isFirstStart, seeds };
   }
 
   /** Restores the requested etcd snapshot, unless a first start that was killed has already done so. */
@@ -278,12 +284,11 @@ class ClusterStartup {
 
   private async startApiServer(state: OpenedClusterState): Promise<StartingApiServer> {
     const { options, settings, shutdown } = this;
-    const { folder, dataFolder, store, clock, savedClock, isFirstStart } = state;
+    const { folder, dataFolder, store, clock, savedClock, seeds, isFirstStart } = state;
     this.onProgress("Starting the API server");
     const { config, whenSaved: credentialsSaved } = await withCredentials(settings, folder, state.clusterDomain);
     shutdown.add(() => credentialsSaved.catch(() => {}));
 
-    const seeds = await chooseSeeds(options.seed, state);
     const audit = options.audit && (await openAudit(options.audit, () => clock.now(), settings.log));
     const whenReady = this.ready.promise;
     // A large cluster serves requests before its controllers start. The exception is a start that imports objects,
@@ -572,14 +577,15 @@ async function openNodePorts(
 async function createClock(
   option: NonNullable<ClusterOptions["clock"]>,
   savedClock: ClockFile | undefined,
+  replayedStart: number | undefined,
 ): Promise<Clock> {
   // On its own, the system clock would handle no jump.
   if (option === systemClock) return steadyClock();
   if (typeof option === "object") return option;
   const savedTime = (await savedClock?.read()) ?? 0;
   // A manual clock resumes at its saved time, and a skipping clock keeps its saved lead over the machine's clock.
-  // Neither starts behind the machine's clock.
-  if (option === "manual") return manualClock(Math.max(savedTime, Date.now()));
+  // Neither starts behind the machine's clock, except in a replay.
+  if (option === "manual") return manualClock(replayedStart ?? Math.max(savedTime, Date.now()));
   if (option === "skipping") return skippingClock(Date.now() + Math.max((await savedClock?.readOffsetMs()) ?? 0, 0));
   if (savedTime > Date.now())
     throw new Error(

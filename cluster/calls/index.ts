@@ -206,7 +206,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
       delete: createDeleteCall(callContext),
       events: createEventsCall(callContext),
       diagnose: (options?: DiagnoseOptions) =>
-        plane.startupGate.wait().then(() => createDiagnoseCall(callContext)(options)),
+        plane.startupGate.wait().then(() => createDiagnoseCall(callContext, plane.seeds.replay)(options)),
       check: createCheckCall(plane, callContext),
     }),
     ...abortedByStop(plane, {

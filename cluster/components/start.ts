@@ -80,7 +80,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
   const { config, server, tokens, volumesDir, pods, controllerContext, faults } = plane;
   const { serviceRanges, isComponentEnabled, environment, credentials } = config;
   const { ca } = credentials.certificates;
-  const credentialTime = certificateClock(controllerContext.clock);
+  const credentialTime = certificateClock(controllerContext.clock, plane.seeds);
 
   const running: RunningComponents = { shutdown: createShutdownStack(), cutShort: new AbortController() };
   plane.components = running;

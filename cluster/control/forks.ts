@@ -4,6 +4,7 @@ import { createShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { renderKubeconfig } from "../../client/kubeconfig/index.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
+import { waitForRest } from "../components/idle.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import { createFork, type Fork } from "../copies/fork/index.js";
 import type { ForkInfo } from "../copies/fork/types.js";
@@ -12,7 +13,7 @@ import type { ControlPlane } from "../types.js";
 import { formatHostPort } from "./address.js";
 import { FORK_PATH_PREFIX } from "./fork-paths.js";
 import { createIdleLease } from "./idle-lease.js";
-import { durationParameter } from "./parameters.js";
+import { durationParameter, integerParameter } from "./parameters.js";
 
 /** The maximum number of forks at a time. Each takes a port and about a megabyte, and more when it is used. */
 const MAX_FORKS = 200;
@@ -21,6 +22,8 @@ const MAX_FORKS = 200;
  * first request.
  */
 const IDLE_MS = 60 * 60_000;
+/** A cluster that is still busy after this many writes is forked as it is. */
+const MAX_SETUP_WRITES = 5000;
 
 const FORKS = { group: "mockube.dev", resource: "forks" };
 
@@ -60,7 +63,7 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
    * Creates a fork that expires when idle. `via` is this cluster's URL, for clients that cannot reach the fork's own
    * port.
    */
-  const createLeasedFork = async (idleMs: number, via: string | undefined): Promise<ForkInfo> => {
+  const createLeasedFork = async (idleMs: number, via: string | undefined, seed?: number): Promise<ForkInfo> => {
     const shutdown = createShutdownStack();
     const stopFork = (): Promise<void> => shutdown.unwind();
     forkCounter.size++;
@@ -74,7 +77,7 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
     shutdown.add(lease.cancel);
 
     try {
-      const fork = await createFork(plane, { forkCounter, hold: lease.hold });
+      const fork = await createFork(plane, { seed }, { forkCounter, hold: lease.hold });
       shutdown.add(() => fork.cluster.stop());
       // `clear()` also turns request recording on. Tests inspect a fork's requests, so record them even if the parent
       // does not.
@@ -97,14 +100,18 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
     "GET forks": { namesCauses: "never", handle: () => ({ forks: [...leasedForks.values()].map(({ info }) => info) }) },
     "POST forks": {
       namesCauses: "never",
-      handle(query) {
+      async handle(query) {
         const idleMs = durationParameter(query, "idle") ?? IDLE_MS;
         if (idleMs === 0) throw badRequest("a fork's lifetime must be greater than zero");
+        const seed = integerParameter(query, "seed");
+        // The first test after the base cluster's setup must get the same copy as later ones, or it could not be
+        // replayed alone.
+        if (plane.seeds.replay && plane.controllerContext.activity.isBusy) await waitForRest(plane, MAX_SETUP_WRITES);
         if (forkCounter.size >= MAX_FORKS) {
           const message = `the limit of ${forkCounter.size} forks has been reached: delete some with DELETE /mockube/forks?id=ID`;
           throw customError(429, "TooManyRequests", message);
         }
-        return createLeasedFork(idleMs, parseViaParameter(query));
+        return createLeasedFork(idleMs, parseViaParameter(query), seed);
       },
     },
     "DELETE forks": {

@@ -1,6 +1,7 @@
 import { systemClock } from "../../client/clock/clock.js";
 import { isSteady } from "../../client/clock/steady-clock.js";
 import type { Clock } from "../../client/component/types.js";
+import type { Seeds } from "../seeds.js";
 import { isSkipping } from "../time/skipping/clock.js";
 
 interface CredentialTimeSource {
@@ -21,7 +22,9 @@ export const credentialClock = (clock: Clock): CredentialTimeSource =>
 /**
  * Returns the clock for certificate validity, which TLS peers check against the system clock. A steady cluster clock
  * never goes backwards, and is therefore ahead after the system clock is set back. The system clock is used in its
- * place.
+ * place. In a replay, certificates are dated as if the run had started today, or those peers would see them as expired.
  */
-export const certificateClock = (clock: Clock): CredentialTimeSource =>
-  isSteady(clock) ? MACHINE_TIME : credentialClock(clock);
+export function certificateClock(clock: Clock, { replay }: Seeds): CredentialTimeSource {
+  if (!replay) return isSteady(clock) ? MACHINE_TIME : credentialClock(clock);
+  return { now: () => clock.now() + replay.delayMs, fromClusterTime: (moment) => moment + replay.delayMs };
+}

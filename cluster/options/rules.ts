@@ -133,16 +133,6 @@ export function* findOptionProblems(
 }
 
 /**
- * Throws if a method that takes no options receives an options object. Other arguments are ignored, such as the index
- * that `Array.map` passes to a callback.
- */
-export function assertNoOptions(call: string, [options]: readonly unknown[]): void {
-  if (!isObject(options) || Object.getPrototypeOf(options) !== Object.prototype) return;
-  const names = Object.keys(options as object);
-  if (names.length > 0) throw new TypeError(`${call} takes no options, but got ${names.join(", ")}`);
-}
-
-/**
  * Throws a TypeError for the first invalid option. With `warnOnUnknown`, an unknown option that is not a likely typo
  * causes only a warning. That is for methods that ignored unknown options in the first release.
  */

@@ -17,11 +17,11 @@ import type { NamespacedOptions } from "../calls/types.js";
 import type { StopOptions } from "../cluster.js";
 import { type Cluster, createUserHandle, type User } from "../cluster.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
+import { type ForkOptions, readForkOptions } from "../copies/fork/options.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
 import type { Fault, FaultOptions } from "../faults/index.js";
 import { isMachineFault, type MachineFault } from "../faults/machines/options.js";
 import { kubeconfigFileGetter } from "../identity/kubeconfig-file.js";
-import { assertNoOptions } from "../options/rules.js";
 import type { ManualTime } from "../time/settle.js";
 import type { ClusterDescription } from "./host.js";
 import type { WorkerThread } from "./thread.js";
@@ -29,7 +29,7 @@ import type { WorkerThread } from "./thread.js";
 /** A cluster in a worker thread. It responds even while the main thread is blocked, for example in `execSync`. */
 export interface ThreadCluster extends Omit<Cluster, "client" | "informers" | "clock" | "etcd" | "fork"> {
   /** Like `Cluster.fork`. The fork runs in the same worker thread. */
-  fork(): Promise<ThreadCluster>;
+  fork(options?: ForkOptions): Promise<ThreadCluster>;
 }
 
 /**
@@ -89,9 +89,9 @@ class ThreadClusterChannel {
     };
   }
 
-  fork(): Promise<ThreadCluster> {
+  fork(options: ForkOptions): Promise<ThreadCluster> {
     if (this.isStopping) throw clusterStoppedError();
-    const fork = this.callAsync<ClusterDescription>("fork").then((description) =>
+    const fork = this.callAsync<ClusterDescription>("fork", options).then((description) =>
       createThreadClusterProxy(this.thread, description, () => this.forks.delete(fork)),
     );
     this.forks.add(fork);
@@ -255,10 +255,7 @@ export function createThreadClusterProxy(
       dropped: { get: () => channel.callSync("droppedRequests") },
     }),
     settle: channel.remoteMethod("settle"),
-    async fork(...args: unknown[]) {
-      assertNoOptions("fork", args);
-      return channel.fork();
-    },
+    fork: async (options) => channel.fork(readForkOptions(options)),
     ...createSnapshotMethods(channel),
     stop,
     [Symbol.asyncDispose]: stop,

@@ -2,6 +2,7 @@
 
 import type { StopOptions } from "../cluster.js";
 import { type Cluster, clusterDialers } from "../cluster.js";
+import type { ForkOptions } from "../copies/fork/options.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
 import type { Fault } from "../faults/index.js";
 import type { UserOptions } from "../identity/users.js";
@@ -131,7 +132,7 @@ function createOperations(registry: HostedClusterRegistry): Readonly<Record<stri
       clusterDialers.get(cluster)?.(host, targetPort, namespace).then(openTunnel),
     names: ({ cluster: { dnsPort, dnsExtra, grpcPort } }) => ({ dnsPort, dnsExtra, grpcPort }),
 
-    fork: async ({ cluster }) => registry.register(await cluster.fork()),
+    fork: async ({ cluster }, options: ForkOptions) => registry.register(await cluster.fork(options)),
     async snapshot({ cluster, snapshots }) {
       const snapshot = await cluster.snapshot();
       const id = snapshots.length;

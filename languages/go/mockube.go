@@ -13,8 +13,10 @@ package mockube
 
 import (
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
+	"strconv"
 	"sync"
 	"testing"
 )
@@ -64,11 +66,23 @@ type Origin struct {
 // Fork returns an isolated copy of the origin. The copy stops when the test ends.
 func (o *Origin) Fork(t testing.TB) *Cluster {
 	t.Helper()
+	return fork(t, o.connect(t), nil)
+}
+
+// ForkWithSeed is like [Origin.Fork], but the copy's random choices, such as generated names, follow from the seed.
+func (o *Origin) ForkWithSeed(t testing.TB, seed int) *Cluster {
+	t.Helper()
+	return fork(t, o.connect(t), given("seed", strconv.Itoa(seed)))
+}
+
+// connect starts the origin at its first call.
+func (o *Origin) connect(t testing.TB) *wire {
+	t.Helper()
 	o.once.Do(func() { o.access, o.err = o.begin() })
 	if o.err != nil {
 		t.Fatal(o.err)
 	}
-	return fork(t, wireTo(o.access))
+	return wireTo(o.access)
 }
 
 func (o *Origin) begin() (access, error) {
@@ -84,12 +98,18 @@ func (o *Origin) begin() (access, error) {
 // Fork returns an isolated copy of the cluster. The copy stops when the test ends.
 func (c *Cluster) Fork(t testing.TB) *Cluster {
 	t.Helper()
-	return fork(t, c.wire)
+	return fork(t, c.wire, nil)
 }
 
-func fork(t testing.TB, origin *wire) *Cluster {
+// ForkWithSeed is like [Cluster.Fork], but the copy's random choices, such as generated names, follow from the seed.
+func (c *Cluster) ForkWithSeed(t testing.TB, seed int) *Cluster {
 	t.Helper()
-	made, err := origin.fork()
+	return fork(t, c.wire, given("seed", strconv.Itoa(seed)))
+}
+
+func fork(t testing.TB, origin *wire, query url.Values) *Cluster {
+	t.Helper()
+	made, err := origin.fork(query)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,7 @@
 package mockube
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"strings"
@@ -86,4 +87,32 @@ func TestFindingsSayWhetherTheyHaveAFix(t *testing.T) {
 		hasFix[finding.Object.Name] = finding.HasFix
 	}
 	expect(t, fmt.Sprint(hasFix), "map[a:true b:false]")
+}
+
+func createdUID(t *testing.T, cluster *Cluster) string {
+	t.Helper()
+	cluster.Apply(settings)
+	var object struct{ Metadata struct{ UID string } }
+	expect(t, json.Unmarshal(cluster.Wait("configmap/settings", "created"), &object), nil)
+	return object.Metadata.UID
+}
+
+func TestAFailedTestCanBeReplayed(t *testing.T) {
+	fake := &fakeTest{}
+	var uid string
+	t.Run("original", func(t *testing.T) {
+		fake.TB = t
+		uid = createdUID(t, shop.Fork(fake))
+		fake.Fail()
+	})
+	_, value, _ := strings.Cut(fake.log, "MOCKUBE_REPLAY=")
+	t.Setenv("MOCKUBE_REPLAY", value)
+	replayed := Origin{Manifests: shop.Manifests, Args: shop.Args}
+	expect(t, createdUID(t, replayed.Fork(t)), uid)
+}
+
+func TestAForkTakesASeed(t *testing.T) {
+	uid := createdUID(t, shop.ForkWithSeed(t, 1))
+	expect(t, createdUID(t, shop.ForkWithSeed(t, 1)), uid)
+	expect(t, createdUID(t, shop.ForkWithSeed(t, 2)) == uid, false)
 }

@@ -19,6 +19,10 @@ func (c *Cluster) connection() *wire {
 
 // captureReport makes the report at its first call. The report omits what the failure's message already says.
 func (c *Cluster) captureReport(failure string) {
+	// Without a message, the cluster would not know that a test has failed.
+	if failure == "" {
+		failure = "failed"
+	}
 	// Ignore errors: the test has already failed, and a second error would distract from the first.
 	c.report.once.Do(func() { c.report.text, _ = c.diagnose(failure) })
 }

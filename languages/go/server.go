@@ -39,7 +39,7 @@ type server struct {
 func start(args []string) (server, error) {
 	if outer, ok := around(); ok && len(args) == 0 {
 		origin := wireTo(outer)
-		made, err := origin.fork()
+		made, err := origin.fork(nil)
 		return server{made, func() { origin.endFork(made.ID); origin.close() }}, err
 	}
 	startWithin, err := startTimeout()
@@ -60,7 +60,9 @@ func start(args []string) (server, error) {
 	words := append(command[1:], "up", "--memory", "--port", "0", "--dns-port", "0", "--page-port", "0", "--pace", "instant", "--end-with-parent", "--kubeconfig", file)
 	process := exec.Command(command[0], append(words, args...)...)
 	// mockube then leaves Ctrl-C to this process, and ends with it.
-	process.Env = append(os.Environ(), fmt.Sprintf("MOCKUBE_RUNNER_PID=%d", os.Getpid()))
+	// Reading the variable by name keeps "go test" from answering a replay with a cached result.
+	replay := "MOCKUBE_REPLAY=" + os.Getenv("MOCKUBE_REPLAY")
+	process.Env = append(os.Environ(), replay, fmt.Sprintf("MOCKUBE_RUNNER_PID=%d", os.Getpid()))
 	said := &output{}
 	process.Stdout, process.Stderr = said, said
 	if err := process.Start(); err != nil {
@@ -112,7 +114,7 @@ func startTimeout() (time.Duration, error) {
 func fetchToken(cluster access) (string, error) {
 	origin := wireTo(cluster)
 	defer origin.close()
-	made, err := origin.fork()
+	made, err := origin.fork(nil)
 	if err == nil {
 		origin.endFork(made.ID)
 	}

@@ -91,8 +91,8 @@ func (w *wire) call(route string, query url.Values, body []byte, into any) error
 	return w.ask(http.MethodPost, "/mockube/"+route, query, body, into)
 }
 
-func (w *wire) fork() (made access, err error) {
-	err = w.ask(http.MethodPost, "/mockube/forks", nil, nil, &made)
+func (w *wire) fork(query url.Values) (made access, err error) {
+	err = w.ask(http.MethodPost, "/mockube/forks", query, nil, &made)
 	for _, notice := range made.Notices {
 		fmt.Fprintln(os.Stderr, "mockube:", notice)
 	}

@@ -11,6 +11,8 @@ const READ = {
   MOCKUBE_KIND_IGNORE_UNSUPPORTED:
     "With `1`, the stand-in for kind warns about unsupported settings, instead of refusing them.",
   MOCKUBE_LANGUAGE: "The default of `--language`, in place of the locale. A lab sets it in its terminal.",
+  MOCKUBE_REPLAY:
+    "The seed and the start time of new clusters with a manual clock, to [replay a failed test](testing.md#replays).",
   MOCKUBE_START_TIMEOUT_MS:
     "How long the fixtures for Python, Go and Java wait for mockube to start, in milliseconds. Default: 30000, and 60000 in Java.",
   MOCKUBE_STATE: "The default of `--state`.",

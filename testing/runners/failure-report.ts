@@ -54,7 +54,8 @@ export function createFailureReporter(cluster: Cluster | ThreadCluster, threadAd
       const blockingNote = await blocking?.describe(failure);
       const sections = [
         blockingNote,
-        await cluster.diagnose({ failure }).catch(() => ""),
+        // Without a message, the cluster would not know that a test has failed.
+        await cluster.diagnose({ failure: failure || "failed" }).catch(() => ""),
         usedFakeTimers && FAKE_TIMERS_NOTE,
       ];
       return sections.filter(Boolean).join("\n\n");

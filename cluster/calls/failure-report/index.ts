@@ -3,6 +3,7 @@
 import { inEnglish } from "../../../client/component/phrase.js";
 import { describeFault } from "../../../diagnosis/faults.js";
 import { text, validateCallOptions } from "../../options/rules.js";
+import { describeReplay, type Replay } from "../../replay.js";
 import type { CallContext } from "../context.js";
 import { describeCollectedObjects } from "./collected-objects.js";
 import { describeDroppedFields } from "./dropped-fields.js";
@@ -17,7 +18,10 @@ import { describeUnreadyObjects } from "./unready-objects.js";
 
 /** The options of `cluster.diagnose`. */
 export interface DiagnoseOptions {
-  /** The test's error message. Details that it already contains are omitted from the report. */
+  /**
+   * The test's error message. Details that it already contains are omitted from the report. With a message and a manual
+   * clock, the report also says how to replay the test.
+   */
   readonly failure?: string;
 }
 
@@ -67,7 +71,7 @@ function formatSection({ title, max }: DiagnosisSection, entries: readonly strin
 }
 
 export const createDiagnoseCall =
-  (context: CallContext): Diagnose =>
+  (context: CallContext, replay: Replay | undefined): Diagnose =>
   async (options = {}) => {
     validateCallOptions("diagnose", options, { failure: text });
     const isMissingFromFailure = (entry: string): boolean => {
@@ -79,5 +83,6 @@ export const createDiagnoseCall =
       const entries = (await section.find(context, Boolean(options.failure))).filter(isMissingFromFailure);
       if (entries.length > 0) report.push(formatSection(section, entries));
     }
+    if (replay && options.failure) report.push(describeReplay(replay));
     return report.join("\n\n");
   };

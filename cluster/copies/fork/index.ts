@@ -32,6 +32,7 @@ import { savePodDataForCopy } from "../unsaved-data.js";
 import { clusterStoppedError } from "./child-forks.js";
 import { copyPodDataToTemp } from "./folder.js";
 import { listenForFork, openDnsPort } from "./listener.js";
+import type { ForkOptions } from "./options.js";
 import type { ForkLease } from "./types.js";
 
 /** Whether the clock advances only manually, so that each fork needs a separate instance. */
@@ -48,7 +49,8 @@ function forkClock(clock: Clock): Clock {
  */
 const AUTO_START_MS = 1000;
 
-export const forkCluster = async (origin: ControlPlane): Promise<Cluster> => (await createFork(origin)).cluster;
+export const forkCluster = async (origin: ControlPlane, options: ForkOptions): Promise<Cluster> =>
+  (await createFork(origin, options)).cluster;
 
 export interface Fork {
   readonly cluster: Cluster;
@@ -115,11 +117,12 @@ async function startForkComponents(plane: ControlPlane, listening: Promise<unkno
  * Forks a running cluster. `forkLease` is set for a fork created over HTTP or gRPC. Throws if the origin has stopped,
  * or stops meanwhile.
  */
-export const createFork = (origin: ControlPlane, forkLease?: ForkLease): Promise<Fork> =>
-  origin.callOrder.run(() => whenCopyable(origin, (copyVolumes) => startFork(origin, forkLease, copyVolumes)));
+export const createFork = (origin: ControlPlane, options: ForkOptions, forkLease?: ForkLease): Promise<Fork> =>
+  origin.callOrder.run(() => whenCopyable(origin, (copyVolumes) => startFork(origin, options, forkLease, copyVolumes)));
 
 async function startFork(
   origin: ControlPlane,
+  { seed }: ForkOptions,
   forkLease: ForkLease | undefined,
   copyVolumes?: CopyTree,
 ): Promise<Fork> {
@@ -142,7 +145,7 @@ async function startFork(
       () => url,
     );
   const updateApiEndpoints = createEndpointsUpdate(() => listening.then(() => plane));
-  const seeds = forkSeeds(origin.seeds, origin.random);
+  const seeds = forkSeeds(origin.seeds, origin.random, seed);
   const plane: ControlPlane = createControlPlane(
     config,
     { store, clock, folder, seeds, ensureStarted, updateApiEndpoints, audit, forkLease, createControlRoutes },

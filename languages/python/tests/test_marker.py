@@ -1,6 +1,7 @@
 """The marker, and the header that names the copy of mockube."""
 
 import json
+import re
 import sys
 from pathlib import Path
 
@@ -86,3 +87,28 @@ def test_header_tells_the_wheels_copy_from_another(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(other.parent))
     assert describe_copies(None, False) == [f"mockube: 1.0.0 at {other}, NOT the wheel's own copy, which is 7.0.0"]
     assert "'absent' was not found" in describe_copies("absent", False)[0]
+
+
+def test_replays_a_failed_test_alone(run, pytester, monkeypatch):
+    pytester.makefile(".yaml", own=NAMESPACE.format("own"))
+    tests = """
+        import pytest
+
+        @pytest.mark.mockube(clock="manual", manifests="own.yaml")
+        @pytest.mark.parametrize("turn", TURNS)
+        def test_fails(cluster, turn):
+            for copy in (cluster.fork(seed=0), cluster):
+                copy.apply("{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }")
+                metadata = copy.get("configmap/a")["metadata"]
+                print("created", metadata["uid"], metadata["creationTimestamp"])
+            raise ValueError
+    """
+
+    def play(turns):
+        output = run(tests.replace("TURNS", turns)).stdout.str()
+        return re.findall("^created .*", output, re.MULTILINE)[-2:], re.findall("MOCKUBE_REPLAY=(.*)", output)[-1]
+
+    created, value = play("[1, 2]")
+    assert created[0] != created[1]
+    monkeypatch.setenv("MOCKUBE_REPLAY", value)
+    assert play("[2]") == (created, value)

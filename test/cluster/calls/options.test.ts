@@ -51,7 +51,7 @@ describe("option validation of cluster methods", () => {
       ["ns/default", { namespce: "a" }],
       'why has no option "namespce". It has namespace, language, caller. Did you mean "namespace"?',
     ],
-    ["fork with options", "fork", [{ clock: "manual" }], "fork takes no options, but got clock"],
+    ["fork with an unknown option", "fork", [{ clock: "manual" }], 'fork has no option "clock". It has seed.'],
     ["restore with a string", "restore", ["monday"], "restore expects a snapshot taken from the same cluster"],
     ["user with a string", "user", ["jane"], 'user: options must be an object: { name, groups, seconds }, not "jane"'],
     ["user without a name", "user", [{ groups: [] }], 'user: a name is required, as in user({ name: "jane" })'],

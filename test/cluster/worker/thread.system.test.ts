@@ -143,9 +143,17 @@ describe("a cluster in a thread", () => {
     await fork.stop();
   });
 
-  it("rejects options to fork()", async () => {
-    const fork: (...given: unknown[]) => Promise<unknown> = origin.fork;
-    await expect(fork({ clock: "manual" })).rejects.toThrow("fork takes no options, but got clock");
+  it("passes a seed to fork(), and rejects other options", async () => {
+    const uids = [];
+    for (const seed of [1, 2]) {
+      const seeded = await origin.fork({ seed });
+      const [created] = await seeded.apply({ apiVersion: "v1", kind: "Secret", metadata: { name: "seeded" } });
+      uids.push(created.metadata.uid);
+      await seeded.stop();
+    }
+    expect(uids[0]).not.toBe(uids[1]);
+    const fork: (options: object) => Promise<unknown> = origin.fork;
+    await expect(fork({ clock: "manual" })).rejects.toThrow('fork has no option "clock". It has seed.');
   });
   it("stops its forks when it stops", async () => {
     const cluster = await library.startClusterInThread({ nodes: 0, dnsPort: false });

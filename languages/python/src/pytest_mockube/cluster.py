@@ -192,10 +192,14 @@ class Cluster(_Ending):
             self._dns = f"{told['address']}:{told['port']}"
         return self._dns
 
-    def fork(self) -> Cluster:
-        """Return an isolated copy of the cluster. Call its ``stop()``, or use it as a context manager."""
+    def fork(self, *, seed: int | None = None) -> Cluster:
+        """
+        Return an isolated copy of the cluster. Call its ``stop()``, or use it as a context manager.
+
+        The copy's random choices, such as generated names, follow from ``seed``, or else continue this cluster's.
+        """
         __tracebackhide__ = True
-        told = self._wire.ask("POST", "/mockube/forks")
+        told = self._wire.ask("POST", "/mockube/forks", None if seed is None else {"seed": seed})
 
         def end() -> None:
             self._forks.discard(fork)

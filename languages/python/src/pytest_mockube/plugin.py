@@ -132,7 +132,8 @@ def _with_early_report(item: pytest.Item, step: Callable[..., object]) -> Callab
 def _diagnose(item: pytest.Item, failure: object) -> str:
     # The test may have stopped its cluster.
     with suppress(MockubeError):
-        return item.stash[_CLUSTER].diagnose(str(failure))
+        # Without a message, the cluster would not know that a test has failed.
+        return item.stash[_CLUSTER].diagnose(str(failure) or "failed")
     return ""
 
 

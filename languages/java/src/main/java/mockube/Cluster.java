@@ -76,8 +76,17 @@ public final class Cluster implements AutoCloseable {
 
   /** Returns an isolated copy of the cluster. */
   public Cluster fork() {
+    return fork(call("forks"));
+  }
+
+  /** Returns an isolated copy whose random choices, such as generated names, follow from the seed. */
+  public Cluster fork(long seed) {
+    return fork(call("forks").with("seed", seed));
+  }
+
+  private Cluster fork(Call request) {
     // With a long idle timeout, the fork survives a debugging session.
-    Json fork = call("forks").with("idle", "24h").post();
+    Json fork = request.with("idle", "24h").post();
     for (Json notice : fork.get("notices").asList()) System.err.println("mockube: " + notice.asText());
     return new Cluster(
         new Kubeconfig(fork.text("kubeconfig")),

@@ -1,6 +1,5 @@
 package mockube;
 
-import java.util.Objects;
 import org.opentest4j.TestAbortedException;
 
 /** The state of a failed test's cluster. As a suppressed exception, it appears wherever the stack trace does. */
@@ -15,7 +14,8 @@ final class FailureReport extends RuntimeException {
   static Throwable attach(Throwable failure, Cluster cluster) {
     if (failure instanceof TestAbortedException) return failure;
     try {
-      String text = cluster.diagnose(Objects.toString(failure.getMessage(), ""));
+      // The message may be empty, and the cluster would then not know that a test has failed.
+      String text = cluster.diagnose(failure.getClass().getName() + ": " + failure.getMessage());
       if (!text.isEmpty()) failure.addSuppressed(new FailureReport(text));
     } catch (MockubeException error) {
       // The test may have stopped its cluster.

@@ -8,6 +8,7 @@ import static mockube.Support.configMap;
 import static mockube.Support.create;
 import static mockube.Support.names;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -41,6 +42,22 @@ class ClusterTest {
     assertTrue(cluster.events().stream().anyMatch(event -> event.reason().equals("Scheduled")));
     assertFails(WaitException.class, "within 0.05 s",
         () -> cluster.await("service/web", found -> false, Option.within(Duration.ofMillis(50))));
+  }
+
+  private static String createdUid(Cluster cluster, long seed) {
+    try (Cluster fork = cluster.fork(seed)) {
+      fork.apply(configMap("own"));
+      return fork.get("configmap/own").get("metadata", "uid").asText();
+    }
+  }
+
+  @Test
+  @Mockube(clock = "manual")
+  void forksWithASeedAndSaysHowToReplay(Cluster cluster) {
+    assertEquals(createdUid(cluster, 1), createdUid(cluster, 1));
+    assertNotEquals(createdUid(cluster, 1), createdUid(cluster, 2));
+    Throwable report = FailureReport.attach(new AssertionError(), cluster).getSuppressed()[0];
+    assertTrue(report.getMessage().contains("set MOCKUBE_REPLAY="), report.getMessage());
   }
 
   @Test
