@@ -4,6 +4,7 @@ import os from "node:os";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Cluster, type ClusterOptions, manualClock, startCluster } from "../../cluster/index.js";
+import { freePort } from "../support/ports.js";
 
 it("a cluster that restarts with the same seed does not repeat UIDs", async () => {
   const state = mkdtempSync(path.join(os.tmpdir(), "mockube-seed-"));
@@ -80,7 +81,9 @@ describe("random values in containers", () => {
   it("are new in another container, in forks, and after restores and restarts", async () => {
     const state = mkdtempSync(path.join(os.tmpdir(), "mockube-seed-"));
     onTestFinished(() => rmSync(state, { recursive: true, force: true }));
-    const options = { state, seed: 1, clock: manualClock(Date.now()) };
+    // With the same port and without that controller's Events, a restart writes nothing to the store.
+    const controllers = ["*", "-node-lifecycle-controller"];
+    const options = { state, seed: 1, clock: manualClock(Date.now()), port: await freePort(), controllers };
     let cluster = await start(options);
     await runPod(cluster, { containers: [NGINX, { name: "redis", image: "redis" }] });
     const values = [await drawUuid(cluster), await drawUuid(cluster, "redis")];
