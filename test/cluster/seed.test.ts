@@ -83,7 +83,7 @@ describe("random values in containers", () => {
     onTestFinished(() => rmSync(state, { recursive: true, force: true }));
     // With the same port and without that controller's Events, a restart writes nothing to the store.
     const controllers = ["*", "-node-lifecycle-controller"];
-    const options = { state, seed: 1, clock: manualClock(Date.now()), port: await freePort(), controllers };
+    const options = { state, seed: 1, clock: manualClock(Date.now()), port: await freePort() };
     let cluster = await start(options);
     await runPod(cluster, { containers: [NGINX, { name: "redis", image: "redis" }] });
     const values = [await drawUuid(cluster), await drawUuid(cluster, "redis")];
@@ -94,7 +94,7 @@ describe("random values in containers", () => {
     values.push(await drawUuid(cluster));
     for (let restart = 0; restart < 3; restart++) {
       await cluster.stop();
-      cluster = await start(options);
+      cluster = await start({ ...options, controllers });
       values.push(await drawUuid(cluster));
     }
     expect([...new Set(values)]).toEqual(values);
