@@ -4,7 +4,6 @@ import { createShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { renderKubeconfig } from "../../client/kubeconfig/index.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
-import { waitForRest } from "../components/idle.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import { createFork, type Fork } from "../copies/fork/index.js";
 import type { ForkInfo } from "../copies/fork/types.js";
@@ -22,8 +21,6 @@ const MAX_FORKS = 200;
  * first request.
  */
 const IDLE_MS = 60 * 60_000;
-/** A cluster that is still busy after this many writes is forked as it is. */
-const MAX_SETUP_WRITES = 5000;
 
 const FORKS = { group: "mockube.dev", resource: "forks" };
 
@@ -104,9 +101,6 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
         const idleMs = durationParameter(query, "idle") ?? IDLE_MS;
         if (idleMs === 0) throw badRequest("a fork's lifetime must be greater than zero");
         const seed = integerParameter(query, "seed");
-        // The first test after the base cluster's setup must get the same copy as later ones, or it could not be
-        // replayed alone.
-        if (plane.seeds.replay && plane.controllerContext.activity.isBusy) await waitForRest(plane, MAX_SETUP_WRITES);
         if (forkCounter.size >= MAX_FORKS) {
           const message = `the limit of ${forkCounter.size} forks has been reached: delete some with DELETE /mockube/forks?id=ID`;
           throw customError(429, "TooManyRequests", message);

@@ -372,7 +372,9 @@ export class Task implements Process, Child {
     await this.turn();
     const source = this.descriptors.get(fd)?.source;
     if (!source) throw new SystemError("EBADF");
-    return this.wait((done) => source.read(done));
+    const bytes = await this.wait<Uint8Array | undefined>((done) => source.read(done));
+    countWork(bytes?.length ?? 0);
+    return bytes;
   }
 
   private async write(fd: number, data: string | Uint8Array): Promise<void> {

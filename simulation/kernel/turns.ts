@@ -11,7 +11,7 @@ import type { Process } from "../program.js";
 import { type ClusterActivity, ContainerWork, NO_ACTIVITY, STEP_COSTS } from "./work.js";
 
 /** How many steps programs may take before other work runs. */
-const SLICE_STEPS = 500_000;
+const SLICE_STEPS = 1_000_000;
 /** Steps only estimate time, so a slice also ends after this long, unless its order must be repeatable. */
 const SLICE_MS = 8;
 /** Even a repeatable slice ends after this much CPU time, so that the API keeps responding. */

@@ -30,11 +30,11 @@ export const NO_ACTIVITY: ClusterActivity = {
 };
 
 /** What operations cost, apart from the steps that they count themselves. */
-export const STEP_COSTS = { turn: 500, process: 10_000, connection: 20_000, packet: 20_000, hostOperation: 20_000 };
+export const STEP_COSTS = { turn: 800, process: 20_000, connection: 200_000, packet: 60_000, hostOperation: 40_000, logLine: 100 };
 /** docs/clock.md states both budgets in commands of a shell. */
-const MAX_STEPS = 200_000_000;
-export const BRIEF_WAIT_STEPS = 20_000_000;
-const STEPS_PER_TASK = 20_000;
+const MAX_STEPS = 400_000_000;
+export const BRIEF_WAIT_STEPS = 40_000_000;
+const STEPS_PER_TASK = 40_000;
 
 interface IdleWaiter {
   /** The value of `totalSteps` at which the wait ends. Without it, the wait ends when the container spins. */

@@ -5,7 +5,7 @@
 import type { ContainerWork } from "../kernel/work.js";
 
 /** At this rate, a status waits for 200 ms, and the cluster for two seconds. */
-const STEPS_PER_MS = 100_000;
+const STEPS_PER_MS = 200_000;
 const CHARGE_INTERVAL_MS = 100;
 
 export class RealTimeMeter {

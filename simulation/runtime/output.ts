@@ -2,6 +2,8 @@ import type { Writable } from "node:stream";
 import type { ByteSink } from "../kernel/descriptor.js";
 import type { KernelClock } from "../kernel/kernel.js";
 import { toByteSink } from "../kernel/node-streams.js";
+import { countWork } from "../../api/machinery/work.js";
+import { STEP_COSTS } from "../kernel/work.js";
 
 /** An attached client that does not read its output for this long is disconnected. */
 const SLOW_READER_TIMEOUT_MS = 10_000;
@@ -42,6 +44,7 @@ export class ContainerOutput implements ByteSink {
   }
 
   write(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
+    for (let i = bytes.indexOf(NEWLINE); i >= 0; i = bytes.indexOf(NEWLINE, i + 1)) countWork(STEP_COSTS.logLine);
     this.keepForReplay(bytes);
     const readers = [...this.readers];
     // The write is done when the log and every client have taken the bytes.

@@ -8,6 +8,7 @@ import { printError } from "./complain.js";
 import { Allocation } from "./memory.js";
 import { fromBinaryString, lineBatches, NEWLINE } from "./text/bytes.js";
 import { isGnu } from "./users.js";
+import { countWork } from "../../api/machinery/work.js";
 
 /**
  * Closes a stream, unless a process holds a reference to it. In that case, the stream stays open until that process
@@ -62,7 +63,9 @@ export function openInput(process: Process, path: string): ProgramInput & { clos
   return {
     async read() {
       await process.turn();
-      return read();
+      const bytes = await read();
+      countWork(bytes?.length ?? 0);
+      return bytes;
     },
     unread,
     close: () => closeIfUnused(stream),
@@ -80,6 +83,7 @@ export function openOutputFile(process: Process, path: string, append = false): 
   return {
     async write(data) {
       await process.turn();
+      countWork(data.length);
       await write(data);
     },
     close: () => closeIfUnused(stream),

@@ -20,12 +20,14 @@ export const sleep: Program = async (process) => {
   if (words.length === 0) throw new UsageError("missing operand");
   if (/^--(help|version)$/.test(words[0])) throw new UsageError(notSimulatedMessage(`option ${words[0]}`));
   const totalMs = words.map(parseDuration).reduce((sum, ms) => sum + ms, 0);
-  await process.sleep(Math.min(totalMs, MAX_SLEEP_MS));
+  // A loop of timers without a delay would keep a manual clock from ever moving.
+  if (totalMs > 0) await process.sleep(Math.min(totalMs, MAX_SLEEP_MS));
   return 0;
 };
 
 export const usleep: Program = async (process) => {
   // The argument is in microseconds, but `parseDuration` reads it as seconds.
-  await process.sleep(parseDuration(process.args[1] ?? "") / 1e6);
+  const ms = parseDuration(process.args[1] ?? "") / 1e6;
+  if (ms > 0) await process.sleep(ms);
   return 0;
 };

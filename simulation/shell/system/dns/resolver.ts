@@ -15,6 +15,8 @@ import {
   type RecordType,
   reverseName,
 } from "./message.js";
+import { countWork } from "../../../../api/machinery/work.js";
+import { STEP_COSTS } from "../../../kernel/work.js";
 
 interface ResolvConfSettings {
   readonly servers: readonly string[];
@@ -90,6 +92,7 @@ export async function sendDnsQuery(
   type: RecordType,
   server = resolverConfig(process.files).servers[0],
 ): Promise<LookupAnswer | undefined> {
+  countWork(STEP_COSTS.packet);
   const queryId = process.random.below(65_536);
   const answer = await exchange(process, encodeQuestion(queryId, name, type), server);
   process.trace?.onDnsLookup(name, answer?.rcode === RCODE_NOERROR);

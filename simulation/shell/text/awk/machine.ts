@@ -19,6 +19,8 @@ import {
   toText,
 } from "./values.js";
 
+const STEPS_PER_INSTRUCTION = 5;
+
 /** One step of a compiled program. It returns a promise when it has to wait. */
 export type AwkInstruction = (machine: AwkMachine) => void | Promise<void>;
 
@@ -243,7 +245,7 @@ export class AwkMachine {
       const wait = this.instructions[this.programCounter++](this);
       if (wait) return wait;
 
-      if (!isYieldDue()) continue;
+      if (!isYieldDue(STEPS_PER_INSTRUCTION)) continue;
       const turn = this.process.turn();
       if (turn) return turn;
     }
