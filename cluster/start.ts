@@ -404,12 +404,13 @@ class ClusterStartup {
     const connection = adminConnection(plane.config, port);
     // Skip verification of a user-provided certificate, which may not match the address. This is safe because the
     // server runs in this process.
-    await importStartObjects(this.startObjects, {
+    const access = {
       ...connection,
       url: connection.server,
       insecure: this.options.certificate !== undefined,
       proxy: false,
-    });
+    } as const;
+    await importStartObjects(this.startObjects, access, plane.callOrder);
     const { gatewayModule } = plane.config;
     if (!gatewayModule || !this.isImported("CustomResourceDefinition", "gatewayclasses.gateway.networking.k8s.io"))
       return;

@@ -150,6 +150,7 @@ export const FINDINGS = {
       "A `stopSignal` has no effect, or one that mockube cannot be sure of.",
       "A container keeps running, although the timeout ended before `--min-uptime`.",
       "A long advance of the clock has not [skipped rounds](../clock.md) of a pod's work.",
+      "A program that mockube has [stopped waiting for](../clock.md#endless-programs) has done its work in time.",
     ]),
   ),
   IgnoredAnnotation: finding(

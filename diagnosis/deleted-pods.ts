@@ -7,16 +7,27 @@ import type { Controller } from "../client/component/types.js";
 import { controllerOf } from "../client/helpers/pod-template.js";
 import { CHANGES_ONLY } from "../client/index.js";
 import { toRunningController } from "../client/workqueue/work-queue.js";
+import type { Advice } from "./causes/advice.js";
 import { adviseOnFailedContainer } from "./causes/pods.js";
 import type { CheckContext } from "./context.js";
 import { quoteLog } from "./log-excerpt.js";
+import { describeEndlessWork } from "./rules/assumptions.js";
 
 const MAX_JOBS = 200;
 
+/** A manual clock can reach a Job's deadline while its program is still computing. */
+function adviseOnEndlessWork(context: CheckContext, pod: Pod): Advice | undefined {
+  const containers = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
+  const [cause] = containers.flatMap((container) => describeEndlessWork(context, pod, container) ?? []);
+  return cause ? { cause, isOvertaken: true } : undefined;
+}
+
 function remember(context: CheckContext, pod: Pod, jobUid: string): void {
-  const advice = adviseOnFailedContainer(context, pod);
+  const advice = adviseOnFailedContainer(context, pod) ?? adviseOnEndlessWork(context, pod);
   if (!advice) return;
   const { deletedPods } = context;
+  // The failure of another pod says more.
+  if (advice.isOvertaken && deletedPods.has(jobUid)) return;
   const failed = advice.failedContainer;
   deletedPods.delete(jobUid);
   deletedPods.set(jobUid, { ...advice, failedContainer: failed && { ...failed, log: quoteLog(context, pod, failed) } });

@@ -1,5 +1,4 @@
 import type { ControlEndpoints } from "../../server/http/control.js";
-import { waitForIdle } from "../components/idle.js";
 import type { ControlPlane } from "../types.js";
 import { durationParameter } from "./parameters.js";
 
@@ -9,6 +8,17 @@ const MAX_WAIT_MS = 60_000;
 export const settleRoutes = (plane: ControlPlane): ControlEndpoints => ({
   "POST settle": {
     namesCauses: "inErrors",
-    handle: (query) => waitForIdle(plane, Math.min(durationParameter(query, "within") ?? 0, MAX_WAIT_MS)),
+    async handle(query) {
+      const withinMs = Math.min(durationParameter(query, "within") ?? 0, MAX_WAIT_MS);
+      // The client has chosen this limit in real time, and the response says whether it was reached.
+      const deadline = performance.now() + withinMs;
+      const until = (): boolean => performance.now() >= deadline;
+      const idle = await plane.controllerContext.activity.settle({
+        maxTasks: Number.POSITIVE_INFINITY,
+        outsideMs: withinMs,
+        until,
+      });
+      return { idle, revision: plane.store.revision };
+    },
   },
 });

@@ -27,6 +27,8 @@ export interface Advice
   readonly resources?: readonly string[];
   /** Set if the cause is an operation that the program was refused. */
   readonly isRefusal?: true;
+  /** Set if the cause is only that mockube has stopped waiting for a program. */
+  readonly isOvertaken?: true;
   /** How often and when last the operation that is the cause has failed. Only `why` prints it. */
   readonly attempts?: Phrase | undefined;
   /** The command, probe or hook that has failed, or is still running. */

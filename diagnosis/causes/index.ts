@@ -65,13 +65,15 @@ function adviseOnJob(context: CheckContext, { about, rule }: DecisionChain): Adv
   const running = pods.flatMap((pod) => adviseOnRunningJobPod(context, pod));
   const waiting = running.find(({ isFailure }) => isFailure);
   if (waiting) return waiting;
-  if (typeof rule !== "string" || rule === "spec.suspend" || rule === "DeadlineExceeded") return undefined;
+  if (typeof rule !== "string" || rule === "spec.suspend") return undefined;
+  const remembered = context.deletedPods.get(job.metadata.uid ?? "");
+  if (rule === "DeadlineExceeded") return remembered?.isOvertaken && remembered;
   const latest = pods
     .filter(({ metadata, status }) => status?.phase === "Failed" && !metadata.deletionTimestamp)
     .sort((a, b) => Date.parse(b.metadata.creationTimestamp ?? "") - Date.parse(a.metadata.creationTimestamp ?? ""))
     .at(0);
   if (latest) return adviseOnFailedPod(context, latest);
-  return context.deletedPods.get(job.metadata.uid ?? "") ?? running.find(({ facts }) => facts);
+  return remembered && !remembered.isOvertaken ? remembered : running.find(({ facts }) => facts);
 }
 
 function adviseOn(context: CheckContext, reason: DecisionChain): Advice | undefined {

@@ -98,7 +98,7 @@ function describeSkippedRounds(context: CheckContext, pod: Pod, { name }: Contai
   return say`the clock jumped while container ${name} was waiting, so rounds of its work may have been skipped; one advance does only a limited amount of work`;
 }
 
-function describeEndlessWork(
+export function describeEndlessWork(
   context: CheckContext,
   { metadata: { uid = "" } }: Pod,
   { name }: Container,

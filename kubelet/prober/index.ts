@@ -104,9 +104,11 @@ function nextUnreadyStep(runtime: PodRuntime, container: ContainerRuntime): PodS
       container.ready = false;
       if (spec.startupProbe) container.started = false;
     });
-  const isUnconfirmed = ready && spec.readinessProbe && !probes?.readiness && hasProgram(container);
-  const isWaiting = container.postStart || container.isResuming || probes?.startup?.hasRun;
-  if (!isUnconfirmed || !isWaiting) return undefined;
+  if (!ready || !spec.readinessProbe || !hasProgram(container)) return undefined;
+  const isWaiting = !probes?.readiness && (container.postStart || container.isResuming || probes?.startup?.hasRun);
+  const firstProbe = probes?.readiness ?? probes?.startup;
+  const isBusyStarting = firstProbe?.isInFlight && !firstProbe.hasRun && container.program?.isWorking;
+  if (!isWaiting && !isBusyStarting) return undefined;
   return statusStep(runtime, 0, () => {
     container.ready = false;
   });

@@ -1,7 +1,8 @@
 import { MultilineError } from "../../../api/kinds/text.js";
 import type { ServerAccess } from "../../../client/kubeconfig/server-access.js";
+import type { CallOrder } from "../../calls/order.js";
 import { type ManifestObject, readManifestsAtPath } from "../../manifests/read.js";
-import { createJsonApiClient } from "./api-client.js";
+import { createJsonApiClient, type JsonApiClient } from "./api-client.js";
 import { importInto } from "./import.js";
 
 /** The imported objects that a cluster starts with. */
@@ -29,11 +30,26 @@ export async function readStartObjects(inputPath: string | undefined): Promise<S
 }
 
 /** Imports the objects. Throws one error that lists all rejected objects. */
-export async function importStartObjects({ manifests }: StartObjects, access: ServerAccess): Promise<void> {
+export async function importStartObjects(
+  { manifests }: StartObjects,
+  access: ServerAccess,
+  callOrder: CallOrder,
+): Promise<void> {
   if (manifests.length === 0) return;
   const client = createJsonApiClient(access);
+  const orderedClient: JsonApiClient = {
+    ...client,
+    get: async (...request) => {
+      await callOrder.catchUp();
+      return client.get(...request);
+    },
+    send: async (...request) => {
+      await callOrder.catchUp();
+      return client.send(...request);
+    },
+  };
   try {
-    const { errors } = await importInto(client, manifests);
+    const { errors } = await importInto(orderedClient, manifests);
     if (errors.length > 0) throw new MultilineError(errors);
   } finally {
     client.close();

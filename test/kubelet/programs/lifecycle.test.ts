@@ -65,7 +65,7 @@ describe("a container that runs a simulated program", () => {
 
   it("is never reported as Running if it has stdin and exits after brief I/O", async () => {
     const client: Program = async (process) => {
-      for (let turn = 0; turn < 20; turn++) await process.until(new Promise(setImmediate));
+      for (let turn = 0; turn < 20; turn++) await process.awaitHost(new Promise(setImmediate));
       return 0;
     };
     const all = await run({ command: ["ask"], stdin: true }, NEVER, { programs: { ask: client }, pace: "brisk" });

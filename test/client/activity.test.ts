@@ -1,0 +1,48 @@
+import { setImmediate as turn } from "node:timers/promises";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { createActivity } from "../../client/component/activity.js";
+import type { ActivityTracker } from "../../client/component/types.js";
+
+async function work(activity: ActivityTracker, turns: number): Promise<void> {
+  let isStopped = false;
+  onTestFinished(() => void (isStopped = true));
+  activity.begin();
+  for (let i = 0; i < turns && !isStopped; i++) activity.recordProgress(await turn(100));
+  activity.end();
+}
+
+describe("a cluster's activity", () => {
+  it("settles when work ends, however much real time that takes", async () => {
+    const activity = createActivity();
+    void work(activity, 150);
+    expect(await activity.settle({ outsideMs: 0 })).toBe(true);
+  });
+
+  it("gives up on endless work after a number of tasks", async () => {
+    const activity = createActivity();
+    void work(activity, Number.POSITIVE_INFINITY);
+    expect([await activity.settle({ maxTasks: 1000 }), activity.tasksDone]).toEqual([false, 1000]);
+  });
+
+  it("gives up on work that waits for something outside the cluster", async () => {
+    const activity = createActivity();
+    activity.begin();
+    expect([await activity.whenStill("caller"), await activity.settle({ outsideMs: 0 })]).toEqual([true, false]);
+  });
+
+  it("delivers the results of host operations in their order, after all other work", async () => {
+    const activity = createActivity({ isRepeatable: true });
+    const order: string[] = [];
+    const slow = work(createActivity(), 40).then(() => "slow");
+    await Promise.all([
+      ...[slow, Promise.reject("fast")].map((operation) =>
+        activity
+          .awaitHost(operation)
+          .catch(String)
+          .then((name) => order.push(name)),
+      ),
+      work(activity, 10).then(() => order.push("work")),
+    ]);
+    expect(order).toEqual(["work", "slow", "fast"]);
+  });
+});

@@ -1,0 +1,61 @@
+import { describe, expect, it } from "vitest";
+import { projectFiles, read } from "./files.js";
+
+const RULES = {
+  "real timers and clocks": {
+    pattern:
+      /(?<![.\w])set(Timeout|Interval)\b(?!\(run: )|Date\.now|(?<![.\w])Date\(\)|\bperformance\.|process\.(hrtime|uptime|cpuUsage)|AbortSignal\.timeout|"node:timers|\b(systemClock|steadyClock|startCpuStopwatch|waitAtMost)\b/,
+    exceptions: {
+      "waits for real processes": [
+        "kubelet/real-processes.ts",
+        "kubelet/programs/exec.ts",
+        "kubelet/programs/paused-probes.ts",
+        "kubelet/programs/pod-work.ts",
+        "kubelet/programs/program.ts",
+        "kubelet/programs/shutdown-terms.ts",
+        "kubelet/serving.ts",
+      ],
+      "pulls and resumes real containers": [
+        "kubelet/real-pulls.ts",
+        "kubelet/resume/steps.ts",
+        "kubelet/resume/tracker.ts",
+        "kubelet/runtime-manager/starting.ts",
+      ],
+      "waits for users' modules": ["simulation/own/real-time.ts"],
+      "only yields the thread": ["simulation/kernel/turns.ts"],
+      "raises an error at a limit of CPU time": [
+        "simulation/images/sql/connection.ts",
+        "simulation/images/sql/preupdate.ts",
+      ],
+      "only saves calls to the host's file system": ["simulation/files/disk.ts", "simulation/files/host-names.ts"],
+      "checks certificates as Node's TLS does": ["simulation/images/agnhost/mtls.ts"],
+    },
+  },
+  "unseeded randomness": {
+    pattern: /Math\.random|\b(random(UUID|Bytes|Int|Fill(Sync)?)|getRandomValues|generateKey(Pair)?(Sync)?)\b/,
+    exceptions: {
+      "generates keys, which never come from the seed": [
+        "controllers/cert-manager/keys.ts",
+        "kubelet/certificates/keys.ts",
+        "simulation/images/agnhost/self-signed.ts",
+      ],
+      "names a host file that no pod sees": [
+        "controllers/volume/provisioner/snapshot-folders.ts",
+        "simulation/files/host.ts",
+        "simulation/files/saved/store.ts",
+      ],
+    },
+  },
+};
+
+const withoutComments = (source: string): string => source.replace(/^\s*(\/\/|\/?\*).*$/gm, "");
+
+describe("the controllers, the kubelet and simulated programs", () => {
+  it.each(Object.entries(RULES))("use %s only for a listed reason", (_, { pattern, exceptions }) => {
+    const sources = ["controllers", "kubelet", "simulation"]
+      .flatMap(projectFiles)
+      .filter((file) => file.endsWith(".ts"));
+    const users = sources.filter((file) => pattern.test(withoutComments(read(file))));
+    expect(users.sort()).toEqual(Object.values(exceptions).flat().sort());
+  });
+});
