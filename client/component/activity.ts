@@ -4,7 +4,7 @@ import { ProgressMonitor, type ProgressWatcher } from "./progress.js";
 import type { ActivityTracker, SettleOptions } from "./types.js";
 
 /** How many tasks a wait lasts by default. A cluster with a write loop is never idle or still. */
-const MAX_TASKS = { component: 2000, caller: 20_000 };
+const MAX_TASKS = { component: 2000, caller: 50_000, settle: 20_000 };
 
 interface ActivityOptions {
   /** Runs when a caller starts waiting for idleness, and may start more work. */
@@ -84,7 +84,7 @@ class Activity implements ActivityTracker {
   }
 
   settle(options: SettleOptions = {}): Promise<boolean> {
-    const { maxTasks = MAX_TASKS.caller, outsideMs = OUTSIDE_CLIENT_WAIT_MS.response, until } = options;
+    const { maxTasks = MAX_TASKS.settle, outsideMs = OUTSIDE_CLIENT_WAIT_MS.response, until } = options;
     const deadline = this.tasksDone + maxTasks;
     return new Promise((resolve) => {
       let timer: NodeJS.Timeout | undefined;

@@ -5,6 +5,8 @@
 
 /** TLS within the process takes up to three turns from one packet to the next. */
 const STILL_TURNS = 4;
+/** A write loop has many commits, but few other tasks. */
+const TASKS_PER_COMMIT = 10;
 /** A cluster that is never still gets the results of host operations after this many tasks. */
 const MAX_TASKS_BEFORE_RESULTS = 5000;
 
@@ -64,13 +66,15 @@ export class ProgressMonitor {
   }
 
   private check(): void {
-    const hasMoved = this.hasMoved || this.hasQueuedWrites();
+    if (this.hasQueuedWrites()) this.record(TASKS_PER_COMMIT);
+    const { hasMoved } = this;
     const awaitsHost = this.runningOperations > 0 || this.held !== undefined;
     this.isCheckScheduled = false;
     this.hasMoved = false;
     if (hasMoved) this.scheduleCheck();
     this.releaseResults(hasMoved);
     for (const [watcher, previous] of [...this.watchers]) {
+      if (!this.watchers.has(watcher)) continue;
       const quietTurns = hasMoved || awaitsHost ? 0 : previous + 1;
       const isStill = quietTurns >= (watcher.role === "caller" ? 2 * STILL_TURNS : STILL_TURNS);
       this.watchers.set(watcher, quietTurns);

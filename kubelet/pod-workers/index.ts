@@ -20,7 +20,7 @@ import { Prober } from "../prober/index.js";
 import { nextExitStep } from "../runtime-manager/exits.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
 import { nextBackOffStep } from "../runtime-manager/restarts.js";
-import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
 import { nextSignalStep } from "../runtime-manager/stopping.js";
 import { nextSyncStep } from "../runtime-manager/sync.js";
 import { nextTerminationStep, observeDeletion } from "../runtime-manager/termination.js";
@@ -87,6 +87,9 @@ function nextLifecycleStep(view: PodView): PodStep | undefined {
 /** A pod that a client has marked as finished stays as it is. */
 const isLeftAlone = (pod: Pod): boolean => isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
 
+const isRunningUnready = (container: ContainerRuntime): boolean =>
+  container.role !== "init" && isRunning(container) && !container.ready;
+
 /** Syncs a pod: admits it, runs its due steps and writes its status. */
 class PodSyncer {
   private readonly nextRepeatedEvents = createEventRepeater();
@@ -126,6 +129,7 @@ class PodSyncer {
     // The node has gone offline in the meantime.
     if (runtime.held) return undefined;
     this.waiting.add(keyOf(pod), runtime);
+    if (runtime.containers.some(isRunningUnready)) runtime.wasUnready = true;
 
     const isStatusFinal = !next && isPodTerminal(pod) && runtime.terminated;
     if (!isStatusFinal) await statuses.sync(pod, runtime);

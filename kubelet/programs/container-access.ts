@@ -91,8 +91,8 @@ export function createContainerAccess({
       return runtime !== undefined && !hasWork(runtime) && !runtime.containers.some(({ isResuming }) => isResuming);
     },
     mayLoseReadiness() {
-      for (const { containers } of pods())
-        if (containers.some(isProbedReady) && containers.some(worksOnResume)) return true;
+      for (const { wasUnready, containers } of pods())
+        if (wasUnready && containers.some(isProbedReady) && containers.some(worksOnResume)) return true;
       return false;
     },
     configAtStart(uid, name) {

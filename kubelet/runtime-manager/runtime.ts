@@ -254,6 +254,8 @@ export interface PodRuntime {
   failure?: PodFailure;
   /** How often the pod's programs have opened a port. */
   listenCount?: number;
+  /** Whether a sync has ever ended with a container that ran but was not ready. It may need time after a resume too. */
+  wasUnready?: boolean;
   /** When the pod's disk usage is checked next, in milliseconds. */
   usageCheckAt?: number;
   /** Failed mounts: the number of failures, and the time of the next try in milliseconds. */

@@ -187,7 +187,7 @@ export function markLayered(connection: Duplex): Duplex {
 
 /** On a client's end, returns the work of the container that has accepted the connection. */
 export const serverWorkOf = (connection: Duplex): ContainerWork | undefined =>
-  connection instanceof ConnectionEnd && connection.server ? connection.peer.owner : undefined;
+  connection instanceof ConnectionEnd && "remoteAddress" in connection.peer ? connection.peer.owner : undefined;
 
 /** Returns the other end of a connection between simulated programs. */
 export const peerOf = (connection: Duplex): Duplex | undefined =>

@@ -40,14 +40,14 @@ function afterOtherWork(done: () => void, waitStart = performance.now(), iterati
   });
 }
 
-interface Slice {
+interface TimeSlice {
   steps: number;
   readonly elapsedMs: () => number;
 }
 
 /** The part of a slice in which the programs of one container run, and the servers that they call. */
 interface Turn {
-  readonly slice: Slice;
+  readonly slice: TimeSlice;
   readonly container: ContainerWork;
   stepsLeft: number;
   readonly deadline: number;
@@ -137,7 +137,7 @@ export class TimeSlicer {
   }
 
   private startSharedSlice(): void {
-    let slice: Slice | undefined;
+    let slice: TimeSlice | undefined;
     setImmediate(() => {
       if (!this.isQuiet()) {
         this.scheduleSlice();
@@ -158,7 +158,7 @@ export class TimeSlicer {
     const maxMs = this.activity.isRepeatable ? MAX_SLICE_MS : SLICE_MS;
     // A program that waits behind spinning programs will still go on.
     if (this.hasAwaitedProgram) this.activity.recordProgress(0);
-    let slice: Slice | undefined;
+    let slice: TimeSlice | undefined;
     for (let i = 0; i < programCount; i++) {
       setImmediate(() => {
         this.endTurn();
@@ -173,7 +173,7 @@ export class TimeSlicer {
     });
   }
 
-  private resumeNext(slice: Slice): void {
+  private resumeNext(slice: TimeSlice): void {
     if (this.waitingCount === 0) return;
     const [[container, queue]] = this.queues;
     const staysInStep = queue.length <= MAX_PROGRAMS_IN_STEP && this.consecutiveSlices <= MAX_CONSECUTIVE_SLICES;
@@ -188,7 +188,7 @@ export class TimeSlicer {
     for (const resume of resumed) resume();
   }
 
-  private endSlice(slice: Slice): void {
+  private endSlice(slice: TimeSlice): void {
     this.endTurn();
     this.consecutiveSlices = this.waitingCount > 0 ? this.consecutiveSlices + 1 : 0;
     const elapsedMs = slice.elapsedMs();

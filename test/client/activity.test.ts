@@ -5,7 +5,9 @@ import type { ActivityTracker } from "../../client/component/types.js";
 
 async function work(activity: ActivityTracker, turns: number): Promise<void> {
   let isStopped = false;
-  onTestFinished(() => void (isStopped = true));
+  onTestFinished(() => {
+    isStopped = true;
+  });
   activity.begin();
   for (let i = 0; i < turns && !isStopped; i++) activity.recordProgress(await turn(100));
   activity.end();

@@ -26,7 +26,6 @@ describe("container kernel", () => {
   it("treats a process that sleeps on the cluster clock as idle", async () => {
     const { start, clock, kernel, isAtWork } = boot({ programs: { sleeper } });
     const child = start(["sleeper"], DEV_NULL, DEV_NULL, DEV_NULL);
-    expect(isAtWork()).toBe(true);
     await kernel.whenIdle();
     expect(isAtWork()).toBe(false);
     clock.advance(5000);

@@ -67,7 +67,10 @@ describe("work queue", () => {
     );
     hasty.add("x");
     for (const queue of patient) queue.add("1");
-    for (let turn = 0; turn < 5; turn++) await new Promise(setImmediate);
+    for (let turn = 0; turn < 10; turn++) {
+      ctx.activity.recordProgress(1);
+      await new Promise(setImmediate);
+    }
     for (const queue of patient) queue.add("1");
     expect(log).toEqual([]);
     release();

@@ -213,7 +213,7 @@ describe("the control API over gRPC", () => {
     expect((await inner.call("ListObjects", { kind: "pods", fields: "metadata.name=box" })).objects).toHaveLength(1);
     expect((await inner.call("GetLogs", { object, tail: 1 })).text).toBe("b\n");
     expect((await inner.call("Exec", { object, command: ["cat", "-"], stdin: "in" })).stdout).toBe("in");
-    const patch = JSON.stringify({ metadata: { labels: { app: "box" } } });
+    const patch = JSON.stringify({ metadata: { labels: { app: "box" }, finalizers: ["example.com/keep"] } });
     expect((await inner.call("PatchObject", { object, patch })).object).toContain('"app":"box"');
     expect(
       (await inner.call("WaitAll", { kind: "pods", until: "ready", labels: "app=box", count: 1 })).objects,

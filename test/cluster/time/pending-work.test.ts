@@ -37,6 +37,15 @@ describe("an endless program", () => {
     expect((await cluster.why("pod/a")).text).toContain(NOTE);
   });
 
+  it("sees the clock move, and so does its log", async () => {
+    const cluster = await start({ clock: manualClock(Date.parse("2030-01-01T00:00:00Z")) });
+    await cluster.apply(pod("a", "cat /dev/zero >/dev/null & sleep 60; date +%T; wait"));
+    await cluster.time.advance(60_000);
+    await expect
+      .poll(() => cluster.logs("pod/a", { timestamps: true }))
+      .toBe("2030-01-01T00:01:00.000000000Z 00:01:00\n");
+  });
+
   it("is named if its Job misses a deadline, although its pod is gone", async () => {
     const cluster = await start();
     const template = { spec: { ...pod("a", "cat /dev/zero >/dev/null").spec, restartPolicy: "Never" } };

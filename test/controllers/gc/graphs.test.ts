@@ -32,9 +32,10 @@ async function startPlaying() {
         if (++queuedKeys === MAX_QUEUED_KEYS) setImmediate(() => collector?.stop());
         ctx.activity.begin();
       };
+      const activity = Object.assign(Object.create(ctx.activity), { begin, end: () => ctx.activity.end() });
       const controller = createGarbageCollector(servedResources(pipeline.services.kinds));
       startCollector = () => {
-        collector = controller.start({ ...ctx, activity: { ...ctx.activity, begin } });
+        collector = controller.start({ ...ctx, activity });
       };
       startCollector();
       return { stop: () => collector?.stop() };

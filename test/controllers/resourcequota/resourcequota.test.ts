@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { KINDS } from "../../../api/kinds/registry.js";
 import type { ResourceQuota } from "../../../client/api.js";
-import type { ActivityTracker, Controller } from "../../../client/component/types.js";
+import type { Controller } from "../../../client/component/types.js";
 import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
 import { hasUsageForAllLimits, plan } from "../../../controllers/resourcequota/plan.js";
 import { type ControllerHarness, startControllers } from "../support/harness.js";
@@ -137,9 +137,10 @@ describe("ResourceQuota controller in a busy cluster", () => {
     const batched: Controller = {
       name: controller.name,
       start(ctx) {
-        const defer: ActivityTracker["defer"] = (run, ms) =>
-          isBusy ? ctx.activity.end() : ctx.activity.defer(run, ms);
-        return controller.start({ ...ctx, activity: { ...ctx.activity, defer } });
+        const { activity } = ctx;
+        const defer = activity.defer.bind(activity);
+        activity.defer = (run, maxTasks) => (isBusy ? activity.end() : defer(run, maxTasks));
+        return controller.start(ctx);
       },
     };
     const pipeline = await startControllers(batched);

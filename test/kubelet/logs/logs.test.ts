@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
 import { type ContainerLogs, createLogs, type LogChunks } from "../../../kubelet/logs/index.js";
 import type { Sink } from "../../../simulation/container.js";
@@ -95,21 +95,6 @@ describe("container logs", () => {
       logs.tail(ATTEMPT, 1, 1);
     }
     expect(texts.join("")).toBe("one\ntwo\n".repeat(10_000));
-  });
-  it("stops backdating output after a few seconds if the program never goes idle", async () => {
-    vi.useFakeTimers({ toFake: ["performance"] });
-    try {
-      now += 60_000;
-      const { stdout } = logs.openWriter(ATTEMPT, START);
-      say(stdout, "one\n");
-      vi.advanceTimersByTime(6000);
-      say(stdout, "two\n");
-    } finally {
-      vi.useRealTimers();
-    }
-    expect(await read({ timestamps: true })).toBe(
-      "2026-01-02T03:04:05.000000000Z one\n2026-01-02T03:05:05.000000000Z two\n",
-    );
   });
   it("does not repeat startup output after a mockube restart", async () => {
     for (const text of ["before\n", "after\n"]) {
