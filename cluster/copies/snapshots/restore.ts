@@ -51,7 +51,7 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent, copyVo
     // Keep the staging folder if the cluster is halted, because it may hold the only copy of some files. Also keep it
     // after a stop, because another process may own the state folder by now.
     if (!plane.haltError && !childForks.isClosed)
-      await removeStaging(folder, store).catch((error) =>
+      await removeStaging(folder, store, controllerContext.activity).catch((error) =>
         config.log.warn({ error: String(error) }, "the staging folder of a restore was not removed"),
       );
   }

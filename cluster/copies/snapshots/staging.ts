@@ -27,6 +27,7 @@ import { flushCopy, flushEntry, flushParents } from "../../state/flush.js";
 import { assertFolderOwned } from "../../state/store.js";
 import { copyPodData, POD_DATA_FOLDERS } from "../fork/folder.js";
 import { moveTree } from "./move-tree.js";
+import type { ActivityTracker } from "../../../client/component/types.js";
 
 const FOLDER_PREFIX = ".restore-";
 const KEY_PREFIX = "/mockube/restores/";
@@ -202,9 +203,10 @@ export async function removeStagingFolders(folder: string): Promise<void> {
 }
 
 /** Removes all staging folders and their keys. Call it only after `rollBackFiles` has succeeded. */
-export async function removeStaging(folder: string, store: Store): Promise<void> {
+export async function removeStaging(folder: string, store: Store, activity?: ActivityTracker): Promise<void> {
   assertFolderOwned(store);
-  await removeStagingFolders(folder);
+  const removal = removeStagingFolders(folder);
+  await (activity?.awaitHost(removal) ?? removal);
   // A staging folder that came back without its key would be rolled back.
   if (store.fsync) flushEntry(folder);
   for (const { key } of store.list(KEY_PREFIX).entries)
