@@ -31,10 +31,13 @@ export class SequenceComparison {
     return false;
   }
 
-  async step(what: string, act: (side: RedisDeployment, index: number) => Promise<WireReply | void>): Promise<void> {
+  async step(
+    what: string,
+    act: (side: RedisDeployment, index: number) => Promise<WireReply> | Promise<void>,
+  ): Promise<void> {
     this.steps.push(what);
-    const [simulated, real] = await this.onBoth(act);
-    this.expectSame(what, simulated ?? "", real ?? "");
+    const [simulated, real] = await this.onBoth(async (side, index) => (await act(side, index)) ?? "");
+    this.expectSame(what, simulated, real);
   }
 
   async command(words: CommandWords, name: ServerName = "primary"): Promise<void> {

@@ -48,14 +48,14 @@ export const SERVER_COMMANDS = templates(`
   SELECT 0|0|1|16; SELECT 0|1; HELLO 2|3|3|4? SETNAME,$value?; SPOP $set $index?; SPOP $set; DBSIZE|RANDOMKEY|TIME
   FLUSHDB|FLUSHALL SYNC|async?; SAVE|BGREWRITEAOF; BGSAVE SCHEDULE?; EXEC|DISCARD; NONSENSE $value? $value?
   CLIENT GETNAME|SETNAME,$value|NO-EVICT,on|NO-TOUCH,off|SETINFO,lib-name,$value; AUTH default? x
-  READONLY|READWRITE|ASKING|CLUSTER,INFO; WAIT x,0|0,x|0,-1; SHUTDOWN x|ABORT|SAVE,NOSAVE|NOW,ABORT
+  READONLY|READWRITE|ASKING; WAIT x,0|0,x|0,-1; SHUTDOWN x|ABORT|SAVE,NOSAVE|NOW,ABORT
   CONFIG SET appendonly yes|no|YES; CONFIG SET save $rules; CONFIG GET|SET|REWRITE|RESETSTAT|SET,hz|SET,hz,100,x`);
 
 /** Each setting has valid and invalid values. */
 export const SETTINGS = templates(`
   appendonly yes|no|Yes|true|; save $rules; appendfsync always|EVERYSEC|no|x; dbfilename other.rdb; dir .
   maxmemory 0|1gb|900MB|1g|1.5gb|-1|1tb|x|; maxmemory-policy noeviction|allkeys-LRU|volatile-ttl|lru
-  hz 100|200|600|-1|x; loglevel notice|Warning|verbose|nothing|info; timeout|tcp-keepalive 0|900|-1|x|3000000000
+  hz|HZ 100|200|600|-1|x; loglevel notice|Warning|verbose|nothing|info; timeout|tcp-keepalive 0|900|-1|x|3000000000
   repl-timeout 60|900|0|x; repl-backlog-size 1mb|2m|100|0|x; replica-priority|slave-priority 0|50|-1|05
   replica-read-only|slave-read-only|stop-writes-on-bgsave-error|cluster-require-full-coverage yes|NO|1
   auto-aof-rewrite-percentage|cluster-node-timeout 0|5000|-1|x; cluster-replica-no-failover yes|no|x

@@ -4,6 +4,8 @@ import { FAR_FUTURE_SECONDS } from "./grammar.js";
 
 /** Marks a time in milliseconds that depends on when a command ran. */
 const APPROXIMATE = "≈";
+/** Marks a string that may be a score. */
+const SCORE = "#";
 const TOLERANCE_MS = 5000;
 
 function sortItems(reply: WireReply, groupSize = 1): WireReply {
@@ -18,6 +20,15 @@ function sortItems(reply: WireReply, groupSize = 1): WireReply {
 const hideStrings = (reply: WireReply): WireReply =>
   typeof reply === "string" ? reply.replace(/^\$.*/s, "(string)") : reply.map(hideStrings);
 
+const markScores = (reply: WireReply): WireReply =>
+  typeof reply === "string" ? reply.replace(/^(?=[$,]-?\d)/, SCORE) : reply.map(markScores);
+
+/** A real server sometimes spells a double with 16 or 17 digits that are not its shortest or closest ones. */
+function isSameScore(a: string, b: string): boolean {
+  const isLong = (text: string): boolean => /[1-9]\d{14,}[1-9]/.test(text.replace(".", ""));
+  return a[1] === b[1] && (isLong(a) || isLong(b)) && Number(a.slice(2)) === Number(b.slice(2));
+}
+
 function normalizeTime(name: string, reply: WireReply): WireReply {
   if (!/^:\d+$/.test(String(reply))) return reply;
   const ms = Number(reply.slice(1)) * (name.startsWith("P") ? 1 : 1000);
@@ -29,6 +40,7 @@ export function normalizeReply([name]: CommandWords, reply: WireReply): WireRepl
   if (/^(?:HGETALL|CONFIG)$/.test(name)) return sortItems(reply, 2);
   if (/^(?:RANDOMKEY|SRANDMEMBER|TIME)$/.test(name)) return hideStrings(reply);
   if (/^P?(?:TTL|EXPIRETIME)$/.test(name)) return normalizeTime(name, reply);
+  if (name.startsWith("Z")) return markScores(reply);
   if (typeof reply === "string") return reply;
   if (name.endsWith("SCAN")) return reply.with(2, sortItems(reply[2], name === "HSCAN" ? 2 : 1));
   if (name === "HELLO")
@@ -41,7 +53,7 @@ export function isSameReply(a: WireReply, b: WireReply): boolean {
     return a.length === b.length && a.every((item, i) => isSameReply(item, b[i]));
   if (a[0] === APPROXIMATE && b[0] === APPROXIMATE)
     return Math.abs(Number(a.slice(1)) - Number(b.slice(1))) < TOLERANCE_MS;
-  return a === b;
+  return a === b || (a[0] === SCORE && b[0] === SCORE && isSameScore(String(a), String(b)));
 }
 
 export const isRefusal = (reply: WireReply): boolean => String(reply).includes("not simulated");

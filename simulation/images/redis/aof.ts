@@ -2,10 +2,12 @@
  * Redis's append-only file (AOF), which logs every change. Since Redis 7, it is a folder that holds a base snapshot and
  * a file of later changes. Source: aof.c.
  */
+
 import { posix } from "node:path";
 import type { Handle } from "../../files/files.js";
 import type { Process } from "../../program.js";
 import { appendRecord, replaceFile } from "../write.js";
+import { encode } from "./protocol.js";
 
 /** The file is rewritten when it exceeds this size. Source: auto-aof-rewrite-min-size. */
 const REWRITE_THRESHOLD = 64 * 1024 * 1024;
@@ -21,9 +23,11 @@ export class AppendOnlyFile {
   private handle: Handle | undefined;
   /** The sequence number in the names of the current base and incremental files, or 0 before any exist. */
   private sequence = 0;
-  /** Changes that a failed write left behind. They are written ahead of the next change. */
+  /** Changes that are queued, or that a failed write left behind. */
   private unwritten = "";
   private size = 0;
+  /** The database of the last SELECT since the file was opened. */
+  private db: number | undefined;
 
   constructor(
     private readonly process: Process,
@@ -45,7 +49,7 @@ export class AppendOnlyFile {
   }
 
   get needsRewrite(): boolean {
-    return this.size > REWRITE_THRESHOLD;
+    return this.isOpen && this.size > REWRITE_THRESHOLD;
   }
 
   /**
@@ -53,14 +57,20 @@ export class AppendOnlyFile {
    */
   read(): string | undefined {
     const { files } = this.process;
-    const entryFile = this.pathWithSuffix(this.location.folder ? ".manifest" : "");
-    if (files.kind(entryFile) !== "file") return undefined;
-    const text = Buffer.from(files.read(entryFile)).toString("latin1");
-    if (!this.location.folder) return text;
-    // The manifest lists the base file as `file NAME seq N type b`.
-    this.sequence = Number(/ seq (\d+) type b/.exec(text)?.[1] ?? 1);
-    const parts = this.dataPaths().filter((path) => files.kind(path) === "file");
+    if (this.location.folder && !this.readManifest()) return undefined;
+    const parts = [...new Set(this.dataPaths())].filter((path) => files.kind(path) === "file");
+    if (!this.location.folder && parts.length === 0) return undefined;
     return parts.map((path) => Buffer.from(files.read(path)).toString("latin1")).join("");
+  }
+
+  /** Takes the sequence number from the manifest. Returns false if there is none. */
+  private readManifest(): boolean {
+    const { files } = this.process;
+    const path = this.pathWithSuffix(".manifest");
+    if (files.kind(path) !== "file") return false;
+    // The manifest lists the base file as `file NAME seq N type b`.
+    this.sequence = Number(/ seq (\d+) type b/.exec(Buffer.from(files.read(path)).toString())?.[1] ?? 1);
+    return true;
   }
 
   /** The start of the message with which Redis exits if it cannot open the AOF. */
@@ -89,6 +99,8 @@ export class AppendOnlyFile {
   rewrite(data: string): readonly string[] {
     const { process, location } = this;
     const { files } = process;
+    // A server that started without its AOF may still have the files of an earlier run.
+    if (location.folder && this.sequence === 0) this.readManifest();
     const sequence = this.sequence + 1;
     const [basePath, incrementalPath] = this.dataPaths(sequence);
     if (location.folder && !files.kind(location.folder)) files.makeFolder(location.folder, 0o755);
@@ -111,16 +123,23 @@ export class AppendOnlyFile {
     return [baseName, incrementalName];
   }
 
-  /** Appends a change if the file is open. Throws SystemError. */
-  append(text: string): void {
+  /** Queues a change for the next `flush`, if the file is open. */
+  add(db: number, words: readonly string[]): void {
     if (!this.handle) return;
-    this.unwritten += text;
+    this.unwritten += (db === this.db ? "" : encode(["SELECT", String(db)])) + encode(words);
+    this.db = db;
+  }
+
+  /** Throws SystemError. */
+  flush(): void {
+    if (!this.handle || this.unwritten === "") return;
     appendRecord(this.handle, Buffer.from(this.unwritten, "latin1"));
     this.size += this.unwritten.length;
     this.unwritten = "";
   }
 
   close(): void {
+    this.db = undefined;
     this.unwritten = "";
     this.handle?.close();
     this.handle = undefined;

@@ -1,8 +1,9 @@
 /**
  * Tracks Redis clients that are blocked in a command, for example until a list has an item or until replicas catch up.
  */
+
 import type { Process } from "../../program.js";
-import { NULL_ARRAY, type RedisReply } from "./protocol.js";
+import { NULL_ARRAY, RedisError, type RedisReply } from "./protocol.js";
 import type { RedisSession } from "./session.js";
 
 interface BlockedClient {
@@ -10,6 +11,16 @@ interface BlockedClient {
   /** Tries the blocked command. Returns undefined if the client must keep waiting. */
   attempt(): RedisReply | undefined;
   resolve(reply: RedisReply): void;
+}
+
+/** An error is the reply to the waiting client, not to the one whose command has woken it. */
+function retry(waiter: BlockedClient): RedisReply | undefined {
+  try {
+    return waiter.session.isClosed ? null : waiter.attempt();
+  } catch (error) {
+    if (error instanceof RedisError) return error;
+    throw error;
+  }
 }
 
 export class BlockedClients {
@@ -20,7 +31,7 @@ export class BlockedClients {
   constructor(private readonly process: Process) {}
 
   get size(): number {
-    return this.waiters.size;
+    return [...this.waiters].filter(({ session }) => !session.isClosed).length;
   }
 
   /**
@@ -67,7 +78,7 @@ export class BlockedClients {
       while (this.needsAnotherPass) {
         this.needsAnotherPass = false;
         for (const waiter of this.waiters) {
-          const reply = waiter.session.isClosed ? null : waiter.attempt();
+          const reply = retry(waiter);
           if (reply === undefined) continue;
           this.waiters.delete(waiter);
           waiter.resolve(reply);

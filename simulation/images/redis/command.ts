@@ -1,6 +1,8 @@
 /** The type of commands, and functions that parse their arguments. */
-import { compileWildcard } from "../../shell/wildcard.js";
+
 import type { RedisKeyspace } from "./keyspace.js";
+import { fitsInt64, parseInteger } from "./numbers.js";
+import { compileKeyPattern } from "./pattern.js";
 import { RedisError, type RedisReply } from "./protocol.js";
 import type { RedisServer } from "./server.js";
 import type { RedisSession } from "./session.js";
@@ -13,7 +15,7 @@ export interface RedisCall {
   readonly session: RedisSession;
   /**
    * A handler sets this to replace the command that is sent to replicas and the AOF. The replacement must be
-   * deterministic, without relative times or random choices.
+   * deterministic, without relative times or random choices. It is sent even if no data has changed.
    */
   propagateAs?: readonly string[];
 }
@@ -77,33 +79,31 @@ export function buildCommandTable(groups: readonly CommandGroup[]): ReadonlyMap<
 
 export const syntaxError = (): RedisError => new RedisError("ERR syntax error");
 
-export function parseInteger(text: string, errorMessage = "ERR value is not an integer or out of range"): number {
-  const number = Number(text);
-  if (/^-?\d+$/.test(text) && Number.isSafeInteger(number)) return number;
-  throw new RedisError(errorMessage);
+export const arityError = (command: string): RedisError =>
+  new RedisError(`ERR wrong number of arguments for '${command}' command`);
+
+export const expiryError = (command: string): RedisError =>
+  new RedisError(`ERR invalid expire time in '${command}' command`);
+
+/** Returns the time that is `count` units after `start`, in milliseconds. */
+export function toExpiryTime(count: bigint, unitMs: number, start: number, command: string): number {
+  const duration = count * BigInt(unitMs);
+  const time = duration + BigInt(Math.floor(start));
+  if (!fitsInt64(duration) || !fitsInt64(time)) throw expiryError(command);
+  if (time > Number.MAX_SAFE_INTEGER) throw unsimulatedError("an expiry time beyond 2^53 milliseconds");
+  return Number(time);
 }
 
-export function parseDouble(text: string, errorMessage = "ERR value is not a valid float"): number {
-  const isInfinite = /^[+-]?inf(?:inity)?$/i.test(text);
-  if (isInfinite) return text.startsWith("-") ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
-
-  const number = Number(text);
-  if (text.trim() !== "" && !Number.isNaN(number)) return number;
-  throw new RedisError(errorMessage);
-}
-
-export const formatFloat = (number: number): string => {
-  if (Number.isFinite(number)) return String(number);
-  return number > 0 ? "inf" : "-inf";
-};
-
-/** Converts an inclusive Redis range to `slice` arguments. Negative numbers count from the end. */
-export function toSliceRange(length: number, first: string, last: string): [from: number, to: number] {
-  const [from, to] = [first, last].map((text) => {
-    const at = parseInteger(text);
-    return at < 0 ? at + length : at;
-  });
-  return [Math.max(0, from), Math.max(0, to + 1)];
+/**
+ * Parses an inclusive range, in which negative numbers count from the end. The result converts it to `slice` arguments
+ * for a length.
+ */
+export function parseIndexRange(first: string, last: string): (length: number) => [from: number, to: number] {
+  const indexes = [parseInteger(first), parseInteger(last)];
+  return (length) => {
+    const [from, to] = indexes.map((index) => (index < 0 ? index + length : index));
+    return [Math.max(0, from), Math.max(0, to + 1)];
+  };
 }
 
 /**
@@ -128,17 +128,23 @@ export function parseCommandOptions(
   return found;
 }
 
-/**
- * Returns the MATCH filter of a `SCAN`-style command. The cursor is only validated, because mockube returns all matches
- * in the first reply, as the protocol allows.
- */
-export function scanFilter(cursor: string, words: readonly string[]): (name: string) => boolean {
-  parseInteger(cursor, "ERR invalid cursor");
-  return compileWildcard(parseCommandOptions(words, { MATCH: 1, COUNT: 1 }).get("MATCH")?.[0] ?? "*");
+/** A cursor is only validated, because mockube returns all matches in the first reply, as the protocol allows. */
+export function assertCursor(cursor: string): void {
+  if (!/^\d+$/.test(cursor)) throw new RedisError("ERR invalid cursor");
+}
+
+/** Parses the options of a `SCAN`-style command. */
+export function parseScanOptions(
+  words: readonly string[],
+  extraArities: Readonly<Record<string, number>> = {},
+): { isSelected: (name: string) => boolean; type: string | undefined } {
+  const options = parseCommandOptions(words, { MATCH: 1, COUNT: 1, ...extraArities });
+  if (parseInteger(options.get("COUNT")?.[0] ?? "1") < 1) throw syntaxError();
+  return { isSelected: compileKeyPattern(options.get("MATCH")?.[0]), type: options.get("TYPE")?.[0].toLowerCase() };
 }
 
 /** Splits `field value field value` into pairs. */
 export function toPairs(words: readonly string[], command: string): [string, string][] {
-  if (words.length % 2 !== 0) throw new RedisError(`ERR wrong number of arguments for '${command}' command`);
+  if (words.length % 2 !== 0) throw arityError(command);
   return Array.from({ length: words.length / 2 }, (_, i) => [words[2 * i], words[2 * i + 1]]);
 }

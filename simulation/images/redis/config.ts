@@ -63,7 +63,7 @@ const SETTINGS_WITHOUT_EFFECT: Readonly<Record<string, RegExp>> = {
   "protected-mode": /^no$/,
   timeout: /^0$/,
 };
-const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
+export const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   "": 1,
   b: 1,
   k: 1000,
@@ -82,7 +82,7 @@ const STANDARD_INPUT = "standard input";
 const MAX_INCLUDE_DEPTH = 16;
 
 /** Normalizes a setting's name, including the older "slave" for "replica". */
-const normalizeName = (word: string): string => word.toLowerCase().replace("slave", "replica");
+export const normalizeName = (word: string): string => word.toLowerCase().replace("slave", "replica");
 
 /** Normalizes a value: a size such as `2mb` becomes bytes. */
 function normalizeValue(name: string, text: string): string {

@@ -21,7 +21,7 @@ export function formatReply(reply: RedisReply, indent = ""): string {
   if (reply instanceof StatusReply) return `${reply.text}\n`;
   if (reply instanceof RedisError) return `(error) ${reply.message}\n`;
   if (reply === null || reply === NULL_ARRAY) return "(nil)\n";
-  if (typeof reply === "number") return `(integer) ${reply}\n`;
+  if (typeof reply === "number" || typeof reply === "bigint") return `(integer) ${reply}\n`;
   if (typeof reply === "string") return `${quoted(reply)}\n`;
   if (reply instanceof TextReply) return `${reply.type === "double" ? "(double) " : ""}${reply.text}\n`;
   return reply instanceof AggregateReply
@@ -59,5 +59,5 @@ export function formatRawReply(reply: RedisReply): string {
   }
   if (reply instanceof RedisError) return `${reply.message}\n`;
   if (reply === null || reply === NULL_ARRAY) return "";
-  return typeof reply === "string" || typeof reply === "number" ? String(reply) : reply.map(formatRawReply).join("\n");
+  return typeof reply === "object" ? reply.map(formatRawReply).join("\n") : String(reply);
 }

@@ -40,40 +40,70 @@ function sizeOf(data: RedisData): number {
 const isEmpty = (data: RedisData): boolean =>
   typeof data !== "string" && (Array.isArray(data) ? data.length : data.size) === 0;
 
+/**
+ * What a lookup does with a key whose time has passed. A master removes it. A replica hides it from readers until its
+ * master deletes it, and keeps it for the master's commands, which may have run before that time.
+ */
+export type ExpiryPolicy = "remove" | "hide" | "keep";
+
+interface KeyspaceOwner {
+  now(): number;
+  expiryPolicy(): ExpiryPolicy;
+  onExpired(key: string): void;
+}
+
 export class RedisKeyspace {
   private readonly items = new Map<string, RedisEntry>();
   private expiringKeyCount = 0;
   /** The estimated memory use in bytes. */
   usedBytes = 0;
-  /** Incremented by every change. */
+  /** The number of changed keys and elements, as the `save` rules count them. */
   changeCount = 0;
+  /** Whether any key has had an expiry time since the server started. */
+  hasUsedExpiry = false;
 
-  constructor(readonly now: () => number) {}
+  constructor(private readonly owner: KeyspaceOwner) {}
 
-  /** Returns a key's entry. An expired entry is removed instead. */
+  now = (): number => this.owner.now();
+
+  hasExpired(until: number | undefined): boolean {
+    return until !== undefined && until <= this.now() && this.owner.expiryPolicy() !== "keep";
+  }
+
+  /** Returns a key's entry, unless it has expired. */
   find(key: string): RedisEntry | undefined {
     const item = this.items.get(key);
-    if (item?.until === undefined || item.until > this.now()) return item;
-    this.removeEntry(key, item);
+    if (!item || !this.hasExpired(item.until)) return item;
+    if (this.owner.expiryPolicy() === "remove") {
+      this.removeEntry(key, item);
+      this.owner.onExpired(key);
+    }
     return undefined;
   }
 
-  private removeExpired(): void {
+  removeExpired(): void {
     if (this.expiringKeyCount === 0) return;
     // The lookup removes the key if it has expired.
     for (const key of this.items.keys()) this.find(key);
   }
 
-  /** Removes the expired entries, and returns the rest. */
-  entries(): Map<string, RedisEntry> {
+  /** All entries, including expired ones that have not been removed yet. */
+  get storedEntries(): ReadonlyMap<string, RedisEntry> {
+    return this.items;
+  }
+
+  /** Returns the entries that have not expired. */
+  entries(): ReadonlyMap<string, RedisEntry> {
+    if (this.expiringKeyCount > 0 && this.owner.expiryPolicy() === "hide")
+      return new Map([...this.items].filter(([, { until }]) => !this.hasExpired(until)));
     this.removeExpired();
     return this.items;
   }
 
   /** The number of keys with an expiry. */
   get volatileKeyCount(): number {
-    this.removeExpired();
-    return this.expiringKeyCount;
+    const visibleCount = this.entries().size;
+    return this.expiringKeyCount - (this.items.size - visibleCount);
   }
 
   private getTyped<T extends RedisData>(key: string, type: new () => T): T | undefined {
@@ -95,24 +125,33 @@ export class RedisKeyspace {
 
   /** Stores a value, replacing any existing value and expiry time. */
   put(key: string, data: RedisData, until?: number): void {
-    this.drop(key);
+    const old = this.items.get(key);
+    if (old) this.removeEntry(key, old);
     this.items.set(key, { data, until });
     if (until !== undefined) this.expiringKeyCount++;
+    this.hasUsedExpiry ||= until !== undefined;
     this.usedBytes += estimateBytes([key]) + sizeOf(data);
     this.changeCount++;
   }
 
   /** Stores a new, empty collection for the caller to fill. */
   createCollection<T extends RedisData>(key: string, data: T): T {
-    this.put(key, data);
+    this.countAs(0, () => this.put(key, data));
     return data;
   }
 
-  /** Records an in-place change of `deltaBytes` bytes, and removes the key if its collection is now empty. */
-  recordChange(key: string, deltaBytes: number): void {
+  /** Counts everything that `change` does as `count` changes. */
+  countAs(count: number, change: () => void): void {
+    const before = this.changeCount;
+    change();
+    this.changeCount = before + count;
+  }
+
+  /** Records an in-place change of `count` elements, and removes the key if its collection is now empty. */
+  recordChange(key: string, deltaBytes: number, count = 1): void {
     const item = this.items.get(key);
     this.usedBytes += deltaBytes;
-    this.changeCount++;
+    this.changeCount += count;
     if (item && isEmpty(item.data)) this.removeEntry(key, item);
   }
 
@@ -122,6 +161,7 @@ export class RedisKeyspace {
     if (!item) return false;
     if (item.until !== undefined) this.expiringKeyCount--;
     if (until !== undefined) this.expiringKeyCount++;
+    this.hasUsedExpiry ||= until !== undefined;
     item.until = until;
     this.changeCount++;
     return true;

@@ -10,7 +10,7 @@ const PUSHES = /^[LR]PUSHX?$/;
 const MEMBER_CHANGES = /^(?:SADD|SREM|HDEL|ZREM)$/;
 /** The commands that may visit a whole collection. */
 const SCANS =
-  /RANGE|RANK|SCAN|KEYS|SAVE|^Z(?:POP|COUNT)|^S(?:MEMBERS|UNION|INTER|DIFF|POP|RAND)|^H(?:GETALL|VALS)|^L(?:REM|INSERT|POS)/;
+  /RANGE|RANK|SCAN|KEYS|SAVE|FLUSHALL|REWRITE|^Z(?:POP|COUNT)|^S(?:MEMBERS|UNION|INTER|DIFF|POP|RAND)|^H(?:GETALL|VALS)|^L(?:REM|INSERT|POS)/;
 const STEPS_PER_SCAN = 500_000;
 
 function runInBatches({ name, run }: RedisCommand, call: RedisCall, args: readonly string[]): number {

@@ -50,6 +50,8 @@ export class ReplicationLink {
   /** Sets the master to replicate. Undefined promotes this server to master. */
   setMaster(master: MasterAddress | undefined): void {
     this.master = master;
+    this.server.config.set("replicaof", master ? `${master.host} ${master.port}` : "");
+    if (!master) this.server.replicationStream.forceSelect();
     this.state = "connect";
     this.connection?.stream.destroy();
     this.report();
@@ -157,6 +159,8 @@ export class ReplicationLink {
 
     const masterSession = new RedisSession(this.server, 0);
     masterSession.isMaster = true;
+    masterSession.seesExpiredKeys = true;
+    masterSession.db = replicationStream.db ?? 0;
     for (;;) {
       // Acknowledge before reading, because the master waits for a first acknowledgement.
       await output.write(encode(["REPLCONF", "ACK", String(replicationStream.offset)]));
@@ -228,8 +232,9 @@ export class ReplicationLink {
     log("*", "MASTER <-> REPLICA sync: Flushing old data");
     log("*", "MASTER <-> REPLICA sync: Loading DB in memory");
     replicas.disconnectAll();
-    persistence.loadSnapshot(data);
-    replicationStream.adopt(id, offset);
+    const { auxFields } = persistence.loadSnapshot(data);
+    replicationStream.adopt(id, offset, Number(auxFields.get("repl-stream-db") ?? 0));
+    persistence.keepMasterSnapshot(data);
     log("*", "MASTER <-> REPLICA sync: Finished with success");
     if (config.get("appendonly") === "yes") persistence.startAof();
   }
@@ -248,6 +253,7 @@ export class ReplicationLink {
   private apply(master: RedisSession, args: RedisReply): void {
     if (!Array.isArray(args)) return;
     this.server.discardReply(this.server.handleCommand(master, args.map(String)));
-    this.server.propagate(encode(args));
+    this.server.replicationStream.db = master.db;
+    this.server.replicas.propagate(encode(args));
   }
 }

@@ -9,12 +9,15 @@ import type { Process } from "../../program.js";
 import { tryCall } from "../../shell/complain.js";
 import { replaceFile } from "../write.js";
 import { AppendOnlyFile } from "./aof.js";
+import { replayAof } from "./aof-replay.js";
 import { createLogger } from "./log.js";
 import { RedisError, RedisReader } from "./protocol.js";
 import { parseRdb, RdbError, serializeRdb } from "./rdb.js";
 import type { RedisServer } from "./server.js";
 
 const FORK_MEMORY_MESSAGE = "Fork CoW for RDB: current 0 MB, peak 0 MB, average 0 MB";
+/** The field of a base snapshot which says that the commands after it include a DEL for each expired key. */
+const LOGS_EXPIRY_FIELD = "mockube-logs-expiry";
 /** The pause after a failed background save. Source: CONFIG_BGSAVE_RETRY_DELAY. */
 const SAVE_RETRY_MS = 5000;
 const SNAPSHOT_ERROR =
@@ -49,6 +52,8 @@ export class RedisPersistence {
   lastSaveSeconds: number;
   saveCount = 0;
   isSaving = false;
+  /** False while the data is being loaded at startup. */
+  isLoaded = false;
   /** False from a failed background save until the next successful save. */
   lastSaveSucceeded = true;
   /** The error of the last write to the AOF, if it failed. */
@@ -60,11 +65,16 @@ export class RedisPersistence {
   /** The server's change count at the last save. */
   private savedChanges = 0;
   private timer: { readonly at: number; readonly stop: () => void } | undefined;
+  /** Whether the current AOF has `LOGS_EXPIRY_FIELD`. */
+  private logsExpiry = false;
+  /** Whether a start reads the AOF instead of the RDB file. `CONFIG SET` does not change that. */
+  private readonly startsFromAof: boolean;
   readonly aof: AppendOnlyFile;
 
   constructor(private readonly server: RedisServer) {
     const { process, config, isVersionAtLeast } = server;
     this.lastSaveSeconds = Math.floor(process.now() / 1000);
+    this.startsFromAof = config.get("appendonly") === "yes";
     const folder = config.get("appenddirname");
     const name = config.get("appendfilename");
     this.aof = new AppendOnlyFile(process, { name, ...(isVersionAtLeast(7) ? { folder } : {}) });
@@ -83,7 +93,7 @@ export class RedisPersistence {
   snapshot(isBase = false): string {
     const { databases, replicationStream, process, version, masterLink } = this.server;
     const replicationFields = {
-      "repl-stream-db": "0",
+      "repl-stream-db": String(replicationStream.db ?? 0),
       "repl-id": replicationStream.id,
       "repl-offset": String(replicationStream.offset),
     };
@@ -94,12 +104,13 @@ export class RedisPersistence {
       "used-mem": String(this.server.totalMemory),
       ...(replicationStream.hasBacklog || masterLink.master ? replicationFields : {}),
       "aof-base": isBase ? "1" : "0",
+      ...(isBase ? { [LOGS_EXPIRY_FIELD]: "1" } : {}),
     };
-    const entries = databases.map((db) => db.entries());
+    const entries = databases.map((db) => db.storedEntries);
     return serializeRdb(entries, new Map(Object.entries(auxFields)));
   }
 
-  /** Replaces all data with a snapshot. Throws RdbError. */
+  /** Replaces all data with a snapshot, including its expired keys, which later commands may need. Throws RdbError. */
   loadSnapshot(snapshot: string): ReturnType<typeof parseRdb> {
     const { databases, log, process } = this.server;
     for (const db of databases) db.clear();
@@ -107,10 +118,8 @@ export class RedisPersistence {
     let expired = 0;
     const parsed = parseRdb(snapshot, ({ db, key, data, until }) => {
       if (until !== undefined && until <= process.now()) expired++;
-      else {
-        databases[db]?.put(key, data, until);
-        loaded++;
-      }
+      else loaded++;
+      databases[db]?.put(key, data, until);
     });
 
     const { auxFields } = parsed;
@@ -124,13 +133,13 @@ export class RedisPersistence {
 
   /** Loads persisted data at startup. Returns false if it is unreadable. */
   load(): boolean {
-    const { log, process, config } = this.server;
+    const { log, process } = this.server;
     try {
-      if (config.get("appendonly") === "yes") this.loadAof();
+      if (this.startsFromAof) this.loadAof();
       else if (process.files.kind(this.path) === "file") this.loadRdbFile();
     } catch (error) {
       if (!(error instanceof RdbError || error instanceof SystemError || error instanceof RedisError)) throw error;
-      if (error instanceof SystemError && config.get("appendonly") === "yes") {
+      if (error instanceof SystemError && this.startsFromAof) {
         log("#", `${this.aof.describeOpenFailure()}: ${error.message}`);
         return false;
       }
@@ -143,6 +152,8 @@ export class RedisPersistence {
       log("#", "Fatal error loading the DB, check server logs. Exiting.");
       return false;
     }
+    this.isLoaded = true;
+    this.server.removeExpiredKeys();
     this.savedChanges = this.server.changeCount;
     return true;
   }
@@ -152,24 +163,29 @@ export class RedisPersistence {
     const { auxFields } = this.loadSnapshot(Buffer.from(process.files.read(this.path)).toString("latin1"));
     const id = auxFields.get("repl-id");
     if (id !== undefined) {
-      replicationStream.adopt(id, Number(auxFields.get("repl-offset")));
-      if (!masterLink.master) replicationStream.rotateId();
+      replicationStream.adopt(id, Number(auxFields.get("repl-offset")), Number(auxFields.get("repl-stream-db") ?? 0));
+      if (!masterLink.master) {
+        replicationStream.rotateId();
+        replicationStream.forceSelect();
+      }
     }
     log("*", "DB loaded from disk: 0.000 seconds");
   }
 
   private loadAof(): void {
-    const { log, aofReplaySession } = this.server;
+    const { log } = this.server;
     const contents = this.aof.read();
     if (contents === undefined) {
       this.startAof(" on server start");
       return;
     }
     // The AOF may start with an RDB snapshot, which the commands follow.
-    const commandsOffset = contents.startsWith("REDIS") ? this.loadSnapshot(contents).endOffset : 0;
+    const base = contents.startsWith("REDIS") ? this.loadSnapshot(contents) : undefined;
+    this.logsExpiry = base?.auxFields.has(LOGS_EXPIRY_FIELD) ?? false;
     const reader = new RedisReader();
-    for (const words of reader.push(Buffer.from(contents.slice(commandsOffset), "latin1")))
-      if (Array.isArray(words)) this.server.discardReply(this.server.run(aofReplaySession, words.map(String)));
+    const records = reader.push(Buffer.from(contents.slice(base?.endOffset), "latin1"));
+    const commands = records.flatMap((words) => (Array.isArray(words) && words.length > 0 ? [words.map(String)] : []));
+    replayAof(this.server, commands, this.logsExpiry);
     this.aof.open(reader.incompleteLength);
     if (reader.incompleteLength > 0) log("#", "AOF loaded anyway because aof-load-truncated is enabled");
     log("*", "DB loaded from append only file: 0.000 seconds");
@@ -178,20 +194,22 @@ export class RedisPersistence {
   /** Writes a new AOF from the current data, and appends every later change to it. */
   startAof(logSuffix = ""): void {
     const { log, isVersionAtLeast, databases } = this.server;
-    const needsBase = isVersionAtLeast(7) || databases.some((db) => db.entries().size > 0);
+    const needsBase = isVersionAtLeast(7) || databases.some((db) => db.storedEntries.size > 0 || db.hasUsedExpiry);
     const names = this.aof.rewrite(needsBase ? this.snapshot(true) : "");
     if (isVersionAtLeast(7)) {
       const fileKinds = ["base", "incr"];
       for (const [i, name] of names.entries()) log("*", `Creating AOF ${fileKinds[i]} file ${name}${logSuffix}`);
     }
-    this.server.replicationStream.forceSelect();
+    this.logsExpiry = needsBase;
   }
 
-  /** Appends a change to the AOF. A failed write does not undo the change. */
-  appendToAof(text: string): void {
+  /** Writes the queued changes to the AOF. A failed write does not undo them. */
+  commit(): void {
     try {
-      this.aof.append(text);
-      if (this.aof.needsRewrite) this.startAof();
+      this.aof.flush();
+      const needsExpiryField =
+        this.aof.isOpen && !this.logsExpiry && this.server.databases.some((db) => db.hasUsedExpiry);
+      if (needsExpiryField || this.aof.needsRewrite) this.startAof();
       if (this.aofError) this.server.log("#", "AOF write error looks solved, Redis can write again.");
       if (this.aofError) this.reportSave(undefined);
       this.aofError = undefined;
@@ -230,7 +248,9 @@ export class RedisPersistence {
    * now lacks data.
    */
   checkpoint(): SystemError | undefined {
-    const error = this.aof.isOpen ? this.flushAof() : this.checkpointSnapshot();
+    const aofError = this.flushAof();
+    const snapshotError = this.checkpointSnapshot();
+    const error = this.startsFromAof && this.aof.isOpen ? aofError : snapshotError;
     return error && isDataOnVolume(this.server.process) ? error : undefined;
   }
 
@@ -245,7 +265,7 @@ export class RedisPersistence {
 
   /** Retries the changes that could not be written to the AOF. Returns the error if that fails again. */
   private flushAof(): SystemError | undefined {
-    if (this.aofError) this.appendToAof("");
+    if (this.aofError) this.commit();
     return this.aofError;
   }
 
@@ -297,6 +317,12 @@ export class RedisPersistence {
     return true;
   }
 
+  /** A replica stores the snapshot of a full synchronization as its RDB file, even without `save` rules. */
+  keepMasterSnapshot(snapshot: string): void {
+    const { process, changeCount } = this.server;
+    if (!isDataOnReadOnlyRoot(process) && !this.writeSnapshot(process, snapshot)) this.savedChanges = changeCount;
+  }
+
   private reportSave(failure: SystemError | undefined): void {
     const { process } = this.server;
     const { files } = process;
@@ -338,6 +364,7 @@ export class RedisPersistence {
   /** `BGSAVE`: a child process writes the current data. */
   backgroundSave(): void {
     const { log, changeCount } = this.server;
+    this.server.removeExpiredKeys();
     const text = this.snapshot();
     this.isSaving = true;
     const pid = this.runInChildProcess(

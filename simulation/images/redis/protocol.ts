@@ -38,6 +38,7 @@ export const NULL_ARRAY = Symbol("null array");
 export type RedisReply =
   | string
   | number
+  | bigint
   | null
   | typeof NULL_ARRAY
   | StatusReply
@@ -89,7 +90,7 @@ function encodeAggregate({ type, items }: AggregateReply, version: RespVersion):
 
 export function encodeReply(value: RedisReply, version: RespVersion): string {
   if (typeof value === "string") return encodeBulk("$", value);
-  if (typeof value === "number") return `:${value}\r\n`;
+  if (typeof value === "number" || typeof value === "bigint") return `:${value}\r\n`;
   if (value === null) return version === 3 ? "_\r\n" : "$-1\r\n";
   if (value === NULL_ARRAY) return version === 3 ? "_\r\n" : "*-1\r\n";
   if (value instanceof StatusReply) return `+${value.text}\r\n`;
@@ -268,7 +269,7 @@ export class RedisReader {
       case "-":
         return { value: new RedisError(rest), end };
       case ":":
-        return { value: Number(rest), end };
+        return { value: /^-?\d{16,19}$/.test(rest) ? BigInt(rest) : Number(rest), end };
       case "*": {
         const count = parseLength(rest, MAX_VALUES, "multibulk");
         return { value: count < 0 ? null : [], end, ...(count > 0 ? { count } : {}) };

@@ -79,7 +79,8 @@ export class RedisReplicas {
       );
     }
 
-    replicationStream.forceSelect();
+    // A replica only forwards its master's stream, so the snapshot must name the selected database.
+    if (!this.server.masterLink.master) replicationStream.forceSelect();
     replica.ackOffset = replicationStream.offset;
     replica.session.send(
       `+FULLRESYNC ${replicationStream.id} ${replicationStream.offset}\r\n${encode(persistence.snapshot())}`,

@@ -7,7 +7,7 @@ import type { Process } from "../../program.js";
 import { BlockedClients } from "./blocked-clients.js";
 import type { ClusterBus } from "./cluster/bus.js";
 import { extractKeys, findRedirection } from "./cluster/route.js";
-import { buildCommandTable, type RedisCall, type RedisCommand, type RedisResult } from "./command.js";
+import { arityError, buildCommandTable, type RedisCall, type RedisCommand, type RedisResult } from "./command.js";
 import { CLUSTER } from "./commands/cluster.js";
 import { CONNECTION } from "./commands/connection.js";
 import { HASHES } from "./commands/hashes.js";
@@ -21,7 +21,7 @@ import { SORTED_SETS } from "./commands/sorted-sets.js";
 import { STRINGS } from "./commands/strings.js";
 import { TRANSACTIONS } from "./commands/transactions.js";
 import type { RedisConfig } from "./config.js";
-import { RedisKeyspace } from "./keyspace.js";
+import { type ExpiryPolicy, RedisKeyspace } from "./keyspace.js";
 import { callHandler } from "./large-commands.js";
 import { createLogger, type RedisLog } from "./log.js";
 import { ReplicationLink } from "./master-link.js";
@@ -62,7 +62,26 @@ const UNQUEUED_COMMANDS = new Set(["EXEC", "DISCARD", "MULTI", "QUIT"]);
 const ALLOWED_FOR_SUBSCRIBERS = /^(?:P?(?:UN)?SUBSCRIBE|PING|QUIT)$/;
 /** These commands need no more memory, so they also run when the server is full. */
 const ALLOWED_WHEN_FULL =
-  /^(?:DEL|UNLINK|FLUSH|EXPIRE|PEXPIRE|PERSIST|GETDEL|[LR]POP|LREM|LTRIM|HDEL|SREM|SPOP|ZREM|ZPOP)/;
+  /^(?:DEL|UNLINK|FLUSH|EXPIRE|PEXPIRE|PERSIST|GETDEL|GETEX|RENAME|[LR]POP$|LREM|LTRIM|HDEL|SREM|SMOVE|SPOP|ZREM|ZPOP)/;
+/** These change data by running another command. */
+const BLOCKING_WRITES = new Set(["BLPOP", "BRPOP"]);
+/** Since Redis 7. */
+const FORBIDDEN_IN_TRANSACTION = new Set(["PSYNC", "SAVE", "SHUTDOWN"]);
+/** The minimum and maximum numbers of arguments after a subcommand. */
+const SUBCOMMAND_ARITIES: Readonly<Record<string, readonly [min: number, max?: number]>> = {
+  "client|getname": [0, 0],
+  "client|id": [0, 0],
+  "client|info": [0, 0],
+  "client|no-evict": [1, 1],
+  "client|no-touch": [1, 1],
+  "client|setinfo": [2, 2],
+  "client|setname": [1, 1],
+  "cluster|info": [0, 0],
+  "config|get": [1],
+  "config|resetstat": [0, 0],
+  "config|rewrite": [0, 0],
+  "config|set": [2],
+};
 
 /** Looks up a command. Throws RedisError if it is unknown or not simulated. `args` are only quoted in that error. */
 function requireCommand(name: string, args: readonly string[], hasHello: boolean): RedisCommand {
@@ -87,8 +106,6 @@ export class RedisServer {
   readonly masterLink: ReplicationLink;
   readonly persistence: RedisPersistence;
   readonly sessions = new Set<RedisSession>();
-  /** The session that replays the AOF. */
-  readonly aofReplaySession: RedisSession;
   /** The number of connections accepted since the start. */
   totalConnections = 0;
   /** The number of commands received since the start. */
@@ -97,6 +114,8 @@ export class RedisServer {
   readonly knownCommandCount = COMMANDS.size;
   /** `HELLO` and RESP3 came with Redis 6. */
   private readonly hasHello: boolean;
+  /** Set while a command runs. Its time stands still, so that no key expires halfway through it. */
+  private running: { readonly now: number; readonly expiryPolicy: ExpiryPolicy } | undefined;
   hasStopped = false;
   /** Set when the server is a node of a Redis Cluster. */
   cluster: ClusterBus | undefined;
@@ -116,13 +135,17 @@ export class RedisServer {
     this.log = createLogger(process, () => (this.masterLink.master ? "S" : "M"));
     this.databases = Array.from(
       { length: Math.min(1024, Number(config.get("databases")) || 16) },
-      () => new RedisKeyspace(() => process.now()),
+      (_, db) =>
+        new RedisKeyspace({
+          now: () => this.running?.now ?? process.now(),
+          expiryPolicy: () => this.running?.expiryPolicy ?? this.readersExpiryPolicy,
+          // The record can wait for the next write, because the key would also expire again after a restart.
+          onExpired: (key) => this.recordChange(db, ["DEL", key]),
+        }),
     );
     this.blockedClients = new BlockedClients(process);
     this.masterLink = new ReplicationLink(this);
     this.persistence = new RedisPersistence(this);
-    this.aofReplaySession = new RedisSession(this, 0);
-    this.aofReplaySession.isMaster = true;
   }
 
   /** Whether the server's version is at least `major.minor`. */
@@ -146,6 +169,14 @@ export class RedisServer {
     return BASE_MEMORY_BYTES + this.dataSize;
   }
 
+  private get readersExpiryPolicy(): ExpiryPolicy {
+    return this.masterLink.master ? "hide" : "remove";
+  }
+
+  removeExpiredKeys(): void {
+    for (const db of this.databases) db.removeExpired();
+  }
+
   serve(connection: Duplex): void {
     const session = new RedisSession(this, ++this.totalConnections, connection);
     this.sessions.add(session);
@@ -161,7 +192,6 @@ export class RedisServer {
       // A SystemError means that the server could not write to its data folder.
       if (error instanceof SystemError) return new RedisError(`ERR ${error.message}`);
       if (!(error instanceof RedisError)) throw error;
-      if (session.queuedCommands) session.hasQueueError = true;
       return error;
     }
   }
@@ -171,21 +201,50 @@ export class RedisServer {
     if (reply instanceof Promise) this.process.background(reply);
   }
 
+  /** Looks up a command, and checks the number of its arguments. Throws RedisError. */
+  resolveCommand([name, ...args]: readonly string[]): RedisCommand {
+    const command = requireCommand(name, args, this.hasHello);
+    if (args.length < command.minArgs || args.length > command.maxArgs) throw arityError(name.toLowerCase());
+    if (command.hasKey || args.length === 0) return command;
+    const subcommand = `${name}|${args[0]}`.toLowerCase();
+    const [min, max = args.length] = SUBCOMMAND_ARITIES[subcommand] ?? [0];
+    if (args.length - 1 < min || args.length - 1 > max) throw arityError(subcommand);
+    return command;
+  }
+
   /** Runs a command. Throws RedisError. */
   run(session: RedisSession, argv: readonly string[]): RedisResult {
-    const [name, ...args] = argv;
-    const command = requireCommand(name, args, this.hasHello);
-    session.lastCommand = name.toLowerCase();
-    if (args.length < command.minArgs || args.length > command.maxArgs)
-      throw new RedisError(`ERR wrong number of arguments for '${name.toLowerCase()}' command`);
-    if (!session.isMaster) this.assertClientMayRun(session, command, args);
-
+    const command = this.admit(session, argv);
     if (session.queuedCommands && !UNQUEUED_COMMANDS.has(command.name)) {
       session.queuedCommands.push(argv);
       return new StatusReply("QUEUED");
     }
     const call: RedisCall = { db: this.databases[session.db], server: this, session };
-    return command.kind === "writes" ? this.runWriteCommand(command, call, argv) : callHandler(command, call, args);
+    const isWrite = command.kind === "writes";
+    const policy = isWrite ? "remove" : this.readersExpiryPolicy;
+    const outer = this.running;
+    this.running = { now: outer?.now ?? this.process.now(), expiryPolicy: session.seesExpiredKeys ? "keep" : policy };
+    try {
+      return isWrite ? this.runWriteCommand(command, call, argv) : callHandler(command, call, argv.slice(1));
+    } finally {
+      this.running = outer;
+    }
+  }
+
+  /** Checks a command before it runs or is queued. A refusal aborts the session's transaction. */
+  private admit(session: RedisSession, argv: readonly string[]): RedisCommand {
+    try {
+      const command = this.resolveCommand(argv);
+      session.lastCommand = command.name.toLowerCase();
+      if (!session.isMaster) this.assertClientMayRun(session, command, argv.slice(1));
+      return command;
+    } catch (error) {
+      const isExec = /^exec$/i.test(argv[0]);
+      if (isExec) session.queuedCommands = undefined;
+      session.hasQueueError = session.queuedCommands !== undefined;
+      if (!isExec || !(error instanceof RedisError)) throw error;
+      throw new RedisError(`EXECABORT Transaction discarded because of: ${error.message.replace(/^ERR /, "")}`);
+    }
   }
 
   /** Runs the checks that apply to ordinary clients, but not to commands from this server's master or from the AOF. */
@@ -199,8 +258,23 @@ export class RedisServer {
       throw new RedisError(
         `ERR Can't execute '${session.lastCommand}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,
       );
+    if (session.queuedCommands && FORBIDDEN_IN_TRANSACTION.has(command.name) && this.isVersionAtLeast(7))
+      throw new RedisError("ERR Command not allowed inside a transaction");
     if (this.cluster) this.assertKeysAreLocal(this.cluster, command, session, args);
-    if (command.kind === "writes" || command.name === "PING") this.persistence.assertWritable();
+    this.assertStateAllows(session, command);
+    if (command.name === "EXEC")
+      for (const words of session.queuedCommands ?? []) this.assertStateAllows(session, this.resolveCommand(words));
+  }
+
+  /** Refuses a write if the disk has failed, the server is a read-only replica, or its memory is full. */
+  private assertStateAllows(session: RedisSession, { kind, name }: RedisCommand): void {
+    const isWrite = kind === "writes" || BLOCKING_WRITES.has(name);
+    if (isWrite || name === "PING") this.persistence.assertWritable();
+    if (isWrite && this.masterLink.master && this.config.get("replica-read-only") !== "no")
+      throw new RedisError("READONLY You can't write against a read only replica.");
+    // `maxmemory` is checked before a transaction, and never stops it halfway.
+    if (kind === "writes" && !ALLOWED_WHEN_FULL.test(name))
+      this.evict(session.isInTransaction ? 0 : Number(this.config.get("maxmemory")));
   }
 
   /** Throws a redirection error if another cluster node owns the command's keys. */
@@ -226,35 +300,39 @@ export class RedisServer {
   /** Runs a write command. If it changes data, propagates it and retries the blocked clients. */
   private runWriteCommand(command: RedisCommand, call: RedisCall, argv: readonly string[]): RedisResult {
     const { session } = call;
-    if (this.masterLink.master && !session.isMaster && this.config.get("replica-read-only") !== "no")
-      throw new RedisError("READONLY You can't write against a read only replica.");
-    if (!session.isMaster && !ALLOWED_WHEN_FULL.test(command.name)) this.evict();
-
     const changesBefore = this.changeCount;
     const reply = callHandler(command, call, argv.slice(1));
-    if (this.changeCount === changesBefore) return reply;
+    if (this.changeCount === changesBefore && !call.propagateAs) return reply;
 
-    // Commands from this server's master are not propagated here, because the replication link forwards them unchanged.
-    if (!session.isMaster) this.propagate(this.replicationStream.encodeCommand(session.db, call.propagateAs ?? argv));
-    this.blockedClients.retryAll();
+    // A command of the AOF has been recorded already.
+    if (this.persistence.isLoaded) this.propagate(session.db, call.propagateAs ?? argv);
+    // Other clients must not see the middle of a transaction.
+    if (!session.isInTransaction) this.blockedClients.retryAll();
     // Do not acknowledge a change that has not reached the AOF.
     if (!session.isMaster && this.persistence.aofError) this.persistence.assertWritable();
     return reply;
   }
 
-  /** Sends an encoded write command to the replicas, and appends it to the AOF. */
-  propagate(text: string): void {
-    this.replicas.propagate(text);
-    this.persistence.appendToAof(text);
+  /** Sends a change to the replicas, and appends it to the AOF. */
+  propagate(db: number, words: readonly string[]): void {
+    this.recordChange(db, words);
+    this.persistence.commit();
+  }
+
+  private recordChange(db: number, words: readonly string[]): void {
+    // A replica's stream is an exact copy of its master's, which the replication link forwards.
+    if (!this.masterLink.master) this.replicas.propagate(this.replicationStream.encodeCommand(db, words));
+    this.persistence.aof.add(db, words);
   }
 
   /**
    * If the data exceeds the memory limit, evicts keys as `maxmemory-policy` allows. Throws an OOM error if that does
    * not free enough.
    */
-  private evict(): void {
-    const max = Math.min(Number(this.config.get("maxmemory")) || MAX_DATA_BYTES, MAX_DATA_BYTES);
+  private evict(maxmemory: number): void {
+    const max = Math.min(maxmemory || MAX_DATA_BYTES, MAX_DATA_BYTES);
     if (this.dataSize <= max) return;
+    this.removeExpiredKeys();
     const policy = this.config.get("maxmemory-policy");
     const evictableDatabases = policy === "noeviction" ? [] : this.databases;
     for (const [dbIndex, db] of evictableDatabases.entries()) {
@@ -263,11 +341,11 @@ export class RedisServer {
         // The `volatile-*` policies evict only keys that have an expiry time.
         if (policy.startsWith("volatile") && until === undefined) continue;
         db.drop(key);
-        this.propagate(this.replicationStream.encodeCommand(dbIndex, ["DEL", key]));
+        this.propagate(dbIndex, ["DEL", key]);
       }
     }
     if (this.dataSize <= max) return;
-    const isConfigured = max === Number(this.config.get("maxmemory"));
+    const isConfigured = max === maxmemory;
     const remark = isConfigured ? "" : ` This is mockube's own limit of ${max / 2 ** 20} MiB, which cannot be raised.`;
     throw new RedisError(`OOM command not allowed when used memory > 'maxmemory'.${remark}`);
   }

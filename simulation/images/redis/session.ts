@@ -21,10 +21,12 @@ const MAX_WAITING_REQUESTS = 10_000;
 export class RedisSession {
   db = 0;
   protocol: RespVersion = 2;
-  /** The client is authenticated, or no password is required. */
-  isAuthenticated = false;
+  /** The client is authenticated, or no password was required when it connected. */
+  isAuthenticated: boolean;
   /** Whether the commands come from this server's master or its AOF. Such commands are always accepted. */
   isMaster = false;
+  /** Set if the commands first ran at an earlier time, and their source deletes expired keys itself. */
+  seesExpiredKeys = false;
   name = "";
   /** The port that the replica has reported before `PSYNC`. */
   replicaPort = 0;
@@ -38,6 +40,8 @@ export class RedisSession {
   hasQueueError = false;
   /** Whether `EXEC` is running the queued commands right now. */
   isInTransaction = false;
+  /** Set by a `BGSAVE` in a transaction, whose snapshot must not hold only half of it. */
+  savesAfterTransaction = false;
   readonly channels = new Set<string>();
   readonly patterns = new Set<string>();
   readonly host: string;
@@ -63,6 +67,7 @@ export class RedisSession {
     readonly connection?: Duplex,
   ) {
     const { remoteAddress = "127.0.0.1", remotePort = 0 } = (connection ?? {}) as Partial<SocketPeer>;
+    this.isAuthenticated = server.isVersionAtLeast(6) && server.config.get("requirepass") === "";
     this.host = remoteAddress;
     this.address = `${remoteAddress}:${remotePort}`;
     this.connectedAt = server.process.now();

@@ -22,7 +22,7 @@ export class ReplicationStream {
   /** The length of the backlog. */
   backlogLength = 0;
   /** The database of the last SELECT in the stream. */
-  private db: number | undefined;
+  db: number | undefined;
 
   constructor(private readonly random: RandomStream) {
     this.id = newId(random);
@@ -34,14 +34,14 @@ export class ReplicationStream {
     this.id = newId(this.random);
   }
 
-  /** Adopts another stream's ID and offset, with an empty backlog. */
-  adopt(id: string, offset: number): void {
+  /** Adopts another stream's ID, offset and selected database, with an empty backlog. */
+  adopt(id: string, offset: number, db: number): void {
     this.id = id;
     this.offset = offset;
     this.chunks = [];
     this.backlogLength = 0;
     this.hasBacklog = true;
-    this.forceSelect();
+    this.db = db;
   }
 
   /** Forces a SELECT before the next command, for new replicas. */

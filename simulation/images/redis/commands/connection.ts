@@ -1,4 +1,5 @@
-import { type CommandGroup, parseInteger, type RedisCall } from "../command.js";
+import { arityError, type CommandGroup, type RedisCall, syntaxError } from "../command.js";
+import { MAX_INT32, parseInteger, parseIntegerBetween } from "../numbers.js";
 import { mapReply, OK, RedisError, type RedisReply, StatusReply, verbatimReply } from "../protocol.js";
 import type { RedisSession } from "../session.js";
 import { unknownError } from "../unsimulated.js";
@@ -33,6 +34,11 @@ export const describeClient = (
   return `id=${id} addr=${address} laddr=${localAddress} fd=${id + 7} name=${name} age=${age} idle=0 flags=N db=${db} ${counts} cmd=${lastCommand} user=default resp=${protocol}`;
 };
 
+function parseLabel(text: string, what = "Client names"): string {
+  if (/[^!-~]/.test(text)) throw new RedisError(`ERR ${what} cannot contain spaces, newlines or special characters.`);
+  return text;
+}
+
 function client(call: RedisCall, subcommand: string, ...args: string[]): RedisReply {
   const { server, session } = call;
   switch (subcommand.toUpperCase()) {
@@ -41,15 +47,19 @@ function client(call: RedisCall, subcommand: string, ...args: string[]): RedisRe
     case "GETNAME":
       return session.name === "" ? null : session.name;
     case "SETNAME":
-      session.name = args[0] ?? "";
+      session.name = parseLabel(args[0]);
       return OK;
     case "INFO":
       return verbatimReply(`${describeClient(session, call)}\n`);
     case "LIST":
       return verbatimReply([...server.sessions].map((connected) => `${describeClient(connected, call)}\n`).join(""));
     case "SETINFO":
+      if (!/^lib-(?:name|ver)$/i.test(args[0])) throw new RedisError(`ERR Unrecognized option '${args[0]}'`);
+      parseLabel(args[1], args[0]);
+      return OK;
     case "NO-EVICT":
     case "NO-TOUCH":
+      if (!/^(?:on|off)$/i.test(args[0])) throw syntaxError();
       return OK;
     default:
       throw unknownError(`CLIENT ${subcommand}`);
@@ -61,7 +71,7 @@ function parseHelloOptions(args: readonly string[]): { credentials?: string[]; n
   const rest = [...args];
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     if (/^auth$/i.test(word) && rest.length >= 2) options.credentials = rest.splice(0, 2);
-    else if (/^setname$/i.test(word) && rest.length >= 1) options.name = rest.shift();
+    else if (/^setname$/i.test(word) && rest.length >= 1) options.name = parseLabel(rest.shift() ?? "");
     else throw new RedisError(`ERR Syntax error in HELLO option '${word}'`);
   }
   return options;
@@ -104,10 +114,12 @@ export const CONNECTION: CommandGroup = {
   reads: {
     "CLIENT subcommand ...": client,
     "ECHO message": (_, message) => message,
-    "PING ...": ({ session }, message) =>
-      session.isInSubscriberMode ? ["pong", message ?? ""] : (message ?? new StatusReply("PONG")),
+    "PING ...": ({ session }, message, ...rest) => {
+      if (rest.length > 0) throw arityError("ping");
+      return session.isInSubscriberMode ? ["pong", message ?? ""] : (message ?? new StatusReply("PONG"));
+    },
     "SELECT index": ({ server, session }, index) => {
-      const db = parseInteger(index, "ERR invalid DB index");
+      const db = parseIntegerBetween(index, -MAX_INT32 - 1n, MAX_INT32);
       if (server.cluster && db !== 0) throw new RedisError("ERR SELECT is not allowed in cluster mode");
       if (!server.databases[db]) throw new RedisError("ERR DB index is out of range");
       session.db = db;

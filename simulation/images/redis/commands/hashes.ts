@@ -1,14 +1,7 @@
-import {
-  type CommandGroup,
-  formatFloat,
-  parseDouble,
-  parseInteger,
-  type RedisCall,
-  scanFilter,
-  toPairs,
-} from "../command.js";
+import { assertCursor, type CommandGroup, parseScanOptions, type RedisCall, toPairs } from "../command.js";
 import { estimateBytes, Hash, type RedisKeyspace } from "../keyspace.js";
-import { AggregateReply, OK } from "../protocol.js";
+import { addExtendedFloats, addInt64, parseExtendedFloat, parseInt64 } from "../numbers.js";
+import { AggregateReply, OK, RedisError } from "../protocol.js";
 
 /** Sets a hash field, and returns whether the field is new. */
 function setField(db: RedisKeyspace, key: string, field: string, value: string): boolean {
@@ -38,7 +31,8 @@ export const HASHES: CommandGroup = {
     "HLEN key": ({ db }, key) => db.getHash(key)?.size ?? 0,
     "HMGET key field ...": ({ db }, key, ...fields) => fields.map((field) => db.getHash(key)?.get(field) ?? null),
     "HSCAN key cursor ...": ({ db }, key, cursor, ...args) => {
-      const isSelected = scanFilter(cursor, args);
+      assertCursor(cursor);
+      const { isSelected } = parseScanOptions(db.getHash(key) ? args : []);
       // All fields are returned at once. The cursor "0" tells the client that the scan is complete.
       return ["0", [...(db.getHash(key) ?? [])].filter(([field]) => isSelected(field)).flat()];
     },
@@ -59,16 +53,18 @@ export const HASHES: CommandGroup = {
       return removed;
     },
     "HINCRBY key field increment": ({ db }, key, field, increment) => {
-      const sum =
-        parseInteger(db.getHash(key)?.get(field) ?? "0", "ERR hash value is not an integer") + parseInteger(increment);
+      const by = parseInt64(increment);
+      const sum = addInt64(parseInt64(db.getHash(key)?.get(field) ?? "0", "ERR hash value is not an integer"), by);
       setField(db, key, field, String(sum));
       return sum;
     },
-    "HINCRBYFLOAT key field increment": ({ db }, key, field, increment) => {
-      const sum = formatFloat(
-        parseDouble(db.getHash(key)?.get(field) ?? "0", "ERR hash value is not a float") + parseDouble(increment),
-      );
-      setField(db, key, field, sum);
+    "HINCRBYFLOAT key field increment": (call, key, field, increment) => {
+      const by = parseExtendedFloat(increment);
+      if (!by) throw new RedisError("ERR value is NaN or Infinity");
+      const old = parseExtendedFloat(call.db.getHash(key)?.get(field) ?? "0", "ERR hash value is not a float");
+      const sum = addExtendedFloats(old, by);
+      setField(call.db, key, field, sum);
+      call.propagateAs = ["HSET", key, field, sum];
       return sum;
     },
     "HMSET key field value ...": (call, key, ...args) => {

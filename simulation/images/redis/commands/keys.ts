@@ -1,21 +1,42 @@
-import { compileWildcard } from "../../../shell/wildcard.js";
 import {
+  assertCursor,
   type CommandGroup,
-  parseCommandOptions,
-  parseInteger,
+  parseScanOptions,
   type RedisCall,
   type RedisHandler,
   syntaxError,
+  toExpiryTime,
 } from "../command.js";
 import { typeOf } from "../keyspace.js";
+import { parseInt64 } from "../numbers.js";
+import { compileKeyPattern } from "../pattern.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 
 const SECONDS = 1000;
 const MILLISECONDS = 1;
 
+/** Sets the expiry time of an existing key, or deletes the key if that time has passed. */
+export function setExpiry(call: RedisCall, key: string, expiresAt: number): void {
+  const hasExpired = call.db.hasExpired(expiresAt);
+  if (hasExpired) call.db.drop(key);
+  else call.db.expire(key, expiresAt);
+  call.propagateAs = hasExpired ? ["DEL", key] : ["PEXPIREAT", key, String(expiresAt)];
+}
+
+function parseExpiryConditions(words: readonly string[]): ReadonlySet<string> {
+  const unknown = words.find((word) => !/^(?:nx|xx|gt|lt)$/i.test(word));
+  if (unknown !== undefined) throw new RedisError(`ERR Unsupported option ${unknown}`);
+  const options = new Set(words.map((word) => word.toUpperCase()));
+  if (options.has("NX") && options.size > 1)
+    throw new RedisError("ERR NX and XX, GT or LT options at the same time are not compatible");
+  if (options.has("GT") && options.has("LT"))
+    throw new RedisError("ERR GT and LT options at the same time are not compatible");
+  return options;
+}
+
 /** Whether one of the options NX, XX, GT and LT prevents a change of a key's expiry time. */
 function isExpiryChangePrevented(
-  options: ReadonlyMap<string, unknown>,
+  options: ReadonlySet<string>,
   oldExpiry: number | undefined,
   expiresAt: number,
 ): boolean {
@@ -35,15 +56,12 @@ const expireCommand =
   (name: string, unitMs: number, { isAbsolute = false } = {}): RedisHandler =>
   (call, key, time, ...args) => {
     const { db } = call;
-    const options = parseCommandOptions(args, { NX: 0, XX: 0, GT: 0, LT: 0 });
-    const expiresAt = parseInteger(time) * unitMs + (isAbsolute ? 0 : db.now());
-    if (!Number.isSafeInteger(expiresAt)) throw new RedisError(`ERR invalid expire time in '${name}' command`);
+    const options = parseExpiryConditions(args);
+    const expiresAt = toExpiryTime(parseInt64(time), unitMs, isAbsolute ? 0 : db.now(), name);
 
     const item = db.find(key);
     if (!item || isExpiryChangePrevented(options, item.until, expiresAt)) return 0;
-    if (expiresAt > db.now()) db.expire(key, expiresAt);
-    else db.drop(key);
-    call.propagateAs = ["PEXPIREAT", key, String(expiresAt)];
+    setExpiry(call, key, expiresAt);
     return 1;
   };
 
@@ -65,20 +83,27 @@ function rename({ db }: RedisCall, key: string, newKey: string, { onlyIfAbsent =
   const item = db.find(key);
   if (!item) throw new RedisError("ERR no such key");
   if (onlyIfAbsent && db.find(newKey)) return 0;
-  db.drop(key);
-  db.put(newKey, item.data, item.until);
+  if (key === newKey) return OK;
+  db.countAs(1, () => {
+    db.drop(key);
+    db.put(newKey, item.data, item.until);
+  });
   return onlyIfAbsent ? 1 : OK;
 }
 
 /** Deletes keys, and returns how many of them existed. */
 const drop: RedisHandler = ({ db }, ...keys) => keys.filter((key) => db.drop(key)).length;
 
+function assertFlushMode(args: readonly string[]): void {
+  if (args.length > 1 || !/^a?sync$/i.test(args[0] ?? "sync")) throw syntaxError();
+}
+
 export const KEYS: CommandGroup = {
   reads: {
     DBSIZE: ({ db }) => db.entries().size,
     "EXISTS key ...": ({ db }, ...keys) => keys.filter((key) => db.find(key)).length,
     "EXPIRETIME key": timeToLiveCommand(SECONDS, { isAbsolute: true }),
-    "KEYS pattern": ({ db }, pattern) => [...db.entries().keys()].filter(compileWildcard(pattern)),
+    "KEYS pattern": ({ db }, pattern) => [...db.entries().keys()].filter(compileKeyPattern(pattern)),
     "PEXPIRETIME key": timeToLiveCommand(MILLISECONDS, { isAbsolute: true }),
     "PTTL key": timeToLiveCommand(MILLISECONDS),
     RANDOMKEY: ({ db, server }) => {
@@ -87,11 +112,8 @@ export const KEYS: CommandGroup = {
     },
     // The first reply has all keys, which the protocol allows. Its cursor "0" ends the iteration.
     "SCAN cursor ...": ({ db }, cursor, ...args) => {
-      if (!/^\d+$/.test(cursor)) throw new RedisError("ERR invalid cursor");
-      const options = parseCommandOptions(args, { MATCH: 1, COUNT: 1, TYPE: 1 });
-      if (parseInteger(options.get("COUNT")?.[0] ?? "1") < 1) throw syntaxError();
-      const [type] = options.get("TYPE") ?? [];
-      const isSelected = compileWildcard(options.get("MATCH")?.[0] ?? "*");
+      assertCursor(cursor);
+      const { isSelected, type } = parseScanOptions(args, { TYPE: 1 });
       return [
         "0",
         [...db.entries()]
@@ -110,12 +132,18 @@ export const KEYS: CommandGroup = {
     "DEL key ...": drop,
     "EXPIRE key seconds ...": expireCommand("expire", SECONDS),
     "EXPIREAT key seconds ...": expireCommand("expireat", SECONDS, { isAbsolute: true }),
-    "FLUSHALL ...": ({ server }) => {
-      for (const db of server.databases) db.clear();
+    "FLUSHALL ...": (call, ...args) => {
+      assertFlushMode(args);
+      for (const db of call.server.databases) db.clear();
+      // The keys must not come back from the last snapshot after a crash.
+      if (call.server.config.get("save") !== "") call.server.persistence.save();
+      call.propagateAs = ["FLUSHALL"];
       return OK;
     },
-    "FLUSHDB ...": ({ db }) => {
-      db.clear();
+    "FLUSHDB ...": (call, ...args) => {
+      assertFlushMode(args);
+      call.db.clear();
+      call.propagateAs = ["FLUSHDB"];
       return OK;
     },
     "PERSIST key": ({ db }, key) => {

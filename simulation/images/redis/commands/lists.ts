@@ -1,13 +1,13 @@
 import {
+  arityError,
   type CommandGroup,
-  parseDouble,
-  parseInteger,
+  parseIndexRange,
   type RedisCall,
   type RedisHandler,
   syntaxError,
-  toSliceRange,
 } from "../command.js";
 import { estimateBytes, type RedisKeyspace } from "../keyspace.js";
+import { MAX_INT64, parseCount, parseDouble, parseInteger, parseSignedCount } from "../numbers.js";
 import { NULL_ARRAY, OK, RedisError, type RedisReply } from "../protocol.js";
 
 type ListEnd = "LEFT" | "RIGHT";
@@ -35,7 +35,7 @@ function push(db: RedisKeyspace, key: string, end: ListEnd, values: readonly str
     for (const value of values) list.push(value);
     list.reverse();
   }
-  db.recordChange(key, estimateBytes(values));
+  db.recordChange(key, estimateBytes(values), values.length);
   return list.length;
 }
 
@@ -56,22 +56,24 @@ const popCommand =
   (end: ListEnd): RedisHandler =>
   ({ db }, key, ...args) => {
     if (args.length === 0) return pop(db, key, end);
-    const count = parseInteger(args[0], "ERR value is out of range, must be positive");
-    if (count < 0 || args.length > 1) throw new RedisError("ERR value is out of range, must be positive");
+    if (args.length > 1) throw arityError(end === "LEFT" ? "lpop" : "rpop");
+    const count = parseCount(args[0]);
     const list = db.getList(key);
     if (!list) return NULL_ARRAY;
     if (count === 0) return [];
     const values = end === "LEFT" ? list.splice(0, count) : list.splice(-count).reverse();
-    db.recordChange(key, -estimateBytes(values));
+    db.recordChange(key, -estimateBytes(values), values.length);
     return values;
   };
 
 function move({ db }: RedisCall, from: string, to: string, fromEnd: ListEnd, toEnd: ListEnd): string | null {
-  // This lookup throws WRONGTYPE if the destination is not a list. Do it first, so that the source stays unchanged in
-  // that case.
-  db.getList(to);
-  const value = pop(db, from, fromEnd);
-  if (value !== null) push(db, to, toEnd, [value]);
+  const value = db.getList(from)?.at(fromEnd === "LEFT" ? 0 : -1);
+  if (value === undefined) return null;
+  // The push comes first: it can throw WRONGTYPE, and a list that rotates its only element must keep its expiry.
+  db.countAs(1, () => {
+    push(db, to, toEnd, [value]);
+    pop(db, from, fromEnd);
+  });
   return value;
 }
 
@@ -81,8 +83,12 @@ const blockingPop =
   ({ db, server, session }, ...args) => {
     const seconds = parseDouble(args.pop() ?? "", "ERR timeout is not a float or out of range");
     if (seconds < 0) throw new RedisError("ERR timeout is negative");
+    if (seconds * 1000 > MAX_INT64) throw new RedisError("ERR timeout is out of range");
+    const findList = (): string | undefined => args.find((candidate) => db.getList(candidate));
+    // A key of another type is an error now, but does not wake a client that is already waiting.
+    findList();
     return server.blockedClients.block(session, seconds * 1000, () => {
-      const key = args.find((candidate) => db.getList(candidate));
+      const key = args.some((candidate) => Array.isArray(db.find(candidate)?.data)) ? findList() : undefined;
       if (key === undefined) return undefined;
       const value = server.run(session, [end === "LEFT" ? "LPOP" : "RPOP", key]) as RedisReply;
       return [key, value];
@@ -94,8 +100,8 @@ const blockingPop =
  * tail. A count of 0 removes all matches.
  */
 function remove({ db }: RedisCall, key: string, count: string, value: string): number {
+  const signedCount = parseSignedCount(count);
   const list = db.getList(key) ?? [];
-  const signedCount = parseInteger(count);
   let removalsLeft = Math.abs(signedCount) || list.length;
 
   if (signedCount < 0) list.reverse();
@@ -109,7 +115,7 @@ function remove({ db }: RedisCall, key: string, count: string, value: string): n
   list.length = 0;
   for (const element of kept) list.push(element);
   if (signedCount < 0) list.reverse();
-  if (removed > 0) db.recordChange(key, -removed * estimateBytes([value]));
+  if (removed > 0) db.recordChange(key, -removed * estimateBytes([value]), removed);
   return removed;
 }
 
@@ -134,8 +140,9 @@ export const LISTS: CommandGroup = {
     "LINDEX key index": ({ db }, key, index) => db.getList(key)?.at(parseInteger(index)) ?? null,
     "LLEN key": ({ db }, key) => db.getList(key)?.length ?? 0,
     "LRANGE key start stop": ({ db }, key, start, stop) => {
+      const range = parseIndexRange(start, stop);
       const list = db.getList(key) ?? [];
-      return list.slice(...toSliceRange(list.length, start, stop));
+      return list.slice(...range(list.length));
     },
   },
   writes: {
@@ -158,12 +165,12 @@ export const LISTS: CommandGroup = {
       return OK;
     },
     "LTRIM key start stop": ({ db }, key, start, stop) => {
+      const range = parseIndexRange(start, stop);
       const list = db.getList(key);
       if (!list) return OK;
-      const [from, to] = toSliceRange(list.length, start, stop);
-      const removedTail = list.splice(Math.max(from, to));
-      const removedHead = list.splice(0, from);
-      db.recordChange(key, -(estimateBytes(removedTail) + estimateBytes(removedHead)));
+      const [from, to] = range(list.length);
+      const removed = [...list.splice(Math.max(from, to)), ...list.splice(0, from)];
+      db.recordChange(key, -estimateBytes(removed), removed.length);
       return OK;
     },
     "RPOP key ...": popCommand("RIGHT"),

@@ -1,7 +1,9 @@
 /** `MIGRATE` moves keys to another server. Source: migrateCommand and restoreCommand in cluster.c. */
+
 import type { Process } from "../../../program.js";
 import { RedisClient, RedisConnectionError } from "../client.js";
-import { parseCommandOptions, parseInteger, type RedisCall } from "../command.js";
+import { parseCommandOptions, type RedisCall, toExpiryTime } from "../command.js";
+import { parseInteger } from "../numbers.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import { parseRdb, RdbError, type RdbRecord, serializeRdb } from "../rdb.js";
 
@@ -103,7 +105,7 @@ export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promis
     if (error) return error;
     if (options.has("COPY")) return OK;
     for (const name of keys) call.db.drop(name);
-    call.server.propagate(call.server.replicationStream.encodeCommand(call.session.db, ["DEL", ...keys]));
+    call.server.propagate(call.session.db, ["DEL", ...keys]);
     return OK;
   });
 }
@@ -120,13 +122,18 @@ function parsePayload(payload: string): RdbRecord {
   return records[0];
 }
 
-export function restore({ db }: RedisCall, key: string, ttl: string, payload: string, ...words: string[]): RedisReply {
+export function restore(call: RedisCall, key: string, ttl: string, payload: string, ...words: string[]): RedisReply {
+  const { db } = call;
   const options = parseCommandOptions(words, { REPLACE: 0, ABSTTL: 0 });
   if (db.find(key) && !options.has("REPLACE")) throw new RedisError("BUSYKEY Target key name already exists.");
 
   const { data, until: expiryInPayload } = parsePayload(payload);
   const time = parseInteger(ttl);
   if (time === 0) db.put(key, data, expiryInPayload);
-  else db.put(key, data, options.has("ABSTTL") ? time : db.now() + time);
+  else {
+    const until = toExpiryTime(BigInt(time), 1, options.has("ABSTTL") ? 0 : db.now(), "restore");
+    db.put(key, data, until);
+    call.propagateAs = ["RESTORE", key, String(until), payload, "REPLACE", "ABSTTL"];
+  }
   return OK;
 }

@@ -1,5 +1,5 @@
-import { compileWildcard } from "../../../shell/wildcard.js";
 import type { CommandGroup, RedisCall, RedisHandler } from "../command.js";
+import { compilePattern } from "../pattern.js";
 import { AggregateReply, type RedisReply } from "../protocol.js";
 import type { RedisSession } from "../session.js";
 
@@ -33,7 +33,7 @@ function publish({ server }: RedisCall, channel: string, message: string): numbe
   for (const session of server.sessions) {
     if (session.channels.has(channel)) send(session, "message", channel, message);
     for (const pattern of session.patterns)
-      if (compileWildcard(pattern)(channel)) send(session, "pmessage", pattern, channel, message);
+      if (compilePattern(pattern)(channel)) send(session, "pmessage", pattern, channel, message);
   }
   return receivers;
 }

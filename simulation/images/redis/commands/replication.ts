@@ -1,5 +1,6 @@
-import { type CommandGroup, parseInteger, type RedisCall } from "../command.js";
-import { OK, RedisError, type RedisReply } from "../protocol.js";
+import type { CommandGroup, RedisCall } from "../command.js";
+import { parseInteger } from "../numbers.js";
+import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import { describeClient } from "./connection.js";
 
 /** Implements `REPLICAOF NO ONE`. */
@@ -30,7 +31,7 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
       "*",
       "REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.",
     );
-    return OK;
+    return new StatusReply("OK Already connected to specified master");
   }
 
   if (!masterLink.master) {

@@ -1,21 +1,26 @@
 import { SystemError } from "../../../errors.js";
-import { type CommandGroup, type RedisCall, toPairs } from "../command.js";
+import { type CommandGroup, parseCommandOptions, type RedisCall, syntaxError, toPairs } from "../command.js";
 import { info } from "../info.js";
 import { mapReply, OK, RedisError, type RedisReply, StatusReply, verbatimReply } from "../protocol.js";
+import { planSettings, settingError } from "../settings.js";
 import { unknownError, unsimulatedError } from "../unsimulated.js";
 
 function getConfig({ server }: RedisCall, patterns: readonly string[]): RedisReply {
   const isOneLiteralName = patterns.length === 1 && /^[\w-]+$/.test(patterns[0]);
   if (isOneLiteralName && !server.config.has(patterns[0])) throw unknownError(`the setting ${patterns[0]}`);
+  // The reply repeats the client's spelling of the name.
+  if (isOneLiteralName && server.isVersionAtLeast(7))
+    return mapReply({ [patterns[0]]: server.config.get(patterns[0]) });
   return mapReply(Object.fromEntries(patterns.flatMap((pattern) => server.config.matching(pattern))));
 }
 
-function setConfig({ server }: RedisCall, args: string[]): RedisReply {
+function setConfig({ server, session }: RedisCall, args: string[]): RedisReply {
   const { config: settings, persistence } = server;
-  for (const [name] of toPairs(args, "config|set")) {
-    if (!settings.has(name)) throw unknownError(`the setting ${name}`);
-  }
-  for (const [name, value] of toPairs(args, "config|set")) settings.set(name, value);
+  if (args.length % 2 !== 0) throw syntaxError();
+  const access = server.isVersionAtLeast(7) ? settings.get("enable-protected-configs") : "yes";
+  const mayChangePaths = access === "yes" || (access === "local" && ["127.0.0.1", "::1"].includes(session.host));
+  for (const [name, value] of planSettings(settings, toPairs(args, "config|set"), mayChangePaths))
+    settings.set(name, value);
 
   // Apply the persistence settings. AOF is the append-only file.
   if (settings.get("appendonly") === "yes" && !persistence.aof.isOpen) {
@@ -24,9 +29,7 @@ function setConfig({ server }: RedisCall, args: string[]): RedisReply {
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       settings.set("appendonly", "no");
-      throw new RedisError(
-        "ERR CONFIG SET failed (possibly related to argument 'appendonly') - Unable to turn on AOF. Check server logs.",
-      );
+      throw settingError("appendonly", "Unable to turn on AOF. Check server logs.");
     }
   }
   if (settings.get("appendonly") !== "yes") persistence.close();
@@ -58,16 +61,26 @@ const assertNotSaving = ({ server }: RedisCall): void => {
   if (server.persistence.isSaving) throw new RedisError("ERR Background save already in progress");
 };
 
+const isScheduled = ({ server, session }: RedisCall): boolean => session.isInTransaction && server.isVersionAtLeast(7);
+
+const backgroundReply = (call: RedisCall, work: string): RedisReply =>
+  new StatusReply(`Background ${work} ${isScheduled(call) ? "scheduled" : "started"}`);
+
 export const SERVER: CommandGroup = {
   reads: {
-    BGREWRITEAOF: ({ server }) => {
-      if (server.persistence.aof.isOpen) server.persistence.startAof();
-      return new StatusReply("Background append only file rewriting started");
+    BGREWRITEAOF: (call) => {
+      const { persistence } = call.server;
+      const wasOpen = persistence.aof.isOpen;
+      persistence.startAof();
+      if (!wasOpen) persistence.close();
+      return backgroundReply(call, "append only file rewriting");
     },
-    "BGSAVE ...": (call) => {
+    "BGSAVE ...": (call, ...args) => {
+      if (args.length > 1 || !/^schedule$/i.test(args[0] ?? "schedule")) throw syntaxError();
       assertNotSaving(call);
-      call.server.persistence.backgroundSave();
-      return new StatusReply("Background saving started");
+      if (isScheduled(call)) call.session.savesAfterTransaction = true;
+      else call.server.persistence.backgroundSave();
+      return backgroundReply(call, "saving");
     },
     "COMMAND ...": ({ server }, word = "") =>
       word.toUpperCase() === "COUNT" ? server.knownCommandCount : unsimulatedError(`COMMAND ${word}`.trim()),
@@ -83,10 +96,11 @@ export const SERVER: CommandGroup = {
       return OK;
     },
     "SHUTDOWN ...": ({ server, session }, ...args) => {
-      const [word = ""] = args;
-      if (/^abort$/i.test(word)) throw new RedisError("ERR No shutdown in progress.");
-      if (/^nosave$/i.test(word)) server.config.set("save", "");
-      else if (/^save$/i.test(word) && server.config.get("save") === "") server.config.set("save", "3600 1");
+      const options = parseCommandOptions(args, { ABORT: 0, SAVE: 0, NOSAVE: 0, NOW: 0, FORCE: 0 });
+      if (options.has("ABORT") ? options.size > 1 : options.has("SAVE") && options.has("NOSAVE")) throw syntaxError();
+      if (options.has("ABORT")) throw new RedisError("ERR No shutdown in progress.");
+      if (options.has("NOSAVE")) server.config.set("save", "");
+      else if (options.has("SAVE") && server.config.get("save") === "") server.config.set("save", "3600 1");
       session.isQuitting = true;
       server.shutDown();
       return undefined;

@@ -1,7 +1,16 @@
 import type { RandomStream } from "../../../../api/machinery/random-stream.js";
-import { type CommandGroup, parseInteger, type RedisCall, type RedisHandler, scanFilter } from "../command.js";
+import {
+  assertCursor,
+  type CommandGroup,
+  parseScanOptions,
+  type RedisCall,
+  type RedisHandler,
+  syntaxError,
+} from "../command.js";
 import { estimateBytes, type RedisKeyspace } from "../keyspace.js";
-import { RedisError, type RedisReply, setReply } from "../protocol.js";
+import { parseCount, parseSignedCount } from "../numbers.js";
+import { type RedisReply, setReply } from "../protocol.js";
+import { unsimulatedError } from "../unsimulated.js";
 
 /** Limits the reply to SRANDMEMBER with a negative count. */
 const MAX_RANDOM_MEMBERS = 1_000_000;
@@ -26,7 +35,7 @@ function remove(db: RedisKeyspace, key: string, members: readonly string[]): num
     const wasMember = set?.delete(member);
     if (wasMember) removed.push(member);
   }
-  if (removed.length > 0) db.recordChange(key, -estimateBytes(removed));
+  if (removed.length > 0) db.recordChange(key, -estimateBytes(removed), removed.length);
   return removed.length;
 }
 
@@ -67,18 +76,18 @@ const combineAndStoreCommand =
   (combine: RedisSetOperation): RedisHandler =>
   ({ db }, target, ...keys) => {
     const members = combineSets(db, combine, keys);
-    db.drop(target);
     if (members.length > 0) db.put(target, new Set(members));
+    else db.drop(target);
     return members.length;
   };
 
 function pop(call: RedisCall, key: string, ...args: string[]): RedisReply {
   const { db } = call;
-  const count = parseInteger(args[0] ?? "1");
-  if (count < 0) throw new RedisError("ERR value is out of range, must be positive");
+  if (args.length > 1) throw syntaxError();
+  const count = parseCount(args[0] ?? "1");
   const chosen = randomMembers(db.getSet(key) ?? new Set(), count, call.server.process.random);
   remove(db, key, chosen);
-  call.propagateAs = ["SREM", key, ...chosen];
+  if (chosen.length > 0) call.propagateAs = ["SREM", key, ...chosen];
   return args.length > 0 ? setReply(chosen) : (chosen[0] ?? null);
 }
 
@@ -92,20 +101,23 @@ export const SETS: CommandGroup = {
     "SMISMEMBER key member ...": ({ db }, key, ...members) =>
       members.map((member) => Number(db.getSet(key)?.has(member) ?? false)),
     "SRANDMEMBER key ...": ({ db, server }, key, ...args) => {
+      if (args.length > 1) throw syntaxError();
+      const count = parseSignedCount(args[0] ?? "1");
       const { random } = server.process;
       const set = db.getSet(key) ?? new Set<string>();
       if (args.length === 0) return randomMembers(set, 1, random)[0] ?? null;
-      const count = parseInteger(args[0]);
       if (count >= 0) return randomMembers(set, count, random);
       if (set.size === 0) return [];
+      if (-count > MAX_RANDOM_MEMBERS) throw unsimulatedError("SRANDMEMBER with more than a million members");
       // A negative count allows the same member to be returned more than once.
       const members = [...set];
-      return Array.from({ length: Math.min(-count, MAX_RANDOM_MEMBERS) }, () => members[random.below(members.length)]);
+      return Array.from({ length: -count }, () => members[random.below(members.length)]);
     },
-    "SSCAN key cursor ...": ({ db }, key, cursor, ...args) => [
-      FINAL_CURSOR,
-      [...(db.getSet(key) ?? [])].filter(scanFilter(cursor, args)),
-    ],
+    "SSCAN key cursor ...": ({ db }, key, cursor, ...args) => {
+      assertCursor(cursor);
+      const set = db.getSet(key);
+      return [FINAL_CURSOR, set ? [...set].filter(parseScanOptions(args).isSelected) : []];
+    },
     "SUNION key ...": combineCommand(union),
   },
   writes: {
@@ -113,6 +125,9 @@ export const SETS: CommandGroup = {
     "SDIFFSTORE destination key ...": combineAndStoreCommand(difference),
     "SINTERSTORE destination key ...": combineAndStoreCommand(intersection),
     "SMOVE source destination member": ({ db }, from, to, member) => {
+      const source = db.getSet(from);
+      if (!source) return 0;
+      if (from === to) return Number(source.has(member));
       // This lookup throws WRONGTYPE if the destination is not a set. Do it first, so that the source stays unchanged
       // in that case.
       db.getSet(to);

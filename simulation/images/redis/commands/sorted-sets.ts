@@ -1,15 +1,14 @@
 import {
+  arityError,
   type CommandGroup,
-  formatFloat,
   parseCommandOptions,
-  parseDouble,
-  parseInteger,
+  parseIndexRange,
   type RedisCall,
   type RedisHandler,
   syntaxError,
-  toSliceRange,
 } from "../command.js";
 import { estimateBytes, type RedisKeyspace, RedisSortedSet } from "../keyspace.js";
+import { formatScore, parseCount, parseDouble, parseInteger, parseRoundedDouble } from "../numbers.js";
 import { RedisError, type RedisReply, TextReply } from "../protocol.js";
 
 type ScoredMember = readonly [member: string, score: number];
@@ -22,26 +21,24 @@ const sortedMembers = (db: RedisKeyspace, key: string): ScoredMember[] =>
 
 const namesOf = (entries: readonly ScoredMember[]): string[] => entries.map(([member]) => member);
 
-const scoreReply = (score: number): RedisReply => new TextReply("double", formatFloat(score));
+const scoreReply = ({ server }: RedisCall, score: number): RedisReply =>
+  new TextReply("double", formatScore(score, server.isVersionAtLeast(7, 2)));
 
-const pairsOf = (entries: readonly ScoredMember[]): RedisReply[][] =>
-  entries.map(([member, score]) => [member, scoreReply(score)]);
+const pairsOf = (call: RedisCall, entries: readonly ScoredMember[]): RedisReply[][] =>
+  entries.map(([member, score]) => [member, scoreReply(call, score)]);
 
 /** RESP3 has an array for each member and its score, where RESP2 alternates between them. */
-function formatMembers(
-  { protocol }: RedisCall["session"],
-  entries: readonly ScoredMember[],
-  withScores: boolean,
-): RedisReply {
+function formatMembers(call: RedisCall, entries: readonly ScoredMember[], withScores: boolean): RedisReply {
   if (!withScores) return namesOf(entries);
-  return protocol === 3 ? pairsOf(entries) : pairsOf(entries).flat();
+  return call.session.protocol === 3 ? pairsOf(call, entries) : pairsOf(call, entries).flat();
 }
 
 /** Sets a member's score, and returns whether the member is new. */
 function setScore(db: RedisKeyspace, key: string, member: string, score: number): boolean {
   const scores = db.getSortedSet(key) ?? db.createCollection(key, new RedisSortedSet());
   const isNew = !scores.has(member);
-  scores.set(member, score);
+  // A negative zero is stored as zero.
+  scores.set(member, score + 0);
   db.recordChange(key, isNew ? estimateBytes([member, score]) : 0);
   return isNew;
 }
@@ -53,7 +50,13 @@ function parseAddArguments(args: readonly string[]): { options: SortedSetAddOpti
   const pairsStart = args.findIndex((word) => !/^(?:nx|xx|gt|lt|ch|incr)$/i.test(word));
   const options = parseCommandOptions(args.slice(0, pairsStart), { NX: 0, XX: 0, GT: 0, LT: 0, CH: 0, INCR: 0 });
   const pairs = args.slice(pairsStart);
-  if (pairsStart < 0 || pairs.length % 2 !== 0 || (options.has("INCR") && pairs.length !== 2)) throw syntaxError();
+  if (pairsStart < 0 || pairs.length % 2 !== 0) throw syntaxError();
+  if (options.has("NX") && options.has("XX"))
+    throw new RedisError("ERR XX and NX options at the same time are not compatible");
+  if (["NX", "GT", "LT"].filter((flag) => options.has(flag)).length > 1)
+    throw new RedisError("ERR GT, LT, and/or NX options at the same time are not compatible");
+  if (options.has("INCR") && pairs.length > 2)
+    throw new RedisError("ERR INCR option supports a single increment-element pair");
   const entries = Array.from(
     { length: pairs.length / 2 },
     (_, i): ScoredMember => [pairs[2 * i + 1], parseDouble(pairs[2 * i])],
@@ -72,21 +75,24 @@ function shouldSetScore(options: SortedSetAddOptions, old: number | undefined, s
 
 /** `ZADD` with INCR. Returns the resulting score, or null if a flag has prevented the change. */
 function incrementScore(
-  db: RedisKeyspace,
+  call: RedisCall,
   key: string,
   [member, increment]: ScoredMember,
   options: SortedSetAddOptions,
 ): RedisReply {
+  const { db } = call;
   const old = db.getSortedSet(key)?.get(member);
-  const score = increment + (old ?? 0);
+  const score = old === undefined ? increment : old + increment;
+  if (Number.isNaN(score) && !options.has("NX")) throw new RedisError("ERR resulting score is not a number (NaN)");
   if (shouldSetScore(options, old, score)) setScore(db, key, member, score);
   else if (score !== old || ["NX", "GT", "LT"].some((flag) => options.has(flag))) return null;
-  return scoreReply(score);
+  return scoreReply(call, score);
 }
 
-function add({ db }: RedisCall, key: string, ...args: string[]): RedisReply {
+function add(call: RedisCall, key: string, ...args: string[]): RedisReply {
+  const { db } = call;
   const { options, entries } = parseAddArguments(args);
-  if (options.has("INCR")) return incrementScore(db, key, entries[0], options);
+  if (options.has("INCR")) return incrementScore(call, key, entries[0], options);
 
   let addedCount = 0;
   let updatedCount = 0;
@@ -105,7 +111,8 @@ function add({ db }: RedisCall, key: string, ...args: string[]): RedisReply {
  */
 function parseBound(word: string): (score: number) => number {
   const isExclusive = word.startsWith("(");
-  const bound = parseDouble(isExclusive ? word.slice(1) : word, "ERR min or max is not a float");
+  const text = (isExclusive ? word.slice(1) : word) || "0";
+  const bound = parseRoundedDouble(text.trimStart(), "ERR min or max is not a float");
   // Equal values are not subtracted, because `Infinity - Infinity` is NaN.
   const resultIfEqual = isExclusive ? Number.NaN : 0;
   return (score) => (score === bound ? resultIfEqual : score - bound);
@@ -117,36 +124,43 @@ function membersInScoreRange(db: RedisKeyspace, key: string, min: string, max: s
   return sortedMembers(db, key).filter(([, score]) => compareToMin(score) >= 0 && compareToMax(score) <= 0);
 }
 
-const rangeByScoreCommand =
-  ({ isReversed = false } = {}): RedisHandler =>
-  ({ db, session }, key, first, last, ...args) => {
-    const options = parseCommandOptions(args, { WITHSCORES: 0, LIMIT: 2 });
-    const entries = isReversed
-      ? membersInScoreRange(db, key, last, first).reverse()
-      : membersInScoreRange(db, key, first, last);
-    const [offset, count] = (options.get("LIMIT") ?? ["0", "-1"]).map((word) => parseInteger(word));
-    return formatMembers(
-      session,
-      entries.slice(offset, count < 0 ? undefined : offset + count),
-      options.has("WITHSCORES"),
-    );
-  };
+/** Only `ZRANGE`, which implies no options, takes REV and BYSCORE as arguments, and each only once. */
+function parseRangeOptions(
+  args: readonly string[],
+  implied?: readonly string[],
+): ReadonlyMap<string, readonly string[]> {
+  const modes = args.map((word) => word.toUpperCase()).filter((word) => word === "REV" || word === "BYSCORE");
+  if (modes.length > (implied ? 0 : new Set(modes).size)) throw syntaxError();
+  return parseCommandOptions([...(implied ?? []), ...args], { WITHSCORES: 0, LIMIT: 2, REV: 0, BYSCORE: 0 });
+}
 
-const rangeByRank = (
-  { db, session }: RedisCall,
-  key: string,
-  first: string,
-  last: string,
-  how: { readonly isReversed: boolean; readonly withScores: boolean },
-): RedisReply => {
-  const entries = sortedMembers(db, key);
-  if (how.isReversed) entries.reverse();
-  return formatMembers(session, entries.slice(...toSliceRange(entries.length, first, last)), how.withScores);
-};
+/** Creates the handler for `ZRANGE`, or for an older command whose name implies some of its options. */
+const rangeCommand =
+  (implied?: readonly ("REV" | "BYSCORE")[]): RedisHandler =>
+  (call, key, first, last, ...args) => {
+    const options = parseRangeOptions(args, implied);
+    const [offset, count] = (options.get("LIMIT") ?? ["0", "-1"]).map((word) => parseInteger(word));
+    const reply = (entries: readonly ScoredMember[]): RedisReply =>
+      formatMembers(call, entries, options.has("WITHSCORES"));
+
+    if (options.has("BYSCORE")) {
+      const entries = options.has("REV")
+        ? membersInScoreRange(call.db, key, last, first).reverse()
+        : membersInScoreRange(call.db, key, first, last);
+      return reply(offset < 0 ? [] : entries.slice(offset, count < 0 ? undefined : offset + count));
+    }
+    if (count !== -1)
+      throw new RedisError("ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
+    const range = parseIndexRange(first, last);
+    const entries = sortedMembers(call.db, key);
+    if (options.has("REV")) entries.reverse();
+    return reply(entries.slice(...range(entries.length)));
+  };
 
 const rankCommand =
   ({ isReversed = false } = {}): RedisHandler =>
   ({ db }, key, member, ...args) => {
+    if (args.length > 1) throw arityError(isReversed ? "zrevrank" : "zrank");
     // No options are supported, so this rejects any extra argument.
     parseCommandOptions(args, {});
     const entries = sortedMembers(db, key);
@@ -157,19 +171,21 @@ const rankCommand =
 
 const popCommand =
   (end: "highest" | "lowest"): RedisHandler =>
-  ({ db, session }, key, ...args) => {
-    const count = parseInteger(args[0] ?? "1");
-    if (count < 0) throw new RedisError("ERR value is out of range, must be positive");
+  (call, key, ...args) => {
+    const { db } = call;
+    if (args.length > 1) throw syntaxError();
+    const count = parseCount(args[0] ?? "1");
     const entries = sortedMembers(db, key);
     const chosen = (end === "highest" ? entries.reverse() : entries).slice(0, count);
     remove(db, key, namesOf(chosen));
-    return args.length > 0 ? formatMembers(session, chosen, true) : pairsOf(chosen).flat();
+    return args.length > 0 ? formatMembers(call, chosen, true) : pairsOf(call, chosen).flat();
   };
 
 function remove(db: RedisKeyspace, key: string, members: readonly string[]): number {
   const scores = db.getSortedSet(key);
   const removed = members.filter((member) => scores?.delete(member));
-  if (removed.length > 0) db.recordChange(key, -estimateBytes(removed.flatMap((member) => [member, 0])));
+  if (removed.length > 0)
+    db.recordChange(key, -estimateBytes(removed.flatMap((member) => [member, 0])), removed.length);
   return removed.length;
 }
 
@@ -177,38 +193,20 @@ export const SORTED_SETS: CommandGroup = {
   reads: {
     "ZCARD key": ({ db }, key) => db.getSortedSet(key)?.size ?? 0,
     "ZCOUNT key min max": ({ db }, key, min, max) => membersInScoreRange(db, key, min, max).length,
-    "ZRANGE key start stop ...": (call, key, first, last, ...args) => {
-      const options = parseCommandOptions(args, { REV: 0, WITHSCORES: 0, BYSCORE: 0, LIMIT: 2 });
-      if (!options.has("BYSCORE"))
-        return rangeByRank(call, key, first, last, {
-          isReversed: options.has("REV"),
-          withScores: options.has("WITHSCORES"),
-        });
-      const rangeByScore = rangeByScoreCommand({ isReversed: options.has("REV") });
-      const otherArgs = args.filter((word) => !/^(?:rev|byscore)$/i.test(word));
-      return rangeByScore(call, key, first, last, ...otherArgs);
-    },
-    "ZRANGEBYSCORE key min max ...": rangeByScoreCommand(),
+    "ZRANGE key start stop ...": rangeCommand(),
+    "ZRANGEBYSCORE key min max ...": rangeCommand(["BYSCORE"]),
     "ZRANK key member ...": rankCommand(),
-    "ZREVRANGE key start stop ...": (call, key, first, last, ...args) =>
-      rangeByRank(call, key, first, last, {
-        isReversed: true,
-        withScores: parseCommandOptions(args, { WITHSCORES: 0 }).has("WITHSCORES"),
-      }),
-    "ZREVRANGEBYSCORE key max min ...": rangeByScoreCommand({ isReversed: true }),
+    "ZREVRANGE key start stop ...": rangeCommand(["REV"]),
+    "ZREVRANGEBYSCORE key max min ...": rangeCommand(["REV", "BYSCORE"]),
     "ZREVRANK key member ...": rankCommand({ isReversed: true }),
-    "ZSCORE key member": ({ db }, key, member) => {
-      const score = db.getSortedSet(key)?.get(member);
-      return score === undefined ? null : scoreReply(score);
+    "ZSCORE key member": (call, key, member) => {
+      const score = call.db.getSortedSet(key)?.get(member);
+      return score === undefined ? null : scoreReply(call, score);
     },
   },
   writes: {
     "ZADD key score member ...": add,
-    "ZINCRBY key increment member": ({ db }, key, by, member) => {
-      const score = parseDouble(by) + (db.getSortedSet(key)?.get(member) ?? 0);
-      setScore(db, key, member, score);
-      return scoreReply(score);
-    },
+    "ZINCRBY key increment member": (call, key, by, member) => add(call, key, "INCR", by, member),
     "ZPOPMAX key ...": popCommand("highest"),
     "ZPOPMIN key ...": popCommand("lowest"),
     "ZREM key member ...": ({ db }, key, ...members) => remove(db, key, members),

@@ -1,39 +1,40 @@
 import {
   type CommandGroup,
-  formatFloat,
+  expiryError,
   parseCommandOptions,
-  parseDouble,
-  parseInteger,
+  parseIndexRange,
   type RedisCall,
   syntaxError,
+  toExpiryTime,
   toPairs,
-  toSliceRange,
 } from "../command.js";
 import type { RedisKeyspace } from "../keyspace.js";
+import { addExtendedFloats, addInt64, fitsInt64, parseExtendedFloat, parseInt64, parseInteger } from "../numbers.js";
 import { OK, RedisError, type RedisReply } from "../protocol.js";
+import { setExpiry } from "./keys.js";
 
 /** The longest value that a server accepts. */
 const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
 const MS_PER_UNIT = { EX: 1000, PX: 1, EXAT: 1000, PXAT: 1 } as const;
 type ExpiryUnit = keyof typeof MS_PER_UNIT;
 
-/** Computes the expiry time from a command's options, or returns undefined if they set none. */
-function expiryOf(
-  db: RedisKeyspace,
-  options: ReadonlyMap<string, readonly string[]>,
-  command: string,
-): number | undefined {
-  const given = (Object.keys(MS_PER_UNIT) as ExpiryUnit[]).filter((unit) => options.has(unit));
-  if (given.length === 0) return undefined;
-  if (given.length > 1 || options.has("KEEPTTL") || options.has("PERSIST")) throw syntaxError();
+const EXPIRY_UNITS = Object.keys(MS_PER_UNIT) as ExpiryUnit[];
+type StringOptions = ReadonlyMap<string, readonly string[]>;
 
-  const [unit] = given;
-  const count = parseInteger(options.get(unit)?.[0] ?? "");
-  const isAbsolute = unit.endsWith("AT");
-  const expiresAt = count * MS_PER_UNIT[unit] + (isAbsolute ? 0 : db.now());
-  if (count <= 0 || !Number.isSafeInteger(expiresAt))
-    throw new RedisError(`ERR invalid expire time in '${command}' command`);
-  return expiresAt;
+/** Parses the options of SET or GETEX, of which at most one may decide the expiry. */
+function parseOptions(args: readonly string[], flags: Readonly<Record<string, number>>): StringOptions {
+  const options = parseCommandOptions(args, { EX: 1, PX: 1, EXAT: 1, PXAT: 1, ...flags });
+  if ([...EXPIRY_UNITS, "KEEPTTL", "PERSIST"].filter((name) => options.has(name)).length > 1) throw syntaxError();
+  return options;
+}
+
+/** Computes the expiry time from a command's options, or returns undefined if they set none. */
+function expiryOf(db: RedisKeyspace, options: StringOptions, command: string): number | undefined {
+  const unit = EXPIRY_UNITS.find((name) => options.has(name));
+  if (!unit) return undefined;
+  const count = parseInt64(options.get(unit)?.[0] ?? "");
+  if (count <= 0n) throw expiryError(command);
+  return toExpiryTime(count, MS_PER_UNIT[unit], unit.endsWith("AT") ? 0 : db.now(), command);
 }
 
 /** Stores a string. If it expires, the command is propagated with an absolute expiry time. */
@@ -49,7 +50,7 @@ function putKeepingExpiry(db: RedisKeyspace, key: string, value: string): void {
 /** Implements SET. NX requires that the key is missing, XX requires that it exists, and GET returns the old value. */
 function set(call: RedisCall, key: string, value: string, ...args: string[]): RedisReply {
   const { db } = call;
-  const options = parseCommandOptions(args, { NX: 0, XX: 0, GET: 0, KEEPTTL: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
+  const options = parseOptions(args, { NX: 0, XX: 0, GET: 0, KEEPTTL: 0 });
   if (options.has("NX") && options.has("XX")) throw syntaxError();
   const expiresAt = expiryOf(db, options, "set");
   const old = options.has("GET") ? (db.getString(key) ?? null) : null;
@@ -58,13 +59,13 @@ function set(call: RedisCall, key: string, value: string, ...args: string[]): Re
   const isConditionUnmet = (options.has("NX") && exists) || (options.has("XX") && !exists);
   if (isConditionUnmet) return old;
 
-  put(call, key, value, options.has("KEEPTTL") ? db.find(key)?.until : expiresAt);
+  if (options.has("KEEPTTL")) putKeepingExpiry(db, key, value);
+  else put(call, key, value, expiresAt);
   return options.has("GET") ? old : OK;
 }
 
-function incrementBy(db: RedisKeyspace, key: string, by: number): RedisReply {
-  const sum = parseInteger(db.getString(key) ?? "0") + by;
-  if (!Number.isSafeInteger(sum)) throw new RedisError("ERR increment or decrement would overflow");
+function incrementBy(db: RedisKeyspace, key: string, by: bigint): RedisReply {
+  const sum = addInt64(parseInt64(db.getString(key) ?? "0"), by);
   putKeepingExpiry(db, key, String(sum));
   return sum;
 }
@@ -80,8 +81,12 @@ export const STRINGS: CommandGroup = {
   reads: {
     "GET key": ({ db }, key) => db.getString(key) ?? null,
     "GETRANGE key start end": ({ db }, key, start, end) => {
+      const range = parseIndexRange(start, end);
       const text = db.getString(key) ?? "";
-      return text.slice(...toSliceRange(text.length, start, end));
+      if (Number(end) < Number(start) && Number(start) < 0) return "";
+      const [from, to] = range(text.length);
+      // Unlike in a list, an end before the first character selects that character.
+      return text.slice(from, Math.max(1, to));
     },
     "MGET key ...": ({ db }, ...keys) =>
       keys.map((key) => {
@@ -96,8 +101,12 @@ export const STRINGS: CommandGroup = {
       putKeepingExpiry(db, key, text);
       return text.length;
     },
-    "DECR key": ({ db }, key) => incrementBy(db, key, -1),
-    "DECRBY key decrement": ({ db }, key, by) => incrementBy(db, key, -parseInteger(by)),
+    "DECR key": ({ db }, key) => incrementBy(db, key, -1n),
+    "DECRBY key decrement": ({ db }, key, by) => {
+      const increment = -parseInt64(by);
+      if (!fitsInt64(increment)) throw new RedisError("ERR decrement would overflow");
+      return incrementBy(db, key, increment);
+    },
     "GETDEL key": ({ db }, key) => {
       const old = db.getString(key) ?? null;
       db.drop(key);
@@ -105,23 +114,28 @@ export const STRINGS: CommandGroup = {
     },
     "GETEX key ...": (call, key, ...args) => {
       const { db } = call;
-      const options = parseCommandOptions(args, { PERSIST: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
+      const options = parseOptions(args, { PERSIST: 0 });
       const old = db.getString(key);
+      if (old === undefined) return null;
       const expiresAt = expiryOf(db, options, "getex");
-      if (old !== undefined && options.size > 0) db.expire(key, expiresAt);
-      call.propagateAs = expiresAt === undefined ? ["PERSIST", key] : ["PEXPIREAT", key, String(expiresAt)];
-      return old ?? null;
+      if (expiresAt !== undefined) setExpiry(call, key, expiresAt);
+      else if (options.has("PERSIST") && db.find(key)?.until !== undefined) {
+        db.expire(key, undefined);
+        call.propagateAs = ["PERSIST", key];
+      }
+      return old;
     },
     "GETSET key value": ({ db }, key, value) => {
       const old = db.getString(key) ?? null;
       db.put(key, value);
       return old;
     },
-    "INCR key": ({ db }, key) => incrementBy(db, key, 1),
-    "INCRBY key increment": ({ db }, key, by) => incrementBy(db, key, parseInteger(by)),
-    "INCRBYFLOAT key increment": ({ db }, key, by) => {
-      const sum = formatFloat(parseDouble(db.getString(key) ?? "0") + parseDouble(by));
-      putKeepingExpiry(db, key, sum);
+    "INCR key": ({ db }, key) => incrementBy(db, key, 1n),
+    "INCRBY key increment": ({ db }, key, by) => incrementBy(db, key, parseInt64(by)),
+    "INCRBYFLOAT key increment": (call, key, by) => {
+      const sum = addExtendedFloats(parseExtendedFloat(call.db.getString(key) ?? "0"), parseExtendedFloat(by));
+      putKeepingExpiry(call.db, key, sum);
+      call.propagateAs = ["SET", key, sum, "KEEPTTL"];
       return sum;
     },
     "MSET key value ...": ({ db }, ...args) => {
@@ -145,10 +159,10 @@ export const STRINGS: CommandGroup = {
     "SETRANGE key offset value": ({ db }, key, offset, value) => {
       const start = parseInteger(offset);
       if (start < 0) throw new RedisError("ERR offset is out of range");
-      if (start + value.length > MAX_VALUE_LENGTH)
-        throw new RedisError("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
       const text = db.getString(key) ?? "";
       if (value === "") return text.length;
+      if (start + value.length > MAX_VALUE_LENGTH)
+        throw new RedisError("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
       const padded = text.padEnd(start, "\0");
       const changed = padded.slice(0, start) + value + padded.slice(start + value.length);
       putKeepingExpiry(db, key, changed);

@@ -19,6 +19,9 @@ export const TRANSACTIONS: CommandGroup = {
       // No reply is a promise here, because blocking commands return immediately in a transaction.
       const replies = queuedCommands.map((words) => (server.handleCommand(session, words) ?? null) as RedisReply);
       session.isInTransaction = false;
+      server.blockedClients.retryAll();
+      if (session.savesAfterTransaction) server.persistence.backgroundSave();
+      session.savesAfterTransaction = false;
       return replies;
     },
     MULTI: ({ session }) => {

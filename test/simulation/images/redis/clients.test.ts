@@ -172,7 +172,7 @@ describe("redis: internals", () => {
   });
   it("expires keys", () => {
     let now = 0;
-    const db = new RedisKeyspace(() => now);
+    const db = new RedisKeyspace({ now: () => now, expiryPolicy: () => "remove", onExpired() {} });
     db.put("a", "1", 10);
     db.put("b", "1");
     expect([db.entries().size, db.volatileKeyCount]).toEqual([2, 1]);
