@@ -1,4 +1,5 @@
 import { fstatSync } from "node:fs";
+import { absorbWriteFailure } from "./hang-up.js";
 import { print } from "./print.js";
 
 /** How long `probePipe` waits before it writes. This gives a reader such as `head` time to exit. */
@@ -15,7 +16,7 @@ export function exitOnBrokenPipe(): void {
       if (stream === process.stderr && (error.code === "ENOSPC" || error.code === "EDQUOT")) return;
       const isTerminalClosed = stream.isTTY && error.code === "EIO";
       if (error.code !== "EPIPE" && !isTerminalClosed) throw error;
-      onBrokenPipe();
+      if (!absorbWriteFailure({ isTerminalClosed })) onBrokenPipe();
     });
   }
 }

@@ -1,9 +1,12 @@
 /**
- * Passes SIGINT and SIGTERM on to a command. Ctrl-C has already reached the command through its process group, and a
+ * Passes SIGINT, SIGTERM and SIGHUP on to a command.
+ *
+ * Ctrl-C has already reached the command through its process group, and a
  * second SIGINT would interrupt a test runner's cleanup. Node does not say where a signal came from, so an idle `cat` in
  * the same group acts as a witness: it dies of a signal to the group, and survives one to this process alone.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import { onHangUp } from "./hang-up.js";
 
 function startWitness() {
   const cat = spawn("/bin/cat", { stdio: ["pipe", "pipe", "ignore"] });
@@ -38,9 +41,12 @@ export function forwardSignals(command: ChildProcess): () => void {
     if (!(await hasReachedGroup) || hasOwnGroup(command)) command.kill("SIGINT");
   };
   process.on("SIGINT", onInterrupt).on("SIGTERM", onTerminate);
+  // An interactive shell ignores SIGTERM, and Windows cannot send SIGHUP.
+  const offHangUp = onHangUp(() => command.kill(process.platform === "win32" ? "SIGTERM" : "SIGHUP"));
   let witness = startWitness();
   return () => {
     process.off("SIGINT", onInterrupt).off("SIGTERM", onTerminate);
+    offHangUp();
     void witness.stop();
   };
 }

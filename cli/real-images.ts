@@ -39,8 +39,6 @@ export async function rerunInUserNamespace(
   const env = { ...process.env, [CONFIG_VARIABLE]: configFile };
   const child = await spawnInUserNamespace(argv, { stdio: "inherit", env }, warn);
   const stopForwarding = forwardSignals(child);
-  // If this process ended with its terminal, the child would be killed before its servers have saved.
-  process.on("SIGHUP", () => child.kill("SIGHUP"));
   if (endWithParent) whenOrphaned(() => child.kill("SIGTERM"), parentPid);
   const [code, signal] = await once(child, "exit").finally(stopForwarding);
   process.exitCode = toShellExitCode(code, signal);

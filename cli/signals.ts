@@ -1,3 +1,5 @@
+import { onHangUp } from "./hang-up.js";
+
 /**
  * Signals within this interval count as one. A terminal sends Ctrl-C to the entire process group, and a parent process
  * may forward it again.
@@ -10,10 +12,7 @@ interface SignalOptions {
   readonly onSecond?: ((code: number) => void) | undefined;
 }
 
-/** Resolves when the terminal is closed. Both the kernel and the shell may send this signal, so a second one means nothing. */
-export const untilHangUp = (): Promise<void> => new Promise((resolve) => process.on("SIGHUP", () => resolve()));
-
-/** Resolves on the first Ctrl-C or SIGTERM; a second one ends the process at once. */
+/** Resolves on the first Ctrl-C, SIGTERM or SIGHUP. A second Ctrl-C or SIGTERM ends the process at once. */
 export function untilSignal({ ignoreCtrlC = false, onSecond }: SignalOptions = {}): Promise<void> {
   let count = 0;
   let countedAt = Number.NEGATIVE_INFINITY;
@@ -28,5 +27,6 @@ export function untilSignal({ ignoreCtrlC = false, onSecond }: SignalOptions = {
     };
     // The exit codes are 128 plus the signal's number, as in a shell.
     process.on("SIGINT", ignoreCtrlC ? () => {} : onSignal(130)).on("SIGTERM", onSignal(143));
+    onHangUp(resolve);
   });
 }

@@ -7,7 +7,7 @@ import type { Launcher } from "../lifecycle/detach.js";
 import { describeProcess } from "../lifecycle/process-identity.js";
 import type { StatusResponse } from "../lifecycle/types.js";
 import { printStderr } from "../print.js";
-import { untilHangUp, untilSignal } from "../signals.js";
+import { untilSignal } from "../signals.js";
 import type { UpFlags } from "./plan.js";
 
 interface StartedUpCluster {
@@ -28,7 +28,7 @@ export class UpShutdown {
   private readonly ready = new Promise<StartedUpCluster>((resolve) => {
     this.resolveReady = resolve;
   });
-  /** Resolves after `mockube down` or SIGHUP, or when the cluster loses its state folder. */
+  /** Resolves after `mockube down`, or when the cluster loses its state folder. */
   private readonly internalStop = createDeferred();
   /** Whether real containers get their grace periods. The data of a fixture or of a cluster in memory is discarded. */
   private graceful: boolean;
@@ -55,7 +55,6 @@ export class UpShutdown {
       ignoreCtrlC: runnerPid > 0,
       onSecond: flags.realImages?.length ? (code) => this.cutShort(code) : undefined,
     });
-    if (flags.realImages?.length) void untilHangUp().then(this.internalStop.fulfill);
     this.graceful = !flags.memory && !(runnerPid > 0);
     const parentPid = process.ppid;
     this.orphaned = new Promise((resolve) => {

@@ -59,21 +59,29 @@ function killRunning(): void {
 /** Kills the running scripts, because Ctrl-C does not reach their process groups, and then re-raises the signal. */
 function killAndReraise(signal: NodeJS.Signals): void {
   killRunning();
-  process.off("SIGINT", killAndReraise).off("SIGTERM", killAndReraise);
+  process.off("SIGINT", killAndReraise).off("SIGTERM", killAndReraise).off("SIGHUP", killAndReraise);
   process.kill(process.pid, signal);
 }
 
 /** Makes sure that the script is killed when mockube exits or is interrupted. */
 function track(child: ChildProcess): void {
   if (runningScripts.size === 0)
-    process.on("SIGINT", killAndReraise).on("SIGTERM", killAndReraise).on("exit", killRunning);
+    process
+      .on("SIGINT", killAndReraise)
+      .on("SIGTERM", killAndReraise)
+      .on("SIGHUP", killAndReraise)
+      .on("exit", killRunning);
   runningScripts.add(child);
 }
 
 function untrack(child: ChildProcess): void {
   runningScripts.delete(child);
   if (runningScripts.size === 0)
-    process.off("SIGINT", killAndReraise).off("SIGTERM", killAndReraise).off("exit", killRunning);
+    process
+      .off("SIGINT", killAndReraise)
+      .off("SIGTERM", killAndReraise)
+      .off("SIGHUP", killAndReraise)
+      .off("exit", killRunning);
 }
 
 /** Runs a script, stopping at the first failed command. */

@@ -105,7 +105,7 @@ function supervise(
     isStopping = true;
     connection.end();
   };
-  process.on("SIGTERM", stop).on("SIGINT", stop);
+  process.on("SIGTERM", stop).on("SIGINT", stop).on("SIGHUP", stop);
 
   const cleanUpAndExit = async (): Promise<never> => {
     const certFolders = await findServingCertFolders(namespaceReadAt, Date.now(), folders);

@@ -60,7 +60,7 @@ export function hostApiServers(etcd: Etcd, warn: (message: string) => void): voi
     await previousRun;
   };
   const shutDownAndExit = (): void => void shutDown().then(() => process.exit(0));
-  process.on("SIGTERM", shutDownAndExit).on("SIGINT", shutDownAndExit);
+  process.on("SIGTERM", shutDownAndExit).on("SIGINT", shutDownAndExit).on("SIGHUP", shutDownAndExit);
 
   // Runs if envtest was killed, and so could not remove its own temporary folders.
   const cleanUp = async (): Promise<void> => {

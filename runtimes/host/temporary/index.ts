@@ -1,6 +1,6 @@
 /**
- * Temporary folders that are removed on exit, SIGINT or SIGTERM. The folders of a killed process are removed by a later
- * process.
+ * Temporary folders that are removed on exit, SIGINT, SIGTERM or SIGHUP. The folders of a killed process are removed by
+ * a later process.
  */
 import { mkdtempSync, rmdirSync } from "node:fs";
 import { lstat, readdir } from "node:fs/promises";
@@ -10,7 +10,9 @@ import { removeTree, removeTreeSync } from "../../../client/helpers/remove-tree.
 import { isOrphaned, processPrefix } from "./owner.js";
 import { getProcessTempFolder, setProcessTempFolder } from "./process-folder.js";
 
-const SIGNALS = ["SIGINT", "SIGTERM"] as const;
+/** Windows cannot send SIGHUP again. */
+const SIGNALS: readonly NodeJS.Signals[] =
+  process.platform === "win32" ? ["SIGINT", "SIGTERM"] : ["SIGINT", "SIGTERM", "SIGHUP"];
 /** Marks this module's listeners, because test runners may load the file more than once. */
 const LISTENER_MARK = Symbol.for("mockube.temporary");
 
