@@ -26,7 +26,7 @@ async function stopComponents(plane: ControlPlane, { shutdown, cutShort }: Runni
   // The kubelets save the data of simulated programs, signal local programs, and hand real containers over.
   const stopKubelets = (): Promise<void> => {
     const stopped = shutdown.unwind();
-    localExits = pods?.mappedImages.whenExited();
+    localExits = pods?.launchers.whenExited();
     return stopped;
   };
   const terms = { limitMs: limitSeconds(plane) * 1000, cutShort: cutShort.signal, stopKubelets };

@@ -119,7 +119,7 @@ export function runRoutes(
   function startSession(
     connection: Duplex,
     simulatedPods: SimulatedPods,
-    { id, container, isSelected }: ReplacedContainer,
+    { id, namespace, container, isSelected }: ReplacedContainer,
     usesPodNetwork: boolean,
   ): void {
     const stopReplacing = simulatedPods.registerStandIn((pod, spec) => {
@@ -132,7 +132,7 @@ export function runRoutes(
       ports?.stop();
     };
     const link = openSession(connection, id, (send) => new LauncherLink({ send, onClose, clusterPorts: ports?.list }));
-    simulatedPods.launchers.add(link, { subject: `mockube run for ${id}`, isPauseOptional: true });
+    simulatedPods.launchers.add(link, { subject: `mockube run for ${id}`, namespace, isPauseOptional: true });
     const shared = new SharedProcess({ link, targetPorts: (pod) => serviceTargetPorts(informers, pod) });
   }
 

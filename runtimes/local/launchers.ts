@@ -1,12 +1,17 @@
 /**
- * Pauses the local processes of all launchers of a cluster. There is a launcher for each mapped image, and for each
- * `mockube run`.
+ * Pauses and awaits the local processes of all launchers of a cluster. There is a launcher for each mapped image, and
+ * for each `mockube run`.
  */
+
+import type { KilledContainer } from "../oci/shutdown.js";
 import { LAUNCHER_TIMEOUT_MS, type LauncherLink, waitForLauncher } from "./link.js";
+import type { RunContainer } from "./messages.js";
 
 interface LauncherTerms {
   /** What the launcher runs, such as `image shop`. */
   readonly subject: string;
+  /** The namespace of a workload. The containers of a mapped image name their own. */
+  readonly namespace?: string;
   /**
    * Whether a fork or snapshot continues if this launcher fails to pause. Before 1.4, `mockube run` could not pause a
    * workload.
@@ -14,10 +19,16 @@ interface LauncherTerms {
   readonly isPauseOptional: boolean;
 }
 
+const listWritableVolumes = ({ mounts }: RunContainer): string[] =>
+  mounts.flatMap((mount) => (mount.kind === "folder" && !mount.readOnly ? mount.folder : []));
+const isWriter = (container: RunContainer): boolean => listWritableVolumes(container).length > 0;
+
 export class Launchers {
   /** Whether a local process has had a stored volume. */
   hasUsedVolumes = false;
   private readonly links = new Map<LauncherLink, LauncherTerms>();
+  /** The volumes of processes whose launcher has gone. Their watchdogs may still be stopping them. */
+  private readonly abandonedVolumes = new Set<string>();
   /** Adds a launcher to the current pause. */
   private joinPause: ((link: LauncherLink) => unknown) | undefined;
 
@@ -32,6 +43,33 @@ export class Launchers {
       this.onVolumeUse();
       this.joinPause?.(link);
     };
+    link.onAbandoned = (containers) => {
+      for (const volume of containers.flatMap(listWritableVolumes)) this.abandonedVolumes.add(volume);
+    };
+  }
+
+  /** Waits for the processes to exit, after the kubelets have stopped. Returns the processes that had to be killed. */
+  async whenExited(): Promise<KilledContainer[]> {
+    const killed: KilledContainer[] = [];
+    const exits = [...this.links].map(async ([link, { namespace }]) => {
+      for (const container of await link.whenExited()) {
+        const podName = `${container.image?.namespace ?? namespace}/${container.pod}`;
+        killed.push({ podName, hasData: isWriter(container), cause: "cutShort" });
+      }
+    });
+    await Promise.all(exits.map(waitForLauncher));
+    return killed;
+  }
+
+  /** Call this after `whenExited`, before the volumes are replaced. It rejects if a process could still write to them. */
+  async ensureNoWriters(): Promise<void> {
+    for (const [link, { subject }] of this.links)
+      if (link.containers.some(isWriter))
+        throw new Error(`the processes of ${subject} did not end within ${LAUNCHER_TIMEOUT_MS / 1000} seconds`);
+    if (this.abandonedVolumes.size === 0) return;
+    const { waitForAbandonedProcesses } = await import("./watchdog.js");
+    await waitForAbandonedProcesses([...this.abandonedVolumes]);
+    this.abandonedVolumes.clear();
   }
 
   /**

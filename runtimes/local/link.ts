@@ -69,6 +69,8 @@ export class LauncherLink {
   isDetaching = false;
   /** Called before the launcher is asked for a process with a stored volume. */
   onStartWithVolumes: (() => void) | undefined;
+  /** Called when the link closes, with the containers whose process may outlive the launcher. */
+  onAbandoned: ((containers: readonly RunContainer[]) => void) | undefined;
 
   constructor(private readonly options: LauncherLinkOptions) {
     this.send = options.send;
@@ -85,6 +87,11 @@ export class LauncherLink {
 
   get processCount(): number {
     return this.processes.size;
+  }
+
+  /** The containers whose process has not exited. */
+  get containers(): RunContainer[] {
+    return [...this.processes.values()].map(({ container }) => container);
   }
 
   /** Asks for a process, and returns the ID that messages about it carry. */
@@ -209,6 +216,7 @@ export class LauncherLink {
     if (this.isClosed) return;
     this.isClosed = true;
     this.options.onClose();
+    this.onAbandoned?.(this.containers);
     for (const refuse of this.pendingConnections.values()) refuse(undefined);
     for (const resolve of this.pendingPauses.values()) resolve();
     for (const start of this.processes.keys()) this.reportExit(start, { code });

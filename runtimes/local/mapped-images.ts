@@ -6,12 +6,11 @@ import type { Informers } from "../../client/index.js";
 import { resolveImage } from "../../kubelet/identity.js";
 import { LAUNCHER_PREFIX, type MappingSummary, type StandIn } from "../../simulation/container.js";
 import { findImageName } from "../../simulation/own/names.js";
-import type { KilledContainer } from "../oci/shutdown.js";
 import { type RunContainerState, referencedPorts } from "./container.js";
 import type { Launchers } from "./launchers.js";
-import { LauncherLink, waitForLauncher } from "./link.js";
+import { LauncherLink } from "./link.js";
 import type { ImageMapping } from "./mapping.js";
-import type { RunContainer, ToProcess } from "./messages.js";
+import type { ToProcess } from "./messages.js";
 import { type ClusterPorts, serviceTargetPorts, watchClusterPorts } from "./ports.js";
 import { SharedProcess } from "./shared-process.js";
 import { checkSharedClaims, sharingWorkload } from "./sharing.js";
@@ -207,17 +206,5 @@ export class MappedImages {
   /** The images whose containers are simulated in a fork. */
   listUnforked(): string[] {
     return this.launchers.flatMap(({ image, isForked }) => (isForked ? [] : image));
-  }
-
-  /** Waits for the processes to exit, after the kubelets have stopped. Returns the processes that had to be killed. */
-  async whenExited(): Promise<KilledContainer[]> {
-    const killed: RunContainer[] = [];
-    const exits = this.launchers.map(async ({ link }) => void killed.push(...(await link.whenExited())));
-    await Promise.all(exits.map(waitForLauncher));
-    return killed.map(({ pod, image, mounts }) => ({
-      podName: `${image?.namespace}/${pod}`,
-      hasData: mounts.some(({ kind, readOnly }) => kind === "folder" && !readOnly),
-      cause: "cutShort",
-    }));
   }
 }

@@ -66,6 +66,7 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
   try {
     await stopPods(plane);
     plane.startupGate.closeUntil(done.promise);
+    await plane.pods?.launchers.ensureNoWriters();
     plane.controllerContext.journal.clearNotes();
     if (childForks.isClosed) throw clusterStoppedError();
 
