@@ -61,7 +61,8 @@ async function changeSnapshot(
   name: string,
 ): Promise<void> {
   const api = await connect(resolveKubeconfig(command, flags));
-  await requireSuccess(api.request(method, `/mockube/${route}?name=${encodeURIComponent(name)}`));
+  const response = await requireSuccess(api.request(method, `/mockube/${route}?name=${encodeURIComponent(name)}`));
+  for (const notice of (response as { notices?: readonly string[] }).notices ?? []) warn(notice);
   print(`${name} ${done}`);
 }
 

@@ -7,7 +7,8 @@ import type { Client, Informers } from "../client/index.js";
 import type { Limiter } from "../client/limiter.js";
 import type { CheckContext } from "../diagnosis/context.js";
 import type { DnsResponder } from "../dns/index.js";
-import type { StoppedContainers } from "../runtimes/oci/shutdown.js";
+import type { FirstStart } from "../kubelet/first-start/types.js";
+import type { KilledContainer } from "../runtimes/oci/shutdown.js";
 import type { ApiServer } from "../server/apiserver.js";
 import type { AuditBroadcaster, AuditSink } from "../server/audit/index.js";
 import type { ServiceAccountTokens } from "../server/auth/serviceaccounts/index.js";
@@ -140,7 +141,10 @@ export interface RunningComponents {
   stopping?: Promise<StoppedPods>;
 }
 
-export interface StoppedPods extends StoppedContainers {
+export interface StoppedPods {
+  readonly killed: readonly KilledContainer[];
+  /** The first starts that the stop has cut. */
+  readonly uninitialised: readonly FirstStart[];
   /** What simulated programs could not save. */
   readonly unsaved: readonly UnsavedData[];
 }

@@ -123,7 +123,7 @@ export const FINDINGS = {
   ),
   IncompleteData: finding(
     ["warning"],
-    "A database has missing or outdated rows, because statements of its [init scripts](../databases.md#init-scripts) were skipped.",
+    "A database has missing or outdated rows, because statements of its [init scripts](../databases.md#init-scripts) were skipped, or its first start ended before they had finished.",
   ),
   OverriddenFailure: finding(
     ["warning"],

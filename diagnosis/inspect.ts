@@ -42,6 +42,7 @@ import { checkSharedClaims } from "./rules/shared-claims.js";
 import { checkSimulatedNeighbours } from "./rules/simulated-images.js";
 import { checkSkipped } from "./rules/skipped.js";
 import { checkStalePasswords, checkStaleSecrets } from "./rules/stale-secrets.js";
+import { checkUnfinishedScripts } from "./rules/unfinished-scripts.js";
 import { checkUnmountedVolumes } from "./rules/unmounted-volumes.js";
 import { type CheckSubject, ownerOf, subjectOf, WORKLOADS } from "./workloads.js";
 
@@ -61,6 +62,7 @@ const WORKLOAD_RULES: readonly CheckRule[] = [
   checkStalePasswords,
   checkUsedPlaceholders,
   checkSkipped,
+  checkUnfinishedScripts,
   checkRealPrograms,
   checkSimulatedNeighbours,
   checkAssumptions,

@@ -80,6 +80,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       hasSynced: (uid) => inside?.hasSynced(uid) ?? false,
       hasResumed: (uid) => inside?.hasResumed(uid) ?? false,
       mayLoseReadiness: () => inside?.mayLoseReadiness() ?? false,
+      listFirstStarts: () => inside?.listFirstStarts() ?? [],
       standInOf: (uid, name) => inside?.standInOf(uid, name),
       realRunOf: (uid, name) => inside?.realRunOf(uid, name),
       skippedCommands: (uid, name) => inside?.skippedCommands(uid, name) ?? [],

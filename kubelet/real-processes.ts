@@ -12,6 +12,10 @@ export const REAL_PROCESS_WAIT_MS = {
   longestExecStart: 120_000,
   /** exec and attach wait this long for a real container whose turn to resume has not come. */
   resume: 60_000,
+  /** A copy or a graceful stop waits this long for a first start. docs/reference/programs.md states this limit. */
+  firstStart: 30_000,
+  /** That wait ends once a process without a port has been idle for this long. Entry points often sleep for a second. */
+  idle: 1700,
 } as const;
 
 /** Resolves when `work` settles, or after `ms` of real time. Never rejects. */

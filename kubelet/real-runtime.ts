@@ -33,8 +33,6 @@ export interface RealContainerRequest {
   readonly config: ContainerConfig;
   /** Set for an init container that is no sidecar. */
   readonly isInit?: boolean;
-  /** Whether it was ready before its cluster was restarted, restored or forked. */
-  readonly wasReady?: boolean | undefined;
   readonly completedInits: readonly CompletedInit[];
   /** Called when `isImageRemoved` has become true. */
   onImageRemoved(): void;
@@ -75,6 +73,8 @@ export interface NodeSysctls extends SharedSysctls {
 export interface RealContainer extends RunningContainer {
   /** Whether the image's files were deleted under the running container. */
   readonly isImageRemoved: boolean;
+  /** Whether it can write to a volume, including a VOLUME of its image. */
+  readonly hasData: boolean;
   /** Known once its process runs. */
   readonly user: ContainerUser | undefined;
   /** When its process began to run, from `performance.now()`. */

@@ -216,6 +216,32 @@ export interface SharedSysctls {
   set(name: string, value: string): void;
 }
 
+/** What a container's real processes are doing at one moment. */
+export interface ProcessSample {
+  /** Changes when one of them starts, exits or uses CPU time. */
+  readonly usage: string;
+  /** Whether one of them runs, or waits only for a CPU, a disk or the end of a pause. */
+  readonly isRunnable: boolean;
+}
+
+/** The process of a real image or a local program, whose first start can only be seen from outside. */
+export interface ObservedProcess {
+  listensOn(port: number): boolean;
+  /** Resolves to undefined until the process runs. */
+  sample(): Promise<ProcessSample | undefined>;
+}
+
+/** The init scripts of a simulated database. */
+export interface InitScripts {
+  areRunning(): boolean;
+  /** The steps that the container has done so far. */
+  countSteps(): number;
+  /** Resolves when the container is blocked, or has done some more steps, even if it is spinning. */
+  awaitWork(): Promise<void>;
+  /** Whether a timer or a connection can wake the container in this much of the cluster's time. */
+  mayWakeWithin(ms: number): boolean;
+}
+
 export interface ContainerConfig {
   /** The container's pod, as `namespace/name`, for `UnsavedData`. */
   readonly pod?: string;
@@ -324,6 +350,8 @@ export interface ContainerConfig {
   onLaunched?(error?: string): void;
   /** Called when a program opens a TCP port. */
   onListen?(): void;
+  /** Called when the container's real process is certain to be started. */
+  onProcess?(process: ObservedProcess): void;
   /** Receives the container's output. */
   readonly stdout: ByteSink;
   readonly stderr: ByteSink;
@@ -381,6 +409,8 @@ export interface ServerUnknowns {
   readonly mayRespondDifferently: boolean;
   readonly maySpeakH2c?: boolean;
   readonly stalePasswords?: readonly StalePassword[] | undefined;
+  /** The data directory of a database whose first start has ended before its init scripts did. */
+  readonly unfinishedFolder?: string | undefined;
 }
 
 export interface ProgramInputs {
@@ -408,6 +438,8 @@ export interface RunningContainer {
   /** Whether the container's command skipped a program, which may have been a server. */
   readonly hasSkippedProgram?: boolean;
   readonly servers?: ServerUnknowns;
+  /** Set while a simulated database is in its first start. */
+  readonly initScripts?: InitScripts | undefined;
   /** Whether the container has created or written files outside its volumes. */
   readonly hasWrittenToRootFs?: boolean;
   /** Whether a program will go on by itself, and has not used up its budget of steps (simulation/kernel/work.ts). */

@@ -129,7 +129,7 @@ async function stop(cluster: FoundCluster, flags: Pick<DownFlags, "force" | "del
 }
 
 export async function stopCluster(
-  { status: { status, pid, state, url, error, realImages }, access, process: reported }: FoundCluster,
+  { status: { status, pid, state, url, error }, access, process: reported }: FoundCluster,
   flags: Pick<DownFlags, "force" | "delete">,
 ): Promise<"stopped" | "killed"> {
   const location = state === undefined ? `at ${url}` : `in ${state}`;
@@ -142,7 +142,7 @@ export async function stopCluster(
   const isRecorded = pid !== undefined && state !== undefined && hasRecordedIdentity(pid, state);
   const description = isRecorded ? describeProcess(pid) : reported;
   const graceful = !flags.force && !flags.delete;
-  if (realImages?.length && graceful) await announceWait(access);
+  if (graceful) await announceWait(access);
   const route = graceful ? "stop" : `stop?force=true&delete=${flags.delete === true}`;
   const { code, body } = await controlRequest(access, "POST", route);
   if (code !== 200) throw new UserError(`${name} is still running: ${body.message ?? `it responded with ${code}`}`);

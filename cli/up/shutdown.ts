@@ -53,7 +53,7 @@ export class UpShutdown {
     delete process.env.MOCKUBE_RUNNER_PID;
     this.signalled = untilSignal({
       ignoreCtrlC: runnerPid > 0,
-      onSecond: flags.realImages?.length ? (code) => this.cutShort(code) : undefined,
+      onSecond: (code) => this.cutShort(code),
     });
     this.graceful = !flags.memory && !(runnerPid > 0);
     const parentPid = process.ppid;
@@ -97,7 +97,7 @@ export class UpShutdown {
     return cluster.stop({ graceful: this.graceful });
   }
 
-  /** Gives real containers two more seconds. */
+  /** Ends the wait for first starts, and gives real processes two more seconds. */
   private cutShort(exitCode: number): void {
     if (!this.cluster) process.exit(exitCode);
     process.exitCode = exitCode;

@@ -1,7 +1,10 @@
 /** Stops the pods of a cluster, together with its controllers and kubelets, and describes the data that this has cost. */
+
+import type { FirstStart } from "../../kubelet/first-start/types.js";
 import type { KilledContainer } from "../../runtimes/oci/shutdown.js";
 import { describeUnsavedData } from "../copies/unsaved-data.js";
 import type { ControlPlane, RunningComponents, StoppedPods } from "../types.js";
+import { awaitFirstStarts, createWaitTerms, describeCutStarts, listFirstStarts } from "./first-starts.js";
 
 const DEFAULT_SHUTDOWN_SECONDS = 90;
 const NOTHING_STOPPED: StoppedPods = { unsaved: [], killed: [], uninitialised: [] };
@@ -20,30 +23,51 @@ export function stopPods(plane: ControlPlane, { graceful = false } = {}): Promis
   return components.stopping;
 }
 
+const listFirstRuns = (plane: ControlPlane): FirstStart[] =>
+  listFirstStarts(plane).filter(({ watch }) => watch.isFirstRun);
+
 async function stopComponents(plane: ControlPlane, { shutdown, cutShort }: RunningComponents): Promise<StoppedPods> {
   const { pods } = plane;
   let localExits: Promise<KilledContainer[]> | undefined;
+  let uninitialised: FirstStart[] = [];
+  const limitMs = limitSeconds(plane) * 1000;
+  const awaitFirstRuns = async (mustStopNow = () => false): Promise<Map<object, number>> => {
+    // The other half of the limit leaves the servers time to stop.
+    const terms = createWaitTerms(plane, () => cutShort.signal.aborted || mustStopNow(), limitMs / 2);
+    await awaitFirstStarts(plane, terms, listFirstRuns);
+    return new Map(listFirstRuns(plane).map(({ container, watch }) => [container, watch.remainingMs?.(terms) ?? 0]));
+  };
   // The kubelets save the data of simulated programs, signal local programs, and hand real containers over.
   const stopKubelets = (): Promise<void> => {
+    uninitialised = listFirstRuns(plane);
     const stopped = shutdown.unwind();
     localExits = pods?.launchers.whenExited();
     return stopped;
   };
-  const terms = { limitMs: limitSeconds(plane) * 1000, cutShort: cutShort.signal, stopKubelets };
-  const real = await (pods?.realRuntime ? pods.realRuntime.stopAll(terms) : stopKubelets());
+  let killed: KilledContainer[] = [];
+  if (pods?.realRuntime) {
+    const steps = { limitMs, cutShort: cutShort.signal, awaitFirstStarts: awaitFirstRuns, stopKubelets };
+    killed = await pods.realRuntime.stopAll(steps);
+  } else {
+    if (!cutShort.signal.aborted) await awaitFirstRuns();
+    await stopKubelets();
+  }
   return {
     unsaved: pods?.lostData() ?? [],
-    killed: [...(real?.killed ?? []), ...((await localExits) ?? [])],
-    uninitialised: real?.uninitialised ?? [],
+    killed: [...killed, ...((await localExits) ?? [])],
+    uninitialised,
   };
 }
 
 /** Names the pods for which a graceful stop would wait. */
 export function describeShutdownWait(plane: ControlPlane): string | undefined {
   const pods = plane.pods?.realRuntime?.listRunningPods() ?? [];
-  return pods.length > 0
-    ? `waiting up to ${limitSeconds(plane)} s for these pods to stop: ${pods.join(", ")}`
-    : undefined;
+  const starting = new Set(listFirstRuns(plane).flatMap(({ pod }) => (pods.includes(pod) ? [] : pod)));
+  const waits = [
+    starting.size > 0 && `for the first start of these pods: ${[...starting].sort().join(", ")}`,
+    pods.length > 0 && `up to ${limitSeconds(plane)} s for these pods to stop: ${pods.join(", ")}`,
+  ].filter(Boolean);
+  return waits.length > 0 ? `waiting ${waits.join("; and ")}` : undefined;
 }
 
 const CAUSES: Readonly<Record<KilledContainer["cause"], string>> = {
@@ -70,9 +94,7 @@ export function describeDataLoss({ unsaved, killed, uninitialised }: StoppedPods
   const parts = [
     describeUnsavedData(unsaved),
     describeKills(writers),
-    ...uninitialised.map(
-      (pod) => `pod ${pod} was stopped before it had become ready, so its volumes may be only partly initialised`,
-    ),
+    ...describeCutStarts(uninitialised, "stopped"),
   ].filter((part) => part !== undefined);
   if (parts.length === 0) return undefined;
   const hasTimedOut = writers.some(({ cause }) => cause === "gracePeriod" || cause === "limit");

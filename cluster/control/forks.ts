@@ -7,7 +7,6 @@ import { type ControlEndpoints, requiredParameter } from "../../server/http/cont
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import { createFork, type Fork } from "../copies/fork/index.js";
 import type { ForkInfo } from "../copies/fork/types.js";
-import { listForkNotices } from "../run/notices.js";
 import type { ControlPlane } from "../types.js";
 import { formatHostPort } from "./address.js";
 import { FORK_PATH_PREFIX } from "./fork-paths.js";
@@ -38,7 +37,7 @@ function describeFork(plane: ControlPlane, fork: Fork, id: string, via: string |
   const url = via === undefined ? fork.cluster.url : `${via}${FORK_PATH_PREFIX}${id}`;
   const kubeconfig = renderKubeconfig({ server: url, ca, token, certificate: plane.config.adminCertificate });
   const { host } = plane.config;
-  const notices = listForkNotices(plane);
+  const { notices } = fork;
   return {
     ...{ id, url, token, ca, kubeconfig },
     ...(dnsPort && { dns: formatHostPort(host, dnsPort) }),

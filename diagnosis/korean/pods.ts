@@ -79,6 +79,10 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "{0} cannot pull the image {1}": "{0}의 이미지 {1}을(를) 가져올 수 없습니다",
   "ConfigMap {0} is mounted so that the script is at {1}": "컨피그맵 {0}의 스크립트는 {1}에 마운트되어 있습니다",
   "these programs may create it on a real cluster: {0}": "실제 클러스터에서는 다음 프로그램이 만들 수 있습니다: {0}",
+  "the database in pod {0} may lack data, because its first start ended before its init scripts had finished":
+    "초기화 스크립트가 끝나기 전에 첫 시작이 종료되어, 파드 {0}의 데이터베이스에 데이터가 빠져 있을 수 있습니다",
+  "init scripts run only in an empty data directory, and {0} already has a database":
+    "초기화 스크립트는 빈 데이터 디렉터리에서만 실행되는데, {0}에는 이미 데이터베이스가 있습니다",
   "the log of its first start lists these statements": "건너뛴 구문은 첫 시작의 로그에 나와 있습니다",
   "the pod gets the new value at its next start, but stored data, such as a database's account, may keep the old one":
     "파드는 다음에 시작할 때 새 값을 받지만, 데이터베이스 계정처럼 저장된 데이터에는 이전 값이 남을 수 있습니다",

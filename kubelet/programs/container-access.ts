@@ -95,6 +95,7 @@ export function createContainerAccess({
         if (wasUnready && containers.some(isProbedReady) && containers.some(worksOnResume)) return true;
       return false;
     },
+    listFirstStarts: () => [...pods()].flatMap(allContainers).flatMap(({ program }) => program?.findFirstStart() ?? []),
     configAtStart(uid, name) {
       const container = find(uid)?.containers.find((candidate) => candidate.spec.name === name && isRunning(candidate));
       const objects = container?.program?.snapshot.objects;

@@ -4,16 +4,21 @@
  * "stand-in" is a program that the cluster supplies in place of the image's own.
  */
 
+import type { ActivityTracker, Clock } from "../../client/component/types.js";
 import {
   type ContainerConfig,
   type IdleProgram,
   LAUNCHER_PREFIX,
+  type ObservedProcess,
   type OnSkipped,
   type RunEvidence,
   type RunningContainer,
   type StalePassword,
   type StandIn,
 } from "../../simulation/container.js";
+import { RealFirstStart } from "../first-start/real.js";
+import { SimulatedFirstStart } from "../first-start/simulated.js";
+import type { FirstStart } from "../first-start/types.js";
 import type { SkippedCommand, SkipSource } from "../logs/skipped.js";
 import { NEVER } from "../pod-workers/step.js";
 import { realStartErrorMessage, SIGKILL_EXIT_CODE } from "../prediction.js";
@@ -25,6 +30,7 @@ import {
   recordWakeUp,
   START_ERROR,
   START_ERROR_EXIT_CODE,
+  statusesOf,
 } from "../runtime-manager/runtime.js";
 import { stopSignalOf } from "../stop-signal.js";
 import { listCompletedInits } from "./completed-inits.js";
@@ -42,6 +48,8 @@ const MAX_RECORDED_SKIPS = 100;
 /** The runner's services and callbacks for a program. */
 export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf" | "podOf" | "takeSnapshot"> {
   now(): number;
+  readonly clock: Clock;
+  readonly activity: ActivityTracker;
   readonly refusals: RefusalRecorder;
   /** Called when the program exits, unless the kubelet has killed it. */
   onExit(runtime: PodRuntime): void;
@@ -131,6 +139,10 @@ export class ContainerProgram {
   readonly standIn: StandIn | undefined;
   readonly realRuntime: RealRuntime | undefined;
   realContainer: RealContainer | undefined;
+  process: ObservedProcess | undefined;
+  private firstStart: RealFirstStart | SimulatedFirstStart | undefined;
+  private mounts: ContainerConfig["mounts"] | undefined;
+  private readonly isResumed: boolean;
 
   constructor(
     private readonly host: ProgramHost,
@@ -159,6 +171,7 @@ export class ContainerProgram {
     this.realRuntime = realRuntime;
     this.isLaunching = this.hasRealProcess;
     this.mustEnd = isExpectedToExit;
+    this.isResumed = containerRuntime.isResuming === true;
   }
 
   private get attempt(): ContainerAttempt {
@@ -214,6 +227,34 @@ export class ContainerProgram {
 
   get stalePasswords(): readonly StalePassword[] | undefined {
     return this.container?.servers?.stalePasswords;
+  }
+
+  get unfinishedFolder(): string | undefined {
+    return this.container?.servers?.unfinishedFolder;
+  }
+
+  /** Returns undefined unless a copy or a stop could leave the container's volumes partly initialised. */
+  findFirstStart(): FirstStart | undefined {
+    const { container, runtime, mounts } = this;
+    const scripts = container?.initScripts;
+    if (scripts) this.firstStart ??= new SimulatedFirstStart(this, scripts, this.host);
+    const { firstStart: watch } = this;
+    if (!container || !mounts || !watch) return undefined;
+    const folders = mounts.flatMap(({ source, readOnly }) =>
+      source.kind === "folder" && !readOnly ? source.folder : [],
+    );
+    const sign = (folders.length > 0 || this.realContainer?.hasData) && watch.findSign();
+    return sign ? { pod: `${runtime.namespace}/${runtime.name}`, container, sign, folders, watch } : undefined;
+  }
+
+  private watchRealStart(): RealFirstStart {
+    const { spec, host, runtime, containerRuntime } = this;
+    return new RealFirstStart(this, {
+      spec,
+      isRestart: containerRuntime.restartCount > 0,
+      isContinued: containerRuntime.realRun?.wasReady ?? this.isResumed,
+      isReady: () => statusesOf(host.podOf(runtime)).some(({ name, ready }) => ready && name === spec.name),
+    });
   }
 
   /** Whether the real container's server might listen on a port that the simulated one has left closed. */
@@ -335,6 +376,9 @@ export class ContainerProgram {
     const stdin = launchConfig.stdin || containerRuntime.prediction?.outlivesProgram;
     const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
     const canRelease = isBackgroundWork && !mustEnd && !stdin && !launchConfig.pidNamespace?.hasPauseProcess;
+    const realStart = this.isExternal ? this.watchRealStart() : undefined;
+    this.firstStart = realStart;
+    this.mounts = launchConfig.mounts;
     const config: ContainerConfig = {
       ...launchConfig,
       pod: `${runtime.namespace}/${runtime.name}`,
@@ -359,7 +403,11 @@ export class ContainerProgram {
       onWakeUp: (lateMs) => recordWakeUp(containerRuntime, lateMs),
       onAbandoned: () => this.onCommandAbandoned(canRelease),
       onLaunched: this.hasRealProcess ? (error) => this.onLaunched(error) : undefined,
+      onProcess: (process) => {
+        this.process = process;
+      },
       onListen: () => {
+        realStart?.checkPorts();
         this.hasListened = true;
         this.onListening?.();
         void this.restoreChanges();
@@ -374,7 +422,6 @@ export class ContainerProgram {
       restartCount: containerRuntime.restartCount,
       config,
       isInit: containerRuntime.role === "init",
-      wasReady: containerRuntime.realRun?.wasReady,
       completedInits: this.describeCompletedInits(),
       onImageRemoved: () => host.onImageRemoved(runtime),
       onLargeSharedMemory: () => {

@@ -128,6 +128,8 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
     changeFolders: options.changeFolders,
     realRuntime: options.realRuntime,
     now: () => clock.now(),
+    clock,
+    activity: options.activity,
     launchConfigOf: helper.launchConfigOf,
     podOf: helper.podOf,
     takeSnapshot: helper.takeSnapshot,

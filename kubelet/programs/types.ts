@@ -16,6 +16,7 @@ import type { CertificateProjections } from "../certificates/index.js";
 import type { ConfigLookup } from "../config.js";
 import type { ClaimLookup } from "../devices/claimed.js";
 import type { StoredService } from "../endpoints.js";
+import type { FirstStart } from "../first-start/types.js";
 import type { ContainerLogs } from "../logs/index.js";
 import type { SkippedCommand } from "../logs/skipped.js";
 import type { ContainerUser, NodeSysctls, RealRuntime } from "../real-runtime.js";
@@ -159,6 +160,8 @@ export interface ContainerAccess {
   hasResumed(uid: string): boolean;
   /** Whether a copy of the cluster must run the programs of a ready pod to know if that pod is still ready. */
   mayLoseReadiness(): boolean;
+  /** The containers of any kind whose volumes a copy or a stop could leave partly initialised. */
+  listFirstStarts(): FirstStart[];
   /** What has replaced the program of a container in its latest run, if anything. */
   standInOf(uid: string, name: string): StandIn | undefined;
   /** Undefined unless the latest run of a container had its real image. */

@@ -42,4 +42,6 @@ export interface ContainerEvidence {
   readonly listRealSockets?: () => readonly Place[] | undefined;
   /** As the database server of the latest run has reported them. */
   readonly stalePasswords?: readonly StalePassword[] | undefined;
+  /** The data directory of a simulated database whose init scripts have never finished. */
+  readonly unfinishedFolder?: string | undefined;
 }

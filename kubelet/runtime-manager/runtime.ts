@@ -349,6 +349,7 @@ export const evidenceOf = ({
   run: program?.evidence,
   listRealSockets: () => program?.realContainer?.listSockets(),
   stalePasswords: program?.stalePasswords,
+  unfinishedFolder: program?.unfinishedFolder,
   probeFailures: Object.values(probes).flatMap(({ lastFailure }) => lastFailure ?? []),
 });
 

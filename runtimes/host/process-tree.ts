@@ -2,6 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ProcessSample } from "../../simulation/container.js";
 
 /** Where the processes of one container are found. */
 export interface ProcessRoots {
@@ -95,6 +96,16 @@ export function listTrees(pids: readonly number[]): number[] {
 
 export const listProcessIds = (roots: readonly ProcessRoots[]): number[] =>
   findContainerProcesses(roots).map(({ pid }) => pid);
+
+/** Works only on Linux. */
+export function sampleProcesses(pids: readonly number[]): ProcessSample {
+  // These fields are the CPU times of a process, and of its children that have exited.
+  const readTimes = (pid: number): string[] => unlessGone(() => readStatFields(`/proc/${pid}`)).slice(12, 16);
+  return {
+    usage: pids.map((pid) => [pid, ...readTimes(pid)]).join(" "),
+    isRunnable: pids.some((pid) => readProcFolder(`/proc/${pid}/task`).some(({ state }) => /^[RDT]/.test(state))),
+  };
+}
 
 /** Lists the command lines of the processes that lead a group. */
 export function listCommandLines(): { readonly parent: number; readonly words: readonly string[] }[] {

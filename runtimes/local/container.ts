@@ -84,6 +84,7 @@ export function toRunContainer(state: RunContainerState): RunContainer {
     address,
     mounts: mounts.map((mount, index) => toRunMount(toVolumeMount(mount, config.hostPaths?.[index]))),
     ports: referencedPorts(container),
+    watchesPorts: Boolean(container.ports?.length),
     image: image && toRunImage(state, image),
   };
 }

@@ -6,6 +6,7 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { createDeferred } from "../../client/helpers/deferred.js";
+import type { ProcessSample } from "../../simulation/container.js";
 import { hasVolumeIn } from "../host/copy-pauses.js";
 import type { FromProcess, ProcessExit, RequestedPort, RunContainer, ToProcess } from "./messages.js";
 
@@ -24,6 +25,7 @@ export async function waitForLauncher(work: Promise<unknown>): Promise<boolean> 
 export interface ProcessHandlers {
   onStarted(): void;
   onListening(ports: readonly number[]): void;
+  onSampled(sample: ProcessSample | undefined): void;
   onOutput(stream: "stdout" | "stderr", bytes: Buffer): void;
   onExit(exit: ProcessExit): void;
   connect(address: string, port: number): Promise<Duplex>;
@@ -183,6 +185,9 @@ export class LauncherLink {
         break;
       case "listening":
         handlers?.onListening(message.ports);
+        break;
+      case "sampled":
+        handlers?.onSampled(message.sample);
         break;
       case "output":
         handlers?.onOutput(message.stream, Buffer.from(message.bytes, "base64"));

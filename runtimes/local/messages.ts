@@ -2,7 +2,7 @@
 
 import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
-import type { VolumeFile } from "../../simulation/container.js";
+import type { ProcessSample, VolumeFile } from "../../simulation/container.js";
 import type { VolumeMount } from "../host/volumes.js";
 
 /** A file of a volume. `content` is in base64. */
@@ -62,6 +62,8 @@ export interface RunContainer {
   /** The TCP port numbers that the container's spec mentions in `ports`, in probes or in lifecycle hooks. */
   readonly ports: readonly number[];
   readonly image?: RunImage | undefined;
+  /** Asks for `listening` messages even without `image`. */
+  readonly watchesPorts?: boolean;
 }
 
 export interface ProcessExit {
@@ -103,6 +105,8 @@ export type ToProcess =
    */
   | { readonly type: "pause"; readonly id: number; readonly folder?: string }
   | { readonly type: "resume" }
+  /** The launcher replies with `sampled`, unless it is from 1.7 or earlier. */
+  | { readonly type: "sample"; readonly start: number }
   | { readonly type: "notice"; readonly text: string }
   /** A client is connecting to a pod port. `mockube run` replies with a `run/accept` request or a `refused` message. */
   | ({ readonly type: "connect"; readonly start: number; readonly id: number } & RequestedPort)
@@ -115,6 +119,8 @@ export type ToProcess =
 export type FromProcess =
   | { readonly type: "started"; readonly start: number }
   | { readonly type: "listening"; readonly start: number; readonly ports: readonly number[] }
+  /** `sample` is absent until the process runs. */
+  | { readonly type: "sampled"; readonly start: number; readonly sample?: ProcessSample | undefined }
   /** Confirms a pause. If `problem` is set, the processes could not be paused and are still running. */
   | { readonly type: "paused"; readonly id: number; readonly problem?: string | undefined }
   /** The launcher is about to exit, and starts no further process. */

@@ -7,7 +7,7 @@
 
 import type { Duplex } from "node:stream";
 import type { Pod } from "../../client/api.js";
-import type { ContainerConfig, Signal } from "../../simulation/container.js";
+import type { ContainerConfig, ProcessSample, Signal } from "../../simulation/container.js";
 import { SystemError } from "../../simulation/errors.js";
 import { pipeBothWays } from "../host/pipe.js";
 import { recordConnection } from "../host/record-connection.js";
@@ -49,6 +49,9 @@ interface ProcessOwner {
   sentSiblingPorts?: string;
   hasStarted?: boolean;
   listeningPorts?: readonly number[];
+  /** The ports that have accepted a connection, which may be before the launcher reports them. */
+  readonly reachedPorts: Set<number>;
+  readonly sampleWaiters: ((sample: ProcessSample | undefined) => void)[];
   /** The process is being stopped for a pod with a newer template. The owner's container keeps running. */
   isReplaced?: boolean;
 }
@@ -89,6 +92,24 @@ export class SharedProcess {
     return this.owner?.listeningPorts ?? [];
   }
 
+  /** Only Linux lists the ports of a process, so elsewhere nothing must wait for one. */
+  listensOn(port: number): boolean {
+    if (process.platform !== "linux") return true;
+    const { owner } = this;
+    return (
+      owner !== undefined && !owner.isReplaced && (this.listeningPorts.includes(port) || owner.reachedPorts.has(port))
+    );
+  }
+
+  async sample(): Promise<ProcessSample | undefined> {
+    const { owner } = this;
+    if (!owner || owner.isReplaced) return undefined;
+    return new Promise((resolve) => {
+      owner.sampleWaiters.push(resolve);
+      this.options.link.send({ type: "sample", start: owner.start });
+    });
+  }
+
   /** The name of the pod that the process runs as. */
   get ownerName(): string | undefined {
     return this.owner?.description.pod;
@@ -110,6 +131,7 @@ export class SharedProcess {
     );
 
     this.members.add(member);
+    config.onProcess?.(this);
     this.timer ??= setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
     this.stopOutdatedOwner(member);
     this.chooseOwner();
@@ -167,6 +189,8 @@ export class SharedProcess {
       sentFiles: mountedFiles(member.config),
       earlyOutput: [],
       earlyOutputBytes: 0,
+      reachedPorts: new Set(),
+      sampleWaiters: [],
     };
     if (description.image?.hasStdin) member.process.background(this.forwardInput(this.owner));
     // The pod's later containers start in the same turn.
@@ -192,6 +216,7 @@ export class SharedProcess {
         this.options.onListening?.();
         if (hasNewPort) for (const { config } of this.members) config.onListen?.();
       }),
+      onSampled: whileOwned((owner, sample) => owner.sampleWaiters.shift()?.(sample)),
       onOutput: whileOwned((owner, stream, bytes) => {
         owner.earlyOutputBytes += bytes.length;
         if (!this.options.localPorts && owner.earlyOutputBytes <= MAX_EARLY_OUTPUT_BYTES)
@@ -252,6 +277,7 @@ export class SharedProcess {
       isLocal: from === undefined,
       isNamed,
     });
+    if (tunnel) owner.reachedPorts.add(port);
     return tunnel && ((connection) => pipeBothWays(connection, tunnel));
   }
 

@@ -12,16 +12,18 @@ import type { ContainerUser, RealContainer, RealContainerRequest, ShutdownTerms 
 import type {
   ContainerCommand,
   Place,
+  ProcessSample,
   ProcessSession,
   ProcessStreams,
   Signal,
   WindowSize,
 } from "../../simulation/container.js";
 import { SystemError } from "../../simulation/errors.js";
+import { ANY_ADDRESS } from "../../simulation/kernel/network.js";
 import { runCommand } from "../host/commands.js";
 import type { PlannedMount } from "../host/description.js";
 import { readTerminationMessage } from "../host/files.js";
-import { listTrees, signalIfAlive, suspendProcesses } from "../host/process-tree.js";
+import { listTrees, sampleProcesses, signalIfAlive, suspendProcesses } from "../host/process-tree.js";
 import { listStoredVolumes, placeVolumes, toVolumeMount, updateVolume, type VolumeMount } from "../host/volumes.js";
 import { writeBundle } from "./bundle.js";
 import { ContainerCgroup } from "./cgroups/container.js";
@@ -83,8 +85,6 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
   readonly exited: Promise<number>;
   isOomKilled = false;
   cgroup: ContainerCgroup | undefined;
-  /** When the container was created, from `performance.now()`. */
-  readonly createdAt = performance.now();
   readonly leaders = new Set<number>();
   isImageRemoved = false;
   startedAt: number | undefined;
@@ -331,6 +331,7 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     const { main, bundle, sharesProcesses } = launched;
     this.launched = launched;
     this.startedAt = performance.now();
+    this.request.config.onProcess?.(this);
     this.request.config.onLaunched?.();
     this.pod.watchPorts();
 
@@ -516,6 +517,17 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
 
   listSockets(): Place[] | undefined {
     return this.launched && this.isRunning ? readListeners(this.launched.network.owner.holderPid) : undefined;
+  }
+
+  /** Loopback does not count, because an entry point may run its init scripts against a temporary server there. */
+  listensOn(port: number): boolean {
+    return this.listSockets()?.some((socket) => socket.port === port && socket.address === ANY_ADDRESS) === true;
+  }
+
+  /** Leaves out probes and other commands, which would make an idle container look busy. */
+  async sample(): Promise<ProcessSample | undefined> {
+    const pid = this.launched?.main.findHostPid();
+    return pid ? sampleProcesses(listTrees([pid])) : undefined;
   }
 
   markLogRead(): void {

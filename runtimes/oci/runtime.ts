@@ -1,6 +1,5 @@
 /** The runtime of one cluster's or fork's real containers. */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { isAddon } from "../../client/helpers/addons.js";
@@ -8,7 +7,6 @@ import { createDeferred } from "../../client/helpers/deferred.js";
 import { UserError } from "../../client/user-error.js";
 import { waitAtMost } from "../../kubelet/real-processes.js";
 import type { RealContainer, RealContainerRequest, RealRuntime } from "../../kubelet/real-runtime.js";
-import { statusesOf } from "../../kubelet/runtime-manager/runtime.js";
 import type { ComputeUsage } from "../../kubelet/usage.js";
 import { isInFolder, pauseTogether } from "../host/copy-pauses.js";
 import { matchesImage } from "../host/image-names.js";
@@ -17,7 +15,7 @@ import type { ClusterServices, ImageMachine, RuntimeContext } from "./context.js
 import { RealNetwork } from "./network/index.js";
 import { Pauses } from "./pausing.js";
 import { RealPod } from "./pod.js";
-import { type StoppedContainers, type StopTerms, stopContainers } from "./shutdown.js";
+import { type KilledContainer, type StopTerms, stopContainers } from "./shutdown.js";
 import type { PodmanStore } from "./store.js";
 import { checkSupport, listIgnoredFields } from "./support.js";
 import { StoredSysctls } from "./sysctls.js";
@@ -26,25 +24,14 @@ import { StoredSysctls } from "./sysctls.js";
 const MAX_CONTAINERS = 50;
 /** How long a stop waits for killed containers, before it ends their sandboxes. */
 const KILL_TIMEOUT_MS = 10_000;
-/**
- * How long a copy or a graceful stop waits for a server's first start. docs/reference/programs.md states this limit.
- */
-const FIRST_START_MS = 30_000;
-const FIRST_START_POLL_MS = 50;
 
 const IGNORED_LIMITS_NOTICE =
   "the memory and CPU limits of real containers are ignored without --enforce-limits (enforceLimits)";
 
-interface UnreadyWriter {
-  readonly container: OciContainer;
-  readonly pod: string;
-  /** When the container was started, from `performance.now()`. */
-  readonly startedAt: number;
-  readonly isRestart: boolean;
-  readonly isFrozen: boolean;
-  readonly isRunning: boolean;
-  /** Whether the container was ready before its cluster was restarted or forked. */
-  readonly wasReady: boolean;
+interface StopSteps extends StopTerms {
+  /** Resolves to the containers that are still in their first start, with the time that each has left. */
+  awaitFirstStarts(mustStopNow: () => boolean): Promise<ReadonlyMap<object, number>>;
+  stopKubelets(): Promise<void>;
 }
 
 export class OciRuntime implements RealRuntime {
@@ -193,38 +180,6 @@ export class OciRuntime implements RealRuntime {
     return this.network.update();
   }
 
-  /** The containers that can write to a volume, and are not ready. */
-  listUnreadyWriters(): UnreadyWriter[] {
-    return [...this.containers].flatMap(([container, { current }]) => {
-      const { request, podName, createdAt, hasData, isKilled, isFrozen, isRunning } = container;
-      if (!current || !hasData || isKilled) return [];
-      const { spec, restartCount, wasReady = false } = request;
-      if (statusesOf(current).some(({ name, ready }) => ready && name === spec.name)) return [];
-      return {
-        container,
-        pod: podName,
-        startedAt: createdAt,
-        isRestart: restartCount > 0,
-        isFrozen,
-        isRunning,
-        wasReady,
-      };
-    });
-  }
-
-  /**
-   * An image's entry point takes a partly initialised data folder for a complete folder, so a server that is copied or
-   * stopped in its first start would become ready without its data. A container that stays unready causes a wait only in its
-   * first seconds.
-   */
-  async waitForFirstStarts(isAwaited: (writer: UnreadyWriter) => boolean = () => true): Promise<void> {
-    const requestedAt = performance.now();
-    const isRecent = (time: number): boolean => performance.now() - time < FIRST_START_MS;
-    const isStarting = (writer: UnreadyWriter): boolean =>
-      !writer.isRestart && !writer.isFrozen && isRecent(writer.startedAt) && isAwaited(writer);
-    while (isRecent(requestedAt) && this.listUnreadyWriters().some(isStarting)) await sleep(FIRST_START_POLL_MS);
-  }
-
   /** The pods for which a graceful stop would wait, as `namespace/name`. */
   listRunningPods(): string[] {
     const running = [...this.containers.keys()].filter(({ isRunning }) => isRunning);
@@ -232,24 +187,16 @@ export class OciRuntime implements RealRuntime {
   }
 
   /** Stops the kubelets and their containers, and removes the sandboxes. New containers can start afterwards. */
-  async stopAll(terms: StopTerms & { stopKubelets(): Promise<void> }): Promise<StoppedContainers> {
+  async stopAll(terms: StopSteps): Promise<KilledContainer[]> {
     const { limitMs, cutShort } = terms;
     const startedAt = performance.now();
     const handOver = createDeferred();
     this.handOver = handOver.promise;
-    const isFirstStart = (writer: UnreadyWriter): boolean => writer.isRunning && !writer.isRestart && !writer.wasReady;
-    // Wait for first starts for at most half of the limit, which leaves the other servers time to stop. After a signal
-    // to all processes, the kubelets must stop at once, or they would record the exits that the signal causes.
-    const canWait = (): boolean =>
-      !cutShort.aborted &&
-      performance.now() - startedAt < limitMs / 2 &&
-      ![...this.pods.values()].some((pod) => pod.listOutsideSignals().length > 0);
-    if (canWait()) await this.waitForFirstStarts((writer) => isFirstStart(writer) && canWait());
-    const firstStarts = this.listUnreadyWriters().filter(isFirstStart);
-    const uninitialised = [...new Set(firstStarts.map(({ pod }) => pod))];
-    const waitEndsAt = (writer: UnreadyWriter): number =>
-      Math.min(writer.startedAt + FIRST_START_MS, startedAt + limitMs / 2);
-    const starting = new Map(firstStarts.map((writer) => [writer.container, waitEndsAt(writer) - performance.now()]));
+    // After a signal to all processes, the kubelets must stop at once, or they would record the exits that it causes.
+    const isSignalled = (): boolean => [...this.pods.values()].some((pod) => pod.listOutsideSignals().length > 0);
+    const starting = cutShort.aborted ? undefined : await terms.awaitFirstStarts(isSignalled);
+    // Simulated init scripts may have taken any time, but the servers keep their half of the limit.
+    const endsAt = Math.max(startedAt + limitMs, performance.now() + limitMs / 2);
 
     // The containers must end even if a kubelet has failed, so the kubelet's error is thrown last.
     const kubelets = terms.stopKubelets();
@@ -261,7 +208,7 @@ export class OciRuntime implements RealRuntime {
     await Promise.all(all.filter(({ isRunning }) => isRunning).map((container) => container.setFrozen(false)));
     const killed = await this.context.pauses.whenUnpaused(() => {
       const running = all.filter(({ isRunning }) => isRunning);
-      const leftMs = limitMs - (performance.now() - startedAt);
+      const leftMs = endsAt - performance.now();
       return stopContainers(running, { limitMs: leftMs, cutShort, starting }, this.context.warn);
     });
     await waitAtMost(Promise.all(all.map(({ exited }) => exited)), KILL_TIMEOUT_MS);
@@ -273,6 +220,6 @@ export class OciRuntime implements RealRuntime {
     await Promise.all(this.cleanups);
     await this.network.close();
     await kubelets;
-    return { killed, uninitialised };
+    return killed;
   }
 }

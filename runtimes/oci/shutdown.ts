@@ -28,12 +28,6 @@ export interface KilledContainer extends Pick<StoppingContainer, "podName" | "ha
   readonly cause: "ignoredSignal" | "gracePeriod" | "limit" | "cutShort";
 }
 
-export interface StoppedContainers {
-  readonly killed: readonly KilledContainer[];
-  /** The pods with a writable volume that were stopped in their first start. */
-  readonly uninitialised: readonly string[];
-}
-
 export interface StopTerms {
   /** The time limit for all hooks and grace periods together. */
   readonly limitMs: number;
@@ -46,7 +40,7 @@ interface ContainerStopTerms extends StopTerms {
    * The containers that are still starting for the first time, because the stop could not wait for them. Each value is
    * the time that the container has left.
    */
-  readonly starting?: ReadonlyMap<StoppingContainer, number>;
+  readonly starting?: ReadonlyMap<object, number>;
 }
 
 /** Resolves to the containers that had to be killed. */

@@ -31,7 +31,13 @@ import { readPostgresSettings } from "./postgres/settings.js";
 import { createStubLayer, POSTGRES_TOOLS } from "./present.js";
 import { refusesRealData } from "./real-data.js";
 import { describeNonEmptyFolder } from "./sql/attempts.js";
-import { listInitScripts, readEnvSetting, runInitScriptFiles } from "./sql/entrypoint.js";
+import {
+  listInitScripts,
+  markPendingScripts,
+  readEnvSetting,
+  runFirstStart,
+  runInitScriptFiles,
+} from "./sql/entrypoint.js";
 import { passesStartupRules } from "./sql/startup-rules.js";
 import { readSeed } from "./sql/store.js";
 import { isAtLeast } from "./sql/tokens.js";
@@ -134,7 +140,7 @@ async function setUp(
   if (!(await passesStartupRules("setup", { process, dialect: dialectOf(build), args: command, folder: dataDir })))
     return 1;
 
-  initialize(process, build, dataDir);
+  initialize(process, build, dataDir, markPendingScripts(process));
   const setupTime = process.now();
   await stdout.write(initdbOutput(dataDir, build));
   await stderr.write(TRUST_WARNING);
@@ -179,7 +185,7 @@ const entrypoint =
     const isInitialized = process.files.kind(`${dataDir}/PG_VERSION`) !== undefined;
     const code = isInitialized
       ? await writeAndReturn(process.stdout, SKIPPING_INITIALIZATION)
-      : await setUp(process, build, command, dataDir);
+      : await runFirstStart(process, () => setUp(process, build, command, dataDir));
     return code === 0 ? process.become(command) : code;
   };
 

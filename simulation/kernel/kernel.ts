@@ -119,7 +119,7 @@ export class Kernel implements ContainerMachine {
   lowestPort = 0;
   /** Functions that close the ports on which programs listen. */
   private readonly portClosers = new Set<() => void>();
-  private readonly connections = new ContainerConnections();
+  readonly connections = new ContainerConnections();
   /** Set while the container is frozen. */
   private frozen: Backlog | undefined;
 

@@ -1,6 +1,7 @@
 import type {
   ContainerCommand,
   ContainerCommandStreams,
+  InitScripts,
   OnAttempt,
   OnSkipped,
   ProcessSession,
@@ -17,6 +18,7 @@ import type { ProcessFiles } from "../files/files.js";
 import type { SavedChanges } from "../files/saved/changes.js";
 import type { Kernel, RootProcessState } from "../kernel/kernel.js";
 import type { OpenTerminal } from "../kernel/terminal.js";
+import { BRIEF_WAIT_STEPS } from "../kernel/work.js";
 import type { ContainerClock } from "./clock.js";
 import type { ContainerInput } from "./input.js";
 import type { MainProcess } from "./main-process.js";
@@ -78,6 +80,18 @@ export class KernelContainer implements RunningContainer {
 
   get servers(): ServerUnknowns {
     return this.parts.main.supervisor.options.knowledge.servers;
+  }
+
+  get initScripts(): InitScripts | undefined {
+    const { kernel, clock, main } = this.parts;
+    const { servers } = main.supervisor.options.knowledge;
+    if (!servers.isInFirstStart) return undefined;
+    return {
+      areRunning: () => servers.isInFirstStart,
+      countSteps: () => kernel.work.totalSteps,
+      awaitWork: () => kernel.work.whenIdle(BRIEF_WAIT_STEPS),
+      mayWakeWithin: (ms) => clock.hasTimerBy(clock.now() + ms) || kernel.connections.list().length > 0,
+    };
   }
 
   get hasSkippedProgram(): boolean {

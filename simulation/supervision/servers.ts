@@ -31,6 +31,8 @@ export class ServerReports implements ServerUnknowns {
   /** Set when the container's command has failed to read a file that a skipped step could have written. */
   lacksInput = false;
   hasRunInitScripts = false;
+  isInFirstStart = false;
+  unfinishedFolder: string | undefined;
   stalePasswords: readonly StalePassword[] | undefined;
   /** The latest report of each program, so that a reload replaces the one before. */
   private byProgram: Map<string, ServerReport> | undefined;

@@ -11,9 +11,15 @@ import type { CopyTree } from "../../../client/helpers/copy-tree.js";
 import { createDeferred } from "../../../client/helpers/deferred.js";
 import { hasFiles } from "../../../client/helpers/disk-folders.js";
 import { copyAtOnce, type VolumeCopier } from "../../../controllers/volume/provisioner/snapshot-folders.js";
-import { pauseTogether } from "../../../runtimes/host/copy-pauses.js";
+import { isInFolder, pauseTogether } from "../../../runtimes/host/copy-pauses.js";
 import { removeTemporaryFolder, reserveTempPath } from "../../../runtimes/host/temporary/index.js";
 import { ApiError, bareInternalError } from "../../../server/errors.js";
+import {
+  awaitFirstStarts,
+  createWaitTerms,
+  describeCutStarts,
+  listFirstStarts,
+} from "../../components/first-starts.js";
 import { notify } from "../../notify.js";
 import { flushCopy, flushCopyInBackground } from "../../state/flush.js";
 import type { ControlPlane } from "../../types.js";
@@ -103,7 +109,7 @@ async function copyRealFiles<T>(plane: ControlPlane, steps: CopySteps<T>): Promi
 function copyPaused<T>(
   plane: ControlPlane,
   volume: string | undefined,
-  steps: Pick<CopySteps<T>, "createScratch" | "copy">,
+  steps: Pick<CopySteps<T>, "createScratch" | "whenReady" | "copy">,
 ): Promise<{ readonly result: Promise<T> }> {
   const copy = () =>
     copyRealFiles(plane, {
@@ -116,19 +122,27 @@ function copyPaused<T>(
 
 /**
  * Calls `copy` for a fork or snapshot, which must copy the files synchronously. It gets the function for that, unless
- * Node's own is enough. Then it is called at once, or after a restore that is in progress. `createScratch` returns a new
- * folder on the file system of the copy.
+ * Node's own is enough. Then it is called at once, or after the restore and the first starts that are in progress.
+ * `createScratch` returns a new folder on the file system of the copy.
  */
 export async function whenCopyable<T>(
   plane: ControlPlane,
   copy: (copyTree?: CopyTree) => T | Promise<T>,
   createScratch = () => plane.config.realImages?.reservePath() ?? reserveTempPath(),
 ): Promise<T> {
+  const { childForks } = plane;
+  const isClosed = (): boolean => childForks.isClosed;
   while (plane.pendingRestore) await plane.pendingRestore;
+  if (listFirstStarts(plane).length > 0) {
+    await awaitFirstStarts(plane, createWaitTerms(plane, isClosed));
+    while (plane.pendingRestore) await plane.pendingRestore;
+    if (isClosed()) throw clusterStoppedError(childForks.stopCause);
+  }
   if (!hasRealFiles(plane, plane.folder)) return copy();
 
-  await plane.pods?.realRuntime?.waitForFirstStarts();
-  const { result } = await plane.restoreLock(() => copyPaused(plane, undefined, { createScratch, copy }));
+  // A simulated database can begin its first start during the precopy. Real processes are paused, so no sleep is awaited.
+  const whenReady = (): Promise<void> => awaitFirstStarts(plane, createWaitTerms(plane, isClosed, 0));
+  const { result } = await plane.restoreLock(() => copyPaused(plane, undefined, { createScratch, whenReady, copy }));
   return result;
 }
 
@@ -165,7 +179,16 @@ export function createVolumeCopier(plane: ControlPlane): VolumeCopier {
     await flushing.finally(() => childForks.delete(whenFlushed));
   };
   return {
-    async whenCopyable(source, copy) {
+    async whenCopyable(source, copyFiles) {
+      // A real storage driver does not wait for a first start either.
+      const copy = (copyTree: CopyTree) => {
+        const writers = listFirstStarts(plane).filter(
+          ({ watch, folders }) => watch.isFirstRun && folders.some((volume) => isInFolder(volume, source)),
+        );
+        for (const notice of describeCutStarts(writers, "copied for a VolumeSnapshot or clone"))
+          notifyOnce(plane, notice);
+        return copyFiles(copyTree);
+      };
       if (!hasRealFiles(plane, folder) || !existsSync(source)) return copyAtOnce.whenCopyable(source, copy);
       return (await copyPaused(plane, source, { createScratch, copy })).result;
     },

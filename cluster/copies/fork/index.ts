@@ -54,6 +54,8 @@ export const forkCluster = async (origin: ControlPlane, options: ForkOptions): P
 
 export interface Fork {
   readonly cluster: Cluster;
+  /** How the fork differs from its origin, as of the moment of the copy. */
+  readonly notices: string[];
   /** Returns the fork's HTTP server. */
   server(): Promise<Server>;
 }
@@ -152,7 +154,7 @@ async function startFork(
     shutdown,
   );
   attachConfiguredMappings(plane, { isFork: true, server: () => url });
-  reportForkNotices(origin);
+  const notices = reportForkNotices(origin);
   childForks.add(stop);
   shutdown.add(() => childForks.delete(stop));
 
@@ -216,6 +218,7 @@ async function startFork(
     if (stopping) throw clusterStoppedError();
     return {
       server,
+      notices,
       cluster: createClusterHandle(plane, { port, dnsPort, isNew: false, context: undefined, stop, forkCluster }),
     };
   } catch (error) {

@@ -53,12 +53,12 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
         const save = async (copyVolumes?: CopyTree): Promise<SnapshotSummary> => {
           const unsaved = describeUnsavedData(plane.pods?.flush());
           if (unsaved) throw notSaved(unsaved);
-          reportSnapshotNotices(plane);
+          const notices = reportSnapshotNotices(plane);
           const summary = { name, revision: plane.store.revision, created: new Date().toISOString() };
           await repository.put(summary, copyVolumes).catch((error: unknown) => {
             throw isDiskFullError(error) ? notSaved("no space left on the device") : error;
           });
-          return summary;
+          return notices.length > 0 ? { ...summary, notices } : summary;
         };
         return whenCopyable(plane, save, repository.createScratch);
       }),

@@ -27,6 +27,8 @@ export interface SnapshotSummary {
   readonly created: string;
   /** Set if the file with this summary is damaged. A restore does not need that file. */
   readonly problem?: string;
+  /** Only in the response to a save: the pods whose first start the snapshot has cut. */
+  readonly notices?: readonly string[];
 }
 
 /** Storage for snapshots. Callers must serialize their calls. */

@@ -72,6 +72,9 @@ export class ProcessLauncher {
       case "connect":
         void this.accept(message.id, launch?.connect(message));
         break;
+      case "sample":
+        void launch?.sample().then((sample) => this.transport.send({ type: "sampled", start: message.start, sample }));
+        break;
       case "answer":
         this.pendingDnsQueries.get(message.id)?.(message.message ? Buffer.from(message.message, "base64") : undefined);
         this.pendingDnsQueries.delete(message.id);

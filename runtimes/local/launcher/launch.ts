@@ -2,7 +2,8 @@
 import type { Socket } from "node:net";
 import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
 import { createLimiter, type Limiter } from "../../../client/limiter.js";
-import type { ProcessRoots } from "../../host/process-tree.js";
+import type { ProcessSample } from "../../../simulation/container.js";
+import { listProcessIds, type ProcessRoots, sampleProcesses } from "../../host/process-tree.js";
 import { SIGKILL_EXIT_CODE } from "../link.js";
 import type { ProcessExit, RequestedPort, RunContainer } from "../messages.js";
 import type { RunEnvironment } from "./environment.js";
@@ -37,6 +38,7 @@ export class Launch {
   private environment: RunEnvironment | undefined;
   private process: UserProcess | undefined;
   private failure: Error | undefined;
+  private reportedPorts = "";
 
   constructor(
     readonly container: RunContainer,
@@ -68,7 +70,7 @@ export class Launch {
       if (!environment || this.isKilled) return;
       this.process = await environment.start(context.onOutput);
       context.onStart();
-      if (container.image) this.pollPorts("", PORT_POLL_MS.first);
+      if (container.image || container.watchesPorts) this.pollPorts(PORT_POLL_MS.first);
     });
   }
 
@@ -89,12 +91,24 @@ export class Launch {
     this.context.onExit(exit, this.failure);
   }
 
-  private pollPorts(before: string, delayMs: number): void {
+  /** Also reports new ports, so that a copy need not wait for the next poll. */
+  async sample(): Promise<ProcessSample | undefined> {
+    if (!this.process || !this.environment) return undefined;
+    await this.reportPorts(this.environment);
+    return sampleProcesses(listProcessIds(this.roots));
+  }
+
+  private async reportPorts(environment: RunEnvironment): Promise<void> {
+    const ports = await environment.listeningPorts();
+    if (ports.join() !== this.reportedPorts) this.context.onListening(ports);
+    this.reportedPorts = ports.join();
+  }
+
+  private pollPorts(delayMs: number): void {
     const { last, factor } = PORT_POLL_MS;
     const poll = async (environment: RunEnvironment): Promise<void> => {
-      const ports = await environment.listeningPorts();
-      if (ports.join() !== before) this.context.onListening(ports);
-      this.pollPorts(ports.join(), Math.min(delayMs * factor, last));
+      await this.reportPorts(environment);
+      this.pollPorts(Math.min(delayMs * factor, last));
     };
     setTimeout(() => this.update(poll), delayMs).unref();
   }

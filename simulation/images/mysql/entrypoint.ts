@@ -4,7 +4,7 @@ import type { Process, Program } from "../../program.js";
 import { assignDataOwner } from "../data-owner.js";
 import { refusesRealData } from "../real-data.js";
 import { describeNonEmptyFolder } from "../sql/attempts.js";
-import { listInitScripts, runInitScriptFiles } from "../sql/entrypoint.js";
+import { listInitScripts, markPendingScripts, runFirstStart, runInitScriptFiles } from "../sql/entrypoint.js";
 import { passesStartupRules } from "../sql/startup-rules.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 import { makeFolders, writeAndReturn } from "../write.js";
@@ -57,7 +57,7 @@ class MysqlEntrypoint {
 
     const hasSystemDatabase = process.files.kind(`${dataDir}/mysql`) === "directory";
     if (!hasSystemDatabase) {
-      const code = await this.setUpDatabase(dataDir, settings);
+      const code = await runFirstStart(process, () => this.setUpDatabase(dataDir, settings));
       if (code !== 0) return code;
     }
     this.linkPackageSocket(socketPathOf(settings));
@@ -112,10 +112,10 @@ class MysqlEntrypoint {
       // When the real entry point fails here, it has created only the root account. Remove the variables for the other
       // user and database, so that `initialize` does the same.
       for (const name of process.env.keys()) if (/^MYSQL_(?:DATABASE|USER)/.test(name)) process.env.delete(name);
-      initialize(process, dialect, dataDir, password);
+      initialize(process, dialect, dataDir, password, markPendingScripts(process));
       return 1;
     }
-    initialize(process, dialect, dataDir, password);
+    initialize(process, dialect, dataDir, password, markPendingScripts(process));
     await process.stderr.write(logFormat.initializationLog(logValues));
     await this.log("Database files initialized");
 

@@ -52,7 +52,13 @@ function lockedAccounts({ product, version }: SqlDialect): SqlUser[] {
 }
 
 /** Creates the system database with the accounts that the environment asks for. */
-export function initialize(process: Process, dialect: SqlDialect, folder: string, rootPassword?: string): SqlSeed {
+export function initialize(
+  process: Process,
+  dialect: SqlDialect,
+  folder: string,
+  rootPassword?: string,
+  marks?: Partial<SqlSeed>,
+): SqlSeed {
   const setting = (name: string) => readImageEnv(process, dialect, name);
   const [database, name, password] = [setting("DATABASE"), setting("USER"), setting("PASSWORD")];
   const roots = ["localhost", setting("ROOT_HOST") ?? "%"].map((host) =>
@@ -73,6 +79,7 @@ export function initialize(process: Process, dialect: SqlDialect, folder: string
     ...databases.map((databaseName) => [`database:${databaseName}`, { name: databaseName }]),
   ]);
   const seed = {
+    ...marks,
     release: `${dialect.product} ${dialect.version}`,
     catalog,
     enforcesStartupRules: !predatesStartupRules(process.files, folder),
@@ -269,7 +276,7 @@ export async function runServer(
     if (runInitScripts) return runInitScripts(server);
     const waitForStopSignal = trapStopSignals(process);
     await reportServer(process, createReport(process, dialect, args, settings));
-    await reportInitScripts(process, seed);
+    await reportInitScripts(process, folder, seed);
     watchPasswords(server, seed, () => listPasswordSources(process, dialect));
     replica.setRunning(
       replica.source !== undefined && !settings.has("skip_slave_start") && !settings.has("skip_replica_start"),

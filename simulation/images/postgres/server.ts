@@ -78,7 +78,7 @@ export function restrictDataFolder({ files }: Process, folder: string): boolean 
 }
 
 /** Creates the superuser and the database that the environment asks for. */
-export function initialize(process: Process, build: PostgresBuild, folder: string): SqlSeed {
+export function initialize(process: Process, build: PostgresBuild, folder: string, marks?: Partial<SqlSeed>): SqlSeed {
   const { files, env } = process;
   // initdb reads only the first line of its password file.
   const [password] = (readEnvSetting(process, "POSTGRES_PASSWORD") ?? "").split(/\r?\n/);
@@ -90,6 +90,7 @@ export function initialize(process: Process, build: PostgresBuild, folder: strin
   ]);
   const method = env.get("POSTGRES_HOST_AUTH_METHOD") || (password ? "scram-sha-256" : "trust");
   const seed = {
+    ...marks,
     release: `PostgreSQL ${build.version}`,
     catalog,
     enforcesStartupRules: !predatesStartupRules(files, folder),
@@ -292,7 +293,7 @@ export async function runServer(
     if (runInitScripts) return runInitScripts(server);
     const nextStopSignal = trapStopSignals(process);
     await reportServer(process, report);
-    await reportInitScripts(process, seed);
+    await reportInitScripts(process, folder, seed);
     watchPasswords(server, seed, () => {
       const user = readEnvSetting(process, "POSTGRES_USER") ?? "postgres";
       return trustsRemoteClients(process, folder) ? [] : [[user, ["POSTGRES_PASSWORD"]]];

@@ -44,8 +44,11 @@ const MAX_REPORTED_TABLES = 5;
  */
 export async function reportInitScripts(
   process: Process,
-  { skippedScripts = [], incompleteData = [] }: SqlSeed,
+  folder: string,
+  { skippedScripts = [], incompleteData = [], hasPendingScripts }: SqlSeed,
 ): Promise<void> {
+  const reports = process.trace?.supervisor.options.knowledge.servers;
+  if (reports) reports.unfinishedFolder = hasPendingScripts && folder;
   for (const path of skippedScripts) process.skip(path);
   if (incompleteData.length === 0) return;
   await process.stderr.write(`mockube skipped ${INCOMPLETE_DATA_PREFIX}${incompleteData.join(", ")}\n`);
@@ -56,6 +59,22 @@ export async function reportInitScripts(
 export const INIT_SCRIPT = /\.(sh|sql|sql\.gz|sql\.(?:bz2|xz|zst))$/;
 
 export const listInitScripts = ({ files }: Process): string[] => listFiles(files, "/docker-entrypoint-initdb.d");
+
+/** What an entry point adds to a new seed. Both are written at once, so that no crash can come between them. */
+export const markPendingScripts = (process: Process): Pick<SqlSeed, "hasPendingScripts"> =>
+  listInitScripts(process).some((path) => INIT_SCRIPT.test(path)) ? { hasPendingScripts: true } : {};
+
+/** Runs the setup of a new data directory, for which copies and graceful stops of the cluster wait. */
+export async function runFirstStart(process: Process, setUp: () => Promise<number>): Promise<number> {
+  const reports = process.trace?.supervisor.options.knowledge.servers;
+  if (!reports || listInitScripts(process).length === 0) return setUp();
+  reports.isInFirstStart = true;
+  try {
+    return await setUp();
+  } finally {
+    reports.isInFirstStart = false;
+  }
+}
 
 /**
  * Runs a script under its own supervisor (see simulation/supervision), so that an unsimulated command in it calls
@@ -142,9 +161,10 @@ export async function runInitScriptFiles(
   }
 
   const seed = readSeed(process, server.folder);
-  if (seed && state.hasSkipped) {
-    const [skippedScripts, incompleteData] = [[...state.skippedScripts], [...state.incompleteData]];
-    writeSeed(process, server.folder, { ...seed, skippedScripts, incompleteData });
-  }
+  const gaps = state.hasSkipped && {
+    skippedScripts: [...state.skippedScripts],
+    incompleteData: [...state.incompleteData],
+  };
+  if (seed) writeSeed(process, server.folder, { ...seed, ...gaps, hasPendingScripts: undefined });
   return 0;
 }

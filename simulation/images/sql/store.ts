@@ -35,6 +35,8 @@ export interface SqlSeed {
   readonly enforcesStartupRules?: boolean;
   /** Whether PostgreSQL checks the directory's mode. Earlier releases kept the mode of the volume, such as 0777. */
   readonly checksMode?: boolean;
+  /** Set from the creation of the data directory until its last init script has ended. */
+  readonly hasPendingScripts?: true | undefined;
   /** The init scripts that were reported as not really run. */
   readonly skippedScripts?: readonly string[];
   /** The tables and scripts that were not loaded completely during initialization. */
