@@ -55,6 +55,7 @@ import { randomUuid, seededRandom } from "./random.js";
 import { randomStream } from "./seeds.js";
 import type { SharedClusterConfig } from "./shared-config.js";
 import { flushInVolume } from "./state/flush.js";
+import { trackVolumeUse } from "./state/missing-volumes.js";
 import { watchRelevantChanges } from "./time/changes.js";
 import { createManualTime } from "./time/settle.js";
 import { isSkipping } from "./time/skipping/clock.js";
@@ -267,7 +268,7 @@ function readKubeletProgress(getPods: () => SimulatedPods | undefined): KubeletP
 
 function createClusterPods(
   config: SharedClusterConfig,
-  { store, clock, folder, seeds }: ControlPlaneOptions,
+  { store, clock, folder, seeds, snapshots }: ControlPlaneOptions,
   parts: SimulatedPodsParts,
 ): SimulatedPods {
   const { options, serviceRanges } = config;
@@ -279,6 +280,8 @@ function createClusterPods(
     startupGate,
     folder,
     flushFile: store.fsync ? (file) => flushInVolume(folder, file) : undefined,
+    // Only a state folder has `snapshots`. A temporary folder has no disk that could be missing.
+    volumeUse: snapshots && trackVolumeUse(path.join(folder, "volumes")),
     isFolderLost: () => store.findLoss?.() !== undefined,
     createRealRuntime: config.realImages?.createRuntime,
     realImageUsage: config.realImages?.usage,

@@ -50,6 +50,7 @@ import { type ClockFile, clockFile } from "./state/clock-file.js";
 import { readClusterDomain, writeClusterDomain } from "./state/domain-file.js";
 import { createFullDiskRetry } from "./state/full-disk-retry.js";
 import { refreshKubeconfigs, rememberKubeconfigs } from "./state/kubeconfig-list.js";
+import { adviseOnMissingVolumes, recordFilledVolumes } from "./state/missing-volumes.js";
 import { isSnapshotPending, setPendingSnapshot } from "./state/pending-snapshot.js";
 import { writeProcessFile } from "./state/process-file.js";
 import { assertRealImagesFit, recordRealImages } from "./state/real-images-file.js";
@@ -312,6 +313,10 @@ class ClusterStartup {
       },
       shutdown,
     );
+    if (folder) {
+      recordFilledVolumes(plane);
+      shutdown.add(() => recordFilledVolumes(plane));
+    }
     // This step runs after the pods have stopped, also if the start fails.
     shutdown.add(() => this.reportDataLoss(plane));
     plane.keepsData = folder !== undefined && !isFirstStart;
@@ -443,6 +448,8 @@ class ClusterStartup {
     // Wait again, so that a fork created right after startup includes the pending Events.
     await waitForControllers();
     if (busy) this.onNotice(`the cluster has started, but has not come to rest: ${busy}`);
+    const missingVolumes = adviseOnMissingVolumes(plane, "Their pods start once they are back");
+    if (missingVolumes) this.onNotice(missingVolumes);
     await this.commitUpgrade();
     // This comes last, so that an overdue compaction does not delay the start.
     startClusterCompaction(plane);

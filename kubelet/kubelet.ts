@@ -40,6 +40,7 @@ import { nodeFolder } from "./programs/launch-config/folders.js";
 import { nodeDiskFiles } from "./programs/launch-config/node-disk.js";
 import type { Runner } from "./programs/runner.js";
 import { createRuntimeManager, type RuntimeManagerOptions } from "./runtime-manager/index.js";
+import { returnToMounting } from "./runtime-manager/recover.js";
 import { allContainers, type PodRuntime } from "./runtime-manager/runtime.js";
 import { createStatusManager } from "./status-manager/index.js";
 import type { TerminationCounts } from "./status-manager/terminations.js";
@@ -171,6 +172,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
       for (const container of allContainers(runtime)) {
         if (container.id) images.markPresent(runtime.node, container.spec.image ?? "");
       }
+      if (runtime.areVolumesMounted && volumes.hasMissingFolder(pod)) returnToMounting(pod, runtime);
       if (runtime.areVolumesMounted) volumes.recover(pod);
       if (runtime.startTime) resizing.recover(pod, runtime);
     },

@@ -2,7 +2,7 @@
 import type { RandomStream } from "../api/machinery/random-stream.js";
 import type { Containers } from "./container.js";
 import { FileSystemSetUpError } from "./errors.js";
-import { Disks, type HasDiskRoom } from "./files/disks.js";
+import { Disks, type HasDiskRoom, type VolumeUse } from "./files/disks.js";
 import { changeVolumeGroup, folderVolume, resolveHostPath } from "./files/mounts.js";
 import { FileQuota } from "./files/quota.js";
 import { resetSharedFile, storeSharedFile } from "./files/shared-file.js";
@@ -41,6 +41,8 @@ export interface ContainersOptions extends VirtualNetworkOptions {
   readonly flushFile?: (path: string) => void;
   /** Default: simulated ones. */
   readonly volumeOwners?: VolumeOwners;
+  /** Default: a missing volume is created again. */
+  readonly volumeUse?: VolumeUse;
   /** Whether pods may write this much to the host's disk. Default: until the disk is full. */
   readonly hasDiskRoom?: HasDiskRoom;
   /** Sends a DNS query to the cluster's name server on behalf of the client at `from`. */
@@ -78,6 +80,7 @@ export function createContainers({
   hasDiskRoom,
   flushFile,
   volumeOwners,
+  volumeUse,
   ask,
   serveNames,
   omittedDnsService,
@@ -104,6 +107,7 @@ export function createContainers({
       flushFile,
       volumeOwners,
       hasSimulatedClock,
+      volumeUse,
     });
   let disks = openDisks();
   let pidNamespaces = new PidNamespaces(() => clock.now());

@@ -13,6 +13,7 @@ import { existsSync, mkdirSync, opendirSync, readdirSync, readFileSync, rmSync, 
 import { dirname, join } from "node:path";
 import type { PersistentVolume } from "../api.js";
 import { type DiskIdentity, hasUserPath, identifyDisk, sha256Hex } from "./disk-identity.js";
+import { describeMissingFolder, isVolumeMissing, MISSING_VOLUME_ADVICE, usedVolumesFolder } from "./used-volumes.js";
 
 /**
  * Whether a string looks like a PersistentVolume name or `disk_<hash>`. Such a folder name cannot escape `volumes/`.
@@ -26,7 +27,7 @@ export interface DiskLocation {
   readonly path?: string;
 }
 
-export interface DiskFolders {
+interface DiskRecords {
   /** Finds the folder of a volume's disk. Returns undefined if no volume has used the disk yet. */
   find(volume: PersistentVolume): DiskLocation | undefined;
   /**
@@ -42,6 +43,15 @@ export interface DiskFolders {
   adopt(volume: PersistentVolume): void;
   /** Removes the records of a folder that was deleted. */
   forget(folder: string): void;
+}
+
+export interface DiskFolders extends DiskRecords {
+  /** Returns where a volume's disk was, if it has been used and its folder is missing. */
+  findMissing(volume: PersistentVolume): DiskLocation | undefined;
+  /** Throws if a folder is missing, so that it is not taken for an empty one. */
+  assertPresent(folder: string): void;
+  /** Call this before a folder is removed on purpose. It throws if the folder is missing, because its files would stay. */
+  release(folder: string): void;
 }
 
 /** Whether the path is a non-empty directory. */
@@ -87,6 +97,33 @@ export function recordedDiskFolders(root: string): string[] {
 
 /** Creates the disk-to-folder mapping. `root` is the `volumes` folder, which may not exist yet. */
 export function createDiskFolders(root: string): DiskFolders {
+  const present = createDiskRecords(root);
+  const usedRoot = usedVolumesFolder(root);
+  const used = createDiskRecords(usedRoot);
+  const findMissing = (volume: PersistentVolume): DiskLocation | undefined => {
+    if (!existsSync(usedRoot)) return undefined;
+    const location = present.find(volume) ?? used.find(volume);
+    return location && isVolumeMissing(root, location.folder) ? location : undefined;
+  };
+  const assertPresent = (folder: string): void => {
+    if (isVolumeMissing(root, folder))
+      throw new Error(`${describeMissingFolder(join(root, folder))}. ${MISSING_VOLUME_ADVICE}`);
+  };
+  return {
+    ...present,
+    find: (volume) => present.find(volume) ?? findMissing(volume),
+    assign: (volume) => findMissing(volume) ?? present.assign(volume),
+    findMissing,
+    assertPresent,
+    release(folder) {
+      assertPresent(folder);
+      rmSync(join(usedRoot, folder), { force: true });
+      used.forget(folder);
+    },
+  };
+}
+
+function createDiskRecords(root: string): DiskRecords {
   const keyRecordPath = (hash: string): string => join(root, ".disks", "by-key", hash);
   const folderRecordPath = (folder: string): string => join(root, ".disks", "by-folder", folder);
   const recordedFolderOf = (diskKey: string): string | undefined => readRecord(keyRecordPath(hashOf(diskKey)));

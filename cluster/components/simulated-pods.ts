@@ -31,6 +31,7 @@ import type { ClusterServices } from "../../runtimes/oci/context.js";
 import type { OciRuntime } from "../../runtimes/oci/runtime.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 import type { Containers, Datagrams, UnsavedData } from "../../simulation/container.js";
+import type { VolumeUse } from "../../simulation/files/disks.js";
 import type { VolumeOwners } from "../../simulation/files/volume-owners.js";
 import type { Programs } from "../../simulation/own/types.js";
 import { createContainers } from "../../simulation/runtime.js";
@@ -58,6 +59,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   /** Makes a file or folder of the host survive a power failure. Default: nothing is flushed. */
   readonly flushFile?: (path: string) => void;
   readonly volumeOwners?: VolumeOwners;
+  readonly volumeUse?: VolumeUse;
   readonly createRealRuntime?: ((cluster: ClusterServices) => OciRuntime) | undefined;
   readonly realImageUsage?: RealImageUsage | undefined;
   /** The Service CIDR. */
@@ -308,6 +310,7 @@ export function createSimulatedPods({
     hasDiskRoom,
     flushFile: options.flushFile,
     volumeOwners: options.volumeOwners,
+    volumeUse: options.volumeUse,
     activity,
     programs,
     memoryLimitBytes: programMemory,
@@ -403,6 +406,7 @@ export function createSimulatedPods({
         log: logs.size,
       },
       volumeUsedBytes(volume, node) {
+        if (kubeletEnvironment.folders.findMissing(volume)) return undefined;
         const volumeFolder = kubeletEnvironment.folders.ofVolume(volume, node);
         return volumeFolder && containers.usedBytes(volumeFolder.disk);
       },

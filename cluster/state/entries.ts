@@ -8,6 +8,7 @@ import { node } from "../../api/kinds/core/node/index.js";
 import { persistentVolume } from "../../api/kinds/core/persistentvolume/index.js";
 import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
 import { recordedDiskFolders } from "../../client/helpers/disk-folders.js";
+import { USED_VOLUMES } from "../../client/helpers/used-volumes.js";
 import { isPodFolder } from "../../kubelet/programs/folders.js";
 import type { Store } from "../../storage/index.js";
 
@@ -32,7 +33,7 @@ export function clusterEntryPredicates(
     ["logs", isPodFolder],
     // Other entries may belong to `mockube nodes`, which keeps its own files in ~/.mockube/nodes.
     ["nodes", (name) => isStored(node, name) || BOOKKEEPING.test(name)],
-    ["pods", (name) => isPodFolder(name) || BOOKKEEPING.test(name)],
+    ["pods", (name) => isPodFolder(name) || name === USED_VOLUMES || BOOKKEEPING.test(name)],
     ["snapshots", (name) => isSnapshot(name) || name.startsWith(".partial-")],
     ["volumes", (name) => isVolume(name) || BOOKKEEPING.test(name)],
   ]);

@@ -99,6 +99,6 @@ export function adviseOnMount(informers: Informers, pod: Pod, reason: Controller
   const claimName = podVolume && claimNameOf(pod, podVolume);
   const claim = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(pod.metadata.namespace ?? "", claimName ?? "");
   const volume = informers.informer(PERSISTENT_VOLUMES).get("", claim?.spec.volumeName ?? "");
-  const fix = volume && reason.rule === "path" ? createFolder(volume, pod) : undefined;
+  const fix = volume && reason.rule === "path" ? createFolder(volume, pod) : reason.fix;
   return volume && { fix };
 }

@@ -50,6 +50,8 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "its volumes are not attached to {0}: {1}": "볼륨이 {0}에 연결되지 않았습니다: {1}",
   "volumes are attached first": "볼륨을 먼저 연결함",
   "they are attached": "연결되면",
+  "mount the disk or put the files back. To continue without the data, run {0}":
+    "디스크를 마운트하거나 파일을 되돌려 놓으세요. 데이터 없이 계속하려면 {0}을(를) 실행하세요",
   "its volume {0} cannot be mounted: {1}": "볼륨 {0}을(를) 마운트할 수 없습니다: {1}",
   "its readiness gate {0} is not True": "준비성 게이트 {0}이(가) True가 아닙니다",
   "its sandbox cannot be created: {0}": "샌드박스를 만들 수 없습니다: {0}",

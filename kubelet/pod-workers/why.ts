@@ -342,7 +342,7 @@ function explainVolumes(diagnostics: PodDiagnostics, runtime: PodRuntime, node: 
       notReady(pod, { because, rule: say`volumes are attached first`, waitsFor, unblocks: say`they are attached` }),
     ];
   }
-  return faults.map(({ volume, message, rule }) =>
+  return faults.map(({ volume, message, rule, missingFolder }) =>
     notReady(pod, {
       since: runtime.stageStartedAt,
       because: say`its volume ${volume} cannot be mounted: ${message}`,
@@ -350,6 +350,9 @@ function explainVolumes(diagnostics: PodDiagnostics, runtime: PodRuntime, node: 
       rule,
       isFailure: true,
       facts: describeSigners(pod, volume),
+      fix: missingFolder
+        ? advise`mount the disk or put the files back. To continue without the data, run ${command("mkdir", "-p", missingFolder)}`
+        : undefined,
       ...(runtime.mountBackoff ? { next: nextTry(runtime.mountBackoff.retryAt) } : {}),
     }),
   );

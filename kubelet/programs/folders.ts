@@ -33,6 +33,8 @@ export interface Folders {
    * volume sources, or if an earlier mockube release already put the volume's files into `podFolder`.
    */
   ofInlineVolume(source: PersistentVolume["spec"], podFolder: string): VolumeFolder | undefined;
+  /** The folder of a volume's disk, if it has been used and is missing. */
+  findMissing(volume: PersistentVolume): string | undefined;
   /** Reads a short text file; undefined if there is none. Does not follow links. */
   read(folder: string, path: string): string | undefined;
   /**
@@ -137,6 +139,10 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
     ofInlineVolume(spec, podFolder) {
       const volume = { metadata: {}, spec };
       return identifyDisk(volume) && !hasFiles(podFolder) ? locate(disks.assign(volume)) : undefined;
+    },
+    findMissing(volume) {
+      const missing = disks.findMissing(volume);
+      return missing && locate({ folder: missing.folder }).disk;
     },
     read: (folder, file) => readShortFile(folder, file, hostPath),
     contains: (folder, path) => isWithinFolder(stateFolder, folder, path, hostPath),

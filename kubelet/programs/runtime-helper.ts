@@ -66,6 +66,7 @@ const EMPTY_ENVIRONMENT: KubeletEnvironment = {
     path: () => "",
     hostPath: () => "",
     ofVolume: () => undefined,
+    findMissing: () => undefined,
     ofInlineVolume: () => undefined,
     read: () => undefined,
     contains: () => true,

@@ -9,6 +9,8 @@ import {
   type ContainerRuntime,
   hasSucceeded,
   isJobPod,
+  isRunning,
+  newContainer,
   newRuntime,
   type PodRuntime,
   statusesOf,
@@ -90,6 +92,23 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
   for (const later of pendingInit < 0 ? [] : runtime.containers.slice(pendingInit + 1))
     if (later.state.kind === "terminated") later.isFromEarlierBoot = true;
   return runtime;
+}
+
+/**
+ * Makes a recovered pod wait for its volumes. Its running containers have not failed, so they start again whatever the
+ * restart policy is. Init containers that have succeeded do not.
+ */
+export function returnToMounting(pod: Pod, runtime: PodRuntime): void {
+  if (isPodTerminal(pod)) return;
+  runtime.areVolumesMounted = false;
+  runtime.sandbox = undefined;
+  runtime.needsStatusWrite = true;
+  for (const container of allContainers(runtime).filter(isRunning)) {
+    container.state = newContainer(pod, container.spec, container.role).state;
+    container.id = undefined;
+    container.ready = false;
+    container.started = false;
+  }
 }
 
 /** A real image's digest cannot be derived from its name, and its tag may have moved since the container started. */

@@ -31,7 +31,7 @@ import { runAttachments } from "./attachments.js";
 import { NodeDisk } from "./disk.js";
 import { runExpansion } from "./expansion.js";
 import { changeVolumeOwnership } from "./ownership.js";
-import { findSetUpFailures, isForOnePod, type SetUpFailure, setUp } from "./setup.js";
+import { findSetUpFailures, hasMissingFolder, isForOnePod, type SetUpFailure, setUp } from "./setup.js";
 import { claimOf, claimsOf, findUnmountableVolumes, usedVolumes, type VolumeFailure } from "./volumes.js";
 
 interface VolumeManagerOptions {
@@ -92,6 +92,8 @@ export interface VolumeManager extends RunningController {
   setUp(pod: Pod): PodEvent[];
   /** Takes over the volumes that a pod mounted before a restart or fork. Their files keep their owners and modes. */
   recover(pod: Pod): void;
+  /** Whether the folder of a volume is missing, as when its disk is not mounted on the host. */
+  hasMissingFolder(pod: Pod): boolean;
   blockersOf(pod: Pod): VolumeBlockers;
   /** The pod's attachable volumes, as a Node's status names them. */
   disksOf(pod: Pod): string[];
@@ -127,11 +129,12 @@ class PodVolumeInspector {
 
   /** Returns lookups for the pod's claims and their volumes, and the disk of its node. */
   storageOf({ metadata: { namespace = "" }, spec: { nodeName = "" } }: Pod) {
-    const { claims, volumes, disks } = this;
+    const { claims, volumes, disks, options } = this;
     return {
       claim: (name: string) => claims.get(namespace, name),
       volume: (name: string) => volumes.get("", name),
       disk: disks.getOrCreate(nodeName),
+      findMissingFolder: (volume: PersistentVolume) => options.programRuntime?.environment.folders.findMissing(volume),
     };
   }
 
@@ -278,6 +281,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     ],
     setUp: (pod) => [...setUp(pod, inspector.storageOf(pod)), ...inspector.applyFsGroup(pod)],
     recover: (pod) => void setUp(pod, inspector.storageOf(pod)),
+    hasMissingFolder: (pod) => hasMissingFolder(pod, inspector.storageOf(pod)),
     blockersOf(pod) {
       const runtime = findRuntime(pod.metadata.uid ?? "");
       const unbound = inspector.unboundClaimsOf(pod);
@@ -286,7 +290,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
       const setUpFailures = runtime?.areVolumesMounted === false ? inspector.setUpFailuresOf(pod) : [];
       const faults = [
         ...configFailures,
-        ...setUpFailures.map(({ volume, event, rule }) => ({ volume, message: event.message, rule })),
+        ...setUpFailures.map(({ event, ...failure }) => ({ ...failure, message: event.message })),
       ];
       return { unbound, unattached, faults };
     },

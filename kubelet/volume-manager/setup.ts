@@ -9,12 +9,13 @@ import { translateToCsi } from "../../client/helpers/attachable-volumes.js";
 import { hasUserPath } from "../../client/helpers/disk-identity.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
+import { describeMissingFolder } from "../../client/helpers/used-volumes.js";
 import { mountFailedEvent, type PodEvent } from "../events.js";
 import type { NodeDisk } from "./disk.js";
 import { mountOptionsOf } from "./mount-settings.js";
-import { claimOf, findFallibleVolumes, type VolumeFailure, type VolumeLookup } from "./volumes.js";
+import { asNamelessVolume, claimOf, findFallibleVolumes, type VolumeFailure, type VolumeLookup } from "./volumes.js";
 
-export interface SetUpFailure extends Pick<VolumeFailure, "rule"> {
+export interface SetUpFailure extends Pick<VolumeFailure, "rule" | "missingFolder"> {
   /** The volume's name in the pod. */
   readonly volume: string;
   readonly event: PodEvent;
@@ -30,6 +31,7 @@ interface SetUpContext extends VolumeLookup {
   isMountedElsewhere(claim: string): boolean;
   /** Whether the volume's path refers to a dynamically provisioned disk. */
   isProvisionedPath(volume: PersistentVolume): boolean;
+  findMissingFolder(volume: PersistentVolume): string | undefined;
 }
 
 /** The PersistentVolume behind a volume of the pod, if there is one. */
@@ -133,11 +135,26 @@ function findFailedStep(
   return publishError ? { step: "MountVolume.SetUp", error: publishError } : undefined;
 }
 
+type FolderLookup = VolumeLookup & Pick<SetUpContext, "findMissingFolder">;
+
+function missingFolderOf(pod: Pod, volume: Volume, lookup: FolderLookup): string | undefined {
+  return lookup.findMissingFolder(findPersistentVolume(pod, volume, lookup) ?? asNamelessVolume(volume));
+}
+
+export const hasMissingFolder = (pod: Pod, lookup: FolderLookup): boolean =>
+  findFallibleVolumes(pod).some((volume) => missingFolderOf(pod, volume, lookup));
+
 /** Finds the volumes that cannot be set up, in the order of the pod's spec. */
 export function findSetUpFailures(pod: Pod, context: SetUpContext): SetUpFailure[] {
   return findFallibleVolumes(pod).flatMap((volume): SetUpFailure[] => {
     const persistentVolume = findPersistentVolume(pod, volume, context);
     const name = persistentVolume?.metadata.name ?? volume.name;
+    const missingFolder = missingFolderOf(pod, volume, context);
+    if (missingFolder)
+      return [
+        { volume: volume.name, missingFolder, event: mountFailedEvent(name, describeMissingFolder(missingFolder)) },
+      ];
+
     const failedStep = persistentVolume && findFailedStep(persistentVolume, claimOf(pod, volume) ?? "", context);
     if (failedStep) {
       const { step, error, rule } = failedStep;

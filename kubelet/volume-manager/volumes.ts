@@ -5,6 +5,7 @@
 
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
+import { identifyDisk } from "../../client/helpers/disk-identity.js";
 import type { PodEvent } from "../events.js";
 
 interface VolumeUses {
@@ -42,10 +43,12 @@ const hasReferences = ({ configMap, secret, downwardAPI }: core.VolumeProjection
 const isFallibleProjection = (source: core.VolumeProjection): boolean =>
   hasReferences(source) || Boolean(source.clusterTrustBundle || source.podCertificate);
 
-/** Whether mounting the volume can fail, because it depends on another object, a host path or a driver. */
+/** Whether mounting the volume can fail, because it depends on another object, a host path, a driver or a disk. */
 function isFallible(volume: core.Volume): boolean {
   if (hasReferences(volume) || volume.projected?.sources?.some(isFallibleProjection)) return true;
-  return Boolean(volume.persistentVolumeClaim ?? volume.ephemeral ?? volume.hostPath ?? volume.csi);
+  if (volume.persistentVolumeClaim ?? volume.ephemeral ?? volume.hostPath ?? volume.csi) return true;
+  // Nearly every pod has a projected token, so that is ruled out first.
+  return !volume.projected && identifyDisk(asNamelessVolume(volume)) !== undefined;
 }
 
 /**
@@ -55,6 +58,12 @@ export function usedVolumes(pod: Pod): core.Volume[] {
   const { mounts, devices } = collectVolumeUses(pod);
   return (pod.spec?.volumes ?? []).filter(({ name }) => mounts.has(name) || devices.has(name));
 }
+
+/** Represents a disk or export in a pod's spec. An inline CSI volume and a hostPath have no folder in `volumes/`. */
+export const asNamelessVolume = ({ csi: _csi, hostPath: _hostPath, ...spec }: core.Volume): PersistentVolume => ({
+  metadata: {},
+  spec,
+});
 
 /** The volumes in use whose mount can fail. Most pods have none. */
 export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
@@ -100,6 +109,8 @@ export interface VolumeFailure {
   readonly message: string;
   /** For the diagnosis: the field of the volume that the node cannot satisfy. `path` is a folder that does not exist. */
   readonly rule?: "mountOptions" | "path" | undefined;
+  /** The volume's folder on the host, if it has been used and is missing. */
+  readonly missingFolder?: string | undefined;
 }
 
 const PVC_PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";

@@ -15,6 +15,12 @@ const JOURNAL_FILE_NAME = /^\.(.+)\.owners$/;
 /** Whether `bytes` of file content, or metadata if it is 0, may be written to the host's disk at `path`. */
 export type HasDiskRoom = (path: string, bytes: number) => boolean;
 
+/** Remembers which folders in `volumes` have been used, so that a missing one is not replaced with an empty one. */
+export interface VolumeUse {
+  isMissing(name: string): boolean;
+  record(name: string): void;
+}
+
 /** How a cluster protects its state folder. The options of `simulation/runtime.ts` describe them. */
 interface DiskGuards {
   readonly isFolderLost?: () => boolean;
@@ -22,6 +28,7 @@ interface DiskGuards {
   readonly flushFile?: (path: string) => void;
   readonly volumeOwners?: VolumeOwners;
   readonly hasSimulatedClock?: boolean;
+  readonly volumeUse?: VolumeUse;
 }
 
 /**
@@ -71,12 +78,16 @@ export class Disks {
     const [group, name, ...rest] = relative(this.root, folder).split(sep);
     if (!group || group === ".." || !name || folder.includes("\0")) throw new SystemError("EACCES");
     this.assertAvailable();
+    const volumeUse = group === "volumes" ? this.guards.volumeUse : undefined;
+    if (volumeUse?.isMissing(name)) throw new SystemError("EIO");
     // It is safe to follow a symlink here. Pods cannot write to the top level of the state folder, so only the user can
     // have created it.
     if (!callHost(() => statSync(join(this.root, group), { throwIfNoEntry: false }))?.isDirectory())
       this.ensureFolder(group);
     if (!this.cleanedGroups.has(group)) this.removeStaleJournals(group);
-    return { disk: this.openDisk(group, name), path: rest.map(unescapeName).join("/") };
+    const disk = this.openDisk(group, name);
+    volumeUse?.record(name);
+    return { disk, path: rest.map(unescapeName).join("/") };
   }
 
   /** Whether a path exists on the host. Unlike `locate`, this creates no disk. */
@@ -107,7 +118,8 @@ export class Disks {
     const names = new Set(callHost(() => readdirSync(join(this.root, group))));
     for (const name of names) {
       const [, disk] = JOURNAL_FILE_NAME.exec(name) ?? [];
-      if (disk !== undefined && !names.has(disk)) callHost(() => unlinkSync(join(this.root, group, name)));
+      if (disk === undefined || names.has(disk) || this.guards.volumeUse?.isMissing(disk)) continue;
+      callHost(() => unlinkSync(join(this.root, group, name)));
     }
   }
 

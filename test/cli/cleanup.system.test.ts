@@ -43,6 +43,7 @@ describe("temporary folder cleanup", () => {
     ["throws", "throw new Error()", 1],
     ["gets SIGINT", send("SIGINT"), "SIGINT"],
     ["gets SIGTERM", send("SIGTERM"), "SIGTERM"],
+    ["gets SIGHUP", send("SIGHUP"), "SIGHUP"],
     [
       "handles SIGTERM itself",
       `process.once("SIGTERM", async () => { await cluster.stop(); console.log("stopped"); process.exit(); }); ${send("SIGTERM")}`,

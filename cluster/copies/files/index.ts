@@ -22,6 +22,7 @@ import {
 } from "../../components/first-starts.js";
 import { notify } from "../../notify.js";
 import { flushCopy, flushCopyInBackground } from "../../state/flush.js";
+import { adviseOnMissingVolumes } from "../../state/missing-volumes.js";
 import type { ControlPlane } from "../../types.js";
 import { clusterStoppedError } from "../fork/child-forks.js";
 import { VOLUME_FOLDERS } from "../fork/folder.js";
@@ -138,6 +139,9 @@ export async function whenCopyable<T>(
     while (plane.pendingRestore) await plane.pendingRestore;
     if (isClosed()) throw clusterStoppedError(childForks.stopCause);
   }
+  // Restoring such a snapshot would delete the volumes, once they are back.
+  const missingVolumes = adviseOnMissingVolumes(plane, "A fork or snapshot would be incomplete");
+  if (missingVolumes) throw bareInternalError(missingVolumes);
   if (!hasRealFiles(plane, plane.folder)) return copy();
 
   // A simulated database can begin its first start during the precopy. Real processes are paused, so no sleep is awaited.

@@ -5,6 +5,8 @@ import { bareInternalError } from "../../../server/errors.js";
 import { isEndpointsKind } from "../../components/bootstrap.js";
 import { startComponents } from "../../components/start.js";
 import { describeDataLoss, stopPods } from "../../components/stop.js";
+import { notify } from "../../notify.js";
+import { describeMissingVolumes } from "../../state/missing-volumes.js";
 import type { ControlPlane } from "../../types.js";
 import { whenRestorable } from "../files/index.js";
 import { clusterStoppedError } from "../fork/child-forks.js";
@@ -35,6 +37,7 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent, copyVo
   if (plane.haltError) throw plane.haltError;
 
   const { components } = plane;
+  const missingVolumes = describeMissingVolumes(plane);
   try {
     const stagedFiles = stageFiles(plane, snapshot, copyVolumes);
     await replaceState(plane, snapshot, stagedFiles);
@@ -55,6 +58,12 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent, copyVo
         config.log.warn({ error: String(error) }, "the staging folder of a restore was not removed"),
       );
   }
+  // A restore is how a user replaces a lost disk, so it is not refused.
+  if (missingVolumes)
+    notify(
+      config.options,
+      `a snapshot was restored although ${missingVolumes}. If you mount their disk later, restore it again`,
+    );
   await controllerContext.activity.whenIdle();
 }
 

@@ -25,6 +25,7 @@ export function createSimulatedDrivers(directories: VolumeDirectories, localPath
 function folderToCopy({ disks }: VolumeDirectories, volume: PersistentVolume): string {
   const { folder, path } = disks.assign(volume);
   if (path) throw new DriverError("FailedPrecondition", "mockube cannot copy an NFS export that is inside another one");
+  disks.assertPresent(folder);
   return folder;
 }
 

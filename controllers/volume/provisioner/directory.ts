@@ -77,12 +77,14 @@ export function createDirectories(root: string, copier?: VolumeCopier, cluster?:
     async removeDisk(volume) {
       const name = directoryOf(volume);
       if (name === undefined) return;
+      disks.release(name);
       await remove(name);
       disks.forget(name);
     },
     async scrub(volume) {
       const name = directoryOf(volume);
       if (name === undefined) return;
+      disks.release(name);
       await remove(name);
       await create(name);
     },

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
@@ -60,6 +60,30 @@ describe.skipIf(!hasNamespaces())("the copy of a local program's volume", () => 
     expect(statInPods(await restarted.fork(), "pipe")?.isFIFO()).toBe(true);
   });
 });
+
+it.skipIf(process.platform === "win32").each(["is attached", "has just been killed"])(
+  "restores a volume only after the end of a program whose `mockube run` %s",
+  async (launcher) => {
+    const home = createHome();
+    await using cluster = await startCluster({ nodes: 1 });
+    const containers = [container({ ...DATA_MOUNT, env: [{ name: "DATA", value: "/data" }] })];
+    const spec = { ...DATA_VOLUME, terminationGracePeriodSeconds: 0, containers };
+    const template = { metadata: { labels: { app: "db" } }, spec };
+    await cluster.apply(workload("Deployment", "db", {}, { replicas: 1, template }));
+    const text = `exec 2>&-; trap 'sleep 0.3; touch "$DATA/late" ${home}/ended; exit' TERM; echo serving
+      until [ -e ${home}/copied ]; do sleep 0.01; done; echo continued; sleep 99 & wait`;
+    const flags = ["--kubeconfig", cluster.kubeconfigFile, "--no-mounts"];
+    const command = mockube(["run", ...flags, "deployment/db", "--", "sh", "-c", text]);
+    await command.shows(/serving/);
+    const snapshot = await cluster.snapshot();
+    writeFileSync(`${home}/copied`, "");
+    await command.shows(/continued/);
+    if (launcher !== "is attached") command.kill("SIGKILL");
+    await cluster.restore(snapshot);
+    expect(existsSync(`${home}/ended`)).toBe(true);
+    expect(statInPods(cluster, "late")).toBeUndefined();
+  },
+);
 
 it("copies the volumes of simulated programs without a process", async () => {
   const home = createHome();

@@ -38,6 +38,7 @@ const folders: Folders = {
   path: (of, name) => `/state/${of}s/${name}`,
   hostPath: posix.join,
   ofVolume: ({ metadata: { name } }) => ({ disk: `/state/volumes/${name}`, folder: `/state/volumes/${name}` }),
+  findMissing: () => undefined,
   ofInlineVolume: () => undefined,
   read: () => undefined,
   contains: () => true,

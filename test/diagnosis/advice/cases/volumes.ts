@@ -1,3 +1,6 @@
+import { randomUUID } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { inject } from "vitest";
 import type { Cluster } from "../../../../cluster/index.js";
 import { claim, deployment, job, manifest, pod, script, statefulSet } from "../../support.js";
 import { advance, apply, type Failure, IN_NAMESPACE, patch, remove, run, type Step, says, shell } from "../follow.js";
@@ -36,6 +39,20 @@ function setOfClass(storageClassName: string) {
 }
 
 export const VOLUMES: Failure[] = [
+  {
+    name: "a volume whose folder is missing",
+    options: { state: `${inject("scratch")}/${randomUUID()}` },
+    breakWith: [
+      apply(statefulSet(MOUNT)),
+      (cluster) => cluster.exec("pod/shop-0", ["touch", "/data/file"], IN_NAMESPACE),
+      (cluster) => rm(cluster.volumesDir, { recursive: true }),
+      shell("kubectl delete pod shop-0 -n store"),
+    ],
+    object: SET,
+    cause: /cannot be mounted/,
+    proves: ["mount the disk or put the files back"],
+    follow: [run("mkdir"), advance(122)],
+  },
   {
     name: "an access mode that the provisioner refuses",
     options: { environment: "kind" },

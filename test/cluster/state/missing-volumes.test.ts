@@ -1,0 +1,161 @@
+import fs from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { manifest } from "../../controllers/gateway/objects.js";
+
+let state: string;
+let cluster: Cluster;
+let notices: string[];
+const at = (name: string) => path.join(state, name);
+const advance = async (seconds = 130) => cluster.time?.advance(seconds * 1000);
+
+async function start(): Promise<void> {
+  notices = [];
+  const onNotice = (notice: string) => void notices.push(notice);
+  cluster = await startCluster({ state, nodes: 1, environment: "gke", clock: "manual", onNotice });
+}
+async function restart(between = () => {}): Promise<void> {
+  await cluster.stop();
+  between();
+  await start();
+}
+beforeEach(() => {
+  state = fs.mkdtempSync(path.join(os.tmpdir(), "missing-volumes-"));
+  return start();
+});
+afterEach(async () => {
+  await cluster.stop();
+  fs.rmSync(state, { recursive: true });
+});
+
+function unmount(): void {
+  fs.renameSync(at("volumes"), at("disk"));
+  fs.mkdirSync(at("volumes"));
+}
+function breakLink(): void {
+  fs.renameSync(at("volumes"), at("disk"));
+  fs.symlinkSync(at("nowhere"), at("volumes"));
+}
+function mount(): void {
+  fs.renameSync(at("volumes"), at("hidden"));
+  fs.renameSync(at("disk"), at("volumes"));
+}
+
+const accessModes = ["ReadWriteOnce"];
+const nfs = { server: "files", path: "/shop" };
+const claim = (name: string, more?: object) =>
+  manifest("PersistentVolumeClaim", name, { accessModes, resources: { requests: { storage: "1Gi" } }, ...more }, "v1");
+const STATIC = [
+  manifest("PersistentVolume", "share", { accessModes, capacity: { storage: "1Gi" }, nfs }, "v1"),
+  claim("data", { storageClassName: "", volumeName: "share" }),
+];
+const usingClaim = (claimName: string) => ({ persistentVolumeClaim: { claimName } });
+
+function pod(name: string, source: object = usingClaim("data")) {
+  const volumeMounts = [{ name: "data", mountPath: "/data" }];
+  const shell = (role: string, text: string) => ({
+    name: role,
+    image: "busybox",
+    command: ["sh", "-c", text],
+    volumeMounts,
+  });
+  const spec = {
+    restartPolicy: "Never",
+    terminationGracePeriodSeconds: 0,
+    initContainers: [
+      { ...shell("sidecar", "sleep 9999"), restartPolicy: "Always" },
+      shell("seed", "echo row >>/data/rows"),
+    ],
+    containers: [shell("main", "sleep 9999")],
+    volumes: [{ name: "data", ...source }],
+  };
+  return manifest("Pod", name, spec, "v1");
+}
+async function apply(...objects: ReturnType<typeof manifest>[]): Promise<void> {
+  await cluster.apply(objects);
+  await advance(10);
+}
+const statusOf = async (name: string) => (await cluster.get(`pod/${name}`)).status;
+const isReady = async (name: string) =>
+  (await statusOf(name))?.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
+const rowsOf = async (name: string) => (await cluster.exec(`pod/${name}`, ["cat", "/data/rows"])).stdout;
+
+describe("a missing volume", () => {
+  it.each([
+    { name: "a provisioned volume", objects: [claim("data"), pod("db")], lose: unmount },
+    { name: "a static volume behind a dangling link", objects: [...STATIC, pod("db")], lose: breakLink },
+    { name: "an inline export", objects: [pod("db", { nfs })], lose: unmount },
+  ])("holds the pod of $name until the disk is back", async ({ objects, lose }) => {
+    await apply(...objects);
+    const podIP = (await statusOf("db"))?.podIP;
+    await restart(lose);
+    expect(await isReady("db")).toBe(false);
+    await restart();
+    await advance(10);
+    expect(await isReady("db")).toBe(false);
+    expect(notices).toEqual([expect.stringMatching(/^volumes are missing from .* Mount the disk/)]);
+    await expect(cluster.fork()).rejects.toThrow("volumes are missing");
+    await expect(cluster.snapshot()).rejects.toThrow("volumes are missing");
+
+    mount();
+    await advance();
+    expect(await isReady("db")).toBe(true);
+    expect(await statusOf("db")).toMatchObject({ podIP, containerStatuses: [{ restartCount: 0 }] });
+    expect(await rowsOf("db")).toBe("row\n");
+  });
+
+  it("delays its clone, but not the pod of a volume that was never used", async () => {
+    const immediate = { storageClassName: "standard" };
+    await apply(claim("data"), pod("db"), claim("unused", immediate));
+    await restart(unmount);
+    const dataSource = { kind: "PersistentVolumeClaim", name: "data" };
+    await apply(pod("new", usingClaim("unused")), claim("clone", { dataSource }), pod("copy", usingClaim("clone")));
+    expect(await isReady("new")).toBe(true);
+    expect((await cluster.get("pvc/clone")).status?.phase).toBe("Pending");
+    mount();
+    await advance();
+    expect(await rowsOf("copy")).toBe("row\nrow\n");
+  });
+
+  it("is deleted only when the disk is back, so that its files do not stay", async () => {
+    await apply(claim("data"), pod("db"));
+    await restart(unmount);
+    await cluster.delete("pod/db");
+    await cluster.delete("pvc/data");
+    await advance(10);
+    expect(await cluster.list("persistentvolumes")).toMatchObject([{ status: { phase: "Released" } }]);
+    mount();
+    await advance();
+    expect(await cluster.list("persistentvolumes")).toEqual([]);
+    expect([...fs.readdirSync(at("volumes")), ...fs.readdirSync(at("pods/.used-volumes"))]).toEqual([]);
+  });
+
+  it("is replaced by a restore", async () => {
+    await apply(claim("data"), pod("db"));
+    const snapshot = await cluster.snapshot();
+    unmount();
+    await cluster.restore(snapshot);
+    expect(await rowsOf("db")).toBe("row\n");
+    expect(notices).toEqual([expect.stringContaining("restore it again")]);
+  });
+
+  it("is noticed in an earlier release's state folder that has been opened once", async () => {
+    await apply(claim("data"), pod("db"));
+    await cluster.delete("pod/db");
+    await restart(() => fs.rmSync(at("pods/.used-volumes"), { recursive: true }));
+    expect(notices).toEqual([]);
+    unmount();
+    await apply(pod("db"));
+    expect(await isReady("db")).toBe(false);
+  });
+
+  it("is not mistaken for a static volume that was reclaimed by hand", async () => {
+    await apply(...STATIC, pod("db"));
+    await cluster.delete("pod/db");
+    fs.rmSync(at("volumes/share"), { recursive: true });
+    await apply(pod("next"));
+    expect(await rowsOf("next")).toBe("row\n");
+  });
+});
