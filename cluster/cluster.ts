@@ -191,7 +191,7 @@ export interface Cluster extends ClusterMethods {
    */
   stop(): Promise<void>;
   /**
-   * With `graceful`, real containers get time to save their data before the cluster stops.
+   * With `graceful`, servers can finish their first start, and real containers get time to save their data.
    *
    * @example
    * await cluster.stop({ graceful: true });

@@ -4,7 +4,7 @@ import type { InitScripts } from "../../simulation/container.js";
 import type { FirstStartSign, FirstStartWatch, WaitTerms } from "./types.js";
 
 /** Both limits are for one run, so endless scripts delay only one copy. docs/databases.md states them. */
-const MAX_STEPS = 8_000_000_000;
+const MAX_STEPS = 4_000_000_000;
 const MAX_SLEEP_MS = 60_000;
 const SLEEP_POLL_MS = 250;
 

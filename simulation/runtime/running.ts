@@ -18,7 +18,6 @@ import type { ProcessFiles } from "../files/files.js";
 import type { SavedChanges } from "../files/saved/changes.js";
 import type { Kernel, RootProcessState } from "../kernel/kernel.js";
 import type { OpenTerminal } from "../kernel/terminal.js";
-import { BRIEF_WAIT_STEPS } from "../kernel/work.js";
 import type { ContainerClock } from "./clock.js";
 import type { ContainerInput } from "./input.js";
 import type { MainProcess } from "./main-process.js";
@@ -27,6 +26,8 @@ import { commandStdio, setForeground } from "./stdio.js";
 import { startSupervised } from "./supervised-exec.js";
 
 const SIGKILL_EXIT_CODE = 137;
+/** A wait for init scripts can be interrupted after this many steps. */
+const INIT_WAIT_STEPS = 1_000_000;
 
 interface ContainerParts {
   readonly kernel: Kernel;
@@ -89,7 +90,7 @@ export class KernelContainer implements RunningContainer {
     return {
       areRunning: () => servers.isInFirstStart,
       countSteps: () => kernel.work.totalSteps,
-      awaitWork: () => kernel.work.whenIdle(BRIEF_WAIT_STEPS),
+      awaitWork: () => kernel.work.whenIdle(INIT_WAIT_STEPS),
       mayWakeWithin: (ms) => clock.hasTimerBy(clock.now() + ms) || kernel.connections.list().length > 0,
     };
   }

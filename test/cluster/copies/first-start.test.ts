@@ -11,7 +11,7 @@ const DATABASES = [
   { image: "mariadb:11", folder: "/var/lib/mysql", client: "mariadb -pexample shop -Ne" },
 ];
 const ENV = { POSTGRES_PASSWORD: "example", MYSQL_ROOT_PASSWORD: "example", MYSQL_DATABASE: "shop" };
-const WORK = "i=0; while [ $i -lt 20000 ]; do i=$((i+1)); done";
+const WORK = "i=0; while [ $i -lt 8000 ]; do i=$((i+1)); done";
 const cutNotice = (verb: string) =>
   `pod default/db was ${verb} before its init scripts had ended, so its volumes may be only partly initialised`;
 
@@ -37,15 +37,28 @@ function database(name: string, { image, folder } = POSTGRES) {
 
 async function start(options: ClusterOptions = {}) {
   const notices: string[] = [];
-  const cluster = await startCluster({ environment: "kind", nodes: 1, onNotice: (text) => notices.push(text), ...options });
+  const cluster = await startCluster({
+    environment: "kind",
+    nodes: 1,
+    onNotice: (text) => notices.push(text),
+    ...options,
+  });
   onTestFinished(() => cluster.stop());
   return { cluster, notices };
 }
 
 /** Starts a database without a probe, which runs `script` between its two rows. */
 async function seed(cluster: Cluster, script: string, server = POSTGRES): Promise<void> {
-  const data = { "1.sql": "CREATE TABLE t (id int); INSERT INTO t VALUES (1);", "2.sh": script, "3.sql": "INSERT INTO t VALUES (2);" };
-  await cluster.apply([{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "seed" }, data }, claim("db"), database("db", server)]);
+  const data = {
+    "1.sql": "CREATE TABLE t (id int); INSERT INTO t VALUES (1);",
+    "2.sh": script,
+    "3.sql": "INSERT INTO t VALUES (2);",
+  };
+  await cluster.apply([
+    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "seed" }, data },
+    claim("db"),
+    database("db", server),
+  ]);
   await cluster.wait("pod/db", "ready");
 }
 
@@ -110,7 +123,10 @@ describe("a simulated first start", () => {
   it("is reported when its claim is cloned", async () => {
     const { cluster, notices } = await start({ environment: "gke", clock: "manual" });
     await seed(cluster, "sleep 999");
-    await cluster.apply([claim("clone", { dataSource: { kind: "PersistentVolumeClaim", name: "db" } }), database("clone")]);
+    await cluster.apply([
+      claim("clone", { dataSource: { kind: "PersistentVolumeClaim", name: "db" } }),
+      database("clone"),
+    ]);
     await cluster.wait("pod/clone", "ready");
     expect(notices).toEqual([cutNotice("copied for a VolumeSnapshot or clone")]);
     expect(await listWarnings(cluster)).toEqual([expect.stringContaining("pod clone may lack data")]);

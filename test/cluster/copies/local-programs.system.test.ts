@@ -7,7 +7,10 @@ import { mockube } from "../../cli/mockube.js";
 import { container, DATA_MOUNT, DATA_VOLUME, script, start, startPod, workload } from "../../runtimes/fixtures.js";
 import { hasNamespaces } from "../../support/tools.js";
 import { replaceCp } from "./attributes.js";
+import { SLOW_SERVER, testUnprobedServers } from "./unprobed-servers.js";
 import { testVolumeSnapshots } from "./volume-snapshots.js";
+
+const LISTEN = `${process.execPath} -e 'net.createServer().listen(8080)'`;
 
 function createHome(): string {
   const home = createTemporaryFolder();
@@ -26,6 +29,23 @@ function statInPods({ volumesDir }: Cluster, name: string) {
 
 describe.skipIf(!hasNamespaces())("the copy of a local program's volume", () => {
   testVolumeSnapshots("example.com/app:1", async (options) => (await start({}, options)).cluster);
+  testUnprobedServers("example.com/app:1", LISTEN, async (options) => (await start({}, options)).cluster);
+
+  it("waits until the program of `mockube run` listens", async () => {
+    const { cluster, notices } = await start({}, { run: [] });
+    const spec = { ...DATA_VOLUME, terminationGracePeriodSeconds: 0, containers: [container(SLOW_SERVER.fields)] };
+    const template = { metadata: { labels: { app: "db" } }, spec };
+    await cluster.apply(workload("Deployment", "db", {}, { replicas: 1, template }));
+    const flags = ["--kubeconfig", cluster.kubeconfigFile, "--network", "pod"];
+    const command = mockube(["run", ...flags, "deployment/db", "--", "sh", "-ec", SLOW_SERVER.script(LISTEN)]);
+    onTestFinished(async () => {
+      command.kill("SIGTERM");
+      await command.ended;
+    });
+    await command.shows(/initialising/);
+    const [fork] = await Promise.all([cluster.fork(), cluster.exec("deployment/db", ["touch", "/data/go"])]);
+    expect([statInPods(fork, "rows")?.size, notices]).toEqual([4, []]);
+  });
 
   it("pauses `mockube run` for a workload, and keeps its named pipes after a restart without it", async () => {
     const home = createHome();

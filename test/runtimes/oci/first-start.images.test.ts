@@ -1,6 +1,7 @@
 import request from "supertest";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Cluster, ClusterOptions } from "../../../cluster/index.js";
+import { testUnprobedServers } from "../../cluster/copies/unprobed-servers.js";
 import { DATA_MOUNT, DATA_VOLUME, pod, script, statusOf } from "../fixtures.js";
 import { SERVING, SMALL, shell, startWithImages } from "./fixtures.js";
 
@@ -68,6 +69,8 @@ describe.each(Object.entries(COPIES))("a %s of a real server", (_, copy) => {
     expect(cluster.time.now()).toEqual(before);
   });
 });
+
+describe("the copy of a real server", () => testUnprobedServers(SMALL.image, "httpd -f -p 8080", startWithImages));
 
 it("forks a real server with a notice if it is still unready after a restart", async () => {
   const notices: string[] = [];
