@@ -8,6 +8,7 @@ const RULES = {
     exceptions: {
       "waits for real processes": [
         "kubelet/real-processes.ts",
+        "kubelet/first-start/real.ts",
         "kubelet/programs/exec.ts",
         "kubelet/programs/paused-probes.ts",
         "kubelet/programs/pod-work.ts",
