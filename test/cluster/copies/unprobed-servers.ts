@@ -20,7 +20,7 @@ export function testUnprobedServers(
 ): void {
   async function startServer(text: string) {
     const notices: string[] = [];
-    const cluster = await start({ onNotice: (notice) => notices.push(notice) });
+    const cluster = await start({ onNotice: (notice) => notice.startsWith("pod ") && notices.push(notice) });
     await startPod(cluster, "db", { image, ...SLOW_SERVER.fields, ...script(text) }, DATA_VOLUME);
     await expect.poll(() => cluster.logs("pod/db")).toContain("initialising");
     return { cluster, notices };
