@@ -11,7 +11,8 @@ const DATABASES = [
   { image: "mariadb:11", folder: "/var/lib/mysql", client: "mariadb -pexample shop -Ne" },
 ];
 const ENV = { POSTGRES_PASSWORD: "example", MYSQL_ROOT_PASSWORD: "example", MYSQL_DATABASE: "shop" };
-const WORK = "i=0; while [ $i -lt 8000 ]; do i=$((i+1)); done";
+/** More than the kubelet awaits before it reports a container as running. */
+const WORK = "i=0; while [ $i -lt 40000 ]; do i=$((i+1)); done";
 const cutNotice = (verb: string) =>
   `pod default/db was ${verb} before its init scripts had ended, so its volumes may be only partly initialised`;
 
@@ -79,7 +80,7 @@ function createState(): string {
 describe.each(DATABASES)("a fork of $image in its first start", (server) => {
   it("waits for the init scripts", async () => {
     const { cluster, notices } = await start();
-    await seed(cluster, WORK, server);
+    await seed(cluster, "sleep 0.3", server);
     const fork = await cluster.fork();
     expect([await countRows(fork, server), notices, await listWarnings(fork)]).toEqual([2, [], []]);
   });
@@ -105,9 +106,9 @@ describe.each(DATABASES)("a fork of $image in its first start", (server) => {
 });
 
 describe("a simulated first start", () => {
-  it("delays a snapshot while it sleeps on a running clock", async () => {
+  it("delays a snapshot while it works", async () => {
     const { cluster, notices } = await start();
-    await seed(cluster, "sleep 0.3");
+    await seed(cluster, WORK);
     await cluster.restore(await cluster.snapshot());
     expect([await countRows(cluster), notices]).toEqual([2, []]);
   });
@@ -135,7 +136,7 @@ describe("a simulated first start", () => {
   it("delays a graceful stop", async () => {
     const state = createState();
     const { cluster, notices } = await start({ state });
-    await seed(cluster, WORK);
+    await seed(cluster, "sleep 0.3");
     await cluster.stop({ graceful: true });
     expect(notices.join()).not.toContain("partly");
     expect(await countRows((await start({ state })).cluster)).toBe(2);
