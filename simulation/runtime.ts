@@ -156,7 +156,14 @@ export function createContainers({
       return startContainer(
         config,
         resolveImage,
-        { ...kernelOptions, work, onBusyChange: meter?.setBusy.bind(meter), network: networkStack, isStrict: strict, random },
+        {
+          ...kernelOptions,
+          work,
+          onBusyChange: meter?.setBusy.bind(meter),
+          network: networkStack,
+          isStrict: strict,
+          random,
+        },
         { disks, quota },
         pidNamespaces,
       );

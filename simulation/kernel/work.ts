@@ -30,7 +30,14 @@ export const NO_ACTIVITY: ClusterActivity = {
 };
 
 /** What operations cost, apart from the steps that they count themselves. */
-export const STEP_COSTS = { turn: 800, process: 20_000, connection: 200_000, packet: 60_000, hostOperation: 40_000, logLine: 100 };
+export const STEP_COSTS = {
+  turn: 800,
+  process: 20_000,
+  connection: 200_000,
+  packet: 60_000,
+  hostOperation: 40_000,
+  logLine: 100,
+};
 /** docs/clock.md states both budgets in commands of a shell. */
 const MAX_STEPS = 400_000_000;
 export const BRIEF_WAIT_STEPS = 40_000_000;

@@ -1,8 +1,8 @@
 import type { Writable } from "node:stream";
+import { countWork } from "../../api/machinery/work.js";
 import type { ByteSink } from "../kernel/descriptor.js";
 import type { KernelClock } from "../kernel/kernel.js";
 import { toByteSink } from "../kernel/node-streams.js";
-import { countWork } from "../../api/machinery/work.js";
 import { STEP_COSTS } from "../kernel/work.js";
 
 /** An attached client that does not read its output for this long is disconnected. */

@@ -1,5 +1,6 @@
 /** Streams for the files that commands read and write. */
 
+import { countWork } from "../../api/machinery/work.js";
 import { type Errno, SystemError } from "../errors.js";
 import type { ByteSink, ByteSource, Descriptor } from "../kernel/descriptor.js";
 import { open } from "../kernel/open.js";
@@ -8,7 +9,6 @@ import { printError } from "./complain.js";
 import { Allocation } from "./memory.js";
 import { fromBinaryString, lineBatches, NEWLINE } from "./text/bytes.js";
 import { isGnu } from "./users.js";
-import { countWork } from "../../api/machinery/work.js";
 
 /**
  * Closes a stream, unless a process holds a reference to it. In that case, the stream stays open until that process

@@ -18,6 +18,7 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";
+import type { ActivityTracker } from "../../../client/component/types.js";
 import type { CopyTree } from "../../../client/helpers/copy-tree.js";
 import { removeTree, removeTreeSync } from "../../../client/helpers/remove-tree.js";
 import { replaceFileSync } from "../../../client/helpers/replace-file.js";
@@ -27,7 +28,6 @@ import { flushCopy, flushEntry, flushParents } from "../../state/flush.js";
 import { assertFolderOwned } from "../../state/store.js";
 import { copyPodData, POD_DATA_FOLDERS } from "../fork/folder.js";
 import { moveTree } from "./move-tree.js";
-import type { ActivityTracker } from "../../../client/component/types.js";
 
 const FOLDER_PREFIX = ".restore-";
 const KEY_PREFIX = "/mockube/restores/";

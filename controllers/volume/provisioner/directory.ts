@@ -31,7 +31,11 @@ export interface VolumeDirectories {
  * Manages the volume directories under `root`, which is created on first use. Volume names must be DNS subdomains, so
  * no path can escape `root`.
  */
-export function createDirectories(root: string, copier?: VolumeCopier, cluster?: Pick<ControllerContext, "clock" | "activity">): VolumeDirectories {
+export function createDirectories(
+  root: string,
+  copier?: VolumeCopier,
+  cluster?: Pick<ControllerContext, "clock" | "activity">,
+): VolumeDirectories {
   const { clock, activity } = cluster ?? {};
   const path = (name: string): string => {
     if (!isDiskFolderName(name)) throw new Error(`"${name}" is no name of a volume`);

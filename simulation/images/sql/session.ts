@@ -22,7 +22,7 @@ import { isAtLeast, SqlTokens } from "./tokens.js";
 import { isNumeric, type SqlScalar } from "./types.js";
 import { formatValue } from "./values.js";
 
-const STEPS_PER_STATEMENT = 10_000;
+const STEPS_PER_STATEMENT = 50_000;
 
 /** The default of innodb_lock_wait_timeout. */
 const LOCK_WAIT_SECONDS = 50;

@@ -33,7 +33,7 @@ describe("an endless program", () => {
     await cluster.apply(manifests);
     await cluster.wait("pod/a", "ready");
     await cluster.time.advance(40_000);
-    expect((await cluster.get("pod/a")).status.containerStatuses).toMatchObject([{ ready: true, restartCount: 0 }]);
+    expect((await cluster.get("pod/a")).status?.containerStatuses).toMatchObject([{ ready: true, restartCount: 0 }]);
     expect((await cluster.why("pod/a")).text).toContain(NOTE);
   });
 
@@ -87,7 +87,7 @@ describe("a program that ends its work", () => {
         await cluster.apply(pod("a", `${count(15_000)}; exit 1`));
         return cluster.wait("pod/a", ({ status }) => status?.containerStatuses?.some(({ containerID }) => containerID));
       });
-      expect(status.containerStatuses).toMatchObject([{ ready: false }]);
+      expect(status?.containerStatuses).toMatchObject([{ ready: false }]);
     },
   );
 });

@@ -18,11 +18,18 @@ const WRITERS = [
 
 export const EXTRA_ACTIONS: Readonly<Record<string, Action>> = {
   serve: action(8, [Object.keys(APPS)], async (simulation, name) => {
-    await simulation.current.cluster.apply([...serverManifests(name), ...clientManifests(name, simulation.nextNumber())]);
+    await simulation.current.cluster.apply([
+      ...serverManifests(name),
+      ...clientManifests(name, simulation.nextNumber()),
+    ]);
   }),
   "break-pod": action(
     3,
-    [["kill", "freeze", "partition", "powerOff"], [0, 1, 2, 3, 4, 5], [0, 5, 60]],
+    [
+      ["kill", "freeze", "partition", "powerOff"],
+      [0, 1, 2, 3, 4, 5],
+      [0, 5, 60],
+    ],
     async ({ current: { cluster } }, type, index, seconds) => {
       const pods = await reachablePods(cluster);
       if (pods.length === 0) return;
@@ -87,7 +94,8 @@ export async function play({ settings, steps }: Sequence): Promise<string[]> {
     const [name, ...args] = line.split(" ");
     const { cluster } = simulation.current;
     if (name === "advance") return cluster.time.advance(Math.min(Number(args[0]), MAX_ADVANCE_SECONDS) * 1000);
-    if (name !== "rest") return name in EXTRA_ACTIONS ? EXTRA_ACTIONS[name].run(simulation, ...args) : perform(simulation, line);
+    if (name !== "rest")
+      return name in EXTRA_ACTIONS ? EXTRA_ACTIONS[name].run(simulation, ...args) : perform(simulation, line);
     await cluster.time.advance(15_000);
     return results.push(...(await readLogs(cluster)));
   };

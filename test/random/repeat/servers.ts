@@ -29,7 +29,11 @@ export const APPS: Readonly<Record<string, App>> = {
     request: "psql -h postgres -U postgres -c 'select random(), now()'",
   },
   mysql: {
-    server: { image: "mysql:8.4", env: env("MYSQL_ALLOW_EMPTY_PASSWORD", "1"), livenessProbe: { tcpSocket: { port: 3306 } } },
+    server: {
+      image: "mysql:8.4",
+      env: env("MYSQL_ALLOW_EMPTY_PASSWORD", "1"),
+      livenessProbe: { tcpSocket: { port: 3306 } },
+    },
     port: 3306,
     dataPath: "/var/lib/mysql",
     request: "mysql -h mysql -e 'select uuid(), rand()'",
@@ -70,15 +74,24 @@ export function serverManifests(name: string): object[] {
     { name: "data", mountPath: dataPath, subPath: "data" },
     ...(dataPath === "/data" ? [] : [{ name: "data", mountPath: "/data", subPath: "other" }]),
     { name: "scratch", mountPath: "/scratch" },
+    { name: "seed", mountPath: "/docker-entrypoint-initdb.d" },
   ];
-  const pod = { containers: [{ name: "main", ...server, volumeMounts }], volumes: [{ name: "scratch", emptyDir: {} }] };
+  const pod = {
+    containers: [{ name: "main", ...server, volumeMounts }],
+    volumes: [
+      { name: "scratch", emptyDir: {} },
+      { name: "seed", configMap: { name: "seed" } },
+    ],
+  };
   const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const spec = {
     selector: { matchLabels: labels },
     template: { metadata: { labels }, spec: pod },
     volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
   };
+  const seed = `CREATE DATABASE shop; ${"SELECT 1; ".repeat(30)}`;
   return [
+    { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "seed" }, data: { "seed.sql": seed } },
     { apiVersion: "v1", kind: "Service", metadata, spec: { selector: labels, ports: [{ port }] } },
     { apiVersion: "apps/v1", kind: "StatefulSet", metadata, spec },
   ];

@@ -1,10 +1,13 @@
 /**
  * Resolves names as a C library does: /etc/hosts first, then the name server with the search list of /etc/resolv.conf.
  */
+
+import { countWork } from "../../../../api/machinery/work.js";
 import { ProcessEnded } from "../../../errors.js";
 import type { ProcessFiles } from "../../../files/files.js";
 import { runUnobserved } from "../../../files/observer.js";
 import type { NetworkRefusal } from "../../../kernel/attempts.js";
+import { STEP_COSTS } from "../../../kernel/work.js";
 import type { Process } from "../../../program.js";
 import {
   type DnsRecord,
@@ -15,8 +18,6 @@ import {
   type RecordType,
   reverseName,
 } from "./message.js";
-import { countWork } from "../../../../api/machinery/work.js";
-import { STEP_COSTS } from "../../../kernel/work.js";
 
 interface ResolvConfSettings {
   readonly servers: readonly string[];
