@@ -9,6 +9,7 @@ import { createActivity } from "../client/component/activity.js";
 import { createControllerContext } from "../client/component/context.js";
 import { Heartbeats } from "../client/component/heartbeats.js";
 import { createJournal } from "../client/component/journal.js";
+import type { ActivityTracker } from "../client/component/types.js";
 import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
 import { type Client, createClient, createInformers } from "../client/index.js";
 import { createLimiter } from "../client/limiter.js";
@@ -41,7 +42,7 @@ import { lazyObjects } from "./components/lazy-objects.js";
 import { metricsReaderRole } from "./components/metrics-server.js";
 import { quietAfterStop } from "./components/quiet-log.js";
 import { createSimulatedPods, type SimulatedPods } from "./components/simulated-pods.js";
-import { type KubeletProgress, StartupGate } from "./components/startup-gate.js";
+import { StartupGate } from "./components/startup-gate.js";
 import { createChildForks } from "./copies/fork/child-forks.js";
 import { faultInjectingClient } from "./faults/fault-injecting-client.js";
 import { createFaults } from "./faults/index.js";
@@ -186,7 +187,7 @@ function createClusterApiServer(
 function createClusterTokens(
   config: SharedClusterConfig,
   { store, clock }: ControlPlaneOptions,
-  activity: ControlPlane["controllerContext"]["activity"],
+  activity: ActivityTracker,
   getClient: () => Client,
 ): ServiceAccountTokens {
   const credentialTime = credentialClock(clock);
@@ -214,7 +215,7 @@ const createClusterActivity = ({ store, clock, ensureStarted }: ControlPlaneOpti
 /** Creates the controls for moving the cluster's clock, if that clock is manual. */
 function createTimeControls(
   { clock, store, onClockMoved }: ControlPlaneOptions,
-  activity: ControlPlane["controllerContext"]["activity"],
+  activity: ActivityTracker,
 ): ControlPlane["manualTime"] {
   if (!isManual(clock)) return undefined;
   return createManualTime(clock, activity, {
@@ -259,12 +260,15 @@ interface SimulatedPodsParts
   getPlane(): ControlPlane;
 }
 
-function readKubeletProgress(getPods: () => SimulatedPods | undefined): KubeletProgress {
-  return {
+const createStartupGate = (
+  options: ControlPlaneOptions,
+  activity: ActivityTracker,
+  getPods: () => SimulatedPods | undefined,
+) =>
+  new StartupGate(options, activity, {
     hasSyncedPod: (uid) => getPods()?.kubelet.containerAccess.hasSynced(uid) !== false,
     hasResumedPods: () => getPods()?.hasResumed() !== false,
-  };
-}
+  });
 
 function createClusterPods(
   config: SharedClusterConfig,
@@ -349,7 +353,7 @@ export function createControlPlane(
   shutdown: ShutdownStack,
 ): ControlPlane {
   const { options, log, isComponentEnabled, credentials } = config;
-  const { store, clock, folder, seeds, ensureStarted = async () => {} } = planeOptions;
+  const { store, clock, folder, seeds } = planeOptions;
   const random = seededRandom(seeds.names);
 
   const activity = createClusterActivity(planeOptions);
@@ -372,9 +376,7 @@ export function createControlPlane(
   shutdown.add(() => server.stop());
   const { services } = server;
 
-  // Waiting for the components, and moving time.
-  const kubeletProgress = readKubeletProgress(() => pods);
-  const startupGate = new StartupGate(planeOptions, activity, kubeletProgress);
+  const startupGate = createStartupGate(planeOptions, activity, () => pods);
   const manualTime = createTimeControls(planeOptions, activity);
 
   // The clients and informers.

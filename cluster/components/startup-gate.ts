@@ -28,7 +28,7 @@ interface LateComponents {
   readonly deferredStart?: { whenAcceptingWork(): Promise<void> } | undefined;
 }
 
-export interface KubeletProgress {
+interface KubeletProgress {
   hasSyncedPod(uid: string): boolean;
   /** Whether all ready pods run their commands again. */
   hasResumedPods(): boolean;
