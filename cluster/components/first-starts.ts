@@ -25,8 +25,11 @@ export const createWaitTerms = (
 export async function awaitFirstStarts(plane: ControlPlane, terms: WaitTerms, list = listFirstStarts): Promise<void> {
   const abandoned = new Set<FirstStartWatch>();
   const awaitEnd = async ({ watch }: FirstStart): Promise<void> => {
-    while (!abandoned.has(watch) && !terms.isInterrupted() && watch.findSign())
+    while (!abandoned.has(watch) && !terms.isInterrupted() && watch.findSign()) {
+      // A skipping clock slows down unless a client is waiting for something.
+      if (isSkipping(plane.clock)) plane.clock.clientTracker.noteRequest();
       if (!(await watch.waitBriefly(terms))) abandoned.add(watch);
+    }
   };
   for (let round = 0; round < MAX_ROUNDS && !terms.isInterrupted(); round++) {
     const starts = list(plane).filter(({ watch }) => !abandoned.has(watch));

@@ -21,7 +21,10 @@ export const checkUnfinishedScripts: CheckRule = (context, subject) =>
         object: subject.ref,
         field: "",
         message: say`the database in pod ${pod.metadata.name} may lack data, because its first start ended before its init scripts had finished`,
-        facts: [say`init scripts run only in an empty data directory, and ${place} already has a database`],
+        facts: [
+          say`init scripts run only in an empty data directory, and ${place} already has a database`,
+          say`to run the scripts again, delete the pod together with its data`,
+        ],
       },
     ];
   });

@@ -33,8 +33,8 @@ export const NO_ACTIVITY: ClusterActivity = {
 export const STEP_COSTS = {
   turn: 800,
   process: 20_000,
-  connection: 200_000,
-  packet: 60_000,
+  connection: 300_000,
+  packet: 120_000,
   hostOperation: 40_000,
   logLine: 100,
 };

@@ -90,14 +90,17 @@ export async function play({ settings, steps }: Sequence): Promise<string[]> {
   const results: string[] = [];
   const spy = recordWrites(writes);
   const simulation = new Simulation(settings);
-  const run = async (line: string): Promise<unknown> => {
+  const run = async (line: string): Promise<void> => {
     const [name, ...args] = line.split(" ");
     const { cluster } = simulation.current;
-    if (name === "advance") return cluster.time.advance(Math.min(Number(args[0]), MAX_ADVANCE_SECONDS) * 1000);
-    if (name !== "rest")
-      return name in EXTRA_ACTIONS ? EXTRA_ACTIONS[name].run(simulation, ...args) : perform(simulation, line);
-    await cluster.time.advance(15_000);
-    return results.push(...(await readLogs(cluster)));
+    if (name === "rest") {
+      await cluster.time.advance(15_000);
+      results.push(...(await readLogs(cluster)));
+    } else if (name === "advance") await cluster.time.advance(Math.min(Number(args[0]), MAX_ADVANCE_SECONDS) * 1000);
+    else if (name in EXTRA_ACTIONS) await EXTRA_ACTIONS[name].run(simulation, ...args);
+    else await perform(simulation, line);
+    // Waiting for one cluster is a pause for the others, and many actions use `cluster.client`, which does not catch up.
+    if (name === "sleep" || name === "switch") await simulation.current.cluster.settle();
   };
   try {
     await simulation.start();

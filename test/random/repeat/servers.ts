@@ -99,7 +99,7 @@ export function serverManifests(name: string): object[] {
 
 export function clientManifests(name: string, number: number): object[] {
   const { server, request } = APPS[name];
-  const command = ["sh", "-c", `for round in 1 2 3 4; do date; ${request}; sleep $((RANDOM % 20)); done`];
+  const command = ["bash", "-c", `for round in 1 2 3 4; do date; ${request}; sleep $((RANDOM % 20)); done`];
   const pod = { restartPolicy: "Never", containers: [{ name: "main", image: server.image, command }] };
   return [
     {
