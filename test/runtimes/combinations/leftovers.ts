@@ -1,10 +1,10 @@
 /** Lists the processes, mounts and folders that should not exist. Some go a moment after their owner, so callers poll. */
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
-import { WORK_FOLDER_PREFIX } from "../../../../runtimes/oci/names.js";
+import { WORK_FOLDER_PREFIX } from "../../../runtimes/oci/names.js";
 import type { Machine, MachineProcess } from "./machine.js";
-import type { Server } from "./observe.js";
 import { findServers } from "./processes.js";
+import type { Server } from "./servers.js";
 
 export interface Inventory {
   /** Those of the cluster and of its forks. */

@@ -1,10 +1,12 @@
 /** Plays a scenario, and checks the invariants after each step. */
-import { existsSync } from "node:fs";
-import { WAIT_MS } from "../../../support/wait-for.js";
+import { existsSync, renameSync, rmSync } from "node:fs";
+import path from "node:path";
+import { WAIT_MS } from "../../support/wait-for.js";
 import { Api, demand, describePod, eventually, FinalError, isReady, statusesOf } from "./api.js";
 import {
   describeStep,
   isGraceful,
+  isLauncherStop,
   isOtherHelper,
   isPodHelper,
   isStop,
@@ -14,14 +16,22 @@ import {
   type Step,
   type Stop,
   type Workload,
+  waitsForFirstStart,
 } from "./generate.js";
 import { checkServer, checkStep, type Expectation, type Fate } from "./invariants.js";
+import { isLocal, REAL, SIMULATED } from "./kinds.js";
+import { Launchers } from "./launchers.js";
 import { leftoversAfterStop, leftoversWhileRunning } from "./leftovers.js";
 import type { Machine } from "./machine.js";
-import { COMMON_OBJECTS, readerOf, serversOf, volumeSnapshotObject, workloadObject } from "./manifests.js";
+import { COMMON_OBJECTS, IMAGE, readerOf, serversOf, volumeSnapshotObject } from "./manifests.js";
 import { Mockube } from "./mockube.js";
-import { type Observation, observe, setAttributes } from "./observe.js";
-import { findHelpers, findServers } from "./processes.js";
+import { processServers } from "./process-servers.js";
+import { findHelpers, findServers, processOf } from "./processes.js";
+import type { Observation, Servers } from "./servers.js";
+import { SIMULATED_SERVERS } from "./simulated-servers.js";
+
+const FIRST_START_NOTICE = /default\/late\b.*partly initialised/;
+const INCOMPLETE_DATA_WARNING = /may lack data/;
 
 /** A copy shows its source at some instant between these two. */
 interface Copy {
@@ -65,12 +75,19 @@ export class Driver {
   /** The cluster, its fork, and that fork's fork. */
   private clusters: Cluster[] = [];
   private lastId = 0;
+  private readonly servers: Servers;
+  private readonly launchers: Launchers | undefined;
+  /** Whether the latecomer's first start was cut in a way that the contract allows. */
+  private mayBeIncomplete = false;
 
   constructor(
     private readonly machine: Machine,
     private readonly cli: string,
     private readonly scenario: Scenario,
-  ) {}
+  ) {
+    this.servers = scenario.kind === SIMULATED ? SIMULATED_SERVERS : processServers(machine);
+    this.launchers = scenario.kind.runtime === "run" ? new Launchers(machine, cli, scenario) : undefined;
+  }
 
   /** Continues after a broken promise, so that one bug does not hide the next. */
   async play(): Promise<void> {
@@ -92,7 +109,8 @@ export class Driver {
     } finally {
       for (const { api } of this.clusters) api.close();
     }
-    if (this.problems.size > 0) this.report.push(`The last mockube printed:\n${this.mockube?.command.output()}`);
+    if (this.problems.size > 0)
+      this.report.push(`The last mockube printed:\n${this.mockube?.output()}`, this.launchers?.output() ?? "");
   }
 
   private async explainUnreadyPods(api: Api): Promise<void> {
@@ -107,27 +125,36 @@ export class Driver {
     }
   }
 
+  private async addImage(): Promise<void> {
+    await this.machine.run("podman", "pull", "--quiet", "docker.io/library/small:1");
+    await this.machine.run("podman", "tag", "docker.io/library/small:1", IMAGE);
+  }
+
+  private async deploy(api: Api, workloads: readonly Workload[], dataSource?: object): Promise<void> {
+    for (const workload of workloads) await api.deploy(workload, dataSource);
+    await this.launchers?.start(api, workloads);
+  }
+
   private async begin(): Promise<void> {
     this.report.push("up");
-    await this.machine.addImage();
-    this.mockube = await Mockube.start(this.machine, this.cli);
+    if (this.scenario.kind === REAL) await this.addImage();
+    this.mockube = await Mockube.start(this.machine, this.cli, this.scenario);
     const cluster = { api: this.mockube.api, workloads: this.scenario.workloads, servers: [] };
     this.clusters = [cluster];
     await cluster.api.apply(...COMMON_OBJECTS);
-    for (const workload of cluster.workloads) await cluster.api.deploy(workload);
+    await this.deploy(cluster.api, cluster.workloads);
     await this.settle(cluster, { fate: "untouched" });
   }
 
   private async take(step: Step): Promise<void> {
     const { action, target } = step;
-    for (const each of this.clusters) {
-      for (const server of each.servers) setAttributes(server);
-      each.servers = each.servers.map(observe);
-    }
+    for (const each of this.clusters)
+      each.servers = await Promise.all(each.servers.map((server) => this.servers.write(each.api, server)));
     const cluster = this.clusters[isStop(action) ? 0 : this.clusters.length - 1];
     await this.arrange(cluster, step);
 
     if (isStop(action)) return this.restart(action, step.circumstance === "during a power-off");
+    if (isLauncherStop(action)) return this.restartLaunchers(cluster, action.startsWith("SIGHUP") ? "HUP" : "KILL");
     if (isOtherHelper(action)) return this.killOtherHelper(cluster, action);
     if (isPodHelper(action)) return this.killPodHelper(cluster, action, target);
     if (action === "rollout") return this.rollOut(cluster, target);
@@ -145,7 +172,7 @@ export class Driver {
   }
 
   /** Brings about the step's circumstance. */
-  private async arrange(cluster: Cluster, { circumstance, target }: Step): Promise<void> {
+  private async arrange(cluster: Cluster, { action, circumstance, target }: Step): Promise<void> {
     const { api } = cluster;
     if (circumstance === "during a freeze")
       await api.control("POST", `faults?freeze=pod/${this.serversIn(cluster, target)[0].pod.name}`);
@@ -153,7 +180,8 @@ export class Driver {
     if (circumstance === "during a first start") {
       const { latecomer } = this.scenario;
       cluster.workloads = [...cluster.workloads, latecomer];
-      await api.deploy(latecomer);
+      this.mayBeIncomplete = !waitsForFirstStart(action);
+      await this.deploy(api, [latecomer]);
       await eventually(async () => {
         const { metadata } = await api.podOf(latecomer);
         const { text } = await api.control("POST", `logs?object=pod/${metadata?.name}&container=main`);
@@ -164,9 +192,19 @@ export class Driver {
       let isOver = false;
       // The stop may cut this request off.
       void Promise.allSettled([api.control("POST", "forks")]).then(() => (isOver = true));
-      while (!isOver && !this.machine.processes().some(({ isStopped }) => isStopped))
-        await new Promise((resolve) => setTimeout(resolve, 5));
+      // Simulated programs are not paused, so the stop just races with their copy.
+      const hasBegun = () =>
+        this.scenario.kind === SIMULATED || this.machine.processes().some(({ isStopped }) => isStopped);
+      do await new Promise((resolve) => setTimeout(resolve, 5));
+      while (!isOver && !hasBegun());
     }
+  }
+
+  /** Only a process that seems idle, and whose probe does not tell better, may get a notice instead of being awaited. */
+  private readNotices(text: string): void {
+    const { database, firstStart, probe } = this.scenario.latecomer;
+    if (!database && firstStart === "sleeps" && probe !== "accurate")
+      this.mayBeIncomplete ||= FIRST_START_NOTICE.test(text);
   }
 
   private serversIn({ servers }: Cluster, target: string | undefined): Observation[] {
@@ -184,7 +222,7 @@ export class Driver {
       if (pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded") {
         if (fate !== "crashed" || workload.restartPolicy !== "Never") throw new FinalError(describePod(pod));
         // That is what the restart policy asks for, so the test does what its user would.
-        await this.recreate(api, workload);
+        await api.rollOut(workload);
       }
       for (const { name, restartCount } of statusesOf(pod)) {
         const replaced = ended?.find(
@@ -196,12 +234,11 @@ export class Driver {
       demand(isReady(pod), describePod(pod));
       const servers: Observation[] = [];
       for (const name of serversOf(workload)) {
-        const run = await api.runOf(pod, name);
-        const process = findServers(this.machine).get(run);
-        demand(process && !ended?.some((each) => each.run === run), `${run} of ${workload.name} is not replaced`);
         const { restartCount = 0 } = statusesOf(pod).find((each) => each.name === name) ?? {};
         const identity = { name: pod.metadata?.name ?? "", uid: pod.metadata?.uid ?? "" };
-        servers.push(observe({ workload, name, pod: identity, restartCount, run, process }));
+        const server = await this.servers.find(api, pod, { workload, name, pod: identity, restartCount });
+        demand(!ended?.some(({ run }) => run === server.run), `${server.run} of ${workload.name} is not replaced`);
+        servers.push(server);
       }
       // The status may have been that of an earlier run, which the kubelet had not yet seen end.
       const { metadata } = await api.podOf(workload);
@@ -211,8 +248,20 @@ export class Driver {
   }
 
   private check(server: Observation, expectation: Expectation | undefined, place: string): void {
-    const problems = [...checkServer(server), ...(expectation ? checkStep(expectation, server) : [])];
+    const mayBeIncomplete = this.mayBeIncomplete && server.workload === this.scenario.latecomer;
+    const problems = [...checkServer(server, mayBeIncomplete), ...(expectation ? checkStep(expectation, server) : [])];
     this.complain(problems, `${server.workload.name}/${server.name}${place}: `);
+  }
+
+  /** `why` and `check` warn of a simulated database exactly while its data is incomplete. */
+  private async checkWarnings(api: Api, { pod, stores: [{ isInitialised }] }: Observation): Promise<void> {
+    const warnings = {
+      why: INCOMPLETE_DATA_WARNING.test(await api.why({ metadata: pod })),
+      check: JSON.stringify(await api.control("POST", "check")).includes("IncompleteData"),
+    };
+    for (const [command, warns] of Object.entries(warnings))
+      if (warns === isInitialised)
+        this.complain([`${command} ${warns ? "warns of complete" : "does not warn of incomplete"} data`]);
   }
 
   /** Waits until all workloads are ready, and compares their data with what they had before the step. */
@@ -225,6 +274,7 @@ export class Driver {
         const before = find(own.copy?.before ?? cluster.servers, server);
         const sourceAfterwards = find(own.copy?.afterwards, server);
         this.check(server, before && { ...own, before, sourceAfterwards }, cluster.forkId ? " in a fork" : "");
+        if (workload.database && workload === this.scenario.latecomer) await this.checkWarnings(cluster.api, server);
         servers.push(server);
       }
     }
@@ -255,17 +305,18 @@ export class Driver {
   }
 
   private async copying<T>(cluster: Cluster, makeCopy: () => Promise<T>): Promise<Copy & { result: T }> {
-    const before = cluster.servers.map(observe);
+    const before = cluster.servers.map(this.servers.refresh);
     const result = await makeCopy();
-    return { before, afterwards: before.map(observe), result };
+    return { before, afterwards: before.map(this.servers.refresh), result };
   }
 
   private async fork(parent: Cluster): Promise<void> {
     const { result, ...copy } = await this.copying(parent, () => parent.api.control("POST", "forks"));
+    this.readNotices(String(result.notices));
     const { workloads, volumeSnapshot } = parent;
     const fork = { api: new Api(result), forkId: result.id, workloads, volumeSnapshot, servers: [] };
     this.clusters.push(fork);
-    await this.settle(fork, { fate: "resumed", copy });
+    await this.settle(fork, { fate: "resumed", copy, hasSaved: this.scenario.kind === SIMULATED });
   }
 
   private async deleteFork(cluster: Cluster): Promise<void> {
@@ -286,7 +337,10 @@ export class Driver {
     const { name, workloads, volumeSnapshot, ...copy } = cluster.snapshot ?? (await this.snapshot(cluster));
     await cluster.api.control("POST", `snapshots/restore?name=${name}`);
     Object.assign(cluster, { workloads, volumeSnapshot } satisfies Contents);
-    await this.settle(cluster, { fate: "resumed", copy, ended: cluster.servers });
+    await this.launchers?.stop("TERM", workloads);
+    this.readNotices(this.mockube.output());
+    const hasSaved = this.scenario.kind === SIMULATED;
+    await this.settle(cluster, { fate: "resumed", copy, hasSaved, ended: cluster.servers });
   }
 
   private async takeVolumeSnapshot(cluster: Cluster): Promise<NonNullable<Cluster["volumeSnapshot"]>> {
@@ -309,9 +363,12 @@ export class Driver {
 
   /** Starts a server on a copy of the database's claim. Without `earlier`, that copy is made now. */
   private async readClaim(cluster: Cluster, dataSource: object, earlier?: Copy): Promise<void> {
-    const reader = readerOf(this.workload("db"), "reader");
+    const reader: Workload = {
+      ...readerOf(this.workload("db"), "reader"),
+      ...(this.scenario.replacesWorkloads && { kind: "Deployment", restartPolicy: "Always" }),
+    };
     const { result: servers, ...now } = await this.copying(cluster, async () => {
-      await cluster.api.deploy(reader, dataSource);
+      await this.deploy(cluster.api, [reader], dataSource);
       return this.awaitServers(cluster.api, reader, { fate: "replaced" });
     });
     const copy = earlier ?? now;
@@ -320,14 +377,15 @@ export class Driver {
       const [before, sourceAfterwards] = [find(copy.before, source), find(copy.afterwards, source)];
       this.check(server, before && { fate: "replaced", before, sourceAfterwards }, "");
     }
-    await cluster.api.delete("pod/reader");
+    await cluster.api.delete(`${reader.kind.toLowerCase()}/reader`);
     await cluster.api.delete("pvc/reader");
+    await this.launchers?.stop("TERM", cluster.workloads);
   }
 
   private async thaw(cluster: Cluster, target: string): Promise<void> {
     const alive = findServers(this.machine);
     for (const { run } of this.serversIn(cluster, target))
-      if (!alive.get(run)?.isStopped) this.complain([`the copy has ended the freeze of ${target}`]);
+      if (alive.get(run)?.isStopped === false) this.complain([`the copy has ended the freeze of ${target}`]);
     await cluster.api.endFaults();
   }
 
@@ -342,7 +400,12 @@ export class Driver {
   /** Kills the containers of the target, or else the node. */
   private async crash(cluster: Cluster, target: string | undefined): Promise<void> {
     const ended = this.serversIn(cluster, target);
-    if (target) await cluster.api.control("POST", `faults?kill=pod/${ended[0].pod.name}`);
+    if (isLocal(this.scenario.kind))
+      await this.machine.signal(
+        "KILL",
+        ended.map((server) => processOf(this.machine, server)),
+      );
+    else if (target) await cluster.api.control("POST", `faults?kill=pod/${ended[0].pod.name}`);
     else {
       await this.powerOff(cluster);
       await cluster.api.endFaults();
@@ -350,20 +413,19 @@ export class Driver {
     await this.settle(cluster, { fate: "crashed", target, ended });
   }
 
-  private async recreate(api: Api, workload: Workload): Promise<void> {
-    await api.delete(`pod/${workload.name}`);
-    await api.apply(workloadObject(workload));
+  private async restartLaunchers(cluster: Cluster, signal: string): Promise<void> {
+    await this.launchers?.stop(signal);
+    await this.launchers?.start(cluster.api, cluster.workloads);
+    await this.settle(cluster, { fate: "replaced", hasSaved: signal !== "KILL", ended: cluster.servers });
   }
 
   private async rollOut(cluster: Cluster, target: string): Promise<void> {
-    const workload = this.workload(target);
-    if (workload.kind === "Pod") await this.recreate(cluster.api, workload);
-    else await cluster.api.apply(workloadObject(workload, ++this.lastId));
+    await cluster.api.rollOut(this.workload(target));
     await this.settle(cluster, { fate: "replaced", target, hasSaved: true, ended: cluster.servers });
   }
 
   private async killHelpers(role: PodHelper | OtherHelper, server: Observation): Promise<void> {
-    const helpers = findHelpers(this.machine, role, this.mockube.process, server.process);
+    const helpers = findHelpers(this.machine, role, this.mockube.process, processOf(this.machine, server));
     demand(helpers.length > 0, `the test cannot find the ${role}`);
     await this.machine.signal("KILL", helpers);
   }
@@ -396,23 +458,57 @@ export class Driver {
   private async restart(how: Stop, hasCrashed: boolean): Promise<void> {
     const [cluster] = this.clusters;
     const problems = await this.mockube.stop(how);
-    this.complain(problems.map((problem) => `${problem}\n${this.mockube.command.output()}`));
+    this.complain(problems.map((problem) => `${problem}\n${this.mockube.output()}`));
+    this.readNotices(this.mockube.output());
     for (const { api } of this.clusters) api.close();
     await this.awaitNone(() => leftoversAfterStop(this.machine));
 
-    const lacksImage = how === "down without the image";
-    if (lacksImage) await this.machine.removeImage();
-    this.mockube = await Mockube.start(this.machine, this.cli);
-    cluster.api = this.mockube.api;
-    this.clusters = [cluster];
-    await cluster.api.endFaults();
-    if (lacksImage) {
-      await eventually(async () => {
-        const text = await cluster.api.why(await cluster.api.podOf(this.workload("db")));
-        demand(text.includes("server:1"), `why does not name the missing image: ${text}`);
-      });
-      await this.machine.addImage();
-    }
-    await this.settle(cluster, hasCrashed ? { fate: "crashed" } : { fate: "resumed", hasSaved: isGraceful(how) });
+    this.launchers?.forget();
+
+    const start = async (): Promise<void> => {
+      this.mockube = await Mockube.start(this.machine, this.cli, this.scenario);
+      cluster.api = this.mockube.api;
+      this.clusters = [cluster];
+      await cluster.api.endFaults();
+    };
+    if (how === "down without the image") await this.withoutImage(start);
+    else if (how === "down without the volumes") await this.withoutVolumes(start);
+    else await start();
+    await this.launchers?.start(cluster.api, cluster.workloads);
+    const fate = this.launchers ? "replaced" : "resumed";
+    await this.settle(cluster, hasCrashed ? { fate: "crashed" } : { fate, hasSaved: isGraceful(how) });
+  }
+
+  private awaitExplanation(expected: RegExp): Promise<void> {
+    const { api } = this.mockube;
+    return eventually(async () => {
+      const pod = await api.podOf(this.workload("db"));
+      // A power-off has ended a pod that never restarts.
+      if (pod.status?.phase === "Failed") return;
+      const text = await api.why(pod);
+      demand(expected.test(text) && !isReady(pod), `why does not match ${expected}: ${text}`);
+    });
+  }
+
+  private async withoutImage(start: () => Promise<void>): Promise<void> {
+    await this.machine.run("podman", "rmi", "--all", "--force");
+    await start();
+    await this.awaitExplanation(/server:1/);
+    await this.addImage();
+  }
+
+  /** As if `volumes/` were the mount point of a disk that is mounted too late. */
+  private async withoutVolumes(start: () => Promise<void>): Promise<void> {
+    const [volumes, disk] = [path.join(this.machine.state, "volumes"), path.join(this.machine.folder, "disk")];
+    renameSync(volumes, disk);
+    await this.machine.run("mkdir", volumes);
+    await start();
+    await eventually(
+      () => demand(/missing.*default\/db/.test(this.mockube.output()), "up does not name the missing volume"),
+      WAIT_MS,
+    );
+    await this.awaitExplanation(/missing/);
+    rmSync(volumes, { recursive: true });
+    renameSync(disk, volumes);
   }
 }

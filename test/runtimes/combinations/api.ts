@@ -1,8 +1,9 @@
 /** The requests that the test sends to a cluster or a fork. */
-import type { ContainerStatus, Pod } from "../../../../api/kinds/schema/api/core.v1.js";
-import { HttpClient, type Json } from "../../../support/http.js";
+import { randomUUID } from "node:crypto";
+import type { ContainerStatus, Pod } from "../../../api/kinds/schema/api/core.v1.js";
+import { HttpClient, type Json } from "../../support/http.js";
 import type { Workload } from "./generate.js";
-import { claimObject, PORTS, type ServerName, workloadObject } from "./manifests.js";
+import { claimObject, workloadObject } from "./manifests.js";
 
 /** Leaves room for the back-off after several crashes of one container, on a busy machine. */
 const PATIENCE_MS = 150_000;
@@ -10,13 +11,13 @@ const PATIENCE_MS = 150_000;
 /** Repeats an attempt until it does not throw. After `timeoutMs`, rejects with the last error. */
 export async function eventually<T>(attempt: () => T | Promise<T>, timeoutMs = PATIENCE_MS): Promise<T> {
   const deadline = Date.now() + timeoutMs;
-  for (;;) {
+  for (let pauseMs = 50; ; pauseMs = Math.min(pauseMs * 1.4, 700)) {
     try {
       return await attempt();
     } catch (error) {
       if (error instanceof FinalError || Date.now() > deadline) throw error;
     }
-    await new Promise((resolve) => setTimeout(resolve, 100));
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
   }
 }
 
@@ -76,6 +77,12 @@ export class Api {
     return this.apply(...claims, workloadObject(workload));
   }
 
+  /** Replaces the workload's pod. */
+  async rollOut(workload: Workload): Promise<void> {
+    if (workload.kind === "Pod") await this.delete(`pod/${workload.name}`);
+    await this.apply(workloadObject(workload, randomUUID()));
+  }
+
   /** Resolves once the object has gone. */
   async delete(object: string): Promise<void> {
     await this.control("POST", `objects/delete?object=${object}`);
@@ -94,11 +101,17 @@ export class Api {
     return items[0];
   }
 
-  /** Asks a server for the name of its run. */
-  async runOf(pod: Pod, server: ServerName): Promise<string> {
-    const url = `http://${pod.status?.podIP}:${PORTS[server]}/run`;
+  /** Returns the output of a shell script, which must succeed. */
+  async exec(pod: string, script: string): Promise<string> {
+    const command = `command=sh&command=-ec&command=${encodeURIComponent(script)}`;
+    const { code, stdout, stderr } = await this.control("POST", `exec?object=pod/${pod}&${command}`);
+    demand(code === 0, `a command in ${pod} exited with ${code}: ${stderr}`);
+    return stdout;
+  }
+
+  async fetch(url: string): Promise<string> {
     const { body } = await this.control("POST", `fetch?url=${url}&within=5s`);
-    return Buffer.from(body, "base64").toString().trim();
+    return Buffer.from(body, "base64").toString();
   }
 
   async why({ metadata }: Pod): Promise<string> {

@@ -1,6 +1,6 @@
-/** What docs/reference/real-images.md promises about a server's data. Each function returns the promises that are broken. */
+/** What the documentation promises about a server's data. Each function returns the promises that are broken. */
 import { ADDED_ADDRESS, SHARED_MEMORY_FILE, type Store } from "./manifests.js";
-import type { Observation, StoreContents, Writes } from "./observe.js";
+import type { Observation, StoreContents, Writes } from "./servers.js";
 
 /**
  * What a step does to a pod. One that is `resumed` runs again after a copy or a restart of the cluster. In one that has
@@ -34,9 +34,9 @@ function* checkInstants({ stores, run: current }: Observation): Generator<string
 }
 
 /** These hold for every server that is ready. */
-export function* checkServer(server: Observation): Generator<string> {
+export function* checkServer(server: Observation, mayBeIncomplete: boolean): Generator<string> {
   for (const { store, journal, isInitialised } of server.stores) {
-    if (!isInitialised) yield `ready, although the first start in its ${store} was cut short`;
+    if (!isInitialised && !mayBeIncomplete) yield `ready, although the first start in its ${store} was cut short`;
     const runs = journal.map(({ run }) => run);
     const overtaken = runs.find((run, index) => runs.lastIndexOf(run) !== index);
     if (overtaken) yield `two writers: ${overtaken} wrote to the ${store} after another run had begun`;
@@ -45,9 +45,9 @@ export function* checkServer(server: Observation): Generator<string> {
 
   // A sidecar may start before the other init containers.
   const initContainers = server.name === "main" ? server.workload.initContainers : [];
-  if (initContainers.includes("network") && !server.addresses.includes(ADDED_ADDRESS))
+  if (initContainers.includes("network") && !server.addresses?.includes(ADDED_ADDRESS))
     yield "started without the address that its init container added";
-  if (initContainers.includes("shm") && !server.sharedMemory.includes(SHARED_MEMORY_FILE))
+  if (initContainers.includes("shm") && !server.sharedMemory?.includes(SHARED_MEMORY_FILE))
     yield "started without its init container's file in /dev/shm";
 }
 
@@ -60,13 +60,15 @@ function keptStores({ fate, before }: Expectation, after: Observation): Store[] 
 function* checkStore(expectation: Expectation, old: StoreContents, now: StoreContents): Generator<string> {
   const { fate, before, hasSaved } = expectation;
   const { store } = now;
-  const lost = runsOf(old.table).find((run) => countOf(now.table, run) < countOf(old.table, run));
+  const durable = runsOf(old.table).filter((run) => hasSaved || !before.isInMemory || run !== before.run);
+  const lost = durable.find((run) => countOf(now.table, run) < countOf(old.table, run));
   if (lost) {
     yield `lost writes: the ${store} has ${countOf(now.table, lost)} of the ${countOf(old.table, lost)} that ${lost} acknowledged`;
     return;
   }
-  for (const run of [...old.saved, ...(hasSaved ? [before.run] : [])])
-    if (!now.saved.includes(run)) yield `lost save: the ${store} lacks what ${run} saves at its stop signal`;
+  for (const run of [...(old.saved ?? []), ...(hasSaved ? [before.run] : [])])
+    if (now.saved && !now.saved.includes(run))
+      yield `lost save: the ${store} lacks what ${run} saves at its stop signal`;
   for (const [file, description] of Object.entries(old.files))
     if (now.files[file] !== description)
       yield `changed file: ${file} in the ${store} was "${description}", and is "${now.files[file]}"`;
@@ -83,8 +85,8 @@ function* checkCopy(source: Observation, copy: Observation, { store, table, save
   for (const run of runsOf(table))
     if (run !== copy.run && countOf(table, run) > countOf(limit?.table ?? [], run))
       yield `later writes: the copy of the ${store} has writes of ${run} that its source did not have`;
-  for (const run of saved)
-    if (!limit?.saved.includes(run)) yield `later writes: the copy of the ${store} has what ${run} saved afterwards`;
+  for (const run of saved ?? [])
+    if (!limit?.saved?.includes(run)) yield `later writes: the copy of the ${store} has what ${run} saved afterwards`;
 }
 
 export function* checkStep(expectation: Expectation, after: Observation): Generator<string> {

@@ -1,9 +1,11 @@
 /** Finds servers and mockube's helpers by their place in the process tree, and by what they hold. */
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { WORK_FOLDER_PREFIX } from "../../../../runtimes/oci/names.js";
+import { WORK_FOLDER_PREFIX } from "../../../runtimes/oci/names.js";
 import type { OtherHelper, PodHelper } from "./generate.js";
-import { type Machine, type MachineProcess, readLink } from "./machine.js";
+import { readLink } from "./isolated-machine.js";
+import type { Machine, MachineProcess } from "./machine.js";
+import type { Server } from "./servers.js";
 
 function isProcessOne({ folder }: MachineProcess): boolean {
   try {
@@ -17,9 +19,15 @@ function isProcessOne({ folder }: MachineProcess): boolean {
 export function findServers(machine: Machine): Map<string, MachineProcess> {
   const servers = machine
     .processes()
-    .filter((process) => process.args[1] === "/scripts/server.sh" && process.args[2].startsWith("run-"))
-    .filter(isProcessOne);
-  return new Map(servers.map((server) => [server.args[2], server]));
+    .filter(({ args }) => args[1]?.endsWith("/server.sh") && args[2].startsWith("run-"));
+  // A subshell has the same command line, so the oldest process wins.
+  return new Map(servers.reverse().map((server) => [server.args[2], server]));
+}
+
+export function processOf(machine: Machine, { run, workload, name }: Server): MachineProcess {
+  const process = findServers(machine).get(run);
+  if (!process) throw new Error(`${run} of ${workload.name}/${name} has ended`);
+  return process;
 }
 
 const shares = (namespace: string, a: MachineProcess, b: MachineProcess): boolean =>
