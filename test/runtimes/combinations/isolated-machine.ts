@@ -40,7 +40,7 @@ export class IsolatedMachine extends Machine {
   ) {
     super(parent);
     const { folder } = this;
-    const storage = `[storage]\ndriver = "overlay"\ngraphroot = "${this.store}"\nrunroot = "${folder}/run"\n`;
+    const storage = `[storage]\ndriver = "overlay"\ngraphroot = "${this.store}"\nrootless_storage_path = "${this.store}"\nrunroot = "${folder}/run"\n`;
     const engine = readFileSync(path.join(parent, user, "containers.conf"), "utf8");
     this.env.CONTAINERS_STORAGE_CONF = this.write("storage.conf", storage);
     this.env.CONTAINERS_CONF = this.write(

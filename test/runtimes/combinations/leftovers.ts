@@ -44,7 +44,7 @@ export function leftoversWhileRunning(machine: Machine, inventory: Inventory): s
     ...beyond(inventory.pods, "folders of sandboxes", startingWith("pod-", work)),
     ...beyond(inventory.pods, "mounts of sandboxes", sharedMemories),
     ...unowned("pods", inventory.podUids),
-    ...unowned("volumes", [...inventory.volumes, VOLUME_SNAPSHOT_PREFIX]),
+    ...unowned("volumes", [...inventory.volumes, VOLUME_SNAPSHOT_PREFIX, ".disks"]),
     ...beyond(inventory.volumeSnapshots, "folders of VolumeSnapshots", volumeSnapshots),
   ];
 }

@@ -51,11 +51,10 @@ const mountsOf = ({ volumes, database }: Workload) => [
 
 const toEnv = (variables: object) => Object.entries(variables).map(([name, value]) => ({ name, value: String(value) }));
 
-function probeOf({ probe, isReal }: Workload, port: number, ping: string): object | undefined {
+function probeOf({ probe, database }: Workload, port: number, ping: string): object | undefined {
   if (probe === "missing") return undefined;
   if (probe === "accurate") return { tcpSocket: { port }, periodSeconds: 1, timeoutSeconds: 30 };
-  // Each command in a real container starts runc.
-  return { exec: { command: ["sh", "-c", ping] }, periodSeconds: isReal ? 5 : 1, timeoutSeconds: 30 };
+  return { exec: { command: ["sh", "-c", ping] }, periodSeconds: database ? 2 : 20, timeoutSeconds: 30 };
 }
 
 function simulatedServer(workload: Workload, database: DatabaseName): object {
@@ -83,6 +82,8 @@ function server(workload: Workload, name: ServerName): object {
     STOP_SIGNALS: workload.handlesSigterm ? "USR1 TERM" : "USR1",
     FIRST_START: workload.firstStart,
     FIRST_START_SECONDS: workload.firstStartSeconds,
+    // One server writes so often that it would tear a copy that did not pause it.
+    PAUSE_SECONDS: workload.name === "db" && name === "main" ? 0.01 : 0.2,
     RECOVERY_SECONDS: workload.recoverySeconds,
     SAVE_SECONDS: name === "main" ? workload.saveSeconds : 0,
   };

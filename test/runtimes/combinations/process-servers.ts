@@ -1,6 +1,6 @@
 /** Reads what server.sh has, through its root in /proc. That needs nothing from mockube, and also works during a freeze. */
 import { execFileSync } from "node:child_process";
-import { existsSync, lstatSync, readFileSync } from "node:fs";
+import { existsSync, lstatSync, readFileSync, type Stats } from "node:fs";
 import path from "node:path";
 import type { Machine, MachineProcess } from "./machine.js";
 import { MOUNT_PATHS, portOf, SERVER_SCRIPT, type Store, storesOf } from "./manifests.js";
@@ -24,13 +24,22 @@ const folderOf = ({ process, name }: LiveServer, store: Store): string =>
 const readLines = (file: string): string[] =>
   existsSync(file) ? readFileSync(file, "utf8").split("\n").slice(0, -1) : [];
 
+/** Starting Perl is costly, and setting an attribute changes the file's ctime. */
+const attributes = new Map<string, string>();
+function readAttribute(file: string, { ino, ctimeMs }: Stats): string {
+  const key = `${file} ${ino} ${ctimeMs}`;
+  const value = attributes.get(key) ?? perl(GET_ATTRIBUTE, file);
+  attributes.set(key, value);
+  return value;
+}
+
 function describeFile(file: string): string {
   const stats = lstatSync(file, { throwIfNoEntry: false });
   if (!stats) return "missing";
   const words = [`mode ${stats.mode.toString(8)}`, `owner ${stats.uid}:${stats.gid}`];
   if (stats.isFile()) words.push(`${stats.size} bytes`);
   if (file.endsWith("/sparse")) words.push(stats.blocks * 512 < stats.size / 2 ? "with holes" : "without holes");
-  if (file.endsWith("/attribute")) words.push(`extended attribute: ${perl(GET_ATTRIBUTE, file)}`);
+  if (file.endsWith("/attribute")) words.push(`extended attribute: ${readAttribute(file, stats)}`);
   return words.join(", ");
 }
 
@@ -61,7 +70,8 @@ function observe(server: LiveServer): Observation {
 /** Sets the extended attributes on behalf of the server. */
 function setAttributes(server: LiveServer): void {
   const files = storesOf(server.workload).map((store) => `${folderOf(server, store)}/attribute`);
-  if (server.workload.files.includes("attribute")) perl(SET_ATTRIBUTE, ...files.filter((file) => existsSync(file)));
+  const bare = files.filter((file) => existsSync(file) && readAttribute(file, lstatSync(file)) === "none");
+  if (bare.length > 0) perl(SET_ATTRIBUTE, ...bare);
 }
 
 export function processServers(machine: Machine): Servers {

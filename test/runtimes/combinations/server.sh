@@ -87,7 +87,7 @@ else
 fi
 until [ -n "$is_stopping" ]; do
   write "$@"
-  pause 0.01
+  pause "$PAUSE_SECONDS"
 done
 
 trap '' TERM USR1
