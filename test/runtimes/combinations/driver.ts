@@ -154,7 +154,7 @@ export class Driver {
     await this.arrange(cluster, step);
 
     if (isStop(action)) return this.restart(action, step.circumstance === "during a power-off");
-    if (isLauncherStop(action)) return this.restartLaunchers(cluster, action.startsWith("SIGHUP") ? "HUP" : "KILL");
+    if (isLauncherStop(action)) return this.restartLaunchers(cluster, action.startsWith("SIGTERM") ? "TERM" : "KILL");
     if (isOtherHelper(action)) return this.killOtherHelper(cluster, action);
     if (isPodHelper(action)) return this.killPodHelper(cluster, action, target);
     if (action === "rollout") return this.rollOut(cluster, target);

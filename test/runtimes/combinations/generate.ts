@@ -54,7 +54,7 @@ const POD_HELPERS = [
 ] as const;
 /** Containers may outlive these. */
 const OTHER_HELPERS = ["shim's parent", "work folder's holder", "image's holder", "router's helpers"] as const;
-const LAUNCHER_STOPS = ["SIGHUP to mockube run", "SIGKILL to mockube run"] as const;
+const LAUNCHER_STOPS = ["SIGTERM to mockube run", "SIGKILL to mockube run"] as const;
 const CRASHES = ["kill", "power-off", ...POD_HELPERS] as const;
 
 export type Stop = (typeof STOPS)[number];
@@ -92,9 +92,6 @@ export interface Scenario {
   readonly steps: readonly Step[];
 }
 
-/** The seeds 1 to 4 together have every action, and so do 5 to 8, and so on. */
-const SEEDS_PER_ROUND = 4;
-
 const pick = <T>(random: Random, values: readonly T[]): T => values[Math.floor(random() * values.length)];
 const someOf = <T>(random: Random, values: readonly T[]): T[] => values.filter(() => random() < 0.5);
 const shuffled = <T>(random: Random, values: readonly T[]): T[] =>
@@ -103,21 +100,28 @@ const shuffled = <T>(random: Random, values: readonly T[]): T[] =>
     .sort((a, b) => a.rank - b.rank)
     .map(({ value }) => value);
 
-/** Deals each group of actions like cards, so that no seed gets all the crashes and their growing back-off. */
+/**
+ * Deals each group of actions like cards, so that no seed gets all the crashes and their growing back-off. A round of
+ * consecutive seeds has every action.
+ */
 function dealActions(kind: Kind, seed: number): Action[] {
-  const random = seededRandom(-Math.ceil(seed / SEEDS_PER_ROUND));
+  const isPossible = (action: Action): boolean =>
+    isPodHelper(action) || isOtherHelper(action) ? kind === REAL : supports(kind, action);
+  // Without real images, starting mockube is most of a seed's cost. So each gets one stop, and the copies are dealt twice.
+  const seedsPerRound = kind === REAL ? 4 : STOPS.filter(isPossible).length;
+  const copies = [...COPIES, "fork", "restore"] as const;
   const groups: (readonly Action[])[] = [
-    [...COPIES, "fork", "restore"],
+    copies,
     STOPS,
     [...CRASHES, "rollout"],
     OTHER_HELPERS,
     LAUNCHER_STOPS,
     ["rollout", "delete fork"],
+    kind === REAL ? [] : copies,
   ];
-  const deck = groups
-    .flatMap((group) => shuffled(random, group))
-    .filter((action) => (isPodHelper(action) || isOtherHelper(action) ? kind === REAL : supports(kind, action)));
-  return deck.filter((_, index) => index % SEEDS_PER_ROUND === seed % SEEDS_PER_ROUND);
+  const random = seededRandom(-Math.ceil(seed / seedsPerRound));
+  const deck = groups.flatMap((group) => shuffled(random, group)).filter(isPossible);
+  return deck.filter((_, index) => index % seedsPerRound === seed % seedsPerRound);
 }
 
 function circumstancesOf(kind: Kind, action: Action): Circumstance[] {

@@ -34,7 +34,7 @@ export function supports(kind: Kind, feature: Action | InitContainer): boolean {
     case "SIGTERM to all":
     case "SIGHUP to all":
       return kind !== SIMULATED;
-    case "SIGHUP to mockube run":
+    case "SIGTERM to mockube run":
     case "SIGKILL to mockube run":
       return kind.runtime === "run";
     case "sidecar":

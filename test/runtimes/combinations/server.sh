@@ -45,7 +45,7 @@ fi
 for folder in $new; do
   cd "$folder"
   # A copy spends some time on this file, between the journal and the table.
-  [ "${folder%/claim/main}" = "$folder" ] || dd if=/dev/urandom of=pages bs=1M count=16 2>/dev/null
+  [ "${folder%/claim/main}" = "$folder" ] || dd if=/dev/urandom of=pages bs=1M count=8 2>/dev/null
   for file in $FILES; do
     case $file in
     sparse) truncate -s 32M sparse && echo end >>sparse ;;
