@@ -170,7 +170,7 @@ function generateWorkload(
     firstStartSeconds: 0,
     recoverySeconds: 0,
     // A quick stop gives a container two seconds, and a local program never gets more.
-    saveSeconds: pick(random, isReal ? [0, 0, 2.5] : [0, 0.5, 0.5]),
+    saveSeconds: pick(random, isReal ? [0, 0, 2.5] : [0.3, 0.6]),
   };
 }
 
@@ -196,7 +196,9 @@ function generateWorkloads(
     recoverySeconds: pick(random, [0, 1]),
   };
   const latecomer = { ...create("late"), firstStartSeconds: 4 };
-  if (setup.kind !== SIMULATED) return { workloads: [db, app], latecomer };
+  // Most local programs need another Node process, which makes them costly.
+  if (isLocal(setup.kind)) return { workloads: [db], latecomer };
+  if (setup.kind === REAL) return { workloads: [db, app], latecomer };
 
   const sql = ["PostgreSQL", pick(random, ["MySQL", "MariaDB"] as const)] as const;
   const redis = (["Redis", "Redis with appendonly", "Redis", "Redis with CONFIG SET"] as const)[seed % 4];
@@ -221,7 +223,7 @@ export function generate(kind: Kind, seed: number): Scenario {
     if (actions.includes(use)) actions.splice(Math.floor(random() * (actions.indexOf(use) + 1)), 0, take);
 
   const setup = { kind, replacesWorkloads: kind.runtime === "run" && seed % 3 !== 2 };
-  const workloads = generateWorkloads(random, setup, seed, actions.includes("node's holder"));
+  const { workloads, latecomer } = generateWorkloads(random, setup, seed, actions.includes("node's holder"));
 
   const candidates = [...actions.keys()].filter((index) => concernsFirstStart(kind, actions[index]));
   const firstStartIndex = pick(random, candidates);
@@ -231,9 +233,9 @@ export function generate(kind: Kind, seed: number): Scenario {
     const other = random() < 0.5 ? pick(random, circumstancesOf(kind, action)) : undefined;
     const circumstance = index === firstStartIndex ? "during a first start" : other;
     const needsDb = ["node's holder", "clone", "take VolumeSnapshot", "use VolumeSnapshot"].includes(action);
-    return { action, target: needsDb ? "db" : pick(random, ["db", "app"]), circumstance };
+    return { action, target: needsDb ? "db" : pick(random, workloads).name, circumstance };
   });
-  return { ...setup, ...workloads, steps };
+  return { ...setup, workloads, latecomer, steps };
 }
 
 export function describeStep({ action, target, circumstance }: Step): string {
