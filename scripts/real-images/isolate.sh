@@ -44,5 +44,7 @@ for archive in "$built"/images/*.tar; do
   [[ $name = *+* ]] || name=docker.io/library/$name
   podman import --quiet "${changes[@]/#/--change=}" - "${name//+//}" <"$archive" >/dev/null
 done
+# The tests also run this BusyBox as a local program.
+tar -C "$private" -x ./bin <"$built/images/small:1.tar"
 podman push --quiet --tls-verify=false docker.io/library/small:1 docker://127.0.0.1:5000/library/small:1
 "$@"
