@@ -75,6 +75,7 @@ export class Driver {
   /** The cluster, its fork, and that fork's fork. */
   private clusters: Cluster[] = [];
   private lastId = 0;
+  private readonly killedPids: number[] = [];
   private readonly servers: Servers;
   private readonly launchers: Launchers | undefined;
   /** Whether the latecomer's first start was cut in a way that the contract allows. */
@@ -101,7 +102,7 @@ export class Driver {
       }
       this.report.push("down --delete");
       this.complain(await this.mockube.down("--delete", "--yes"));
-      await this.awaitNone(() => leftoversAfterStop(this.machine));
+      await this.awaitNone(() => leftoversAfterStop(this.machine, this.killedPids));
       if (existsSync(this.machine.state)) this.complain(["left behind: the state folder"]);
     } catch (error) {
       this.complain([`cannot continue: ${(error as Error).message}`]);
@@ -461,7 +462,9 @@ export class Driver {
     this.complain(problems.map((problem) => `${problem}\n${this.mockube.output()}`));
     this.readNotices(this.mockube.output());
     for (const { api } of this.clusters) api.close();
-    await this.awaitNone(() => leftoversAfterStop(this.machine));
+    // Only real images have a helper that removes a fork's files. Otherwise, that is left to some later process.
+    if (how === "kill -9" && this.scenario.kind !== REAL) this.killedPids.push(this.mockube.process.pid);
+    await this.awaitNone(() => leftoversAfterStop(this.machine, this.killedPids));
 
     this.launchers?.forget();
 

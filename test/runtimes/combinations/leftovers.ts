@@ -49,9 +49,9 @@ export function leftoversWhileRunning(machine: Machine, inventory: Inventory): s
   ];
 }
 
-export const leftoversAfterStop = (machine: Machine): string[] => [
+export const leftoversAfterStop = (machine: Machine, killedPids: readonly number[]): string[] => [
   ...machine.processes().map(describe),
   ...machine.mounts().map((point) => `the mount ${point}`),
   ...startingWith(WORK_FOLDER_PREFIX, list(machine.state)),
-  ...list(machine.temporary),
+  ...list(machine.temporary).filter((file) => !killedPids.some((pid) => file.includes(`/mockube-${pid}-`))),
 ];
