@@ -33,8 +33,8 @@ function hasOwnGroup({ pid }: ChildProcess): boolean {
 }
 
 /** Returns a function that stops the forwarding. Where there is no `cat`, as on Windows, every signal is passed on. */
-export function forwardSignals(command: ChildProcess): () => void {
-  const onTerminate = (): void => void command.kill("SIGTERM");
+export function forwardSignals(command: ChildProcess, sigtermAs: NodeJS.Signals = "SIGTERM"): () => void {
+  const onTerminate = (): void => void command.kill(sigtermAs);
   const onInterrupt = async (): Promise<void> => {
     const hasReachedGroup = witness.stop();
     witness = startWitness();

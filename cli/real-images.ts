@@ -30,6 +30,7 @@ export function takePassedConfig(): FlagValues | undefined {
 export async function rerunInUserNamespace(
   { endWithParent }: FlagValues,
   config: FlagValues | undefined,
+  sigtermAs: NodeJS.Signals = "SIGTERM",
 ): Promise<void> {
   const parentPid = process.ppid;
   const { spawnInUserNamespace } = await import("../runtimes/oci/user-namespace.js");
@@ -38,8 +39,8 @@ export async function rerunInUserNamespace(
   const argv = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
   const env = { ...process.env, [CONFIG_VARIABLE]: configFile };
   const child = await spawnInUserNamespace(argv, { stdio: "inherit", env }, warn);
-  const stopForwarding = forwardSignals(child);
-  if (endWithParent) whenOrphaned(() => child.kill("SIGTERM"), parentPid);
+  const stopForwarding = forwardSignals(child, sigtermAs);
+  if (endWithParent) whenOrphaned(() => child.kill(sigtermAs), parentPid);
   const [code, signal] = await once(child, "exit").finally(stopForwarding);
-  process.exitCode = toShellExitCode(code, signal);
+  process.exitCode = toShellExitCode(code, signal === sigtermAs ? "SIGTERM" : signal);
 }

@@ -6,6 +6,12 @@ import { onHangUp } from "./hang-up.js";
  */
 const DEBOUNCE_MS = 500;
 
+/**
+ * How the first process of an unprivileged `up` with real images passes SIGTERM on to the second. systemd signals both,
+ * and on a busy machine the relayed signal can arrive too late to be recognised by its time.
+ */
+export const RELAYED_SIGTERM = "SIGPWR";
+
 interface SignalOptions {
   readonly ignoreCtrlC?: boolean;
   /** Handles the second signal, so that only a third ends the process. It gets the exit code that the signal stands for. */
@@ -25,8 +31,14 @@ export function untilSignal({ ignoreCtrlC = false, onSecond }: SignalOptions = {
       else if (count === 2 && onSecond) onSecond(code);
       else process.exit(code);
     };
+    const terminations = { direct: 0, relayed: 0 };
+    const onTerminate = (way: keyof typeof terminations) => (): void => {
+      const known = Math.max(terminations.direct, terminations.relayed);
+      if (++terminations[way] > known) onSignal(143)();
+    };
     // The exit codes are 128 plus the signal's number, as in a shell.
-    process.on("SIGINT", ignoreCtrlC ? () => {} : onSignal(130)).on("SIGTERM", onSignal(143));
+    process.on("SIGINT", ignoreCtrlC ? () => {} : onSignal(130));
+    process.on("SIGTERM", onTerminate("direct")).on(RELAYED_SIGTERM, onTerminate("relayed"));
     onHangUp(resolve);
   });
 }

@@ -33,6 +33,7 @@ import type { ClusterStatus, StartReport } from "../lifecycle/types.js";
 import { createLog } from "../log.js";
 import { print, printJson, printStderr, warn } from "../print.js";
 import { needsUserNamespace, rerunInUserNamespace } from "../real-images.js";
+import { RELAYED_SIGTERM } from "../signals.js";
 import { createSpinner, type Spinner } from "../spinner.js";
 import { ignoredByExistingCluster, ignoredInMemory } from "./ignored-flags.js";
 import { formatFlags, planUp, type UpFlags, type UpPlan } from "./plan.js";
@@ -65,7 +66,7 @@ async function up(command: Command, launcher: Launcher | undefined): Promise<voi
   }
   if (needsUserNamespace(flags) && !launcher) {
     releaseStartLock();
-    return rerunInUserNamespace(flags, inputs.config);
+    return rerunInUserNamespace(flags, inputs.config, RELAYED_SIGTERM);
   }
 
   const { forKind } = command.opts();

@@ -110,6 +110,16 @@ describe("real images for an unprivileged user", () => {
     expect(await asUser("ls state/pods/*/volumes/data; mockube down --state state --delete -y")).toMatch(/^saved\n/);
   });
 
+  it("stop gracefully if both of mockube's processes get SIGTERM, however late the first passes it on", async () => {
+    const saving = script("trap 'sleep 4; touch /data/saved; exit' USR1; httpd -p 80; sleep 999 & wait");
+    save("app.json", pod("app", { ...SERVING, ...DATA_MOUNT, ...saving }, DATA_VOLUME));
+    const steps = `mockube up --json --state state --port 0 --dns-port 0 --no-page --real-images small --from app.json >both 2>&1 &
+      until grep -qs '"pid"' both; do sleep 0.1; done; ${READY}
+      kill $(grep -oP '"pid": *\\K\\d+' both); until grep -q 'waiting up to' both; do sleep 0.1; done
+      sleep 0.6; kill $!; wait $!; echo $?; ls state/pods/*/volumes/data; mockube down --state state --delete -y`;
+    expect(await asUser(steps)).toMatch(/^0\nsaved\n/);
+  });
+
   it("leave the user's IDs to exec's command and to local programs, and name an ID beyond the range", async () => {
     save("config.json", { realImages: ["small"], run: [{ image: "app", command: ["id", "-u"] }] });
     save("local.json", pod("local", {}, ONCE));
