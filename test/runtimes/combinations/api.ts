@@ -114,7 +114,7 @@ export class Api {
     return Buffer.from(body, "base64").toString();
   }
 
-  async why({ metadata }: Pod): Promise<string> {
+  async why({ metadata }: Pick<Pod, "metadata">): Promise<string> {
     return (await this.control("POST", `why?object=pod/${metadata?.name}`)).text;
   }
 
