@@ -109,6 +109,8 @@ export class ContainerWork {
     this.begin();
     for (let seenCount = 0; seenCount < this.packetCount; ) {
       seenCount = this.packetCount;
+      // Without progress in between, two of these waits would make the cluster look still to a caller.
+      if (this.isAwaited) this.activity.recordProgress(0);
       await this.activity.whenStill("component");
     }
     this.packetCount = 0;

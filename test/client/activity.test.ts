@@ -2,6 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createActivity } from "../../client/component/activity.js";
 import type { ActivityTracker } from "../../client/component/types.js";
+import { ContainerWork } from "../../simulation/kernel/work.js";
 
 async function work(activity: ActivityTracker, turns: number): Promise<void> {
   let isStopped = false;
@@ -30,6 +31,16 @@ describe("a cluster's activity", () => {
     const activity = createActivity();
     activity.begin();
     expect([await activity.whenStill("caller"), await activity.settle({ outsideMs: 0 })]).toEqual([true, false]);
+  });
+
+  it("is not still for a caller while a container waits for more packets", async () => {
+    const activity = createActivity();
+    const still = activity.whenStill("caller");
+    const container = new ContainerWork(activity);
+    void container.awaitPackets();
+    void container.awaitPackets();
+    await still;
+    expect(activity.isBusy).toBe(false);
   });
 
   it("delivers the results of host operations in their order, after all other work", async () => {
