@@ -31,9 +31,13 @@ async function stopComponents(plane: ControlPlane, { shutdown, cutShort }: Runni
   let localExits: Promise<KilledContainer[]> | undefined;
   let uninitialised: FirstStart[] = [];
   const limitMs = limitSeconds(plane) * 1000;
+  const heldExits = pods?.launchers.holdExits();
+  const haveAllExited = (): boolean =>
+    !!heldExits?.pods.size && listFirstRuns(plane).every(({ pod }) => heldExits.pods.has(pod));
   const awaitFirstRuns = async (mustStopNow = () => false): Promise<Map<object, number>> => {
+    const isInterrupted = (): boolean => cutShort.signal.aborted || mustStopNow() || haveAllExited();
     // The other half of the limit leaves the servers time to stop.
-    const terms = createWaitTerms(plane, () => cutShort.signal.aborted || mustStopNow(), limitMs / 2);
+    const terms = createWaitTerms(plane, isInterrupted, limitMs / 2);
     await awaitFirstStarts(plane, terms, listFirstRuns);
     return new Map(listFirstRuns(plane).map(({ container, watch }) => [container, watch.remainingMs?.(terms) ?? 0]));
   };
@@ -42,7 +46,7 @@ async function stopComponents(plane: ControlPlane, { shutdown, cutShort }: Runni
     uninitialised = listFirstRuns(plane);
     const stopped = shutdown.unwind();
     localExits = pods?.launchers.whenExited();
-    return stopped;
+    return stopped.finally(heldExits?.release);
   };
   let killed: KilledContainer[] = [];
   if (pods?.realRuntime) {

@@ -48,6 +48,28 @@ export class Launchers {
     };
   }
 
+  /**
+   * Keeps exits from the kubelets while the cluster stops. The signal that stops it may have reached all processes, and a
+   * pod must not complete because of that. `pods` lists the pods that have such an exit, as `namespace/name`.
+   */
+  holdExits(): { readonly pods: ReadonlySet<string>; release(): void } {
+    const links = [...this.links];
+    const pods = new Set<string>();
+    const reports: (() => void)[] = [];
+    for (const [link, { namespace }] of links)
+      link.holdExit = ({ image, pod }, report) => {
+        pods.add(`${image?.namespace ?? namespace}/${pod}`);
+        reports.push(report);
+      };
+    return {
+      pods,
+      release() {
+        for (const [link] of links) link.holdExit = undefined;
+        for (const report of reports.splice(0)) report();
+      },
+    };
+  }
+
   /** Waits for the processes to exit, after the kubelets have stopped. Returns the processes that had to be killed. */
   async whenExited(): Promise<KilledContainer[]> {
     const killed: KilledContainer[] = [];

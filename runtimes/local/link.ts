@@ -73,6 +73,8 @@ export class LauncherLink {
   onStartWithVolumes: (() => void) | undefined;
   /** Called when the link closes, with the containers whose process may outlive the launcher. */
   onAbandoned: ((containers: readonly RunContainer[]) => void) | undefined;
+  /** While this is set, it gets each exit, and decides when to report it. */
+  holdExit: ((container: RunContainer, report: () => void) => void) | undefined;
 
   constructor(private readonly options: LauncherLinkOptions) {
     this.send = options.send;
@@ -202,6 +204,10 @@ export class LauncherLink {
   private reportExit(start: number, exit: ProcessExit): void {
     const started = this.processes.get(start);
     if (!started) return;
+    if (this.holdExit) {
+      this.holdExit(started.container, () => this.reportExit(start, exit));
+      return;
+    }
     this.processes.delete(start);
     started.exitCode = exit.code;
     started.handlers.onExit(exit);
