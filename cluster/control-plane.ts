@@ -59,7 +59,7 @@ import { flushInVolume } from "./state/flush.js";
 import { trackVolumeUse } from "./state/missing-volumes.js";
 import { watchRelevantChanges } from "./time/changes.js";
 import { createManualTime } from "./time/settle.js";
-import { isSkipping } from "./time/skipping/clock.js";
+import { isSkipping, isStoppedClock } from "./time/skipping/clock.js";
 import type { ControlPlane, ControlPlaneOptions } from "./types.js";
 import { listWarningEvents } from "./warning-events.js";
 
@@ -209,7 +209,7 @@ const createClusterActivity = ({ store, clock, ensureStarted }: ControlPlaneOpti
   createActivity({
     onWait: ensureStarted,
     hasQueuedWrites: () => store.hasQueuedWrites === true,
-    isRepeatable: isManual(clock) && !isSkipping(clock),
+    isRepeatable: isStoppedClock(clock),
   });
 
 /** Creates the controls for moving the cluster's clock, if that clock is manual. */

@@ -1,7 +1,6 @@
 /** Keeps a copy or a stop from silently cutting a first start. Each container decides how long it is worth awaiting. */
-import { isManual } from "../../client/clock/clock.js";
 import type { FirstStart, FirstStartSign, FirstStartWatch, WaitTerms } from "../../kubelet/first-start/types.js";
-import { isSkipping } from "../time/skipping/clock.js";
+import { isSkipping, isStoppedClock } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";
 
 /** The end of one first start can begin another, as in a StatefulSet. A Job could keep that up forever. */
@@ -18,7 +17,7 @@ export const createWaitTerms = (
 ): WaitTerms => ({
   requestedAt: performance.now(),
   maxRealMs: maxMs,
-  maxSleepMs: isManual(clock) && !isSkipping(clock) ? 0 : maxMs,
+  maxSleepMs: isStoppedClock(clock) ? 0 : maxMs,
   isInterrupted,
 });
 

@@ -21,6 +21,8 @@ interface LauncherTerms {
 
 const listWritableVolumes = ({ mounts }: RunContainer): string[] =>
   mounts.flatMap((mount) => (mount.kind === "folder" && !mount.readOnly ? mount.folder : []));
+const podNameOf = ({ image, pod }: RunContainer, namespace?: string): string =>
+  `${image?.namespace ?? namespace}/${pod}`;
 const isWriter = (container: RunContainer): boolean => listWritableVolumes(container).length > 0;
 
 export class Launchers {
@@ -57,8 +59,8 @@ export class Launchers {
     const pods = new Set<string>();
     const reports: (() => void)[] = [];
     for (const [link, { namespace }] of links)
-      link.holdExit = ({ image, pod }, report) => {
-        pods.add(`${image?.namespace ?? namespace}/${pod}`);
+      link.holdExit = (container, report) => {
+        pods.add(podNameOf(container, namespace));
         reports.push(report);
       };
     return {
@@ -75,7 +77,7 @@ export class Launchers {
     const killed: KilledContainer[] = [];
     const exits = [...this.links].map(async ([link, { namespace }]) => {
       for (const container of await link.whenExited()) {
-        const podName = `${container.image?.namespace ?? namespace}/${container.pod}`;
+        const podName = podNameOf(container, namespace);
         killed.push({ podName, hasData: isWriter(container), cause: "cutShort" });
       }
     });

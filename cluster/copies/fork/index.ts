@@ -7,7 +7,7 @@
  */
 
 import type { Server } from "node:http";
-import { isManual, type ManualClock, manualClock, systemClock } from "../../../client/clock/clock.js";
+import { manualClock, systemClock } from "../../../client/clock/clock.js";
 import type { Clock } from "../../../client/component/types.js";
 import type { CopyTree } from "../../../client/helpers/copy-tree.js";
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
@@ -25,7 +25,7 @@ import { attachConfiguredMappings } from "../../run/configured.js";
 import { reportForkNotices } from "../../run/notices.js";
 import { withdrawStaleReadiness } from "../../run/stale-readiness.js";
 import { forkSeeds } from "../../seeds.js";
-import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
+import { isSkipping, isStoppedClock, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
 import { whenCopyable } from "../files/index.js";
 import { savePodDataForCopy } from "../unsaved-data.js";
@@ -34,9 +34,6 @@ import { copyPodDataToTemp } from "./folder.js";
 import { listenForFork, openDnsPort } from "./listener.js";
 import type { ForkOptions } from "./options.js";
 import type { ForkLease } from "./types.js";
-
-/** Whether the clock advances only manually, so that each fork needs a separate instance. */
-const isStoppedClock = (clock: Clock): clock is ManualClock => isManual(clock) && !isSkipping(clock);
 
 function forkClock(clock: Clock): Clock {
   if (isStoppedClock(clock)) return manualClock(clock.now());

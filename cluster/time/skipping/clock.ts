@@ -1,6 +1,6 @@
-import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
+import { isManual, type ManualClock, manualClock } from "../../../client/clock/clock.js";
 import { steadyClock } from "../../../client/clock/steady-clock.js";
-import type { Timer } from "../../../client/component/types.js";
+import type { Clock, Timer } from "../../../client/component/types.js";
 import { type ClientTracker, createClientTracker } from "./client-tracker.js";
 
 /** A clock that runs in real time, but can jump forward to skip a wait. */
@@ -13,6 +13,9 @@ export interface SkippingClock extends ManualClock {
 }
 
 export const isSkipping = (clock: object): clock is SkippingClock => "clientTracker" in clock;
+
+/** Whether the clock advances only manually. */
+export const isStoppedClock = (clock: Clock): clock is ManualClock => isManual(clock) && !isSkipping(clock);
 
 /** Creates a skipping clock that begins at `start`, in epoch milliseconds. */
 export function skippingClock(start: number): SkippingClock {
