@@ -17,7 +17,7 @@ function canPull({ config }: ControlPlane, image: string): boolean {
   return typeof reference !== "string" && (config.options.images === "any" || !findMissingPart(reference));
 }
 
-function listPlaceholderImages(plane: ControlPlane, kind: Kind, object: ApiObject | undefined): string[] {
+function predictPlaceholderImages(plane: ControlPlane, kind: Kind, object: ApiObject | undefined): string[] {
   const spec = object && templateOf(subjectOf(kind.kind, object))?.spec;
   const programs = plane.pods?.programs;
   if (!spec || !programs) return [];
@@ -46,8 +46,8 @@ function describePlaceholder(image: string): string {
 function warnOfPlaceholders(plane: ControlPlane, kind: Kind, object: ApiObject, old: ApiObject | undefined): string[] {
   // In strict mode, such a container fails instead.
   if (plane.config.options.strict) return [];
-  const known = listPlaceholderImages(plane, kind, old);
-  return listPlaceholderImages(plane, kind, object)
+  const known = predictPlaceholderImages(plane, kind, old);
+  return predictPlaceholderImages(plane, kind, object)
     .filter((image) => !known.includes(image))
     .map(describePlaceholder);
 }
