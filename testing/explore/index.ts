@@ -10,7 +10,7 @@ import { type OptionRule, validateCallOptions } from "../../cluster/options/rule
 import { requirePosixShell } from "../process/posix-shell.js";
 import { ExploreSession } from "./session.js";
 import { StepExplorer, UnexploredError } from "./step.js";
-import { readSteps, type StepFile } from "./steps.js";
+import { checkStep, readSteps, type StepFile } from "./steps.js";
 import type { ExploredStep, ExploreOptions, ExploreReport } from "./types.js";
 
 const TEXT: OptionRule = { expected: "a string", isValid: (value) => typeof value === "string" && value !== "" };
@@ -25,7 +25,7 @@ const RULES: Readonly<Record<keyof ExploreOptions, OptionRule>> = {
     expected: "a list of a program and its arguments",
     isValid: (value) => Array.isArray(value) && TEXT.isValid(value[0]),
   },
-  step: TEXT,
+  step: { expected: "a number or a file name", isValid: (value) => Number.isInteger(value) || TEXT.isValid(value) },
   fault: TEXT,
   keep: { expected: "true or false", isValid: (value) => typeof value === "boolean" },
   quietMs: POSITIVE,
@@ -46,7 +46,7 @@ function checkOptions(cluster: Cluster, options: ExploreOptions): void {
   validateCallOptions("explore", options, RULES);
   if (!options?.steps || !options.command) throw new TypeError("explore: steps and command are required");
   if (cluster.time) throw new UserError("explore needs the real clock, because the operator runs in real time");
-  if (options.fault && !options.step) throw new UserError("to choose a fault, choose its step too");
+  if (options.fault && options.step === undefined) throw new UserError("to choose a fault, choose its step too");
   if (options.keep && !options.fault) throw new UserError("to keep a cluster, choose a fault");
 }
 
@@ -95,7 +95,8 @@ function createReport(session: ExploreSession, steps: readonly ExploredStep[], c
 
 export async function exploreOperator(cluster: Cluster, options: ExploreOptions): Promise<ExploreReport> {
   checkOptions(cluster, options);
-  const files = readSteps(options.steps, options.step);
+  const files = readSteps(options.steps, options.step?.toString());
+  for (const file of files) await checkStep(file);
   const steps = files.map(
     ({ name }): ExploredStep => ({ name, state: "waiting", faults: [], explored: 0, irregular: [] }),
   );

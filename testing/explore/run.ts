@@ -87,6 +87,8 @@ export class OperatorRun {
       this.script = startChildGroup(command, place, (text) => this.appendLog(text));
     } else
       await this.fork.apply(file).catch((error: Error) => {
+        // The end of the exploration stops the fork, which is no fault of the step.
+        this.settings.signal.throwIfAborted();
         this.trouble = `the step fails: ${error.message}`;
       });
   }

@@ -141,7 +141,7 @@ export class StepExplorer {
       const problem = findUnfinishedWork(outcome);
       if (problem) {
         await session.endRun(run);
-        throw new UnexploredError(`in a clean run, ${problem}${this.explainExit(problem, run.log)}`, run.log);
+        throw new UnexploredError(`in a clean run, ${problem}${this.explainExit(problem, run)}`, run.log);
       }
       const { writes, watched, watchedAtStart, delivered, changedByUser, obstacles } = trace;
       // A witness's trace goes on.
@@ -154,11 +154,15 @@ export class StepExplorer {
     });
   }
 
-  private explainExit(problem: string, log: string): string {
-    if (!problem.startsWith(OPERATOR_EXITS) || this.session.parallel === 1) return "";
-    return /address (already )?in use|EADDRINUSE/i.test(log)
-      ? ", because its port is in use. Several copies run at once: turn its fixed ports off, or set --parallel 1"
-      : ". If it cannot run twice at once, or the machine is overloaded, lower --parallel";
+  private explainExit(problem: string, { log, trace }: OperatorRun): string {
+    if (!problem.startsWith(OPERATOR_EXITS)) return "";
+    const isParallel = this.session.parallel > 1;
+    if (isParallel && /address (already )?in use|EADDRINUSE/i.test(log))
+      return ", because its port is in use. Several copies run at once: turn its fixed ports off, or set --parallel 1";
+    return [
+      trace.hasStepBegun ? "" : " before the step. If it needs a CRD or another object, add that to --from",
+      isParallel ? ". If it cannot run twice at once, or the machine is overloaded, lower --parallel" : "",
+    ].join("");
   }
 
   private async dismissWitness(): Promise<void> {

@@ -1,7 +1,8 @@
 /** Reads the folder of steps. */
-import { readdirSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { UserError } from "../../client/user-error.js";
+import { readManifestsAtPath } from "../../cluster/manifests/read.js";
 
 export interface StepFile {
   readonly name: string;
@@ -19,6 +20,14 @@ function readStep(folder: string, name: string): StepFile {
   if (stats.mode & 0o100) return { name, file, command: [file] };
   if (name.endsWith(".sh")) return { name, file, command: ["sh", "-e", file] };
   throw new UserError(`the step ${name} must be a manifest, a .sh file or an executable`);
+}
+
+/** Refuses a broken file now, because the steps before it can take many minutes. */
+export async function checkStep({ name, file, command }: StepFile): Promise<void> {
+  if (!command && (await readManifestsAtPath(file)).length === 0)
+    throw new UserError(`the step ${name} has no objects`);
+  if (command && name.endsWith(".sh") && /^.*\r\n/.test(readFileSync(file, "utf8")))
+    throw new UserError(`the step ${name} has Windows line endings (CRLF), which a shell cannot run: save it with LF`);
 }
 
 /** Returns the steps in order, up to the one that `last` names. */

@@ -6,7 +6,7 @@ export interface ExploreOptions {
   /** The operator's program and arguments. It must find its cluster through `KUBECONFIG`. */
   readonly command: readonly string[];
   /** The number or file name of the only step to explore. Earlier steps run without faults. */
-  readonly step?: string;
+  readonly step?: string | number;
   /** The ID of the only fault to inject. Requires `step`. */
   readonly fault?: string;
   /** Keeps the fork in which `fault` was injected, until the cluster stops. */

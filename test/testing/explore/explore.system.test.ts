@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { planFaults } from "../../../testing/explore/plan.js";
 import { ExploreSession } from "../../../testing/explore/session.js";
@@ -124,7 +124,7 @@ describe.concurrent("explore", () => {
   it("reports a failing script, and the steps after it", async () => {
     const steps = mkdtempSync(path.join(folder, "steps"));
     for (const name of ["9-fail.sh", "10-next.sh"]) writeFileSync(path.join(steps, name), "exit 7");
-    expect(await whyIncomplete([], { steps, step: "10" })).toEqual([
+    expect(await whyIncomplete([], { steps, step: 10 })).toEqual([
       "in a clean run, the step's script ends with code 7",
       "an earlier step has no clean result",
     ]);
@@ -132,6 +132,35 @@ describe.concurrent("explore", () => {
 
   it("reports the time limit", async () => {
     expect(await whyIncomplete([], { timeoutMs: 1 })).toEqual(["the time limit was reached"]);
+  });
+
+  it("does not blame a step that the end of the exploration interrupts", async () => {
+    const end = new AbortController();
+    const session = new ExploreSession(optionsFor([]), end.signal);
+    const run = await session.startRun(cluster, { watches: [] });
+    vi.spyOn(run.fork, "apply").mockImplementation(async () => {
+      end.abort("the time limit was reached");
+      await session.endAllRuns();
+      throw new Error("this cluster has stopped");
+    });
+    await expect(run.beginStep({ name: "1", file: "1.yaml" })).rejects.toBe("the time limit was reached");
+  });
+
+  it("mentions the prerequisites of an operator that exits before the step", async () => {
+    expect(await whyIncomplete([], { command: ["false"], parallel: 1 })).toEqual([
+      "in a clean run, the operator exits with code 1 before the step. If it needs a CRD or another object, add that to --from",
+    ]);
+  });
+
+  it.each([
+    ["2-broken.yaml", "a: [", /2-broken\.yaml/],
+    ["2-empty.yaml", "# nothing\n", /2-empty\.yaml has no objects/],
+    ["2-windows.sh", "true\r\n", /2-windows\.sh has Windows line endings/],
+  ])("rejects the step %s before any run", async (name, text, message) => {
+    const steps = mkdtempSync(path.join(folder, "steps"));
+    writeFileSync(path.join(steps, "1-first.sh"), "true");
+    writeFileSync(path.join(steps, name), text);
+    await expect(explore(cluster, { steps, command: ["false"] })).rejects.toThrow(message);
   });
 
   it("leaves no process or folder after Ctrl-C", async () => {
