@@ -1,6 +1,6 @@
 /**
  * Tells a missing volume from one that was never used. `volumes/` may be another disk, so the record is outside it, in
- * `pods/.used-volumes`, where forks, snapshots and restores copy it with the volumes. It has the layout of `volumes/`: an
+ * `nodes/.used-volumes`, where forks, snapshots and restores copy it with the volumes. It has the layout of `volumes/`: an
  * empty file for each folder, and the records in `.disks` that lead to it (see disk-folders.ts).
  *
  * `root` is always the `volumes` folder.
@@ -10,7 +10,7 @@ import { dirname, join } from "node:path";
 import { replaceFileSync } from "./replace-file.js";
 
 export const USED_VOLUMES = ".used-volumes";
-export const usedVolumesFolder = (root: string): string => join(dirname(root), "pods", USED_VOLUMES);
+export const usedVolumesFolder = (root: string): string => join(dirname(root), "nodes", USED_VOLUMES);
 
 const folderRecord = (name: string): string => join(".disks", "by-folder", name);
 

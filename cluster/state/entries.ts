@@ -32,8 +32,8 @@ export function clusterEntryPredicates(
     ["etcd", (name) => ETCD_FILES.includes(name)],
     ["logs", isPodFolder],
     // Other entries may belong to `mockube nodes`, which keeps its own files in ~/.mockube/nodes.
-    ["nodes", (name) => isStored(node, name) || BOOKKEEPING.test(name)],
-    ["pods", (name) => isPodFolder(name) || name === USED_VOLUMES || BOOKKEEPING.test(name)],
+    ["nodes", (name) => isStored(node, name) || name === USED_VOLUMES || BOOKKEEPING.test(name)],
+    ["pods", (name) => isPodFolder(name) || BOOKKEEPING.test(name)],
     ["snapshots", (name) => isSnapshot(name) || name.startsWith(".partial-")],
     ["volumes", (name) => isVolume(name) || BOOKKEEPING.test(name)],
   ]);

@@ -129,7 +129,7 @@ describe("a missing volume", () => {
     mount();
     await advance();
     expect(await cluster.list("persistentvolumes")).toEqual([]);
-    expect([...fs.readdirSync(at("volumes")), ...fs.readdirSync(at("pods/.used-volumes"))]).toEqual([]);
+    expect([...fs.readdirSync(at("volumes")), ...fs.readdirSync(at("nodes/.used-volumes"))]).toEqual([]);
   });
 
   it("is replaced by a restore", async () => {
@@ -144,7 +144,7 @@ describe("a missing volume", () => {
   it("is noticed in an earlier release's state folder that has been opened once", async () => {
     await apply(claim("data"), pod("db"));
     await cluster.delete("pod/db");
-    await restart(() => fs.rmSync(at("pods/.used-volumes"), { recursive: true }));
+    await restart(() => fs.rmSync(at("nodes/.used-volumes"), { recursive: true }));
     expect(notices).toEqual([]);
     unmount();
     await apply(pod("db"));

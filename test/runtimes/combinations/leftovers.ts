@@ -43,7 +43,8 @@ export function leftoversWhileRunning(machine: Machine, inventory: Inventory): s
     ...beyond(1, "work folders", workFolders),
     ...beyond(inventory.pods, "folders of sandboxes", startingWith("pod-", work)),
     ...beyond(inventory.pods, "mounts of sandboxes", sharedMemories),
-    ...unowned("pods", [...inventory.podUids, ".used-volumes"]),
+    ...unowned("pods", inventory.podUids),
+    ...unowned("nodes/.used-volumes", [...inventory.volumes, VOLUME_SNAPSHOT_PREFIX, ".disks"]),
     ...unowned("volumes", [...inventory.volumes, VOLUME_SNAPSHOT_PREFIX, ".disks"]),
     ...beyond(inventory.volumeSnapshots, "folders of VolumeSnapshots", volumeSnapshots),
   ];
