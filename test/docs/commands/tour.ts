@@ -136,8 +136,8 @@ function tour(document: string, stages: Stages): void {
         stage.withFreePorts(withLongTimeout({ command, output })).replace("-p 10053", `-p ${stage.dns}`),
         env,
       );
-      // kubectl says nothing of what is gone before it begins to wait
-      if (command.includes("wait --for=delete")) expect([output.map(normal).sort(), []]).toContainEqual(lines.sort());
+      // kubectl says nothing of what is gone before it begins to wait, which can be any of the objects
+      if (command.includes("wait --for=delete")) expect(output.map(normal)).toEqual(expect.arrayContaining(lines));
       // how often it waits depends on the machine's speed
       else if (command.includes("rollout status"))
         expect(lines.filter((line) => !line.startsWith("Waiting for"))).toEqual(
