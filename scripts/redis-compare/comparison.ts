@@ -1,4 +1,5 @@
 /** Runs each step of a sequence on both sides, and records their differences. */
+import { describeDifference } from "../compare/report.js";
 import type { CommandWords, WireReply } from "./connection.js";
 import type { RedisDeployment } from "./deployment.js";
 import { isRefusal, isSameReply, normalizeReply } from "./replies.js";
@@ -27,7 +28,7 @@ export class SequenceComparison {
 
   expectSame(what: string, simulated: WireReply, real: WireReply): boolean {
     if (isSameReply(simulated, real)) return true;
-    this.differences.push(`${what}\n  mockube: ${JSON.stringify(simulated)}\n  real:    ${JSON.stringify(real)}`);
+    this.differences.push(describeDifference(what, simulated, real));
     return false;
   }
 

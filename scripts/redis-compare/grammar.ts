@@ -2,7 +2,7 @@
  * Generates commands from templates. A word such as `$key` is a placeholder, `a|b` is a choice, `a,b` is two words, and
  * a final `?` makes a word optional.
  */
-import type { SeededChoices } from "../sql-compare/random.js";
+import type { SeededChoices } from "../compare/random.js";
 
 /** Generated timestamps are later than this, and generated durations end before it. */
 export const FAR_FUTURE_SECONDS = 4_000_000_000;

@@ -3,7 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { SeededChoices } from "../sql-compare/random.js";
+import { COMPARISON_FLAGS, exitWithUsage } from "../compare/options.js";
+import { SeededChoices } from "../compare/random.js";
+import { reportComparison, seedRange } from "../compare/report.js";
 import { DivergedError, SequenceComparison } from "./comparison.js";
 import { RedisDeployment } from "./deployment.js";
 import { GeneratedSequence, TooSlowError } from "./sequence.js";
@@ -14,21 +16,15 @@ const SEQUENCE_TIMEOUT_MS = 90_000;
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    image: { type: "string", default: "" },
-    seed: { type: "string", default: "1" },
+    ...COMPARISON_FLAGS,
     sequences: { type: "string", default: "500" },
     jobs: { type: "string", default: "8" },
     port: { type: "string", default: "16400" },
-    verbose: { type: "boolean" },
   },
 });
 const [firstSeed, count, jobs, firstPort] = [options.seed, options.sequences, options.jobs, options.port].map(Number);
-if (!options.image || positionals.length !== 1 || ![firstSeed, count, jobs, firstPort].every((number) => number > 0)) {
-  console.error(
-    "Usage: run.mjs --image IMAGE [--seed FIRST] [--sequences COUNT] [--jobs COUNT] [--port FIRST] [--verbose] -- REDIS_SERVER",
-  );
-  process.exit(2);
-}
+if (!options.image || positionals.length !== 1 || ![firstSeed, count, jobs, firstPort].every((number) => number > 0))
+  exitWithUsage("[--sequences COUNT] [--jobs COUNT] [--port FIRST] -- REDIS_SERVER");
 
 async function runSequence(seed: number, port: number, briefMs = 300): Promise<SequenceComparison> {
   const folder = mkdtempSync(join(tmpdir(), "redis-compare-"));
@@ -55,22 +51,10 @@ async function runSequence(seed: number, port: number, briefMs = 300): Promise<S
   return runSequence(seed, port, 2 * briefMs);
 }
 
-const totals = { started: 0, passed: 0, steps: 0, refusals: 0 };
-
-async function runJob(port: number): Promise<void> {
-  while (totals.started < count) {
-    const seed = firstSeed + totals.started++;
-    const { steps, differences, refusals } = await runSequence(seed, port);
-    if (options.verbose) console.log(steps.join("\n"));
-    for (const difference of differences) console.log(`seed ${seed}: ${difference}`);
-    if (differences.length === 0) totals.passed++;
-    totals.steps += steps.length;
-    totals.refusals += refusals;
-  }
-}
-
-await Promise.all(Array.from({ length: jobs }, (_, job) => runJob(firstPort + job)));
-console.log(
-  `${options.image}: ${totals.passed} of ${count} sequences passed, with ${totals.steps} steps and ${totals.refusals} refused commands`,
-);
-if (totals.passed < count) process.exitCode = 1;
+await reportComparison({
+  title: options.image,
+  cases: seedRange(firstSeed, count),
+  jobs,
+  verbose: options.verbose,
+  compare: (seed, job) => runSequence(seed, firstPort + job),
+});

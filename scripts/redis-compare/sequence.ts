@@ -1,6 +1,6 @@
 /** Generates one sequence. Its steps depend only on the seed, never on a reply. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { SeededChoices } from "../sql-compare/random.js";
+import type { SeededChoices } from "../compare/random.js";
 import { type SequenceComparison, showCommand } from "./comparison.js";
 import { CLOSED, type WireReply } from "./connection.js";
 import {

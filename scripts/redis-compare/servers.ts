@@ -1,11 +1,10 @@
 /** Starts real and simulated servers behind one interface. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { cluster } from "../../test/simulation/containers.js";
+import { startRealServer } from "../compare/real-server.js";
 
 export type ServerName = "primary" | "replica";
 
@@ -38,18 +37,9 @@ export function realLauncher(program: string, folder: string, port: number): Ser
       // Commands go through a socket in our own folder, so they cannot reach another server that has the port.
       const socket = join(cwd, "socket");
       const addresses = ["--port", name === "primary" ? String(port) : "0", "--unixsocket", socket];
-      const child = spawn(program, [...REAL_OPTIONS, ...addresses, ...args], { cwd });
-      const exited = once(child, "close");
-      let log = "";
-      await new Promise<void>((resolve, reject) => {
-        for (const output of [child.stdout, child.stderr])
-          output.on("data", (bytes) => {
-            log += bytes;
-            if (/ready to accept connections/i.test(log)) resolve();
-          });
-        exited.then(() => reject(new Error(`${program} did not start:\n${log}`)), reject);
-      });
-      return { exited, connect: async () => connect(socket), signal: (signal) => child.kill(`SIG${signal}`) };
+      const command = [program, ...REAL_OPTIONS, ...addresses, ...args];
+      const server = await startRealServer(command, /ready to accept connections/i, { cwd });
+      return { ...server, connect: async () => connect(socket) };
     },
   };
 }

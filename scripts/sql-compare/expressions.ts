@@ -1,6 +1,7 @@
 /** Generates expressions from the grammar. */
+
+import type { SeededChoices } from "../compare/random.js";
 import { COUNTS, FAMILIES, FORMS_OF_ALL_FAMILIES, type TypeFamily } from "./grammar.js";
-import type { SeededChoices } from "./random.js";
 
 /** A column, or another value that expressions can use, such as an aggregate. */
 export interface GeneratedColumn {

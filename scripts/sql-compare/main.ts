@@ -1,9 +1,9 @@
 /** Runs generated statements on a simulated and a real server, and prints their differences and a summary. */
 import { parseArgs } from "node:util";
+import { SeededChoices } from "../compare/random.js";
 import { connectToReal, type StatementOutput, startSimulated } from "./clients.js";
 import { ScenarioComparison, type StatementVerdict } from "./comparison.js";
 import { ExpressionGenerator } from "./expressions.js";
-import { SeededChoices } from "./random.js";
 import { generateScenario, TABLE_NAMES } from "./statements.js";
 
 const { values: options, positionals: clientCommand } = parseArgs({
