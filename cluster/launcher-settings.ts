@@ -15,6 +15,8 @@ interface LauncherSettings {
   readonly wrapComponent?: (component: Controller) => Controller;
   /** Whether the files that exec and attach change outside volumes survive a stop, and are part of snapshots. */
   readonly savesExecChanges?: boolean;
+  /** Leaves out the notices about Jobs, init containers and databases without a volume. A lab takes its own snapshots. */
+  readonly omitsInterruptedWork?: boolean;
   /** Whether Ingresses are served at ports 80 and 443 of the simulated nodes. */
   readonly servesIngressOnNodes?: boolean;
   /** Whether Ingresses are served on the ports of the environment `local`, unless `publishIngress` names others. */

@@ -150,6 +150,8 @@ export interface StoppedPods {
   readonly uninitialised: readonly FirstStart[];
   /** What simulated programs could not save. */
   readonly unsaved: readonly UnsavedData[];
+  /** Describes the failed hooks of simulated containers, and the work that will run again. */
+  readonly notices: readonly string[];
 }
 
 /** Starts the components of a large cluster after its API server is ready. See `components/deferred-start.ts`. */

@@ -25,6 +25,7 @@ import { describeClientRefusals } from "./refusals/clients.js";
 import { describeProxyRefusals } from "./refusals/proxies.js";
 import { describeRoutineRefusals } from "./refusals/running.js";
 import { describeHostPaths } from "./rules/host-paths.js";
+import { describeRepeatedWork } from "./rules/repeated-work.js";
 import { describeRewrites } from "./rules/rewrites.js";
 import {
   type DecisionChain,
@@ -385,7 +386,9 @@ export async function explain(
   const access = await findUrls(context, own);
   const remarks = [
     ...describeUrls(access, isIdle && isUnremarkable),
-    ...(own ? [...describeRewrites(context, own), ...describeHostPaths(context, own)] : []),
+    ...(own
+      ? [...describeRewrites(context, own), ...describeHostPaths(context, own), ...describeRepeatedWork(context, own)]
+      : []),
     ...otherFaults.slice(0, MAX_OTHER_FAULTS),
   ];
   return {

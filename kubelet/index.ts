@@ -12,7 +12,7 @@ import { runNodes } from "./node/index.js";
 import { runPressure } from "./node/pressure.js";
 import type { KubeletEndpoint } from "./node/status.js";
 import type { Pace } from "./pace.js";
-import type { ContainerAccess, SimulationOptions } from "./programs/types.js";
+import type { ContainerAccess, GracefulStopResult, GracefulStopTerms, SimulationOptions } from "./programs/types.js";
 import type { PodRuntime } from "./runtime-manager/runtime.js";
 
 export type { Behaviour, ImageChoice as Images } from "./behaviour.js";
@@ -52,6 +52,8 @@ export interface KubeletOptions extends SimulationOptions {
 export interface Kubelet extends Controller {
   /** Access to the running containers. */
   readonly containerAccess: ContainerAccess;
+  /** The first part of a graceful stop. From this call on, no container is started, and no exit is recorded. */
+  stopSimulatedContainers(terms: GracefulStopTerms): Promise<GracefulStopResult | undefined>;
   /** For faults, which act on a pod's containers directly. */
   findRuntime(uid: string): PodRuntime | undefined;
   /** The pods whose objects are gone, and whose containers still run on an offline node. */
@@ -77,12 +79,18 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
     name: "kubelet",
     listDeletedPodsOn: (node) => running?.listDeletedPodsOn(node) ?? [],
     findRuntime: (uid) => running?.findRuntime(uid),
+    async stopSimulatedContainers(terms) {
+      running?.stopWorkers();
+      return running?.runner?.stopGracefully(terms);
+    },
     containerAccess: {
       container: async (uid, name) => inside?.container(uid, name),
       hasSynced: (uid) => inside?.hasSynced(uid) ?? false,
       hasResumed: (uid) => inside?.hasResumed(uid) ?? false,
       mayLoseReadiness: () => inside?.mayLoseReadiness() ?? false,
       listFirstStarts: () => inside?.listFirstStarts() ?? [],
+      listUnfinishedWork: () => inside?.listUnfinishedWork() ?? [],
+      listDatabasesWithoutVolume: () => inside?.listDatabasesWithoutVolume() ?? [],
       standInOf: (uid, name) => inside?.standInOf(uid, name),
       realRunOf: (uid, name) => inside?.realRunOf(uid, name),
       skippedCommands: (uid, name) => inside?.skippedCommands(uid, name) ?? [],

@@ -63,6 +63,8 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "programRun
 interface NodePods extends RunningController {
   /** Runs the programs in containers. Undefined without the option `programRuntime`. */
   readonly runner: Runner | undefined;
+  /** Ends all syncs and probes. The programs keep running until `stop`. */
+  stopWorkers(): void;
   findRuntime(uid: string): PodRuntime | undefined;
   listDeletedPodsOn(node: string): readonly PodRuntime[];
 }
@@ -430,6 +432,7 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
   ];
   return {
     runner: runtimes.runner,
+    stopWorkers: workers.stop,
     findRuntime: runtimes.find,
     listDeletedPodsOn: (node) => managers.outages.listDeletedPodsOn(node),
     stop() {

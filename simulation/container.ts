@@ -413,6 +413,8 @@ export interface ServerUnknowns {
   readonly stalePasswords?: readonly StalePassword[] | undefined;
   /** The data directory of a database whose first start has ended before its init scripts did. */
   readonly unfinishedFolder?: string | undefined;
+  /** Whether clients have stored data in a database whose data directory is on no volume. */
+  readonly hasDataOutsideVolumes?: (() => boolean) | undefined;
 }
 
 export interface ProgramInputs {
@@ -430,6 +432,16 @@ export interface RunEvidence extends ProgramInputs {
   /** Whether the cluster has stopped waiting for the programs, because they worked for too many steps. */
   readonly hasSpun?: boolean | undefined;
   readonly declaredUsage?: DeclaredUsage | undefined;
+}
+
+/** The timers of a simulated container, which no longer follow the cluster's clock. */
+export interface HeldTimers {
+  /** Infinite if there is no timer. */
+  nextDelayMs(): number;
+  /** Fires the timers that are due within this time. */
+  skip(ms: number): void;
+  /** Whether a connection that the container has requested since the hold is still open or pending. */
+  hasNewConnections(): boolean;
 }
 
 export interface RunningContainer {
@@ -483,6 +495,8 @@ export interface RunningContainer {
   restoreChanges?(): void;
   /** Whether a timer of a program, such as a `sleep`, is due by this time. */
   wakesUpBy?(time: number): boolean;
+  /** Tells a simulated container that the cluster is stopping. This cannot be undone. */
+  holdTimers?(): HeldTimers;
   /** Stops the clock of the programs at an earlier time, or returns it to the current time. */
   backdate?(time: number | undefined): void;
   /** Marks the log as read, so that it is not replayed to the first client that attaches. */

@@ -192,6 +192,8 @@ export interface ProcessInfo {
 /** The parts of a container that all its processes share. */
 export interface ContainerMachine {
   /** @internal */
+  readonly isClusterStopping?: boolean;
+  /** @internal */
   readonly name?: ContainerName | undefined;
   /** @internal */
   readonly random: RandomStream;

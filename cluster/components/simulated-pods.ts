@@ -144,7 +144,7 @@ export interface SimulatedPods {
   realImagesFor(pod: Pod, container: Container): OciRuntime | undefined;
   /** Whether a mapped or real image has a process, which works in real time. */
   hasProcesses(): boolean;
-  readonly reportedForkNotices: Set<string>;
+  readonly reportedCopyNotices: Set<string>;
   /** Whether a mapped or real image, or a callback that is still registered, serves the pod with this UID. */
   hasStandIn(uid: string): boolean;
   /** Clears the cached state of volume, pod and node folders after the folders are replaced. */
@@ -442,7 +442,7 @@ export function createSimulatedPods({
     realRuntime,
     realImagesFor,
     hasProcesses: () => mappedImages.hasProcesses || realRuntime?.hasProcesses === true,
-    reportedForkNotices: new Set(),
+    reportedCopyNotices: new Set(),
     forgetDisks: () => containers.forgetDisks(),
     flush() {
       const unsaved = containers.checkpoint();

@@ -1,13 +1,15 @@
 /** Stops the pods of a cluster, together with its controllers and kubelets, and describes the data that this has cost. */
 
 import type { FirstStart } from "../../kubelet/first-start/types.js";
+import type { GracefulStopResult } from "../../kubelet/programs/types.js";
 import type { KilledContainer } from "../../runtimes/oci/shutdown.js";
 import { describeUnsavedData } from "../copies/unsaved-data.js";
 import type { ControlPlane, RunningComponents, StoppedPods } from "../types.js";
 import { awaitFirstStarts, createWaitTerms, describeCutStarts, listFirstStarts } from "./first-starts.js";
+import { describeInterruptedWork, formatNames } from "./interrupted-work.js";
 
 const DEFAULT_SHUTDOWN_SECONDS = 90;
-const NOTHING_STOPPED: StoppedPods = { unsaved: [], killed: [], uninitialised: [] };
+const NOTHING_STOPPED: StoppedPods = { unsaved: [], killed: [], uninitialised: [], notices: [] };
 
 const limitSeconds = ({ config }: ControlPlane): number => config.options.shutdownSeconds ?? DEFAULT_SHUTDOWN_SECONDS;
 
@@ -30,6 +32,11 @@ async function stopComponents(plane: ControlPlane, { shutdown, cutShort }: Runni
   const { pods } = plane;
   let localExits: Promise<KilledContainer[]> | undefined;
   let uninitialised: FirstStart[] = [];
+  let interrupted: string[] = [];
+  let simulated: GracefulStopResult | undefined;
+  const isSaving = (): boolean => plane.keepsData === true && !cutShort.signal.aborted;
+  // SIGKILL may follow while the stop waits, as with `docker stop`. Later saves report what still fails.
+  if (isSaving()) pods?.flush();
   const limitMs = limitSeconds(plane) * 1000;
   const heldExits = pods?.launchers.holdExits();
   if (pods) pods.probePauses.isClusterStopping = true;
@@ -43,8 +50,7 @@ async function stopComponents(plane: ControlPlane, { shutdown, cutShort }: Runni
     return new Map(listFirstRuns(plane).map(({ container, watch }) => [container, watch.remainingMs?.(terms) ?? 0]));
   };
   // The kubelets save the data of simulated programs, signal local programs, and hand real containers over.
-  const stopKubelets = (): Promise<void> => {
-    uninitialised = listFirstRuns(plane);
+  const unwind = (): Promise<void> => {
     const stopped = shutdown.unwind();
     localExits = pods?.launchers.whenExited();
     return stopped.finally(() => {
@@ -52,6 +58,15 @@ async function stopComponents(plane: ControlPlane, { shutdown, cutShort }: Runni
       // After a restore, new kubelets take over.
       if (pods) pods.probePauses.isClusterStopping = false;
     });
+  };
+  const stopKubelets = async (): Promise<void> => {
+    try {
+      uninitialised = listFirstRuns(plane);
+      interrupted = describeInterruptedWork(plane, "when the cluster resumes");
+      if (isSaving()) simulated = await pods?.kubelet.stopSimulatedContainers({ limitMs, cutShort: cutShort.signal });
+    } finally {
+      await unwind();
+    }
   };
   let killed: KilledContainer[] = [];
   if (pods?.realRuntime) {
@@ -62,9 +77,10 @@ async function stopComponents(plane: ControlPlane, { shutdown, cutShort }: Runni
     await stopKubelets();
   }
   return {
-    unsaved: pods?.lostData() ?? [],
+    unsaved: [...(simulated?.unsaved ?? []), ...(pods?.lostData() ?? [])],
     killed: [...killed, ...((await localExits) ?? [])],
     uninitialised,
+    notices: simulated?.problems.length ? [formatNames(simulated.problems, "; "), ...interrupted] : interrupted,
   };
 }
 
@@ -97,13 +113,14 @@ function describeKills(killed: readonly KilledContainer[]): string | undefined {
   return list.size > 0 ? `${[...list].join("; ")}. Data that was not yet written to a volume is lost` : undefined;
 }
 
-/** Returns undefined if nothing was lost. */
-export function describeDataLoss({ unsaved, killed, uninitialised }: StoppedPods): DataLoss | undefined {
+/** Returns undefined if nothing was lost or interrupted. */
+export function describeDataLoss({ unsaved, killed, uninitialised, notices }: StoppedPods): DataLoss | undefined {
   const writers = killed.filter(({ hasData }) => hasData);
   const parts = [
     describeUnsavedData(unsaved),
     describeKills(writers),
     ...describeCutStarts(uninitialised, "stopped"),
+    ...notices,
   ].filter((part) => part !== undefined);
   if (parts.length === 0) return undefined;
   const hasTimedOut = writers.some(({ cause }) => cause === "gracePeriod" || cause === "limit");

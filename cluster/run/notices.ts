@@ -1,6 +1,7 @@
 /** What users must know about a copy, although nothing has failed. */
 
 import { describeCutStarts, listFirstStarts } from "../components/first-starts.js";
+import { describeDatabasesWithoutVolume, describeInterruptedWork } from "../components/interrupted-work.js";
 import { notify } from "../notify.js";
 import type { ControlPlane } from "../types.js";
 
@@ -9,22 +10,31 @@ function listForkNotices(origin: ControlPlane): string[] {
   const reason = "which start processes only for entries of the run option with network: pod";
   const images = origin.pods?.mappedImages.listUnforked() ?? [];
   const simulated = images.map((image) => `image ${image} is simulated in forks, ${reason}`);
-  return [...simulated, ...describeCutStarts(listFirstStarts(origin), "forked")];
+  return [
+    ...simulated,
+    ...describeCutStarts(listFirstStarts(origin), "forked"),
+    ...describeInterruptedWork(origin, "in the fork"),
+    ...describeDatabasesWithoutVolume(origin),
+  ];
 }
 
-export function reportSnapshotNotices(plane: ControlPlane): string[] {
-  const notices = describeCutStarts(listFirstStarts(plane), "saved in a snapshot");
-  for (const notice of notices) notify(plane.config.options, notice);
-  return notices;
-}
-
-/** Says how the forks of a cluster differ from it, once for each difference. Returns all that apply now. */
-export function reportForkNotices(origin: ControlPlane): string[] {
-  const reported = origin.pods?.reportedForkNotices;
-  const notices = listForkNotices(origin);
+/** Returns all notices, including those that an earlier copy has given. */
+function notifyOnce({ pods, config }: ControlPlane, notices: string[]): string[] {
   for (const notice of notices) {
-    if (!reported?.has(notice)) notify(origin.config.options, notice);
-    reported?.add(notice);
+    if (!pods?.reportedCopyNotices.has(notice)) notify(config.options, notice);
+    pods?.reportedCopyNotices.add(notice);
   }
   return notices;
 }
+
+export function reportSnapshotNotices(plane: ControlPlane): string[] {
+  const notices = [
+    ...describeCutStarts(listFirstStarts(plane), "saved in a snapshot"),
+    ...describeInterruptedWork(plane, "when the snapshot is restored"),
+  ];
+  for (const notice of notices) notify(plane.config.options, notice);
+  return [...notices, ...notifyOnce(plane, describeDatabasesWithoutVolume(plane))];
+}
+
+/** Says how the forks of a cluster differ from it, once for each difference. Returns all that apply now. */
+export const reportForkNotices = (origin: ControlPlane): string[] => notifyOnce(origin, listForkNotices(origin));

@@ -83,6 +83,8 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "these programs may create it on a real cluster: {0}": "실제 클러스터에서는 다음 프로그램이 만들 수 있습니다: {0}",
   "the database in pod {0} may lack data, because its first start ended before its init scripts had finished":
     "초기화 스크립트가 끝나기 전에 첫 시작이 종료되어, 파드 {0}의 데이터베이스에 데이터가 빠져 있을 수 있습니다",
+  "container {0} of pod {1} was running when the cluster was stopped or copied, so its command ran again from its beginning":
+    "파드 {1}의 컨테이너 {0} 실행 중에 클러스터가 중지되거나 복사되어, 명령이 처음부터 다시 실행되었습니다",
   "to run the scripts again, delete the pod together with its data":
     "스크립트를 다시 실행하려면 파드와 그 데이터를 함께 삭제하세요",
   "init scripts run only in an empty data directory, and {0} already has a database":

@@ -21,7 +21,7 @@ import { nextExitStep } from "../runtime-manager/exits.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
 import { nextBackOffStep } from "../runtime-manager/restarts.js";
 import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
-import { nextSignalStep } from "../runtime-manager/stopping.js";
+import { nextSignalStep, reactsToStop } from "../runtime-manager/stopping.js";
 import { nextSyncStep } from "../runtime-manager/sync.js";
 import { nextTerminationStep, observeDeletion } from "../runtime-manager/termination.js";
 import type { StatusManager } from "../status-manager/index.js";
@@ -94,6 +94,7 @@ const isRunningUnready = (container: ContainerRuntime): boolean =>
 class PodSyncer {
   private readonly nextRepeatedEvents = createEventRepeater();
   readonly prober: Prober;
+  isStopped = false;
 
   constructor(
     private readonly clock: ControllerContext["clock"],
@@ -195,7 +196,7 @@ class PodSyncer {
       const idle = runtimes.runner?.whenIdle(runtime);
       if (idle) await idle;
       // The pod may have been removed, or the kubelet stopped, in the meantime.
-      if (idle && runtimes.find(runtime.uid) !== runtime) return undefined;
+      if (this.isStopped || (idle && runtimes.find(runtime.uid) !== runtime)) return undefined;
       if (runtime.held?.isSupervised === false) return undefined;
 
       const view = this.createView(pod, runtime);
@@ -237,11 +238,6 @@ interface RemovedPod {
   readonly runtime: PodRuntime;
   cleanUp(): void;
 }
-
-/** Whether stopping the container can have an effect outside its pod, such as a request or a file in a volume. */
-const reactsToStop = ({ program, spec }: ContainerRuntime): boolean =>
-  program?.runsCommand === true &&
-  (program.isRunning || program.idle?.stopCode === undefined || spec.lifecycle?.preStop !== undefined);
 
 /**
  * Creates the pod workers, which share one queue for all nodes. Each sync runs the pod's due steps, writes its status
@@ -316,6 +312,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       queue.add(key);
     },
     stop() {
+      syncer.isStopped = true;
       queue.stop();
       syncer.prober.stop();
     },

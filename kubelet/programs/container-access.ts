@@ -3,6 +3,7 @@
  * "wakes" (starts) the program.
  */
 
+import type { Pod } from "../../client/api.js";
 import type { Containers, RunningContainer } from "../../simulation/container.js";
 import {
   allContainers,
@@ -13,6 +14,7 @@ import {
 } from "../runtime-manager/runtime.js";
 import type { RefusalRecorder } from "./refusals.js";
 import type { ContainerAccess } from "./types.js";
+import { nameUnfinishedWork } from "./unfinished-work.js";
 
 interface ContainerAccessDeps extends Pick<Containers, "findListeners"> {
   readonly recorder: RefusalRecorder;
@@ -22,8 +24,7 @@ interface ContainerAccessDeps extends Pick<Containers, "findListeners"> {
   hasWork(runtime: PodRuntime): boolean;
   /** Starts a container's program, unless it is already running. */
   wake(runtime: PodRuntime, container: ContainerRuntime): Promise<RunningContainer | undefined>;
-  /** Whether the pod has `shareProcessNamespace`. */
-  sharesProcessNamespace(runtime: PodRuntime): boolean;
+  podOf(runtime: PodRuntime): Pod;
 }
 
 const isProbedReady = ({ ready, program, spec }: ContainerRuntime): boolean =>
@@ -57,7 +58,7 @@ export function createContainerAccess({
   hasWork,
   wake,
   findListeners,
-  sharesProcessNamespace,
+  podOf,
 }: ContainerAccessDeps): Omit<ContainerAccess, "skippedCommands"> {
   // A connection does not start a program that waits for its turn after mockube has restarted.
   const wakeAll = (runtime: PodRuntime) =>
@@ -80,7 +81,7 @@ export function createContainerAccess({
         runtime && allContainers(runtime).find((candidate) => candidate.spec.name === name && isRunning(candidate));
       if (!container) return undefined;
       // With a shared process namespace, the container can see the other containers' processes, so start those too.
-      if (sharesProcessNamespace(runtime)) await Promise.allSettled(wakeAll(runtime));
+      if (podOf(runtime).spec.shareProcessNamespace) await Promise.allSettled(wakeAll(runtime));
       return wake(runtime, container);
     },
     standInOf: (uid, name) => find(uid)?.containers.find(({ spec }) => spec.name === name)?.standIn,
@@ -96,6 +97,11 @@ export function createContainerAccess({
       return false;
     },
     listFirstStarts: () => [...pods()].flatMap(allContainers).flatMap(({ program }) => program?.findFirstStart() ?? []),
+    listUnfinishedWork: () => [...pods()].flatMap((runtime) => nameUnfinishedWork(podOf(runtime), runtime)),
+    listDatabasesWithoutVolume: () =>
+      [...pods()]
+        .filter(({ containers }) => containers.some(({ program }) => program?.hasDataOutsideVolumes))
+        .map(({ namespace, name }) => `${namespace}/${name}`),
     configAtStart(uid, name) {
       const container = find(uid)?.containers.find((candidate) => candidate.spec.name === name && isRunning(candidate));
       const objects = container?.program?.snapshot.objects;

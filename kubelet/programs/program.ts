@@ -7,6 +7,7 @@
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
 import {
   type ContainerConfig,
+  type HeldTimers,
   type IdleProgram,
   LAUNCHER_PREFIX,
   type ObservedProcess,
@@ -96,6 +97,9 @@ interface ProgramExit {
   /** The time of the exit, in milliseconds. */
   readonly at: number;
 }
+
+const listWritableFolders = (mounts: ContainerConfig["mounts"]): string[] =>
+  mounts.flatMap(({ source, readOnly }) => (source.kind === "folder" && !readOnly ? source.folder : []));
 
 export class ContainerProgram {
   /**
@@ -233,6 +237,24 @@ export class ContainerProgram {
     return this.container?.servers?.unfinishedFolder;
   }
 
+  get hasDataOutsideVolumes(): boolean {
+    return !this.hasExited && this.container?.servers?.hasDataOutsideVolumes?.() === true;
+  }
+
+  get hasWritableVolume(): boolean {
+    try {
+      return listWritableFolders(this.mounts ?? this.launchConfig().mounts).length > 0;
+    } catch {
+      // The program is deferred, and could not start either.
+      return false;
+    }
+  }
+
+  /** Returns undefined unless a simulated program is running. */
+  holdTimers(): HeldTimers | undefined {
+    return this.isRunning && !this.isExternal ? this.container?.holdTimers?.() : undefined;
+  }
+
   /** Returns undefined unless a copy or a stop could leave the container's volumes partly initialised. */
   findFirstStart(): FirstStart | undefined {
     const { container, runtime, mounts } = this;
@@ -240,9 +262,7 @@ export class ContainerProgram {
     if (scripts) this.firstStart ??= new SimulatedFirstStart(this, scripts, this.host);
     const { firstStart: watch } = this;
     if (!container || !mounts || !watch) return undefined;
-    const folders = mounts.flatMap(({ source, readOnly }) =>
-      source.kind === "folder" && !readOnly ? source.folder : [],
-    );
+    const folders = listWritableFolders(mounts);
     const sign = (folders.length > 0 || this.realContainer?.hasData) && watch.findSign();
     return sign ? { pod: `${runtime.namespace}/${runtime.name}`, container, sign, folders, watch } : undefined;
   }

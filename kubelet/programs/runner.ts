@@ -26,6 +26,7 @@ import {
 import { classifyContainer, ownsItsPorts } from "./classify.js";
 import { createContainerAccess } from "./container-access.js";
 import { secretsMountedAt } from "./foreign-volumes.js";
+import { stopGracefully } from "./graceful-stop.js";
 import { runHook, withoutHandler } from "./hooks.js";
 import { probeUnpaused } from "./paused-probes.js";
 import { PodWork } from "./pod-work.js";
@@ -34,7 +35,8 @@ import { RefusalRecorder } from "./refusals.js";
 import { type HandlerTarget, type ProbeResult, predictDeferredProbe, runProbe, UNKNOWN } from "./run-probe.js";
 import type { RuntimeHelper } from "./runtime-helper.js";
 import { describeShutdown } from "./shutdown-terms.js";
-import type { ContainerAccess, ProgramOptions, RealRun } from "./types.js";
+import type { ContainerAccess, GracefulStopResult, GracefulStopTerms, ProgramOptions, RealRun } from "./types.js";
+import { isUnfinishedWork } from "./unfinished-work.js";
 import { createWaker } from "./waking.js";
 
 interface RunnerOptions extends ProgramOptions {
@@ -90,6 +92,8 @@ export interface Runner extends ContainerAccess {
   powerOff(runtime: PodRuntime): void;
   /** Ends the programs of a deleted pod, and removes its logs. */
   forget(runtime: PodRuntime): void;
+  /** Runs the preStop hooks of simulated containers with a volume, and signals them. No pod may be synced afterwards. */
+  stopGracefully(terms: GracefulStopTerms): Promise<GracefulStopResult>;
   /**
    * Kills all programs, and leaves real containers to their runtime. All stay Running in the API, so that the next kubelet
    * resumes them.
@@ -315,6 +319,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
 
   restore(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): void {
     this.createProgram(pod, runtime, c);
+    if (isUnfinishedWork(pod, c)) c.wasInterrupted = true;
   }
 
   restoreExited(pod: Pod, c: ContainerRuntime): void {
@@ -496,6 +501,27 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     this.options.logs.forget(runtime.uid);
   }
 
+  stopGracefully(terms: GracefulStopTerms): Promise<GracefulStopResult> {
+    const { options, work } = this;
+    const stopping = stopGracefully(
+      {
+        pods: [...options.pods()],
+        activity: options.activity,
+        hasUncountedPrograms: work.hasUncountedPrograms,
+        hasUserProgram: (c) => hasUserProgram(options, c),
+        wake: async (runtime, c) => {
+          const running = await this.wakeContainer(runtime, c);
+          return running && this.targetOf(runtime, c, running, () => {});
+        },
+        checkpoint: () => options.containers.checkpoint(),
+      },
+      terms,
+    );
+    // A skipping clock must not move meanwhile.
+    work.trackInBackground(stopping);
+    return stopping;
+  }
+
   stopAll(): void {
     const { containers, pods } = this.options;
     // Avoid accessing `containers` if nothing has started, because the first access loads all programs.
@@ -523,7 +549,7 @@ export function createRunner(options: RunnerOptions): Runner {
       find,
       wake: runner.wakeContainer,
       findListeners: (address) => options.containers.findListeners(address),
-      sharesProcessNamespace: (runtime) => helper.podOf(runtime).spec.shareProcessNamespace === true,
+      podOf: helper.podOf,
     }),
     skippedCommands(uid: string, name: string) {
       const runtime = find(uid);

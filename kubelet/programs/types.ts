@@ -144,6 +144,18 @@ export interface ProgramOptions extends SimulationOptions {
   onStopped?(unsaved: readonly UnsavedData[]): void;
 }
 
+export interface GracefulStopTerms {
+  /** Shortens longer grace periods. */
+  readonly limitMs: number;
+  readonly cutShort: AbortSignal;
+}
+
+export interface GracefulStopResult {
+  readonly unsaved: readonly UnsavedData[];
+  /** Describes the hooks that have failed, and the containers that have run out of time. */
+  readonly problems: readonly string[];
+}
+
 /** Lets code outside the kubelet's sync loop, such as exec and logs, reach running containers. */
 export interface ContainerAccess {
   /**
@@ -164,6 +176,10 @@ export interface ContainerAccess {
   mayLoseReadiness(): boolean;
   /** The containers of any kind whose volumes a copy or a stop could leave partly initialised. */
   listFirstStarts(): FirstStart[];
+  /** Names the running Jobs and init containers, which run again after a copy or a stop. */
+  listUnfinishedWork(): string[];
+  /** The pods, as `namespace/name`, in which a simulated database has data that is on no volume. */
+  listDatabasesWithoutVolume(): string[];
   /** What has replaced the program of a container in its latest run, if anything. */
   standInOf(uid: string, name: string): StandIn | undefined;
   /** Undefined unless the latest run of a container had its real image. */

@@ -44,6 +44,8 @@ export interface ContainerEvidence {
   readonly readinessLosses?: number | undefined;
   /** Whether the clock has jumped past a time at which any run should have woken up. */
   readonly hasOverslept?: boolean | undefined;
+  /** Set if this is a Job's container or an init container, and a copy or a stop of the cluster made it start over. */
+  readonly wasInterrupted?: boolean | undefined;
   /** Of the current run. */
   readonly probeFailures: readonly ProbeFailure[];
   /** Of the current run. */

@@ -146,6 +146,8 @@ export interface ContainerRuntime {
   readinessLosses?: number;
   /** Set once the clock has jumped past a time at which the container should have woken up. */
   hasOverslept?: true;
+  /** Set if this is a Job's container or an init container, and a copy or a stop of the cluster made it start over. */
+  wasInterrupted?: true;
   /** Whether the container's resize policy requires a restart for its new resources. */
   needsResizeRestart?: true;
   /** Failures in a row, for the back-off. */
@@ -338,6 +340,7 @@ export const evidenceOf = ({
   endCause,
   injectedEnds,
   readinessLosses,
+  wasInterrupted,
   hasOverslept,
   probes = {},
   program,
@@ -345,6 +348,7 @@ export const evidenceOf = ({
   endCause,
   injectedEnds,
   readinessLosses,
+  wasInterrupted,
   hasOverslept,
   run: program?.evidence,
   listRealSockets: () => program?.realContainer?.listSockets(),

@@ -36,6 +36,11 @@ const SHUTDOWN_MS: PacedDuration = { brisk: 300, real: 1500 };
  */
 const STOP_ALIGNMENT_MS = 100;
 
+/** Whether stopping the container can have an effect outside its pod, such as a request or a file in a volume. */
+export const reactsToStop = ({ program, spec }: ContainerRuntime): boolean =>
+  program?.runsCommand === true &&
+  (program.isRunning || program.idle?.stopCode === undefined || spec.lifecycle?.preStop !== undefined);
+
 /** Runs the preStop hook, and returns when it ends. `NEVER` means that the hook sets the time when it returns. */
 function runPreStop({ runtime, runner, now }: PodView, container: ContainerRuntime, stop: ContainerStop): number {
   const handler = stop.graceMs > 0 ? container.spec.lifecycle?.preStop : undefined;

@@ -11,6 +11,7 @@ export const clusterOptionsOf = (
 ): LauncherOptions => ({
   [LAUNCHER_SETTINGS]: {
     savesExecChanges: true,
+    omitsInterruptedWork: true,
     servesIngressOnNodes: nodeNetwork,
     controlPlaneNodes: controlPlanePods ? nodes?.slice(0, 1) : undefined,
     keepsMetrics: metrics,

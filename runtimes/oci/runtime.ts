@@ -195,12 +195,12 @@ export class OciRuntime implements RealRuntime {
     // After a signal to all processes, the kubelets must stop at once, or they would record the exits that it causes.
     const isSignalled = (): boolean => [...this.pods.values()].some((pod) => pod.listOutsideSignals().length > 0);
     const starting = cutShort.aborted ? undefined : await terms.awaitFirstStarts(isSignalled);
-    // Simulated init scripts may have taken any time, but the servers keep their half of the limit.
-    const endsAt = Math.max(startedAt + limitMs, performance.now() + limitMs / 2);
 
     // The containers must end even if a kubelet has failed, so the kubelet's error is thrown last.
     const kubelets = terms.stopKubelets();
     await kubelets.catch(() => {});
+    // Simulated programs may have taken any time, but the servers keep their half of the limit.
+    const endsAt = Math.max(startedAt + limitMs, performance.now() + limitMs / 2);
     const all = [...this.containers.keys()];
     for (const container of all) if (!container.isRunning) container.kill();
     handOver.fulfill();

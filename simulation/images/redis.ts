@@ -12,6 +12,7 @@ import type { Process, Program } from "../program.js";
 import { isConfigurationKnown, reportServer } from "../supervision/servers.js";
 import { alpineSystem } from "./alpine.js";
 import { assignDataOwner } from "./data-owner.js";
+import { reportDataFolder } from "./data-volume.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { acceptConnections, listenWhile } from "./listener.js";
@@ -141,6 +142,8 @@ async function serve(server: RedisServer, logLevel: RedisLogLevel): Promise<numb
   const isLoaded = server.persistence.load();
   if (!isLoaded) return 1;
   process.onCheckpoint(() => server.persistence.checkpoint());
+  // A replica gets its data from its master again.
+  reportDataFolder(process, process.files.folder, () => server.dataSize > 0 && !server.masterLink.master);
 
   const accept = (connection: Duplex): void => server.serve(connection);
   const run = (): Promise<number> => runUntilShutdown(server, shutdownRequested, logLevel);

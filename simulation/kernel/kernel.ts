@@ -110,6 +110,9 @@ export class Kernel implements ContainerMachine {
   isOomKilled = false;
   exceededLimit: MemoryLimit | undefined;
   hasListened = false;
+  isClusterStopping = false;
+  /** The outgoing connections that are open or pending, and were requested while the cluster was stopping. */
+  connectionsSinceStop = 0;
   /** The total bytes that the processes have reported with `allocate`. */
   private allocated = 0;
   private usageByTask: Map<Task, DeclaredUsage> | undefined;
@@ -163,12 +166,23 @@ export class Kernel implements ContainerMachine {
     const connect: NetworkStack["connect"] = async (address, port) => {
       const wasRunning = this.tasks.size > 0;
       countWork(STEP_COSTS.connection);
-      const connection = this.connections.track(setOwner(await network.connect(address, port), this.work));
+      const connecting = network.connect(address, port);
+      if (this.isClusterStopping) this.countUntilClosed(connecting);
+      const connection = this.connections.track(setOwner(await connecting, this.work));
       // The container exited while the connection was being opened.
       if (wasRunning && this.tasks.size === 0) connection.destroy();
       return connection;
     };
     return { ...network, listen, bind, connect };
+  }
+
+  private countUntilClosed(connecting: Promise<Duplex>): void {
+    const onClosed = (): void => void this.connectionsSinceStop--;
+    this.connectionsSinceStop++;
+    void connecting.then(
+      (connection) => (connection.destroyed ? onClosed() : connection.once("close", onClosed)),
+      onClosed,
+    );
   }
 
   /** The handshake with a frozen server succeeds, because that is the kernel's work. Not even a greeting follows. */

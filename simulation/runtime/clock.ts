@@ -2,12 +2,15 @@ import type { KernelClock } from "../kernel/kernel.js";
 
 interface ContainerTimer {
   readonly due: number;
+  fire(): void;
   handle?: unknown;
 }
 
 /** The clock of a lazily started container. It stays at the container's start time until its programs first block. */
 export class ContainerClock implements KernelClock {
   private frozenAt: number | undefined;
+  /** While the timers are held, the time up to which they have fired. */
+  private heldAt: number | undefined;
   private readonly timers = new Set<ContainerTimer>();
 
   constructor(
@@ -31,19 +34,42 @@ export class ContainerClock implements KernelClock {
    */
   setTimeout(run: () => void, ms: number): unknown {
     const wait = this.frozenAt === undefined ? ms : Math.max(0, this.frozenAt + ms - this.time.now());
-    const timer: ContainerTimer = { due: this.time.now() + Math.max(wait, 0) };
     const fire = (): void => {
       this.timers.delete(timer);
       this.onWakeUp?.(this.time.now() - timer.due);
       run();
     };
+    const timer: ContainerTimer = { due: (this.heldAt ?? this.time.now()) + Math.max(wait, 0), fire };
     this.timers.add(timer);
-    timer.handle = this.time.setTimeout(fire, wait, this.isRoutine ? "background" : undefined);
+    if (this.heldAt === undefined)
+      timer.handle = this.time.setTimeout(fire, wait, this.isRoutine ? "background" : undefined);
     return timer;
   }
 
   clearTimeout(timer: unknown): void {
-    if (this.timers.delete(timer as ContainerTimer)) this.time.clearTimeout((timer as ContainerTimer).handle);
+    if (this.timers.delete(timer as ContainerTimer) && this.heldAt === undefined)
+      this.time.clearTimeout((timer as ContainerTimer).handle);
+  }
+
+  /** From now on, only `skip` fires timers. */
+  hold(): void {
+    if (this.heldAt !== undefined) return;
+    this.heldAt = this.time.now();
+    for (const { handle } of this.timers) this.time.clearTimeout(handle);
+  }
+
+  nextDelayMs(): number {
+    const next = [...this.timers].reduce((min, { due }) => Math.min(min, due), Number.POSITIVE_INFINITY);
+    return next - (this.heldAt ?? this.time.now());
+  }
+
+  /** `now` does not follow, or keys would expire early, and volumes would keep times from the cluster's future. */
+  skip(ms: number): void {
+    if (this.heldAt === undefined) return;
+    const until = this.heldAt + ms;
+    this.heldAt = until;
+    const dueTimers = [...this.timers].filter(({ due }) => due <= until).sort((a, b) => a.due - b.due);
+    for (const timer of dueTimers) if (this.timers.has(timer)) timer.fire();
   }
 
   hasTimerBy(time: number): boolean {

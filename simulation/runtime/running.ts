@@ -1,6 +1,7 @@
 import type {
   ContainerCommand,
   ContainerCommandStreams,
+  HeldTimers,
   InitScripts,
   OnAttempt,
   OnSkipped,
@@ -217,6 +218,17 @@ export class KernelContainer implements RunningContainer {
 
   wakesUpBy(time: number): boolean {
     return this.parts.clock.hasTimerBy(time);
+  }
+
+  holdTimers(): HeldTimers {
+    const { kernel, clock } = this.parts;
+    kernel.isClusterStopping = true;
+    clock.hold();
+    return {
+      nextDelayMs: () => clock.nextDelayMs(),
+      skip: (ms) => clock.skip(ms),
+      hasNewConnections: () => kernel.connectionsSinceStop > 0,
+    };
   }
 
   markLogRead(): void {

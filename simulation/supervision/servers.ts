@@ -33,6 +33,7 @@ export class ServerReports implements ServerUnknowns {
   hasRunInitScripts = false;
   isInFirstStart = false;
   unfinishedFolder: string | undefined;
+  hasDataOutsideVolumes: (() => boolean) | undefined;
   stalePasswords: readonly StalePassword[] | undefined;
   /** The latest report of each program, so that a reload replaces the one before. */
   private byProgram: Map<string, ServerReport> | undefined;

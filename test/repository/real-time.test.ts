@@ -10,6 +10,7 @@ const RULES = {
         "kubelet/real-processes.ts",
         "kubelet/first-start/real.ts",
         "kubelet/programs/exec.ts",
+        "kubelet/programs/graceful-stop.ts",
         "kubelet/programs/paused-probes.ts",
         "kubelet/programs/pod-work.ts",
         "kubelet/programs/program.ts",

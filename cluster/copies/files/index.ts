@@ -40,8 +40,8 @@ const toApiError = (error: Error): Promise<never> =>
   Promise.reject(error instanceof ApiError ? error : bareInternalError(error.message));
 
 function notifyOnce({ pods, config }: ControlPlane, notice: string): void {
-  if (!pods?.reportedForkNotices.has(notice)) notify(config.options, notice);
-  pods?.reportedForkNotices.add(notice);
+  if (!pods?.reportedCopyNotices.has(notice)) notify(config.options, notice);
+  pods?.reportedCopyNotices.add(notice);
 }
 
 /** Pauses the processes that use a volume, or else any volume. Returns the function that continues them. */

@@ -3,10 +3,10 @@
  * notice and `#` a warning.
  */
 
-import { isWithin } from "../../../api/machinery/paths.js";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { tryCall } from "../../shell/complain.js";
+import { isOnVolume } from "../data-volume.js";
 import { replaceFile } from "../write.js";
 import { AppendOnlyFile } from "./aof.js";
 import { replayAof } from "./aof-replay.js";
@@ -31,10 +31,6 @@ function parseSaveRules(setting: string): { seconds: number; changes: number }[]
   for (let i = 0; i + 1 < numbers.length; i += 2) rules.push({ seconds: numbers[i], changes: numbers[i + 1] });
   return rules;
 }
-
-/** Whether the working directory is on a volume, where files outlive the container. */
-const isDataOnVolume = ({ files }: Process): boolean =>
-  files.mounts().some(({ path }) => path !== "/" && isWithin(files.folder, path));
 
 /** Whether the working directory is /data, and lies on a read-only root file system instead of a volume. */
 function isDataOnReadOnlyRoot({ files }: Process): boolean {
@@ -255,7 +251,8 @@ export class RedisPersistence {
     const aofError = this.flushAof();
     const snapshotError = this.checkpointSnapshot();
     const error = this.startsFromAof && this.aof.isOpen ? aofError : snapshotError;
-    return error && isDataOnVolume(this.server.process) ? error : undefined;
+    const { process } = this.server;
+    return error && isOnVolume(process, process.files.folder) ? error : undefined;
   }
 
   private checkpointSnapshot(): SystemError | undefined {

@@ -13,6 +13,7 @@ import {
 } from "../../kernel/network.js";
 import type { Child, Process } from "../../program.js";
 import { isAddress } from "../../shell/system/dns/resolver.js";
+import { reportDataFolder } from "../data-volume.js";
 import { listenOrReport } from "../listener.js";
 import { type RuntimeFilePlan, withRuntimeFiles } from "../runtime-files.js";
 import { isGranted, type SqlUser } from "./accounts.js";
@@ -97,6 +98,8 @@ export class SqlServer {
       }
     };
     const { process } = this;
+    // What the init scripts write is not lost, because they run again in an empty data directory.
+    reportDataFolder(process, this.folder, () => this.store.commitCount > 0 && !this.initialization);
     const handlers = { accept, onPortInUse };
     const serve = (): Promise<number> =>
       withRuntimeFiles(process, runtimeFiles, accept, () => this.store.openIfExists().then(work));

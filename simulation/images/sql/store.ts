@@ -76,6 +76,7 @@ export class SqlStore {
   private lockOwner: object | undefined;
   private file: SqliteFile | undefined;
   private isClosed = false;
+  commitCount = 0;
   /** Sequences that have advanced since the last commit. As in PostgreSQL, a rollback does not reset them. */
   private readonly sequences = new Map<string, number>();
 
@@ -202,6 +203,7 @@ export class SqlStore {
   }
 
   commit(): void {
+    this.commitCount++;
     const { writer } = this;
     for (const [key, value] of this.sequences)
       writer.query("UPDATE catalog SET value = ? WHERE key = ?", String(value), key);

@@ -174,7 +174,8 @@ export class ClusterBus implements PeerHandler {
     const { process, replicationStream } = this.server;
     if (this.isClosed) return;
     view.updateNode(view.me.id, { offset: replicationStream.offset });
-    view.evaluate(process.now());
+    // When all nodes stop together, each must resume in its role.
+    if (!process.machine.isClusterStopping) view.evaluate(process.now());
     this.replicateFrom(view.master);
 
     for (const { id, host, busPort, isLinked } of view.peers) {

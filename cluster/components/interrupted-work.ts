@@ -1,0 +1,26 @@
+/** Names what a copy or a stop cannot keep: the progress of running commands, and data outside volumes. */
+import { launcherSettings } from "../launcher-settings.js";
+import type { ControlPlane } from "../types.js";
+
+const MAX_NAMES = 10;
+
+export function formatNames(names: readonly string[], separator = ", "): string {
+  const sorted = [...new Set(names)].sort();
+  const more = sorted.length > MAX_NAMES ? ` and ${sorted.length - MAX_NAMES} more` : "";
+  return sorted.slice(0, MAX_NAMES).join(separator) + more;
+}
+
+const accessOf = ({ pods, config }: ControlPlane) =>
+  launcherSettings(config.options).omitsInterruptedWork ? undefined : pods?.kubelet.containerAccess;
+
+/** `when` completes the sentence, as "in the fork" does. Returns one notice or none. */
+export function describeInterruptedWork(plane: ControlPlane, when: string): string[] {
+  const names = accessOf(plane)?.listUnfinishedWork() ?? [];
+  return names.length > 0 ? [`unfinished work will run again from its beginning ${when}: ${formatNames(names)}`] : [];
+}
+
+export const describeDatabasesWithoutVolume = (plane: ControlPlane): string[] =>
+  (accessOf(plane)?.listDatabasesWithoutVolume() ?? []).map(
+    (pod) =>
+      `the database in pod ${pod} has data but no volume, so it will start empty in a fork or after a restore. To keep the data, mount a claim or an emptyDir at its data directory`,
+  );
