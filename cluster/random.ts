@@ -5,7 +5,7 @@ export interface Random {
   readonly nextSeed: () => number;
 }
 
-/** Seeded random numbers: mulberry32, which is small and good enough for names and placement. */
+/** Seeded random numbers: mulberry32, which is small and good enough for names and UIDs. */
 export function seededRandom(seed: number): Random {
   let state = seed >>> 0;
   const draw = (): number => {

@@ -22,7 +22,7 @@ import { adminConnection, type Cluster, createClusterHandle, type StopOptions } 
 import { bootstrap } from "./components/bootstrap.js";
 import { startClusterCompaction } from "./components/compaction.js";
 import { createDeferredStart, isLargeCluster } from "./components/deferred-start.js";
-import { waitForRest } from "./components/idle.js";
+import { waitForIdleAtStart } from "./components/idle.js";
 import { startComponentsAndDns } from "./components/start.js";
 import { describeDataLoss, describeShutdownWait, stopPods } from "./components/stop.js";
 import { listenControlGrpc } from "./control/grpc-listener.js";
@@ -416,7 +416,7 @@ class ClusterStartup {
     if (!gatewayModule || !this.isImported("CustomResourceDefinition", "gatewayclasses.gateway.networking.k8s.io"))
       return;
     // The class had to wait for the user's own CRD.
-    await waitForRest(plane, RESTART_MAX_WRITES);
+    await waitForIdleAtStart(plane, RESTART_MAX_WRITES);
     await gatewayModule.installClass(plane.server.services);
   }
 
@@ -427,7 +427,7 @@ class ClusterStartup {
     const maxWrites = isFirstStart || this.hasObjectsToImport ? Number.POSITIVE_INFINITY : RESTART_MAX_WRITES;
     let busy: string | undefined;
     const waitForControllers = async (): Promise<void> => {
-      if (!deferredStart) busy ??= await waitForRest(plane, maxWrites);
+      if (!deferredStart) busy ??= await waitForIdleAtStart(plane, maxWrites);
     };
 
     // Wait for the controllers, so that a ready cluster has its default ServiceAccount and schedulable nodes.

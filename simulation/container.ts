@@ -238,7 +238,7 @@ export interface InitScripts {
   areRunning(): boolean;
   /** The steps that the container has done so far. */
   countSteps(): number;
-  /** Resolves when the container is blocked, or has done some more steps, even if it is spinning. */
+  /** Resolves when the container is idle, or has done some more steps, even if it is endless. */
   awaitWork(): Promise<void>;
   /** Whether a timer or a connection can wake the container in this much of the cluster's time. */
   mayWakeWithin(ms: number): boolean;
@@ -430,7 +430,7 @@ export interface RunEvidence extends ProgramInputs {
   /** Whether mockube's limit for the files outside volumes has refused a write. */
   readonly hasFilledRoot?: boolean | undefined;
   /** Whether the cluster has stopped waiting for the programs, because they worked for too many steps. */
-  readonly hasSpun?: boolean | undefined;
+  readonly wasEndless?: boolean | undefined;
   readonly declaredUsage?: DeclaredUsage | undefined;
 }
 
@@ -457,9 +457,9 @@ export interface RunningContainer {
   /** Whether the container has created or written files outside its volumes. */
   readonly hasWrittenToRootFs?: boolean;
   /** Whether a program will go on by itself, and has not used up its budget of steps (simulation/kernel/work.ts). */
-  readonly isWorking?: boolean;
+  readonly isBusy?: boolean;
   /**
-   * Resolves once all the container's processes are blocked or have exited, or else when the budget is used up. A
+   * Resolves once all the container's processes wait or have exited, or else when the budget is used up. A
    * "brief" wait has a small budget of its own.
    */
   whenIdle(patience?: "brief"): Promise<void>;

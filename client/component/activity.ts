@@ -1,10 +1,17 @@
-/** Knows whether a cluster's simulated work is pending. Its limits count tasks, so they are the same on every machine. */
+/**
+ * Knows whether a cluster's simulated work is pending. The waiting code has these states, and no others:
+ *
+ * - *Busy*: a cluster or a container has pending work. A timer that is not due yet is no work.
+ * - *Idle*: it has no pending work. All programs of an idle container wait for a timer or for input.
+ * - *Blocked*: none of a cluster's pending work can go on, because it waits for a webhook, the clock or the like.
+ * - *Endless*: a container has been busy for its whole budget. It keeps running, but no longer counts as busy.
+ *
+ * api/machinery/budgets.ts has the limits of all waits for these states.
+ */
+import { BUDGETS } from "../../api/machinery/budgets.js";
 import { OUTSIDE_CLIENT_WAIT_MS } from "./outside-clients.js";
-import { ProgressMonitor, type ProgressWatcher } from "./progress.js";
-import type { ActivityTracker, SettleOptions } from "./types.js";
-
-/** How many tasks a wait lasts by default. A cluster with a write loop is never idle or still. */
-const MAX_TASKS = { component: 2000, caller: 50_000, settle: 20_000 };
+import { ProgressMonitor } from "./progress.js";
+import type { ActivityTracker, IdleLimits } from "./types.js";
 
 interface ActivityOptions {
   /** Runs when a caller starts waiting for idleness, and may start more work. */
@@ -19,6 +26,7 @@ class Activity implements ActivityTracker {
   readonly isRepeatable: boolean;
   private pendingCount = 0;
   private readonly progress: ProgressMonitor;
+  private hostResultsDue: Promise<void> | undefined;
   private readonly idleWaiters = new Set<() => void>();
   private readonly deferred = new Set<() => void>();
   private readonly scheduled = { count: false, wake: false, release: false };
@@ -58,8 +66,8 @@ class Activity implements ActivityTracker {
 
   async awaitHost<T>(operation: Promise<T>): Promise<T> {
     this.begin();
-    const due = this.isRepeatable ? this.progress.whenResultsAreDue() : undefined;
-    await Promise.allSettled([this.progress.track(operation), due]);
+    const due = this.isRepeatable ? this.whenHostResultsAreDue() : undefined;
+    await Promise.all([this.progress.trackHostOperation(operation), due]);
     this.end();
     return operation;
   }
@@ -70,7 +78,7 @@ class Activity implements ActivityTracker {
       this.deferred.delete(release);
       run();
     };
-    const cancel = this.onceStill("component", maxTasks, release);
+    const cancel = this.progress.wait({ group: "component", isOver: this.startBudget(maxTasks), wake: release });
     this.deferred.add(release);
     this.releaseDeferred();
   }
@@ -79,53 +87,64 @@ class Activity implements ActivityTracker {
     return new Promise((resolve) => this.onceIdle(resolve));
   }
 
-  whenStill(role: ProgressWatcher["role"]): Promise<boolean> {
-    return new Promise((resolve) => this.onceStill(role, MAX_TASKS[role], resolve));
+  whenBlocked(group: "component" | "caller"): Promise<boolean> {
+    return new Promise((wake) => this.progress.wait({ group, isOver: this.startBudget(BUDGETS[group]), wake }));
   }
 
-  settle(options: SettleOptions = {}): Promise<boolean> {
-    const { maxTasks = MAX_TASKS.settle, outsideMs = OUTSIDE_CLIENT_WAIT_MS.response, until } = options;
-    const deadline = this.tasksDone + maxTasks;
+  whenIdleWithin(limits: IdleLimits = {}): Promise<boolean> {
+    const { maxTasks = BUDGETS.idle, outsideMs = OUTSIDE_CLIENT_WAIT_MS.response, until } = limits;
+    const isSpent = this.startBudget(maxTasks);
     return new Promise((resolve) => {
-      let timer: NodeJS.Timeout | undefined;
-      let hasWaitedForOutside = false;
       const finish = (isIdle: boolean): void => {
-        clearTimeout(timer);
-        stopWatching();
-        this.idleWaiters.delete(onIdle);
+        for (const cancel of cancels) cancel();
         resolve(isIdle);
       };
-      const onIdle = (): void => finish(true);
-      const onTimeout = (): void => {
-        hasWaitedForOutside = true;
-        this.progress.scheduleCheck();
-      };
-      // Work that is pending while the cluster is still can only be waiting for something outside of it.
-      const onTurn = (isStill: boolean): void => {
-        if (this.tasksDone >= deadline || (isStill && hasWaitedForOutside) || until?.()) finish(false);
-        else if (isStill) timer ??= setTimeout(onTimeout, outsideMs).unref();
-      };
-      this.onceIdle(onIdle);
-      const stopWatching = this.progress.watch({ role: "caller", onTurn });
+      const cancels = [
+        this.onceIdle(() => finish(true)),
+        this.progress.wait({ isOver: () => isSpent() || until?.() === true, wake: () => finish(false) }),
+        this.onceBlockedFor(outsideMs, () => finish(false)),
+      ];
     });
   }
 
-  /** Returns a function that cancels the wait. */
-  private onceStill(role: ProgressWatcher["role"], maxTasks: number, done: (isStill: boolean) => void): () => void {
-    const deadline = this.tasksDone + maxTasks;
-    const onTurn = (isStill: boolean): void => {
-      if (!isStill && this.tasksDone < deadline) return;
-      stopWatching();
-      done(isStill);
-    };
-    const stopWatching = this.progress.watch({ role, onTurn });
-    return stopWatching;
+  /** Returns a function that tells whether so many tasks have been done since. */
+  private startBudget(tasks: number): () => boolean {
+    const deadline = this.tasksDone + tasks;
+    return () => this.tasksDone >= deadline;
   }
 
-  private onceIdle(done: () => void): void {
+  /** Resolves when all host operations have ended and nothing else can go on, so that their duration changes no order. */
+  private whenHostResultsAreDue(): Promise<void> {
+    this.hostResultsDue ??= new Promise((resolve) => {
+      const isSpent = this.startBudget(BUDGETS.hostResults);
+      this.progress.wait({
+        group: "hostResults",
+        isOver: () => isSpent() && this.progress.hostOperationCount === 0,
+        wake: () => {
+          this.hostResultsDue = undefined;
+          resolve();
+        },
+      });
+    });
+    return this.hostResultsDue;
+  }
+
+  /** Calls `wake` if the cluster is blocked, and is blocked again `ms` later. Returns a function that cancels the wait. */
+  private onceBlockedFor(ms: number, wake: () => void): () => void {
+    const startTimer = (): void => {
+      const timer = setTimeout(() => (cancel = this.progress.wait({ group: "caller", wake })), ms).unref();
+      cancel = () => clearTimeout(timer);
+    };
+    let cancel = this.progress.wait({ group: "caller", wake: startTimer });
+    return () => cancel();
+  }
+
+  /** Returns a function that cancels the wait. */
+  private onceIdle(done: () => void): () => void {
     this.options.onWait?.();
     this.idleWaiters.add(done);
     if (!this.isBusy) this.scheduleIdleCheck();
+    return () => void this.idleWaiters.delete(done);
   }
 
   /** The delay lets informer handlers and promises start follow-up work. */

@@ -1,97 +1,80 @@
 /**
- * Notices when a cluster is *still*: none of its work can go on, because it has finished or waits for something else.
- * Work that can go on does so within a few turns of the event loop, so this counts turns and needs no clock.
+ * Notices when a cluster is blocked (see activity.ts). Work that can go on keeps recording progress, so the cluster is
+ * blocked once the event loop has turned a few times without any. That needs no clock.
  */
+import { TASKS_PER_COMMIT } from "../../api/machinery/budgets.js";
 
-/** TLS within the process takes up to three turns from one packet to the next. */
-const STILL_TURNS = 4;
-/** A write loop has many commits, but few other tasks. */
-const TASKS_PER_COMMIT = 10;
-/** A cluster that is never still gets the results of host operations after this many tasks. */
-const MAX_TASKS_BEFORE_RESULTS = 5000;
+/** Code may pass work on with a few calls of `setImmediate` without recording progress, as the API server does. */
+const MAX_TURNS_WITHOUT_PROGRESS = 4;
 
-export interface ProgressWatcher {
-  /** A caller hears of stillness later than a component, because the component may then have more to do. */
-  readonly role: "component" | "caller";
-  /** Called in each turn, until the cluster is still. */
-  onTurn(isStill: boolean): void;
+/** A blocked cluster wakes only the first of these groups that has a waiter, because that group may unblock it. */
+const WAKE_ORDER = ["hostResults", "component", "caller"] as const;
+
+interface Waiter {
+  /** A waiter without a group waits only for `isOver`. */
+  readonly group?: (typeof WAKE_ORDER)[number];
+  /** Ends the wait although the cluster is not blocked. It is asked in each turn while there is progress. */
+  isOver?(): boolean;
+  wake(isBlocked: boolean): void;
 }
 
 export class ProgressMonitor {
   tasksDone = 0;
-  private hasMoved = false;
+  /** The operations that Node is running in the background. The cluster is not blocked until they have ended. */
+  hostOperationCount = 0;
+  private turnsSinceProgress = 0;
   private isCheckScheduled = false;
-  /** The number of turns without progress that each watcher has seen. */
-  private readonly watchers = new Map<ProgressWatcher, number>();
-  private runningOperations = 0;
-  /** The results of host operations that are held back, in the order in which the operations began. */
-  private held: { readonly releases: (() => void)[]; readonly dueAt: number; quietTurns: number } | undefined;
+  private readonly waiters = new Set<Waiter>();
 
   constructor(private readonly hasQueuedWrites: () => boolean) {}
 
   record(tasks: number): void {
     this.tasksDone += tasks;
-    this.hasMoved = true;
+    this.turnsSinceProgress = 0;
     this.scheduleCheck();
   }
 
-  /** Returns a function that removes the watcher. */
-  watch(watcher: ProgressWatcher): () => void {
-    this.watchers.set(watcher, 0);
-    this.scheduleCheck();
-    return () => void this.watchers.delete(watcher);
-  }
-
-  /** Keeps the cluster from being still until the operation has ended. */
-  track<T>(operation: Promise<T>): Promise<T> {
-    this.runningOperations++;
-    return operation.finally(() => {
-      this.runningOperations--;
-      this.scheduleCheck();
-    });
-  }
-
-  /** Resolves when all host operations have ended and nothing else moves, so that their duration changes no order. */
-  whenResultsAreDue(): Promise<void> {
-    this.held ??= { releases: [], dueAt: this.tasksDone + MAX_TASKS_BEFORE_RESULTS, quietTurns: 0 };
-    const { releases } = this.held;
+  /** Wakes the waiter once. Returns a function that cancels the wait. */
+  wait(waiter: Waiter): () => void {
+    this.waiters.add(waiter);
+    // The waiter may have just begun work that has not recorded anything yet.
     this.record(0);
-    return new Promise((release) => releases.push(release));
+    return () => void this.waiters.delete(waiter);
   }
 
-  scheduleCheck(): void {
-    if (this.isCheckScheduled || (this.watchers.size === 0 && !this.held)) return;
+  /** Resolves when the operation has succeeded or failed. */
+  async trackHostOperation(operation: Promise<unknown>): Promise<void> {
+    this.hostOperationCount++;
+    await Promise.allSettled([operation]);
+    this.hostOperationCount--;
+    this.scheduleCheck();
+  }
+
+  private scheduleCheck(): void {
+    if (this.isCheckScheduled || this.waiters.size === 0) return;
     this.isCheckScheduled = true;
     setImmediate(() => this.check());
   }
 
   private check(): void {
-    if (this.hasQueuedWrites()) this.record(TASKS_PER_COMMIT);
-    const { hasMoved } = this;
-    const awaitsHost = this.runningOperations > 0 || this.held !== undefined;
     this.isCheckScheduled = false;
-    this.hasMoved = false;
-    if (hasMoved) this.scheduleCheck();
-    this.releaseResults(hasMoved);
-    for (const [watcher, previous] of [...this.watchers]) {
-      if (!this.watchers.has(watcher)) continue;
-      const quietTurns = hasMoved || awaitsHost ? 0 : previous + 1;
-      const isStill = quietTurns >= (watcher.role === "caller" ? 2 * STILL_TURNS : STILL_TURNS);
-      this.watchers.set(watcher, quietTurns);
-      watcher.onTurn(isStill);
-      if (!isStill && !awaitsHost) this.scheduleCheck();
+    if (this.hasQueuedWrites()) this.record(TASKS_PER_COMMIT);
+    const mayGoOn = this.turnsSinceProgress++ < MAX_TURNS_WITHOUT_PROGRESS;
+    if (mayGoOn) this.scheduleCheck();
+
+    const isBlocked = !mayGoOn && this.hostOperationCount === 0;
+    const waiters = [...this.waiters];
+    const firstGroup = WAKE_ORDER.find((group) => isBlocked && waiters.some((waiter) => waiter.group === group));
+    for (const waiter of waiters) {
+      if (firstGroup && waiter.group === firstGroup) this.wake(waiter, true);
+      else if (waiter.isOver?.()) this.wake(waiter, false);
     }
   }
 
-  private releaseResults(hasMoved: boolean): void {
-    const { held } = this;
-    if (!held) return;
-    held.quietTurns = hasMoved ? 0 : held.quietTurns + 1;
-    if (held.quietTurns < STILL_TURNS && this.tasksDone < held.dueAt) this.scheduleCheck();
-    else if (this.runningOperations === 0) {
-      this.held = undefined;
-      this.record(0);
-      for (const release of held.releases) release();
-    }
+  private wake(waiter: Waiter, isBlocked: boolean): void {
+    // An earlier waiter may have cancelled this wait.
+    if (!this.waiters.delete(waiter)) return;
+    this.record(0);
+    waiter.wake(isBlocked);
   }
 }

@@ -69,7 +69,7 @@ export interface ControllerContext {
   readonly heartbeats: Heartbeats;
   /** Where components record what they are waiting for, and why. */
   readonly journal: DecisionJournal;
-  /** Seeded random numbers in [0,1), for jitter, names and placement. */
+  /** Seeded random numbers in [0,1), for jitter and names. */
   random(): number;
   /** Returns a seeded UUID, without affecting the sequence of `random`. */
   newUuid(): string;
@@ -85,7 +85,7 @@ export interface ControllerContext {
   readonly hasWriteBacklog?: () => boolean;
   /** Whether the keys being enqueued belong to the initial sync after a restart, which has low priority. */
   readonly isInitialSync?: (() => boolean) | undefined;
-  /** Counts work in progress, so that `settle` knows when the control plane is at rest. */
+  /** Counts work in progress, so that `settle` knows when the control plane is idle. */
   readonly activity: ActivityTracker;
   /** The metrics of all work queues, served at /metrics. */
   readonly queueMetrics: WorkQueueMetrics;
@@ -93,7 +93,7 @@ export interface ControllerContext {
   readonly maxRetryDelayMs?: number;
 }
 
-export interface SettleOptions {
+export interface IdleLimits {
   /** Gives up after this many tasks. */
   readonly maxTasks?: number;
   /** Gives up once work has waited this long, in real time, for something outside the cluster. */
@@ -102,10 +102,7 @@ export interface SettleOptions {
   until?(): boolean;
 }
 
-/**
- * Tracks queued and running work. Pending timers do not count. Work is measured in *tasks*: a task is one reconcile, or
- * about as much of other work.
- */
+/** Tracks queued and running work. activity.ts defines the states, and api/machinery/budgets.ts defines a task. */
 export interface ActivityTracker {
   /** Counts one task as being in progress, until the matching call of `end`. */
   begin(): void;
@@ -128,12 +125,12 @@ export interface ActivityTracker {
   /** Resolves in the next turn in which nothing is queued or running. */
   whenIdle(): Promise<void>;
   /** Like `whenIdle`, but gives up on a write loop or a silent webhook. Resolves to whether the cluster is idle. */
-  settle(options?: SettleOptions): Promise<boolean>;
+  whenIdleWithin(limits?: IdleLimits): Promise<boolean>;
   /**
-   * Resolves to true when no work can go on, or to false if the work does not end. Pending work may itself wait for
+   * Resolves to true when the cluster is blocked or idle, or to false if the work does not end. Pending work may itself wait for
    * this. Components hear of it before callers.
    */
-  whenStill(role: "component" | "caller"): Promise<boolean>;
+  whenBlocked(group: "component" | "caller"): Promise<boolean>;
   /**
    * Calls `run` when no other work can go on, or after `maxTasks`. The caller must call `begin` before, and `end` when
    * the work is done.

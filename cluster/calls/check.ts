@@ -31,7 +31,7 @@ async function settle(
   const deadline = now() + Number(timeoutMs);
   await plane.startupGate.wait();
   for (;;) {
-    await controllerContext.activity.settle();
+    await controllerContext.activity.whenIdleWithin();
     assertRunning(plane);
     const started = performance.now();
     if (timeoutMs === 0 || isSettled(plane.checkContext, namespace, Number(minUptimeMs))) return false;

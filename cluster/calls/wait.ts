@@ -138,10 +138,10 @@ export function createWaitCall(context: CallContext): Wait {
     const goal = createGoal(context, reference, until, options);
     // The status of a route or Gateway depends on other objects, so its generation does not show that it is outdated.
     if (goal.selection.kind.group === GATEWAY_GROUP && context.checkContext.gateways && isReadyState(goal.state))
-      await context.activity.settle();
+      await context.activity.whenIdleWithin();
     const reached = await awaitGoal(context, goal, options.timeoutMs);
     // A webhook call reaches the process only once the EndpointSlices have followed the pods.
-    if (isLocalReadyState(goal.state)) await context.activity.settle();
+    if (isLocalReadyState(goal.state)) await context.activity.whenIdleWithin();
 
     if (isDeletedState(goal.state)) return undefined;
     const objects = reached.map(({ object }) => cloneJson(object));
@@ -224,7 +224,7 @@ function watchUntil(
     const failIfBlocked = async (): Promise<void> => {
       if (!(await findPermanentBlocker(context, goal))) return;
       // On a slow machine, the work that removes the blocker may still be pending.
-      await context.activity.whenStill("caller");
+      await context.activity.whenBlocked("caller");
       if (!isFinished && (await findPermanentBlocker(context, goal))) finish(() => resolve("failed"));
     };
     const failFastTimer = failsFast

@@ -5,6 +5,7 @@
  */
 
 import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
+import { BUDGETS } from "../../api/machinery/budgets.js";
 import { DeferredInitialSync } from "../../client/deferred-initial-sync.js";
 import { createDeferred } from "../../client/helpers/deferred.js";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
@@ -29,8 +30,6 @@ const PRELOADED_RESOURCES: readonly string[] = [
   ...["services", "endpoints", "endpointslices", "deployments", "replicasets", "statefulsets"],
   ...["persistentvolumes", "persistentvolumeclaims", "volumeattachments", "csinodes"],
 ];
-/** For how many tasks the initial sync is postponed in favor of new work. */
-const MAX_DEFER_TASKS = 15_000;
 
 export const isLargeCluster = (store: Pick<Store, "count">): boolean =>
   store.count("/registry/pods/") > LARGE_CLUSTER_PODS;
@@ -87,7 +86,7 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
     acceptingWork.fulfill();
     if (isStopped) return;
 
-    await new Promise<void>((resolve) => activity.defer(resolve, MAX_DEFER_TASKS));
+    await new Promise<void>((resolve) => activity.defer(resolve, BUDGETS.initialSync));
     await runInTimeSlices(preloadObjects(plane, PRELOADED_RESOURCES));
     await startEach(components.filter(({ readsAllKinds }) => readsAllKinds));
     await runInTimeSlices(initialSync.replayDeferred());

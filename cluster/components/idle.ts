@@ -1,5 +1,6 @@
-/** Limited waits for the controllers. A cluster with a write loop, or millions of replicas, never comes to rest. */
+/** Limited waits for the controllers. A cluster with a write loop, or millions of replicas, is never idle. */
 
+import { BUDGETS, TASKS_PER_MS } from "../../api/machinery/budgets.js";
 import { OUTSIDE_CLIENT_WAIT_MS } from "../../client/component/outside-clients.js";
 import { inEnglish } from "../../client/component/phrase.js";
 import { formatNameList } from "../../controllers/runtime/explanations.js";
@@ -14,30 +15,28 @@ export interface IdleResult {
   readonly revision: number;
 }
 
-/** The number of tasks that stand for a millisecond of a client's patience. */
-const TASKS_PER_MS = 5;
-
 /** Waits until no controller has queued or running work, but only for about as much work as fits into `withinMs`. */
 export async function waitForIdle({ store, controllerContext }: Plane, withinMs: number): Promise<IdleResult> {
-  const idle = await controllerContext.activity.settle({ maxTasks: withinMs * TASKS_PER_MS, outsideMs: withinMs });
+  const idle = await controllerContext.activity.whenIdleWithin({
+    maxTasks: withinMs * TASKS_PER_MS,
+    outsideMs: withinMs,
+  });
   return { idle, revision: store.revision };
 }
 
-/** The tasks that a start gives its controllers grow with the number of objects, up to the maximum. */
-const START_TASKS = { base: 50_000, perObject: 25, max: 1_500_000 };
-/** How long the work of a cluster that has not come to rest is observed. */
+/** How long the work of a cluster that has not become idle is observed. */
 const SAMPLE_MS = 100;
 
-/** Gives a starting cluster a limited number of tasks and writes to come to rest. Otherwise returns what is busy. */
-export async function waitForRest(plane: Plane, maxWrites: number): Promise<string | undefined> {
+/** Gives a starting cluster a limited number of tasks and writes to become idle. Otherwise returns what is busy. */
+export async function waitForIdleAtStart(plane: Plane, maxWrites: number): Promise<string | undefined> {
   const { store, controllerContext } = plane;
   const { activity } = controllerContext;
   const { revision } = store;
   const { tasksDone } = activity;
-  const { base, perObject, max } = START_TASKS;
+  const { base, perObject, max } = BUDGETS.start;
   const until = (): boolean =>
     store.revision - revision > maxWrites || activity.tasksDone - tasksDone > base + perObject * store.count("");
-  if (await activity.settle({ maxTasks: max, outsideMs: OUTSIDE_CLIENT_WAIT_MS.responseAtStart, until }))
+  if (await activity.whenIdleWithin({ maxTasks: max, outsideMs: OUTSIDE_CLIENT_WAIT_MS.responseAtStart, until }))
     return undefined;
 
   const changed = new Set<string>();

@@ -7,10 +7,8 @@
  * - The API server's call of a webhook or an aggregated API waits only until the ready pods run again, because a
  *   component may itself be waiting for the call. In a large cluster, it waits until the components accept work.
  */
+import { BUDGETS } from "../../api/machinery/budgets.js";
 import type { ActivityTracker } from "../../client/component/types.js";
-
-/** The limit for the wait until a busy kubelet reaches a pod. The pod's node may be offline. */
-const MAX_POD_SYNC_TASKS = 300_000;
 
 /** Starts a wait at the first call, and shares it with all later ones. */
 function shared(wait: () => Promise<void>): () => Promise<void> {
@@ -76,22 +74,22 @@ export class StartupGate {
 
     const forComponents = shared(async () => {
       await whenStarted();
-      await activity.settle();
+      await activity.whenIdleWithin();
       isOpen = true;
     });
     const forPod = async (uid: string): Promise<void> => {
       const opened = forComponents();
       await (deferredStart?.whenAcceptingWork() ?? opened);
       const until = (): boolean => kubelet.hasSyncedPod(uid);
-      if (activity.isBusy && !until()) await activity.settle({ maxTasks: MAX_POD_SYNC_TASKS, until });
+      if (activity.isBusy && !until()) await activity.whenIdleWithin({ maxTasks: BUDGETS.podSync, until });
     };
     const forReadyPods = shared(async () => {
-      // The start itself may be waiting for the call, so it gets the limit of any work that is stalled.
+      // The start itself may be waiting for the call, so it gets the limit of any work that is blocked.
       activity.begin();
       const started = deferredStart?.whenAcceptingWork() ?? whenStarted();
-      await Promise.race([started, activity.settle()]).finally(() => activity.end());
-      if (!deferredStart) await activity.settle({ until: kubelet.hasResumedPods });
-      await activity.whenStill("component");
+      await Promise.race([started, activity.whenIdleWithin()]).finally(() => activity.end());
+      if (!deferredStart) await activity.whenIdleWithin({ until: kubelet.hasResumedPods });
+      await activity.whenBlocked("component");
     });
     return { forComponents, forPod, forReadyPods: () => (isOpen ? undefined : forReadyPods()) };
   }

@@ -13,7 +13,7 @@ export const settleRoutes = (plane: ControlPlane): ControlEndpoints => ({
       // The client has chosen this limit in real time, and the response says whether it was reached.
       const deadline = performance.now() + withinMs;
       const until = (): boolean => performance.now() >= deadline;
-      const idle = await plane.controllerContext.activity.settle({
+      const idle = await plane.controllerContext.activity.whenIdleWithin({
         maxTasks: Number.POSITIVE_INFINITY,
         outsideMs: withinMs,
         until,

@@ -272,7 +272,7 @@ export interface ClusterOptions extends ServiceAccountOptions {
     /** Called if the cluster has stopped although a pod could not save its data in time. Default: `onNotice`. */
     onDataLost?(message: string): void;
   };
-  /** The seed for all random choices, such as generated names and pod placement. Default: a random seed. */
+  /** The seed for all random choices, such as generated names and UIDs. Default: a random seed. */
   readonly seed?: number;
   /** A logger for the cluster's components, such as a pino instance. */
   readonly log?: Logger;

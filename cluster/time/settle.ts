@@ -4,6 +4,7 @@
  * (`clock.leap()`). The jump ends at the next timer that some work is waiting for (`clock.wanted()`), or at
  * which a pod continues its endless work (`clock.background`).
  */
+import { BUDGETS } from "../../api/machinery/budgets.js";
 import type { ManualClock } from "../../client/clock/clock.js";
 import type { ActivityTracker } from "../../client/component/types.js";
 import { createLimiter } from "../../client/limiter.js";
@@ -45,7 +46,7 @@ function assertMilliseconds(call: string, ms: unknown): void {
  * The clock may jump once nothing but Leases and Events has changed for this long. By then, every periodic task has run
  * and found nothing to do.
  */
-const QUIET_MS = 20_000;
+const UNCHANGED_MS = 20_000;
 /**
  * A clock jump stops this far short of its target. The remaining timers fire one at a time, so that work triggered by
  * the jump can finish.
@@ -63,17 +64,16 @@ export function nextLeapTarget(
   until = Number.POSITIVE_INFINITY,
 ): number | undefined {
   const jumpTarget = Math.min(nextAwaitedTimer, until - FINAL_STEPPING_MS);
-  const isQuiet = now - lastChangeAt >= QUIET_MS;
-  const isWorthJumping = jumpTarget - now > QUIET_MS;
-  return isQuiet && isWorthJumping ? jumpTarget : undefined;
+  const isUnchanged = now - lastChangeAt >= UNCHANGED_MS;
+  const isWorthJumping = jumpTarget - now > UNCHANGED_MS;
+  return isUnchanged && isWorthJumping ? jumpTarget : undefined;
 }
 
 /**
  * One call stops for at most this many background timers, so that an endless loop cannot make a long advance endless
- * too. The limit on tasks is for loops whose rounds are expensive. docs/clock.md states both.
+ * too. `BUDGETS.advance` is for loops whose rounds are expensive. docs/clock.md states both.
  */
 const MAX_WAKE_UPS = 20_000;
-const MAX_WAKE_UP_TASKS = 400_000;
 
 /** Decides whether one advance still stops for the background timers of pods. */
 class WakeUpBudget {
@@ -91,7 +91,7 @@ class WakeUpBudget {
   }
 
   private get isSpent(): boolean {
-    return this.wakeUps > MAX_WAKE_UPS || this.tasks > MAX_WAKE_UP_TASKS;
+    return this.wakeUps > MAX_WAKE_UPS || this.tasks > BUDGETS.advance;
   }
 
   /** The time that the clock must not jump past. */

@@ -3,6 +3,7 @@
 import { ROUTE_KINDS } from "../../api/kinds/gateway-api.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
+import { BUDGETS } from "../../api/machinery/budgets.js";
 import { keyOf, NAMESPACES, SECRETS, SERVICES, splitKey } from "../../client/api.js";
 import { CHANGES_ONLY, type InformerHandler } from "../../client/client.js";
 import type { Controller, ControllerContext, WorkQueue } from "../../client/component/types.js";
@@ -126,7 +127,7 @@ export const createGatewayController = (objects: GatewayObjects): Controller => 
     const recount = async (key: string) => void queues.get("Gateway")?.add(key);
     queues.set(
       ROUTE_COUNTS,
-      createWorkQueue(ctx, { name: ROUTE_COUNTS, workers: 8, batchDelayTasks: 1000, reconcile: recount }),
+      createWorkQueue(ctx, { name: ROUTE_COUNTS, workers: 8, batchDelayTasks: 2 * BUDGETS.batch, reconcile: recount }),
     );
 
     let watched: readonly unknown[] = [];

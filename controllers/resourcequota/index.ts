@@ -2,6 +2,7 @@
  * Corrects the usage in the status of quotas. Admission adds what clients create; this controller subtracts what is
  * deleted, and counts what existed before the quota. Source: pkg/controller/resourcequota.
  */
+
 import {
   calculateUsage,
   type Evaluator,
@@ -16,6 +17,7 @@ import {
   resourceListsEqual,
   subtractResourceLists,
 } from "../../api/kinds/resource-list.js";
+import { BUDGETS } from "../../api/machinery/budgets.js";
 import {
   type ApiObject,
   DEVICE_CLASSES,
@@ -50,7 +52,7 @@ import { blocksReplacements, hasUsageForAllLimits, plan } from "./plan.js";
  */
 const FULL_RESYNC_MS = 5 * 60_000;
 /** Changes within this many tasks of a busy cluster are batched into one recount. */
-const BATCH_DELAY_TASKS = 500;
+const BATCH_DELAY_TASKS = BUDGETS.batch;
 
 /** Creates the ResourceQuota controller, which can count the resources in `served`. */
 export function createResourceQuotaController(served: ServedResources): Controller {

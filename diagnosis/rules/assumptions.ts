@@ -103,7 +103,7 @@ export function describeEndlessWork(
   { metadata: { uid = "" } }: Pod,
   { name }: Container,
 ): Phrase | undefined {
-  if (!context.evidence(uid, name)?.run?.hasSpun) return undefined;
+  if (!context.evidence(uid, name)?.run?.wasEndless) return undefined;
   return say`mockube stopped waiting for container ${name}, because its programs worked too long without a pause; they were not interrupted, but their progress depends on this machine's speed`;
 }
 

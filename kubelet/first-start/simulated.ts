@@ -1,10 +1,11 @@
 /** The first start of a simulated database. Its limits count steps and sleep, so a slow machine cuts no script. */
+import { BUDGETS, inSteps } from "../../api/machinery/budgets.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
 import type { InitScripts } from "../../simulation/container.js";
 import type { FirstStartSign, FirstStartWatch, WaitTerms } from "./types.js";
 
 /** Both limits are for one run, so endless scripts delay only one copy. docs/databases.md states them. */
-const MAX_STEPS = 4_000_000_000;
+const MAX_STEPS = inSteps(BUDGETS.firstStart);
 const MAX_SLEEP_MS = 60_000;
 const SLEEP_POLL_MS = 250;
 
@@ -23,7 +24,7 @@ export class SimulatedFirstStart implements FirstStartWatch {
   constructor(
     private readonly program: SimulatedProgram,
     private readonly scripts: InitScripts,
-    private readonly cluster: { readonly clock: Clock; readonly activity: Pick<ActivityTracker, "whenStill"> },
+    private readonly cluster: { readonly clock: Clock; readonly activity: Pick<ActivityTracker, "whenBlocked"> },
   ) {}
 
   findSign(): FirstStartSign | undefined {
@@ -44,7 +45,7 @@ export class SimulatedFirstStart implements FirstStartWatch {
       return true;
     }
     // Another pod or the API server may be about to answer a script.
-    await this.cluster.activity.whenStill("caller");
+    await this.cluster.activity.whenBlocked("caller");
     return scripts.countSteps() > steps;
   }
 

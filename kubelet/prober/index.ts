@@ -107,7 +107,7 @@ function nextUnreadyStep(runtime: PodRuntime, container: ContainerRuntime): PodS
   if (!ready || !spec.readinessProbe || !hasProgram(container)) return undefined;
   const isWaiting = !probes?.readiness && (container.postStart || container.isResuming || probes?.startup?.hasRun);
   const firstProbe = probes?.readiness ?? probes?.startup;
-  const isBusyStarting = firstProbe?.isInFlight && !firstProbe.hasRun && container.program?.isWorking;
+  const isBusyStarting = firstProbe?.isInFlight && !firstProbe.hasRun && container.program?.isBusy;
   if (!isWaiting && !isBusyStarting) return undefined;
   return statusStep(runtime, 0, () => {
     container.ready = false;

@@ -22,7 +22,7 @@ export class PodWork {
   async awaitOutcome(running: RunningContainer, outcome: Promise<unknown>): Promise<void> {
     const ended = outcome.then(() => true);
     if (await Promise.race([ended, running.whenIdle("brief")])) return;
-    if (running.isWorking || (await Promise.race([ended, this.activity.whenStill("component").then(ignore)]))) return;
+    if (running.isBusy || (await Promise.race([ended, this.activity.whenBlocked("component").then(ignore)]))) return;
     if (this.hasUncountedPrograms) await waitAtMost(ended, REAL_PROCESS_WAIT_MS.result);
   }
 

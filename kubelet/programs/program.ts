@@ -506,8 +506,8 @@ export class ContainerProgram {
     log?.end();
   }
 
-  get isWorking(): boolean {
-    return this.container?.isWorking === true;
+  get isBusy(): boolean {
+    return this.container?.isBusy === true;
   }
 
   async whenIdle(patience?: "brief"): Promise<void> {

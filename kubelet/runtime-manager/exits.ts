@@ -107,7 +107,7 @@ function observe(view: PodView): StepEffects {
     const exit = nextExit(view, container);
     if (!exit || exit.at > now) continue;
     // The exit kills the program, which must first do what it would have done by now, such as writing its log.
-    if (exit.isAnnotated && container.program?.isWorking) {
+    if (exit.isAnnotated && container.program?.isBusy) {
       runner?.awaitWork(runtime, container);
       continue;
     }

@@ -447,7 +447,7 @@ export class Kernel implements ContainerMachine {
   /** See `RunningContainer.whenIdle`. */
   async whenIdle(patience?: "brief"): Promise<void> {
     let stepsLeft = BRIEF_WAIT_STEPS;
-    for (let work: ContainerWork | undefined = this.work; work && stepsLeft > 0; work = this.findWorking()) {
+    for (let work: ContainerWork | undefined = this.work; work && stepsLeft > 0; work = this.findBusy()) {
       const { totalSteps } = work;
       const isLimited = patience === "brief" || work !== this.work;
       await work.whenIdle(isLimited ? stepsLeft : undefined);
@@ -456,8 +456,8 @@ export class Kernel implements ContainerMachine {
   }
 
   /** A server that has yielded may not have replied to this container yet. */
-  private findWorking(): ContainerWork | undefined {
-    return [this.work, ...this.connections.list().map(serverWorkOf)].find((work) => work?.isWorking);
+  private findBusy(): ContainerWork | undefined {
+    return [this.work, ...this.connections.list().map(serverWorkOf)].find((work) => work?.isBusy);
   }
 
   setBusy(isBusy: boolean): void {

@@ -1,3 +1,4 @@
+import { BUDGETS, inSteps } from "../../api/machinery/budgets.js";
 import { startCpuStopwatch } from "../../api/machinery/cpu-stopwatch.js";
 import {
   isPauseDue,
@@ -11,7 +12,7 @@ import type { Process } from "../program.js";
 import { type ClusterActivity, ContainerWork, NO_ACTIVITY, STEP_COSTS } from "./work.js";
 
 /** How many steps programs may take before other work runs. */
-const SLICE_STEPS = 1_000_000;
+const SLICE_STEPS = inSteps(BUDGETS.slice);
 /** Steps only estimate time, so a slice also ends after this long, unless its order must be repeatable. */
 const SLICE_MS = 8;
 /** Even a repeatable slice ends after this much CPU time, so that the API keeps responding. */
@@ -119,7 +120,7 @@ export class TimeSlicer {
 
   private scheduleSlice(): void {
     this.isSliceScheduled = true;
-    if (this.isQuiet()) this.startSharedSlice();
+    if (this.canShareSlice()) this.startSharedSlice();
     else if (this.needsBreak) void this.takeBreak().then(() => this.startSlice());
     else this.startSlice();
   }
@@ -132,14 +133,14 @@ export class TimeSlicer {
     return this.hasAwaitedProgram ? this.activity.awaitHost(ended) : ended;
   }
 
-  private isQuiet(): boolean {
+  private canShareSlice(): boolean {
     return this.consecutiveSlices < MAX_SHARED_SLICES && this.waitingCount <= MAX_PROGRAMS_IN_STEP && !this.needsBreak;
   }
 
   private startSharedSlice(): void {
     let slice: TimeSlice | undefined;
     setImmediate(() => {
-      if (!this.isQuiet()) {
+      if (!this.canShareSlice()) {
         this.scheduleSlice();
         return;
       }
@@ -156,7 +157,7 @@ export class TimeSlicer {
   private startSlice(): void {
     const programCount = Math.min(this.waitingCount, MAX_PROGRAMS_PER_SLICE);
     const maxMs = this.activity.isRepeatable ? MAX_SLICE_MS : SLICE_MS;
-    // A program that waits behind spinning programs will still go on.
+    // A program that waits behind endless programs will still go on.
     if (this.hasAwaitedProgram) this.activity.recordProgress(0);
     let slice: TimeSlice | undefined;
     for (let i = 0; i < programCount; i++) {

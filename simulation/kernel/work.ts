@@ -7,6 +7,8 @@
  * sleeps has the whole budget, but programs that keep each other busy use theirs up.
  */
 
+import { BUDGETS, inSteps, STEPS_PER_TASK } from "../../api/machinery/budgets.js";
+
 /** The part of the cluster's `ActivityTracker` that programs need. */
 export interface ClusterActivity {
   begin(): void;
@@ -15,7 +17,7 @@ export interface ClusterActivity {
   readonly idleCount: number;
   readonly isRepeatable: boolean;
   awaitHost<T>(operation: Promise<T>): Promise<T>;
-  whenStill(role: "component"): Promise<unknown>;
+  whenBlocked(role: "component"): Promise<unknown>;
 }
 
 /** For programs outside a cluster. NaN differs from itself, so their count always starts over. */
@@ -26,7 +28,7 @@ export const NO_ACTIVITY: ClusterActivity = {
   idleCount: Number.NaN,
   isRepeatable: false,
   awaitHost: (operation) => operation,
-  whenStill: async () => {},
+  whenBlocked: async () => {},
 };
 
 /** What operations cost, apart from the steps that they count themselves. */
@@ -39,9 +41,8 @@ export const STEP_COSTS = {
   logLine: 100,
 };
 /** docs/clock.md states both budgets in commands of a shell. */
-const MAX_STEPS = 400_000_000;
-export const BRIEF_WAIT_STEPS = 40_000_000;
-const STEPS_PER_TASK = 40_000;
+const MAX_STEPS = inSteps(BUDGETS.endless);
+export const BRIEF_WAIT_STEPS = inSteps(BUDGETS.brief);
 
 interface IdleWaiter {
   /** The value of `totalSteps` at which the wait ends. Without it, the wait ends when the container spins. */
@@ -52,7 +53,7 @@ interface IdleWaiter {
 export class ContainerWork {
   totalSteps = 0;
   /** Whether the cluster has ever stopped waiting for the container. */
-  hasSpun = false;
+  wasEndless = false;
   private stepsLeft = MAX_STEPS;
   private pendingCount = 0;
   private isReported = false;
@@ -65,7 +66,7 @@ export class ContainerWork {
     this.seenIdleCount = activity.idleCount;
   }
 
-  get isWorking(): boolean {
+  get isBusy(): boolean {
     return this.pendingCount > 0 && this.stepsLeft > 0;
   }
 
@@ -92,7 +93,7 @@ export class ContainerWork {
     if (this.isAwaited) this.activity.recordProgress(steps / STEPS_PER_TASK);
     this.totalSteps += steps;
     this.stepsLeft -= steps;
-    if (this.stepsLeft <= 0) this.hasSpun = true;
+    if (this.stepsLeft <= 0) this.wasEndless = true;
     this.report();
   }
 
@@ -111,7 +112,7 @@ export class ContainerWork {
       seenCount = this.packetCount;
       // Without progress in between, two of these waits would make the cluster look still to a caller.
       if (this.isAwaited) this.activity.recordProgress(0);
-      await this.activity.whenStill("component");
+      await this.activity.whenBlocked("component");
     }
     this.packetCount = 0;
     this.end();
@@ -133,12 +134,12 @@ export class ContainerWork {
   }
 
   private isOver({ deadline }: IdleWaiter): boolean {
-    return deadline === undefined ? !this.isWorking : this.pendingCount === 0 || this.totalSteps >= deadline;
+    return deadline === undefined ? !this.isBusy : this.pendingCount === 0 || this.totalSteps >= deadline;
   }
 
   private report(): void {
-    if (this.isReported !== this.isWorking) {
-      this.isReported = this.isWorking;
+    if (this.isReported !== this.isBusy) {
+      this.isReported = this.isBusy;
       if (this.isReported) this.activity.begin();
       else this.activity.end();
     }

@@ -1,3 +1,4 @@
+import { BUDGETS, inSteps } from "../../api/machinery/budgets.js";
 import type {
   ContainerCommand,
   ContainerCommandStreams,
@@ -28,7 +29,7 @@ import { startSupervised } from "./supervised-exec.js";
 
 const SIGKILL_EXIT_CODE = 137;
 /** A wait for init scripts can be interrupted after this many steps. */
-const INIT_WAIT_STEPS = 1_000_000;
+const INIT_WAIT_STEPS = inSteps(BUDGETS.slice);
 
 interface ContainerParts {
   readonly kernel: Kernel;
@@ -75,7 +76,7 @@ export class KernelContainer implements RunningContainer {
       missingPaths,
       memoryLimit: kernel.exceededLimit,
       hasFilledRoot: kernel.rootQuota?.hasRefused,
-      hasSpun: kernel.work.hasSpun,
+      wasEndless: kernel.work.wasEndless,
       declaredUsage: kernel.declaredUsage,
     };
   }
@@ -104,8 +105,8 @@ export class KernelContainer implements RunningContainer {
     return this.parts.hasWritten();
   }
 
-  get isWorking(): boolean {
-    return this.parts.kernel.work.isWorking;
+  get isBusy(): boolean {
+    return this.parts.kernel.work.isBusy;
   }
 
   whenIdle(patience?: "brief"): Promise<void> {

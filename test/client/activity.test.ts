@@ -18,24 +18,27 @@ describe("a cluster's activity", () => {
   it("settles when work ends, however much real time that takes", async () => {
     const activity = createActivity();
     void work(activity, 150);
-    expect(await activity.settle({ outsideMs: 0 })).toBe(true);
+    expect(await activity.whenIdleWithin({ outsideMs: 0 })).toBe(true);
   });
 
   it("gives up on endless work after a number of tasks", async () => {
     const activity = createActivity();
     void work(activity, Number.POSITIVE_INFINITY);
-    expect([await activity.settle({ maxTasks: 1000 }), activity.tasksDone]).toEqual([false, 1000]);
+    expect([await activity.whenIdleWithin({ maxTasks: 1000 }), activity.tasksDone]).toEqual([false, 1000]);
   });
 
   it("gives up on work that waits for something outside the cluster", async () => {
     const activity = createActivity();
     activity.begin();
-    expect([await activity.whenStill("caller"), await activity.settle({ outsideMs: 0 })]).toEqual([true, false]);
+    expect([await activity.whenBlocked("caller"), await activity.whenIdleWithin({ outsideMs: 0 })]).toEqual([
+      true,
+      false,
+    ]);
   });
 
   it("is not still for a caller while a container waits for more packets", async () => {
     const activity = createActivity();
-    const still = activity.whenStill("caller");
+    const still = activity.whenBlocked("caller");
     const container = new ContainerWork(activity);
     void container.awaitPackets();
     void container.awaitPackets();

@@ -33,7 +33,7 @@ describe("the wait for endless init scripts", () => {
       },
       clearTimeout() {},
     };
-    const watch = new SimulatedFirstStart(PROGRAM, scripts, { clock, activity: { whenStill: async () => true } });
+    const watch = new SimulatedFirstStart(PROGRAM, scripts, { clock, activity: { whenBlocked: async () => true } });
     await Promise.all([waitInVain(watch), waitInVain(watch)]);
     await waitInVain(watch);
     expect(used).toEqual(expected);

@@ -121,7 +121,7 @@ export function boot({
     wires,
     start,
     /** Whether any process is busy. */
-    isAtWork: () => kernel.work.isWorking,
+    isAtWork: () => kernel.work.isBusy,
     /** Runs a command to its end; time does not pass by itself. */
     async run(args: readonly string[], stdin: string | Uint8Array = ""): Promise<Result> {
       const [out, error] = [collector(), collector()];

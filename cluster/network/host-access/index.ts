@@ -28,7 +28,7 @@ const MAX_PORTS = 500;
 /** Waits for pending work, so that a pod that has just become ready is also in DNS and in its Services. */
 async function waitForControllers({ controllerContext: { activity }, startupGate }: ControlPlane): Promise<void> {
   await startupGate.wait();
-  await activity.settle();
+  await activity.whenIdleWithin();
 }
 
 export function createHostAccess(plane: ControlPlane): HostAccess {

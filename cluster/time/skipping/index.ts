@@ -10,7 +10,7 @@ import { delayBeforeSkip, type SkipState } from "./delay.js";
 
 interface SkippingOptions {
   readonly clock: SkippingClock;
-  readonly activity: Pick<ActivityTracker, "whenIdle" | "settle">;
+  readonly activity: Pick<ActivityTracker, "whenIdle" | "whenIdleWithin">;
   readonly store: Pick<Store, "watch" | "revision">;
   /** Whether something that runs in real time, such as a local process, keeps the clock from skipping. */
   readonly isHeld?: () => boolean;
@@ -23,7 +23,7 @@ interface SkippingOptions {
 const HELD_POLL_MS = 200;
 
 async function waitForTimerWork(activity: SkippingOptions["activity"]): Promise<void> {
-  await activity.settle({ outsideMs: OUTSIDE_CLIENT_WAIT_MS.responseBetweenTimers });
+  await activity.whenIdleWithin({ outsideMs: OUTSIDE_CLIENT_WAIT_MS.responseBetweenTimers });
 }
 
 /** A sleep that can be ended early. It does not keep the process alive. */

@@ -6,6 +6,7 @@
 import { matchesLabelSet } from "../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Pod, PodCondition, Service, ServicePort } from "../../../api/kinds/schema/api/core.v1.js";
+import { BUDGETS } from "../../../api/machinery/budgets.js";
 import type { Informer } from "../../../client/client.js";
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import { formatTimestamp, parseTime } from "../../../client/helpers/time.js";
@@ -13,7 +14,7 @@ import { indexBySelector, listByLabels } from "../label-index.js";
 
 export const HEADLESS_SERVICE_LABEL = "service.kubernetes.io/headless";
 /** By how many tasks of a busy cluster the endpoints of a service may lag behind changes of its pods. */
-export const ENDPOINTS_BATCH_TASKS = 500;
+export const ENDPOINTS_BATCH_TASKS = BUDGETS.batch;
 /** Services with fewer endpoints are updated immediately, as upstream does: batching only helps large ones. */
 export const MIN_ENDPOINTS_TO_BATCH = 16;
 /** The cost of writing one endpoint, if examining one pod costs 1. */

@@ -91,8 +91,8 @@ export function fakeContainers({
       isOomKilled: false,
       setFrozen: async () => {},
       whenIdle: (patience) => kernel.whenIdle(patience),
-      get isWorking() {
-        return kernel.work.isWorking;
+      get isBusy() {
+        return kernel.work.isBusy;
       },
       handlesSignal: (signal) => kernel.handlesSignal(signal),
       signal: (signal) => task.signal(signal),

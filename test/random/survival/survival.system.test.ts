@@ -66,7 +66,7 @@ async function isAccepted(cluster: Cluster, { objects }: Setup): Promise<boolean
  * Applies a setup, uses it, and lets the timeouts expire. Returns the result or error of the use as text, or undefined if
  * the API refuses the setup.
  */
-async function play(setup: Setup, { isWorking = false } = {}): Promise<string | undefined> {
+async function play(setup: Setup, { isBusy = false } = {}): Promise<string | undefined> {
   const cluster = setup.needsIngress ? origin : await origin.fork();
   try {
     if (!(await isAccepted(cluster, setup))) return undefined;
@@ -74,7 +74,7 @@ async function play(setup: Setup, { isWorking = false } = {}): Promise<string | 
     let result = "";
     const save = (value: unknown) => (result = inspect(value, { depth: 5 }));
     const used = setup.use(cluster).then(save, save);
-    if (isWorking) await used;
+    if (isBusy) await used;
     for (let turn = 0; turn < MAX_TURNS && !result; turn++) await setImmediate();
     await vi.advanceTimersByTimeAsync(ALL_TIMEOUTS_MS).catch(record);
     await cluster.time.advance(ALL_TIMEOUTS_MS);
@@ -100,7 +100,7 @@ describe("awkward values that the API accepts", () => {
       candidates.set(field, [awkwardValues(value), suspects]);
       return value;
     });
-    expect(await play(working, { isWorking: true })).toContain(working.expected);
+    expect(await play(working, { isBusy: true })).toContain(working.expected);
 
     async function tryValues(tested: string, values: readonly FieldValue[]): Promise<void> {
       let acceptedCount = 0;
