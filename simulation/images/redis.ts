@@ -4,10 +4,12 @@
  */
 
 import type { Duplex } from "node:stream";
+import type { Pausable } from "../../api/machinery/work.js";
 import { SystemError } from "../errors.js";
 import { folder, link, nested } from "../files/layer.js";
 import { markPlaceholder } from "../kernel/network.js";
 import type { Signal } from "../kernel/signals.js";
+import { runPausable } from "../kernel/turns.js";
 import type { Process, Program } from "../program.js";
 import { isConfigurationKnown, reportServer } from "../supervision/servers.js";
 import { alpineSystem } from "./alpine.js";
@@ -100,6 +102,9 @@ async function runUntilShutdown(
   logLevel: RedisLogLevel,
 ): Promise<number> {
   const { process, log, isVersionAtLeast } = server;
+  process.onCheckpoint(() => server.persistence.checkpoint());
+  // A replica gets its data from its master again.
+  reportDataFolder(process, process.files.folder, () => server.dataSize > 0 && !server.masterLink.master);
   log("*", `Ready to accept connections${isVersionAtLeast(7, 2) ? " tcp" : ""}`);
   const closeTlsPort = openTlsPort(server);
   const closeClusterBus = server.cluster?.open();
@@ -127,6 +132,26 @@ function planRuntimeFiles({ process, config, log }: RedisServer): RuntimeFilePla
   };
 }
 
+/**
+ * Makes clients wait for the rest of a long AOF, and returns the function that loads it. That function resolves to an exit
+ * code if the server must end. Nothing is saved then, because the data is incomplete.
+ */
+function deferLoading(
+  server: RedisServer,
+  load: Pausable<boolean>,
+  shutdownRequested: Promise<unknown>,
+): () => Promise<number | undefined> {
+  let releaseClients = (): void => {};
+  server.loading = new Promise((resolve) => (releaseClients = () => resolve(undefined)));
+  return async () => {
+    const outcome = await Promise.race([runPausable(server.process, load), shutdownRequested.then(() => "stopped")]);
+    if (outcome !== true) return outcome === "stopped" ? 0 : 1;
+    server.loading = undefined;
+    releaseClients();
+    return undefined;
+  };
+}
+
 /** Loads the saved data and serves clients. Returns the exit code. */
 async function serve(server: RedisServer, logLevel: RedisLogLevel): Promise<number> {
   const { process, log, config, isVersionAtLeast } = server;
@@ -139,14 +164,16 @@ async function serve(server: RedisServer, logLevel: RedisLogLevel): Promise<numb
   if (isCluster) server.cluster = new ClusterBus(server);
   log(logLevel, "Server initialized");
 
-  const isLoaded = server.persistence.load();
-  if (!isLoaded) return 1;
-  process.onCheckpoint(() => server.persistence.checkpoint());
-  // A replica gets its data from its master again.
-  reportDataFolder(process, process.files.folder, () => server.dataSize > 0 && !server.masterLink.master);
+  const load = server.persistence.load();
+  const firstSlice = load.next();
+  if (firstSlice.done && !firstSlice.value) return 1;
+  const finishLoading = firstSlice.done ? undefined : deferLoading(server, load, shutdownRequested);
 
   const accept = (connection: Duplex): void => server.serve(connection);
-  const run = (): Promise<number> => runUntilShutdown(server, shutdownRequested, logLevel);
+  const run = async (): Promise<number> => {
+    const exitCode = finishLoading && (await finishLoading());
+    return exitCode ?? runUntilShutdown(server, shutdownRequested, logLevel);
+  };
   try {
     return await listenWhile(
       process,
@@ -169,7 +196,7 @@ async function serve(server: RedisServer, logLevel: RedisLogLevel): Promise<numb
 }
 
 const redisServer =
-  (version: string): Program =>
+  (version: string, isVersionKnown: boolean): Program =>
   async (process) => {
     const args = process.args.slice(1);
     if (args.some((arg) => arg === "-v" || arg === "--version"))
@@ -205,7 +232,7 @@ const redisServer =
     log = createLogger(process, () => "C", config);
     await reportServer(process, config.report());
 
-    const server = new RedisServer(process, config, version);
+    const server = new RedisServer(process, config, version, isVersionKnown);
     // Versions up to 7.0 log the startup and shutdown messages as warnings (`#`), and later ones as notices (`*`).
     const logLevel = server.isVersionAtLeast(7, 2) ? "*" : "#";
     log(logLevel, "oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo");
@@ -228,7 +255,7 @@ function redisImage(tag: string): Image {
   const programs = {
     "docker-entrypoint.sh": entrypoint,
     "redis-cli": redisCli(version),
-    "redis-server": redisServer(version),
+    "redis-server": redisServer(version, /^(?:\d|latest$|alpine$)/.test(tag)),
   };
   const layer = folder({ data: folder({}, { uid: 999, gid: 999 }) });
   const user = { users: ["redis:x:999:999::/data:/bin/sh"], groups: ["redis:x:999:"] };

@@ -49,8 +49,8 @@ function errorOf(run: () => void): RedisError | undefined {
   }
 }
 
-/** Throws RedisError if the file has an unknown command. A command that merely fails is logged. */
-export function replayAof(server: RedisServer, commands: readonly string[][], logsExpiry: boolean): void {
+/** The returned function throws RedisError for an unknown command. A command that merely fails is logged. */
+export function createReplayer(server: RedisServer): (words: readonly string[], logsExpiry: boolean) => void {
   const session = new RedisSession(server, 0);
   session.isMaster = true;
   const run = (words: readonly string[]): void => server.discardReply(server.run(session, words));
@@ -59,13 +59,13 @@ export function replayAof(server: RedisServer, commands: readonly string[][], lo
     if (/^H?INCRBYFLOAT$/i.test(words[0]) || errorOf(() => run(words)))
       run(repairCommand(server.databases[session.db], words));
   };
-  for (const words of commands) {
+  return (words, logsExpiry) => {
     server.resolveCommand(words);
     session.seesExpiredKeys = logsExpiry || PROVES_KEY_ALIVE.test(words[0]);
     const error = errorOf(() => (logsExpiry ? run(words) : runOldCommand(words)));
-    if (!error) continue;
+    if (!error) return;
     // After a failed SELECT, the following commands would change the wrong database.
     if (isUnsimulated(error) || /^select$/i.test(words[0])) throw error;
     server.log("#", `Skipped a ${words[0]} command of the AOF: ${error.message}`);
-  }
+  };
 }

@@ -9,9 +9,6 @@ import type { Process } from "../../program.js";
 import { appendRecord, replaceFile } from "../write.js";
 import { encode } from "./protocol.js";
 
-/** The file is rewritten when it exceeds this size. Source: auto-aof-rewrite-min-size. */
-const REWRITE_THRESHOLD = 64 * 1024 * 1024;
-
 interface AppendOnlyPath {
   /** The `appenddirname` setting, such as `appendonlydir`. Undefined before Redis 7. */
   readonly folder?: string;
@@ -26,6 +23,7 @@ export class AppendOnlyFile {
   /** Changes that are queued, or that a failed write left behind. */
   private unwritten = "";
   private size = 0;
+  private baseFileSize = 0;
   /** The database of the last SELECT since the file was opened. */
   private db: number | undefined;
 
@@ -48,19 +46,17 @@ export class AppendOnlyFile {
     return this.handle !== undefined;
   }
 
-  get needsRewrite(): boolean {
-    return this.isOpen && this.size > REWRITE_THRESHOLD;
+  /** The size of the base snapshot and of the changes after it. */
+  get totalSize(): number {
+    return this.baseFileSize + this.size;
   }
 
-  /**
-   * Reads the base snapshot followed by the logged commands. Returns undefined if there is no AOF. Throws SystemError.
-   */
-  read(): string | undefined {
+  /** Lists the files in the order in which they are loaded. Returns undefined if there is no AOF. Throws SystemError. */
+  findFiles(): string[] | undefined {
     const { files } = this.process;
     if (this.location.folder && !this.readManifest()) return undefined;
-    const parts = [...new Set(this.dataPaths())].filter((path) => files.kind(path) === "file");
-    if (!this.location.folder && parts.length === 0) return undefined;
-    return parts.map((path) => Buffer.from(files.read(path)).toString("latin1")).join("");
+    const paths = [...new Set(this.dataPaths())].filter((path) => files.kind(path) === "file");
+    return this.location.folder || paths.length > 0 ? paths : undefined;
   }
 
   /** Takes the sequence number from the manifest. Returns false if there is none. */
@@ -84,9 +80,11 @@ export class AppendOnlyFile {
 
   /** Opens the file for appending, and cuts off `incompleteLength` bytes of a partial last command. */
   open(incompleteLength = 0): void {
-    const [, path] = this.dataPaths();
+    const { files } = this.process;
+    const [base, path] = this.dataPaths();
     this.close();
-    this.handle = this.process.files.open(path, { write: true, append: true, create: true, mode: 0o644 });
+    this.baseFileSize = base !== path && files.kind(base) ? files.stat(base).size : 0;
+    this.handle = files.open(path, { write: true, append: true, create: true, mode: 0o644 });
     this.size = this.handle.stat().size - incompleteLength;
     if (incompleteLength > 0) this.handle.truncate(this.size);
   }

@@ -11,6 +11,7 @@ import {
   NameResolutionError,
 } from "../../shell/system/connection.js";
 import { encode, RedisError, RedisReader, type RedisReply, StatusReply } from "./protocol.js";
+import { findFormatError } from "./rdb.js";
 import type { RedisServer } from "./server.js";
 import { RedisSession } from "./session.js";
 
@@ -231,6 +232,8 @@ export class ReplicationLink {
   private fullSync(id: string, offset: number, data: string): void {
     const { log, replicationStream, persistence, replicas, config } = this.server;
     log("*", `Full resync from master: ${id}:${offset}`);
+    const formatError = findFormatError(data, this.server.rdbFormat);
+    if (formatError) throw new LinkLostError(formatError);
     if (replicationStream.hasBacklog) log("*", "Discarding previously cached master state.");
     log("*", "MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF to disk");
     log("*", "MASTER <-> REPLICA sync: Flushing old data");

@@ -3,24 +3,26 @@
  * notice and `#` a warning.
  */
 
+import type { Pausable } from "../../../api/machinery/work.js";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { tryCall } from "../../shell/complain.js";
 import { isOnVolume } from "../data-volume.js";
 import { replaceFile } from "../write.js";
 import { AppendOnlyFile } from "./aof.js";
-import { replayAof } from "./aof-replay.js";
+import { AofLoader, LOGS_EXPIRY_FIELD } from "./aof-loader.js";
 import { createLogger } from "./log.js";
-import { encode, RedisError, RedisReader } from "./protocol.js";
-import { parseRdb, RdbError, serializeRdb } from "./rdb.js";
+import { RedisError } from "./protocol.js";
+import { FORMAT_FIELD, findFormatError, parseRdb, RdbError, serializeRdb } from "./rdb.js";
 import type { RedisServer } from "./server.js";
 
 const FORK_MEMORY_MESSAGE = "Fork CoW for RDB: current 0 MB, peak 0 MB, average 0 MB";
-/** The field of a base snapshot which says that the commands after it include a DEL for each expired key. */
-const LOGS_EXPIRY_FIELD = "mockube-logs-expiry";
+/** Redis waits for 64 MiB (auto-aof-rewrite-min-size), but it replays commands much faster than mockube. */
+const MIN_REWRITE_BYTES = 1024 * 1024;
+/** Applies even if automatic rewrites are turned off. */
+const FORCED_REWRITE_BYTES = 64 * 1024 * 1024;
 /** The pause after a failed background save. Source: CONFIG_BGSAVE_RETRY_DELAY. */
 const SAVE_RETRY_MS = 5000;
-const TRANSACTION_BOUNDARY = /^(?:MULTI|EXEC)$/i;
 const SNAPSHOT_ERROR =
   "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.";
 
@@ -58,6 +60,8 @@ export class RedisPersistence {
   private timer: { readonly at: number; readonly stop: () => void } | undefined;
   /** Whether the current AOF has `LOGS_EXPIRY_FIELD`. */
   private logsExpiry = false;
+  /** The size of the AOF after its last rewrite, or an estimate. The next rewrite is due at twice this size. */
+  private compactAofSize = 0;
   /** Whether a start reads the AOF instead of the RDB file. `CONFIG SET` does not change that. */
   private readonly startsFromAof: boolean;
   readonly aof: AppendOnlyFile;
@@ -82,7 +86,7 @@ export class RedisPersistence {
 
   /** Serializes all data in RDB format. `isBase` marks it as the base of an AOF. */
   snapshot(isBase = false): string {
-    const { databases, replicationStream, process, version, masterLink } = this.server;
+    const { databases, replicationStream, process, version, masterLink, rdbFormat } = this.server;
     const replicationFields = {
       "repl-stream-db": String(replicationStream.db ?? 0),
       "repl-id": replicationStream.id,
@@ -91,6 +95,7 @@ export class RedisPersistence {
     const auxFields = {
       "redis-ver": version,
       "redis-bits": "64",
+      ...(rdbFormat ? { [FORMAT_FIELD]: String(rdbFormat) } : {}),
       ctime: String(Math.floor(process.now() / 1000)),
       "used-mem": String(this.server.totalMemory),
       ...(replicationStream.hasBacklog || masterLink.master ? replicationFields : {}),
@@ -103,7 +108,9 @@ export class RedisPersistence {
 
   /** Replaces all data with a snapshot, including its expired keys, which later commands may need. Throws RdbError. */
   loadSnapshot(snapshot: string): ReturnType<typeof parseRdb> {
-    const { databases, log, process } = this.server;
+    const { databases, log, process, rdbFormat } = this.server;
+    const formatError = findFormatError(snapshot, rdbFormat);
+    if (formatError) throw new RdbError(formatError);
     for (const db of databases) db.clear();
     let loaded = 0;
     let expired = 0;
@@ -123,10 +130,10 @@ export class RedisPersistence {
   }
 
   /** Loads persisted data at startup. Returns false if it is unreadable. */
-  load(): boolean {
+  *load(): Pausable<boolean> {
     const { log, process } = this.server;
     try {
-      if (this.startsFromAof) this.loadAof();
+      if (this.startsFromAof) yield* this.loadAof();
       else if (process.files.kind(this.path) === "file") this.loadRdbFile();
     } catch (error) {
       if (!(error instanceof RdbError || error instanceof SystemError || error instanceof RedisError)) throw error;
@@ -145,6 +152,8 @@ export class RedisPersistence {
     }
     this.isLoaded = true;
     this.server.removeExpiredKeys();
+    this.compactAofSize = Math.min(this.aof.totalSize, this.server.dataSize);
+    this.rewriteAofIfGrown();
     this.savedChanges = this.server.changeCount;
     return true;
   }
@@ -163,28 +172,18 @@ export class RedisPersistence {
     log("*", "DB loaded from disk: 0.000 seconds");
   }
 
-  private loadAof(): void {
+  private *loadAof(): Pausable<void> {
     const { log } = this.server;
-    const contents = this.aof.read();
-    if (contents === undefined) {
+    const paths = this.aof.findFiles();
+    if (paths === undefined) {
       this.startAof(" on server start");
       return;
     }
-    // The AOF may start with an RDB snapshot, which the commands follow.
-    const base = contents.startsWith("REDIS") ? this.loadSnapshot(contents) : undefined;
-    this.logsExpiry = base?.auxFields.has(LOGS_EXPIRY_FIELD) ?? false;
-    const reader = new RedisReader();
-    const records = reader.push(Buffer.from(contents.slice(base?.endOffset), "latin1"));
-    const commands = records.flatMap((words) => (Array.isArray(words) && words.length > 0 ? [words.map(String)] : []));
-    const lastBoundary = commands.findLastIndex(([name]) => TRANSACTION_BOUNDARY.test(name));
-    const unfinished = commands[lastBoundary]?.[0].toUpperCase() === "MULTI" ? commands.splice(lastBoundary) : [];
-    if (unfinished.length > 0) log("#", "Revert incomplete MULTI/EXEC transaction in AOF file");
-    replayAof(
-      this.server,
-      commands.filter(([name]) => !TRANSACTION_BOUNDARY.test(name)),
-      this.logsExpiry,
-    );
-    const incompleteLength = unfinished.reduce((sum, words) => sum + encode(words).length, reader.incompleteLength);
+    const loader = new AofLoader(this.server);
+    for (const path of paths) yield* loader.loadFile(path);
+    const { logsExpiry, openTransaction, incompleteLength } = loader;
+    this.logsExpiry = logsExpiry;
+    if (openTransaction) log("#", "Revert incomplete MULTI/EXEC transaction in AOF file");
     this.aof.open(incompleteLength);
     if (incompleteLength > 0) log("#", "AOF loaded anyway because aof-load-truncated is enabled");
     log("*", "DB loaded from append only file: 0.000 seconds");
@@ -201,6 +200,23 @@ export class RedisPersistence {
       for (const [i, name] of names.entries()) log("*", `Creating AOF ${fileKinds[i]} file ${name}${logSuffix}`);
     }
     this.logsExpiry = needsBase;
+    this.compactAofSize = this.aof.totalSize;
+  }
+
+  /** A rewrite needs extra space. If it fails, the old files still take writes. */
+  private rewriteAofIfGrown(): void {
+    const { aof, server } = this;
+    const isOff = server.config.get("auto-aof-rewrite-percentage") === "0";
+    const limit = Math.max(isOff ? FORCED_REWRITE_BYTES : MIN_REWRITE_BYTES, 2 * this.compactAofSize);
+    if (!aof.isOpen || aof.totalSize <= limit) return;
+    try {
+      server.removeExpiredKeys();
+      this.startAof();
+    } catch (error) {
+      if (!(error instanceof SystemError) || !aof.isOpen) throw error;
+      server.log("#", `Background AOF rewrite terminated with error: ${error.message}`);
+      this.compactAofSize = aof.totalSize;
+    }
   }
 
   /** Writes the queued changes to the AOF. A failed write does not undo them. */
@@ -209,7 +225,8 @@ export class RedisPersistence {
       this.aof.flush();
       const needsExpiryField =
         this.aof.isOpen && !this.logsExpiry && this.server.databases.some((db) => db.hasUsedExpiry);
-      if (needsExpiryField || this.aof.needsRewrite) this.startAof();
+      if (needsExpiryField) this.startAof();
+      else this.rewriteAofIfGrown();
       if (this.aofError) this.server.log("#", "AOF write error looks solved, Redis can write again.");
       if (this.aofError) this.reportSave(undefined);
       this.aofError = undefined;

@@ -82,6 +82,7 @@ export function serializeRdb(databases: readonly ReadonlyMap<string, RedisEntry>
 
 /** Thrown if an RDB file is truncated or has an unsupported format. */
 export class RdbError extends Error {}
+export class TruncatedRdbError extends RdbError {}
 
 export interface RdbRecord {
   readonly db: number;
@@ -98,7 +99,7 @@ class RdbReader {
 
   readRaw(count: number): string {
     if (this.offset + count > this.contents.length)
-      throw new RdbError("Short read or OOM loading DB. Unrecoverable error, aborting now.");
+      throw new TruncatedRdbError("Short read or OOM loading DB. Unrecoverable error, aborting now.");
     this.offset += count;
     return this.contents.slice(this.offset - count, this.offset);
   }
@@ -154,6 +155,20 @@ class RdbReader {
         throw new RdbError(`Unknown RDB encoding type ${type}`);
     }
   }
+}
+
+/** Holds the format in which the real server would have written the file. Files of 1.8 and earlier lack it. */
+export const FORMAT_FIELD = "mockube-rdb-version";
+
+/** Returns the error of a server that reads formats only up to `maxFormat`. */
+export function findFormatError(contents: string, maxFormat: number | undefined): string | undefined {
+  if (maxFormat === undefined || !contents.startsWith(MAGIC + encodeByte(AUX))) return undefined;
+  const reader = new RdbReader(contents);
+  while (reader.readByte() === AUX) {
+    const [name, value] = [reader.readString(), reader.readString()];
+    if (name === FORMAT_FIELD && Number(value) > maxFormat) return `Can't handle RDB format version ${value}`;
+  }
+  return undefined;
 }
 
 /**

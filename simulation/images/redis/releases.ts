@@ -36,6 +36,19 @@ const ADDITIONS: readonly ReleaseAdditions[] = [
   { version: [4, 0], commands: /^UNLINK$/, maxArgs: { HSET: 3, LPUSHX: 2, RPUSHX: 2 } },
 ];
 
+/** The releases that have changed the RDB format, newest first. Source: RDB_VERSION in rdb.h. */
+const RDB_FORMATS = [
+  [7, 4, 12],
+  [7, 2, 11],
+  [7, 0, 10],
+  [5, 0, 9],
+  [4, 0, 8],
+  [3, 2, 7],
+] as const;
+
+export const rdbFormatOf = (isAtLeast: VersionTest): number =>
+  RDB_FORMATS.find(([major, minor]) => isAtLeast(major, minor))?.[2] ?? 6;
+
 export function unknownCommandError(isAtLeast: VersionTest, [name, ...args]: readonly string[]): RedisError {
   const mark = isAtLeast(5) && !isAtLeast(7) ? "`" : "'";
   const quote = (word: string): string => mark + word.slice(0, 128) + mark;

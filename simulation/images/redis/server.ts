@@ -28,7 +28,7 @@ import { createLogger, type RedisLog } from "./log.js";
 import { ReplicationLink } from "./master-link.js";
 import { RedisPersistence } from "./persistence.js";
 import { RedisError, StatusReply } from "./protocol.js";
-import { assertInRelease, unknownCommandError } from "./releases.js";
+import { assertInRelease, rdbFormatOf, unknownCommandError } from "./releases.js";
 import { RedisReplicas } from "./replicas.js";
 import { RedisSession } from "./session.js";
 import { newId, ReplicationStream } from "./stream.js";
@@ -117,6 +117,11 @@ export class RedisServer {
   /** Set while a command runs. Its time stands still, so that no key expires halfway through it. */
   private running: { readonly now: number; readonly expiryPolicy: ExpiryPolicy } | undefined;
   hasStopped = false;
+  /** Undefined if the image's tag does not tell the release. */
+  readonly rdbFormat: number | undefined;
+  /** Set while the server listens, but is still loading a long AOF. Resolves only if that succeeds. */
+  loading: Promise<undefined> | undefined;
+  lastHttpWarningAt = Number.NEGATIVE_INFINITY;
   /** Set when the server is a node of a Redis Cluster. */
   cluster: ClusterBus | undefined;
   /** Called when a client asks the server to end. */
@@ -126,7 +131,9 @@ export class RedisServer {
     readonly process: Process,
     readonly config: RedisConfig,
     readonly version: string,
+    isVersionKnown: boolean,
   ) {
+    this.rdbFormat = isVersionKnown ? rdbFormatOf(this.isVersionAtLeast) : undefined;
     this.runId = newId(process.random);
     this.replicationStream = new ReplicationStream(process.random, () => Number(config.get("repl-backlog-size")));
     this.startedAt = process.now();
@@ -269,6 +276,7 @@ export class RedisServer {
       session.reportRefusedLogin("password");
       throw new RedisError("NOAUTH Authentication required.");
     }
+    if (this.loading && command.name === "PING") throw new RedisError("LOADING Redis is loading the dataset in memory");
     if (session.isInSubscriberMode && !session.isInTransaction && !ALLOWED_FOR_SUBSCRIBERS.test(command.name))
       throw new RedisError(
         `ERR Can't execute '${session.lastCommand}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context`,

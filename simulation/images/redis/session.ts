@@ -18,6 +18,13 @@ import type { RedisServer } from "./server.js";
 const STEPS_PER_COMMAND = 1000;
 const MAX_UNSENT_LENGTH = 65_536;
 const MAX_WAITING_REQUESTS = 10_000;
+/**
+ * Probes get their response while the data is loading. Other commands wait, instead of failing with LOADING, because the
+ * clients of a fork or a resumed cluster do not expect that their server has restarted.
+ */
+const RUNS_WHILE_LOADING = /^(?:AUTH|HELLO|PING|QUIT)$/i;
+const HTTP_WORD = /^(?:post|host:)$/i;
+const HTTP_WARNING_INTERVAL_MS = 60_000;
 
 export class RedisSession {
   db = 0;
@@ -181,9 +188,12 @@ export class RedisSession {
     // A client that has hung up during a pause still gets the commands run that it had sent.
     const hasPaused = this.isPaused;
     for (let count = 0; this.requests.length > 0 && !this.isQuitting && (hasPaused || !this.isClosed); count++) {
-      // Slow pipelined commands must not add up.
-      const mayPause = isYieldDue(count === 0 ? 0 : STEPS_PER_COMMAND + this.unsentReplies.length);
-      const pause = mayPause ? this.server.process.turn()?.then(() => undefined) : undefined;
+      const [[name]] = this.requests;
+      if (HTTP_WORD.test(name)) {
+        this.refuseHttp();
+        break;
+      }
+      const pause = this.pauseBefore(name, count === 0);
       this.isPaused = pause !== undefined;
       const reply = pause ?? this.server.handleCommand(this, this.requests.shift() as readonly string[]);
       if (reply instanceof Promise) {
@@ -197,6 +207,27 @@ export class RedisSession {
     this.send("");
     this.closeIfDone();
     this.closeWhenIdle();
+  }
+
+  private pauseBefore(command: string, isFirst: boolean): Promise<undefined> | undefined {
+    const { loading, process } = this.server;
+    if (loading && !RUNS_WHILE_LOADING.test(command)) return loading;
+    // Slow pipelined commands must not add up.
+    const mayPause = isYieldDue(isFirst ? 0 : STEPS_PER_COMMAND + this.unsentReplies.length);
+    return mayPause ? process.turn()?.then(() => undefined) : undefined;
+  }
+
+  /** Any web page can send a request whose body would run as commands. Source: networking.c, securityWarningCommand. */
+  private refuseHttp(): void {
+    const { server } = this;
+    this.unsentReplies = "";
+    this.isQuitting = true;
+    if (server.process.now() - server.lastHttpWarningAt <= HTTP_WARNING_INTERVAL_MS) return;
+    server.lastHttpWarningAt = server.process.now();
+    server.log(
+      "#",
+      `Possible SECURITY ATTACK detected. It looks like somebody is sending POST or Host: commands to Redis. This is likely due to an attacker attempting to use Cross Protocol Scripting to compromise your Redis instance. Connection from ${this.address} aborted.`,
+    );
   }
 
   /** A client that has hung up must not stay subscribed, or take an item with its pending `BLPOP`. */

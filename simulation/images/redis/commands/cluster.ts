@@ -12,7 +12,7 @@ import { type CommandGroup, type RedisCall, syntaxError } from "../command.js";
 import { parseInteger } from "../numbers.js";
 import { OK, RedisError, type RedisReply, StatusReply, verbatimReply } from "../protocol.js";
 import { newId } from "../stream.js";
-import { unknownError, unsimulatedCommandError } from "../unsimulated.js";
+import { unknownError, unsimulatedError } from "../unsimulated.js";
 import { migrate, restore } from "./migrate.js";
 
 interface ClusterCall extends RedisCall {
@@ -144,8 +144,7 @@ const failover: ClusterHandler = ({ view, now, server }, word = "") => {
   if (!master) throw new RedisError("ERR I'm a replica but my master is unknown to me");
   if (word === "" && !master.isLinked)
     throw new RedisError("ERR Master is down or failed, please use CLUSTER FAILOVER FORCE");
-  if (server.process.machine.isClusterStopping)
-    throw unsimulatedCommandError("a failover while the whole cluster stops");
+  if (server.process.machine.isClusterStopping) throw unsimulatedError("a failover while the whole cluster stops");
   if (/^takeover$/i.test(word)) {
     view.bumpEpoch();
     view.promote(view.epoch);

@@ -1,8 +1,9 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import type { ContainerConfig, RunningContainer } from "../../../../simulation/container.js";
+import { encode } from "../../../../simulation/images/redis/protocol.js";
 import { cluster, execute, type Started } from "../../containers.js";
 
 const state = mkdtempSync(join(tmpdir(), "redis-"));
@@ -18,6 +19,8 @@ function servers(image = "redis:7") {
   });
   return {
     clock: sandbox.clock,
+    sandbox,
+    volume,
     async start(address: string, name: string, ...args: readonly string[]): Promise<Started> {
       const started = sandbox.start({
         image: `docker.io/library/${image}`,
@@ -204,5 +207,108 @@ describe("redis: persistence", () => {
     const { container, out } = await start(MAIN, "broken");
     expect(await container.exited).toBe(1);
     expect(out.text).toContain("# Wrong signature trying to load DB from file\n");
+  });
+});
+
+describe.each([
+  ["redis:7", "appendonlydir/appendonly.aof.1.incr.aof"],
+  ["redis:6", "appendonly.aof"],
+])("%s with a long append-only file", (image, file) => {
+  const AOF = ["--appendonly", "yes"];
+  const round = [["MULTI"], ["INCR", "n"], ["SET", "text", "x".repeat(900)], ["EXEC"]].map(encode).join("");
+  const kilobytesOf = async ({ container }: Started): Promise<number> =>
+    Number((await execute(container, ["sh", "-c", "find . -type f | xargs cat | wc -c"])).out) / 1024;
+
+  /** Returns while the server is loading. */
+  async function startLoading(test: string) {
+    const { start, sandbox, volume } = servers(image);
+    const name = `${test}-${image.at(-1)}`;
+    (await start(MAIN, name, ...AOF)).container.kill();
+    const path = join(state, "volumes", name, file);
+    appendFileSync(path, round.repeat(3000) + round.slice(0, -20));
+    const started = await new Promise<Started>((resolve) => {
+      const onListen = (): void => resolve(server);
+      const server = sandbox.start({
+        image: `docker.io/library/${image}`,
+        address: MAIN,
+        args: AOF,
+        onListen,
+        ...volume(name),
+      });
+    });
+    return { started, path, restart: () => start(MAIN, name, ...AOF) };
+  }
+
+  it("answers probes and delays other commands while it loads, and then shrinks the file", async () => {
+    const { started, restart } = await startLoading("long");
+    const replies = await Promise.all(["PING", "INCR n"].map((line) => redisCli(started.container, line)));
+    expect(replies).toEqual([expect.stringMatching(/^LOADING/), "3001"]);
+    expect(await kilobytesOf(started)).toBeLessThan(10);
+    started.container.kill();
+    const { container } = await restart();
+    expect(await redisCli(container, "GET n")).toBe("3001");
+    container.kill();
+  });
+
+  it("changes nothing if it is stopped while it loads", async () => {
+    const { started, path } = await startLoading("stopped");
+    await end(started);
+    expect(readFileSync(path, "latin1").endsWith(round.repeat(3000) + round.slice(0, -20))).toBe(true);
+    expect(started.out.text).not.toContain("DB saved");
+  });
+
+  it("rewrites the file while it runs, and loads a large base with the commands after it", async () => {
+    const { start } = servers(image);
+    const name = `busy-${image.at(-1)}`;
+    const first = await start(MAIN, name, ...AOF);
+    for (let i = 0; i < 30; i++) await redisCli(first.container, `SET text ${"x".repeat(100_000)}; redis-cli INCR n`);
+    expect(await kilobytesOf(first)).toBeLessThan(1100);
+    first.container.kill();
+    const { container } = await start(MAIN, name, ...AOF);
+    expect(await redisCli(container, "GET n; redis-cli STRLEN text")).toBe("30\n100000");
+    container.kill();
+  });
+});
+
+describe("redis: refusals", () => {
+  it.each(["no", "yes"])("exits on the data of a newer format, with appendonly %s", async (appendonly) => {
+    const start = (tag: string) =>
+      servers(`redis:${tag}`).start(MAIN, `downgrade-${appendonly}`, "--appendonly", appendonly);
+    const newer = await start("8.2");
+    await redisCli(newer.container, "SET a 1");
+    await end(newer);
+    const older = await start("7.2");
+    expect([await older.container.exited, older.out.text]).toEqual([
+      1,
+      expect.stringContaining("RDB format version 12"),
+    ]);
+    const { container } = await start("7.4");
+    expect(await redisCli(container, "GET a")).toBe("1");
+    container.kill();
+  });
+
+  it("does not synchronize with a master that has a newer format", async () => {
+    const { start, sandbox } = servers();
+    const main = await start(MAIN, "newer-master");
+    const replica = sandbox.start({
+      image: "docker.io/library/redis:6",
+      address: REPLICA,
+      args: ["--replicaof", MAIN, "6379"],
+    });
+    await expect.poll(() => replica.out.text).toContain("Can't handle RDB format version 12");
+    expect(await redisCli(replica.container, "INFO replication")).toContain("master_link_status:down");
+    for (const { container } of [main, replica]) container.kill();
+  });
+
+  it.each(["POST / HTTP/1.1", "PUT / HTTP/1.1\\r\\nHost: db"])("does not run the body of %s", async (head) => {
+    const { container, out } = await servers("redis:7-alpine").start(MAIN, "http");
+    const sent = await execute(container, [
+      "sh",
+      "-c",
+      `printf '${head}\\r\\n\\r\\nSET a 1\\r\\n' | nc localhost 6379`,
+    ]);
+    expect([sent.out, await redisCli(container, "EXISTS a")]).toEqual(["", "0"]);
+    expect(out.text).toContain("Possible SECURITY ATTACK detected.");
+    container.kill();
   });
 });
