@@ -202,7 +202,7 @@ export interface Cluster extends ClusterMethods {
    */
   stop(): Promise<void>;
   /**
-   * With `graceful`, servers can finish their first start, and real containers get time to save their data.
+   * With `graceful`, servers can finish their first start, and containers get time to save their data.
    *
    * @example
    * await cluster.stop({ graceful: true });
@@ -252,8 +252,9 @@ export const adminConnection = (
 /** The options of `cluster.stop`. */
 export interface StopOptions {
   /**
-   * Whether real containers get their preStop hooks and grace periods, for at most `shutdownSeconds`. Default: they are
-   * killed two seconds after their stop signal.
+   * Whether containers get their preStop hooks and grace periods, for at most `shutdownSeconds`. A simulated container gets
+   * them only if it can write to a volume in a state folder. Default: real containers are killed two seconds after their
+   * stop signal, and simulated containers at once.
    */
   readonly graceful?: boolean;
   /** @internal The caller deletes the state folder afterwards, so no loss of data is reported. */

@@ -49,6 +49,8 @@ export interface FolderSource {
   readonly kind: "folder";
   /** For a node's disk: returns the host folder of the provisioned volume that has this path on the node. */
   readonly findProvisioned?: (path: string) => string | undefined;
+  /** For a node's disk: lists the entries of a folder that are provisioned volumes, or lead to some. */
+  readonly listProvisioned?: ((folder: string) => readonly string[]) | undefined;
   readonly folder: string;
   /** Whether the source is a single file instead of a folder. The file is created empty on first use. */
   readonly isFile?: boolean;

@@ -30,7 +30,7 @@ export class UpShutdown {
   });
   /** Resolves after `mockube down`, or when the cluster loses its state folder. */
   private readonly internalStop = createDeferred();
-  /** Whether real containers get their grace periods. The data of a fixture or of a cluster in memory is discarded. */
+  /** Whether containers get their grace periods. The data of a fixture or of a cluster in memory is discarded. */
   private graceful: boolean;
   private cluster: Cluster | undefined;
   private stateLostError: Error | undefined;

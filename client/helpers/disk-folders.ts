@@ -205,3 +205,15 @@ function createDiskRecords(root: string): DiskRecords {
     },
   };
 }
+
+/** Whether a folder is certain to hold no file at any depth. A real container's folder may be unreadable. */
+export function hasOnlyFolders(folder: string): boolean {
+  try {
+    const entries = readdirSync(folder, { withFileTypes: true });
+    return (
+      entries.every((entry) => entry.isDirectory()) && entries.every(({ name }) => hasOnlyFolders(join(folder, name)))
+    );
+  } catch {
+    return false;
+  }
+}

@@ -1,11 +1,11 @@
 /**
- * Tells a missing volume from one that was never used. `volumes/` may be another disk, so the record is outside it, in
+ * Tells a missing volume from one that never held a file. `volumes/` may be another disk, so the record is outside it, in
  * `nodes/.used-volumes`, where forks, snapshots and restores copy it with the volumes. It has the layout of `volumes/`: an
  * empty file for each folder, and the records in `.disks` that lead to it (see disk-folders.ts).
  *
  * `root` is always the `volumes` folder.
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { replaceFileSync } from "./replace-file.js";
 
@@ -39,6 +39,14 @@ export function recordVolumeUse(root: string, name: string): void {
     writeFileSync(join(usedVolumesFolder(root), name), "");
   } catch {
     // A pod must start on a full disk too. The cluster tries again when it stops or starts.
+  }
+}
+
+export function forgetVolumeUse(root: string, name: string): void {
+  try {
+    rmSync(join(usedVolumesFolder(root), name), { force: true });
+  } catch {
+    // The volume only stays protected.
   }
 }
 

@@ -2,9 +2,10 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { PERSISTENT_VOLUMES, PODS } from "../../client/api.js";
-import { createDiskFolders, isDiskFolderName } from "../../client/helpers/disk-folders.js";
+import { createDiskFolders, hasOnlyFolders, isDiskFolderName } from "../../client/helpers/disk-folders.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import {
+  forgetVolumeUse,
   isVolumeMissing,
   MISSING_VOLUME_ADVICE,
   recordVolumeUse,
@@ -26,17 +27,27 @@ function listNames(folder: string): string[] {
   }
 }
 
+function recordIfFilled(volumesDir: string, name: string): void {
+  if (!wasVolumeUsed(volumesDir, name) && !hasOnlyFolders(path.join(volumesDir, name)))
+    recordVolumeUse(volumesDir, name);
+}
+
 export const trackVolumeUse = (volumesDir: string): VolumeUse => ({
   isMissing: (name) => isVolumeMissing(volumesDir, name),
   record: (name) => recordVolumeUse(volumesDir, name),
+  recordIfFilled: (name) => recordIfFilled(volumesDir, name),
 });
 
-/** Records the volumes that got their files in another way than from a container: a clone, the user or an earlier release. */
+/**
+ * Records the volumes that got their files from a clone, the user or an earlier release. Forgets those without a file, whose
+ * folders Git and other tools do not copy. Call it only while no container runs.
+ */
 export function recordFilledVolumes({ volumesDir, store }: ControlPlane): void {
   if (store.findLoss?.()) return;
-  for (const name of listNames(volumesDir)) {
-    if (!isDiskFolderName(name) || wasVolumeUsed(volumesDir, name)) continue;
-    if (listNames(path.join(volumesDir, name)).some((file) => file !== "lost+found")) recordVolumeUse(volumesDir, name);
+  for (const name of listNames(volumesDir).filter(isDiskFolderName)) {
+    const folder = path.join(volumesDir, name);
+    if (hasOnlyFolders(folder)) forgetVolumeUse(volumesDir, name);
+    else if (listNames(folder).length > 0) recordVolumeUse(volumesDir, name);
   }
 }
 

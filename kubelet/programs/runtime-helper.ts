@@ -20,12 +20,13 @@ import { type StoredService, serviceInformer } from "../endpoints.js";
 import type { RuntimeManagerOptions } from "../runtime-manager/index.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { estimateLastSyncTime } from "./config-history.js";
+import { releaseNodeDisk } from "./deleted-nodes.js";
 import { isForeignVolume } from "./foreign-volumes.js";
 import { buildLaunchConfig } from "./launch-config/index.js";
 import { prepareMounts } from "./launch-config/prepare-mounts.js";
 import { type StartSnapshot, takeStartSnapshot } from "./launch-config/start.js";
 import { validateContainerStart } from "./launch-config/validate.js";
-import { findProvisionedFolder } from "./provisioned-paths.js";
+import { findProvisionedFolder, listProvisionedNames } from "./provisioned-paths.js";
 import { createPodTokens } from "./tokens.js";
 import type { KubeletEnvironment, LaunchConfig, PodEnvironment, ProgramOptions } from "./types.js";
 
@@ -165,6 +166,11 @@ class InformerPodEnvironment implements PodEnvironment {
     return this.sources.volumes.get("", volumeName);
   }
 
+  listProvisioned(folder: string): string[] {
+    const node = this.node();
+    return node ? listProvisionedNames(this.sources.volumes, node, folder) : [];
+  }
+
   findProvisioned(path: string): string | undefined {
     const node = this.node();
     return node && findProvisionedFolder(this.sources.volumes, this.sources.environment.folders, node, path);
@@ -218,7 +224,7 @@ export function createRuntimeHelper(
   removeOrphanedPodFolders(environment, pods);
   const cleanups = [
     services.handle({ add: invalidateServices, update: invalidateServices, delete: invalidateServices }, CHANGES_ONLY),
-    nodes.handle({ delete: ({ metadata }) => environment.folders.remove("node", metadata.name ?? "") }),
+    nodes.handle({ delete: ({ metadata }) => releaseNodeDisk(environment.folders, metadata.name ?? "", volumes) }),
   ];
 
   const sources: PodEnvironmentSources = {

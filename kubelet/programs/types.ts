@@ -45,6 +45,8 @@ export interface PodEnvironment {
   volumeOf(claim: string): PersistentVolume | undefined;
   /** The host folder of the volume that was provisioned at a path of the pod's node. */
   findProvisioned?(path: string): string | undefined;
+  /** The entries of a folder of that node which are such volumes, or lead to some. */
+  listProvisioned?(folder: string): string[];
   readonly csiDriver: (name: string) => CSIDriver | undefined;
   /** Looks up a ResourceClaim in the pod's namespace. */
   readonly deviceClaim: ClaimLookup;

@@ -45,6 +45,7 @@ export class DiskRoot {
   /** The tokens of named pipes, by inode. */
   private readonly pipes = new Map<number, object>();
   readonly mounts: VolumeDiskLocation["mounts"] = new Map();
+  onFirstFile: (() => void) | undefined;
 
   constructor(
     readonly folder: string,
@@ -176,8 +177,15 @@ export class DiskRoot {
     }
   }
 
+  /** Call it for a new file, and before a real process gets access, because its writes are not seen. */
+  markUsed(): void {
+    this.onFirstFile?.();
+    this.onFirstFile = undefined;
+  }
+
   /** Records the owner and mode of a new file. */
   recordOwner({ path, hostPath }: DiskPath, kind: Stat["kind"], { uid, gid }: FileOwner, mode: number): void {
+    if (kind !== "directory") this.markUsed();
     this.environment.volumeOwners.write(this.folder, hostPath, kind, { uid, gid, mode });
     // A root-owned file needs no journal entry if the host stores its mode exactly. Read the mode back to check,
     // because some file systems ignore chmod.

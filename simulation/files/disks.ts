@@ -15,10 +15,11 @@ const JOURNAL_FILE_NAME = /^\.(.+)\.owners$/;
 /** Whether `bytes` of file content, or metadata if it is 0, may be written to the host's disk at `path`. */
 export type HasDiskRoom = (path: string, bytes: number) => boolean;
 
-/** Remembers which folders in `volumes` have been used, so that a missing one is not replaced with an empty one. */
+/** Remembers which folders in `volumes` have held files, so that a missing one is not replaced with an empty one. */
 export interface VolumeUse {
   isMissing(name: string): boolean;
   record(name: string): void;
+  recordIfFilled(name: string): void;
 }
 
 /** How a cluster protects its state folder. The options of `simulation/runtime.ts` describe them. */
@@ -86,7 +87,8 @@ export class Disks {
       this.ensureFolder(group);
     if (!this.cleanedGroups.has(group)) this.removeStaleJournals(group);
     const disk = this.openDisk(group, name);
-    volumeUse?.record(name);
+    volumeUse?.recordIfFilled(name);
+    disk.onFirstFile = volumeUse && (() => volumeUse.record(name));
     return { disk, path: rest.map(unescapeName).join("/") };
   }
 

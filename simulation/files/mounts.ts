@@ -139,6 +139,7 @@ export function folderVolume(
     mode = 0o777,
     first: initialFiles,
     findProvisioned,
+    listProvisioned,
   }: FolderSource,
   disks: Disks,
 ): ContainerVolume {
@@ -159,7 +160,7 @@ export function folderVolume(
   const volume = disk.createVolume(relativePath, deviceInfo, size);
   if (needsGroup) applyFsGroup(volume.root, group, "OnRootMismatch");
   return findProvisioned
-    ? Object.assign(volume, { findProvisioned: createVolumeLookup(findProvisioned, disks) })
+    ? Object.assign(volume, { findProvisioned: createVolumeLookup(findProvisioned, disks), listProvisioned })
     : volume;
 }
 
@@ -178,6 +179,7 @@ function createVolumeLookup(findFolder: (path: string) => string | undefined, di
 export function resolveHostPath({ source, subPath }: Mount, disks: Disks): string | undefined {
   if (source.kind !== "folder") return undefined;
   const volume = folderVolume(source, disks);
+  disks.locate(source.folder).disk.markUsed();
   return ((subPath ? resolveSubPath(volume, subPath) : volume).root as DiskFolder).hostPath;
 }
 

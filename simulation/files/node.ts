@@ -82,6 +82,8 @@ export interface VolumeDiskLocation {
 export interface ContainerVolume {
   /** For a node's disk: returns the provisioned volume that has this path on the node. */
   readonly findProvisioned?: (path: string) => ContainerVolume | undefined;
+  /** For a node's disk: lists the entries of a folder that are provisioned volumes, or lead to some. */
+  readonly listProvisioned?: ((folder: string) => readonly string[]) | undefined;
   /** The volume's root. Do not cache it, because a projected volume replaces its root when it is updated. */
   readonly root: FileNode | FolderNode;
   /** The device's name, such as `/dev/sda1`. */
@@ -98,6 +100,10 @@ export interface ContainerVolume {
 
 export function createSubVolume(volume: ContainerVolume, node: FileTreeNode): ContainerVolume {
   const subVolume = volume.subVolume?.(node);
-  if (subVolume) return Object.assign(subVolume, { findProvisioned: volume.findProvisioned });
+  if (subVolume)
+    return Object.assign(subVolume, {
+      findProvisioned: volume.findProvisioned,
+      listProvisioned: volume.listProvisioned,
+    });
   return { ...volume, root: node as ContainerVolume["root"], space: () => volume.space() };
 }

@@ -377,8 +377,12 @@ export class FileTree {
     const propagatedMount = mount.propagation && this.findPropagatedMount(mount, absolutePath);
     if (propagatedMount) return mountRootOf(propagatedMount);
     const child = node.child(name);
-    const provisioned = child?.kind === "directory" && this.findProvisionedMount(mount, absolutePath);
-    return provisioned ? mountRootOf(provisioned) : child && { path: absolutePath, node: child, mount };
+    const isDirectory = child ? child.kind === "directory" : listProvisioned(mount, path).includes(name);
+    if (!isDirectory) return child && { path: absolutePath, node: child, mount };
+    const provisioned = this.findProvisionedMount(mount, absolutePath);
+    if (provisioned) return mountRootOf(provisioned);
+    // A real provisioner would have created the folders above its volume.
+    return { path: absolutePath, node: child ?? node.makeFolder(name, 0o755, { uid: 0, gid: 0 }), mount };
   }
 
   /** A provisioned volume is stored apart from its node's disk, but appears there whenever it was created. */
@@ -400,3 +404,7 @@ export class FileTree {
     return propagatedMount;
   }
 }
+
+/** The entries that a folder of a node's disk has because of provisioned volumes. */
+export const listProvisioned = (mount: TreeMount, folder: string): readonly string[] =>
+  mount.volume.listProvisioned?.(locateOnDisk(mount, folder)?.path ?? "") ?? [];

@@ -13,6 +13,7 @@ import {
   type FileTree,
   hasPermission,
   type LookupCredentials,
+  listProvisioned,
   type MountedFolder,
   type MountedNode,
   readLinkTarget,
@@ -97,7 +98,7 @@ export class FileTreeView implements ProcessFiles {
     const place = this.resolveFolder(path);
     this.checkPermission(place, "read");
     this.observer?.onFileOpened(describeAccess(place.path, place.mount), false);
-    return [...place.node.names()].sort();
+    return [...new Set([...place.node.names(), ...listProvisioned(place.mount, place.path)])].sort();
   }
 
   readLink(path: string): string {

@@ -31,7 +31,7 @@ interface VolumeGroupOwner {
 /** What is needed to find the folder of a pod's volume. */
 export type FolderEnvironment = Pick<
   PodEnvironment,
-  "pod" | "node" | "volumeOf" | "findProvisioned" | "csiDriver" | "folders"
+  "pod" | "node" | "volumeOf" | "findProvisioned" | "listProvisioned" | "csiDriver" | "folders"
 >;
 
 const groupOf = ({ spec: { securityContext } }: Pod): VolumeGroupOwner =>
@@ -72,6 +72,7 @@ function hostPathSource(
     ...(hasUnsimulatedFiles(normalizePath(path)) ? { isPartial: true, mayBeFile: type === "" } : {}),
     first: initialNodeFiles,
     findProvisioned: podEnv.findProvisioned?.bind(podEnv),
+    listProvisioned: podEnv.listProvisioned?.bind(podEnv),
   };
 }
 

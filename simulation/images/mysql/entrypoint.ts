@@ -60,6 +60,9 @@ class MysqlEntrypoint {
       const code = await runFirstStart(process, () => this.setUpDatabase(dataDir, settings));
       if (code !== 0) return code;
     }
+    // As on a real server, the folder has a file, so it survives a copy that drops empty folders.
+    const logTable = `${dataDir}/mysql/general_log.CSV`;
+    ignoreSystemError(() => process.files.kind(logTable) ?? process.files.write(logTable, "", { mode: 0o640 }));
     this.linkPackageSocket(socketPathOf(settings));
     return process.become(command);
   }

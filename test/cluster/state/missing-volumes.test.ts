@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
@@ -149,6 +150,26 @@ describe("a missing volume", () => {
     unmount();
     await apply(pod("db"));
     expect(await isReady("db")).toBe(false);
+  });
+
+  it("is not mistaken for an empty volume, or an empty folder of MySQL, that a copy has dropped", async () => {
+    const server = (name: string, image: string) => {
+      const env = [{ name: "MYSQL_ALLOW_EMPTY_PASSWORD", value: "1" }];
+      const containers = [{ name, image, env, volumeMounts: [{ name, mountPath: "/var/lib/mysql", subPath: "sub" }] }];
+      return [claim(name), manifest("Pod", name, { containers, volumes: [{ name, ...usingClaim(name) }] }, "v1")];
+    };
+    await apply(...server("web", "nginx"), ...server("db", "mysql:8.4"));
+    await cluster.exec("pod/db", ["mysql", "-e", "CREATE DATABASE shop"]);
+    await cluster.exec("pod/web", ["sh", "-c", "cd /var/lib/mysql; touch file; rm file"]);
+    await restart(() => execFileSync("find", [state, "-type", "d", "-empty", "-delete"]));
+    expect([await isReady("web"), notices]).toEqual([true, []]);
+    expect((await cluster.exec("pod/db", ["mysql", "-e", "SHOW DATABASES"])).stdout).toContain("shop");
+  });
+
+  it("is noticed from its first file on, without a stop in between", async () => {
+    await apply(claim("data"), pod("db"));
+    unmount();
+    await expect(cluster.fork()).rejects.toThrow("volumes are missing");
   });
 
   it("is not mistaken for a static volume that was reclaimed by hand", async () => {
