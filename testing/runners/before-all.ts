@@ -2,7 +2,7 @@
 import type { Cluster, ThreadCluster } from "mockube";
 import { type BaseClusterCache, createBaseClusterCache } from "./base-clusters.js";
 import { exposeCluster } from "./expose.js";
-import { createFailureReporter } from "./failure-report.js";
+import { createFailureReporter, explainFailure } from "./failure-report.js";
 import { currentRedirect } from "./redirect.js";
 
 export const THREAD_ADVICE = "Use the threadCluster fixture instead of cluster.";
@@ -69,6 +69,7 @@ async function runHook(cluster: Cluster | ThreadCluster, hook: () => unknown): P
   const [outcome] = await Promise.allSettled([(async () => hook())()]);
   reporter.stop();
   const termination = reporter.takeTermination();
+  if (outcome.status === "rejected" && !termination) await explainFailure(outcome.reason, reporter);
   if (outcome.status === "rejected")
     throw termination ? Object.assign(termination, { cause: outcome.reason }) : outcome.reason;
   if (termination) throw termination;

@@ -27,6 +27,8 @@ export interface FailureReporter {
 const FAKE_TIMERS_NOTE =
   "This test's timers are fake. The cluster is not affected, but the timers of the code under test fire only when the test advances them.";
 
+export const REPLAY_LINE = /^To replay this test.*/m;
+
 const SAMPLE_INTERVAL_MS = 100;
 
 /**
@@ -39,8 +41,15 @@ function hasFakeTimers(): boolean {
   return "clock" in globalSetTimeout || globalSetTimeout.name === "bound #createTimer";
 }
 
-/** Creates a test's failure reporter. `threadAdvice` explains how to use a worker thread cluster with this runner. */
-export function createFailureReporter(cluster: Cluster | ThreadCluster, threadAdvice: string): FailureReporter {
+/**
+ * Creates a test's failure reporter. `threadAdvice` explains how to use a worker thread cluster with this runner.
+ * `replayNote` precedes the line that says how to replay the test.
+ */
+export function createFailureReporter(
+  cluster: Cluster | ThreadCluster,
+  threadAdvice: string,
+  replayNote?: string,
+): FailureReporter {
   // Only a cluster in this thread has `client`, and only such a cluster can be blocked by the test.
   const blocking = "client" in cluster ? watchForBlocking(cluster.port, threadAdvice) : undefined;
   // Check for fake timers periodically during the test, because the test's hooks restore the real timers before the
@@ -52,10 +61,11 @@ export function createFailureReporter(cluster: Cluster | ThreadCluster, threadAd
   return {
     async describe(failure) {
       const blockingNote = await blocking?.describe(failure);
+      // Without a message, the cluster would not know that a test has failed.
+      const diagnosis = await cluster.diagnose({ failure: failure || "failed" }).catch(() => "");
       const sections = [
         blockingNote,
-        // Without a message, the cluster would not know that a test has failed.
-        await cluster.diagnose({ failure: failure || "failed" }).catch(() => ""),
+        replayNote ? diagnosis.replace(REPLAY_LINE, (line) => `${replayNote}\n${line}`) : diagnosis,
         usedFakeTimers && FAKE_TIMERS_NOTE,
       ];
       return sections.filter(Boolean).join("\n\n");
@@ -74,7 +84,8 @@ export async function explainFailure(failure: TestFailure | undefined, reporter:
   if (typeof failure?.message !== "string") return;
   const { message, stack } = failure;
   const report = await reporter.describe(message);
-  if (!report) return;
+  // Jest gives the error of a `beforeAll` hook to each of its tests.
+  if (!report || message.includes(report)) return;
   const explained = `${message}\n\n${report}`;
   // Runners expect the stack to start with the message. The replacement is a function, so that `$` in it is taken
   // literally.

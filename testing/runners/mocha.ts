@@ -6,7 +6,7 @@ import { markOwnHook } from "./redirect.js";
 
 interface MochaSuite extends Record<"afterEach" | "afterAll", MochaHook> {
   readonly suites: readonly MochaSuite[];
-  getHooks(name: "afterEach"): unknown[];
+  getHooks(name: "afterEach" | "beforeAll"): { readonly err?: TestFailure }[];
 }
 
 interface MochaContext {
@@ -58,6 +58,11 @@ function registerFirstAfterEach(run: (context: MochaContext) => Promise<void>): 
   });
 }
 
+const findHookFailures = (suite: MochaSuite): TestFailure[] => [
+  ...suite.getHooks("beforeAll").flatMap(({ err }) => err ?? []),
+  ...suite.suites.flatMap(findHookFailures),
+];
+
 /**
  * Gives each Mocha test its own cluster. Call it inside a `describe` block, because Mocha applies top-level hooks to
  * all files. The returned object always refers to the current test's cluster.
@@ -74,7 +79,10 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext>
       this.timeout(START_TIMEOUT_MS);
       return run();
     }),
-  after: (run) => registerHook(["after", "suiteTeardown"], () => run()),
+  after: (run) =>
+    registerHook(["after", "suiteTeardown"], function () {
+      return run(this);
+    }),
   beforeEach: (run) =>
     registerHook(["beforeEach", "setup"], function () {
       return run(this);
@@ -84,6 +92,9 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext>
   afterHooks: (run) => registerLast("afterEach", run),
   hasFailed: ({ currentTest }) => currentTest?.state === "failed",
   explain: ({ currentTest }, reporter) => explainFailure(currentTest?.err, reporter),
+  async explainHooks({ test }, reporter) {
+    for (const failure of test?.parent ? findHookFailures(test.parent) : []) await explainFailure(failure, reporter);
+  },
   // Report the error without throwing, because Mocha skips the remaining tests if a hook throws.
   fail: ({ test: runningHook }, error) => runningHook.error(error),
 });

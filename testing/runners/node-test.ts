@@ -1,19 +1,32 @@
 /** The `mockube/node-test` entry point, which gives each test its own cluster. */
+
 import { AsyncResource } from "node:async_hooks";
 import { after, afterEach, before, beforeEach } from "node:test";
 import { setImmediate } from "node:timers/promises";
+import { REPLAY_LINE } from "./failure-report.js";
 import { afterTestHooks, isSubtest, type NodeTestContext } from "./node-test-hooks.js";
 import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 
-function registerAfter(run: () => Promise<void>): void {
-  after(() =>
-    run().catch((error: Error) => {
+function registerAfter(run: (suite: NodeTestContext) => Promise<void>): void {
+  after((suite) =>
+    run(suite as NodeTestContext).catch((error: Error) => {
       // Print the error too, because node:test shows only a suite's first error. That one may come from a blocking
       // command that mockube terminated.
       console.error(error.message);
       throw error;
     }),
   );
+}
+
+/**
+ * node:test tells no hook that the `before` hook of a block has failed. So these lines are printed if the file fails
+ * without a failed test that explains it.
+ */
+const hookReplays: string[] = [];
+let hasExplainedTest = false;
+
+function printHookReplays(): void {
+  if (process.exitCode && !hasExplainedTest) console.error(hookReplays.join("\n"));
 }
 
 /**
@@ -50,7 +63,16 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<NodeTestConte
     }
     throw error;
   },
+  async explainHooks({ name }, reporter) {
+    const [line] = REPLAY_LINE.exec(await reporter.describe()) ?? [];
+    if (!line) return;
+    if (hookReplays.length === 0) process.once("exit", printHookReplays);
+    hookReplays.push(
+      line.replace("this test", () => `the hooks of ${name === "<root>" ? "this file" : JSON.stringify(name)}`),
+    );
+  },
   async explain(test, reporter) {
+    hasExplainedTest = true;
     const report = await reporter.describe(test.error?.message);
     for (const line of report.split("\n").filter(Boolean)) test.diagnostic(line);
   },

@@ -30,7 +30,7 @@ export interface ClusterPerTest {
 /** The hooks of a test runner. `T` is the runner's test object. */
 export interface RunnerHooks<T> {
   before(run: () => Promise<void>): void;
-  after(run: () => Promise<void>): void;
+  after(run: (suite?: T) => Promise<void>): void;
   /** Like `after`, but it also follows the `after` hooks that the user registers later. */
   afterLast(run: () => Promise<void>): void;
   beforeEach(run: (test: T) => Promise<void>): void;
@@ -43,11 +43,16 @@ export interface RunnerHooks<T> {
   hasFailed(test: T): boolean;
   /** Shows the report of a failed test. */
   explain(test: T, reporter: FailureReporter): Promise<void>;
+  /** For a runner that skips `afterEach` when a `before` hook fails. It is called from `after`. */
+  explainHooks?(suite: T, reporter: FailureReporter): Promise<void>;
   /** Fails the test from `afterEach`. Default: the hook throws. */
   fail?(test: T, error: Error): void;
 }
 
 const THREAD_ADVICE = "Use clusterPerTest({ thread: true }), which is like threadCluster in Vitest.";
+
+const SHARED_HOOKS_NOTE =
+  "Hooks have used the cluster before this test. If any of them belongs to another block, a replay must run the same tests as this run.";
 
 const CONCURRENT_TESTS_MESSAGE =
   "concurrent tests cannot share the cluster from clusterPerTest: start one with startCluster() before them, and have each test call `await cluster.fork()`";
@@ -92,6 +97,7 @@ export const createClusterPerTest = <T>(hooks: RunnerHooks<T>): ClusterPerTest =
     hooks.afterEach((test) => clusters.explainIfFailed(test));
     hooks.afterHooks((test) => clusters.endTest(test));
     hooks.beforeEach((test) => clusters.beginTest(test));
+    if (hooks.explainHooks) hooks.after((suite) => clusters.explainHooks(suite));
     if (currentRedirect()) stopAfterUserHooks(hooks, () => clusters.stopBase());
     else hooks.after(() => clusters.stopBase());
     return createCurrentClusterProxy(clusters);
@@ -132,6 +138,9 @@ class PerTestClusters<T> {
   private baseReporter: FailureReporter | undefined;
   /** Does the same while the base cluster is starting. */
   private startWatch: BlockingWatch | undefined;
+  /** Whether the user's hooks have used the base cluster. */
+  private isBaseUsed = false;
+  private hasRunTest = false;
   private running: RunningTest<T> | undefined;
   /** The tests that began while another one was running: subtests, and rejected concurrent tests. */
   private readonly overlappingTests = new Set<T>();
@@ -140,6 +149,10 @@ class PerTestClusters<T> {
 
   get current(): Cluster | undefined {
     return (this.running?.fork ?? this.base)?.cluster;
+  }
+
+  noteUse(): void {
+    if (!this.running) this.isBaseUsed = true;
   }
 
   async startBase(start: () => Promise<Cluster>): Promise<void> {
@@ -164,6 +177,8 @@ class PerTestClusters<T> {
 
     const state: RunningTest<T> = { test };
     this.running = state;
+    const replayNote = this.isBaseUsed && this.hasRunTest ? SHARED_HOOKS_NOTE : undefined;
+    this.hasRunTest = true;
     try {
       state.fork = await exposeCluster("test", async () => {
         const base = await starting;
@@ -172,7 +187,7 @@ class PerTestClusters<T> {
         return base.fork();
       });
       // The runner may have given up on this hook meanwhile.
-      if (this.running === state) state.reporter = createFailureReporter(state.fork.cluster, THREAD_ADVICE);
+      if (this.running === state) state.reporter = createFailureReporter(state.fork.cluster, THREAD_ADVICE, replayNote);
       else await state.fork.release();
     } catch (error) {
       if (this.running === state) this.running = undefined;
@@ -181,9 +196,20 @@ class PerTestClusters<T> {
   }
 
   async explainIfFailed(test: T, state = this.running): Promise<void> {
+    // After a failed `before` hook, a test gets no fork.
+    if (!state && this.baseReporter && this.hooks.hasFailed(test)) await this.hooks.explain(test, this.baseReporter);
     if (!state?.reporter || state.isExplained || this.overlappingTests.has(test) || !this.hooks.hasFailed(test)) return;
     state.isExplained = true;
     await this.hooks.explain(test, state.reporter);
+  }
+
+  async explainHooks(suite: T | undefined): Promise<void> {
+    // Only a manual clock has a replay, and other clusters should not pay for a report that nobody may need.
+    const cluster = this.base?.cluster;
+    if (!suite || !cluster?.time || !this.isBaseUsed) return;
+    // `baseReporter` would count a terminated command as reported, although this report may never be shown.
+    const reporter = createFailureReporter(cluster, THREAD_ADVICE);
+    await this.hooks.explainHooks?.(suite, reporter).finally(() => reporter.stop());
   }
 
   async endTest(test: T): Promise<void> {
@@ -235,8 +261,19 @@ class PerTestClusters<T> {
 }
 
 function createCurrentClusterProxy<T>(clusters: PerTestClusters<T>): Cluster {
+  /** The cluster of each method that a spy has replaced. A runner may restore it when another test has begun. */
+  const owners = new WeakMap<object, Cluster>();
   return new Proxy({} as Cluster, {
+    // An assignment comes here too.
+    defineProperty(_, name, descriptor) {
+      const cluster = owners.get(descriptor.value) ?? clusters.current;
+      if (!cluster) return true;
+      const replaced: unknown = Reflect.getOwnPropertyDescriptor(cluster, name)?.value;
+      if (typeof replaced === "function") owners.set(replaced, cluster);
+      return Reflect.defineProperty(cluster, name, descriptor);
+    },
     get(_, name) {
+      clusters.noteUse();
       const cluster = clusters.current;
       if (cluster) return Reflect.get(cluster, name);
 

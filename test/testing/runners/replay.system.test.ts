@@ -46,3 +46,30 @@ it.each([
   const find = (pattern: RegExp): string => pattern.exec(original)?.[1] ?? expect.fail(original);
   expect(play(["fails"], find(/MOCKUBE_REPLAY=(\S+)/))).toContain(find(/(saw,\S+)/));
 });
+
+const NODE_TEST = `import { before, describe, it } from "node:test"; import { clusterPerTest } from "mockube/node-test"; ${PER_TEST}`;
+const FAIL = 'throw new Error("saw," + (await cluster.get("namespace/default")).metadata.uid)';
+
+it("replays a failed before hook of node:test", () => {
+  const text = `${NODE_TEST} describe("shop", () => { before(async () => { ${FAIL} }); it("works", () => {}); });`;
+  Object.assign(env, { MOCKUBE_REPLAY: "" });
+  const original = run("hook.mjs", text);
+  Object.assign(env, { MOCKUBE_REPLAY: /MOCKUBE_REPLAY=(\S+)/.exec(original)?.[1] ?? expect.fail(original) });
+  expect(run("hook.mjs", text)).toContain(/saw,[\w-]{36}/.exec(original)?.[0]);
+});
+
+it("says that a replay needs the hooks of earlier blocks, and lets a test spy on the cluster", () => {
+  const output = run(
+    "blocks.mjs",
+    `${NODE_TEST}
+    let original;
+    describe("first", () => {
+      before(() => cluster.apply({ apiVersion: "v1", kind: "Secret", metadata: { name: "a" } }));
+      it("spies", () => { original = cluster.get; cluster.get = () => "spied"; console.log("get is " + cluster.get()); });
+    });
+    it("restores late, and fails", async () => { cluster.get = original; ${FAIL} });`,
+  );
+  expect(output).toContain("get is spied");
+  expect(output).toMatch(/saw,[\w-]{36}/);
+  expect(output).toMatch(/must run the same tests as this run\.\n.*MOCKUBE_REPLAY=/);
+});
