@@ -9,6 +9,7 @@ import { createActivity } from "../client/component/activity.js";
 import { createControllerContext } from "../client/component/context.js";
 import { Heartbeats } from "../client/component/heartbeats.js";
 import { createJournal } from "../client/component/journal.js";
+import { OutsideClients } from "../client/component/outside-clients.js";
 import type { ActivityTracker } from "../client/component/types.js";
 import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
 import { type Client, createClient, createInformers } from "../client/index.js";
@@ -232,12 +233,15 @@ const createUserIssuer =
 function createTimeControls(
   { clock, store, onClockMoved }: ControlPlaneOptions,
   activity: ActivityTracker,
-): ControlPlane["manualTime"] {
-  if (!isManual(clock)) return undefined;
-  return createManualTime(clock, activity, {
+): Pick<ControlPlane, "manualTime" | "outsideClients"> {
+  const outsideClients = new OutsideClients();
+  if (!isManual(clock)) return { manualTime: undefined, outsideClients };
+  const manualTime = createManualTime(clock, activity, {
     onMoved: onClockMoved,
+    isClientReacting: () => outsideClients.isReacting(),
     subscribeToChanges: (onChange) => watchRelevantChanges(store, onChange),
   });
+  return { manualTime, outsideClients };
 }
 
 /**
@@ -288,7 +292,7 @@ const createStartupGate = (
 
 function createClusterPods(
   config: SharedClusterConfig,
-  { store, clock, folder, seeds, snapshots }: ControlPlaneOptions,
+  { store, clock, folder, seeds, snapshots, inheritedBudgets }: ControlPlaneOptions,
   parts: SimulatedPodsParts,
 ): SimulatedPods {
   const { options, serviceRanges } = config;
@@ -323,6 +327,7 @@ function createClusterPods(
     issueToken: tokens.issueForPod,
     usage,
     random: seededRandom(seeds.names ^ PROXY_SEED),
+    inheritedBudgets,
     randomStreams: randomStream(seeds, "containers"),
     pace: options.pace ?? "instant",
     images: options.images ?? "known",
@@ -395,7 +400,7 @@ export function createControlPlane(
   const { services } = server;
 
   const startupGate = createStartupGate(planeOptions, activity, () => pods);
-  const manualTime = createTimeControls(planeOptions, activity);
+  const { manualTime, outsideClients } = createTimeControls(planeOptions, activity);
 
   // The clients and informers.
   const childForks = createChildForks();
@@ -512,6 +517,7 @@ export function createControlPlane(
       maxRetryDelayMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
     }),
     manualTime,
+    outsideClients,
     callOrder: new CallOrder(activity),
     why: createGatedWhy(true),
     whyWithoutLogs: createGatedWhy(false),

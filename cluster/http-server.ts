@@ -1,4 +1,5 @@
 /** Opens the API of a control plane to clients. */
+
 import type { AddressInfo } from "node:net";
 import { systemClock } from "../client/clock/clock.js";
 import { assertNoListener } from "../client/helpers/host-ports.js";
@@ -18,7 +19,7 @@ import { launcherSettings } from "./launcher-settings.js";
 import { createRemoteKubeletRuntime } from "./network/remote-kubelets/index.js";
 import { BACKLOG } from "./network/tcp-listener.js";
 import { apiServerFlags, FRONT_PROXY_FLAGS } from "./options/apiserver-flags.js";
-import { isSkipping } from "./time/skipping/clock.js";
+import { observeClients } from "./time/observe-clients.js";
 import type { ControlPlane } from "./types.js";
 
 /** Builds the HTTP server's options. `isReady` provides the state for /readyz. */
@@ -94,7 +95,7 @@ export async function listen(
     ...httpServerOptions(plane, () => port, isReady),
     tls: { ...tls, clientCas },
   });
-  if (isSkipping(plane.clock)) plane.clock.clientTracker.observeServer(httpServer.server, isReady);
+  observeClients(plane, httpServer.server, isReady);
   routeForkRequests(httpServer.server, plane);
   warnFirstClient(httpServer.server, launcherSettings(plane.config.options).warnings ?? []);
 

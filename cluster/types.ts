@@ -1,5 +1,6 @@
 /** The state of a running cluster, which all parts of this folder work on. `control-plane.ts` creates it. */
 
+import type { OutsideClients } from "../client/component/outside-clients.js";
 import type { Clock, ControllerContext } from "../client/component/types.js";
 import type { DeferredInitialSync } from "../client/deferred-initial-sync.js";
 import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
@@ -14,6 +15,7 @@ import type { AuditBroadcaster, AuditSink } from "../server/audit/index.js";
 import type { ServiceAccountTokens } from "../server/auth/serviceaccounts/index.js";
 import type { ControlEndpoints } from "../server/http/control.js";
 import type { UnsavedData } from "../simulation/container.js";
+import type { InheritedBudgets } from "../simulation/runtime/work-registry.js";
 import type { Store } from "../storage/index.js";
 import type { RequestRecorder } from "./audit/request-recorder.js";
 import type { CallOrder } from "./calls/order.js";
@@ -32,7 +34,7 @@ import type { InProcessListener } from "./network/pod-network.js";
 import type { Random } from "./random.js";
 import type { Seeds } from "./seeds.js";
 import type { SharedClusterConfig } from "./shared-config.js";
-import type { ManualTime } from "./time/settle.js";
+import type { TimeControls } from "./time/settle.js";
 
 /** The options for creating the control plane of a cluster or fork. */
 export interface ControlPlaneOptions {
@@ -43,6 +45,8 @@ export interface ControlPlaneOptions {
   /** The folder for volumes, logs and the disks of nodes. */
   readonly folder: string;
   readonly seeds: Seeds;
+  /** Set for a fork. */
+  readonly inheritedBudgets?: InheritedBudgets | undefined;
   /**
    * Starts the controllers, kubelets and DNS if necessary, and resolves when they run. Absent if they start with the
    * cluster.
@@ -89,7 +93,8 @@ export interface ControlPlane extends ControlPlaneOptions {
   /** The shared dependencies that each controller receives when it starts. */
   readonly controllerContext: ControllerContext;
   /** Undefined if the clock cannot be moved by hand. */
-  readonly manualTime: ManualTime | undefined;
+  readonly manualTime: TimeControls | undefined;
+  readonly outsideClients: OutsideClients;
   readonly callOrder: CallOrder;
   /** Explains what an object is waiting for, as `mockube why` does. */
   readonly why: Why;

@@ -245,6 +245,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     pace,
     shortestStopMs,
     behaviourOn,
+    maySkipProbes: (pod) => ctx.activity.maySkipRounds && !volumes.mayShareFiles(pod),
     recordEvents,
     onEviction,
     images,

@@ -252,6 +252,8 @@ export interface ContainerConfig {
   readonly name?: string;
   /** Tells this run of the container from all others in the cluster. Its random values follow from it. */
   readonly runId?: string;
+  /** Whether this run began before a fork, restart or restore. */
+  readonly isResumed?: boolean;
   readonly standIn?: StandIn | undefined;
   /** The fully qualified name, such as `docker.io/library/nginx:1.27`. */
   readonly image: string;
@@ -462,9 +464,9 @@ export interface RunningContainer {
   readonly isBusy?: boolean;
   /**
    * Resolves once all the container's processes wait or have exited, or else when the budget is used up. A
-   * "brief" wait has a small budget of its own.
+   * "brief" wait has a small budget of its own. The wait also ends with `outcome`.
    */
-  whenIdle(patience?: "brief"): Promise<void>;
+  whenIdle(patience?: "brief", outcome?: Promise<unknown>): Promise<void>;
   /**
    * Whether the signal has an effect on the main process. PID 1 ignores signals that it has no handler for. TERM is
    * first mapped to the container's stop signal.
@@ -495,6 +497,8 @@ export interface RunningContainer {
    * a port. A client's `exec` or `attach` applies them at the latest.
    */
   restoreChanges?(): void;
+  /** How often timers and other containers have woken the programs. Undefined if they can act at any time. */
+  readonly wakeUps?: { readonly count: number; readonly sleepEndedAt: number | undefined } | undefined;
   /** Whether a timer of a program, such as a `sleep`, is due by this time. */
   wakesUpBy?(time: number): boolean;
   /** Tells a simulated container that the cluster is stopping. This cannot be undone. */

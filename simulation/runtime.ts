@@ -1,4 +1,5 @@
 /** The container runtime for the kubelet: makes containers from images and starts their programs. */
+
 import type { RandomStream } from "../api/machinery/random-stream.js";
 import type { Containers } from "./container.js";
 import { FileSystemSetUpError } from "./errors.js";
@@ -25,6 +26,7 @@ import type { Programs } from "./own/types.js";
 import type { NetworkStack, Program } from "./program.js";
 import { createRootFileSystem, lookUpFolder } from "./runtime/root.js";
 import { startContainer } from "./runtime/start.js";
+import { WorkRegistry } from "./runtime/work-registry.js";
 import { isInternetHost } from "./supervision/knowledge.js";
 
 export interface ContainersOptions extends VirtualNetworkOptions {
@@ -52,6 +54,7 @@ export interface ContainersOptions extends VirtualNetworkOptions {
   readonly omittedDnsService?: NetworkStack["omittedDnsService"];
   /** Where containers report their work. */
   readonly activity?: ClusterActivity;
+  readonly workRegistry?: WorkRegistry;
   /** How many bytes the programs of all containers may buffer together; unlimited when absent. */
   readonly memoryLimitBytes?: number;
   /** The user's own programs. */
@@ -85,6 +88,7 @@ export function createContainers({
   serveNames,
   omittedDnsService,
   activity = NO_ACTIVITY,
+  workRegistry = new WorkRegistry(activity),
   programs,
   laptopCommands,
   strict = false,
@@ -151,22 +155,23 @@ export function createContainers({
         ...(serveNames ? { serveNames } : {}),
         ...(omittedDnsService ? { omittedDnsService } : {}),
       };
-      const work = new ContainerWork(activity);
-      const meter = config.standIn || findUserImage?.(config.image) ? new RealTimeMeter(work) : undefined;
-      return startContainer(
-        config,
-        resolveImage,
-        {
-          ...kernelOptions,
-          work,
-          onBusyChange: meter?.setBusy.bind(meter),
-          network: networkStack,
-          isStrict: strict,
-          random,
-        },
-        { disks, quota },
-        pidNamespaces,
-      );
+      return workRegistry.register(config, (work) => {
+        const meter = config.standIn || findUserImage?.(config.image) ? new RealTimeMeter(work) : undefined;
+        return startContainer(
+          config,
+          resolveImage,
+          {
+            ...kernelOptions,
+            work,
+            onBusyChange: meter?.setBusy.bind(meter),
+            network: networkStack,
+            isStrict: strict,
+            random,
+          },
+          { disks, quota },
+          pidNamespaces,
+        );
+      });
     },
     usedBytes: (folder) => disks.usedBytes(folder),
     remeasure(folder) {

@@ -14,9 +14,13 @@ export const TASKS_PER_MS = 5;
 export const BUDGETS = {
   /** A program's time slice. It takes a few milliseconds, so the API keeps responding. */
   slice: 25,
+  /** An endless container lets other work go first, but must not starve in a busy cluster. */
+  endlessTurn: 100,
+  /** A fork waits for a container that was busy in its origin, so that the commands before its loop have run. */
+  knownBusy: 100,
   /** A controller gathers changes for one write. A large rollout must still show its progress. */
   batch: 500,
-  /** A pod's status waits for a container, so that a program which crashes at once is never ready. */
+  /** A pod's status waits for a container, so that a program which crashes at once is never ready. More is long work. */
   brief: 1000,
   /** A component waits for a blocked cluster. This outlasts a brief wait for the container that owes it a reply. */
   component: 2000,

@@ -42,6 +42,7 @@ export function describeStatus(cluster: ClusterStatus): string[] {
     log,
     error,
     "real images": cluster.realImages?.join(", "),
+    throttled: cluster.throttled && `${cluster.throttled.join(", ")} (computing without a pause)`,
   };
   return [
     `${HEADLINES[status]}${details.length > 0 ? ` (${details.join(", ")})` : ""}`,

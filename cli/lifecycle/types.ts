@@ -26,6 +26,8 @@ export interface ClusterStatus {
   readonly realImages?: readonly string[];
   /** The images that run local programs. */
   readonly mappings?: readonly MappingSummary[];
+  /** The endless containers that mockube slows down, as `namespace/pod/container`. */
+  readonly throttled?: readonly string[];
   /** Options that the previous start used but this one does not, formatted as command-line flags. */
   readonly droppedOptions?: string;
 }

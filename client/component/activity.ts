@@ -11,7 +11,7 @@
 import { BUDGETS } from "../../api/machinery/budgets.js";
 import { OUTSIDE_CLIENT_WAIT_MS } from "./outside-clients.js";
 import { ProgressMonitor } from "./progress.js";
-import type { ActivityTracker, IdleLimits } from "./types.js";
+import type { ActivityTracker, IdleLimits, WorkLength } from "./types.js";
 
 interface ActivityOptions {
   /** Runs when a caller starts waiting for idleness, and may start more work. */
@@ -23,8 +23,11 @@ interface ActivityOptions {
 
 class Activity implements ActivityTracker {
   idleCount = 0;
+  maySkipRounds = false;
   readonly isRepeatable: boolean;
   private pendingCount = 0;
+  /** The part of `pendingCount` that is long work. */
+  private longCount = 0;
   private readonly progress: ProgressMonitor;
   private hostResultsDue: Promise<void> | undefined;
   private readonly idleWaiters = new Set<() => void>();
@@ -48,12 +51,14 @@ class Activity implements ActivityTracker {
     return this.progress.tasksDone;
   }
 
-  begin(): void {
+  begin(length?: WorkLength): void {
+    if (length === "long") this.longCount++;
     this.pendingCount++;
     this.progress.record(0);
   }
 
-  end(): void {
+  end(length?: WorkLength): void {
+    if (length === "long") this.longCount--;
     this.pendingCount--;
     this.progress.record(1);
     if (this.pendingCount === 0) this.scheduleIdleCheck();
@@ -64,11 +69,11 @@ class Activity implements ActivityTracker {
     this.progress.record(tasks);
   }
 
-  async awaitHost<T>(operation: Promise<T>): Promise<T> {
-    this.begin();
+  async awaitHost<T>(operation: Promise<T>, length?: WorkLength): Promise<T> {
+    this.begin(length);
     const due = this.isRepeatable ? this.whenHostResultsAreDue() : undefined;
     await Promise.all([this.progress.trackHostOperation(operation), due]);
-    this.end();
+    this.end(length);
     return operation;
   }
 
@@ -87,7 +92,7 @@ class Activity implements ActivityTracker {
     return new Promise((resolve) => this.onceIdle(resolve));
   }
 
-  whenBlocked(group: "component" | "caller"): Promise<boolean> {
+  whenBlocked(group: "component" | "caller" | "endlessTurn"): Promise<boolean> {
     return new Promise((wake) => this.progress.wait({ group, isOver: this.startBudget(BUDGETS[group]), wake }));
   }
 
@@ -104,6 +109,7 @@ class Activity implements ActivityTracker {
         this.progress.wait({ isOver: () => isSpent() || until?.() === true, wake: () => finish(false) }),
         this.onceBlockedFor(outsideMs, () => finish(false)),
       ];
+      if (limits.ignoresLongWork && !this.isRepeatable) cancels.push(this.onceOnlyLongWork(() => finish(true)));
     });
   }
 
@@ -127,6 +133,16 @@ class Activity implements ActivityTracker {
       });
     });
     return this.hostResultsDue;
+  }
+
+  /** Looks in two turns in a row, because finished work may have follow-up work. Returns a function that cancels. */
+  private onceOnlyLongWork(wake: () => void): () => void {
+    let turns = 0;
+    const isOver = (): boolean => {
+      turns = this.isBusy && this.pendingCount === this.longCount ? turns + 1 : 0;
+      return turns === 2;
+    };
+    return this.progress.wait({ isOver, wake });
   }
 
   /** Calls `wake` if the cluster is blocked, and is blocked again `ms` later. Returns a function that cancels the wait. */
@@ -172,11 +188,16 @@ class Activity implements ActivityTracker {
     });
   }
 
-  /** Runs the deferred tasks once no other work remains. Each of them has called `begin`. */
+  /** Each deferred task has called `begin`. */
+  private get hasUndeferredWork(): boolean {
+    return this.pendingCount - this.longCount > this.deferred.size;
+  }
+
+  /** Runs the deferred tasks once no other brief work remains. */
   private releaseDeferred(): void {
-    if (this.deferred.size === 0 || this.pendingCount > this.deferred.size) return;
+    if (this.deferred.size === 0 || this.hasUndeferredWork) return;
     this.inNextTurn("release", () => {
-      if (this.pendingCount <= this.deferred.size) for (const release of [...this.deferred]) release();
+      if (!this.hasUndeferredWork) for (const release of [...this.deferred]) release();
     });
   }
 }

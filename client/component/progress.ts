@@ -8,7 +8,7 @@ import { TASKS_PER_COMMIT } from "../../api/machinery/budgets.js";
 const MAX_TURNS_WITHOUT_PROGRESS = 4;
 
 /** A blocked cluster wakes only the first of these groups that has a waiter, because that group may unblock it. */
-const WAKE_ORDER = ["hostResults", "component", "caller"] as const;
+const WAKE_ORDER = ["hostResults", "component", "caller", "endlessTurn"] as const;
 
 interface Waiter {
   /** A waiter without a group waits only for `isOver`. */

@@ -93,7 +93,12 @@ export interface ControllerContext {
   readonly maxRetryDelayMs?: number;
 }
 
+/** Work is brief, unless a container has been busy with it for more than `BUDGETS.brief`. */
+export type WorkLength = "brief" | "long";
+
 export interface IdleLimits {
+  /** For a call that needs only the controllers. A repeatable cluster still waits, to keep the order of its work. */
+  readonly ignoresLongWork?: boolean;
   /** Gives up after this many tasks. */
   readonly maxTasks?: number;
   /** Gives up once work has waited this long, in real time, for something outside the cluster. */
@@ -105,8 +110,8 @@ export interface IdleLimits {
 /** Tracks queued and running work. activity.ts defines the states, and api/machinery/budgets.ts defines a task. */
 export interface ActivityTracker {
   /** Counts one task as being in progress, until the matching call of `end`. */
-  begin(): void;
-  end(): void;
+  begin(length?: WorkLength): void;
+  end(length?: WorkLength): void;
   /** Reports work that goes on over many turns of the event loop, without a call of `begin` or `end`. */
   recordProgress(tasks: number): void;
   readonly tasksDone: number;
@@ -117,20 +122,22 @@ export interface ActivityTracker {
   readonly idleCount: number;
   /** Whether the order of all work must be the same on every machine, as with a manual clock. */
   readonly isRepeatable: boolean;
+  /** Set while an advance of the clock passes a time in which no object changes. Periodic work may then skip rounds. */
+  maySkipRounds: boolean;
   /**
    * Waits for an operation that Node does in the background, such as file I/O, compression or an import. In a repeatable
    * cluster, its result arrives when nothing else can go on. The operation must end without the cluster's help.
    */
-  awaitHost<T>(operation: Promise<T>): Promise<T>;
+  awaitHost<T>(operation: Promise<T>, length?: WorkLength): Promise<T>;
   /** Resolves in the next turn in which nothing is queued or running. */
   whenIdle(): Promise<void>;
   /** Like `whenIdle`, but gives up on a write loop or a silent webhook. Resolves to whether the cluster is idle. */
   whenIdleWithin(limits?: IdleLimits): Promise<boolean>;
   /**
    * Resolves to true when the cluster is blocked or idle, or to false if the work does not end. Pending work may itself wait for
-   * this. Components hear of it before callers.
+   * this. Components hear of it first, then callers, and then endless containers that wait for their turn.
    */
-  whenBlocked(group: "component" | "caller"): Promise<boolean>;
+  whenBlocked(group: "component" | "caller" | "endlessTurn"): Promise<boolean>;
   /**
    * Calls `run` when no other work can go on, or after `maxTasks`. The caller must call `begin` before, and `end` when
    * the work is done.

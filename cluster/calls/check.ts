@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { NAMESPACES } from "../../client/api.js";
+import { REACTION_POLL_MS } from "../../client/component/outside-clients.js";
 import { type CheckReport, checkCluster } from "../../diagnosis/check.js";
 import { formatReport } from "../../diagnosis/report.js";
 import { canWaitingHelp, isSettled } from "../../diagnosis/settle.js";
@@ -18,21 +19,27 @@ const POLL_INTERVAL_MS = 200;
 const MANUAL_CLOCK_STEP_MS = 1000;
 
 /**
- * Waits for workloads to settle. If the cluster has a manual clock, advances it as `cluster.wait` does, and measures
+ * Waits for rollouts to end. If the cluster has a manual clock, advances it as `cluster.wait` does, and measures
  * the timeout on that clock. Returns whether the timeout has ended the wait.
  */
-async function settle(
+async function awaitRollouts(
   plane: ControlPlane,
   { namespace, timeoutMs = 0, minUptimeMs = 0 }: CheckOptions,
 ): Promise<boolean> {
-  const { clock, controllerContext } = plane;
+  const { clock, controllerContext, outsideClients } = plane;
   const manualTime = isSkipping(clock) ? undefined : plane.manualTime;
   const now = (): number => (manualTime ? manualTime.now() : performance.now());
   const deadline = now() + Number(timeoutMs);
   await plane.startupGate.wait();
+  outsideClients.renewChances();
   for (;;) {
     await controllerContext.activity.whenIdleWithin();
     assertRunning(plane);
+    // A controller may be about to create the workloads.
+    if (timeoutMs > 0 && outsideClients.isReacting() && now() < deadline) {
+      await sleep(REACTION_POLL_MS, undefined, { ref: false });
+      continue;
+    }
     const started = performance.now();
     if (timeoutMs === 0 || isSettled(plane.checkContext, namespace, Number(minUptimeMs))) return false;
     if (now() >= deadline) return true;
@@ -40,7 +47,7 @@ async function settle(
     // Pause ten times as long as the check took, so that polling a large cluster does not starve the controllers.
     const interval = manualTime ? MANUAL_CLOCK_STEP_MS : Math.max(POLL_INTERVAL_MS, 10 * (performance.now() - started));
     const step = Math.max(0, Math.min(interval, deadline - now()));
-    await (manualTime ? manualTime.advance(step) : sleep(step, undefined, { ref: false }));
+    await (manualTime ? manualTime.advanceUnlessReacting(step) : sleep(step, undefined, { ref: false }));
   }
 }
 
@@ -77,7 +84,7 @@ export const createCheckCall =
     // Throw if the namespace does not exist. Otherwise, a misspelt namespace would have no findings, and pass the check.
     if (namespace) await plane.client.resource(NAMESPACES).get("", namespace);
     const timeoutMs = options.timeoutMs ?? (checkContext.hasManualClock ? MANUAL_CLOCK_TIMEOUT_MS : defaultTimeoutMs());
-    const hasTimedOut = await settle(plane, { ...options, timeoutMs });
+    const hasTimedOut = await awaitRollouts(plane, { ...options, timeoutMs });
     const timeoutHint = `the wait for pending objects timed out; ${describeTimeoutOption(caller, timeoutMs, "--timeout")}`;
     const report = {
       ...(await checkCluster(checkContext, namespace, timeoutMs > 0 ? Number(options.minUptimeMs ?? 0) : 0)),

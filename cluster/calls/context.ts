@@ -1,4 +1,5 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import type { OutsideClients } from "../../client/component/outside-clients.js";
 import type { Caller } from "../../client/component/phrase.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
 import type { Client, Informers } from "../../client/index.js";
@@ -7,7 +8,7 @@ import type { ExplainOptions, Explanation } from "../../diagnosis/why.js";
 import type { AuditEvent } from "../../server/audit/index.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 import type { IdleResult } from "../components/idle.js";
-import type { ManualTime } from "../time/settle.js";
+import type { TimeControls } from "../time/settle.js";
 import type { CallOrder } from "./order.js";
 import type { Stoppable } from "./stopped.js";
 import type { ObjectTarget } from "./targets.js";
@@ -26,7 +27,7 @@ export interface CallContext extends Stoppable, CallerSettings {
   readonly informers: Informers;
   readonly clock: Clock;
   /** Undefined unless the cluster's clock is advanced manually. */
-  readonly manualTime: ManualTime | undefined;
+  readonly manualTime: TimeControls | undefined;
   /** Explains what an object is waiting for, like `mockube why`. */
   explain(target: ObjectTarget, options: ExplainOptions): Promise<Explanation>;
   /** What the rules of `mockube check` need to inspect objects. */
@@ -37,6 +38,8 @@ export interface CallContext extends Stoppable, CallerSettings {
   runsLocalProcess(uid: string): boolean;
   /** Whether the process of any mapped image runs. */
   hasMappedProcesses(): boolean;
+  /** Whether a container may get further in real time, although the cluster is idle. */
+  hasUncountedWork(): boolean;
   /** Functions that describe the waits in progress. */
   readonly pendingWaits: Set<() => string>;
   /** The errors of the latest failed connections of `fetch`, oldest first. */
@@ -46,5 +49,6 @@ export interface CallContext extends Stoppable, CallerSettings {
   /** Waits until no controller has work to do, but at most this long. */
   settle(withinMs: number): Promise<IdleResult>;
   readonly activity: ActivityTracker;
+  readonly outsideClients: OutsideClients;
   readonly callOrder: CallOrder;
 }

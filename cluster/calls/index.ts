@@ -186,11 +186,13 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
     streamingRuntime: pods?.streamingRuntime,
     runsLocalProcess: (uid) => pods?.hasStandIn(uid) ?? false,
     hasMappedProcesses: () => pods?.hasProcesses() ?? false,
+    hasUncountedWork: () => pods?.workRegistry.hasEndlessWork === true || plane.config.options.programs !== undefined,
     pendingWaits: plane.pendingWaits,
     failedConnections: plane.failedConnections,
     recordedRequests: () => (plane.requestRecorder.isRecording ? plane.requestRecorder() : []),
     childForks: plane.childForks,
     activity: plane.controllerContext.activity,
+    outsideClients: plane.outsideClients,
     callOrder: plane.callOrder,
     settle: (withinMs) => waitForIdle(plane, withinMs),
   };

@@ -1,8 +1,6 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { GATEWAY_GROUP, type Gateway, hasMockubeStatus } from "../../api/kinds/gateway-api.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { cloneJson } from "../../api/machinery/exact.js";
-import type { ManualClock } from "../../client/clock/clock.js";
 import { CHANGES_ONLY } from "../../client/index.js";
 import type { WaitVerdict } from "../../diagnosis/context.js";
 import { isNonNegativeInteger, type OptionRule, validateCallOptions } from "../options/rules.js";
@@ -14,6 +12,7 @@ import { watchRolloutPods } from "./rollout.js";
 import { resolveSelection, type SelectorInput, selectedObjects } from "./selection.js";
 import { assertRunning } from "./stopped.js";
 import type { AnyObject, NamespacedOptions, ObjectForKind, ObjectForName, ObjectLike } from "./types.js";
+import { WaitClock } from "./wait-clock.js";
 import { WaitError } from "./wait-error.js";
 import { describePendingWait, describeWaitFailure, findPermanentBlocker, type WaitGoal } from "./wait-failure.js";
 import { type AsyncWaitCheck, type CheckedObject, isPromise, trackDeletion, trackState } from "./wait-progress.js";
@@ -66,10 +65,6 @@ const RULES: Readonly<Record<keyof WaitSelectorOptions, OptionRule>> = {
   labels: SELECTOR_RULE,
   count: { expected: "a number of objects", isValid: isNonNegativeInteger },
 };
-
-/** How far a wait may advance a manual clock. The same limit as for `settle`. */
-const MAX_ADVANCE_MS = 3_600_000;
-const REAL_TIME_STEP_MS = 50;
 
 /** The states that an object can reach only once its volumes are available. */
 const STATES_NEEDING_VOLUMES: readonly string[] = [
@@ -138,10 +133,10 @@ export function createWaitCall(context: CallContext): Wait {
     const goal = createGoal(context, reference, until, options);
     // The status of a route or Gateway depends on other objects, so its generation does not show that it is outdated.
     if (goal.selection.kind.group === GATEWAY_GROUP && context.checkContext.gateways && isReadyState(goal.state))
-      await context.activity.whenIdleWithin();
+      await context.activity.whenIdleWithin({ ignoresLongWork: true });
     const reached = await awaitGoal(context, goal, options.timeoutMs);
     // A webhook call reaches the process only once the EndpointSlices have followed the pods.
-    if (isLocalReadyState(goal.state)) await context.activity.whenIdleWithin();
+    if (isLocalReadyState(goal.state)) await context.activity.whenIdleWithin({ ignoresLongWork: true });
 
     if (isDeletedState(goal.state)) return undefined;
     const objects = reached.map(({ object }) => cloneJson(object));
@@ -160,9 +155,12 @@ export async function awaitGoal(
   const limitMs = timeoutMs ?? context.defaultTimeoutMs();
   const failsFast = timeoutMs === undefined && STATES_NEEDING_VOLUMES.includes(goal.state?.toLowerCase() ?? "");
 
+  const clock = new WaitClock(context);
+  // Other languages wait for a predicate with one call for each change.
+  if (goal.state !== undefined || context.caller === "javascript") context.outsideClients.renewChances();
   const describe = (): string => describePendingWait(goal);
   context.pendingWaits.add(describe);
-  const outcome = await watchUntil(context, goal, limitMs, failsFast).finally(() =>
+  const outcome = await watchUntil(context, goal, limitMs, failsFast, clock).finally(() =>
     context.pendingWaits.delete(describe),
   );
   if (typeof outcome === "object") return outcome;
@@ -170,7 +168,7 @@ export async function awaitGoal(
   assertRunning(context);
   if (outcome === "failed") throw new WaitError(await describeWaitFailure(context, goal));
   const forAll = timeoutMs === undefined ? ", or set MOCKUBE_WAIT_TIMEOUT_MS for all waits" : "";
-  const hint = describeTimeoutOption(context.caller, limitMs) + forAll;
+  const hint = clock.explainStandstill() ?? describeTimeoutOption(context.caller, limitMs) + forAll;
   throw new WaitError(`${await describeWaitFailure(context, goal, limitMs)}\n${hint}`);
 }
 
@@ -183,6 +181,7 @@ function watchUntil(
   goal: WaitGoal,
   timeoutMs: number,
   failsFast: boolean,
+  clock: WaitClock,
 ): Promise<readonly CheckedObject[] | "failed" | "timeout"> {
   const { selection, progress } = goal;
   return new Promise((resolve, reject) => {
@@ -251,38 +250,11 @@ function watchUntil(
     if ((isLocal || isReadyState(goal.state)) && selection.kind.schema.builtIn)
       removePodHandler = watchRolloutPods(context.informers, selection.kind.kind, createHandler(observe));
 
-    const advanceClock = isLocal ? followRealTime : advanceManualClock;
-    advanceClock(context, async () => {
-      await pendingCheck;
-      return isFinished;
-    }).catch(fail);
+    clock
+      .run(isLocal, async () => {
+        await pendingCheck;
+        return isFinished;
+      })
+      .catch(fail);
   });
-}
-
-/** Advances a manual clock no faster than real time, in which a local process starts and must pass its probes. */
-async function followRealTime({ manualTime }: CallContext, isFinished: () => Promise<boolean>): Promise<void> {
-  while (manualTime && !(await isFinished())) await stepInRealTime(manualTime);
-}
-
-async function stepInRealTime(manualTime: NonNullable<CallContext["manualTime"]>): Promise<void> {
-  await manualTime.advance(REAL_TIME_STEP_MS);
-  await sleep(REAL_TIME_STEP_MS);
-}
-
-/** Advances a manual clock from timer to timer. It yields between steps, so that the test's own operator can act. */
-async function advanceManualClock(
-  { clock, manualTime, hasMappedProcesses }: CallContext,
-  isFinished: () => Promise<boolean>,
-): Promise<void> {
-  if (!manualTime) return;
-  const manual = clock as ManualClock;
-  const until = manual.now() + MAX_ADVANCE_MS;
-  await manualTime.advance(0);
-  for (;;) {
-    const nextTimerAt = manual.wanted();
-    if (await isFinished()) return;
-    if (hasMappedProcesses()) await stepInRealTime(manualTime);
-    else if (nextTimerAt === undefined || nextTimerAt > until) return;
-    else await manualTime.advance(Math.max(0, nextTimerAt - manual.now()));
-  }
 }

@@ -20,6 +20,7 @@ export async function waitForIdle({ store, controllerContext }: Plane, withinMs:
   const idle = await controllerContext.activity.whenIdleWithin({
     maxTasks: withinMs * TASKS_PER_MS,
     outsideMs: withinMs,
+    ignoresLongWork: true,
   });
   return { idle, revision: store.revision };
 }

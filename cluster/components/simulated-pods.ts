@@ -34,6 +34,7 @@ import type { Containers, Datagrams, UnsavedData } from "../../simulation/contai
 import type { VolumeUse } from "../../simulation/files/disks.js";
 import type { VolumeOwners } from "../../simulation/files/volume-owners.js";
 import type { Programs } from "../../simulation/own/types.js";
+import { type InheritedBudgets, WorkRegistry } from "../../simulation/runtime/work-registry.js";
 import type { ContainersOptions } from "../../simulation/runtime.js";
 import { createContainers } from "../../simulation/runtime.js";
 import { markLocalPrograms } from "../copies/files/mark.js";
@@ -76,6 +77,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   readonly random: () => number;
   /** The stream from which each container's own is derived. Default: unpredictable values. */
   readonly randomStreams?: RandomStream;
+  readonly inheritedBudgets?: InheritedBudgets | undefined;
   /** The cluster's DNS; undefined if it is off. */
   dns(): Pick<DnsResponder, "exchange" | "createPodServer"> | undefined;
   readonly usage: UsageProvider;
@@ -135,6 +137,7 @@ export interface SimulatedPods {
   registerStandIn(find: FindStandIn): () => void;
   readonly mappedImages: MappedImages;
   readonly launchers: Launchers;
+  readonly workRegistry: WorkRegistry;
   readonly probePauses: ProbePauses;
   /** Lets the copies that pause processes take turns. */
   readonly copyLock: Limiter;
@@ -294,7 +297,9 @@ export function createSimulatedPods({
       return response && toForwardedAnswer(response);
     },
   });
+  const workRegistry = new WorkRegistry(activity, options.inheritedBudgets);
   const containers = createContainers({
+    workRegistry,
     clock,
     hasSimulatedClock: isManual(clock),
     randomStreams: options.randomStreams,
@@ -355,9 +360,6 @@ export function createSimulatedPods({
     return isReplaced ? undefined : realRuntime;
   };
   let lostData: readonly UnsavedData[] = [];
-  const onStopped = (unsaved: readonly UnsavedData[]): void => {
-    lostData = unsaved;
-  };
   const kubelet: Kubelet = createKubelet({
     ...options,
     serviceCidr,
@@ -372,7 +374,7 @@ export function createSimulatedPods({
       realRuntime,
       probePauses,
       realImagesFor,
-      onStopped,
+      onStopped: (unsaved) => (lostData = unsaved),
       changeFolders: options.savesExecChanges ? new ChangeFolders(kubeletEnvironment.folders) : undefined,
     },
   });
@@ -424,6 +426,7 @@ export function createSimulatedPods({
     networkFaults,
     apiServerRuntime: { ...streamingRuntime, connect: connectAsApiServer(containers, () => startupGate.wait()) },
     serviceBackends: { connect: connectAsApiServer(containers, () => startupGate.waitAsApiServer()) },
+    workRegistry,
     hasResumed: () =>
       informers()
         .informer<Pod>(PODS)

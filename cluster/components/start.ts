@@ -54,6 +54,7 @@ export async function startComponentsAndDns(
       clock,
       activity: controllerContext.activity,
       store,
+      outsideClients: plane.outsideClients,
       isHeld: () => plane.pods?.hasProcesses() === true,
       persistTime: onClockMoved,
       onError: (error) => config.log.error({ error: String(error) }, "failed to save the cluster's time"),

@@ -74,7 +74,7 @@ export class StartupGate {
 
     const forComponents = shared(async () => {
       await whenStarted();
-      await activity.whenIdleWithin();
+      await activity.whenIdleWithin({ ignoresLongWork: true });
       isOpen = true;
     });
     const forPod = async (uid: string): Promise<void> => {

@@ -36,9 +36,11 @@ export const lifecycleRoutes = (plane: ControlPlane, lifecycle: ClusterOptions["
           namesCauses: "never",
           async handle() {
             const mappings = plane.pods?.mappedImages.list() ?? [];
+            const throttled = plane.pods?.workRegistry.listThrottled() ?? [];
             return {
               ...(await lifecycle.status()),
               ...(mappings.length > 0 && { mappings }),
+              ...(throttled.length > 0 && { throttled }),
               realImages: plane.config.options.realImages,
             };
           },

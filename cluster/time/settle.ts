@@ -4,8 +4,11 @@
  * (`clock.leap()`). The jump ends at the next timer that some work is waiting for (`clock.wanted()`), or at
  * which a pod continues its endless work (`clock.background`).
  */
+
+import { setTimeout as sleep } from "node:timers/promises";
 import { BUDGETS } from "../../api/machinery/budgets.js";
 import type { ManualClock } from "../../client/clock/clock.js";
+import { REACTION_POLL_MS } from "../../client/component/outside-clients.js";
 import type { ActivityTracker } from "../../client/component/types.js";
 import { createLimiter } from "../../client/limiter.js";
 import { formatOptionValue } from "../options/rules.js";
@@ -31,6 +34,14 @@ export interface ManualTime {
    * schedules) is ignored. It advances by at most `withinMs`, because a crashing container restarts forever.
    */
   settle(withinMs?: number): Promise<SettleResult>;
+}
+
+export interface TimeControls extends ManualTime {
+  /**
+   * For `wait` and `check`. Like `advance`, but if an outside client is reacting, it stops early and pauses briefly. The
+   * caller then looks at the cluster again.
+   */
+  advanceUnlessReacting(ms: number): Promise<void>;
 }
 
 /** How far `settle` moves the clock by default: an hour. */
@@ -112,6 +123,7 @@ class WakeUpBudget {
 }
 
 interface ManualTimeOptions {
+  isClientReacting?(): boolean;
   /** Called with the new time after each call that moves the clock, before that call resolves. */
   onMoved?(now: number): Promise<void>;
   /**
@@ -123,9 +135,9 @@ interface ManualTimeOptions {
 
 export function createManualTime(
   clock: ManualClock,
-  activity: Pick<ActivityTracker, "whenIdle" | "tasksDone">,
-  { onMoved = async () => {}, subscribeToChanges }: ManualTimeOptions = {},
-): ManualTime {
+  activity: Pick<ActivityTracker, "whenIdle" | "tasksDone" | "maySkipRounds">,
+  { onMoved = async () => {}, subscribeToChanges, isClientReacting }: ManualTimeOptions = {},
+): TimeControls {
   const serialize = createLimiter();
 
   /**
@@ -137,7 +149,10 @@ export function createManualTime(
     let lastChangeAt = subscribeToChanges ? clock.now() : Number.POSITIVE_INFINITY;
     const watcher = subscribeToChanges?.(() => {
       lastChangeAt = clock.now();
+      activity.maySkipRounds = false;
     });
+    // A periodic task may react to what a program has done, as eviction does to the size of its files.
+    let lastWakeUpAt = Number.NEGATIVE_INFINITY;
 
     try {
       await activity.whenIdle();
@@ -146,29 +161,45 @@ export function createManualTime(
         const nextTimerAt = clock.next();
         if (nextTimerAt === undefined || nextTimerAt > until) break;
         const nextStop = Math.min(clock.wanted() ?? Number.POSITIVE_INFINITY, budget.nextStop());
-        const jumpTarget = nextLeapTarget(clock.now(), lastChangeAt, nextStop, until);
+        const jumpTarget = nextLeapTarget(clock.now(), Math.max(lastChangeAt, lastWakeUpAt), nextStop, until);
+        // The clock would jump here, if no pod had woken up.
+        activity.maySkipRounds =
+          jumpTarget === undefined && nextLeapTarget(clock.now(), lastChangeAt, clock.wanted(), until) !== undefined;
         if (jumpTarget === undefined) clock.advance(nextTimerAt - clock.now());
         else await clock.leap(jumpTarget, () => activity.whenIdle());
         await activity.whenIdle();
-        // A periodic task may react to what a program has done, as eviction does to the size of its files.
-        if (budget.charge()) lastChangeAt = Math.max(lastChangeAt, clock.now());
+        if (budget.charge()) lastWakeUpAt = clock.now();
       }
     } finally {
+      activity.maySkipRounds = false;
       watcher?.stop();
     }
   };
 
+  /** Resolves to whether `mustStop` has ended the advance early. */
+  const advance = (ms: number, mustStop?: () => boolean): Promise<boolean> =>
+    serialize(async () => {
+      assertMilliseconds("advance", ms);
+      const from = clock.now();
+      let isStopped = false;
+      await advanceUntil(from + ms, () => {
+        isStopped = mustStop?.() === true;
+        return !isStopped;
+      });
+      if (!isStopped) {
+        clock.advance(from + ms - clock.now());
+        await activity.whenIdle();
+      }
+      if (!isStopped || clock.now() > from) await onMoved(clock.now());
+      return isStopped;
+    });
+
   return {
     now: () => clock.now(),
-    advance: (ms) =>
-      serialize(async () => {
-        assertMilliseconds("advance", ms);
-        const until = clock.now() + ms;
-        await advanceUntil(until, () => true);
-        clock.advance(until - clock.now());
-        await activity.whenIdle();
-        await onMoved(clock.now());
-      }),
+    advance: async (ms) => void (await advance(ms)),
+    async advanceUnlessReacting(ms) {
+      if (await advance(ms, isClientReacting)) await sleep(REACTION_POLL_MS, undefined, { ref: false });
+    },
     settle: (withinMs = SETTLE_WITHIN_MS) =>
       serialize(async () => {
         assertMilliseconds("settle", withinMs);

@@ -42,6 +42,8 @@ export interface PodWorkersOptions
   /** A client with the identity of a node's kubelet. */
   client(node: string): Pick<ResourceClient<Pod>, "delete">;
   behaviourOn(node: string): Behaviour;
+  /** See `ProberOptions.maySkipRounds`. */
+  maySkipProbes?(pod: Pod): boolean;
   recordEvents(pod: Pod, events: readonly PodEvent[]): void;
   readonly volumes: PodView["volumes"] & Pick<VolumeManager, "onMountsChanged">;
   readonly runtimes: PodView["runtimes"] & Pick<RuntimeManager, "runner" | "resumes" | "getOrCreate" | "find">;
@@ -105,6 +107,7 @@ class PodSyncer {
     this.prober = new Prober({
       clock,
       recordEvents: options.recordEvents,
+      maySkipRounds: options.maySkipProbes,
       onChange: wake,
       viewOf: (runtime) => {
         if (runtime.held) return runtime.held.isSupervised ? this.createView(runtime.held.pod, runtime) : undefined;

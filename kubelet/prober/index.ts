@@ -3,6 +3,7 @@
  * changes a container's state. No timer runs for a probe that is predicted to keep succeeding, so idle pods cost
  * nothing. Source: pkg/kubelet/prober/prober_manager.go.
  */
+
 import type { Pod } from "../../client/api.js";
 import type { Clock, Timer } from "../../client/component/types.js";
 import type { PodEvent } from "../events.js";
@@ -19,12 +20,15 @@ import {
 } from "../runtime-manager/runtime.js";
 import { hasProgram, type ProbedPod, type ProbeTask, predictResult, readyWithoutProbeAt } from "./predict.js";
 import { applyResult, type ProbeAttempt } from "./results.js";
+import { currentMoment, wouldPassAgain } from "./skipping.js";
 import { createWorker, endsBeforeProbe, hasPassedStartup, type ProbeWorker, skipRoundsUntil } from "./worker.js";
 
 interface ProberOptions {
   readonly clock: Clock;
   /** Returns undefined if the pod is gone, or its node is stopped. */
   viewOf(runtime: PodRuntime): ProbedPod | undefined;
+  /** Whether the clock is in a long advance, and no other pod can change the files of this pod. */
+  maySkipRounds?(pod: Pod): boolean;
   recordEvents(pod: Pod, events: readonly PodEvent[]): void;
   /** Called when a probe has changed a container outside of a sync of its pod. */
   onChange(runtime: PodRuntime): void;
@@ -235,9 +239,15 @@ export class Prober {
       return;
     }
 
+    const moment = currentMoment(runtime, attempt.startedAt);
+    const isRedundant =
+      worker.lastPass && isRoutine(task, worker, undefined) && wouldPassAgain(worker.lastPass, moment);
+    if (isRedundant && this.options.maySkipRounds?.(pod)) return;
+
     worker.isInFlight = true;
     runner?.probe(runtime, container, { type, probe, waitsForIdle: attempt.isEarly || !worker.hasRun }, (result) => {
       worker.isInFlight = false;
+      worker.lastPass = result.result === "success" ? moment : undefined;
       // The container may have exited or restarted while the probe ran.
       if (container.probes?.[type] === worker && !container.program?.hasExited) finish(result);
       this.run(runtime);

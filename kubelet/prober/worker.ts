@@ -3,10 +3,12 @@
  * attempt" is an extra run that speeds up a start: its failure records no Event and does not count. Source:
  * pkg/kubelet/prober/worker.go.
  */
+
 import { atPace, type Pace, type PacedDuration } from "../pace.js";
 import { NEVER } from "../pod-workers/step.js";
 import type { ProbeFailure, ProbeRelapses } from "../runtime-manager/evidence.js";
 import { type ContainerRuntime, PROBE_FIELDS, type Probe, type ProbeType } from "../runtime-manager/runtime.js";
+import type { ProbeMoment } from "./skipping.js";
 
 export interface ProbeWorker {
   /** When the next round and the next early attempt are due, in milliseconds. */
@@ -20,6 +22,8 @@ export interface ProbeWorker {
   lastFailure?: ProbeFailure | undefined;
   /** When the latest series of successes began, in milliseconds. */
   passingSince?: number;
+  /** When the latest probe was sent, if it has passed. */
+  lastPass?: ProbeMoment | undefined;
   relapses?: ProbeRelapses;
   /** Whether the probe has reached its success threshold since the container's command started. */
   hasPassed: boolean;

@@ -118,7 +118,7 @@ class PodStop {
     const { host, terms } = this;
     while (isPending() && !terms.cutShort.aborted) {
       await Promise.all(this.targets.map(({ running }) => awaitWork(running)));
-      if (isPending()) await host.activity.whenStill("caller");
+      if (isPending()) await host.activity.whenBlocked("caller");
       if (!isPending() || this.graceLeftMs <= 0) return;
 
       const timers = holdTimers(containers);

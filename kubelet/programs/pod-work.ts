@@ -1,4 +1,4 @@
-import type { ActivityTracker } from "../../client/component/types.js";
+import type { ActivityTracker, WorkLength } from "../../client/component/types.js";
 import type { RunningContainer } from "../../simulation/container.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
@@ -21,15 +21,15 @@ export class PodWork {
   /** Waits for something that a program may never do, such as a response, for as long as any work can lead to it. */
   async awaitOutcome(running: RunningContainer, outcome: Promise<unknown>): Promise<void> {
     const ended = outcome.then(() => true);
-    if (await Promise.race([ended, running.whenIdle("brief")])) return;
+    if (await Promise.race([ended, running.whenIdle("brief", ended)])) return;
     if (running.isBusy || (await Promise.race([ended, this.activity.whenBlocked("component").then(ignore)]))) return;
     if (this.hasUncountedPrograms) await waitAtMost(ended, REAL_PROCESS_WAIT_MS.result);
   }
 
   /** Registers work that the cluster waits for, but the pod's sync does not. */
-  trackInBackground(work: Promise<unknown>): void {
-    this.activity.begin();
-    void work.catch(ignore).then(() => this.activity.end());
+  trackInBackground(work: Promise<unknown>, length?: WorkLength): void {
+    this.activity.begin(length);
+    void work.catch(ignore).then(() => this.activity.end(length));
   }
 
   /** Registers work, which must end without the help of the clock or the sync. */

@@ -211,6 +211,10 @@ export class ContainerProgram {
     return this.containerRuntime.runningSince + (this.idle?.seconds ?? Number.POSITIVE_INFINITY) * 1000;
   }
 
+  get wakeUps(): RunningContainer["wakeUps"] {
+    return this.isFrozen ? undefined : this.container?.wakeUps;
+  }
+
   wakesUpBy(time: number): boolean {
     return this.container?.wakesUpBy?.(time) === true;
   }
@@ -404,6 +408,7 @@ export class ContainerProgram {
       pod: `${runtime.namespace}/${runtime.name}`,
       name: containerRuntime.spec.name,
       runId: `${runtime.uid}/${this.spec.name}/${containerRuntime.restartCount}${this.isReleased ? "/released" : ""}`,
+      isResumed: this.isResumed,
       imageId: containerRuntime.image?.id,
       stdin,
       sharedSysctls: launchConfig.isPrivileged ? host.realRuntime?.sysctlsOf(host.podOf(runtime)) : undefined,

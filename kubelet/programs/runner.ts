@@ -402,7 +402,11 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
       if (!running || !waitsForIdle) return send(running);
       // A probe sent too early would fail, and would not be repeated until its next period. The status cannot wait that long.
       await running.whenIdle("brief");
-      if (running.isBusy) this.work.trackInBackground(running.whenIdle().then(() => send(running)));
+      if (running.isBusy)
+        this.work.trackInBackground(
+          running.whenIdle().then(() => send(running)),
+          "long",
+        );
       else send(running);
     };
     this.work.track(runtime, begin());

@@ -94,6 +94,8 @@ export interface VolumeManager extends RunningController {
   recover(pod: Pod): void;
   /** Whether the folder of a volume is missing, as when its disk is not mounted on the host. */
   hasMissingFolder(pod: Pod): boolean;
+  /** Whether another pod may write to a volume of this pod. */
+  mayShareFiles(pod: Pod): boolean;
   blockersOf(pod: Pod): VolumeBlockers;
   /** The pod's attachable volumes, as a Node's status names them. */
   disksOf(pod: Pod): string[];
@@ -141,6 +143,12 @@ class PodVolumeInspector {
   /** Returns the name of the PersistentVolume that one of the pod's claims is bound to, or "" if there is none. */
   boundVolumeName(pod: Pod, claim = ""): string {
     return this.claims.get(pod.metadata.namespace ?? "", claim)?.spec?.volumeName ?? "";
+  }
+
+  mayShareFiles(pod: Pod): boolean {
+    const isShared = (claim: string): boolean =>
+      this.pods.byIndex(BY_CLAIM, `${pod.metadata.namespace}/${claim}`).length > 1;
+    return usedVolumes(pod).some(({ hostPath, nfs }) => hostPath ?? nfs) || claimsOf(pod).some(isShared);
   }
 
   unboundClaimsOf(pod: Pod): string[] {
@@ -294,6 +302,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
       ];
       return { unbound, unattached, faults };
     },
+    mayShareFiles: (pod) => inspector.mayShareFiles(pod),
     onMountsChanged(pod) {
       attachments.onMountsChanged(pod);
       // If only one pod may use a volume, another pod on the node may be waiting for this one to unmount it.

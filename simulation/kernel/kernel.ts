@@ -16,13 +16,13 @@ import type { Descriptor } from "./descriptor.js";
 import { type Executable, findExecutableOrStub } from "./find.js";
 import { callGuarded, guardNetwork } from "./guard.js";
 import type { DeclaredUsage, MemoryLimit, MemoryPool } from "./memory.js";
-import { markServer, peerOf, serverWorkOf, setOwner } from "./network.js";
+import { isLoopback, markServer, peerOf, serverWorkOf, setOwner } from "./network.js";
 import { PidAllocator } from "./pids.js";
 import type { Signal } from "./signals.js";
 import { holdInput } from "./stalls.js";
 import { Task } from "./task.js";
 import type { TimeSlicer } from "./turns.js";
-import { BRIEF_WAIT_STEPS, type ContainerWork, STEP_COSTS } from "./work.js";
+import { BRIEF_STEPS, type ContainerWork, STEP_COSTS } from "./work.js";
 
 /** The parts of the cluster's clock that programs need. */
 export interface KernelClock {
@@ -110,11 +110,14 @@ export class Kernel implements ContainerMachine {
   isOomKilled = false;
   exceededLimit: MemoryLimit | undefined;
   hasListened = false;
+  /** When a process last returned from `sleep`. */
+  sleepEndedAt: number | undefined;
   isClusterStopping = false;
   /** The outgoing connections that are open or pending, and were requested while the cluster was stopping. */
   connectionsSinceStop = 0;
   /** The total bytes that the processes have reported with `allocate`. */
   private allocated = 0;
+  private stepsAtLastConnect = Number.NEGATIVE_INFINITY;
   private usageByTask: Map<Task, DeclaredUsage> | undefined;
   private mainPid: number | undefined;
   readonly network: NetworkStack;
@@ -144,6 +147,7 @@ export class Kernel implements ContainerMachine {
       const stop = network.listen(port, (connection) => accept(this.stallIfFrozen(track(connection))), hosts);
       this.portClosers.add(stop);
       this.hasListened = true;
+      this.work.stepsUntilListening ??= this.work.totalSteps;
       if (port !== "others") this.tasks.get(this.first)?.trace?.supervisor.serverStarted();
       return () => {
         this.portClosers.delete(stop);
@@ -152,7 +156,9 @@ export class Kernel implements ContainerMachine {
     };
     const bind: NetworkStack["bind"] = (port, onMessage) => {
       checkPermission(port);
+      this.work.wakeUpCount++;
       const socket = network.bind(port, (message, from) => {
+        this.work.wakeUpCount++;
         if (!this.frozen) return onMessage(message, from);
         if (this.frozen.size < MAX_FROZEN_BACKLOG) this.defer(() => onMessage(message, from));
       });
@@ -166,6 +172,9 @@ export class Kernel implements ContainerMachine {
     const connect: NetworkStack["connect"] = async (address, port) => {
       const wasRunning = this.tasks.size > 0;
       countWork(STEP_COSTS.connection);
+      this.timeSlicer.chargeClient(this.work);
+      this.stepsAtLastConnect = this.work.totalSteps;
+      if (!isLoopback(address) && address !== network.address) this.work.wakeUpCount++;
       const connecting = network.connect(address, port);
       if (this.isClusterStopping) this.countUntilClosed(connecting);
       const connection = this.connections.track(setOwner(await connecting, this.work));
@@ -173,7 +182,11 @@ export class Kernel implements ContainerMachine {
       if (wasRunning && this.tasks.size === 0) connection.destroy();
       return connection;
     };
-    return { ...network, listen, bind, connect };
+    const ask: NetworkStack["ask"] = (...query) => {
+      this.work.wakeUpCount++;
+      return network.ask(...query);
+    };
+    return { ...network, listen, bind, connect, ask };
   }
 
   private countUntilClosed(connecting: Promise<Duplex>): void {
@@ -268,7 +281,10 @@ export class Kernel implements ContainerMachine {
 
   schedule(run: () => void, ms: number): () => void {
     const { clock } = this.options;
-    const timer = clock.setTimeout(run, ms);
+    const timer = clock.setTimeout(() => {
+      this.work.wakeUpCount++;
+      run();
+    }, ms);
     return () => clock.clearTimeout(timer);
   }
 
@@ -445,19 +461,42 @@ export class Kernel implements ContainerMachine {
   }
 
   /** See `RunningContainer.whenIdle`. */
-  async whenIdle(patience?: "brief"): Promise<void> {
-    let stepsLeft = BRIEF_WAIT_STEPS;
+  async whenIdle(patience?: "brief", outcome?: Promise<unknown>): Promise<void> {
+    let stepsLeft = outcome ? BRIEF_STEPS : this.work.briefSteps;
+    const giveUp = (): void => {
+      stepsLeft = 0;
+    };
+    outcome?.then(giveUp, giveUp);
     for (let work: ContainerWork | undefined = this.work; work && stepsLeft > 0; work = this.findBusy()) {
       const { totalSteps } = work;
       const isLimited = patience === "brief" || work !== this.work;
-      await work.whenIdle(isLimited ? stepsLeft : undefined);
+      await work.whenIdle(isLimited ? stepsLeft : undefined, outcome);
       stepsLeft -= STEP_COSTS.turn + work.totalSteps - totalSteps;
     }
+  }
+
+  /** Whether the container works on a lasting connection, or runs a command of `exec`, a probe or a hook. */
+  get isInSession(): boolean {
+    // A loop of requests has an open connection most of the time, but always a new connection.
+    const keepsConnecting = this.work.totalSteps - this.stepsAtLastConnect < BRIEF_STEPS;
+    return (
+      (this.connections.list().length > 0 && !keepsConnecting) ||
+      [...this.tasks.values()].some(({ isCommand, pid }) => isCommand && pid !== this.first)
+    );
+  }
+
+  isRunning(program: string): boolean {
+    return [...this.tasks.values()].some(({ args }) => args[0]?.split("/").at(-1) === program);
   }
 
   /** A server that has yielded may not have replied to this container yet. */
   private findBusy(): ContainerWork | undefined {
     return [this.work, ...this.connections.list().map(serverWorkOf)].find((work) => work?.isBusy);
+  }
+
+  /** Whether a user's module or a stand-in runs here, whose work is measured in real time. */
+  get isMetered(): boolean {
+    return this.options.onBusyChange !== undefined;
   }
 
   setBusy(isBusy: boolean): void {

@@ -8,7 +8,7 @@ import { type Backlog, deliverThrough } from "./backlog.js";
 import { type RelayedUdp, UdpNetwork, type UdpRelay } from "./datagrams.js";
 import { isBroken, OpenPaths, type PathFaults } from "./paths.js";
 import type { StallableEnd } from "./stalls.js";
-import type { ContainerWork } from "./work.js";
+import { type ContainerWork, STEP_COSTS } from "./work.js";
 
 /** The net.Socket properties that servers read from a connection. */
 export interface SocketPeer {
@@ -76,6 +76,7 @@ class ConnectionEnd extends Duplex implements StallableEnd {
     const resume = this.peer.resumeWrite;
     this.peer.resumeWrite = undefined;
     resume?.();
+    if (resume) this.trackPacket();
   }
 
   override _write(chunk: Uint8Array, _: BufferEncoding, done: () => void): void {
@@ -93,15 +94,32 @@ class ConnectionEnd extends Duplex implements StallableEnd {
     if (isBuffered) done();
   }
 
-  awaitPackets(): void {
-    for (const { owner } of [this, this.peer]) void owner?.awaitPackets();
+  /**
+   * Counts a packet of TLS or HTTP/2 as pending work of both ends. Node completes a write or a close in an immediate, and
+   * only then sends the next packet. It schedules that immediate in this turn, so the packet ends just after it.
+   */
+  trackPacket(steps = 0): void {
+    if (!this.isLayered && !this.peer.isLayered) return;
+    const completed = new Promise((resolve) => process.nextTick(setImmediate, resolve));
+    for (const { owner, peer } of [this, this.peer]) {
+      owner?.charge(steps);
+      void owner?.track(completed);
+      if (!peer.owner) owner?.awaitBuiltInServer();
+    }
+  }
+
+  /** Records a contact between two containers. The kubelet's probes come from no container. */
+  private wakePeer(): void {
+    const { owner } = this.peer;
+    if (owner && this.owner && owner !== this.owner) owner.wakeUpCount++;
   }
 
   private deliver(chunk: Uint8Array, done: () => void): void {
-    if (this.isLayered || this.peer.isLayered) this.awaitPackets();
+    this.wakePeer();
     if (this.peer.destroyed) done();
     else if (this.peer.push(chunk)) done();
     else this.resumeWrite = done;
+    this.trackPacket(STEP_COSTS.packet);
   }
 
   override _final(done: () => void): void {
@@ -112,6 +130,8 @@ class ConnectionEnd extends Duplex implements StallableEnd {
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
     deliverThrough(this.peer.inbox, () => this.closePeer());
     done(error);
+    this.wakePeer();
+    this.trackPacket();
   }
 
   private closePeer(): void {
@@ -183,9 +203,16 @@ export function setOwner<T extends Duplex>(connection: T, work: ContainerWork): 
 export function markLayered(connection: Duplex): Duplex {
   if (connection instanceof ConnectionEnd) {
     connection.isLayered = true;
-    connection.awaitPackets();
+    connection.trackPacket(STEP_COSTS.packet);
   }
   return connection;
+}
+
+/** A TLS socket closes some turns after its connection. Its container is busy until the program has heard of that. */
+export function trackTlsClose(connection: Duplex, socket: Duplex): void {
+  if (!(connection instanceof ConnectionEnd)) return;
+  const closed = new Promise((resolve) => socket.once("close", resolve));
+  connection.once("close", () => void connection.owner?.track(closed));
 }
 
 /** On a client's end, returns the work of the container that has accepted the connection. */

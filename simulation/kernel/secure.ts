@@ -5,7 +5,7 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect, createSecureContext, type SecureContext, TLSSocket } from "node:tls";
-import { markLayered } from "./network.js";
+import { markLayered, trackTlsClose } from "./network.js";
 
 /** The CAs that a client trusts, and its own certificate. */
 export interface TlsTrust {
@@ -68,6 +68,7 @@ export function connectTls(
         ...(isHostName ? { servername: host } : {}),
         rejectUnauthorized: !skipsVerification && !verify,
       });
+      trackTlsClose(stream, socket);
       socket.once("error", fail);
       // Node reports no error if the connection is destroyed during the handshake.
       socket.once("close", () => reject(new TlsError("error:0A000126:SSL routines::unexpected eof while reading")));
@@ -152,6 +153,7 @@ export function createTlsAcceptor(
       ALPNProtocols: ["http/1.1"],
       ...(identity.forServerName ? { SNICallback: (name, done) => done(null, contextFor(name)) } : {}),
     });
+    trackTlsClose(connection, socket);
     const { remoteAddress, remotePort } = connection as Socket;
     Object.defineProperties(socket, { remoteAddress: { value: remoteAddress }, remotePort: { value: remotePort } });
 

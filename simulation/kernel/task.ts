@@ -88,7 +88,7 @@ export class Task implements Process, Child {
   private pause: Promise<void> | undefined;
   private execCount = 0;
   /** Whether the process is a container's command, a probe or a hook. */
-  private readonly isCommand: boolean;
+  readonly isCommand: boolean;
   /** Run at exit, to cancel pending waits, timers and checkpoint handlers. */
   private readonly exitCleanups = new Set<() => void>();
   private readonly signalActions = new Map<Signal, (() => void) | "ignore">();
@@ -153,7 +153,12 @@ export class Task implements Process, Child {
   }
 
   sleep(ms: number): Promise<void> {
-    return this.wait((done) => this.kernel.schedule(done, ms));
+    return this.wait((done) =>
+      this.kernel.schedule(() => {
+        this.kernel.sleepEndedAt = this.now();
+        done();
+      }, ms),
+    );
   }
 
   after(ms: number, run: () => void): () => void {

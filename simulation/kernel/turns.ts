@@ -43,8 +43,12 @@ function afterOtherWork(done: () => void, waitStart = performance.now(), iterati
 
 interface TimeSlice {
   steps: number;
+  /** The part of `steps` that each endless container has taken. */
+  readonly endlessSteps: Map<ContainerWork, number>;
   readonly elapsedMs: () => number;
 }
+
+const createSlice = (): TimeSlice => ({ endlessSteps: new Map(), steps: 0, elapsedMs: startCpuStopwatch() });
 
 /** The part of a slice in which the programs of one container run, and the servers that they call. */
 interface Turn {
@@ -80,6 +84,11 @@ export class TimeSlicer {
       if (turn.stepsLeft > 0 && !this.isOutOfTime(turn)) return undefined;
       this.endTurn();
     }
+    const pause = container.pauseIfEndless();
+    return pause ? pause.then(() => this.enqueue(container)) : this.enqueue(container);
+  }
+
+  private enqueue(container: ContainerWork): Promise<void> {
     return new Promise((resume) => {
       const queue = this.queues.get(container);
       if (queue) queue.push(resume);
@@ -89,11 +98,18 @@ export class TimeSlicer {
     });
   }
 
-  private charge(turn: Turn, container: ContainerWork): void {
-    const steps = STEP_COSTS.turn + takeCountedSteps();
+  /** Charges the steps so far to a client. Its server runs next, and would otherwise pay for them. */
+  chargeClient(container: ContainerWork): void {
+    if (this.turn) this.charge(this.turn, container, 0);
+  }
+
+  private charge(turn: Turn, container: ContainerWork, ownSteps = STEP_COSTS.turn): void {
+    const steps = ownSteps + takeCountedSteps();
     turn.stepsLeft -= steps;
     turn.slice.steps += steps;
     container.charge(steps);
+    const { endlessSteps } = turn.slice;
+    if (container.isEndless) endlessSteps.set(container, steps + (endlessSteps.get(container) ?? 0));
   }
 
   private isOutOfTime({ slice, container, deadline }: Turn): boolean {
@@ -130,10 +146,13 @@ export class TimeSlicer {
     const ended = new Promise<void>((resolve) =>
       pauseMs > 0 ? setTimeout(resolve, pauseMs) : afterOtherWork(resolve),
     );
-    return this.hasAwaitedProgram ? this.activity.awaitHost(ended) : ended;
+    // The waiting containers are pending themselves, so the break need not hold up any other call.
+    return this.hasAwaitedProgram ? this.activity.awaitHost(ended, "long") : ended;
   }
 
   private canShareSlice(): boolean {
+    // An endless container would use up the slice before the others have run.
+    for (const container of this.queues.keys()) if (container.isEndless) return false;
     return this.consecutiveSlices < MAX_SHARED_SLICES && this.waitingCount <= MAX_PROGRAMS_IN_STEP && !this.needsBreak;
   }
 
@@ -144,7 +163,7 @@ export class TimeSlicer {
         this.scheduleSlice();
         return;
       }
-      slice = { steps: 0, elapsedMs: startCpuStopwatch() };
+      slice = createSlice();
       this.isSliceScheduled = false;
       while (this.waitingCount > 0) this.resumeNext(slice);
     });
@@ -163,7 +182,7 @@ export class TimeSlicer {
     for (let i = 0; i < programCount; i++) {
       setImmediate(() => {
         this.endTurn();
-        slice ??= { steps: 0, elapsedMs: startCpuStopwatch() };
+        slice ??= createSlice();
         if (i === 0 || (slice.steps < SLICE_STEPS && slice.elapsedMs() < maxMs)) this.resumeNext(slice);
       });
     }
@@ -193,6 +212,7 @@ export class TimeSlicer {
     this.endTurn();
     this.consecutiveSlices = this.waitingCount > 0 ? this.consecutiveSlices + 1 : 0;
     const elapsedMs = slice.elapsedMs();
+    for (const [{ throttle }, steps] of slice.endlessSteps) throttle.charge((elapsedMs * steps) / slice.steps);
     const slowMs = this.activity.isRepeatable ? MAX_SLICE_MS : SLOW_SLICE.ms;
     this.wasSlow = slice.steps > SLOW_SLICE.steps || elapsedMs > slowMs;
     if (this.wasSlow) recordBlockedTime(elapsedMs);

@@ -1,24 +1,24 @@
 /**
- * Counts the work of one container, in the steps of api/machinery/work.ts. Between two turns of the event loop, a
- * container is *working* if one of its programs will go on by itself, and otherwise *blocked*. After too many steps it is
- * *spinning*: it keeps running, but the cluster no longer waits for it.
+ * Counts the steps of one container, and decides whether it is idle, busy or endless (see client/component/activity.ts).
  *
- * The count starts over once the cluster has been idle while the container was blocked. So each round of a loop that
- * sleeps has the whole budget, but programs that keep each other busy use theirs up.
+ * The count starts over once the container and the cluster have been idle together. So each round of a loop that sleeps
+ * has the whole budget, but programs that keep each other busy use theirs up.
  */
-
 import { BUDGETS, inSteps, STEPS_PER_TASK } from "../../api/machinery/budgets.js";
+import { Throttle } from "./throttle.js";
 
 /** The part of the cluster's `ActivityTracker` that programs need. */
 export interface ClusterActivity {
-  begin(): void;
-  end(): void;
+  begin(length?: WorkLength): void;
+  end(length?: WorkLength): void;
   recordProgress(tasks: number): void;
   readonly idleCount: number;
   readonly isRepeatable: boolean;
-  awaitHost<T>(operation: Promise<T>): Promise<T>;
-  whenBlocked(role: "component"): Promise<unknown>;
+  awaitHost<T>(operation: Promise<T>, length?: WorkLength): Promise<T>;
+  whenBlocked(group: "component" | "endlessTurn"): Promise<unknown>;
 }
+
+type WorkLength = "brief" | "long";
 
 /** For programs outside a cluster. NaN differs from itself, so their count always starts over. */
 export const NO_ACTIVITY: ClusterActivity = {
@@ -40,117 +40,195 @@ export const STEP_COSTS = {
   hostOperation: 40_000,
   logLine: 100,
 };
-/** docs/clock.md states both budgets in commands of a shell. */
-const MAX_STEPS = inSteps(BUDGETS.endless);
-export const BRIEF_WAIT_STEPS = inSteps(BUDGETS.brief);
+export const BRIEF_STEPS = inSteps(BUDGETS.brief);
+const ENDLESS_STEPS = inSteps(BUDGETS.endless);
+
+/** After how many steps a container's work counts as long, and as endless. */
+export interface WorkBudget {
+  readonly long: number;
+  readonly endless: number;
+  /** The part of the throttle's burst that is already used. */
+  readonly usedMs?: number;
+}
+
+const USUAL_BUDGET: WorkBudget = { long: BRIEF_STEPS, endless: ENDLESS_STEPS };
+/** Every call waits while a resumed server loads its data, so that the call is answered as before the copy. */
+export const RESUME_BUDGET: WorkBudget = { long: ENDLESS_STEPS, endless: ENDLESS_STEPS };
 
 interface IdleWaiter {
-  /** The value of `totalSteps` at which the wait ends. Without it, the wait ends when the container spins. */
+  /** The value of `totalSteps` at which the wait ends. Without it, the wait ends when the container is endless. */
   readonly deadline: number | undefined;
   resolve(): void;
 }
 
 export class ContainerWork {
   totalSteps = 0;
+  /** The value of `totalSteps` when the container opened its first port. */
+  stepsUntilListening: number | undefined;
   /** Whether the cluster has ever stopped waiting for the container. */
   wasEndless = false;
-  private stepsLeft = MAX_STEPS;
+  /** Counts the timers that have fired, and the contacts with other containers. Either can change a probe's result. */
+  wakeUpCount = 0;
+  readonly throttle: Throttle;
+  private budget: WorkBudget;
+  private stepsSinceIdle = 0;
   private pendingCount = 0;
-  private isReported = false;
+  /** What the cluster currently counts this container as. */
+  private reported: WorkLength | undefined;
   private seenIdleCount: number;
   private waiters: readonly IdleWaiter[] = [];
-  private isCheckScheduled = false;
-  private packetCount = 0;
+  private isWakeScheduled = false;
+  private pause: Promise<void> | undefined;
+  private endPause = (): void => {};
 
-  constructor(private readonly activity: ClusterActivity) {
+  /** `firstBudget` applies until the count starts over. */
+  constructor(
+    private readonly activity: ClusterActivity,
+    firstBudget = USUAL_BUDGET,
+  ) {
+    this.budget = firstBudget;
     this.seenIdleCount = activity.idleCount;
+    this.throttle = new Throttle(firstBudget.usedMs);
+  }
+
+  get isEndless(): boolean {
+    return this.stepsSinceIdle >= this.budget.endless;
   }
 
   get isBusy(): boolean {
-    return this.pendingCount > 0 && this.stepsLeft > 0;
+    return this.pendingCount > 0 && !this.isEndless;
   }
 
   /** Whether anything waits for the container's steps. */
   get isAwaited(): boolean {
-    return this.stepsLeft > 0 || this.waiters.length > 0;
+    return !this.isEndless || this.waiters.length > 0;
+  }
+
+  /** The limit of a brief wait. It is lower at the start of a copy whose original has shown that it does not crash. */
+  get briefSteps(): number {
+    return this.totalSteps < BRIEF_STEPS ? Math.min(this.budget.long, BRIEF_STEPS) : BRIEF_STEPS;
+  }
+
+  private get length(): WorkLength {
+    return this.stepsSinceIdle < this.budget.long ? "brief" : "long";
   }
 
   /** Records that a program will go on by itself, until the matching call of `end`. */
   begin(): void {
-    this.refillIfRested();
+    this.startOverIfIdle();
     this.pendingCount++;
     this.report();
   }
 
   end(): void {
-    this.pendingCount--;
+    if (--this.pendingCount === 0) this.endPause();
     this.seenIdleCount = this.activity.idleCount;
     this.report();
   }
 
   charge(steps: number): void {
-    this.refillIfRested();
+    this.startOverIfIdle();
     if (this.isAwaited) this.activity.recordProgress(steps / STEPS_PER_TASK);
     this.totalSteps += steps;
-    this.stepsLeft -= steps;
-    if (this.stepsLeft <= 0) this.wasEndless = true;
+    this.stepsSinceIdle += steps;
+    if (this.isEndless) this.wasEndless = true;
     this.report();
   }
 
   awaitHost<T>(operation: Promise<T>): Promise<T> {
     this.charge(STEP_COSTS.hostOperation);
-    this.begin();
-    return (this.isAwaited ? this.activity.awaitHost(operation) : operation).finally(() => this.end());
+    return this.track(this.isAwaited ? this.activity.awaitHost(operation, this.length) : operation);
   }
 
-  /** Node handles a packet of TLS or HTTP/2 in later turns, so the container works until no more of them follow. */
-  async awaitPackets(): Promise<void> {
-    this.charge(STEP_COSTS.packet);
-    if (++this.packetCount > 1) return;
+  /** Keeps the container busy until Node has finished something for it. */
+  track<T>(pending: Promise<T>): Promise<T> {
     this.begin();
-    for (let seenCount = 0; seenCount < this.packetCount; ) {
-      seenCount = this.packetCount;
-      // Without progress in between, two of these waits would make the cluster look still to a caller.
-      if (this.isAwaited) this.activity.recordProgress(0);
-      await this.activity.whenBlocked("component");
-    }
-    this.packetCount = 0;
-    this.end();
+    return pending.finally(() => {
+      this.charge(0);
+      this.end();
+    });
   }
 
-  /** Resolves when the container is blocked. Otherwise it resolves after `maxSteps`, or by default when it spins. */
-  whenIdle(maxSteps?: number): Promise<void> {
+  /** Keeps the container busy while a built-in server may be working on its request. Such a server reports no work. */
+  awaitBuiltInServer(): void {
+    if (this.isAwaited) void this.track(this.activity.whenBlocked("component"));
+  }
+
+  /** Resolves when the container is idle, or `outcome` resolves. It gives up after `maxSteps`, or by default when endless. */
+  whenIdle(maxSteps?: number, outcome?: Promise<unknown>): Promise<void> {
     const deadline = maxSteps === undefined ? undefined : this.totalSteps + maxSteps;
     return new Promise((resolve) => {
-      this.waiters = [...this.waiters, { deadline, resolve }];
+      const waiter = { deadline, resolve };
+      const wake = (): void => this.wake(waiter);
+      this.waiters = [...this.waiters, waiter];
+      outcome?.then(wake, wake);
+      this.endPause();
       this.report();
     });
   }
 
-  private refillIfRested(): void {
+  /**
+   * Returns a promise to await before the next time slice, if nothing waits for the container. It then keeps to its share
+   * of a core, and runs last. Otherwise the servers that it calls would keep the cluster busy.
+   */
+  pauseIfEndless(): Promise<void> | undefined {
+    if (this.isAwaited) return undefined;
+    this.pause ??= new Promise<void>((resume) => {
+      const cancel = this.throttle.afterPause(() => void this.activity.whenBlocked("endlessTurn").then(() => resume()));
+      this.endPause = () => {
+        this.endPause = () => {};
+        cancel();
+        resume();
+      };
+    }).then(() => (this.pause = undefined));
+    return this.pause;
+  }
+
+  /** If the container is in long or endless work, returns a first budget with which its copy need not prove that again. */
+  budgetForCopy(): WorkBudget | undefined {
+    this.startOverIfIdle();
+    if (this.length === "brief") return this.budget.long < BRIEF_STEPS ? this.budget : undefined;
+    if (this.activity.isRepeatable && !this.isEndless) return undefined;
+    const start = Math.min((this.stepsUntilListening ?? 0) + inSteps(BUDGETS.knownBusy), ENDLESS_STEPS);
+    return { long: start, endless: this.isEndless ? start : ENDLESS_STEPS, usedMs: this.throttle.usedMs };
+  }
+
+  private startOverIfIdle(): void {
     if (this.pendingCount > 0 || this.seenIdleCount === this.activity.idleCount) return;
     this.seenIdleCount = this.activity.idleCount;
-    this.stepsLeft = MAX_STEPS;
+    this.stepsSinceIdle = 0;
+    this.budget = USUAL_BUDGET;
   }
 
   private isOver({ deadline }: IdleWaiter): boolean {
     return deadline === undefined ? !this.isBusy : this.pendingCount === 0 || this.totalSteps >= deadline;
   }
 
+  private wake(waiter: IdleWaiter): void {
+    this.waiters = this.waiters.filter((other) => other !== waiter);
+    waiter.resolve();
+  }
+
+  /** Tells the waiters and the cluster of a change. */
   private report(): void {
-    if (this.isReported !== this.isBusy) {
-      this.isReported = this.isBusy;
-      if (this.isReported) this.activity.begin();
-      else this.activity.end();
-    }
-    if (this.isCheckScheduled || !this.waiters.some(this.isOver, this)) return;
-    this.isCheckScheduled = true;
+    if (!this.isWakeScheduled && this.waiters.some(this.isOver, this)) this.scheduleWake();
+    const previous = this.reported;
+    // A waiter may have more work, such as a first probe, so the cluster must not be idle before the waiter has woken.
+    if (previous && this.isWakeScheduled) return;
+    this.reported = this.isBusy ? this.length : undefined;
+    if (this.reported === previous) return;
+    if (this.reported) this.activity.begin(this.reported);
+    if (previous) this.activity.end(previous);
+  }
+
+  /** A program that runs now has begun to wait, or has yielded, by the next turn. */
+  private scheduleWake(): void {
+    this.isWakeScheduled = true;
     this.activity.recordProgress(0);
-    // A program that runs now has blocked or yielded by the next turn.
     setImmediate(() => {
-      this.isCheckScheduled = false;
-      for (const { resolve } of this.waiters.filter(this.isOver, this)) resolve();
-      this.waiters = this.waiters.filter((waiter) => !this.isOver(waiter));
+      this.isWakeScheduled = false;
+      for (const waiter of this.waiters.filter(this.isOver, this)) this.wake(waiter);
+      this.report();
     });
   }
 }

@@ -109,8 +109,8 @@ export class KernelContainer implements RunningContainer {
     return this.parts.kernel.work.isBusy;
   }
 
-  whenIdle(patience?: "brief"): Promise<void> {
-    return this.parts.kernel.whenIdle(patience);
+  whenIdle(patience?: "brief", outcome?: Promise<unknown>): Promise<void> {
+    return this.parts.kernel.whenIdle(patience, outcome);
   }
 
   handlesSignal(signal: Signal): boolean {
@@ -215,6 +215,11 @@ export class KernelContainer implements RunningContainer {
 
   backdate(time: number | undefined): void {
     this.parts.clock.backdate(time);
+  }
+
+  get wakeUps(): RunningContainer["wakeUps"] {
+    const { work, sleepEndedAt, isMetered } = this.parts.kernel;
+    return isMetered || work.isEndless ? undefined : { count: work.wakeUpCount, sleepEndedAt };
   }
 
   wakesUpBy(time: number): boolean {

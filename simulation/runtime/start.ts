@@ -10,6 +10,7 @@ import { DEV_NULL, writableDescriptor } from "../kernel/descriptor.js";
 import { DEFAULT_PATH } from "../kernel/find.js";
 import { Kernel, type KernelOptions } from "../kernel/kernel.js";
 import type { PidNamespaces } from "../kernel/pids.js";
+import type { ThrottleTerms } from "../kernel/throttle.js";
 import { resolveAccount } from "./account.js";
 import { ContainerClock } from "./clock.js";
 import { ContainerInput } from "./input.js";
@@ -19,6 +20,7 @@ import { type ContainerStorage, createRootFileSystem } from "./root.js";
 import { KernelContainer } from "./running.js";
 import { createStdio, setForeground, terminalStdio } from "./stdio.js";
 
+const CPU_PERIOD_MICROSECONDS = 100_000;
 /** The size of a terminal until the client sends its own. */
 const DEFAULT_TERMINAL_SIZE = { columns: 80, rows: 24 };
 
@@ -79,6 +81,27 @@ function setLocalOwner({ mounts }: ContainerConfig, { disks }: ContainerStorage,
   }
 }
 
+/** An image with an entry point has its server as the default command. The server loads its data before it listens. */
+const isServerLoading = ({ entrypoint, command }: Image, kernel: Kernel): boolean =>
+  entrypoint !== undefined && command !== undefined && !kernel.hasListened && kernel.isRunning(command[0]);
+
+const createThrottleTerms = (
+  config: ContainerConfig,
+  image: Image,
+  kernel: Kernel,
+  main: MainProcess,
+): ThrottleTerms => ({
+  limitInCores() {
+    const { cpuQuota = 0 } = config.limits?.() ?? {};
+    return cpuQuota > 0 ? cpuQuota / CPU_PERIOD_MICROSECONDS : undefined;
+  },
+  isExpectedToEnd: () =>
+    !config.isBackgroundWork ||
+    kernel.isInSession ||
+    main.supervisor.options.knowledge.servers.isInFirstStart ||
+    isServerLoading(image, kernel),
+});
+
 /** Makes a container and starts its program. Throws SystemError when the program does not exist. */
 export function startContainer(
   config: ContainerConfig,
@@ -133,6 +156,7 @@ export function startContainer(
   quota.attach(storage.quota);
   void main.exited.then(() => quota.detach());
   setForeground(stdio, main.pid);
+  if (!config.standIn) kernel.work.throttle.terms = createThrottleTerms(config, image, kernel, main);
   void kernel.whenIdle("brief").then(() => clock.backdate(undefined));
   return new KernelContainer({
     kernel,

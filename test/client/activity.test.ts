@@ -15,7 +15,7 @@ async function work(activity: ActivityTracker, turns: number): Promise<void> {
 }
 
 describe("a cluster's activity", () => {
-  it("settles when work ends, however much real time that takes", async () => {
+  it("is idle when work ends, however much real time that takes", async () => {
     const activity = createActivity();
     void work(activity, 150);
     expect(await activity.whenIdleWithin({ outsideMs: 0 })).toBe(true);
@@ -36,13 +36,13 @@ describe("a cluster's activity", () => {
     ]);
   });
 
-  it("is not still for a caller while a container waits for more packets", async () => {
+  it("is not blocked for a caller while a container waits for a built-in server", async () => {
     const activity = createActivity();
-    const still = activity.whenBlocked("caller");
+    const blocked = activity.whenBlocked("caller");
     const container = new ContainerWork(activity);
-    void container.awaitPackets();
-    void container.awaitPackets();
-    await still;
+    container.awaitBuiltInServer();
+    container.awaitBuiltInServer();
+    await blocked;
     expect(activity.isBusy).toBe(false);
   });
 

@@ -44,7 +44,8 @@ describe("a timeout", () => {
     onTestFinished(() => cluster.stop());
     const initContainers = [{ name: "slow", ...script("sleep 99999") }];
     await cluster.apply([pod("app", script("sleep 1"), { initContainers })]);
-    await expect(cluster.wait("configmap/none", "created", { timeoutMs: 1 })).rejects.toThrow(
+    await using realTime = await startCluster({ nodes: 0 });
+    await expect(realTime.wait("configmap/none", "created", { timeoutMs: 1 })).rejects.toThrow(
       /\nto raise the timeout, use \{ timeoutMs: 60_000 \}$/,
     );
     expect((await cluster.check({ timeoutMs: 1000 })).text).toContain(

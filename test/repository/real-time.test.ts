@@ -24,7 +24,7 @@ const RULES = {
         "kubelet/runtime-manager/starting.ts",
       ],
       "waits for users' modules": ["simulation/own/real-time.ts"],
-      "only yields the thread": ["simulation/kernel/turns.ts"],
+      "only yields the thread": ["simulation/kernel/turns.ts", "simulation/kernel/throttle.ts"],
       "raises an error at a limit of CPU time": [
         "simulation/images/sql/connection.ts",
         "simulation/images/sql/preupdate.ts",

@@ -134,6 +134,7 @@ async function startFork(
   const { store, folder } = copyState(origin, shutdown, copyVolumes);
   const mayLoseReadiness = origin.pods?.kubelet.containerAccess.mayLoseReadiness();
   const hasUnfinishedWork = origin.controllerContext.activity.isBusy;
+  const inheritedBudgets = origin.pods?.workRegistry.budgetsForFork();
   const clock = forkClock(origin.clock);
   let url = "";
   const audit =
@@ -147,7 +148,18 @@ async function startFork(
   const seeds = forkSeeds(origin.seeds, origin.random, seed);
   const plane: ControlPlane = createControlPlane(
     config,
-    { store, clock, folder, seeds, ensureStarted, updateApiEndpoints, audit, forkLease, createControlRoutes },
+    {
+      store,
+      clock,
+      folder,
+      seeds,
+      inheritedBudgets,
+      ensureStarted,
+      updateApiEndpoints,
+      audit,
+      forkLease,
+      createControlRoutes,
+    },
     shutdown,
   );
   attachConfiguredMappings(plane, { isFork: true, server: () => url });

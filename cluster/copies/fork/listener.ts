@@ -4,7 +4,7 @@ import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { routeForkRequests } from "../../control/fork-paths.js";
 import { httpServerOptions } from "../../http-server.js";
 import { listenTcp } from "../../network/tcp-listener.js";
-import { isSkipping } from "../../time/skipping/clock.js";
+import { observeClients } from "../../time/observe-clients.js";
 import type { ControlPlane } from "../../types.js";
 
 interface ForkPort {
@@ -17,14 +17,14 @@ interface ForkPort {
  * from within the process. Rejects with the system error if it cannot listen.
  */
 export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack): Promise<ForkPort> {
-  const { config, clock, server, forkLease } = plane;
+  const { config, server, forkLease } = plane;
   let port = 0;
   let lazyHttpServer: ReturnType<typeof server.createAttachedHttpServer> | undefined;
 
   const createHttpServer = async (): ReturnType<typeof server.createAttachedHttpServer> => {
     const ready = (): boolean => true;
     const httpServer = await server.createAttachedHttpServer(httpServerOptions(plane, () => port, ready));
-    if (isSkipping(clock)) clock.clientTracker.observeServer(httpServer.server, ready);
+    observeClients(plane, httpServer.server, ready);
     routeForkRequests(httpServer.server, plane);
     // Disable the idle timeout, because an open connection holds the lease that keeps the fork alive.
     if (forkLease) httpServer.server.keepAliveTimeout = 0;

@@ -13,7 +13,7 @@ export interface BatchWriter {
   settle(withinMs: number): Promise<{ readonly revision: number; readonly idle: boolean } | undefined>;
 }
 
-/** How long a batch waits for the controllers; briefly, once it has found that the cluster does not come to rest. */
+/** How long a batch waits for the controllers; briefly, once it has found that the cluster does not become idle. */
 export const SETTLE_MS = 10_000;
 const BUSY_SETTLE_MS = 100;
 

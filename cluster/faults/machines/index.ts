@@ -32,7 +32,7 @@ function apply(context: MachineContext, options: MachineFault): Promise<AppliedF
 async function awaitReaction({ controllerContext, pods }: MachineContext, options: MachineFault): Promise<void> {
   if (options.node !== undefined) return;
   await pods?.realRuntime?.applyNetworkFaults();
-  await controllerContext.activity.whenIdleWithin();
+  await controllerContext.activity.whenIdleWithin({ ignoresLongWork: true });
 }
 
 export async function applyMachineFault(context: MachineContext, options: MachineFault): Promise<AppliedFault> {

@@ -28,17 +28,23 @@ const MAX_PORTS = 500;
 /** Waits for pending work, so that a pod that has just become ready is also in DNS and in its Services. */
 async function waitForControllers({ controllerContext: { activity }, startupGate }: ControlPlane): Promise<void> {
   await startupGate.wait();
-  await activity.whenIdleWithin();
+  await activity.whenIdleWithin({ ignoresLongWork: true });
 }
 
 export function createHostAccess(plane: ControlPlane): HostAccess {
   const { clock, childForks, pods } = plane;
+  const { activity } = plane.controllerContext;
   const ports = new Map<string, Promise<number>>();
 
   /** Opens a connection once the controllers have caught up. The connection is closed when the cluster stops. */
   const open = async (connect: () => Promise<Duplex>): Promise<Duplex> => {
     await waitForControllers(plane);
-    const connection = await connect();
+    const connection = await connect().catch(async (error: unknown) => {
+      if (!activity.isBusy) throw error;
+      // A busy container may be about to open the port.
+      await activity.whenIdleWithin();
+      return connect();
+    });
     // `childForks` closes when the cluster begins to stop, which may have happened while connecting.
     if (childForks.isClosed) connection.destroy();
     assertRunning(plane);

@@ -1,6 +1,6 @@
-/** Advances the cluster's time automatically. docs/testing.md describes it for users. */
+/** Advances the cluster's time automatically. docs/clock.md describes it for users. */
 
-import { OUTSIDE_CLIENT_WAIT_MS } from "../../../client/component/outside-clients.js";
+import { OUTSIDE_CLIENT_WAIT_MS, type OutsideClients } from "../../../client/component/outside-clients.js";
 import type { ActivityTracker } from "../../../client/component/types.js";
 import { MAX_TIMER_MS } from "../../../client/helpers/time.js";
 import type { Store } from "../../../storage/index.js";
@@ -11,6 +11,7 @@ import { delayBeforeSkip, type SkipState } from "./delay.js";
 interface SkippingOptions {
   readonly clock: SkippingClock;
   readonly activity: Pick<ActivityTracker, "whenIdle" | "whenIdleWithin">;
+  readonly outsideClients: OutsideClients;
   readonly store: Pick<Store, "watch" | "revision">;
   /** Whether something that runs in real time, such as a local process, keeps the clock from skipping. */
   readonly isHeld?: () => boolean;
@@ -51,7 +52,15 @@ class InterruptibleSleep {
  * Whenever the cluster is idle, makes the clock skip to the next timer that some work is waiting for
  * (`clock.wanted()`).
  */
-export function startSkipping({ clock, activity, store, isHeld, persistTime, onError }: SkippingOptions): {
+export function startSkipping({
+  clock,
+  activity,
+  outsideClients,
+  store,
+  isHeld,
+  persistTime,
+  onError,
+}: SkippingOptions): {
   stop(): Promise<void>;
 } {
   let stopped = false;
@@ -70,7 +79,7 @@ export function startSkipping({ clock, activity, store, isHeld, persistTime, onE
   const currentState = (): SkipState => ({
     now: performance.now(),
     nextTimerInMs: (clock.wanted() ?? Number.POSITIVE_INFINITY) - clock.now(),
-    hasPendingRequests: clientTracker.hasPendingRequests,
+    hasBusyClient: outsideClients.isReacting() || clientTracker.hasPendingRequests,
     hasConnections: clientTracker.hasConnections,
     lastRequestAt: clientTracker.lastRequestAt,
     lastChangeAt,
@@ -92,6 +101,7 @@ export function startSkipping({ clock, activity, store, isHeld, persistTime, onE
       saving = persistTime?.(targetTime).catch(onError);
       await saving;
       if (stopped) return;
+      if (outsideClients.isReacting()) continue;
 
       const hadRequestSinceLastSkip = clientTracker.lastRequestAt > lastSkipAt;
       skipCount = hadRequestSinceLastSkip ? 1 : skipCount + 1;

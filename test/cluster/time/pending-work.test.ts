@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type ClusterOptions, manualClock, startCluster } from "../../../cluster/index.js";
+import { type Cluster, type ClusterOptions, manualClock, startCluster } from "../../../cluster/index.js";
 import { onSlowMachine } from "../../support/slow-machine.js";
 
 const NOTE = "stopped waiting for container main";
@@ -90,6 +90,97 @@ describe("a program that ends its work", () => {
       expect(status?.containerStatuses).toMatchObject([{ ready: false }]);
     },
   );
+});
+
+describe("a busy pod", () => {
+  const LOOP = "while true; do head -c 10000000 /dev/zero >/dev/null; echo; done";
+  const SERVE = "echo hello >/tmp/index.html; httpd -f -h /tmp";
+  const [service] = caller("web", "");
+  const get = async (cluster: Cluster): Promise<string> => (await cluster.fetch("http://web")).text();
+
+  it("does not delay a request to another pod until it has proved endless", async () => {
+    const cluster = await start({ clock: "real" });
+    await cluster.apply([service, pod("web", SERVE)]);
+    await cluster.wait("pod/web", "ready");
+    await get(cluster);
+    await cluster.why("pod/web");
+    await cluster.apply(pod("a", LOOP));
+    expect(await get(cluster)).toBe("hello\n");
+    expect((await cluster.why("pod/a")).text).not.toContain(NOTE);
+  });
+
+  it("gets a request once it has opened its port", async () => {
+    const cluster = await start({ clock: "real" });
+    await cluster.apply([service, pod("web", `head -c 80000000 /dev/zero >/dev/null; ${SERVE}`)]);
+    expect(await get(cluster)).toBe("hello\n");
+  });
+
+  it("is known to be endless in a fork, and in a fork of that fork", async () => {
+    const cluster = await start();
+    await cluster.apply(pod("a", `${LOOP} >/tmp/rounds`));
+    await cluster.settle();
+    const countRounds = async (copy: Cluster): Promise<number> =>
+      (await copy.exec("pod/a", ["cat", "/tmp/rounds"])).stdout.length;
+    const roundsOfBudget = await countRounds(cluster);
+    const fork = await (await cluster.fork()).fork();
+    await fork.settle();
+    expect(await countRounds(fork)).toBeLessThan(roundsOfBudget / 2);
+  });
+
+  it("is charged for its requests, and its server is not", async () => {
+    const cluster = await start();
+    await cluster.apply([service, pod("web", "nginx -g 'daemon off;'", { image: "nginx" })]);
+    await cluster.apply(pod("a", "while true; do wget -qO /dev/null web; done"));
+    await cluster.settle();
+    expect((await cluster.why("pod/a")).text).toContain(NOTE);
+    expect((await cluster.why("pod/web")).text).not.toContain(NOTE);
+  });
+});
+
+describe("a passing probe during a long advance", () => {
+  const probed = (script: string, probe: string, container = {}) =>
+    pod("a", script, { livenessProbe: { exec: { command: ["sh", "-c", probe] }, periodSeconds: 2 }, ...container });
+  const [service] = caller("b", "");
+  const volumeMounts = [{ name: "data", mountPath: "/data" }];
+  const withVolume = ({ spec, ...rest }: ReturnType<typeof pod>) => ({
+    ...rest,
+    spec: { ...spec, volumes: [{ name: "data", hostPath: { path: "/data", type: "DirectoryOrCreate" } }] },
+  });
+  const outage = (file: string): string => `sleep 100; rm ${file}; sleep 8; touch ${file}; sleep 9999`;
+
+  it("is not repeated because another pod wakes up", async () => {
+    const cluster = await start();
+    await cluster.apply([
+      probed("sleep infinity", "echo >>/tmp/probes"),
+      pod("b", "while true; do date; sleep 5; done"),
+    ]);
+    await cluster.time.advance(600_000);
+    expect((await cluster.exec("pod/a", ["cat", "/tmp/probes"])).stdout.length).toBeLessThan(100);
+  });
+
+  it.each([
+    ["its own pod", [probed(`touch /tmp/ok; ${outage("/tmp/ok")}`, "ls /tmp/ok")]],
+    [
+      "a server in another pod",
+      [
+        service,
+        pod("b", `touch /tmp/ok; httpd -h /tmp; ${outage("/tmp/ok")}`),
+        probed("sleep infinity", "wget -qO- b/ok"),
+      ],
+    ],
+    [
+      "a file that another pod writes",
+      [
+        pod("b", `touch /data/ok; ${outage("/data/ok")}`, { volumeMounts }),
+        probed("sleep infinity", "ls /data/ok", { volumeMounts }),
+      ].map(withVolume),
+    ],
+  ])("notices a short failure of %s", async (_, manifests) => {
+    const cluster = await start();
+    await cluster.apply(manifests);
+    await cluster.time.advance(300_000);
+    expect((await cluster.get("pod/a")).status?.containerStatuses?.[0].restartCount).toBeGreaterThan(0);
+  });
 });
 
 describe("a seeded run", () => {

@@ -1,0 +1,91 @@
+import { EventEmitter } from "node:events";
+import type { IncomingMessage } from "node:http";
+import { describe, expect, it } from "vitest";
+import { OutsideClients } from "../../client/component/outside-clients.js";
+
+const PODS = "/api/v1/namespaces/default/pods";
+
+function setUp() {
+  let now = 0;
+  const clients = new OutsideClients(() => now);
+  const open = (method: string, url: string, agent = "operator") => {
+    const [socket, response] = [{ bytesWritten: 0 }, new EventEmitter()];
+    clients.observe({ method, url, socket, headers: { "user-agent": agent } } as IncomingMessage, response);
+    return { sendEvent: () => socket.bytesWritten++, close: () => response.emit("close") };
+  };
+  /** Repeats an action with pauses, and returns after how many of the pauses the clock was held. */
+  const countHolds = (rounds: number, act: (round: number) => unknown, pauseMs = 100): number =>
+    Array.from({ length: rounds }, (_, round) => {
+      act(round);
+      clients.isReacting();
+      now += pauseMs;
+      return clients.isReacting();
+    }).filter(Boolean).length;
+  const pass = (ms: number): number => (now += ms);
+  return { clients, open, countHolds, pass };
+}
+
+describe("outside clients", () => {
+  it("hold the clock from an event until their requests end", () => {
+    const { open, countHolds } = setUp();
+    expect(countHolds(1, open("GET", `${PODS}?watch=true`).sendEvent)).toBe(1);
+    expect(countHolds(12, () => open("GET", `${PODS}/a`).close())).toBe(12);
+    expect(countHolds(50, (round) => open("PUT", `${PODS}/${round}`).close())).toBe(50);
+    expect(countHolds(1, () => {}, 250)).toBe(0);
+  });
+
+  it("hold the clock while they create many objects of one kind", () => {
+    const { open, countHolds } = setUp();
+    expect(countHolds(50, () => open("POST", PODS).close())).toBe(50);
+  });
+
+  it("hold the clock from kubectl's deletion of a pod until its watch", () => {
+    const { open, countHolds } = setUp();
+    const requests = [
+      ["DELETE", `${PODS}/a`],
+      ["GET", `${PODS}/a`],
+      ["GET", `${PODS}?fieldSelector=metadata.name%3Da`],
+    ];
+    expect(countHolds(3, (round) => open(requests[round][0], requests[round][1]).close(), 200)).toBe(3);
+  });
+
+  it.each([
+    ["PUT", "/apis/coordination.k8s.io/v1/namespaces/default/leases/a"],
+    ["POST", "/mockube/wait"],
+    ["POST", `${PODS}/a/exec?command=ls`],
+    ["GET", PODS],
+  ])("begin no reaction with %s %s", (method, url) => {
+    const { open, countHolds } = setUp();
+    expect(countHolds(5, () => open(method, url))).toBe(0);
+  });
+
+  it.each(["GET", "PUT"])("release the clock if they only repeat a %s", (method) => {
+    const { open, countHolds } = setUp();
+    const watch = open("GET", `${PODS}?watch=1`);
+    const poll = (): void => {
+      const request = open(method, `${PODS}/a`);
+      if (method === "PUT") watch.sendEvent();
+      request.close();
+    };
+    watch.sendEvent();
+    expect(countHolds(100, poll)).toBeLessThan(20);
+    watch.sendEvent();
+    expect(countHolds(100, poll)).toBe(2);
+  });
+
+  it.each([
+    ["operator", 20],
+    ["test", 5],
+  ])("hold the clock for a watcher's events after a write by the %s: %i of 20", (writer, holds) => {
+    const { open, countHolds, pass } = setUp();
+    const watch = open("GET", `${PODS}?watch=1`);
+    open("POST", PODS, writer).close();
+    expect(countHolds(20, () => [pass(300), watch.sendEvent()])).toBe(holds);
+  });
+
+  it("release the clock in the end if a request hangs", () => {
+    const { open, countHolds } = setUp();
+    open("POST", PODS);
+    expect(countHolds(20, () => {}, 1000)).toBe(10);
+  });
+});
