@@ -14,6 +14,8 @@ export const TASKS_PER_MS = 5;
 export const BUDGETS = {
   /** A program's time slice. It takes a few milliseconds, so the API keeps responding. */
   slice: 25,
+  /** A client waits for a server in an endless container. The server shares these slices with the loop. */
+  reply: 50,
   /** An endless container lets other work go first, but must not starve in a busy cluster. */
   endlessTurn: 100,
   /** A fork waits for a container that was busy in its origin, so that the commands before its loop have run. */

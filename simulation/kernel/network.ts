@@ -116,6 +116,7 @@ class ConnectionEnd extends Duplex implements StallableEnd {
 
   private deliver(chunk: Uint8Array, done: () => void): void {
     this.wakePeer();
+    serverWorkOf(this)?.onRequest(this.owner);
     if (this.peer.destroyed) done();
     else if (this.peer.push(chunk)) done();
     else this.resumeWrite = done;

@@ -184,6 +184,13 @@ export class ContainerWork {
     return this.pause;
   }
 
+  /** Lets an endless container answer a request before the client's timeout, unless the client is endless too. */
+  onRequest(client: ContainerWork | undefined): void {
+    if (this.isAwaited || client?.isAwaited === false) return;
+    const answered = this.whenIdle(inSteps(BUDGETS.reply));
+    void client?.track(answered);
+  }
+
   /** If the container is in long or endless work, returns a first budget with which its copy need not prove that again. */
   budgetForCopy(): WorkBudget | undefined {
     this.startOverIfIdle();

@@ -127,6 +127,14 @@ describe("a busy pod", () => {
     expect(await countRounds(fork)).toBeLessThan(roundsOfBudget / 2);
   });
 
+  it("answers another pod before the clock moves, even if it is endless", async () => {
+    const cluster = await start();
+    await cluster.apply([service, pod("web", `cat /dev/zero >/dev/null & ${SERVE}`)]);
+    await cluster.apply(pod("a", "while true; do sleep 1; wget -T 1 -qO- web; done"));
+    await cluster.time.advance(10_000);
+    expect(await cluster.logs("pod/a")).toBe("hello\n".repeat(10));
+  });
+
   it("is charged for its requests, and its server is not", async () => {
     const cluster = await start();
     await cluster.apply([service, pod("web", "nginx -g 'daemon off;'", { image: "nginx" })]);
