@@ -1,6 +1,6 @@
 /**
  * The limit in real time for users' modules and for stand-ins. They can await anything, and do not count their steps.
- * Their container is therefore charged for the time in which a process is not blocked in a call of its `Process`.
+ * Their container is therefore charged for the time in which a process is not waiting in a call of its `Process`.
  */
 import type { ContainerWork } from "../kernel/work.js";
 
@@ -19,7 +19,7 @@ export class RealTimeMeter {
     if (!isBusy) this.work.end();
     else {
       this.work.begin();
-      // The timer outlasts short waits, because programs block and resume very often.
+      // The timer outlasts short waits, because programs wait and resume very often.
       this.timer ??= setInterval(() => this.charge(), CHARGE_INTERVAL_MS).unref();
     }
   }
