@@ -60,9 +60,13 @@ export function createReplayer(server: RedisServer): (words: readonly string[], 
       run(repairCommand(server.databases[session.db], words));
   };
   return (words, logsExpiry) => {
-    server.resolveCommand(words);
+    const command = server.resolveCommand(words);
     session.seesExpiredKeys = logsExpiry || PROVES_KEY_ALIVE.test(words[0]);
-    const error = errorOf(() => (logsExpiry ? run(words) : runOldCommand(words)));
+    const error = errorOf(() => {
+      if (!logsExpiry) runOldCommand(words);
+      else if (command.kind === "writes") server.discardReply(server.replayWrite(session, command, words.slice(1)));
+      else run(words);
+    });
     if (!error) return;
     // After a failed SELECT, the following commands would change the wrong database.
     if (isUnsimulated(error) || /^select$/i.test(words[0])) throw error;

@@ -251,6 +251,16 @@ export class RedisServer {
     }
   }
 
+  /** Runs a write of the AOF. Unlike `run`, it has nothing to check, count or propagate. Throws RedisError. */
+  replayWrite(session: RedisSession, command: RedisCommand, args: readonly string[]): RedisResult {
+    this.running = { now: this.startedAt, expiryPolicy: "keep" };
+    try {
+      return callHandler(command, { db: this.databases[session.db], server: this, session }, args);
+    } finally {
+      this.running = undefined;
+    }
+  }
+
   /** Checks a command before it runs or is queued. A refusal aborts the session's transaction. */
   private admit(session: RedisSession, argv: readonly string[]): RedisCommand {
     try {
