@@ -25,6 +25,7 @@ const RULES = {
       ],
       "waits for users' modules": ["simulation/own/real-time.ts"],
       "only yields the thread": ["simulation/kernel/turns.ts", "simulation/kernel/throttle.ts"],
+      "only names them, as globals that are not simulated": ["simulation/images/mongo/shell/scope.ts"],
       "raises an error at a limit of CPU time": [
         "simulation/images/sql/connection.ts",
         "simulation/images/sql/preupdate.ts",

@@ -3,11 +3,15 @@
  * number of documents inserted, matched or deleted.
  */
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
-import { applyUpdate, matchesFilter, sortDocuments } from "./documents.js";
-import { MongoError } from "./errors.js";
+import { isAtLeast } from "../sql/tokens.js";
+import { MongoError, refuse } from "./errors.js";
+import { checkFields, isAnything, isBoolean, isCount, isOneOf } from "./fields.js";
+import { compileFilter, hasOperators, sortDocuments } from "./queries.js";
 import type { MongoServer } from "./server.js";
-import { keyOf, type MongoChange } from "./store.js";
-import { isDocument, type MongoDocument, type MongoValue, objectId } from "./values.js";
+import type { MongoChange } from "./store.js";
+import { buildUpsertBase, compileUpdate } from "./updates.js";
+import { isDocument, long, type MongoDocument, type MongoValue, numericValue } from "./values.js";
+import { MongoWriteBatch } from "./write-batch.js";
 
 export interface MongoCall {
   readonly server: MongoServer;
@@ -18,79 +22,104 @@ export interface MongoCall {
 }
 export type MongoHandler = (call: MongoCall) => MongoDocument | Promise<MongoDocument>;
 
-const asDocuments = (value: MongoValue): readonly MongoDocument[] =>
-  Array.isArray(value) ? value.filter(isDocument) : [];
-const asDocument = (value: MongoValue): MongoDocument => (isDocument(value) ? value : {});
-const collectionNamespace = ({ db, target }: MongoCall): string => `${db}.${String(target)}`;
+const VALID_NAMESPACE = /^[^.]+\.[^.$\0][^$\0]*$/;
+const MAX_NAMESPACE_BYTES = 255;
+/** The collections that a real server fills by itself. */
+const INTERNAL_NAMESPACE =
+  /^(?:local\.(?:oplog\.|replset\.|system\.|startup_log$)|config\.system\.|admin\.system\.(?:version|keys)$)/;
 
-const find = (call: MongoCall, filter: MongoValue): readonly MongoDocument[] =>
-  [...call.server.store.documentsIn(collectionNamespace(call)).values()].filter((document) =>
-    matchesFilter(document, asDocument(filter)),
-  );
-
-function insert(call: MongoCall): MongoDocument {
-  const { server, command } = call;
-  const collection = collectionNamespace(call);
-  const existing = server.store.documentsIn(collection);
-  const added = new Map<string, MongoDocument>();
-  const errors: MongoDocument[] = [];
-  for (const [index, given] of asDocuments(command.documents).entries()) {
-    const document = given._id === undefined ? { _id: objectId(server.process), ...given } : given;
-    const key = keyOf(document);
-    if (existing.has(key) || added.has(key)) {
-      const errmsg = `E11000 duplicate key error collection: ${collection} index: _id_ dup key: { _id: ${key} }`;
-      errors.push({ index, code: 11_000, errmsg });
-      break;
-    }
-    added.set(key, document);
-  }
-  server.write([...added].map(([key, document]) => ({ collection, key, document })));
-  return { n: added.size, ...(errors.length > 0 ? { writeErrors: errors } : {}), ok: 1 };
+function collectionNamespace({ db, target }: MongoCall): string {
+  if (typeof target !== "string") refuse("a collection name that is not a string");
+  const namespace = `${db}.${target}`;
+  const isValid = VALID_NAMESPACE.test(namespace) && Buffer.byteLength(namespace) <= MAX_NAMESPACE_BYTES;
+  if (!isValid || INTERNAL_NAMESPACE.test(namespace)) refuse(`the collection '${namespace}'`);
+  return namespace;
 }
 
-/** Builds the document that an upsert inserts, by applying the update to the filter's plain equality conditions. */
-function buildUpsertedDocument(server: MongoServer, filter: MongoDocument, change: MongoDocument): MongoDocument {
-  const equalities = Object.entries(filter).filter(([name, value]) => !name.startsWith("$") && !isDocument(value));
-  const { _id = objectId(server.process), ...rest } = applyUpdate(Object.fromEntries(equalities), change);
-  return { _id, ...rest };
+/** Checks what all write commands share. Throws MongoError. */
+export function checkWrite({ server, target, command: { writeConcern } }: MongoCall): void {
+  if (typeof target === "string" && target.startsWith("system.")) refuse("writing to a system collection");
+  if (!isDocument(writeConcern)) return;
+  checkFields("a write concern", writeConcern, {
+    w: (value) => value === "majority" || (isCount(value) && value !== 0),
+    j: isOneOf(true, false, 1, 0),
+    wtimeout: isCount,
+  });
+  const { view, replicaSetName } = server;
+  const { w = 1 } = writeConcern;
+  if (replicaSetName === undefined) {
+    if (Number(w) > 1) throw new MongoError("BadValue", "cannot use 'w' > 1 when a host is not replicated");
+    return;
+  }
+  // A write is sent to the connected members at once, but never waits for the other members.
+  const counted = view.members.filter(({ arbiterOnly, votes }) => !arbiterOnly && (w !== "majority" || votes > 0));
+  const reachable = counted.filter(({ host }) => host === view.host || view.connectedMembers.has(host));
+  const needed = w === "majority" ? Math.min(view.majority, counted.length) : Number(w);
+  if (reachable.length < needed) refuse(`waiting for ${needed} members while only ${reachable.length} can be reached`);
+}
+
+function find(call: MongoCall, filter: MongoValue): readonly MongoDocument[] {
+  const { sort, skip = 0, limit = 0 } = call.command;
+  const stored = call.server.store.documentsIn(collectionNamespace(call));
+  const found = [...stored.values()].filter(compileFilter(filter ?? {}));
+  const sorted = isDocument(sort) ? sortDocuments(found, sort) : found;
+  return sorted.slice(Number(skip), limit === 0 ? undefined : Number(skip) + Number(limit));
+}
+
+function insert(call: MongoCall): MongoDocument {
+  const batch = new MongoWriteBatch(call.server, collectionNamespace(call));
+  let n = 0;
+  const errors = batch.run(call.command.documents, call.command, (document) => {
+    batch.insert(document);
+    n++;
+  });
+  return { n, ...errors, ok: 1 };
 }
 
 function update(call: MongoCall): MongoDocument {
-  const { server, command } = call;
-  const collection = collectionNamespace(call);
+  const batch = new MongoWriteBatch(call.server, collectionNamespace(call));
   let n = 0;
   let nModified = 0;
   const upserted: MongoDocument[] = [];
-  for (const [index, { q, u, multi, upsert }] of asDocuments(command.updates).entries()) {
-    const found = find(call, q).slice(0, multi ? undefined : 1);
-    const changes = found.flatMap((old) => {
-      const document = applyUpdate(old, asDocument(u));
-      const isUnchanged = JSON.stringify(document) === JSON.stringify(old);
-      return isUnchanged ? [] : [{ collection, key: keyOf(old), document }];
-    });
-    n += found.length;
-    nModified += changes.length;
-
-    if (found.length === 0 && upsert) {
-      const document = buildUpsertedDocument(server, asDocument(q), asDocument(u));
-      changes.push({ collection, key: keyOf(document), document });
-      upserted.push({ index, _id: document._id });
-      n++;
+  const errors = batch.run(call.command.updates, call.command, (statement, index) => {
+    checkFields("update", statement, { q: isAnything, u: isAnything, multi: isBoolean, upsert: isBoolean });
+    const { q, u, multi, upsert } = statement;
+    const applyUpdate = compileUpdate(u);
+    const found = batch.find(q).slice(0, multi ? undefined : 1);
+    if (multi && !hasOperators(u))
+      throw new MongoError("FailedToParse", "multi update is not supported for replacement-style update");
+    let modified = 0;
+    for (const old of found) {
+      const document = applyUpdate(old);
+      if (JSON.stringify(document) === JSON.stringify(old)) continue;
+      batch.replace(document);
+      modified++;
     }
-    server.write(changes);
-  }
-  return { n, nModified, ...(upserted.length > 0 ? { upserted } : {}), ok: 1 };
+    // A statement that fails counts for nothing, even if it has changed some documents.
+    n += found.length;
+    nModified += modified;
+    if (found.length > 0 || !upsert) return;
+    // The collection remains even if the upsert fails.
+    batch.createCollection();
+    const document = applyUpdate(buildUpsertBase(q));
+    if (Array.isArray(document._id)) refuse("an upsert with an array as its _id");
+    upserted.push({ index, _id: batch.insert(document) });
+    n++;
+  });
+  return { n, ...errors, ...(upserted.length > 0 ? { upserted } : {}), nModified, ok: 1 };
 }
 
 function remove(call: MongoCall): MongoDocument {
+  const batch = new MongoWriteBatch(call.server, collectionNamespace(call));
   let n = 0;
-  for (const { q, limit } of asDocuments(call.command.deletes)) {
-    // A limit of 0 deletes all matching documents.
-    const found = find(call, q).slice(0, Number(limit) || undefined);
-    call.server.write(found.map((document) => ({ collection: collectionNamespace(call), key: keyOf(document) })));
+  const errors = batch.run(call.command.deletes, call.command, (statement) => {
+    // The limit is required, and 0 deletes all matching documents.
+    checkFields("delete", { limit: null, ...statement }, { q: isAnything, limit: isOneOf(0, 1) });
+    const found = batch.find(statement.q).slice(0, Number(numericValue(statement.limit)) || undefined);
+    for (const document of found) batch.delete(document);
     n += found.length;
-  }
-  return { n, ok: 1 };
+  });
+  return { n, ...errors, ok: 1 };
 }
 
 const listCollectionNames = ({ server, db }: MongoCall): readonly string[] =>
@@ -109,18 +138,13 @@ export const READ_COMMANDS: Readonly<Record<string, MongoHandler>> = {
     note: notSimulatedMessage("the rest"),
     ok: 1,
   }),
-  find(call) {
-    const { filter, sort, skip = 0, limit = 0, projection } = call.command;
-    if (Object.keys(asDocument(projection)).length > 0)
-      throw new MongoError("BadValue", notSimulatedMessage("a projection"));
-    const found = sortDocuments(find(call, filter), asDocument(sort));
-    const start = Number(skip);
-    const end = Number(limit) ? start + Number(limit) : undefined;
-    // The first batch holds all results. Cursor ID 0 tells the client that no more follow.
-    return { cursor: { firstBatch: found.slice(start, end), id: 0, ns: collectionNamespace(call) }, ok: 1 };
-  },
+  // The first batch holds all results. Cursor ID 0 tells the client that no more follow.
+  find: (call) => ({
+    cursor: { firstBatch: find(call, call.command.filter), id: long(0), ns: collectionNamespace(call) },
+    ok: 1,
+  }),
   listCollections: (call) => ({
-    cursor: { firstBatch: listCollectionNames(call).map((name) => ({ name, type: "collection" })), id: 0 },
+    cursor: { firstBatch: listCollectionNames(call).map((name) => ({ name, type: "collection" })), id: long(0) },
     ok: 1,
   }),
   listDatabases({ server }) {
@@ -136,8 +160,10 @@ export const READ_COMMANDS: Readonly<Record<string, MongoHandler>> = {
 
 export const WRITE_COMMANDS: Readonly<Record<string, MongoHandler>> = {
   create(call) {
-    if (call.server.store.collections.has(collectionNamespace(call)))
-      throw new MongoError("BadValue", `Collection ${collectionNamespace(call)} already exists.`);
+    if (call.server.store.collections.has(collectionNamespace(call))) {
+      if (isAtLeast(call.server.version, "7.0")) return { ok: 1 };
+      throw new MongoError("NamespaceExists", `Collection ${collectionNamespace(call)} already exists.`);
+    }
     // Create an empty collection by writing the deletion of a nonexistent document. Any change with a key creates its
     // collection.
     call.server.write([{ collection: collectionNamespace(call), key: "" }]);
@@ -145,13 +171,14 @@ export const WRITE_COMMANDS: Readonly<Record<string, MongoHandler>> = {
   },
   delete: remove,
   drop(call) {
-    if (call.server.store.collections.has(collectionNamespace(call)))
-      call.server.write([dropChange(collectionNamespace(call))]);
-    return { ns: collectionNamespace(call), ok: 1 };
+    const ns = collectionNamespace(call);
+    if (!call.server.store.collections.has(ns)) return { ok: 1 };
+    call.server.write([dropChange(ns)]);
+    return { nIndexesWas: 1, ns, ok: 1 };
   },
   dropDatabase(call) {
     call.server.write(listCollectionNames(call).map((name) => dropChange(`${call.db}.${name}`)));
-    return { dropped: call.db, ok: 1 };
+    return { ok: 1 };
   },
   insert,
   update,

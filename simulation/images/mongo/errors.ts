@@ -1,14 +1,25 @@
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
+import type { MongoDocument } from "./values.js";
+
 const CODES = {
   BadValue: 2,
   FailedToParse: 9,
+  Unauthorized: 13,
+  TypeMismatch: 14,
   AlreadyInitialized: 23,
+  PathNotViable: 28,
+  ConflictingUpdateOperators: 40,
+  NamespaceExists: 48,
+  InvalidIdField: 53,
   CommandNotFound: 59,
+  ImmutableField: 66,
   NodeNotFound: 74,
   NoReplicationEnabled: 76,
   InvalidReplicaSetConfig: 93,
   NotYetInitialized: 94,
   NewReplicaSetConfigurationIncompatible: 103,
   ConfigurationInProgress: 109,
+  ExceededTimeLimit: 262,
   DuplicateKey: 11_000,
   NotWritablePrimary: 10_107,
   NotPrimaryOrSecondary: 13_436,
@@ -21,8 +32,17 @@ export class MongoError extends Error {
   constructor(
     readonly codeName: keyof typeof CODES,
     message: string,
+    /** More fields of a write error. */
+    readonly details: MongoDocument = {},
   ) {
     super(message);
     this.code = CODES[codeName];
   }
+}
+
+/** The command needs something that is not simulated, and has changed nothing. */
+export class MongoRefusal extends MongoError {}
+
+export function refuse(what: string): never {
+  throw new MongoRefusal("BadValue", notSimulatedMessage(what));
 }

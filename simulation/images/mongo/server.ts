@@ -7,9 +7,10 @@ import { DecisionTimer } from "../decision-timer.js";
 import { type PeerHandler, PeerLinks, type SendValue } from "../peers.js";
 import { replaceFile } from "../write.js";
 import type { MongoRequest } from "./client.js";
-import { type MongoCall, READ_COMMANDS, WRITE_COMMANDS } from "./commands.js";
+import { checkWrite, type MongoCall, READ_COMMANDS, WRITE_COMMANDS } from "./commands.js";
 import { type MongoSetConfig, splitHost } from "./config.js";
-import { MongoError } from "./errors.js";
+import { MongoError, refuse } from "./errors.js";
+import { checkCommandFields } from "./fields.js";
 import { isNewer, type MongoHeartbeat, ReplicaSetView } from "./replicaset.js";
 import { REPLICA_SET_COMMANDS } from "./set-commands.js";
 import { type MongoChange, MongoStore } from "./store.js";
@@ -49,6 +50,9 @@ export interface MongoSettings {
   readonly set?: string | undefined;
   log(text: string): void;
 }
+
+const DATABASE_NAME = /^[^/\\. "$\0]{1,63}$/;
+const ADMIN_COMMAND = /^(?:replSet|listDatabases$)/;
 
 const isMessage = (value: unknown): value is MemberMessage =>
   isDocument(value) && typeof value.host === "string" && typeof value.to === "string";
@@ -155,16 +159,21 @@ export class MongoServer implements PeerHandler {
     // A command's first key is its name.
     const [[name, target] = [""]] = Object.entries(command);
     const call: MongoCall = { server: this, db, target, command };
+    if (![REPLICA_SET_COMMANDS, READ_COMMANDS, WRITE_COMMANDS].some((commands) => Object.hasOwn(commands, name)))
+      throw new MongoError("CommandNotFound", notSimulatedMessage(`the command '${name}'`));
+    if (!DATABASE_NAME.test(db)) refuse(`the database name '${db}'`);
+    if (db !== "admin" && ADMIN_COMMAND.test(name))
+      throw new MongoError("Unauthorized", `${name} may only be run against the admin database.`);
+    checkCommandFields(name, command);
     if (Object.hasOwn(REPLICA_SET_COMMANDS, name)) return REPLICA_SET_COMMANDS[name](call);
     if (Object.hasOwn(READ_COMMANDS, name)) {
       if (this.replicaSetName !== undefined && !this.view.config)
         throw new MongoError("NotPrimaryOrSecondary", "node is not in primary or recovering state");
       return READ_COMMANDS[name](call);
     }
-    if (!Object.hasOwn(WRITE_COMMANDS, name))
-      throw new MongoError("CommandNotFound", notSimulatedMessage(`the command '${name}'`));
     if (this.replicaSetName !== undefined && this.view.role !== "PRIMARY")
       throw new MongoError("NotWritablePrimary", "not primary");
+    checkWrite(call);
     return WRITE_COMMANDS[name](call);
   }
 

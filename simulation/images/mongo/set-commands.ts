@@ -1,6 +1,7 @@
 /** Commands on the server and its replica set. */
 import { isLoopback } from "../../kernel/network.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
+import { isAtLeast } from "../sql/tokens.js";
 import type { MongoCall, MongoHandler } from "./commands.js";
 import { type MongoSetConfig, readConfig } from "./config.js";
 import { MongoError } from "./errors.js";
@@ -9,6 +10,19 @@ import type { MongoServer } from "./server.js";
 import { date, isDocument, long, type MongoDocument, objectId } from "./values.js";
 
 const STATES = { PRIMARY: 1, SECONDARY: 2, ARBITER: 7, DOWN: 8, REMOVED: 10 } as const;
+
+const WIRE_VERSIONS = {
+  "3.4": 5,
+  "3.6": 6,
+  "4.0": 7,
+  "4.2": 8,
+  "4.4": 9,
+  "5.0": 13,
+  "6.0": 17,
+  "7.0": 21,
+  "8.0": 25,
+  "8.2": 27,
+};
 
 const timestamp = (ms: number): MongoDocument => ({ $timestamp: { t: Math.floor(ms / 1000), i: 1 } });
 
@@ -24,7 +38,7 @@ function createHelloHandler(primaryField: "isWritablePrimary" | "ismaster"): Mon
       localTime: date(process.now()),
       logicalSessionTimeoutMinutes: 30,
       minWireVersion: 0,
-      maxWireVersion: 21,
+      maxWireVersion: Object.entries(WIRE_VERSIONS).findLast(([release]) => isAtLeast(server.version, release))?.[1],
       readOnly: false,
       ok: 1,
     };
@@ -38,13 +52,20 @@ function createHelloHandler(primaryField: "isWritablePrimary" | "ismaster"): Mon
         ...commonFields,
       };
     const { primary } = view;
-    const hosts = config.members.filter(({ arbiterOnly }) => !arbiterOnly).map((member) => member.host);
+    const visible = config.members.filter(({ hidden }) => !hidden);
+    const hostLists = Object.entries({
+      hosts: visible.filter(({ priority }) => priority > 0),
+      passives: visible.filter(({ priority, arbiterOnly }) => priority === 0 && !arbiterOnly),
+      arbiters: visible.filter(({ arbiterOnly }) => arbiterOnly),
+    }).filter(([, members]) => members.length > 0);
     const setFields = {
-      hosts,
+      ...Object.fromEntries(hostLists.map(([name, members]) => [name, members.map((member) => member.host)])),
       setName: replicaSetName,
       setVersion: config.version,
       [primaryField]: role === "PRIMARY",
       secondary: role === "SECONDARY",
+      ...(view.me?.arbiterOnly ? { arbiterOnly: true } : {}),
+      ...(view.me?.hidden ? { hidden: true } : {}),
     };
     return { ...setFields, ...(primary === undefined ? {} : { primary }), me: host, ...commonFields };
   };
@@ -152,7 +173,7 @@ async function initiate({ server, target }: MongoCall): Promise<MongoDocument> {
 async function reconfigure({ server, target, command }: MongoCall): Promise<MongoDocument> {
   const { view, process } = server;
   const old = requireConfig(server);
-  const isForced = command.force === true;
+  const isForced = Boolean(command.force);
   if (view.role !== "PRIMARY" && !isForced) {
     const reason = `replSetReconfig should only be run on a writable PRIMARY. Current state ${view.role};`;
     throw new MongoError("NotWritablePrimary", `New config is rejected :: caused by :: ${reason}`);
@@ -175,16 +196,34 @@ async function reconfigure({ server, target, command }: MongoCall): Promise<Mong
   return { ok: 1 };
 }
 
-function stepDown({ server, target }: MongoCall): MongoDocument {
-  requireConfig(server);
-  if (server.view.role !== "PRIMARY") throw new MongoError("NotWritablePrimary", "not primary so can't step down");
-  server.view.stepDown(server.process.now(), Number(target) || 60);
+function stepDown({ server, target, command }: MongoCall): MongoDocument {
+  const { view, process } = server;
+  const { members } = requireConfig(server);
+  const seconds = Number(target) || 60;
+  const { force, secondaryCatchUpPeriodSecs = force ? 0 : 10 } = command;
+  if (seconds < Number(secondaryCatchUpPeriodSecs))
+    throw new MongoError("BadValue", "stepdown period must be longer than secondaryCatchUpPeriodSecs");
+  if (view.role !== "PRIMARY") throw new MongoError("NotWritablePrimary", "not primary so can't step down");
+  if (!force && !members.some(({ host, priority }) => priority > 0 && view.connectedMembers.has(host))) {
+    const time = new Date(process.now()).toISOString().replace("Z", "+00:00");
+    throw new MongoError(
+      "ExceededTimeLimit",
+      `No electable secondaries caught up as of ${time}. Please use the replSetStepDown command with the argument {force: true} to force node to step down.`,
+    );
+  }
+  view.stepDown(process.now(), seconds);
   server.onChange();
   return { ok: 1 };
 }
 
 export const REPLICA_SET_COMMANDS: Readonly<Record<string, MongoHandler>> = {
-  buildInfo: ({ server }) => ({ version: server.version, gitVersion: "0".repeat(40), bits: 64, ok: 1 }),
+  buildInfo: ({ server }) => ({
+    version: server.version,
+    gitVersion: "0".repeat(40),
+    bits: 64,
+    note: notSimulatedMessage("the rest"),
+    ok: 1,
+  }),
   hello: createHelloHandler("isWritablePrimary"),
   isMaster: createHelloHandler("ismaster"),
   ping: () => ({ ok: 1 }),

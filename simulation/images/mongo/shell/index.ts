@@ -11,7 +11,9 @@ import { searchRecords } from "../../../shell/system/dns/resolver.js";
 import { writeAndReturn } from "../../write.js";
 import { MongoClient, MongoNetworkError } from "../client.js";
 import { splitHost } from "../config.js";
-import { date, type MongoDocument, objectId, stringifyWithLimit } from "../values.js";
+import { type MongoDocument, objectId } from "../values.js";
+import { createConstructors } from "./constructors.js";
+import { MongoshCursor } from "./cursor.js";
 import { MongoshDatabase } from "./db.js";
 import { inspectValue } from "./inspect.js";
 import type { ShellServer } from "./object.js";
@@ -19,8 +21,9 @@ import { type MongoshOptions, readMongoshOptions } from "./options.js";
 import { parseScript } from "./parser.js";
 import { ReplicaSetHelper } from "./rs.js";
 import { ScriptRunner } from "./run.js";
+import { createJsonGlobals, toBson } from "./serialization.js";
 import { ScriptSyntaxError } from "./tokens.js";
-import { ScriptError, ScriptObject, type ScriptValue } from "./values.js";
+import { numberOf, ScriptError, ScriptObject, type ScriptValue, valueToString } from "./values.js";
 
 /** Thrown by `quit(code)`. */
 class Quit extends Error {
@@ -70,8 +73,9 @@ function promptRole({ isWritablePrimary, secondary }: MongoDocument): string {
 }
 
 class Mongosh implements ShellServer {
-  /** The name of the current database. */
-  db: string;
+  readonly isLegacy: boolean;
+  /** The cursor that `it` continues. */
+  private lastCursor: MongoshCursor | undefined;
   private readonly runner: ScriptRunner;
 
   constructor(
@@ -79,53 +83,49 @@ class Mongosh implements ShellServer {
     private readonly client: MongoClient,
     options: MongoshOptions,
   ) {
-    this.db = options.db;
-    this.runner = new ScriptRunner(this.createGlobals(), () => process.turn());
+    this.isLegacy = !process.args[0].endsWith("mongosh");
+    this.runner = new ScriptRunner(
+      { ...this.createGlobals(), db: new MongoshDatabase(this, options.db) },
+      { turn: () => process.turn(), onCaughtRefusal: (error) => this.printError(error) },
+    );
+  }
+
+  /** The name of the current database. Scripts can change it by assigning to `db`. */
+  private get db(): string {
+    return valueToString(this.runner.globals.read("db"));
   }
 
   /** Creates the global variables that scripts can use. */
   private createGlobals(): Readonly<Record<string, ScriptValue>> {
     const { process } = this;
     const print = async (...values: readonly ScriptValue[]): Promise<undefined> => {
-      const texts = await Promise.all(values.map((value) => this.formatValue(value)));
+      const texts = await Promise.all(
+        values.map((value) => (value === undefined && !this.isLegacy ? "" : this.formatValue(value))),
+      );
       await process.stdout.write(`${texts.join(" ")}\n`);
       return undefined;
     };
     const quit = (code: ScriptValue): never => {
-      throw new Quit(Number(code ?? 0));
+      throw new Quit(numberOf(code ?? 0));
     };
-    const stringify = (value: ScriptValue, _?: ScriptValue, indent?: ScriptValue): ScriptValue =>
-      stringifyWithLimit(value, Number(indent ?? 0));
     return {
-      Date: (given) =>
-        date(
-          given === undefined ? process.now() : new Date(typeof given === "number" ? given : String(given)).getTime(),
-        ),
-      EJSON: { stringify },
-      ISODate: (given) => date(given === undefined ? process.now() : Date.parse(String(given))),
-      JSON: { stringify },
-      Number: (value) => Number(value),
-      NumberInt: (value) => Number(value),
-      NumberLong: (value) => ({ $numberLong: String(value) }),
-      Object: { keys: (value) => Object.keys((value ?? {}) as object) },
-      ObjectId: (text) => (text === undefined ? this.newObjectId() : { $oid: String(text) }),
-      String: (value) => String(value),
+      ...createConstructors(process),
+      ...createJsonGlobals(this.isLegacy),
       console: { log: print, error: print },
-      db: new MongoshDatabase(this),
       exit: quit,
       print,
-      printjson: print,
+      printjson: this.isLegacy ? (value) => print(value) : print,
       quit,
       rs: new ReplicaSetHelper(this),
-      sleep: async (ms) => void (await process.sleep(Number(ms))),
-      tojson: (value) => inspectValue(value),
+      sleep: async (ms) => void (await process.sleep(numberOf(ms))),
+      ...(this.isLegacy ? { tojson: inspectValue } : {}),
     };
   }
 
   newObjectId = (): MongoDocument => objectId(this.process);
 
   async runCommand(db: string, command: MongoDocument): Promise<MongoDocument> {
-    const reply = await this.client.runCommand(db, command);
+    const reply = await this.client.runCommand(db, toBson(command));
     if (reply.ok === 1) return reply;
     throw new ScriptError(`MongoServerError[${String(reply.codeName)}]`, String(reply.errmsg), reply);
   }
@@ -135,26 +135,32 @@ class Mongosh implements ShellServer {
 
   /** Runs a shell command that is not JavaScript, such as `use` or `show`. */
   private async tryShellCommand(line: string): Promise<string | undefined> {
+    if (line.trim() === "it") return (await this.lastCursor?.displayValue()) || "no cursor";
     const [, word, name = ""] = /^\s*(use|show)\s+([\w-]+)\s*;?\s*$/.exec(line) ?? [];
     if (word === "use") {
-      this.db = name;
+      if (name === this.db && !this.isLegacy) return `already on db ${name}`;
+      this.runner.globals.assign("db", new MongoshDatabase(this, name));
       return `switched to db ${name}`;
     }
     if (word !== "show") return undefined;
     if (!/^(?:dbs|databases|collections|tables)$/.test(name))
       throw new ScriptError("MongoshUnimplementedError", unsimulatedOrUnknown(`show ${name}`));
-    const { databases, cursor } = await this.runCommand(
-      this.db,
-      /^(?:dbs|databases)$/.test(name) ? { listDatabases: 1 } : { listCollections: 1 },
-    );
+    const { databases, cursor } = /^(?:dbs|databases)$/.test(name)
+      ? await this.runCommand("admin", { listDatabases: 1 })
+      : await this.runCommand(this.db, { listCollections: 1 });
     const found = (databases ?? (cursor as MongoDocument).firstBatch) as readonly MongoDocument[];
-    return found.map((entry) => String(entry.name)).join("\n");
+    if (databases) await warnOfIgnored(this.process, ["the sizes of databases"]);
+    return found
+      .map((entry) => String(entry.name))
+      .sort((a, b) => a.localeCompare(b, "en"))
+      .join("\n");
   }
 
   /** Runs a script, and shows its last value. Throws ScriptError, ScriptSyntaxError or Quit. */
-  async run(text: string): Promise<void> {
+  async run(text: string, { showsResult = true } = {}): Promise<void> {
     const value = (await this.tryShellCommand(text)) ?? (await this.runner.run(parseScript(text)));
-    if (value !== undefined) await this.process.stdout.write(`${await this.formatValue(value)}\n`);
+    if (value instanceof MongoshCursor) this.lastCursor = value;
+    if (showsResult && value !== undefined) await this.process.stdout.write(`${await this.formatValue(value)}\n`);
   }
 
   private async printError(error: unknown): Promise<void> {
@@ -164,9 +170,9 @@ class Mongosh implements ShellServer {
   }
 
   /** Runs a script and returns the exit code. */
-  async runReportingErrors(text: string): Promise<number> {
+  async runReportingErrors(text: string, { showsResult = true } = {}): Promise<number> {
     try {
-      await this.run(text);
+      await this.run(text, { showsResult });
       return 0;
     } catch (error) {
       await this.printError(error);
@@ -210,8 +216,9 @@ async function runShell(process: Process, options: MongoshOptions, client: Mongo
     ...options.scripts,
     ...options.files.map((path) => Buffer.from(process.files.read(path)).toString()),
   ];
-  for (const script of scripts) {
-    const code = await shell.runReportingErrors(script);
+  for (const [index, script] of scripts.entries()) {
+    // Only the last `--eval` prints its value.
+    const code = await shell.runReportingErrors(script, { showsResult: index === options.scripts.length - 1 });
     if (code !== 0) return code;
   }
   if (scripts.length > 0) return 0;

@@ -11,6 +11,7 @@ const ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\
 const SPECIAL_TYPE_FORMATTERS: Readonly<Record<string, (inner: ScriptValue) => string>> = {
   $oid: (inner) => `ObjectId('${String(inner)}')`,
   $date: (inner) => `ISODate('${String(inner)}')`,
+  $numberInt: (inner) => `Int32(${String(inner)})`,
   $numberLong: (inner) => `Long('${String(inner)}')`,
   $timestamp: (inner) => `Timestamp(${formatValue(inner)})`,
 };
@@ -40,7 +41,9 @@ const atom = (text: string): LaidOutValue => ({ text, tailDepth: 0 });
 function layOut(value: ScriptValue, depth: number): LaidOutValue {
   countWork(STEPS_PER_ITEM + (typeof value === "string" ? value.length : 0));
   if (typeof value === "string") return atom(quoted(value));
-  if (typeof value === "function" || value instanceof ScriptObject) return atom("[Function]");
+  if (typeof value === "function") return atom("[Function]");
+  if (value instanceof ScriptObject) return atom(value.text());
+  if (Object.is(value, -0)) return atom("-0");
   if (typeof value !== "object" || value === null) return atom(String(value));
   const specialType = isDocument(value) && extendedJsonType(value);
   if (specialType) return atom(SPECIAL_TYPE_FORMATTERS[specialType](Object.values(value)[0]));

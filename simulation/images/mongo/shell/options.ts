@@ -23,9 +23,12 @@ export interface MongoshOptions {
 }
 
 const FLAGS_WITH_VALUE =
-  /^(?:-[hupf]|--(?:host|port|eval|username|password|authenticationDatabase|authenticationMechanism|file|tls[A-Za-z]*(?:File|Password)|apiVersion))$/;
+  /^(?:-[hupf]|--(?:host|port|eval|username|password|authenticationDatabase|authenticationMechanism|file|(?:tls|ssl)[A-Za-z]*(?:File|Password|Protocols|Selector)|gssapi\w+|apiVersion))$/;
 
 const SIMULATED_FLAGS = /^(?:-[hf]|--(?:host|port|eval|file|quiet|norc|version|help))$/;
+
+/** The options of a connection string that could change a result. */
+const UNSIMULATED_URL_OPTION = /^(?:w=(?!1$)|readPreference=(?!primary)|readConcernLevel=(?!local))/i;
 
 const CONNECTION_STRING =
   /^mongodb(?<srv>\+srv)?:\/\/(?<credentials>[^@/]*@)?(?<hosts>[^/?]*)(?:\/(?<db>[^?]*))?(?:\?(?<query>.*))?$/;
@@ -40,6 +43,7 @@ function splitArguments(args: readonly string[]): { flags: Map<string, string[]>
   const operands: string[] = [];
   const remaining = args.slice(1).values();
   for (const arg of remaining) {
+    if (arg === "") continue;
     if (!arg.startsWith("-")) {
       operands.push(arg);
       continue;
@@ -61,10 +65,12 @@ function withPort(host: string, portFlag: string | undefined): string {
 export function readMongoshOptions(args: readonly string[]): MongoshOptions {
   const { flags, operands } = splitArguments(args);
   const valuesOf = (...names: readonly string[]): string[] => names.flatMap((name) => flags.get(name) ?? []);
-  const isScriptFile = (operand: string): boolean => operand.endsWith(".js");
+  // Only the first operand can be an address.
+  const isScriptFile = (operand: string, index: number): boolean =>
+    index > 0 || /^(?!mongodb.*:\/\/).*\.(?:js|mongodb)$/.test(operand);
 
   // The address is a connection string, a host with an optional database, or only a database.
-  const address = operands.find((operand) => !isScriptFile(operand)) ?? "";
+  const address = operands.find((operand, index) => !isScriptFile(operand, index)) ?? "";
   const url = CONNECTION_STRING.exec(address)?.groups;
   const target = url ?? HOST_AND_DATABASE.exec(address)?.groups ?? { hosts: "", db: address };
   const hostFlag = HOST_FLAG.exec(valuesOf("--host", "-h").at(-1) ?? "")?.groups;
@@ -79,6 +85,7 @@ export function readMongoshOptions(args: readonly string[]): MongoshOptions {
 
   const ignoredOptions = [...flags.keys()].filter((name) => !SIMULATED_FLAGS.test(name));
   if (url?.credentials) ignoredOptions.push("the user and password");
+  ignoredOptions.push(...query.split("&").filter((option) => UNSIMULATED_URL_OPTION.test(option)));
   if (usesTls) ignoredOptions.push("TLS");
   return {
     hosts,

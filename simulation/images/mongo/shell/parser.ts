@@ -2,9 +2,15 @@
  * A recursive descent parser for the JavaScript subset that mongosh scripts use. Scripts are interpreted by run.ts, and
  * never passed to Node.
  */
-import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
-import { type MongoshToken, ScriptSyntaxError, tokenize, unescapeString } from "./tokens.js";
-import type { ScriptNode, ScriptStatement } from "./tree.js";
+import {
+  hasOpenBrackets,
+  type MongoshToken,
+  ScriptSyntaxError,
+  tokenize,
+  UnsupportedSyntaxError,
+  unescapeString,
+} from "./tokens.js";
+import type { DeclarationKeyword, ScriptNode, ScriptStatement } from "./tree.js";
 
 /** The binary operators, from the lowest precedence to the highest. */
 const PRECEDENCE_LEVELS = [
@@ -24,7 +30,7 @@ const LITERALS: Readonly<Record<string, boolean | null | undefined>> = {
 };
 /** Keywords of unsupported language features. */
 const UNSUPPORTED_KEYWORDS =
-  /^(?:do|break|continue|switch|class|async|await|yield|import|export|delete|void|instanceof)$/;
+  /^(?:do|break|continue|switch|class|async|await|yield|import|export|delete|void|instanceof|in|finally|this|with|arguments)$/;
 /** The maximum nesting depth of expressions. */
 const MAX_DEPTH = 100;
 
@@ -47,12 +53,11 @@ class MongoshParser {
   }
   private fail(): never {
     const { kind, text } = this.token;
-    throw new ScriptSyntaxError(
-      UNSUPPORTED_KEYWORDS.test(text) || text === "/"
-        ? notSimulatedMessage(`'${text}' in scripts`)
-        : `Unexpected token: ${text}`,
-      kind === "end",
-    );
+    if (kind === "name" && UNSUPPORTED_KEYWORDS.test(text)) throw new UnsupportedSyntaxError(`'${text}' in scripts`);
+    // An operator or an opening bracket can belong to JavaScript that this parser lacks, such as a regular expression.
+    if (kind === "template" || (kind === "sign" && !")]};:".includes(text)))
+      throw new UnsupportedSyntaxError(`'${text}' at this place is a syntax error, or`);
+    throw new ScriptSyntaxError(`Unexpected token: ${text}`, kind === "end");
   }
   private expect(text: string): void {
     if (!this.accept(text)) this.fail();
@@ -70,6 +75,12 @@ class MongoshParser {
     return statements;
   }
 
+  /** Parses what is embedded in a template literal. */
+  parseOnlyExpression(): ScriptNode {
+    const node = this.parseExpression();
+    return this.token.kind === "end" ? node : this.fail();
+  }
+
   private parseBlock(): ScriptStatement {
     const body: ScriptStatement[] = [];
     this.expect("{");
@@ -80,6 +91,7 @@ class MongoshParser {
   }
 
   private parseStatement(): ScriptStatement {
+    if (this.accept(";")) return { kind: "block", body: [] };
     if (this.isAt("{")) return this.parseBlock();
     if (this.accept("if")) {
       const test = this.parseParenthesized();
@@ -90,6 +102,8 @@ class MongoshParser {
     if (this.accept("while")) return { kind: "while", test: this.parseParenthesized(), body: this.parseStatement() };
     if (this.accept("for")) return this.parseFor();
     if (this.accept("try")) return this.parseTry();
+    if (this.accept("function"))
+      return { kind: "declare", keyword: "function", name: this.expectName(), value: this.parseParametersAndBody() };
 
     const statement = this.parseSimpleStatement();
     // A statement ends at a semicolon, a closing brace or a line break.
@@ -110,40 +124,46 @@ class MongoshParser {
   /** Parses `for (const item of items)` or a C-style for loop. */
   private parseFor(): ScriptStatement {
     this.expect("(");
-    const [_declarationKeyword, name, afterName] = this.tokens.slice(this.position, this.position + 3);
+    const afterName = this.tokens[this.position + 2];
     if (afterName?.kind === "name" && afterName.text === "of") {
-      this.position += 3;
+      const keyword = this.acceptDeclaration() ?? this.fail();
+      const name = this.expectName();
+      this.expect("of");
       const list = this.parseExpression();
       this.expect(")");
-      return { kind: "each", name: name.text, list, body: this.parseStatement() };
+      return { kind: "each", keyword, name, list, body: this.parseStatement() };
     }
-    const initializer = this.parseSimpleStatement();
-    this.expect(";");
-    const test = this.parseExpression();
-    this.expect(";");
-    const step = this.parseExpression();
-    this.expect(")");
+    const initializer = this.parseForClause(() => this.parseSimpleStatement(), ";");
+    const test = this.parseForClause(() => this.parseExpression(), ";");
+    const step = this.parseForClause(() => this.parseExpression(), ")");
     return { kind: "block", body: [initializer, { kind: "while", test, step, body: this.parseStatement() }] };
   }
 
+  private parseForClause<Clause>(parse: () => Clause, end: string): Clause {
+    const clause = this.isAt(end) ? undefined : parse();
+    if (!clause || this.isAt("of")) throw new UnsupportedSyntaxError("this form of 'for'");
+    this.expect(end);
+    return clause;
+  }
+
+  private acceptDeclaration(): DeclarationKeyword | undefined {
+    return (["var", "let", "const"] as const).find((keyword) => this.accept(keyword));
+  }
+
   private parseSimpleStatement(): ScriptStatement {
-    if (this.accept("var") || this.accept("let") || this.accept("const")) {
+    const keyword = this.acceptDeclaration();
+    if (keyword) {
       const name = this.expectName();
-      return {
-        kind: "declare",
-        name,
-        value: this.accept("=") ? this.parseExpression() : { kind: "value", value: undefined },
-      };
-    }
-    if (this.isAt("function") && this.tokens[this.position + 1]?.kind === "name") {
-      this.position++;
-      return { kind: "declare", name: this.expectName(), value: this.parseParametersAndBody() };
+      return { kind: "declare", keyword, name, ...(this.accept("=") ? { value: this.parseExpression() } : {}) };
     }
     if (this.accept("throw")) return { kind: "throw", value: this.parseExpression() };
     if (!this.accept("return")) return { kind: "expression", value: this.parseExpression() };
     return {
       kind: "return",
-      value: this.isAt(";") || this.isAt("}") ? { kind: "value", value: undefined } : this.parseExpression(),
+      value:
+        this.isAt(";") || this.isAt("}") || this.token.startsLine
+          ? { kind: "value", value: undefined }
+          : this.parseExpression(),
     };
   }
 
@@ -176,15 +196,18 @@ class MongoshParser {
   }
 
   /**
-   * Parses an arrow function, if one starts here. It is recognized by a `=>` after the current name or after the next
-   * `)`. Otherwise consumes nothing and returns undefined.
+   * Parses an arrow function, if one starts here. It is recognized by a `=>` after the current name or after a list of
+   * names. Otherwise consumes nothing and returns undefined.
    */
   private tryParseArrow(): ScriptNode | undefined {
-    const end = this.isAt("(")
-      ? this.tokens.findIndex(({ kind, text }, i) => i >= this.position && kind === "sign" && text === ")")
-      : this.position;
+    let end = this.position;
+    if (this.isAt("(")) {
+      do end++;
+      while (this.tokens[end]?.kind === "name" || this.tokens[end]?.text === ",");
+      if (this.tokens[end]?.text !== ")") return undefined;
+    }
     const next = this.tokens[end + 1];
-    if (end < 0 || next?.kind !== "sign" || next.text !== "=>") return undefined;
+    if (next?.kind !== "sign" || next.text !== "=>") return undefined;
     const names = this.isAt("(") ? this.parseParameters() : [this.expectName()];
     this.expect("=>");
     return this.functionNode(
@@ -233,8 +256,7 @@ class MongoshParser {
     if (this.accept("!")) return { kind: "not", of: this.parseUnary() };
     if (this.accept("-")) return { kind: "minus", of: this.parseUnary() };
     if (this.accept("typeof")) return { kind: "typeof", of: this.parseUnary() };
-    // `new` is ignored, so a constructor is called like a function.
-    this.accept("new");
+    let isNew = this.accept("new");
     let node = this.parsePrimary();
     // Apply the member accesses and calls that follow.
     for (;;) {
@@ -249,8 +271,10 @@ class MongoshParser {
       else if (this.accept("[")) {
         node = { kind: "member", operand: node, name: this.parseExpression() };
         this.expect("]");
-      } else if (this.accept("(")) node = { kind: "call", callee: node, args: this.parseExpressionList(")") };
-      else return node;
+      } else if (this.accept("(")) {
+        node = { kind: "call", isNew, callee: node, args: this.parseExpressionList(")") };
+        isNew = false;
+      } else return isNew ? { kind: "call", isNew, callee: node, args: [] } : node;
     }
   }
 
@@ -266,12 +290,19 @@ class MongoshParser {
   private parsePrimary(): ScriptNode {
     const { kind, text } = this.token;
     if (this.isAt("(")) return this.parseParenthesized();
-    if (kind === "end" || UNSUPPORTED_KEYWORDS.test(text)) return this.fail();
+    if (kind === "end" || (kind === "name" && UNSUPPORTED_KEYWORDS.test(text))) return this.fail();
     this.position++;
-    if (kind === "number") return { kind: "value", value: Number(text) };
+    if (kind === "number")
+      return {
+        kind: "value",
+        value: /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : Number(text.replaceAll("_", "")),
+      };
     if (kind === "text") return { kind: "value", value: text };
     if (kind === "template") return parseTemplate(text);
-    if (kind === "name" && text === "function") return this.parseParametersAndBody();
+    if (kind === "name" && text === "function") {
+      if (this.token.kind === "name") throw new UnsupportedSyntaxError("a named function expression");
+      return this.parseParametersAndBody();
+    }
     if (kind === "name")
       return Object.hasOwn(LITERALS, text) ? { kind: "value", value: LITERALS[text] } : { kind: "name", name: text };
     if (text === "[") return { kind: "list", items: this.parseExpressionList("]") };
@@ -295,17 +326,27 @@ class MongoshParser {
 
 /** Parses a template literal into a chain of `+`. After the split, the odd parts are the embedded expressions. */
 function parseTemplate(text: string): ScriptNode {
+  // The split cannot handle an escaped or nested brace.
+  if (/\\\$\{|\$\{[^{}]*\{/.test(text)) throw new UnsupportedSyntaxError("a nested brace in a template");
   const parts = text
+    .replaceAll("\r\n", "\n")
     .split(/\$\{([^}]*)\}/)
     .map(
       (part, i): ScriptNode =>
         i % 2 === 0
           ? { kind: "value", value: unescapeString(part) }
-          : new MongoshParser(tokenize(part)).parseExpression(),
+          : new MongoshParser(tokenize(part)).parseOnlyExpression(),
     );
   return parts.reduce((left, right) => ({ kind: "binary", operator: "+", left, right }));
 }
 
 /** Parses a mongosh script. Throws ScriptSyntaxError. */
-export const parseScript = (text: string): readonly ScriptStatement[] =>
-  new MongoshParser(tokenize(text)).parseStatements();
+export function parseScript(text: string): readonly ScriptStatement[] {
+  try {
+    return new MongoshParser(tokenize(text)).parseStatements();
+  } catch (error) {
+    if (!(error instanceof UnsupportedSyntaxError)) throw error;
+    // The remaining lines of a refused statement must not run as statements of their own.
+    throw new ScriptSyntaxError(error.message, hasOpenBrackets(text));
+  }
+}

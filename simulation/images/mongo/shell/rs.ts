@@ -1,5 +1,5 @@
 import { isDocument, type MongoDocument } from "../values.js";
-import { asDocument, ShellObject, type ShellServer } from "./object.js";
+import { allowSecondaryReads, asDocument, ShellObject, type ShellServer, setSlaveOk } from "./object.js";
 import { type MongoshFunction, ScriptError, type ScriptValue } from "./values.js";
 
 const DEFAULT_STEP_DOWN_SECONDS = 60;
@@ -26,7 +26,7 @@ export class ReplicaSetHelper extends ShellObject {
     const version = Number((await this.config()).version) + 1;
     return this.adminCommand({
       replSetReconfig: { ...asDocument(config), version },
-      ...(asDocument(options).force === true ? { force: true } : {}),
+      ...asDocument(options),
     });
   };
 
@@ -65,19 +65,26 @@ export class ReplicaSetHelper extends ShellObject {
     });
 
   protected readonly methods: Readonly<Record<string, MongoshFunction>> = {
-    add: (member, isArbiter) => this.add(member, isArbiter === true),
+    add: (member, isArbiter) => this.add(member, Boolean(isArbiter)),
     addArb: (member) => this.add(member, true),
     conf: this.config,
     config: this.config,
     hello: () => this.adminCommand({ hello: 1 }),
-    initiate: (config) => this.adminCommand({ replSetInitiate: asDocument(config) }),
+    // Many scripts pass `{ force: true }` here, which the real shells ignore.
+    initiate: (config, _ignored) => this.adminCommand({ replSetInitiate: asDocument(config) }),
     isMaster: () => this.adminCommand({ isMaster: 1 }),
     reconfig: this.reconfigure,
     remove: this.remove,
-    // `secondaryOk` and `slaveOk` do nothing, because every simulated member already serves reads.
-    secondaryOk: () => undefined,
-    slaveOk: () => undefined,
+    secondaryOk: allowSecondaryReads,
+    slaveOk: (isAllowed) =>
+      setSlaveOk(this.server, isAllowed, new ScriptError("TypeError", "rs.slaveOk is not a function")),
     status: () => this.adminCommand({ replSetGetStatus: 1 }),
-    stepDown: (seconds) => this.adminCommand({ replSetStepDown: (seconds ?? DEFAULT_STEP_DOWN_SECONDS) as number }),
+    stepDown: (seconds, catchUpSeconds) =>
+      this.adminCommand(
+        asDocument({
+          replSetStepDown: seconds ?? DEFAULT_STEP_DOWN_SECONDS,
+          ...(catchUpSeconds === undefined ? {} : { secondaryCatchUpPeriodSecs: catchUpSeconds }),
+        }),
+      ),
   };
 }

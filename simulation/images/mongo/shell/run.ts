@@ -1,17 +1,20 @@
 /** Interprets the syntax tree of a mongosh script. */
-import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
+import { isNotSimulatedError } from "../../../kernel/unsimulated.js";
 import { isDocument } from "../values.js";
+import { getMember, setMember } from "./members.js";
+import { ScriptScope, UNKNOWN_VALUE } from "./scope.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
 import {
-  getMember,
   isTruthy,
   MAX_LENGTH,
+  notSimulated,
   numberOf,
   OPERATORS,
   requireFunction,
   ScriptError,
-  ScriptObject,
+  ScriptErrorObject,
   type ScriptValue,
+  specialTypeOf,
   valueToString,
 } from "./values.js";
 
@@ -20,16 +23,12 @@ interface ReturnedValue {
   readonly value: ScriptValue;
 }
 
-/**
- * Variables by name. An inner scope is a copy of the map, and values are boxed so that assignments reach all copies.
- */
-type Scope = Map<string, { value: ScriptValue }>;
-
 type StatementOfKind<Kind extends ScriptStatement["kind"]> = ScriptStatement & { readonly kind: Kind };
 
 /** Receives the value of each expression statement. */
 type ScriptValueListener = (value: ScriptValue) => void;
 
+const CONSTRUCTORS = ["Date", "Error", "ISODate", "NumberInt", "NumberLong", "ObjectId"];
 const MAX_CALL_DEPTH = 500;
 
 function checkLength(value: ScriptValue): ScriptValue {
@@ -39,21 +38,28 @@ function checkLength(value: ScriptValue): ScriptValue {
 }
 
 /** Wraps the value of a `throw` statement. */
-function toThrownError(value: ScriptValue): ScriptError {
-  const message = isDocument(value) && "message" in value ? value.message : value;
-  return new ScriptError("Uncaught", valueToString(message), isDocument(value) ? value : {});
+class ThrownValue extends ScriptError {
+  constructor(readonly value: ScriptValue) {
+    super("Uncaught", valueToString(isDocument(value) && "message" in value ? value.message : value));
+  }
+}
+
+interface ScriptHost {
+  /** Yields to the event loop during long loops. */
+  turn(): Promise<void> | undefined;
+  /** A script's `catch` must not hide that something was not simulated. */
+  onCaughtRefusal(error: ScriptError): Promise<void>;
 }
 
 export class ScriptRunner {
-  private readonly globals: Scope;
+  readonly globals = new ScriptScope("function");
   private callDepth = 0;
 
-  /** `turn` yields to the event loop during long loops. */
   constructor(
-    globals: Readonly<Record<string, ScriptValue>>,
-    private readonly turn: () => Promise<void> | undefined,
+    private readonly builtIns: Readonly<Record<string, ScriptValue>>,
+    private readonly host: ScriptHost,
   ) {
-    this.globals = new Map(Object.entries(globals).map(([name, value]) => [name, { value }]));
+    for (const [name, value] of Object.entries(builtIns)) this.globals.declare("var", name, value);
   }
 
   /** Runs statements, and returns the value of the last expression. Throws ScriptError. */
@@ -62,27 +68,40 @@ export class ScriptRunner {
     const onValue = (value: ScriptValue): void => {
       last = value;
     };
-    for (const statement of statements) {
-      const returned = await this.execute(statement, this.globals, onValue);
-      if (returned) break;
-    }
+    this.globals.hoistVariables(statements);
+    await this.executeAll(statements, this.globals, onValue);
     return last;
+  }
+
+  private async executeAll(
+    statements: readonly ScriptStatement[],
+    scope: ScriptScope,
+    onValue: ScriptValueListener,
+  ): Promise<ReturnedValue | undefined> {
+    // A function can be called above its declaration.
+    for (const statement of statements) {
+      if (statement.kind === "declare" && statement.keyword === "function") await this.execute(statement, scope);
+    }
+    for (const statement of statements) {
+      const returned = await this.execute(statement, scope, onValue);
+      if (returned) return returned;
+    }
+    return undefined;
   }
 
   /** Executes a statement. Returns a result only if a `return` was reached. */
   private async execute(
     statement: ScriptStatement,
-    scope: Scope,
+    scope: ScriptScope,
     onValue: ScriptValueListener = () => {},
   ): Promise<ReturnedValue | undefined> {
-    await this.turn();
+    await this.host.turn();
     switch (statement.kind) {
       case "expression":
         onValue(await this.evaluate(statement.value, scope));
         return undefined;
       case "declare":
-        scope.set(statement.name, { value: await this.evaluate(statement.value, scope) });
-        return undefined;
+        return this.executeDeclaration(statement, scope);
       case "if": {
         const next = isTruthy(await this.evaluate(statement.test, scope)) ? statement.consequent : statement.alternate;
         return next && this.execute(next, scope, onValue);
@@ -92,15 +111,13 @@ export class ScriptRunner {
       case "each":
         return this.executeForOf(statement, scope, onValue);
       case "block":
-        for (const inner of statement.body) {
-          const returned = await this.execute(inner, scope, onValue);
-          if (returned) return returned;
-        }
-        return undefined;
+        return this.executeAll(statement.body, new ScriptScope("block", scope), onValue);
       case "return":
         return { value: await this.evaluate(statement.value, scope) };
-      case "throw":
-        throw toThrownError(await this.evaluate(statement.value, scope));
+      case "throw": {
+        const value = await this.evaluate(statement.value, scope);
+        throw value instanceof ScriptErrorObject ? value.error : new ThrownValue(value);
+      }
       case "finally":
         return this.executeTryFinally(statement, scope, onValue);
       case "try":
@@ -108,28 +125,49 @@ export class ScriptRunner {
     }
   }
 
+  private async executeDeclaration(
+    { keyword, name, value }: StatementOfKind<"declare">,
+    scope: ScriptScope,
+  ): Promise<undefined> {
+    if (!value && keyword === "var") return;
+    try {
+      scope.declare(keyword, name, value && (await this.evaluate(value, scope)));
+    } catch (error) {
+      // Piped input continues after an error, and must not go on with a wrong value.
+      if (error instanceof ScriptError && isNotSimulatedError(error.message))
+        scope.declare(keyword, name, UNKNOWN_VALUE);
+      throw error;
+    }
+  }
+
   private async executeWhile(
     statement: StatementOfKind<"while">,
-    scope: Scope,
+    scope: ScriptScope,
     onValue: ScriptValueListener,
   ): Promise<ReturnedValue | undefined> {
-    while (isTruthy(await this.evaluate(statement.test, scope))) {
-      const returned = await this.execute(statement.body, scope, onValue);
+    let iteration = scope;
+    while (isTruthy(await this.evaluate(statement.test, iteration))) {
+      const returned = await this.execute(statement.body, iteration, onValue);
       if (returned) return returned;
-      if (statement.step) await this.evaluate(statement.step, scope);
+      if (!statement.step) continue;
+      // Each iteration of a `for` loop has its own `let` variables, which closures keep.
+      iteration = iteration.copy();
+      await this.evaluate(statement.step, iteration);
     }
     return undefined;
   }
 
   private async executeForOf(
     statement: StatementOfKind<"each">,
-    scope: Scope,
+    scope: ScriptScope,
     onValue: ScriptValueListener,
   ): Promise<ReturnedValue | undefined> {
     const list = await this.evaluate(statement.list, scope);
-    if (!Array.isArray(list)) throw new ScriptError("TypeError", "the value after 'of' is not iterable");
+    if (!Array.isArray(list)) throw notSimulated("a loop over a value that is not an array");
     for (const value of list as readonly ScriptValue[]) {
-      const returned = await this.execute(statement.body, new Map(scope).set(statement.name, { value }), onValue);
+      const iteration = new ScriptScope("block", scope);
+      iteration.declare(statement.keyword, statement.name, value);
+      const returned = await this.execute(statement.body, iteration, onValue);
       if (returned) return returned;
     }
     return undefined;
@@ -137,7 +175,7 @@ export class ScriptRunner {
 
   private async executeTryFinally(
     statement: StatementOfKind<"finally">,
-    scope: Scope,
+    scope: ScriptScope,
     onValue: ScriptValueListener,
   ): Promise<ReturnedValue | undefined> {
     const outcome = await this.execute(statement.body, scope, onValue).catch((error: unknown) => {
@@ -153,38 +191,33 @@ export class ScriptRunner {
 
   private async executeTryCatch(
     statement: StatementOfKind<"try">,
-    scope: Scope,
+    scope: ScriptScope,
     onValue: ScriptValueListener,
   ): Promise<ReturnedValue | undefined> {
     try {
       return await this.execute(statement.body, scope, onValue);
     } catch (error) {
       if (!(error instanceof ScriptError)) throw error;
+      if (isNotSimulatedError(error.message)) await this.host.onCaughtRefusal(error);
+      const inner = new ScriptScope("block", scope);
       if (statement.name !== undefined)
-        scope.set(statement.name, { value: { message: error.message, ...error.properties } });
-      return this.execute(statement.catchBody, scope, onValue);
+        inner.declare("let", statement.name, error instanceof ThrownValue ? error.value : new ScriptErrorObject(error));
+      return this.execute(statement.catchBody, inner, onValue);
     }
   }
 
-  private readVariable(name: string, scope: Scope): ScriptValue {
-    const variable = scope.get(name) ?? this.globals.get(name);
-    if (variable) return variable.value;
-    const message = REAL_GLOBALS.test(name) ? notSimulatedMessage(name) : `${name} is not defined`;
-    throw new ScriptError("ReferenceError", message);
-  }
-
-  private evaluateAll = async (nodes: readonly ScriptNode[], scope: Scope): Promise<ScriptValue[]> => {
+  private evaluateAll = async (nodes: readonly ScriptNode[], scope: ScriptScope): Promise<ScriptValue[]> => {
     const values: ScriptValue[] = [];
     for (const node of nodes) values.push(await this.evaluate(node, scope));
     return values;
   };
 
-  private async evaluate(node: ScriptNode, scope: Scope): Promise<ScriptValue> {
+  private async evaluate(node: ScriptNode, scope: ScriptScope): Promise<ScriptValue> {
     switch (node.kind) {
       case "value":
         return node.value;
       case "name":
-        return this.readVariable(node.name, scope);
+        return scope.read(node.name);
       case "list":
         return this.evaluateAll(node.items, scope);
       case "object": {
@@ -192,25 +225,24 @@ export class ScriptRunner {
           node.entries.map(([, value]) => value),
           scope,
         );
-        return Object.fromEntries(node.entries.map(([name], i) => [name, values[i]]));
+        const object = Object.fromEntries(node.entries.map(([name], i) => [name, values[i]]));
+        // mockube would mistake such an object for a date or an ObjectId.
+        if (specialTypeOf(object)) throw notSimulated(`the field name ${specialTypeOf(object)}`);
+        return object;
       }
       case "member": {
         const object = await this.evaluate(node.operand, scope);
         if (node.isOptional && (object === null || object === undefined)) return undefined;
         return getMember(object, valueToString(await this.evaluate(node.name, scope)));
       }
-      case "call": {
-        const callee = await this.evaluate(node.callee, scope);
-        const call = requireFunction(callee, describeCallee(node.callee));
-        const args = await this.evaluateAll(node.args, scope);
-        return checkLength(await call(...args));
-      }
+      case "call":
+        return this.evaluateCall(node, scope);
       case "not":
         return !isTruthy(await this.evaluate(node.of, scope));
       case "minus":
         return -numberOf(await this.evaluate(node.of, scope));
       case "typeof": {
-        const isUndeclared = node.of.kind === "name" && !scope.has(node.of.name) && !this.globals.has(node.of.name);
+        const isUndeclared = node.of.kind === "name" && !scope.has(node.of.name);
         return isUndeclared ? "undefined" : typeof (await this.evaluate(node.of, scope));
       }
       case "binary":
@@ -226,10 +258,9 @@ export class ScriptRunner {
       }
       case "function":
         return async (...args) => {
-          const inner: Scope = new Map([
-            ...scope,
-            ...node.params.map((name, i) => [name, { value: args[i] }] as const),
-          ]);
+          const inner = new ScriptScope("function", scope);
+          inner.hoistVariables([node.body]);
+          for (const [i, name] of node.params.entries()) inner.declare("var", name, args[i]);
           if (this.callDepth >= MAX_CALL_DEPTH) throw new ScriptError("RangeError", "Maximum call stack size exceeded");
           this.callDepth++;
           const returned = await this.execute(node.body, inner).finally(() => this.callDepth--);
@@ -238,9 +269,20 @@ export class ScriptRunner {
     }
   }
 
+  private async evaluateCall(node: ScriptNode & { readonly kind: "call" }, scope: ScriptScope): Promise<ScriptValue> {
+    const callee = await this.evaluate(node.callee, scope);
+    const call = requireFunction(callee, describeCallee(node.callee));
+    const args = await this.evaluateAll(node.args, scope);
+    // Without `new`, `Date` returns the current time as a string. The other constructors do not need `new`.
+    if (call === this.builtIns.Date && !node.isNew) return valueToString(await call());
+    if (node.isNew && !CONSTRUCTORS.some((name) => call === this.builtIns[name]))
+      throw notSimulated(`new ${describeCallee(node.callee)}()`);
+    return checkLength(await call(...args));
+  }
+
   private async evaluateBinary(
     { operator, left, right }: ScriptNode & { readonly kind: "binary" },
-    scope: Scope,
+    scope: ScriptScope,
   ): Promise<ScriptValue> {
     const first = await this.evaluate(left, scope);
     if (operator === "&&") return isTruthy(first) ? this.evaluate(right, scope) : first;
@@ -249,30 +291,14 @@ export class ScriptRunner {
     return checkLength(OPERATORS[operator](first, await this.evaluate(right, scope)));
   }
 
-  private async assign(target: ScriptNode, value: ScriptValue, scope: Scope): Promise<ScriptValue> {
+  private async assign(target: ScriptNode, value: ScriptValue, scope: ScriptScope): Promise<ScriptValue> {
     if (target.kind === "member") {
       const object = await this.evaluate(target.operand, scope);
-      if (typeof object !== "object" || object === null || object instanceof ScriptObject)
-        throw new ScriptError("TypeError", "Cannot set properties of this value");
-      // Use defineProperty, because assigning to `__proto__` would change the object's prototype.
-      Object.defineProperty(object, valueToString(await this.evaluate(target.name, scope)), {
-        value,
-        writable: true,
-        enumerable: true,
-        configurable: true,
-      });
-    } else if (target.kind === "name") {
-      const variable = scope.get(target.name) ?? this.globals.get(target.name);
-      if (variable) variable.value = value;
-      else this.globals.set(target.name, { value });
-    }
+      setMember(object, valueToString(await this.evaluate(target.name, scope)), value);
+    } else if (target.kind === "name") scope.assign(target.name, value);
     return value;
   }
 }
-
-/** Globals of the real mongosh, which are reported as unsimulated rather than undefined. */
-const REAL_GLOBALS =
-  /^(?:sh|help|it|cls|load|use|show|config|connect|process|require|version|passwordPrompt|parseInt|parseFloat|Mongo|Math|Array|Boolean|Map|Set|RegExp|Promise|UUID|BinData|Timestamp|NumberDecimal|Decimal128|Long|Int32|Double)$/;
 
 /** Formats an expression such as `db.users.fnd` for an error message. */
 function describeCallee(node: ScriptNode): string {

@@ -6,7 +6,12 @@ export type ScriptNode =
   | { readonly kind: "object"; readonly entries: readonly (readonly [name: string, value: ScriptNode])[] }
   /** A property access: `of.name` or `of[name]`. With `isOptional`, it is `of?.name`. */
   | { readonly kind: "member"; readonly operand: ScriptNode; readonly name: ScriptNode; readonly isOptional?: boolean }
-  | { readonly kind: "call"; readonly callee: ScriptNode; readonly args: readonly ScriptNode[] }
+  | {
+      readonly kind: "call";
+      readonly isNew: boolean;
+      readonly callee: ScriptNode;
+      readonly args: readonly ScriptNode[];
+    }
   | { readonly kind: "not" | "minus" | "typeof"; readonly of: ScriptNode }
   | { readonly kind: "binary"; readonly operator: string; readonly left: ScriptNode; readonly right: ScriptNode }
   /** `test ? yes : no`. */
@@ -22,9 +27,16 @@ export type ScriptNode =
   /** A function, whose parameters are `params`. */
   | { readonly kind: "function"; readonly params: readonly string[]; readonly body: ScriptStatement };
 
+export type DeclarationKeyword = "var" | "let" | "const" | "function";
+
 export type ScriptStatement =
   | { readonly kind: "expression"; readonly value: ScriptNode }
-  | { readonly kind: "declare"; readonly name: string; readonly value: ScriptNode }
+  | {
+      readonly kind: "declare";
+      readonly keyword: DeclarationKeyword;
+      readonly name: string;
+      readonly value?: ScriptNode;
+    }
   | {
       readonly kind: "if";
       readonly test: ScriptNode;
@@ -34,7 +46,13 @@ export type ScriptStatement =
   /** A `while` loop or a C-style `for` loop, whose `step` expression runs after each iteration. */
   | { readonly kind: "while"; readonly test: ScriptNode; readonly body: ScriptStatement; readonly step?: ScriptNode }
   /** `for (const name of list) body`. */
-  | { readonly kind: "each"; readonly name: string; readonly list: ScriptNode; readonly body: ScriptStatement }
+  | {
+      readonly kind: "each";
+      readonly keyword: DeclarationKeyword;
+      readonly name: string;
+      readonly list: ScriptNode;
+      readonly body: ScriptStatement;
+    }
   | { readonly kind: "block"; readonly body: readonly ScriptStatement[] }
   /** `try { body } catch (name) { otherwise }`. */
   | {

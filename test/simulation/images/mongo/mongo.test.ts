@@ -141,6 +141,9 @@ describe("mongo: a replica set", () => {
     expect(await script(second, "rs.conf().members.map(m => [m._id, m.host, m.priority].join(' ')).join()")).toBe(
       "0 10.244.1.2:27017 1,1 10.244.1.3:27017 1,2 10.244.1.4:27017 0",
     );
+    expect(await script(first, "db.hello().passives")).toBe("[ '10.244.1.4:27017' ]");
+    expect(await script(first, "db.c.insertOne({}, { writeConcern: { w: 3 } }).acknowledged")).toBe("true");
+    expect(await script(first, "db.c.insertOne({}, { writeConcern: { w: 4 } })")).toContain("not simulated");
     expect(await script(second, "rs.add('10.244.1.9')")).toMatch(
       /^MongoServerError\[NotWritablePrimary\]: New config is rejected/,
     );
@@ -211,6 +214,9 @@ describe("mongo: a replica set", () => {
   });
 });
 
+const NO_CONSTRUCTOR =
+  "MongoshUnimplementedError: the property 'constructor' is not simulated by mockube: run a real server (see docs/what-runs.md)";
+
 /** Scripts, and what mongosh prints. */
 const CASES: Readonly<Record<string, string>> = {
   "db.users.insertMany([{ _id: 1, name: 'Ann', age: 40 }, { _id: 2, name: \"Bob\", age: 30, tags: ['a', 'b'] }])":
@@ -230,14 +236,14 @@ const CASES: Readonly<Record<string, string>> = {
     "MongoshUnimplementedError: test.users.aggregate() is not simulated by mockube: run a real server (see docs/what-runs.md)",
   "db.createUser({ user: 'a' })":
     "MongoshUnimplementedError: db.createUser() is not simulated by mockube: run a real server (see docs/what-runs.md)",
-  "db.getMongo().setSlaveOk(); db.getMongo().getDB('shop').getName()": "shop",
+  "db.getMongo().setSecondaryOk(); db.getMongo().getDB('shop').getName()": "shop",
   "db.runCommand({ renameCollection: 'a' })":
     "MongoServerError[CommandNotFound]: the command 'renameCollection' is not simulated by mockube",
   "db.users.find({ $where: 'x' })": "MongoServerError[BadValue]: the operator $where is not simulated by mockube",
   "try { rs.status().ok } catch (e) { e.codeName }": "NoReplicationEnabled",
   "const all = [3, 4]; let sum = 0; for (const one of all) { sum += one; } sum": "7",
   "[1, 2].map(function (x) { return x > 1 ? 'big' : 'small'; }).join('-')": "small-big",
-  "let n = 0; try { try { throw 'x' } finally { n = 1 } } catch (e) { n + e.message }": "1x",
+  "let n = 0; try { try { throw 'x' } finally { n = 1 } } catch (e) { n + e }": "1x",
   "let n = 0; function f() { try { return 1 } finally { n = 2 } }; f() + n": "3",
   "let n = 5; [n++, n--, n].join()": "5,6,5",
   "foo.bar()": "ReferenceError: foo is not defined",
@@ -245,10 +251,9 @@ const CASES: Readonly<Record<string, string>> = {
   "db.users.find(": "SyntaxError: Unexpected token: end of the script",
   "class A {}": "SyntaxError: 'class' in scripts is not simulated by mockube",
   "process.exit()": "ReferenceError: process is not simulated by mockube",
-  "[].constructor": "",
-  "({ a: 1 }).constructor": "",
-  "'a'.constructor.constructor('return process')()":
-    "TypeError: Cannot read properties of undefined (reading 'constructor')",
+  "[].constructor": NO_CONSTRUCTOR,
+  "({ a: 1 }).constructor": NO_CONSTRUCTOR,
+  "'a'.constructor.constructor('return process')()": NO_CONSTRUCTOR,
   "const f = () => f(); f()": "RangeError: Maximum call stack size exceeded",
   "let s = 'ab'; while (true) { s += s; }": "RangeError: Invalid length",
 };
