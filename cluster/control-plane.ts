@@ -15,6 +15,7 @@ import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
 import { type Client, createClient, createInformers } from "../client/index.js";
 import { createLimiter } from "../client/limiter.js";
 import type { CheckContext } from "../diagnosis/context.js";
+import { DataHistory } from "../diagnosis/data/history.js";
 import { ProxyRecord } from "../diagnosis/refusals/proxy-record.js";
 import { SkipHistory } from "../diagnosis/skip-history.js";
 import { RefusedUpdateRecord } from "../diagnosis/updates/record.js";
@@ -427,6 +428,7 @@ export function createControlPlane(
     journal,
     ...updates,
     skipHistory,
+    dataHistory: new DataHistory({ folder: logFolder, informers, log, store: planeOptions.store }),
     proxyRecord,
     deletedPods: new Map(),
     formerAddresses: new Map(),

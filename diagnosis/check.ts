@@ -7,6 +7,7 @@ import { inEnglish, say } from "../client/component/phrase.js";
 import { addressedTo } from "../client/component/usage.js";
 import { activeContainersOf } from "./causes/advice.js";
 import type { CheckContext } from "./context.js";
+import { findDataProblems } from "./data/index.js";
 import type { Finding, RawFinding } from "./finding.js";
 import { isSilenced, listCustomSubjects, listSubjects, runCheckRules } from "./inspect.js";
 import { completeFinding } from "./log-excerpt.js";
@@ -18,7 +19,6 @@ import { findActiveFaults, nameFaults, noteFaults } from "./signs/faults.js";
 import { findSigns, reportSigns } from "./signs/index.js";
 import { withNameCache } from "./similar-names.js";
 import { findRefusedUpdates } from "./updates/index.js";
-import { findStrandedClaims } from "./updates/stranded-claims.js";
 import { type CheckSubject, WORKLOADS } from "./workloads.js";
 import { findWriteLoops } from "./write-loop-findings.js";
 
@@ -70,7 +70,7 @@ export async function checkCluster(context: CheckContext, namespace?: string, mi
   }
   rawFindings.push(...(await findWriteLoops(checkContext, (object) => !namespace || object.namespace === namespace)));
   rawFindings.push(...findRefusedUpdates(context, ({ ref }) => !namespace || ref.namespace === namespace));
-  rawFindings.push(...findStrandedClaims(context, namespace));
+  rawFindings.push(...findDataProblems(context, namespace));
   const faults = findActiveFaults(context);
   rawFindings.push(...noteFaults(faults, namespace));
   rawFindings.push(...reportSigns(checkContext, findSigns(checkContext, { namespace }), rawFindings));

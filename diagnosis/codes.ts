@@ -26,9 +26,27 @@ export const FINDINGS = {
     ["note"],
     "No pod of a StatefulSet or DaemonSet has its current template, because of `OnDelete` or a partition.",
   ),
+  PrunedField: finding(
+    ["warning", "note"],
+    "The API server has dropped a field from an update of a custom object, because the schema lacks it. It is a warning while a client keeps writing the field.",
+  ),
+  ErasedClaim: finding(
+    ["warning", "note"],
+    "A change has deleted a claim and [its data](check.md#data-that-is-left-behind).",
+  ),
   StrandedClaim: finding(
     ["warning", "note"],
-    "Nothing uses the claims of an earlier StatefulSet, and newer claims differ from them only in the name of the StatefulSet or the template. It is a warning if a Helm upgrade has replaced the one StatefulSet with the other.",
+    "A volume still has [its data](check.md#data-that-is-left-behind), but the workload no longer mounts it.",
+  ),
+  HiddenData: finding(
+    ["warning", "note"],
+    "A volume is still mounted, but another `subPath` or data directory hides [its data](check.md#data-that-is-left-behind).",
+  ),
+  MovedMount: finding(["note"], "A volume is mounted at another path, and the program's data directory is unknown."),
+  OutdatedPod: finding(["warning"], "A StatefulSet has adopted a pod whose `subdomain` is not its `serviceName`."),
+  OutdatedClaim: finding(
+    ["warning", "note"],
+    "A claim is smaller than its StatefulSet's template. Another class, access mode or volume mode is a note.",
   ),
   SecretNotCreated: finding(["error"], "A pod waits for a Secret that a skipped program might have created."),
   Restarting: finding(
@@ -114,7 +132,7 @@ export const FINDINGS = {
   ),
   StaleSecret: finding(
     ["warning"],
-    "A password or other Secret value has changed, but a running container's environment or an initialized SQL database still has the old one.",
+    "A password or other Secret value has changed, but a running container still has the old value in its environment, or [data was initialized with it](check.md#changed-passwords).",
   ),
   Refused: finding(
     ["warning", "note"],

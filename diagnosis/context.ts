@@ -9,6 +9,7 @@ import type { Caller } from "../client/component/phrase.js";
 import type { Client, Informers } from "../client/index.js";
 import type { ContainerAccess, ContainerAttempt } from "../kubelet/programs/types.js";
 import type { Advice } from "./causes/advice.js";
+import type { DataHistory } from "./data/history.js";
 import type { InjectedFault, ListedFault } from "./faults.js";
 import type { RawFinding } from "./finding.js";
 import type { FormerPod } from "./network/former-addresses.js";
@@ -46,6 +47,7 @@ export interface CheckContext
   readonly refusedUpdates: RefusedUpdateRecord;
   readonly proxyRecord: ProxyRecord;
   readonly skipHistory: SkipHistory;
+  readonly dataHistory: DataHistory;
   /** Why the last pod that a Job deleted had failed, by the Job's UID. */
   readonly deletedPods: Map<string, Advice>;
   /** The deleted pods that had these addresses last. */

@@ -2,6 +2,7 @@
 import { gunzipSync } from "node:zlib";
 import { parse } from "yaml";
 import { type ApiObject, CONFIG_MAPS, SECRETS } from "../client/api.js";
+import type { NamedObject } from "../client/component/journal.js";
 import type { Informers } from "../client/index.js";
 import type { ConfigObject } from "../kubelet/config.js";
 
@@ -77,22 +78,74 @@ export function readRelease(kind: string, record: ConfigObject): HelmRelease {
 
 export interface HelmRevision {
   readonly number: number;
+  /** The UID of the revision's record. */
+  readonly uid: string | undefined;
   readonly status: string | undefined;
   read(): HelmRelease;
 }
 
-/** Lists the revisions of the release that has installed an object, the latest first. */
-export function listRevisionsOf(informers: Informers, { metadata: { annotations = {} } }: ApiObject): HelmRevision[] {
-  const { "meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": namespace = "" } = annotations;
+/** A release as it was at some moment. A release that is installed again has the same name, but other records. */
+export interface HelmInstallation {
+  readonly name: string;
+  readonly namespace: string;
+  readonly revision?: Pick<HelmRevision, "number" | "uid"> | undefined;
+}
+
+export const releaseNameOf = ({ metadata }: ApiObject): string | undefined =>
+  metadata.annotations?.["meta.helm.sh/release-name"];
+
+function releaseOf(object: ApiObject): HelmInstallation | undefined {
+  const name = releaseNameOf(object);
+  return name ? { name, namespace: object.metadata.annotations?.["meta.helm.sh/release-namespace"] ?? "" } : undefined;
+}
+
+/** Lists the revisions of a release, the latest first. */
+export function listRevisions(informers: Informers, { name, namespace }: HelmInstallation): HelmRevision[] {
   return ["Secret", "ConfigMap"]
     .flatMap((kind) =>
       listRecords(informers, kind, namespace)
         .filter(({ metadata }) => metadata.labels?.name === name)
         .map((record) => ({
           number: revisionOf(record),
+          uid: record.metadata.uid,
           status: record.metadata.labels?.status,
           read: () => readRelease(kind, record),
         })),
     )
     .sort((a, b) => b.number - a.number);
+}
+
+/** Lists the revisions of the release that has installed an object. */
+export function listRevisionsOf(informers: Informers, object: ApiObject): HelmRevision[] {
+  const release = releaseOf(object);
+  return release ? listRevisions(informers, release) : [];
+}
+
+export function installationOf(informers: Informers, object: ApiObject): HelmInstallation | undefined {
+  const release = releaseOf(object);
+  const latest = listRevisionsOf(informers, object).at(0);
+  return release && { ...release, revision: latest && { number: latest.number, uid: latest.uid } };
+}
+
+/** Whether the release has not been uninstalled since. `--history-max` removes the oldest records. */
+export function isSameInstallation(informers: Informers, installation: HelmInstallation): boolean {
+  const { revision } = installation;
+  if (!revision) return true;
+  const since = listRevisions(informers, installation).filter(({ number }) => number >= revision.number);
+  const isReplaced = since.some(({ number, uid }) => number === revision.number && uid !== revision.uid);
+  return since.length > 0 && !isReplaced && !since.some(({ status }) => status?.startsWith("uninstall"));
+}
+
+export const includesObject = (revision: HelmRevision, object: NamedObject): boolean =>
+  revision.read().objects.some(({ kind, name }) => kind === object.kind && name === object.name);
+
+/** Finds the revision that has dropped an object, unless a later revision has it again. */
+export function findRemoval(
+  informers: Informers,
+  release: HelmInstallation,
+  object: NamedObject,
+): { readonly revision: HelmRevision; readonly previous: HelmRevision } | undefined {
+  const revisions = listRevisions(informers, release);
+  const last = revisions.findIndex((revision) => includesObject(revision, object));
+  return last > 0 ? { revision: revisions[last - 1], previous: revisions[last] } : undefined;
 }

@@ -42,6 +42,7 @@ import { checkSharedClaims } from "./rules/shared-claims.js";
 import { checkSimulatedNeighbours } from "./rules/simulated-images.js";
 import { checkSkipped } from "./rules/skipped.js";
 import { checkStalePasswords, checkStaleSecrets } from "./rules/stale-secrets.js";
+import { checkStatefulSetDrift } from "./rules/statefulset-drift.js";
 import { checkUnfinishedScripts } from "./rules/unfinished-scripts.js";
 import { checkUnmountedVolumes } from "./rules/unmounted-volumes.js";
 import { checkUnusedTemplate } from "./rules/unused-templates.js";
@@ -59,6 +60,7 @@ const WORKLOAD_RULES: readonly CheckRule[] = [
   checkDataDirectories,
   checkUnmountedVolumes,
   checkSharedClaims,
+  checkStatefulSetDrift,
   checkServiceNames,
   checkStaleSecrets,
   checkStalePasswords,

@@ -9,6 +9,7 @@ import { type BackendRefLookup, checkBackendRef } from "../controllers/gateway/r
 import { findChains } from "./causes/index.js";
 import { BATCH_SIZE } from "./check.js";
 import type { CheckContext } from "./context.js";
+import { findDataProblems } from "./data/index.js";
 import { keyOfObject, type RawFinding } from "./finding.js";
 import { listCustomSubjects, listSubjects, runCheckRules } from "./inspect.js";
 import { completeFinding } from "./log-excerpt.js";
@@ -22,7 +23,6 @@ import { findActiveFaults, noteFaults } from "./signs/faults.js";
 import { findSigns, reportSigns } from "./signs/index.js";
 import { withNameCache } from "./similar-names.js";
 import { findRefusedUpdates } from "./updates/index.js";
-import { findStrandedClaims } from "./updates/stranded-claims.js";
 import { type CheckSubject, podsOf } from "./workloads.js";
 
 interface RefusedBackend {
@@ -105,7 +105,7 @@ export async function listProblems(context: CheckContext, translate: PhraseTrans
     if ((i + 1) % BATCH_SIZE === 0) await nextTurn();
   }
   const signs = reportSigns(cached, findSigns(cached, {}), allFindings);
-  for (const finding of [...signs, ...findRefusedUpdates(cached), ...findStrandedClaims(cached)].filter(isShown)) {
+  for (const finding of [...signs, ...findRefusedUpdates(cached), ...findDataProblems(cached)].filter(isShown)) {
     const message = firstLineOf(finding);
     for (const object of [finding.object, ...(finding.concerns ?? [])]) add(object, message);
   }

@@ -24,6 +24,7 @@ const SHELL_APOSTROPHES = ["'\\''", `'"'"'`];
 /** The host in a URL, in `user@host` or `host:port`, or in a setting such as `host=db`. */
 const HOST_IN_VALUE =
   /(?:@|:\/\/|\b(?:host|server)=)([a-z\d][\w.-]*)(?![\w.-]|[^\s/@]{0,256}@)|(?<![\w.-])([a-z][\w.-]*):\d{2,5}(?![\w@])/gi;
+const PASSWORD_IN_URL = /:\/\/[^\s/:@]*:([^\s/]+)@/;
 const HOST_WORD = /[a-z\d](?:[\w.-]*[a-z\d])?/gi;
 /** What is left of a value after a shell or a URL parser has split it. */
 const PIECE = /[a-z\d]+/gi;
@@ -142,7 +143,9 @@ export const listAppSecrets = (informers: Informers, namespace: string | undefin
 /** Also masks the values in base64, because a message about a Secret may quote its `data`. */
 export function maskValuesOf(secrets: readonly ConfigObject[], text: string): string {
   const encoded = secrets.flatMap(({ data }) => Object.values(data ?? {}));
-  return maskValues(text, [...encoded, ...linesOf(secrets)].filter(isLongEnough).flatMap(spellingsOf));
+  const lines = linesOf(secrets);
+  const passwords = lines.flatMap((line) => PASSWORD_IN_URL.exec(line)?.[1] ?? []);
+  return maskValues(text, [...encoded, ...lines, ...passwords].filter(isLongEnough).flatMap(spellingsOf));
 }
 
 /** The kubelet's error about a container's configuration can quote an expanded variable. */

@@ -93,18 +93,20 @@ function mountedFiles(volume: Volume, { subPath }: VolumeMount, find: ConfigLook
   ]);
 }
 
+export const listMountedSettings = (spec: PodSpec, container: Container, find: ConfigLookup): Setting[] =>
+  (container.volumeMounts ?? []).flatMap((mount) => {
+    const volume = spec.volumes?.find(({ name }) => name === mount.name);
+    const field = `volumeMounts[${mount.name}]`;
+    return volume ? mountedFiles(volume, mount, find).map((entry) => ({ ...entry, field })) : [];
+  });
+
 export function settingsOf(informers: Informers, namespace: string, spec: PodSpec, container: Container): Setting[] {
   const find = currentConfig(informers, namespace);
   const variables = environmentOf(container, namespace, find);
   const words = (["command", "args"] as const).flatMap((field) =>
     (container[field] ?? []).map((word) => ({ text: expand(word, variables), field })),
   );
-  const files = (container.volumeMounts ?? []).flatMap((mount) => {
-    const volume = spec.volumes?.find(({ name }) => name === mount.name);
-    const field = `volumeMounts[${mount.name}]`;
-    return volume ? mountedFiles(volume, mount, find).map((entry) => ({ ...entry, field })) : [];
-  });
-  return [...variables.values(), ...words, ...files];
+  return [...variables.values(), ...words, ...listMountedSettings(spec, container, find)];
 }
 
 /** Removes the lines that are comments in shell scripts and most configuration formats. */

@@ -13,6 +13,7 @@ import { isNotFound } from "../server/errors.js";
 import { describeCause, describeEffects, findChains, findRootCauses, type RootCause } from "./causes/index.js";
 import { describeClockHint, qualifyWait } from "./causes/timers.js";
 import type { CheckContext } from "./context.js";
+import { findDataProblems } from "./data/index.js";
 import { type Finding, formatFinding, formatLog, NOT_RUN, type RawFinding } from "./finding.js";
 import { foldPods } from "./folding.js";
 import { hasRules, runCheckRules } from "./inspect.js";
@@ -40,8 +41,8 @@ import { findActiveFaults, nameFaults, noteFault } from "./signs/faults.js";
 import { findSigns, reportSigns } from "./signs/index.js";
 import { isVerdict } from "./signs/statuses.js";
 import { findRefusedUpdates } from "./updates/index.js";
-import { findStrandedClaims } from "./updates/stranded-claims.js";
 import type { CheckSubject } from "./workloads.js";
+import { WORKLOADS } from "./workloads.js";
 import { findWriteLoops } from "./write-loop-findings.js";
 
 /** One reason why an object has not reached its desired state. Times are in RFC 3339 format. */
@@ -300,13 +301,12 @@ function describeRefusals(context: CheckContext, subject: CheckSubject | undefin
 function findUpdateProblems(context: CheckContext, subject: CheckSubject | undefined): RawFinding[] {
   if (!subject) return [];
   const { ref, object } = subject;
-  const stranded = /^(StatefulSet|PersistentVolumeClaim)$/.test(ref.kind)
-    ? findStrandedClaims(context, ref.namespace)
-    : [];
+  const aboutData =
+    WORKLOADS.has(ref.kind) || ref.kind === "PersistentVolumeClaim" ? findDataProblems(context, ref.namespace) : [];
   return [
     ...findRefusedUpdates(context, (other) => other.object.metadata.uid === object.metadata.uid),
-    ...stranded.filter(({ object: set, concerns = [] }) =>
-      [set, ...concerns].some((other) => isSameObject(other, ref)),
+    ...aboutData.filter(({ object: workload, concerns = [] }) =>
+      [workload, ...concerns].some((other) => isSameObject(other, ref)),
     ),
   ];
 }

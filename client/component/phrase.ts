@@ -1,4 +1,5 @@
 /** A translatable message, which `diagnosis/` renders in the reader's language. */
+import type { NamedObject } from "./journal.js";
 
 /** Who reads a message: the command line, the library, or a package for another language. */
 export const CALLERS = ["cli", "javascript", "python", "pytest", "go", "java"] as const;
@@ -12,6 +13,8 @@ export interface Phrase {
   readonly isIncidental?: true;
   /** Set if the phrase is a call or an option from `usage.ts`, which each caller writes differently. */
   readonly spellings?: Readonly<Record<Caller, string>>;
+  /** See `deleting`. */
+  readonly deletes?: readonly NamedObject[];
 }
 
 export type PhraseValue = string | number | undefined | Phrase;
@@ -26,6 +29,9 @@ export type Fix = Phrase & { readonly [IS_FIX]: true };
 
 /** The tag for a fix or one of its steps. Each template needs a case in `test/diagnosis/advice` that follows it. */
 export const advise = say as (...template: Parameters<typeof say>) => Fix;
+
+/** Marks a fix that deletes these pods, or the pods of these workloads. The diagnosis adds which data that would lose. */
+export const deleting = (objects: readonly NamedObject[], fix: Fix): Fix => ({ ...fix, deletes: objects });
 
 /** A template that consists of one value, with no text around it. */
 const VERBATIM_TEMPLATE = ["", ""];

@@ -3,6 +3,7 @@ import type { Controller, RunningController } from "../../client/component/types
 import { createShutdownStack, type ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { createPlaceholderSecretController } from "../../controllers/placeholder-secrets/index.js";
 import { createStaticPodController } from "../../controllers/static-pods/index.js";
+import { recordDataHistory } from "../../diagnosis/data/history.js";
 import { rememberDeletedPods } from "../../diagnosis/deleted-pods.js";
 import { rememberFormerAddresses } from "../../diagnosis/network/former-addresses.js";
 import { startDns } from "../../dns/index.js";
@@ -101,9 +102,12 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
 
   const { skipHistory } = plane.checkContext;
   if (pods)
-    yield* [skipHistory, rememberDeletedPods(plane.checkContext), rememberFormerAddresses(plane.checkContext)].map(
-      toStartStep,
-    );
+    yield* [
+      skipHistory,
+      recordDataHistory(plane.checkContext),
+      rememberDeletedPods(plane.checkContext),
+      rememberFormerAddresses(plane.checkContext),
+    ].map(toStartStep);
   if (pods && config.options.placeholderSecrets) yield toStartStep(createPlaceholderSecretController(skipHistory));
   const { kind, controlPlaneNodes = kind?.controlPlaneNodes } = launcherSettings(config.options);
   if (pods && controlPlaneNodes) yield toStartStep(createStaticPodController(controlPlaneNodes));

@@ -6,7 +6,7 @@
 import type { Pod, StatefulSet } from "../../client/api.js";
 import { kubectl } from "../../client/component/commands.js";
 import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
-import { advise, joinPhrases, type Phrase, say } from "../../client/component/phrase.js";
+import { advise, deleting, joinPhrases, type Phrase, say } from "../../client/component/phrase.js";
 import { isAlreadyExists, isInvalid } from "../../client/errors.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
 import { explainRejectedWrite, explainUnavailablePods, formatNameList } from "../runtime/explanations.js";
@@ -115,7 +115,10 @@ function explainStuckRollout(set: StatefulSet, pod: Pod): DecisionStatement {
     rule: RULES.OrderedReady,
     waitsFor: [podRef(set, name)],
     isFailure: true,
-    fix: advise`delete the pod, so that it is recreated from the current template: ${kubectl("delete", podRef(set, name))}`,
+    fix: deleting(
+      [podRef(set, name)],
+      advise`delete the pod, so that it is recreated from the current template: ${kubectl("delete", podRef(set, name))}`,
+    ),
   };
 }
 
@@ -148,10 +151,14 @@ function explainPartialUpdate(
     about: refOf("StatefulSet", set),
     state: say`is only partly updated`,
     because: say`${formatNameList(pods.map((pod) => pod.metadata.name))} ${are} at an old revision`,
-    ...(rule === "OnDelete" ? ON_DELETE_RULE : partitionRule(set)),
+    ...(rule === "OnDelete" ? onDeleteRule(set) : partitionRule(set)),
   };
 }
-const ON_DELETE_RULE = { rule: "OnDelete", isFailure: true, fix: advise`delete the old pods, one at a time` } as const;
+const onDeleteRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "isFailure" | "fix"> => ({
+  rule: "OnDelete",
+  isFailure: true,
+  fix: deleting([refOf("StatefulSet", set)], advise`delete the old pods, one at a time`),
+});
 const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "isFailure"> => ({
   rule: `RollingUpdate with partition ${set.spec.updateStrategy?.rollingUpdate?.partition}`,
   isFailure: true,
@@ -227,7 +234,7 @@ const MAX_LABEL_LENGTH = 63;
 /** A pod's label controller-revision-hash is the set's name, a hyphen and a hash of up to 10 characters. */
 const adviceForLongName = ({ metadata }: StatefulSet): Pick<DecisionStatement, "cause" | "fix"> => ({
   cause: say`the name of statefulset ${metadata.name} is too long for the label controller-revision-hash of its pods`,
-  fix: advise`delete the StatefulSet, and create it again with a name of at most 52 characters`,
+  fix: advise`delete the StatefulSet, and create it again with a name of at most 52 characters; it will not use any claims with the old name`,
 });
 
 const podNameOf = (set: StatefulSet, step: StatefulSetStep): string =>
@@ -330,7 +337,7 @@ function explainOutdatedPod(
 ): readonly DecisionStatement[] {
   const notUpdated = { reconciledObject: refOf("StatefulSet", set), about: podRef(set, name), state: NOT_UPDATED };
   if (set.spec.updateStrategy?.type === "OnDelete")
-    return [{ ...notUpdated, because: say`it is at an old revision`, ...ON_DELETE_RULE }];
+    return [{ ...notUpdated, because: say`it is at an old revision`, ...onDeleteRule(set) }];
   const index = ordinal - startOrdinal(set);
   if (index < (set.spec.updateStrategy?.rollingUpdate?.partition ?? 0))
     return [{ ...notUpdated, because: say`it is at an old revision`, ...partitionRule(set) }];

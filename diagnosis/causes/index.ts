@@ -10,6 +10,7 @@ import { NAME_TAKEN } from "../../controllers/statefulset/explanations.js";
 import { causeIdOf } from "../cause-id.js";
 import { buildDecisionChains } from "../chains.js";
 import type { CheckContext } from "../context.js";
+import { discloseLosses } from "../data/forecast.js";
 import { explainService } from "../network/endpoints.js";
 import { explainBlockedConnections } from "../network/policies.js";
 import { maskSecretsInDecision } from "../secret-masking.js";
@@ -122,7 +123,13 @@ function causesOf(context: CheckContext, reason: DecisionChain, above: readonly 
   if (failures.length > 0) return failures;
   const advice = adviseOn(context, reason);
   const facts = [...(reason.facts ?? []), ...(advice?.facts ?? []), ...injectedFacts(context, reason, advice)];
-  const own = { fix: reason.fix, ...advice, facts, cause: advice?.cause ?? reason.cause };
+  const { fix } = { fix: reason.fix, ...advice };
+  const own = {
+    ...advice,
+    fix: fix && discloseLosses(context.informers, fix),
+    facts,
+    cause: advice?.cause ?? reason.cause,
+  };
   const isFailure = Boolean(advice?.isFailure || reason.isFailure);
   return isFailure || deeper.length === 0
     ? [{ ...own, isFailure, id: identify(context, reason, own), reason, path }]

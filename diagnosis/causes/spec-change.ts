@@ -4,7 +4,7 @@ import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { CONTROLLER_REVISIONS, type CronJob, type Pod, type StatefulSet } from "../../client/api.js";
 import { command, kubectl } from "../../client/component/commands.js";
 import { type NamedObject, podRef, refOf } from "../../client/component/journal.js";
-import { advise, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import { advise, deleting, type Fix, type Phrase, say } from "../../client/component/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { ordinalOf, revisionOf, startOrdinal } from "../../controllers/statefulset/identity.js";
@@ -41,7 +41,10 @@ function adviseOnOldJob(informers: Informers, cronJob: CronJob, pod: Pod): Stuck
     return undefined;
   return {
     cause: say`job ${job.ref.name} is stuck with an old template, although that of cronjob ${cronJob.metadata.name} has changed`,
-    fix: advise`delete the job, so that the next one has the current template: ${kubectl("delete", job.ref)}`,
+    fix: deleting(
+      [job.ref],
+      advise`delete the job, so that the next one has the current template: ${kubectl("delete", job.ref)}`,
+    ),
   };
 }
 
@@ -56,7 +59,10 @@ export function adviseOnStuckRevision(informers: Informers, pod: Pod): StuckAdvi
   if (!set.status?.updateRevision || revisionOf(pod) === set.status.updateRevision) return undefined;
   return {
     cause: say`${nameOf(pod)} is stuck at the old revision ${revisionOf(pod)}, although the template of statefulset ${ref.name} has changed`,
-    fix: advise`delete the pod, so that it is recreated from the current template: ${kubectl("delete", podRef(pod))}`,
+    fix: deleting(
+      [podRef(pod)],
+      advise`delete the pod, so that it is recreated from the current template: ${kubectl("delete", podRef(pod))}`,
+    ),
   };
 }
 
@@ -73,7 +79,10 @@ function changeStatefulSet(informers: Informers, set: StatefulSet, pod: Pod, cha
   const { currentRevision = "", updateRevision } = set.status ?? {};
   const deletePod = kubectl("delete", podRef(pod));
   if (isBelowPartition(set, pod))
-    return advise`${change}; then lower the partition to include the pod, and delete it: ${deletePod}`;
+    return deleting(
+      [podRef(pod)],
+      advise`${change}; then lower the partition to include the pod, and delete it: ${deletePod}`,
+    );
   if (isPodReady(pod)) return change;
 
   const previous =
@@ -83,7 +92,7 @@ function changeStatefulSet(informers: Informers, set: StatefulSet, pod: Pod, cha
   const choice = orRollBack(change, ref, previous?.revision);
   // Recreate deletes all outdated pods, whether or not they are ready.
   if (set.spec.updateStrategy?.type === "Recreate") return choice;
-  return advise`${choice}; then delete the pod, which may block its own update: ${deletePod}`;
+  return deleting([podRef(pod)], advise`${choice}; then delete the pod, which may block its own update: ${deletePod}`);
 }
 
 /** Whether the pod belongs to a StatefulSet that has ready pods from the same template. */
@@ -121,7 +130,10 @@ export function changePodSpec(
   if (helmHooksOf(object).length > 0) return instruction;
   // The image is one of the few fields of a pod that can change.
   if (ref.kind === "Job" || (ref.kind === "Pod" && setCommand?.[0] !== "set image"))
-    return advise`${instruction}; then delete ${ref.kind.toLowerCase()} ${ref.name} and create it again`;
+    return deleting(
+      [ref],
+      advise`${instruction}; then delete ${ref.kind.toLowerCase()} ${ref.name} and create it again`,
+    );
 
   const change = setCommand
     ? advise`${instruction}: ${kubectl(setCommand[0], ref, ...setCommand.slice(1))}`
@@ -155,5 +167,8 @@ function replacePods(
   const job = ref.kind === "CronJob" ? ownerOf(informers, subjectOf("Pod", pod)) : undefined;
   if (job && !isPodActive(pod)) return change;
   const old = job ? [`job/${job.ref.name}`] : pods.map(({ metadata }) => `pod/${metadata.name}`);
-  return advise`${change}; then delete what has the old template: ${command("kubectl", "delete", ...old, "-n", ref.namespace ?? "")}`;
+  return deleting(
+    job ? [job.ref] : pods.map(podRef),
+    advise`${change}; then delete what has the old template: ${command("kubectl", "delete", ...old, "-n", ref.namespace ?? "")}`,
+  );
 }

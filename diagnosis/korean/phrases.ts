@@ -1,3 +1,4 @@
+import { KOREAN_DATA } from "./data.js";
 import { KOREAN_FAULTS } from "./faults.js";
 import { KOREAN_FINDINGS } from "./findings.js";
 import { KOREAN_INJECTED } from "./injected.js";
@@ -20,6 +21,7 @@ import { KOREAN_WORKLOADS } from "./workloads.js";
  */
 export const KOREAN: Readonly<Record<string, string>> = {
   ...REAL_PROGRAMS,
+  ...KOREAN_DATA,
   ...KOREAN_FAULTS,
   ...KOREAN_FINDINGS,
   ...KOREAN_INJECTED,

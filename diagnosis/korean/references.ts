@@ -1,5 +1,7 @@
 /** The Korean translations for references and their near misses. */
 export const KOREAN_REFERENCES: Readonly<Record<string, string>> = {
+  "the garbage collector deletes an object whose owner is in another namespace, and has reported this object: {0}":
+    "가비지 컬렉터는 소유자가 다른 네임스페이스에 있는 오브젝트를 삭제하며, 이 오브젝트를 보고했습니다: {0}",
   "{0} {1} does not exist": "{0} {1}이(가) 없습니다",
   "{0} {1} has no key {2}": "{0} {1}에 키 {2}이(가) 없습니다",
   "Service {0} has no port {1}": "서비스 {0}에 포트 {1}이(가) 없습니다",

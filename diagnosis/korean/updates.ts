@@ -4,23 +4,29 @@ export const KOREAN_UPDATES: Readonly<Record<string, string>> = {
     "API 서버가 다음 변경을 담은 {0}의 업데이트를 거부했습니다 ({1})",
   "further changed fields: {0}": "그 밖에 변경된 필드: {0}개",
   "the error is about {0}": "오류가 가리키는 필드: {0}",
-  "a pod's volumes cannot change, and a claim template with a new name does not use the old claims":
-    "파드의 볼륨은 바꿀 수 없으며, 이름이 새로운 클레임 템플릿은 이전 클레임을 사용하지 않습니다",
+  "the API server dropped {0} from an update by {1} ({2})":
+    "API 서버가 {1}의 업데이트에서 {0}을(를) 제거했습니다 ({2})",
+  "version {0} of CustomResourceDefinition {1} had no such field in its schema":
+    "커스텀리소스데피니션 {1}의 버전 {0} 스키마에 해당 필드가 없었습니다",
+  "a new StatefulSet could not change the volumes of the pods that it adopts":
+    "새 스테이트풀셋은 넘겨받은 파드의 볼륨을 바꿀 수 없습니다",
   "a claim template applies only to new claims, so the existing ones keep their size, class and labels":
     "클레임 템플릿은 새 클레임에만 적용되므로, 기존 클레임의 크기, 클래스, 레이블은 그대로입니다",
-  "each pod keeps its old DNS name until it is replaced": "각 파드는 교체될 때까지 이전 DNS 이름을 유지합니다",
-  "to make this change, delete the StatefulSet but keep its pods and claims: {0}":
-    "이렇게 변경하려면 파드와 클레임은 남기고 스테이트풀셋만 삭제하세요: {0}",
-  "{0}; then give the pods the labels of the new selector: {1}":
-    "{0}. 그런 다음 파드에 새 셀렉터의 레이블을 붙이세요: {1}",
-  "{0}; then apply the whole changed manifest, or repeat the upgrade":
-    "{0}. 그런 다음 변경한 매니페스트 전체를 적용하거나 업그레이드를 다시 실행하세요",
-  "it has the new claim {0}, and no StatefulSet uses the older {1}":
-    "새 클레임 {0}을(를) 사용하며, 더 오래된 {1}을(를) 사용하는 스테이트풀셋은 없습니다",
-  "revision {0} of its Helm release removed statefulset {1} and added this one":
-    "Helm 릴리스의 리비전 {0}에서 스테이트풀셋 {1}이(가) 제거되고 이 스테이트풀셋이 추가되었습니다",
-  "a claim is named after its template and its StatefulSet, so renaming either leaves the data behind":
-    "클레임의 이름은 템플릿과 스테이트풀셋의 이름을 따르므로, 어느 쪽이든 이름을 바꾸면 데이터는 이전 클레임에 남습니다",
+  "do not delete the StatefulSet: restore the old values in the manifest, or stay with the previous chart":
+    "스테이트풀셋을 삭제하지 마세요. 매니페스트를 이전 값으로 되돌리거나 이전 차트를 계속 사용하세요",
+  "restore the old value of {0}": "{0}을(를) 이전 값으로 되돌리세요",
+  "{0}; or, to make this change, {1}": "{0}. 또는 이렇게 변경하려면 {1}",
+  "{0}; then {1}": "{0}. 그런 다음 {1}",
+  "set spec.replicas to {0} in the manifest, because a new StatefulSet does not inherit the count":
+    "새 스테이트풀셋은 레플리카 수를 물려받지 않으므로 매니페스트의 spec.replicas를 {0}(으)로 설정하세요",
+  "delete the StatefulSet but keep its pods and claims: {0}": "파드와 클레임은 남기고 스테이트풀셋만 삭제하세요: {0}",
+  "give the pods the labels of the new selector: {0}": "파드에 새 셀렉터의 레이블을 붙이세요: {0}",
+  "apply the whole changed manifest, or repeat the upgrade":
+    "변경한 매니페스트 전체를 적용하거나 업그레이드를 다시 실행하세요",
+  "restart the pods: {0}": "파드를 재시작하세요: {0}",
+  "replace the pods, one at a time: {0}": "파드를 하나씩 교체하세요: {0}",
+  "pod {0} has the subdomain {1}, and so has no DNS name below its serviceName {2}":
+    "파드 {0}의 subdomain이 {1}이므로 serviceName {2} 아래에 DNS 이름이 없습니다",
   "it has taken over the claim {0}, which statefulset {1} has retained":
     "스테이트풀셋 {1}이(가) 보존해 둔 클레임 {0}을(를) 가져다 쓰고 있습니다",
   "no pod runs its current template, because its update strategy ({0}) has replaced none":

@@ -134,8 +134,8 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
   "mockube runs one only with {0}": "mockube는 {0} 옵션이 있어야 인그레스 컨트롤러를 실행합니다",
   "the name of statefulset {0} is too long for the label controller-revision-hash of its pods":
     "스테이트풀셋 {0}의 이름이 파드의 controller-revision-hash 레이블에 쓰기에는 너무 깁니다",
-  "delete the StatefulSet, and create it again with a name of at most 52 characters":
-    "스테이트풀셋을 삭제하고 52자 이하의 이름으로 다시 만드세요",
+  "delete the StatefulSet, and create it again with a name of at most 52 characters; it will not use any claims with the old name":
+    "스테이트풀셋을 삭제하고 52자 이하의 이름으로 다시 만드세요. 이전 이름의 클레임은 사용되지 않습니다",
   "let the rollout stop an old pod before it starts a new one: {0}":
     "롤아웃이 새 파드를 시작하기 전에 이전 파드를 멈추게 하세요: {0}",
   "job {0} is stuck with an old template, although that of cronjob {1} has changed":

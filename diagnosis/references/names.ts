@@ -22,6 +22,7 @@ import { formatList } from "../finding.js";
 import { findSetsByClaimPrefix } from "../rules/shared-claims.js";
 import { findSimilarNames, isTypo, isVariantOf, rankSimilar } from "../similar-names.js";
 import { type CheckSubject, WORKLOADS } from "../workloads.js";
+import { describeCollection } from "./collected.js";
 import { describeCreator } from "./creators.js";
 import { findCustomResource } from "./custom-kinds.js";
 import type { NameReference, Reference } from "./table.js";
@@ -142,7 +143,10 @@ function explainMissing(context: CheckContext, subject: CheckSubject, target: Na
   const { kind, namespace, name } = target;
   const shownName = namespace === subject.ref.namespace ? name : `${namespace}/${name}`;
   const message = say`${kind} ${shownName} does not exist`;
-  const creator = describeCreator(context, subject, target) ?? describeClaimTemplate(context, target);
+  const creator =
+    describeCollection(context, target) ??
+    describeCreator(context, subject, target) ??
+    describeClaimTemplate(context, target);
   if (creator) return { message, facts: [creator], hasCreator: true };
   const facts = describeNearMisses(context, target);
   return { message, facts, miss: gradeMiss(resemblingNames(context, target).length > 0, facts.length > 0) };

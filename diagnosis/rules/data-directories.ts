@@ -102,6 +102,17 @@ export function findInnermostMount(
     .at(0);
 }
 
+/** Returns the data directory of a container that runs a known database server, and the mount that holds it. */
+export function findServerDirectory(
+  spec: PodSpec,
+  container: Container,
+  find: ConfigLookup,
+): { directory: string; mountPath: string | undefined } | undefined {
+  const image = findDatabaseImage(container.image ?? "");
+  const directory = image && runsServer(container, image) && findDataDirectory(spec, container, image, find);
+  return directory ? { directory, mountPath: findInnermostMount(container, directory)?.path } : undefined;
+}
+
 function findMisplacedData(
   spec: PodSpec,
   container: Container,

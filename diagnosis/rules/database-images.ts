@@ -4,6 +4,7 @@ import { parseReference } from "../../kubelet/images/reference.js";
 export interface DatabaseImage {
   /** A regular expression for the name of the server's executable. */
   readonly executablePattern: string;
+  readonly isSql?: true;
   readonly dataDirectory: string;
   /** The `VOLUME` of the Dockerfile. */
   readonly volume: string;
@@ -24,11 +25,13 @@ const storedAt = (path: string): Pick<DatabaseImage, "dataDirectory" | "volume">
 
 const MYSQL: DatabaseImage = {
   executablePattern: "mysqld|mariadbd",
+  isSql: true,
   dataDirSettingPattern: "datadir",
   ...storedAt("/var/lib/mysql"),
 };
 const POSTGRES: DatabaseImage = {
   executablePattern: "postgres",
+  isSql: true,
   // Matches `data_directory`, the flag `-D`, or the assignment `PGDATA=`.
   dataDirSettingPattern: "data[-_]directory|(?:^|postgres )-D|(?<![\\w${])PGDATA(?==)",
   dataDirEnvVar: "PGDATA",

@@ -3,6 +3,7 @@ import { activeContainersOf, type InspectedContainer } from "../causes/advice.js
 import { evidenceOf } from "../causes/containers.js";
 import { adviseOnPassword, findRefusedPassword } from "../causes/passwords.js";
 import type { CheckContext, CheckRule } from "../context.js";
+import { isCertificateOrHash } from "../data/credentials.js";
 import { formatList, type RawFinding } from "../finding.js";
 import { currentConfig, environmentOf } from "../settings.js";
 import { type CheckSubject, podSpecField } from "../workloads.js";
@@ -19,16 +20,19 @@ function findStaleKeys({ informers, configAtStart }: CheckContext, target: Inspe
   const current = currentConfig(informers, namespace);
   const atStart = configAtStart(uid, target.container.name);
   if (!atStart) return [];
-  return [...environmentOf(target.container, namespace, atStart).values()].flatMap(({ source, field }) => {
-    if (source?.kind !== "Secret") return [];
+  return [...environmentOf(target.container, namespace, atStart).values()].flatMap(({ text, source, field }) => {
+    if (source?.kind !== "Secret" || isCertificateOrHash({ text, source })) return [];
     const { name: secret, key } = source;
     const hasChanged = current("Secret", secret)?.data?.[key] !== atStart("Secret", secret)?.data?.[key];
     return hasChanged ? [{ secret, key, pod, field: `${target.field}.${field}` }] : [];
   });
 }
 
+export const listStaleKeys = (context: CheckContext, subject: CheckSubject): StaleKey[] =>
+  activeContainersOf(context, subject).flatMap((target) => findStaleKeys(context, target));
+
 export const checkStaleSecrets: CheckRule = (context, subject) => {
-  const staleKeys = activeContainersOf(context, subject).flatMap((target) => findStaleKeys(context, target));
+  const staleKeys = listStaleKeys(context, subject);
   return [...new Set(staleKeys.map(({ secret }) => secret))].map((secret): RawFinding => {
     const uses = staleKeys.filter((use) => use.secret === secret);
     return {
@@ -68,7 +72,7 @@ function findStalePasswords(context: CheckContext, { ref }: CheckSubject, target
   });
 }
 
-/** Once the pod has been replaced, only the database knows of the change. Replicas are alike, so one pod is reported. */
+/** A simulated SQL server knows its accounts. Replicas are alike, so one pod is reported. */
 export const checkStalePasswords: CheckRule = (context, subject) => {
   const containers = activeContainersOf(context, subject);
   const first = containers.find((target) => findStalePasswords(context, subject, target).length > 0);

@@ -16,13 +16,12 @@ import { listAppSecrets, maskValuesOf } from "../secret-masking.js";
 import { type CheckSubject, ownerOf, subjectOf } from "../workloads.js";
 import { isBuiltInComponent } from "../write-loops.js";
 import { type FieldChange, listChanges, selectRefused } from "./changes.js";
-import type { RefusedUpdate } from "./record.js";
+import { findPrunedFields } from "./pruned-fields.js";
+import { type RefusedUpdate, UPDATE_LIFETIME_MS } from "./record.js";
 import { adviseOnRefusedSet } from "./statefulsets.js";
 
 const MAX_CHANGES = 5;
 const MAX_VALUE_LENGTH = 80;
-/** A refusal that nothing has followed is kept for as long as an Event. */
-const LIFETIME_MS = 3_600_000;
 
 function hasEnded(
   context: CheckContext,
@@ -32,7 +31,7 @@ function hasEnded(
   if (isBuiltInComponent(update))
     return !context.journal.decisionsAbout(ref).some(({ isRejectedWrite }) => isRejectedWrite);
   const [latest, previous] = update.manager.startsWith("helm") ? listRevisionsOf(context.informers, object) : [];
-  const isExpired = context.now() - at > LIFETIME_MS;
+  const isExpired = context.now() - at > UPDATE_LIFETIME_MS;
   if (!latest || latest.status?.startsWith("pending-")) return isSuperseded || isExpired;
   // Helm may send nothing for an unchanged object, so the release decides. An automatic rollback must not hide its cause.
   const attempt = latest.read().description.startsWith("Rollback to") && !isExpired ? previous : latest;
@@ -98,13 +97,13 @@ function report(
   const isBuiltIn = isBuiltInComponent(update);
   const { facts = [], fix } =
     kind.schema.builtIn && isKind(object, "StatefulSet", update.kind)
-      ? adviseOnRefusedSet(context, object, wanted as StatefulSet, refused)
+      ? adviseOnRefusedSet(context, { set: object, wanted: wanted as StatefulSet, manager: update.manager }, refused)
       : {};
   const elsewhere =
     refused.length === 0 && change.fields.length > 0 ? [say`the error is about ${formatList(change.fields)}`] : [];
   const finding: RawFinding = {
     // A controller of mockube has a Warning Event for it.
-    severity: !isBuiltIn && !entry.isSuperseded && isRepeating(context, entry, MIN_ATTEMPTS) ? "warning" : "note",
+    severity: !isBuiltIn && isRepeating(context, entry, MIN_ATTEMPTS) ? "warning" : "note",
     code: "RefusedUpdate",
     object: subject.ref,
     field: "",
@@ -115,8 +114,11 @@ function report(
   return path.some((own) => isIgnored(finding, ignoredCodesOf(own.object))) ? [] : [finding];
 }
 
-/** Reports the refused updates of the objects that `isWanted` selects, and of their pods. */
+/** Reports the refused and pruned updates of the objects that `isWanted` selects, and of their pods. */
 export const findRefusedUpdates = (
   context: CheckContext,
   isWanted: (subject: CheckSubject) => boolean = () => true,
-): RawFinding[] => context.refusedUpdates.list().flatMap((entry) => report(context, entry, isWanted));
+): RawFinding[] => [
+  ...context.refusedUpdates.list().flatMap((entry) => report(context, entry, isWanted)),
+  ...findPrunedFields(context, isWanted),
+];

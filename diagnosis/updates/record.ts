@@ -12,6 +12,13 @@ export interface RefusedUpdate extends AttemptHistory {
   isSuperseded: boolean;
 }
 
+/** An update that was accepted without some of its fields. */
+interface PrunedUpdate extends AttemptHistory {
+  readonly update: StoredUpdate;
+}
+
+/** An entry that nothing has followed is reported for as long as an Event is kept. */
+export const UPDATE_LIFETIME_MS = 3_600_000;
 /** Each entry holds two versions of an object. */
 const MAX_ENTRIES = 32;
 
@@ -19,35 +26,46 @@ const MAX_ENTRIES = 32;
 const summarize = ({ before, after, message }: UpdateRefusal): string =>
   [message, ...changedFields(before, after)].join();
 
+const countAttempt = (at: number, last: AttemptHistory | undefined): AttemptHistory =>
+  last ? { at, count: last.count + 1, intervalMs: at - last.at } : { at, count: 1, intervalMs: 0 };
+
+function setLatest<T>(entries: Map<string, T>, key: string, entry: T): void {
+  entries.delete(key);
+  entries.set(key, entry);
+  if (entries.size > MAX_ENTRIES) entries.delete(entries.keys().next().value ?? "");
+}
+
 export class RefusedUpdateRecord {
-  readonly #entries = new Map<string, RefusedUpdate>();
+  readonly #refused = new Map<string, RefusedUpdate>();
+  readonly #pruned = new Map<string, PrunedUpdate>();
 
   constructor(private readonly now: () => number) {}
 
   readonly observe: UpdateResultObserver = (update, subresource, change) => {
-    const entries = this.#entries;
-    if (!change && entries.size === 0) return;
+    if (!change && !update.prunedFields && this.#refused.size + this.#pruned.size === 0) return;
     const key = [update.uid, subresource, update.user, update.manager].join();
-    const last = entries.get(key);
-    if (!change) {
-      if (last) last.isSuperseded = true;
+    const last = this.#refused.get(key);
+    if (change) {
+      const history = countAttempt(this.now(), last && summarize(last.change) === summarize(change) ? last : undefined);
+      setLatest(this.#refused, key, { update, subresource, change, ...history, isSuperseded: false });
       return;
     }
-    const at = this.now();
-    const history =
-      last && summarize(last.change) === summarize(change)
-        ? { count: last.count + 1, intervalMs: at - last.at }
-        : { count: 1, intervalMs: 0 };
-    entries.delete(key);
-    entries.set(key, { update, subresource, change, at, ...history, isSuperseded: false });
-    if (entries.size > MAX_ENTRIES) entries.delete(entries.keys().next().value ?? "");
+    if (last) last.isSuperseded = true;
+    if (update.prunedFields)
+      setLatest(this.#pruned, key, { update, ...countAttempt(this.now(), this.#pruned.get(key)) });
+    else this.#pruned.delete(key);
   };
 
   list(): RefusedUpdate[] {
-    return [...this.#entries.values()];
+    return [...this.#refused.values()];
+  }
+
+  listPruned(): PrunedUpdate[] {
+    return [...this.#pruned.values()];
   }
 
   clear(): void {
-    this.#entries.clear();
+    this.#refused.clear();
+    this.#pruned.clear();
   }
 }

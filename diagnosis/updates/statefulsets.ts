@@ -1,64 +1,104 @@
-/** Finds the way to change an immutable field of a StatefulSet that keeps its pods and claims. */
+/** Advises on a change to an immutable field of a StatefulSet. */
 
 import { validateStatefulSet } from "../../api/kinds/apps/statefulset/validate.js";
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
-import type { StatefulSet } from "../../client/api.js";
+import type { Pod, StatefulSet } from "../../client/api.js";
 import { command, kubectl } from "../../client/component/commands.js";
-import { advise, type Phrase, say } from "../../client/component/phrase.js";
+import { refOf } from "../../client/component/journal.js";
+import { advise, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import type { Informers } from "../../client/index.js";
+import { replicasOf } from "../../controllers/statefulset/identity.js";
 import type { CheckContext } from "../context.js";
+import { forecastTemporaryVolumes } from "../data/forecast.js";
 import type { FindingContent } from "../finding.js";
+import { adviseOnSmallClaims, adviseReplacingPods, replacesAllPods } from "../rules/statefulset-drift.js";
 import { podsOf, subjectOf } from "../workloads.js";
 import type { FieldChange } from "./changes.js";
+import { forecastRecreation, mayLackReplicas, type Recreation } from "./recreation.js";
+
+type SetAdvice = Pick<FindingContent, "facts" | "fix">;
 
 const IMMUTABLE_FIELD = /^spec\.(selector|volumeClaimTemplates|serviceName|podManagementPolicy)\b/;
 
 const templateNamesOf = ({ spec }: StatefulSet) =>
   (spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name).sort();
 
+const listUnselected = ({ pods, wanted }: Recreation): Pod[] =>
+  pods.filter(({ metadata }) => !matchesLabelSelector(wanted.spec.selector ?? {}, metadata.labels));
+
+function adviseRelabelling(recreation: Recreation): Fix[] {
+  const { metadata, spec } = recreation.wanted;
+  const names = listUnselected(recreation).map((pod) => pod.metadata.name ?? "");
+  if (names.length === 0) return [];
+  const labels = Object.entries(spec.selector?.matchLabels ?? {}).map((label) => label.join("="));
+  const relabel = command(
+    "kubectl",
+    "label",
+    "pods",
+    ...names,
+    "-n",
+    metadata.namespace ?? "",
+    "--overwrite",
+    ...labels,
+  );
+  return [advise`give the pods the labels of the new selector: ${relabel}`];
+}
+
+function adviseRecreation(informers: Informers, recreation: Recreation): { facts: Phrase[]; steps: Fix } {
+  const { set, pods, wanted } = recreation;
+  const hasNewTemplate = !sameJson(set.spec.template, wanted.spec.template);
+  const rollsOut = hasNewTemplate && replacesAllPods(wanted);
+  // A partition holds a new template back on purpose.
+  const awaitsDeletion = hasNewTemplate && wanted.spec.updateStrategy?.type === "OnDelete";
+  const needsRestart =
+    pods.length > 0 && !rollsOut && (awaitsDeletion || set.spec.serviceName !== wanted.spec.serviceName);
+  const expansions = adviseOnSmallClaims(informers, wanted);
+
+  const steps = [
+    ...(mayLackReplicas(recreation)
+      ? [
+          advise`set spec.replicas to ${replicasOf(wanted)} in the manifest, because a new StatefulSet does not inherit the count`,
+        ]
+      : []),
+    advise`delete the StatefulSet but keep its pods and claims: ${kubectl("delete", refOf("StatefulSet", set), "--cascade=orphan")}`,
+    ...adviseRelabelling(recreation),
+    advise`apply the whole changed manifest, or repeat the upgrade`,
+    ...expansions.flatMap(({ fix }) => fix ?? []),
+    ...(needsRestart ? [adviseReplacingPods(wanted, pods)] : []),
+  ];
+  const facts = [
+    ...(sameJson(set.spec.volumeClaimTemplates, wanted.spec.volumeClaimTemplates)
+      ? []
+      : [say`a claim template applies only to new claims, so the existing ones keep their size, class and labels`]),
+    ...expansions.flatMap((expansion) => expansion.facts),
+    ...(hasNewTemplate || needsRestart ? forecastTemporaryVolumes(pods) : []),
+  ];
+  return { facts, steps: steps.reduce((all, step) => advise`${all}; then ${step}`) };
+}
+
 export function adviseOnRefusedSet(
   { informers, kinds }: CheckContext,
-  set: StatefulSet,
-  wanted: StatefulSet,
+  update: Omit<Recreation, "pods">,
   refused: readonly FieldChange[],
-): Pick<FindingContent, "facts" | "fix"> {
-  const changed = refused.map(({ field }) => IMMUTABLE_FIELD.exec(field)?.[1]);
+): SetAdvice {
+  const { set, wanted } = update;
+  const changed = refused.map(({ field }) => IMMUTABLE_FIELD.exec(field)?.[0] ?? "");
   // Never advise deleting a StatefulSet whose replacement would be refused too.
-  if (changed.length === 0 || changed.includes(undefined) || validateStatefulSet(wanted, kinds.release).length > 0)
-    return {};
+  if (changed.length === 0 || changed.includes("") || validateStatefulSet(wanted, kinds.release).length > 0) return {};
+
+  const recreation = { ...update, pods: podsOf(informers, subjectOf("StatefulSet", set)) };
+  const losses = forecastRecreation(informers, recreation);
+  // With only the refused fields restored, the rest of the update could cause the same loss.
+  const undo = advise`do not delete the StatefulSet: restore the old values in the manifest, or stay with the previous chart`;
+  if (losses.length > 0) return { facts: losses, fix: undo };
   if (!sameJson(templateNamesOf(set), templateNamesOf(wanted)))
-    return {
-      facts: [say`a pod's volumes cannot change, and a claim template with a new name does not use the old claims`],
-    };
+    return { facts: [say`a new StatefulSet could not change the volumes of the pods that it adopts`], fix: undo };
 
-  const facts: Phrase[] = [];
-  if (changed.includes("volumeClaimTemplates"))
-    facts.push(
-      say`a claim template applies only to new claims, so the existing ones keep their size, class and labels`,
-    );
-  if (changed.includes("serviceName")) facts.push(say`each pod keeps its old DNS name until it is replaced`);
-
-  const subject = subjectOf("StatefulSet", set);
-  const { selector = {} } = wanted.spec;
-  const unselected = podsOf(informers, subject).filter(
-    ({ metadata }) => !matchesLabelSelector(selector, metadata.labels),
-  );
-  if (unselected.length > 0 && selector.matchExpressions?.length) return { facts };
-  let steps = advise`to make this change, delete the StatefulSet but keep its pods and claims: ${kubectl("delete", subject.ref, "--cascade=orphan")}`;
-  if (unselected.length > 0) {
-    const names = unselected.map(({ metadata }) => metadata.name ?? "");
-    const labels = Object.entries(selector.matchLabels ?? {}).map((label) => label.join("="));
-    const relabel = command(
-      "kubectl",
-      "label",
-      "pods",
-      ...names,
-      "-n",
-      subject.ref.namespace ?? "",
-      "--overwrite",
-      ...labels,
-    );
-    steps = advise`${steps}; then give the pods the labels of the new selector: ${relabel}`;
-  }
-  return { facts, fix: advise`${steps}; then apply the whole changed manifest, or repeat the upgrade` };
+  // The pod template's labels must match the selector.
+  const fields = new Set(changed.includes("spec.selector") ? [...changed, "spec.template.metadata.labels"] : changed);
+  const restore = advise`restore the old value of ${[...fields].join(", ")}`;
+  if (listUnselected(recreation).length > 0 && wanted.spec.selector?.matchExpressions?.length) return { fix: restore };
+  const { facts, steps } = adviseRecreation(informers, recreation);
+  return { facts, fix: advise`${restore}; or, to make this change, ${steps}` };
 }

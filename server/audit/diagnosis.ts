@@ -27,11 +27,13 @@ function annotatePaths(ctx: RequestContext, key: string, paths: readonly string[
  * strict decoding errors.
  */
 export function notePrunedFields(ctx: RequestContext, schema: Kind["schema"], strictErrors: readonly string[]): void {
-  if (schema.builtIn || !ctx.annotate) return;
+  if (schema.builtIn) return;
   const paths = strictErrors.flatMap((error) => /^unknown field "(.*)"$/s.exec(error)?.[1] ?? []);
   // Metadata fields are not reported, because no schema declares them. That includes the null creationTimestamp that Go
   // clients send in every embedded template.
   const reportedPaths = paths.filter((path) => !/^metadata\.|\.metadata\.creationTimestamp$/.test(path));
+  if (reportedPaths.length > 0)
+    ctx.prunedFields = reportedPaths.slice(0, MAX_PATHS).map((path) => path.slice(0, MAX_LENGTH));
   annotatePaths(ctx, PRUNED_FIELDS_ANNOTATION, reportedPaths);
 }
 

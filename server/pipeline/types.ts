@@ -48,6 +48,7 @@ export interface StoredUpdate extends Pick<Kind, "group" | "version" | "kind"> {
   readonly user: string;
   readonly manager: string;
   readonly isInProcess: boolean;
+  readonly prunedFields?: RequestContext["prunedFields"];
   readonly labels?: ApiObject["metadata"]["labels"];
   readonly ownerReferences?: ApiObject["metadata"]["ownerReferences"];
 }
@@ -173,6 +174,8 @@ export interface RequestContext {
   warn(text: string): void;
   /** The request's write options, without TypeMeta. They are passed to webhooks. */
   readonly options?: { readonly fieldManager?: string; readonly fieldValidation?: string };
+  /** The first unknown fields that decoding has dropped from a custom object, if it has dropped any. */
+  prunedFields?: readonly string[] | undefined;
   /** If absent, the request waits without a limit. */
   readonly deadline?: RequestDeadline;
   /** Marks a bootstrap request. These skip webhooks, which may depend on the server being up. */

@@ -66,6 +66,7 @@ export const describeUpdate = (
   user: ctx.user.name,
   manager: getFieldManager(ctx),
   isInProcess: ctx.trusted === true,
+  prunedFields: ctx.prunedFields,
 });
 
 /** The stored object and the client's version of it, once an update has got that far. */

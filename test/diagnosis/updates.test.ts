@@ -71,6 +71,12 @@ describe("a refused update", () => {
       job("a", env("1")),
       'spec.template.spec.containers[main].env[A]: <none> → {"name":"A","value":"1"}',
     ],
+    [
+      "a pod with a password from a URL",
+      [secret("mysql://app:swordfish@db/shop"), pod("a", env("1"))],
+      pod("a", env("swordfish")),
+      'spec.containers[main].env[A].value: "1" → "***"',
+    ],
     ["a Secret", [secret("a")], secret("b"), "data.token: *** → ***"],
     ["a large object", [config("a")], config("b"), `data.text: …${"x".repeat(40)}a" → …${"x".repeat(40)}b"`],
     [
@@ -92,7 +98,7 @@ describe("a refused update", () => {
     },
   );
 
-  it("of a custom object is a warning while its client repeats it", async () => {
+  it("of a custom object is a warning while its client repeats it, as a pruned field is", async () => {
     const size = { type: "integer", "x-kubernetes-validations": [{ rule: "self >= oldSelf" }] };
     const schema = { openAPIV3Schema: { type: "object", properties: { size, other: { type: "integer" } } } };
     const definition = manifest("apiextensions.k8s.io/v1", "CustomResourceDefinition", "disks.example.com", {
@@ -109,6 +115,12 @@ describe("a refused update", () => {
     expect((await cluster.why("disk/a")).text).toMatch(/warning: .*3 times.*\n +size: 2 → 1$/);
     await cluster.time.advance(60_000);
     expect(await found(cluster, "RefusedUpdate")).toMatchObject([{ severity: "note" }]);
+
+    const disks = cluster.client.resource({ group: "example.com", version: "v1", resource: "disks" });
+    for (let i = 0; i < 3; i++) await disks.patch("", "a", "application/merge-patch+json", { hash: "abc" });
+    expect((await cluster.why("disk/a")).text).toMatch(/warning: .*dropped hash from .*3 times.*PrunedField/);
+    await disks.patch("", "a", "application/merge-patch+json", { other: 3 });
+    expect(await found(cluster, "PrunedField")).toEqual([]);
   });
 
   it.each([
@@ -117,17 +129,24 @@ describe("a refused update", () => {
   ])("does not advise recreating a StatefulSet that %s", async (_, changed) => {
     const cluster = await startWith(statefulSet());
     await refuse(cluster, changed);
-    expect(await found(cluster, "RefusedUpdate")).toMatchObject([{ hasFix: false }]);
+    expect(await found(cluster, "RefusedUpdate")).toMatchObject([
+      { fix: expect.not.stringContaining("kubectl delete") },
+    ]);
   });
 
   it("by Helm outlasts a rollback, and ends with the next upgrade", async () => {
     const cluster = await startWith(setNamed("shop"), revision(1, "deployed"));
-    const error = await cluster.client
-      .resource(STATEFUL_SETS)
-      .patch("default", "shop", "application/merge-patch+json", PARALLEL, { fieldManager: "helm" })
-      .catch(String);
+    const update = (set: object) =>
+      cluster.client
+        .resource(STATEFUL_SETS)
+        .patch("default", "shop", "application/merge-patch+json", set, { fieldManager: "helm" });
+    let error: unknown;
+    for (let round = 0; round < 3; round++) {
+      error = await update(PARALLEL).catch(String);
+      await update({});
+    }
     await cluster.apply([revision(2, "failed", "shop", `${error}`), revision(3, "deployed", "shop", "Rollback to 1")]);
-    expect(await found(cluster, "RefusedUpdate")).toHaveLength(1);
+    expect(await found(cluster, "RefusedUpdate")).toMatchObject([{ severity: "warning" }]);
     await cluster.apply(revision(4, "failed", "shop", "another error"));
     expect(await found(cluster, "RefusedUpdate")).toEqual([]);
   });
@@ -201,7 +220,9 @@ describe("an upgrade that did not take effect", () => {
     await applyAndRun(cluster, setNamed("shop-east"));
     expect(await found(cluster, "StrandedClaim")).toEqual([]);
     await cluster.delete("sts/shop");
-    expect((await cluster.why("pvc/data-shop-0")).text).toMatch(/note: statefulset\/shop-east: .* older data-shop-0/);
+    expect((await cluster.why("pvc/data-shop-0")).text).toMatch(
+      /note: statefulset\/shop-east: .* data-shop-0 is stranded/,
+    );
     await cluster.apply([revision(1, "superseded"), revision(2, "deployed", "shop-east")]);
     expect(await found(cluster, "StrandedClaim")).toMatchObject([{ severity: "warning" }]);
   });
@@ -214,6 +235,15 @@ describe("an upgrade that did not take effect", () => {
       { object: { name: "shop" }, message: expect.stringContaining("statefulset old-shop has retained") },
     ]);
   });
+});
+
+it("says that a missing object was collected for an owner in another namespace", async () => {
+  const cluster = await start();
+  const { name, uid } = (await cluster.get("configmap/kube-root-ca.crt", { namespace: "kube-system" })).metadata;
+  const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name, uid }];
+  await applyAndRun(cluster, manifest("v1", "Secret", "", { metadata: { name: "login", ownerReferences } }));
+  await applyAndRun(cluster, pod("a", secretVariable("login", "token")));
+  expect(await found(cluster, "NotReady")).toMatchObject([{ message: expect.stringContaining("garbage collector") }]);
 });
 
 const waitingClient = pod(

@@ -6,6 +6,7 @@ import { expect } from "vitest";
 import type { Cluster, ClusterOptions } from "../../../cluster/index.js";
 import { buildOnce } from "../../cli/mockube.js";
 import { hasTool } from "../../support/tools.js";
+import { findLostMarkers, namesVolume, plantMarkers } from "../data/markers.js";
 import { check, type Manifest, manifest, start } from "../support.js";
 import { templatesOf } from "../templates.js";
 
@@ -55,7 +56,7 @@ export const remove =
 export const shell =
   (command: string): Step =>
   (cluster) => {
-    const PATH = `${buildOnce()}${path.delimiter}${process.env.PATH}`;
+    const PATH = command.includes("mockube ") ? `${buildOnce()}${path.delimiter}${process.env.PATH}` : process.env.PATH;
     // The clock stands still while a command runs, so kubectl must not wait for a grace period.
     const line = command.startsWith("kubectl delete") ? `${command} --wait=false` : command;
     const HOME = path.dirname(cluster.kubeconfigFile);
@@ -124,7 +125,16 @@ export async function followAdvice(failure: Failure): Promise<void> {
   const korean = (await cluster.why(object, { ...IN_NAMESPACE, language: "ko" })).text;
   for (const command of fix?.match(/`[^`]+`/g) ?? []) expect(korean).toContain(command);
 
+  const { namespace } = IN_NAMESPACE;
+  const markers = /delete|replace|recreate|restart|again|roll back/.test(fix ?? "")
+    ? await plantMarkers(cluster, namespace)
+    : [];
   await play([...follow, advance(130)], fix);
+  const lost = await findLostMarkers(cluster, namespace, markers);
+  expect(
+    lost.filter((marker) => !namesVolume(text, marker) && !fix?.includes("back up any data")),
+    text,
+  ).toEqual([]);
   expect((await findings()).filter((left) => left.severity === "error" || left.code === code)).toEqual([]);
   expect((await cluster.why(failure.workload ?? object, IN_NAMESPACE)).text).toMatch(
     /^\S+( \S+)? (is ready|has completed|has no running job)/,

@@ -1,0 +1,51 @@
+/** Selects the Secret values that a program may have stored with its data, or used to encrypt it. Pure. */
+import { createHash } from "node:crypto";
+import type { Pod } from "../../client/api.js";
+import { containersWithFields } from "../../client/helpers/config-references.js";
+import type { ConfigLookup } from "../../kubelet/config.js";
+import { environmentOf, listMountedSettings, type Setting } from "../settings.js";
+
+export interface DataCredential {
+  readonly secret: string;
+  readonly key: string;
+  /** Absent if the value is read from a file. */
+  readonly variable?: string | undefined;
+  readonly digest: string;
+}
+
+const MAX_CREDENTIALS = 32;
+const STORED_NAME =
+  /passw|passphrase|(^|[-_.])(pass|pwd?)$|(encryption|fernet|master|secret)[-_.]?key|(admin|root)[-_.]?token/i;
+/** Redis reads its password at each start, and the other names are logins at outside services. */
+const UNSTORED_NAME = /redis|valkey|smtp|ldap|aws|s3/i;
+const CERTIFICATE_KEY = /\.(crt|cert|pem|jks|p12|pfx)$|^(tls|ca)\.key$/;
+/** A PEM block, or a hash in the format of crypt(3), LDAP or PostgreSQL, possibly after a user name. */
+const CERTIFICATE_OR_HASH =
+  /^\s*-----BEGIN |^([^:\s]+:)?(\$(\d[a-z]?|y|apr1|argon2\w*|scrypt|pbkdf2[\w-]*)\$|\{SSHA\d*\}|SCRAM-SHA-256\$)/;
+
+/** Charts generate these values again for each upgrade, and the new values work as well as the old values. */
+export const isCertificateOrHash = ({ text, source }: Pick<Setting, "text" | "source">): boolean =>
+  CERTIFICATE_KEY.test(source?.key ?? "") || CERTIFICATE_OR_HASH.test(text);
+
+export const digestOf = (text: string): string => createHash("sha256").update(text).digest("base64url").slice(0, 16);
+
+function toCredential(setting: Setting, variable?: string): DataCredential[] {
+  const { text, source } = setting;
+  if (source?.kind !== "Secret" || isCertificateOrHash(setting)) return [];
+  const names = [source.key, variable ?? ""];
+  if (!names.some((name) => STORED_NAME.test(name)) || names.some((name) => UNSTORED_NAME.test(name))) return [];
+  return [{ secret: source.name, key: source.key, variable, digest: digestOf(text) }];
+}
+
+/** `configOf` returns the Secrets as a container has read them. */
+export const listCredentials = ({ spec }: Pod, configOf: (container: string) => ConfigLookup): DataCredential[] =>
+  containersWithFields(spec)
+    .filter(([{ image = "" }]) => !/(^|\/)(redis|valkey)[^/]*$/.test(image))
+    .flatMap(([container]) => {
+      const find = configOf(container.name);
+      return [
+        ...[...environmentOf(container, "", find)].flatMap(([variable, setting]) => toCredential(setting, variable)),
+        ...listMountedSettings(spec, container, find).flatMap((setting) => toCredential(setting)),
+      ];
+    })
+    .slice(0, MAX_CREDENTIALS);

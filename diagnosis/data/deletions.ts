@@ -1,0 +1,59 @@
+/** Decides why a claim is being deleted. The evidence, such as its owner, disappears with the claim. */
+import { storedKind } from "../../api/kinds/kind.js";
+import type { OwnerReference, PersistentVolumeClaim } from "../../client/api.js";
+import { refOf } from "../../client/component/journal.js";
+import type { CheckContext } from "../context.js";
+import { includesObject, listRevisionsOf, releaseNameOf } from "../helm-records.js";
+import { timeOf } from "../signs/sign.js";
+import { podsOf, templateOf } from "../workloads.js";
+import type { ClaimDeletion, MountRecord, VolumeRecord } from "./records.js";
+import { findSuccessor, findWorkload, listControllers, wasScaledDown } from "./successors.js";
+
+/** A tool that prunes does so right after it has applied the new objects. */
+const MAX_PRUNING_DELAY_MS = 10_000;
+
+function isGone({ kinds, informers }: CheckContext, namespace: string, owner: OwnerReference): boolean {
+  const [version, group = ""] = owner.apiVersion.split("/").reverse();
+  const kind = kinds.findKind(group, version, owner.kind);
+  const object = kind && informers.informer(storedKind(kind)).get(kind.namespaced ? namespace : "", owner.name);
+  return object?.metadata.uid !== owner.uid || object.metadata.deletionTimestamp !== undefined;
+}
+
+/** Call this when the deletion begins. It returns undefined for a scale-down, whose policy asks for the deletion. */
+export function explainDeletion(
+  context: CheckContext,
+  claim: PersistentVolumeClaim,
+  { user }: MountRecord,
+  volumes: ReadonlyMap<string, VolumeRecord>,
+): ClaimDeletion | undefined {
+  const { informers } = context;
+  const { namespace = "", ownerReferences: [owner] = [] } = claim.metadata;
+  const [latest] = listRevisionsOf(informers, claim);
+  if (latest?.status?.startsWith("pending-") && !includesObject(latest, refOf("PersistentVolumeClaim", claim)))
+    return { by: "helm", release: releaseNameOf(claim) ?? "", revision: latest.number };
+  if (!owner || !isGone(context, namespace, owner)) return { by: "client" };
+  // A StatefulSet that is created again with too few replicas deletes claims without having been scaled down.
+  const [set] = findWorkload(informers, user.ref.kind, namespace, user.ref.name);
+  const isScaleDown = owner.kind === "Pod" && set && wasScaledDown(user, set, volumes);
+  return isScaleDown ? undefined : { by: "owner", kind: owner.kind, name: owner.name };
+}
+
+/** Call this when a claim that a client has deleted is gone. It returns undefined for an uninstall or a fresh start. */
+export function reviewClientDeletion(
+  { informers, now }: CheckContext,
+  { metadata: { namespace = "", name = "", deletionTimestamp } }: PersistentVolumeClaim,
+  old: MountRecord,
+): ClaimDeletion | undefined {
+  // No manifest contains the claims of a template, so no tool prunes them.
+  if (old.user.replica) return undefined;
+  const { workload, isUncertain } = findSuccessor(informers, old, listControllers(informers, namespace)) ?? {};
+  if (!workload || isUncertain) return undefined;
+  if (templateOf(workload)?.spec?.volumes?.some((volume) => volume.persistentVolumeClaim?.claimName === name))
+    return undefined;
+  const deletedAt = timeOf(deletionTimestamp) || now();
+  const isLate = podsOf(informers, workload).some(
+    ({ metadata }) =>
+      !metadata.deletionTimestamp && deletedAt - timeOf(metadata.creationTimestamp) > MAX_PRUNING_DELAY_MS,
+  );
+  return { by: isLate ? "cleanup" : "client" };
+}

@@ -1,0 +1,91 @@
+/** Says beforehand what the replacement of a pod would do to its data, so that no fix loses any without saying so. */
+import { isKind } from "../../api/kinds/conventions.js";
+import { isWithin } from "../../api/machinery/paths.js";
+import { PERSISTENT_VOLUME_CLAIMS, type Pod, type StatefulSet } from "../../client/api.js";
+import type { NamedObject } from "../../client/component/journal.js";
+import { advise, deleting, type Fix, type Phrase, type PhraseValue, say } from "../../client/component/phrase.js";
+import type { Informers } from "../../client/index.js";
+import { newPod, ordinalOf } from "../../controllers/statefulset/identity.js";
+import { formatList } from "../finding.js";
+import { currentConfig } from "../settings.js";
+import { podsOf, templateOf, topWorkloadOf } from "../workloads.js";
+import { type ClaimMount, compareMount, describeMount, listClaimMounts, showsSameFiles, toAbsolute } from "./mounts.js";
+import { findWorkload } from "./successors.js";
+
+export const podFor = (set: StatefulSet, ordinal: number): Pod =>
+  newPod(set, ordinal, { name: "", template: set.spec.template });
+
+/** Lists the paths at which a container mounts storage, as opposed to configuration. */
+function listStoragePaths({ spec }: Pod, container: string): string[] {
+  const isStorage = (name: string) =>
+    spec.volumes?.some(
+      (volume) =>
+        volume.name === name && !(volume.configMap ?? volume.secret ?? volume.projected ?? volume.downwardAPI),
+    );
+  const mounts = spec.containers.find(({ name }) => name === container)?.volumeMounts ?? [];
+  return mounts.filter(({ name }) => isStorage(name)).map(({ mountPath }) => toAbsolute(mountPath));
+}
+
+function forecastMount(informers: Informers, old: ClaimMount, pod: Pod, next: Pod): Phrase | undefined {
+  const { namespace = "" } = pod.metadata;
+  const claim = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, old.claim);
+  if (claim?.status?.phase !== "Bound") return undefined;
+  if (claim.metadata.deletionTimestamp) return say`claim ${old.claim} has been deleted, and only its pod keeps it`;
+
+  const find = currentConfig(informers, namespace);
+  const { outcome, replacement } = compareMount(old, next, find, (name) => name === old.claim);
+  if (outcome !== "kept")
+    return replacement
+      ? say`a new pod would not find the data of ${describeMount(old)}, because it would have ${describeMount(replacement)}`
+      : say`a new pod would not find the data of ${describeMount(old)}, because it would not mount that claim`;
+
+  const harmless = [
+    old.path,
+    ...listStoragePaths(pod, old.container),
+    ...listClaimMounts(next, find)
+      .filter((mount) => mount.claim === old.claim && showsSameFiles(mount, old))
+      .map(({ path }) => path),
+  ];
+  const cover = listStoragePaths(next, old.container).find(
+    (path) => isWithin(path, old.path) && !harmless.includes(path),
+  );
+  return cover ? say`a new mount at ${cover} would cover that folder of claim ${old.claim}` : undefined;
+}
+
+/** Describes each writable claim of `pod` whose data `next` would not find in its place. */
+export const forecastClaims = (informers: Informers, pod: Pod, next: Pod): Phrase[] =>
+  listClaimMounts(pod, currentConfig(informers, pod.metadata.namespace))
+    .filter(({ isReadOnly }) => !isReadOnly)
+    .flatMap((old) => forecastMount(informers, old, pod, next) ?? []);
+
+export function forecastTemporaryVolumes(pods: readonly Pod[]): Phrase[] {
+  const names = pods
+    .filter(({ status }) => status?.phase === "Running")
+    .flatMap(({ spec }) => spec.volumes ?? [])
+    .flatMap(({ name, emptyDir, ephemeral }) => (emptyDir || ephemeral ? name : []));
+  return names.length > 0 ? [say`a pod's temporary volumes are erased with it: ${formatList(names)}`] : [];
+}
+
+function predictReplacement(informers: Informers, pod: Pod): Pod {
+  const workload = topWorkloadOf(informers, pod);
+  const { ref, object } = workload;
+  return isKind(object, "StatefulSet", ref.kind)
+    ? podFor(object, ordinalOf(pod))
+    : { ...pod, spec: templateOf(workload)?.spec ?? pod.spec };
+}
+
+const listDeleted = (value: PhraseValue): readonly NamedObject[] =>
+  typeof value === "object" ? (value.deletes ?? value.values.flatMap(listDeleted)) : [];
+
+/** Puts a warning before a fix whose deletions would lose data. Replicas are alike, so the claims of one pod are named. */
+export function discloseLosses(informers: Informers, fix: Fix): Fix {
+  const pods = listDeleted(fix)
+    .flatMap(({ kind, namespace = "", name }) => findWorkload(informers, kind, namespace, name))
+    .flatMap((subject) => podsOf(informers, subject));
+  const ofClaims = pods.map((pod) => forecastClaims(informers, pod, predictReplacement(informers, pod)));
+  const losses = [...(ofClaims.find((found) => found.length > 0) ?? []), ...forecastTemporaryVolumes(pods)];
+  if (losses.length === 0) return fix;
+  const reasons = losses.reduce((all, loss) => say`${all}; ${loss}`);
+  // The empty list keeps a second call from repeating the warning.
+  return deleting([], advise`copy any files that you need (${reasons}); then ${fix}`);
+}

@@ -1,0 +1,41 @@
+/** Reports what changes have done to the data on persistent volumes. No finding ever says that data is safe. */
+import { type ApiObject, NAMESPACES, PERSISTENT_VOLUME_CLAIMS } from "../../client/api.js";
+import type { CheckContext } from "../context.js";
+import type { RawFinding } from "../finding.js";
+import { ignoredCodesOf, isIgnored } from "../ignored.js";
+import { isSilenced } from "../inspect.js";
+import { reportLeftData } from "./findings.js";
+import { findLeftData } from "./left-behind.js";
+import { findChangedPasswords } from "./passwords.js";
+import { listControllers } from "./successors.js";
+
+function checkNamespace(context: CheckContext, object: ApiObject): RawFinding[] {
+  const { informers, dataHistory } = context;
+  const { name: namespace = "" } = object.metadata;
+  const history = dataHistory.forNamespace(namespace);
+  if (!history?.volumes.entries.size) return [];
+  const scope = {
+    informers,
+    namespace,
+    volumes: history.volumes.entries,
+    controllers: listControllers(informers, namespace),
+  };
+  const findings = [
+    ...reportLeftData(scope, findLeftData(scope)),
+    ...findChangedPasswords(context, scope, history.hooks.entries.values()),
+  ];
+  // The workload may be gone, so its claims and its namespace can silence a finding too.
+  const claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);
+  return findings.filter(
+    (finding) =>
+      !isSilenced(context, finding) &&
+      !isIgnored(finding, ignoredCodesOf(object)) &&
+      !finding.concerns?.every(({ name }) => isIgnored(finding, ignoredCodesOf(claims.get(namespace, name)))),
+  );
+}
+
+export function findDataProblems(context: CheckContext, namespace?: string): RawFinding[] {
+  const namespaces = context.informers.informer(NAMESPACES);
+  const selected = namespace ? [namespaces.get("", namespace) ?? []].flat() : namespaces.list();
+  return selected.flatMap((object) => checkNamespace(context, object));
+}

@@ -1,0 +1,121 @@
+/** Finds the passwords that have changed since the data on a volume was initialized. */
+import { groupBy } from "../../api/machinery/lists.js";
+import type { Pod } from "../../client/api.js";
+import type { NamedObject } from "../../client/component/journal.js";
+import { say } from "../../client/component/phrase.js";
+import { affectsCommand } from "../../kubelet/logs/skipped.js";
+import { objectRef } from "../causes/advice.js";
+import type { CheckContext } from "../context.js";
+import { formatList, formatObject, keyOfObject, type RawFinding } from "../finding.js";
+import { isSameInstallation } from "../helm-records.js";
+import { findDatabaseImage } from "../rules/database-images.js";
+import { listStaleKeys } from "../rules/stale-secrets.js";
+import { currentConfig, readEntries } from "../settings.js";
+import { type CheckSubject, topWorkloadOf } from "../workloads.js";
+import { type DataCredential, digestOf, listCredentials } from "./credentials.js";
+import { type DataScope, listVolumeUsers } from "./left-behind.js";
+import type { HookRecord, VolumeRecord } from "./records.js";
+
+interface UsedVolume {
+  readonly volume: VolumeRecord;
+  readonly claim: string;
+  readonly pod: Pod;
+  /** What the pod would read if it started now. */
+  readonly current: readonly DataCredential[];
+}
+
+interface ChangedCredential extends DataCredential {
+  readonly claim: string;
+  readonly workload: CheckSubject;
+  readonly hook?: NamedObject;
+}
+
+const sourceOf = ({ secret, key }: Pick<DataCredential, "secret" | "key">): string => `${secret}/${key}`;
+
+/** A simulated SQL server compares its accounts with its variables, and so also knows of an `ALTER USER`. */
+function comparesPasswords(context: CheckContext, { metadata: { uid = "" }, spec }: Pod): boolean {
+  return spec.containers.some(
+    ({ name, image = "" }) =>
+      findDatabaseImage(image)?.isSql &&
+      !context.isMapped(image) &&
+      !context.standInOf(uid, name) &&
+      !context.skippedCommands(uid, name).some(affectsCommand),
+  );
+}
+
+/** An upgrade may rename the Secret or its key, or pass the value in a file instead of a variable. */
+function listChangedInPod({ volume, current }: UsedVolume): DataCredential[] {
+  return (volume.credentials ?? []).flatMap((first) => {
+    const sameVariable = current.filter(({ variable }) => variable && variable === first.variable);
+    const counterparts = sameVariable.length > 0 ? sameVariable : current.filter(({ key }) => key === first.key);
+    if (counterparts.some(({ digest }) => digest === first.digest)) return [];
+    return counterparts.find(({ secret }) => secret === first.secret) ?? counterparts.slice(0, 1);
+  });
+}
+
+function listChangedForHooks({ informers, namespace }: DataScope, hooks: Iterable<HookRecord>): HookRecord[] {
+  return [...hooks].filter(
+    ({ secret, key, digest, installation }) =>
+      readEntries(currentConfig(informers, namespace), "Secret", secret, key).some(
+        ({ text }) => digestOf(text) !== digest,
+      ) && isSameInstallation(informers, installation),
+  );
+}
+
+function report(context: CheckContext, changes: readonly ChangedCredential[]): RawFinding[] {
+  const [{ secret, workload, hook }] = changes;
+  // A pod that still has the old value gets a finding of its own.
+  if (listStaleKeys(context, workload).some((stale) => stale.secret === secret)) return [];
+  const claims = changes.map(({ claim }) => claim).sort();
+  return [
+    {
+      severity: "warning",
+      code: "StaleSecret",
+      object: workload.ref,
+      concerns: claims.map((claim) => objectRef("PersistentVolumeClaim", claim, workload.ref.namespace ?? "")),
+      field: "",
+      message: say`Secret ${secret} (keys: ${formatList(changes.map(({ key }) => key))}) no longer has the value with which the data on claim ${formatList(claims)} was initialized`,
+      facts: [
+        ...(hook
+          ? [say`the installation hook ${formatObject(hook)} read the old value, and upgrades do not run that hook`]
+          : []),
+        say`a program that stores its password at its first start still expects the old value; mockube cannot see whether this program does`,
+      ],
+    },
+  ];
+}
+
+export function findChangedPasswords(
+  context: CheckContext,
+  scope: DataScope,
+  hooks: Iterable<HookRecord>,
+): RawFinding[] {
+  const { informers, namespace } = scope;
+  const used = [...scope.volumes].flatMap(([id, volume]): UsedVolume[] => {
+    const { claim, pods } = listVolumeUsers(scope, id, volume);
+    const running = pods.filter(({ status }) => status?.phase === "Running");
+    return running.map((pod) => ({
+      volume,
+      claim,
+      pod,
+      current: listCredentials(pod, () => currentConfig(informers, namespace)),
+    }));
+  });
+  const compared = new Set(
+    used.filter(({ pod }) => comparesPasswords(context, pod)).flatMap(({ current }) => current.map(sourceOf)),
+  );
+  const readByPods = new Set(used.flatMap(({ volume }) => volume.credentials?.map(sourceOf) ?? []));
+  const forHooks = listChangedForHooks(scope, hooks).filter((hook) => !readByPods.has(sourceOf(hook)));
+
+  const changes = used.flatMap((use): ChangedCredential[] => {
+    const { volume, claim, pod } = use;
+    const ofInstallation = forHooks.filter(
+      ({ installation }) => installation.revision?.uid === volume.firstRevisionUid,
+    );
+    return [...listChangedInPod(use), ...ofInstallation]
+      .filter((credential) => !compared.has(sourceOf(credential)))
+      .map((credential) => ({ ...credential, claim, workload: topWorkloadOf(informers, pod) }));
+  });
+  const groups = groupBy(changes, ({ workload, secret }) => `${keyOfObject(workload.ref)}/${secret}`);
+  return [...groups.values()].flatMap((group) => report(context, group));
+}

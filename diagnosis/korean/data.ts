@@ -1,0 +1,66 @@
+/** The phrases about the data on persistent volumes. */
+export const KOREAN_DATA: Readonly<Record<string, string>> = {
+  "claim {0} at {1}": "{1}에 마운트된 클레임 {0}",
+  "claim {0} at {1}, with subPath {2}": "subPath {2}(으)로 {1}에 마운트된 클레임 {0}",
+  "{0} (data directory {1})": "{0} (데이터 디렉터리 {1})",
+  "the data on claim {0} was erased": "클레임 {0}의 데이터가 지워졌습니다",
+  "the data on claim {0} will be erased when pod {1} ends": "파드 {1}이(가) 종료되면 클레임 {0}의 데이터가 지워집니다",
+  "the data on claim {0} is stranded: it is no longer mounted at {1}":
+    "클레임 {0}의 데이터가 방치되었습니다. 더 이상 {1}에 마운트되지 않습니다",
+  "the data on claim {0} has moved from {1} to {2}, and mockube cannot know whether the program looks there":
+    "클레임 {0}의 데이터가 {1}에서 {2}(으)로 옮겨졌으며, 프로그램이 그곳을 읽는지 mockube는 알 수 없습니다",
+  "the data on claim {0} is hidden: it is no longer in the database's data directory":
+    "클레임 {0}의 데이터가 가려졌습니다. 더 이상 데이터베이스의 데이터 디렉터리에 있지 않습니다",
+  "the data on claim {0} is hidden by another subPath": "클레임 {0}의 데이터가 다른 subPath 때문에 가려졌습니다",
+  "revision {0} of Helm release {1} does not contain the claim, so Helm deleted it":
+    "Helm 릴리스 {1}의 리비전 {0}에 이 클레임이 없어서 Helm이 삭제했습니다",
+  "a client deleted the claim when the workload no longer named it":
+    "워크로드가 더 이상 참조하지 않는 클레임을 클라이언트가 삭제했습니다",
+  "the claim was deleted with pod {0}, which was not among the replicas of its changed StatefulSet (whenScaled: Delete)":
+    "변경된 스테이트풀셋의 레플리카에 속하지 않는 파드 {0}의 삭제와 함께 클레임도 삭제되었습니다 (whenScaled: Delete)",
+  "the claim was deleted with its owner, {0}": "소유자 {0}의 삭제와 함께 클레임도 삭제되었습니다",
+  "revision {0} of Helm release {1} removed {2}": "Helm 릴리스 {1}의 리비전 {0}에서 {2}이(가) 제거되었습니다",
+  "{0} was deleted, and this newer workload resembles it, but may be another app":
+    "{0}이(가) 삭제되었습니다. 나중에 만든 이 워크로드는 그와 비슷하지만 다른 앱일 수도 있습니다",
+  "{0} was deleted, and this workload has taken its place": "{0}이(가) 삭제되고 이 워크로드가 그 자리를 대신했습니다",
+  "{0} was deleted and created again": "{0}이(가) 삭제된 뒤 다시 생성되었습니다",
+  "the workload was updated, and Helm release {0} has gone from revision {1} to {2}":
+    "워크로드가 업데이트되었고, Helm 릴리스 {0}의 리비전은 {1}에서 {2}(으)로 바뀌었습니다",
+  "the workload was updated": "워크로드가 업데이트되었습니다",
+  "before: container {0} of {1} had {2}": "이전 ({1}의 컨테이너 {0}): {2}",
+  "now: pod {0} has no claim at {1}": "현재 (파드 {0}): {1}에 마운트된 클레임이 없습니다",
+  "now: pod {0} has {1}": "현재 (파드 {0}): {1}",
+  "{0}, but that claim has another volume": "{0}. 하지만 이 클레임의 볼륨은 이전과 다릅니다",
+  "volume: {0}": "볼륨: {0}",
+  "the pod has its earlier data again, so this concerns what was written in between":
+    "파드가 이전 데이터를 다시 사용하므로, 그 사이에 기록된 내용만 해당합니다",
+  "Secret {0} (keys: {1}) no longer has the value with which the data on claim {2} was initialized":
+    "시크릿 {0}의 값(키: {1})이 클레임 {2}의 데이터를 초기화할 때의 값과 다릅니다",
+  "the installation hook {0} read the old value, and upgrades do not run that hook":
+    "설치 훅 {0}이(가) 이전 값을 읽었으며, 업그레이드는 이 훅을 실행하지 않습니다",
+  "a program that stores its password at its first start still expects the old value; mockube cannot see whether this program does":
+    "처음 시작할 때 비밀번호를 저장하는 프로그램은 여전히 이전 값을 요구합니다. 이 프로그램이 그런지 mockube는 알 수 없습니다",
+  "claim {0} has been deleted, and only its pod keeps it":
+    "클레임 {0}은(는) 이미 삭제 요청을 받았고, 파드가 있는 동안만 유지됩니다",
+  "a new pod would not find the data of {0}, because it would have {1}":
+    "새 파드는 {0}의 데이터를 찾지 못합니다. 새 파드의 마운트: {1}",
+  "a new pod would not find the data of {0}, because it would not mount that claim":
+    "새 파드는 해당 클레임을 마운트하지 않으므로 {0}의 데이터를 찾지 못합니다",
+  "a new mount at {0} would cover that folder of claim {1}": "{0}의 새 마운트가 클레임 {1}의 해당 폴더를 가립니다",
+  "a pod's temporary volumes are erased with it: {0}": "파드의 임시 볼륨은 파드와 함께 지워집니다: {0}",
+  "copy any files that you need ({0}); then {1}": "필요한 파일을 복사해 두세요 ({0}). 그런 다음 {1}",
+  "a new StatefulSet would have no replica for claim {0}":
+    "새 스테이트풀셋에는 클레임 {0}을(를) 사용할 레플리카가 없습니다",
+  "a new StatefulSet would have no replica for claim {0}, and whenScaled: Delete would erase the data":
+    "새 스테이트풀셋에는 클레임 {0}을(를) 사용할 레플리카가 없으며, whenScaled: Delete 때문에 데이터가 지워집니다",
+  "the count of {0} replicas is not from the manifest; without it, a new StatefulSet starts with 1, and whenScaled: Delete erases claim {1}":
+    "레플리카 수 {0}은(는) 매니페스트의 값이 아닙니다. 이 값이 없으면 새 스테이트풀셋은 1개로 시작하고, whenScaled: Delete 때문에 클레임 {1}이(가) 지워집니다",
+  "{0} has changed {1}, and a StatefulSet from a manifest without that change may not find its data":
+    "{0}이(가) {1}을(를) 변경했습니다. 이 변경이 없는 매니페스트로 만든 스테이트풀셋은 데이터를 찾지 못할 수 있습니다",
+  "the new chart does not contain claim {0}, so Helm would delete it":
+    "새 차트에 클레임 {0}이(가) 없으므로 Helm이 삭제하게 됩니다",
+  "claim {0} has {1}, but its template has {2}": "클레임 {0}은(는) {1}이지만 템플릿은 {2}입니다",
+  "claim {0} cannot grow, because its StorageClass ({1}) does not allow expansion":
+    "스토리지클래스({1})가 확장을 허용하지 않아 클레임 {0}을(를) 늘릴 수 없습니다",
+  "expand the claims: {0}": "클레임을 확장하세요: {0}",
+};

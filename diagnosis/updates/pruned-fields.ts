@@ -1,0 +1,30 @@
+/** Names the fields that the API server drops from updates of a custom object, because its schema lacks them. */
+import { storedKind } from "../../api/kinds/kind.js";
+import { incidental, say } from "../../client/component/phrase.js";
+import type { CheckContext } from "../context.js";
+import { formatList, type RawFinding } from "../finding.js";
+import { ignoredCodesOf, isIgnored } from "../ignored.js";
+import { describeHistory, isRepeating, MIN_ATTEMPTS } from "../refusals/history.js";
+import { type CheckSubject, subjectOf } from "../workloads.js";
+import { UPDATE_LIFETIME_MS } from "./record.js";
+
+export function findPrunedFields(context: CheckContext, isWanted: (subject: CheckSubject) => boolean): RawFinding[] {
+  return context.refusedUpdates.listPruned().flatMap((entry) => {
+    const { update } = entry;
+    const kind = context.kinds.findKind(update.group, update.version, update.kind);
+    const object = kind && context.informers.informer(storedKind(kind)).get(update.namespace ?? "", update.name);
+    if (!object || object.metadata.uid !== update.uid || context.now() - entry.at > UPDATE_LIFETIME_MS) return [];
+    const subject = subjectOf(update.kind, object);
+    const finding: RawFinding = {
+      severity: isRepeating(context, entry, MIN_ATTEMPTS) ? "warning" : "note",
+      code: "PrunedField",
+      object: subject.ref,
+      field: "",
+      message: say`the API server dropped ${formatList(update.prunedFields ?? [])} from an update by ${update.manager || update.user} (${incidental(describeHistory(context, entry))})`,
+      facts: [
+        say`version ${update.version} of CustomResourceDefinition ${`${kind.resource}.${kind.group}`} had no such field in its schema`,
+      ],
+    };
+    return isWanted(subject) && !isIgnored(finding, ignoredCodesOf(object)) ? finding : [];
+  });
+}

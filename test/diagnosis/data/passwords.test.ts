@@ -1,0 +1,67 @@
+import { describe, expect, it } from "vitest";
+import { job, manifest, script, secretVariable, start, statefulSet } from "../support.js";
+import { apply, dataFindings, Release, remove, startWith, withMetadata } from "./support.js";
+
+const secret = (password: string, name = "login") => manifest("v1", "Secret", name, { stringData: { password } });
+const FROM_VARIABLE = statefulSet(secretVariable("login", "password"));
+const FROM_FILE = statefulSet(
+  { volumeMounts: ["data", "login"].map((name) => ({ name, mountPath: `/${name}` })) },
+  { volumes: [{ name: "login", secret: { secretName: "login" } }] },
+);
+const CHANGED = /^warning StaleSecret: Secret \w+ \(keys: password\) no longer .* claim data-shop-0 was initialized\n/;
+
+describe("a regenerated password", () => {
+  it.each([
+    ["a variable", FROM_VARIABLE],
+    ["a file", FROM_FILE],
+    ["a database that is not simulated", statefulSet({ image: "postgres:16", ...secretVariable("login", "password") })],
+  ])("in %s is reported once, until it is restored or the data is deleted", async (_, set) => {
+    const cluster = await startWith([secret("first"), set], { containers: "opaque" });
+    const replacePod = async (password: string, ...others: string[]) => {
+      await remove(await apply(cluster, secret(password)), ...others, "pod/shop-0");
+      return dataFindings(cluster);
+    };
+    expect((await dataFindings(await apply(cluster, secret("second")))).match(/StaleSecret/g)).toHaveLength(1);
+    expect(await replacePod("second")).toMatch(CHANGED);
+    expect(await replacePod("first")).toBe("");
+    expect(await replacePod("third", "pvc/data-shop-0")).toBe("");
+  });
+
+  it("is followed into a renamed Secret", async () => {
+    const cluster = await startWith([secret("first"), FROM_VARIABLE]);
+    await apply(cluster, secret("second", "auth"), statefulSet(secretVariable("auth", "password")));
+    expect(await dataFindings(cluster)).toMatch(CHANGED);
+  });
+
+  it("is reported if a new installation finds the old claim", async () => {
+    const cluster = await start();
+    const release = new Release(cluster);
+    await release.upgrade(secret("first"), FROM_VARIABLE);
+    await release.uninstall();
+    await release.upgrade(secret("second"), FROM_VARIABLE);
+    expect(await dataFindings(cluster)).toMatch(CHANGED);
+  });
+
+  it.each([
+    ["post-install", CHANGED],
+    ["post-install,post-upgrade", /^$/],
+  ])("is judged for a hook of %s", async (events, expected) => {
+    const cluster = await start();
+    const release = new Release(cluster);
+    await release.upgrade(secret("first"), statefulSet());
+    const hook = job("setup", { ...script("true"), ...secretVariable("login", "password") });
+    await remove(await apply(cluster, withMetadata(hook, { annotations: { "helm.sh/hook": events } })), "job/setup");
+    await release.upgrade(secret("second"), statefulSet());
+    expect(await dataFindings(cluster)).toMatch(expected);
+  });
+
+  it.each(["-----BEGIN CERTIFICATE-----\n", "admin:$2a$10$", "$argon2id$v=19$"])(
+    "is not assumed for %j",
+    async (prefix) => {
+      const cluster = await startWith([secret(`${prefix}a`), FROM_VARIABLE]);
+      expect(await dataFindings(await apply(cluster, secret(`${prefix}b`)))).toBe("");
+      await remove(cluster, "pod/shop-0");
+      expect(await dataFindings(cluster)).toBe("");
+    },
+  );
+});

@@ -1,0 +1,74 @@
+import { gzipSync } from "node:zlib";
+import type { Cluster, ClusterOptions } from "../../../cluster/index.js";
+import type { Json } from "../../support/http.js";
+import { type Manifest, manifest, start } from "../support.js";
+
+export function edited(object: Manifest, edit: (copy: Json) => unknown): Manifest {
+  const copy = JSON.parse(JSON.stringify(object));
+  edit(copy);
+  return copy;
+}
+
+export const withMetadata = (object: Manifest, metadata: object): Manifest =>
+  edited(object, (copy) => Object.assign(copy.metadata, metadata));
+
+export async function apply(cluster: Cluster, ...objects: Manifest[]): Promise<Cluster> {
+  await cluster.apply(objects);
+  await cluster.time.advance(60_000);
+  return cluster;
+}
+
+export async function remove(cluster: Cluster, ...objects: string[]): Promise<void> {
+  for (const object of objects) await cluster.delete(object, { wait: false });
+  await cluster.time.advance(60_000);
+}
+
+export const startWith = async (objects: Manifest[], options: ClusterOptions = {}): Promise<Cluster> =>
+  apply(await start({ pace: "instant", ...options }), ...objects);
+
+/** Each finding about data, as `SEVERITY CODE: MESSAGE`. */
+export async function dataFindings(cluster: Cluster): Promise<string> {
+  const { findings } = await cluster.check({ timeoutMs: 0 });
+  return findings
+    .filter(({ code }) => /^(ErasedClaim|StrandedClaim|HiddenData|MovedMount|StaleSecret|Outdated)/.test(code))
+    .map(({ severity, code, message }) => `${severity} ${code}: ${message}`)
+    .join("\n");
+}
+
+const targetOf = ({ kind, metadata }: Manifest): string => `${kind}/${metadata.name}`;
+
+/** Writes a release's objects and records in Helm's order. */
+export class Release {
+  #revision = 0;
+  #targets: string[] = [];
+
+  constructor(private readonly cluster: Cluster) {}
+
+  async upgrade(...objects: Manifest[]): Promise<void> {
+    const version = `${++this.#revision}`;
+    const text = objects
+      .map(({ kind, metadata }) => `kind: ${kind}\nmetadata: {name: ${metadata.name}}\n`)
+      .join("---\n");
+    const record = (status: string) =>
+      manifest("v1", "Secret", "", {
+        metadata: { name: `shop.v${version}`, labels: { owner: "helm", name: "shop", version, status } },
+        stringData: { release: gzipSync(JSON.stringify({ manifest: text })).toString("base64") },
+      });
+    const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" };
+    await this.cluster.apply([
+      record("pending-upgrade"),
+      ...objects.map((object) => withMetadata(object, { annotations })),
+    ]);
+    const targets = objects.map(targetOf);
+    await remove(this.cluster, ...this.#targets.filter((target) => !targets.includes(target)));
+    this.#targets = targets;
+    await this.cluster.apply(record("deployed"));
+  }
+
+  async uninstall(): Promise<void> {
+    const records = Array.from({ length: this.#revision }, (_, i) => `secret/shop.v${i + 1}`);
+    await remove(this.cluster, ...this.#targets, ...records);
+    this.#revision = 0;
+    this.#targets = [];
+  }
+}
