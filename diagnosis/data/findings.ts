@@ -29,7 +29,8 @@ function describeFate({ fate, old, pod, replacement }: LeftData, claims: string)
   if (fate === "stranded") return say`the data on claim ${claims} is stranded: it is no longer mounted at ${old.path}`;
   if (fate === "moved")
     return say`the data on claim ${claims} has moved from ${old.path} to ${replacement?.path}, and mockube cannot know whether the program looks there`;
-  return replacement?.subPath === old.subPath
+  if (!replacement) return say`the data on claim ${claims} is hidden: the pod mounts only other folders of the volume`;
+  return replacement.subPath === old.subPath
     ? say`the data on claim ${claims} is hidden: it is no longer in the database's data directory`
     : say`the data on claim ${claims} is hidden by another subPath`;
 }

@@ -133,14 +133,19 @@ function judgeMount(scope: DataScope, id: string, volume: VolumeRecord, old: Mou
 
   const pod = succession?.workload && findSuccessorPod(scope, old, succession.workload);
   const isSameVolume = (name: string): boolean => findStorageId(informers, namespace, name) === id;
-  const { outcome, replacement }: MountComparison = pod
+  const { outcome, replacement: nearest }: MountComparison = pod
     ? compareMount(old, pod, currentConfig(informers, namespace), isSameVolume)
     : { outcome: "unmounted" };
+  const records = nearest ? listRecordsOf(scope, nearest) : [];
+  // Another subPath of the volume, which the old pod had too, has replaced nothing.
+  const isSibling =
+    outcome === "hidden" &&
+    nearest?.path !== old.path &&
+    records.some(({ since, subPath }) => since === old.since && subPath !== old.subPath);
+  const replacement = isSibling ? undefined : nearest;
   const isReturn =
-    replacement &&
-    listRecordsOf(scope, replacement).some(
-      ({ since, user }) => since < old.since && user.replica?.ordinal === old.user.replica?.ordinal,
-    );
+    !isSibling &&
+    records.some(({ since, user }) => since < old.since && user.replica?.ordinal === old.user.replica?.ordinal);
   const found = { ...succession, volume, old, pod, replacement, isReturn };
   if (outcome === "unmounted") return judgeUnmounted(scope, { ...found, fate: "stranded" }, claim, users);
   return outcome === "kept" || (outcome === "moved" && isReturn) ? undefined : { ...found, fate: outcome };

@@ -11,6 +11,8 @@ export const KOREAN_DATA: Readonly<Record<string, string>> = {
     "클레임 {0}의 데이터가 {1}에서 {2}(으)로 옮겨졌으며, 프로그램이 그곳을 읽는지 mockube는 알 수 없습니다",
   "the data on claim {0} is hidden: it is no longer in the database's data directory":
     "클레임 {0}의 데이터가 가려졌습니다. 더 이상 데이터베이스의 데이터 디렉터리에 있지 않습니다",
+  "the data on claim {0} is hidden: the pod mounts only other folders of the volume":
+    "클레임 {0}의 데이터가 가려졌습니다. 파드는 이 볼륨의 다른 폴더만 마운트합니다",
   "the data on claim {0} is hidden by another subPath": "클레임 {0}의 데이터가 다른 subPath 때문에 가려졌습니다",
   "revision {0} of Helm release {1} does not contain the claim, so Helm deleted it":
     "Helm 릴리스 {1}의 리비전 {0}에 이 클레임이 없어서 Helm이 삭제했습니다",

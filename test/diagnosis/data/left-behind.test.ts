@@ -36,6 +36,12 @@ describe("a changed mount", () => {
     ["another path", {}, mounting("/files"), /^note MovedMount/],
     ["a trailing slash", {}, mounting("/data/"), /^$/],
     ["a wider view of the same files", mounting("/data/db", "db"), {}, /^$/],
+    [
+      "one subPath less",
+      { volumeMounts: ["a", "b"].flatMap((name) => mounting(`/${name}`, name).volumeMounts) },
+      mounting("/a", "a"),
+      /^warning HiddenData.* has no claim at \/b\n/s,
+    ],
     ["no mount", {}, { volumeMounts: [] }, /^warning StrandedClaim/],
     ["another path in a known image", postgres(mounting(DATA)), postgres(mounting("/files")), /^warning HiddenData/],
     [

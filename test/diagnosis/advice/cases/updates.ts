@@ -145,7 +145,11 @@ export const UPDATES: Failure[] = [
   },
   {
     name: "old pods whose replacements would hide their data",
-    breakWith: [apply(setWith()), advance(30), apply(setWith((spec) => hide(Object.assign(spec, ON_DELETE))))],
+    breakWith: [
+      apply(setWith((spec) => Object.assign(spec, ON_DELETE))),
+      advance(30),
+      apply(setWith((spec) => hide(Object.assign(spec, ON_DELETE)))),
+    ],
     object: "statefulset/shop",
     code: null,
     cause: /only partly updated/,
