@@ -90,7 +90,7 @@ export class OutsideClients {
   /** `response` is the socket if the request upgrades its connection. */
   observe(request: IncomingMessage, response: EventEmitter): void {
     const { method, url = "", socket } = request;
-    if (BACKGROUND_PATH.test(url) || POD_PATH.test(url)) return;
+    if (BACKGROUND_PATH.test(url) || POD_PATH.test(url) || this.isPlainKubectl(request)) return;
     const client = clientOf(request);
     const key = `${client} ${method} ${url.split("?")[0]}`;
     let onClose: (() => void) | undefined;
@@ -98,6 +98,17 @@ export class OutsideClients {
     else if (WATCH.test(url)) onClose = this.beginWatch({ client, socket, seenBytes: socket.bytesWritten });
     else onClose = this.beginRead(key);
     if (onClose) response.once("close", onClose);
+  }
+
+  /** kubectl is part of a controller only beside a watch such as `kubectl get --watch`. Other scripts keep their speed. */
+  private isPlainKubectl({ headers, method, url = "" }: IncomingMessage): boolean {
+    const command = headers["kubectl-command"];
+    if (!command) return false;
+    if (method === "GET")
+      return WATCH.test(url) ? command !== "kubectl get" : command === "kubectl get" && !this.hasWatches;
+    // If a pod's replacement appeared before kubectl watches its name, kubectl would wait forever.
+    const deletesPod = method === "DELETE" && url.includes("/pods/");
+    return !deletesPod && !this.hasWatches;
   }
 
   private get isInReaction(): boolean {

@@ -10,7 +10,15 @@ function setUp() {
   const clients = new OutsideClients(() => now);
   const open = (method: string, url: string, agent = "operator") => {
     const [socket, response] = [{ bytesWritten: 0 }, new EventEmitter()];
-    clients.observe({ method, url, socket, headers: { "user-agent": agent } } as IncomingMessage, response);
+    clients.observe(
+      {
+        method,
+        url,
+        socket,
+        headers: { "user-agent": agent, ...(agent.startsWith("kubectl") && { "kubectl-command": agent }) },
+      } as IncomingMessage,
+      response,
+    );
     return { sendEvent: () => socket.bytesWritten++, close: () => response.emit("close") };
   };
   /** Repeats an action with pauses, and returns after how many of the pauses the clock was held. */
@@ -46,7 +54,9 @@ describe("outside clients", () => {
       ["GET", `${PODS}/a`],
       ["GET", `${PODS}?fieldSelector=metadata.name%3Da`],
     ];
-    expect(countHolds(3, (round) => open(requests[round][0], requests[round][1]).close(), 200)).toBe(3);
+    expect(countHolds(3, (round) => open(requests[round][0], requests[round][1], "kubectl delete").close(), 200)).toBe(
+      3,
+    );
   });
 
   it.each([
@@ -81,6 +91,15 @@ describe("outside clients", () => {
     const watch = open("GET", `${PODS}?watch=1`);
     open("POST", PODS, writer).close();
     expect(countHolds(20, () => [pass(300), watch.sendEvent()])).toBe(holds);
+  });
+
+  it("hold the clock for kubectl only if it may be part of a controller", () => {
+    const { open, countHolds } = setUp();
+    const apply = (): unknown => open("POST", PODS, "kubectl apply").close();
+    expect(countHolds(3, open("GET", `${PODS}?watch=true`, "kubectl wait").sendEvent)).toBe(0);
+    expect(countHolds(3, apply)).toBe(0);
+    open("GET", `${PODS}?watch=true`, "kubectl get");
+    expect(countHolds(3, apply)).toBe(3);
   });
 
   it("release the clock in the end if a request hangs", () => {
