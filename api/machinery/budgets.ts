@@ -46,4 +46,7 @@ export const BUDGETS = {
   advance: 400_000,
 } as const;
 
+/** Work is brief, unless a container has been busy with it for more than `BUDGETS.brief`. */
+export type WorkLength = "brief" | "long";
+
 export const inSteps = (tasks: number): number => tasks * STEPS_PER_TASK;

@@ -8,10 +8,10 @@
  *
  * api/machinery/budgets.ts has the limits of all waits for these states.
  */
-import { BUDGETS } from "../../api/machinery/budgets.js";
+import { BUDGETS, type WorkLength } from "../../api/machinery/budgets.js";
 import { OUTSIDE_CLIENT_WAIT_MS } from "./outside-clients.js";
 import { ProgressMonitor } from "./progress.js";
-import type { ActivityTracker, IdleLimits, WorkLength } from "./types.js";
+import type { ActivityTracker, IdleLimits } from "./types.js";
 
 interface ActivityOptions {
   /** Runs when a caller starts waiting for idleness, and may start more work. */

@@ -1,5 +1,6 @@
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Release } from "../../api/kinds/releases/types.js";
+import type { WorkLength } from "../../api/machinery/budgets.js";
 import type { Client, Informers } from "../client.js";
 import type { EventNameGenerator } from "../events/names.js";
 import type { WorkQueueMetrics } from "../workqueue/metrics.js";
@@ -92,9 +93,6 @@ export interface ControllerContext {
   /** The maximum retry backoff in milliseconds. Defaults to client-go's 1000 seconds. */
   readonly maxRetryDelayMs?: number;
 }
-
-/** Work is brief, unless a container has been busy with it for more than `BUDGETS.brief`. */
-export type WorkLength = "brief" | "long";
 
 export interface IdleLimits {
   /** For a call that needs only the controllers. A repeatable cluster still waits, to keep the order of its work. */

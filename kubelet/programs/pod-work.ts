@@ -1,4 +1,5 @@
-import type { ActivityTracker, WorkLength } from "../../client/component/types.js";
+import type { WorkLength } from "../../api/machinery/budgets.js";
+import type { ActivityTracker } from "../../client/component/types.js";
 import type { RunningContainer } from "../../simulation/container.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";

@@ -4,7 +4,7 @@
  * The count starts over once the container and the cluster have been idle together. So each round of a loop that sleeps
  * has the whole budget, but programs that keep each other busy use theirs up.
  */
-import { BUDGETS, inSteps, STEPS_PER_TASK } from "../../api/machinery/budgets.js";
+import { BUDGETS, inSteps, STEPS_PER_TASK, type WorkLength } from "../../api/machinery/budgets.js";
 import { Throttle } from "./throttle.js";
 
 /** The part of the cluster's `ActivityTracker` that programs need. */
@@ -17,8 +17,6 @@ export interface ClusterActivity {
   awaitHost<T>(operation: Promise<T>, length?: WorkLength): Promise<T>;
   whenBlocked(group: "component" | "endlessTurn"): Promise<unknown>;
 }
-
-type WorkLength = "brief" | "long";
 
 /** For programs outside a cluster. NaN differs from itself, so their count always starts over. */
 export const NO_ACTIVITY: ClusterActivity = {
