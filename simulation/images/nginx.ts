@@ -6,9 +6,11 @@ import { withErrorReporting } from "../shell/complain.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
+import { versionRangeOf } from "./nginx/builds.js";
 import { entrypoint } from "./nginx/entrypoint.js";
 import { runNginx } from "./nginx/master.js";
 import { DEFAULT_NGINX_CONF, DEFAULT_SITE_CONF, ERROR_PAGE, WELCOME_PAGE } from "./nginx/messages.js";
+import { MIME_TYPES_CONF } from "./nginx/mime-types.js";
 import { resolveVersion } from "./versions.js";
 
 const RELEASES = [
@@ -48,19 +50,32 @@ const UNPRIVILEGED_CONFIG = DEFAULT_NGINX_CONF.replace("user  nginx;\n", "")
   .replace("/run/nginx.pid", "/tmp/nginx.pid")
   .replace("http {\n", (line) => line + TEMP_PATH_DIRECTIVES);
 
+/** The files that a configuration can include. They are empty, because none of their directives is simulated. */
+const snippetNames = (tag: string): string[] => [
+  ...["fastcgi_params", "scgi_params", "uwsgi_params"],
+  ...(tag.includes("alpine") ? ["fastcgi.conf"] : []),
+  ...(isTagOlderThan(tag, 21) ? ["koi-utf", "koi-win", "win-utf"] : []),
+];
+
 interface Variant {
   /** Set for the nginx-unprivileged image, whose server can run as any user. */
   readonly isUnprivileged?: true;
   /** The image starts nginx directly, without the entry point script. */
   readonly isPlain?: boolean;
+  /** The image's tags are not nginx's versions. */
+  readonly hasOwnTags?: true;
   /** Replaces the contents of `default.conf`. */
   readonly ownSite?: string;
 }
 
-function buildImage(tag: string, { isUnprivileged, ownSite, isPlain = isTagOlderThan(tag, 19) }: Variant = {}): Image {
+function buildImage(
+  tag: string,
+  { isUnprivileged, hasOwnTags, ownSite, isPlain = isTagOlderThan(tag, 19) }: Variant = {},
+): Image {
   const version = resolveVersion(tag, RELEASES);
   const isAlpine = tag.includes("alpine");
-  const nginx: Program = (process) => runNginx(process, { version, isAlpine });
+  const build = { version, isAlpine, ...versionRangeOf(hasOwnTags ? "" : tag, version) };
+  const nginx: Program = (process) => runNginx(process, build);
   const site = ownSite ?? (isUnprivileged ? DEFAULT_SITE_CONF.replaceAll("80;", "8080;") : DEFAULT_SITE_CONF);
   const permissions = isUnprivileged ? GROUP_WRITABLE : { file: undefined, folder: undefined };
   const conf = folder({ "default.conf": file(site, permissions.file) }, permissions.folder);
@@ -71,7 +86,8 @@ function buildImage(tag: string, { isUnprivileged, ownSite, isPlain = isTagOlder
       nginx: folder(
         {
           "conf.d": conf,
-          "mime.types": file("", permissions.file),
+          ...Object.fromEntries(snippetNames(tag).map((name) => [name, file("", permissions.file)])),
+          "mime.types": file(MIME_TYPES_CONF, permissions.file),
           "nginx.conf": file(isUnprivileged ? UNPRIVILEGED_CONFIG : DEFAULT_NGINX_CONF, permissions.file),
         },
         permissions.folder,
@@ -123,6 +139,6 @@ export const NGINX: ImageCatalogue = {
   // Start this image immediately, because nginx must fail if the `hello` Service does not exist.
   "google-samples/hello-frontend": () => ({ ...buildImage("1.14", { ownSite: FRONTEND_SITE }), idleServer: undefined }),
   "library/nginx": (tag) => ({ ...buildImage(tag), omittedEnv }),
-  "nginx-slim": (tag) => buildImage(tag.replace(/^0\./, "1."), { isPlain: true }),
+  "nginx-slim": (tag) => buildImage(tag.replace(/^0\./, "1."), { isPlain: true, hasOwnTags: true }),
   "nginxinc/nginx-unprivileged": (tag) => ({ ...buildImage(tag, { isUnprivileged: true }), omittedEnv }),
 };

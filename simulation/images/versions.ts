@@ -18,3 +18,5 @@ export function resolveVersion(tag: string, releases: readonly string[]): string
   const componentCount = Math.max(newest.split(".").length, components.length);
   return [...components, "0", "0"].slice(0, componentCount).join(".");
 }
+
+export const patchOf = (version: string): number => Number(version.split(".")[2]);

@@ -82,7 +82,8 @@ describe("a simulated server", () => {
     return { container, containers, log: out.text + error.text };
   }
   const nginx = (sites: string) => `echo '${sites}' > /etc/nginx/conf.d/default.conf; nginx -g 'daemon off;'`;
-  const apache = (config: string) => `printf '${config}' > conf/httpd.conf; httpd-foreground`;
+  const apache = (config: string) =>
+    `sed -i /^Listen/d conf/httpd.conf; printf '${config}' >> conf/httpd.conf; httpd-foreground`;
   const mongod = (config: string, entrypoint = "") => `printf '${config}' > /m.conf; ${entrypoint} mongod -f /m.conf`;
 
   it.each([

@@ -1,10 +1,10 @@
 /** Reads the parts of `httpd.conf` that mockube supports: ports, folders and TLS. */
+import { posix } from "node:path";
 import type { ProcessFiles } from "../../files/files.js";
 import { createTlsContext, TlsError, type TlsIdentity } from "../../kernel/secure.js";
 import { bindHostOf } from "../listener.js";
-
-/** A fatal configuration error, with httpd's message. */
-export class HttpdConfigError extends Error {}
+import { CONFIG_FILE, SERVER_ROOT } from "./defaults.js";
+import { HttpdConfigError, type HttpdDirective, parseDirectives, syntaxError } from "./parse.js";
 
 export interface HttpdListener {
   readonly port: number;
@@ -12,75 +12,60 @@ export interface HttpdListener {
   readonly hosts: readonly string[];
   /** The DocumentRoot: the folder whose files are served. */
   readonly documentRoot: string;
+  /** The directives in `Directory` sections. Later directives take precedence. */
+  readonly folderRules: readonly HttpdDirective[];
   /** The certificate and key, if the port uses TLS. */
   readonly identity?: TlsIdentity | undefined;
 }
 
-interface HttpdDirective {
-  /** The directive's name in lower case. */
-  readonly name: string;
-  readonly value: string;
-  readonly line: number;
-  /** The port of the surrounding virtual host. */
-  readonly virtualHostPort: number | undefined;
+/** Returns the port of an address such as `8080` or `*:443`, or NaN. */
+export const portOf = (address = ""): number => Number(/(?:^|:)(\d+)$/.exec(address)?.[1]);
+
+export const toAbsolutePath = (path = ""): string => posix.resolve(SERVER_ROOT, path);
+
+export const isPlainDirectory = ({ name, args }: HttpdDirective): boolean =>
+  name === "<directory" && args.length === 1 && /^\/[^*?[$]*$/.test(args[0]);
+
+const folderOf = ({ section }: HttpdDirective): string => posix.join(section?.args[0] ?? "", "/");
+
+/** Applies `Require all` and `Options` to a path. Any other kind of `Require` lets everyone in. */
+export function accessTo({ folderRules }: HttpdListener, path: string): { isDenied: boolean; isListed: boolean } {
+  const rules = folderRules.filter((rule) => `${path}/`.startsWith(folderOf(rule)));
+  const requirements = rules.filter(({ name }) => name === "require");
+  const deciding = requirements.filter(({ section }) => section === requirements.at(-1)?.section);
+  // Options with a sign change the inherited set, and others replace it.
+  const options = rules.findLast(({ name, args }) => name === "options" && /^\w|indexes/i.test(args.join(" ")));
+  return {
+    isDenied: deciding.length > 0 && deciding.every(({ args }) => args.join(" ") === "all denied"),
+    isListed: options?.args.some((option) => /^\+?(?:indexes|all)$/i.test(option)) ?? false,
+  };
 }
-
-const SERVER_ROOT = "/usr/local/apache2";
-export const CONFIG_FILE = `${SERVER_ROOT}/conf/httpd.conf`;
-const DEFAULT_PORT = 80;
-
-/** Returns the port of an address such as `8080` or `*:443`. */
-const portOf = (address: string): number => Number(/(?:^|:)(\d+)$/.exec(address)?.[1] ?? DEFAULT_PORT);
-
-function parseDirectives(text: string): readonly HttpdDirective[] {
-  let virtualHostPort: number | undefined;
-  return text.split("\n").flatMap((rawLine, i) => {
-    // Capture the directive's name, which starts with `<` or `</` for a section, and its first argument.
-    const [, name, quoted, unquoted = ""] = /^\s*(<?\/?[a-z]\w*)\s*(?:"([^"]*)"|([^\s">]*))/i.exec(rawLine) ?? [];
-    if (name === undefined) return [];
-    const directive = { name: name.toLowerCase(), value: quoted ?? unquoted, line: i + 1, virtualHostPort };
-    if (directive.name === "<virtualhost") virtualHostPort = portOf(directive.value);
-    if (directive.name === "</virtualhost") virtualHostPort = undefined;
-    return [directive];
-  });
-}
-
-const toAbsolutePath = (path: string): string => (path.startsWith("/") ? path : `${SERVER_ROOT}/${path}`);
 
 /** Reads the certificate or key file that a directive names. Source: mod_ssl ssl_cmd_check_file. */
-function readTlsFile(files: ProcessFiles, { line, value }: HttpdDirective, name: string): Uint8Array {
-  const path = toAbsolutePath(value);
+function readTlsFile(files: ProcessFiles, { line, args }: HttpdDirective, name: string): Uint8Array {
+  const path = toAbsolutePath(args[0]);
   const text = files.kind(path) === "file" ? files.read(path) : new Uint8Array();
-  if (text.length === 0)
-    throw new HttpdConfigError(
-      `AH00526: Syntax error on line ${line} of ${CONFIG_FILE}:\n${name}: file '${path}' does not exist or is empty\n`,
-    );
+  if (text.length === 0) throw syntaxError(line, `${name}: file '${path}' does not exist or is empty`);
   return text;
 }
 
-const readDirectives = (files: ProcessFiles): readonly HttpdDirective[] =>
-  parseDirectives(files.kind(CONFIG_FILE) === "file" ? Buffer.from(files.read(CONFIG_FILE)).toString() : "");
+/** Returns undefined if the file is missing. Throws HttpdConfigError or SystemError. */
+export const readDirectives = (files: ProcessFiles): readonly HttpdDirective[] | undefined =>
+  files.kind(CONFIG_FILE) === "file" ? parseDirectives(Buffer.from(files.read(CONFIG_FILE)).toString()) : undefined;
 
-/**
- * Matches the directives that need no warning: sections, implemented directives, and those that do not affect
- * responses.
- */
-const ACCEPTED = /^(?:<|listen$|documentroot$|ssl(?:engine|certificate)|loadmodule$|server|user$|group$)|log/;
-
-export const ignoredDirectives = (files: ProcessFiles): string[] =>
-  readDirectives(files).flatMap(({ name }) => (ACCEPTED.test(name) ? [] : name));
-
-/** What an ignored flag or directive can do. */
-export const IGNORED_EFFECTS = {
-  opensPorts: /^(?:-[Ccdf]$|include)/,
-  responds: /^(?:proxypass|rewriterule|redirect|(?:script)?alias|sethandler|fallbackresource)/,
-};
-
-/** Reads the listeners from `httpd.conf`. Throws HttpdConfigError or SystemError. */
-export function readListeners(files: ProcessFiles): readonly HttpdListener[] {
-  const directives = readDirectives(files);
-  const addresses = directives.filter(({ name }) => name === "listen").map(({ value }) => value);
-  if (addresses.length === 0) addresses.push(`${DEFAULT_PORT}`);
+/** If the directives are incomplete and name no port, assumes port 80. Throws HttpdConfigError or SystemError. */
+export function readListeners(
+  files: ProcessFiles,
+  all: readonly HttpdDirective[],
+  isComplete: boolean,
+): readonly HttpdListener[] {
+  // Nobody is denied if something that is not simulated could grant access.
+  const mayGrant = ({ name, section, isSkipped }: HttpdDirective): boolean =>
+    name === "satisfy" || (name === "require" && (isSkipped || !section || !isPlainDirectory(section)));
+  const enforcesAccess = isComplete && !all.some(mayGrant);
+  const directives = all.filter(({ name, isSkipped }) => !isSkipped && (enforcesAccess || name !== "require"));
+  const addresses = directives.flatMap(({ name, args }) => (name === "listen" && portOf(args[0]) ? args[0] : []));
+  if (addresses.length === 0 && !isComplete) addresses.push("80");
   return [...new Set(addresses.map(portOf))].map((port) => {
     const hosts = addresses.filter((address) => portOf(address) === port).map(bindHostOf);
     return readListener(files, directives, port, hosts);
@@ -93,13 +78,21 @@ function readListener(
   port: number,
   hosts: readonly string[],
 ): HttpdListener {
-  // A directive in the port's virtual host takes precedence over a global one.
+  const virtualHost = directives.find(
+    ({ name, args }) => name === "<virtualhost" && args.some((address) => (portOf(address) || port) === port),
+  );
+  // A directive in the port's first virtual host takes precedence over a global one.
+  const applicable = [...new Set([undefined, virtualHost])].flatMap((host) =>
+    directives.filter((directive) => directive.virtualHost === host),
+  );
   const find = (name: string): HttpdDirective | undefined =>
-    directives.find((directive) => directive.name === name && directive.virtualHostPort === port) ??
-    directives.find((directive) => directive.name === name && directive.virtualHostPort === undefined);
-  const documentRoot = toAbsolutePath(find("documentroot")?.value ?? "htdocs");
+    applicable.findLast((directive) => directive.name === name);
+  const documentRoot = toAbsolutePath(find("documentroot")?.args[0] ?? "htdocs");
+  const folderRules = applicable
+    .filter(({ section }) => section && isPlainDirectory(section))
+    .sort((a, b) => folderOf(a).length - folderOf(b).length);
   const cert = find("sslcertificatefile");
-  if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, hosts, documentRoot };
+  if (find("sslengine")?.args[0]?.toLowerCase() !== "on" || !cert) return { port, hosts, documentRoot, folderRules };
 
   const identity = {
     cert: readTlsFile(files, cert, "SSLCertificateFile"),
@@ -112,5 +105,5 @@ function readListener(
     // Omit the cause, because the real httpd writes it only to its error log.
     throw new HttpdConfigError("AH00016: Configuration Failed\n");
   }
-  return { port, hosts, documentRoot, identity };
+  return { port, hosts, documentRoot, folderRules, identity };
 }

@@ -1,6 +1,11 @@
 /** Validates an nginx configuration, rejecting directives that are unknown, misplaced or have invalid arguments. */
-import { NginxConfigError, type NginxDirective } from "./config.js";
-import { DIRECTIVES } from "./directives.js";
+import { ARGUMENT_RULES, type DirectivePlace } from "./arguments.js";
+import { isOlderThan, type NginxBuild } from "./builds.js";
+import { type NginxBlock, NginxConfigError, type NginxDirective, OPAQUE_BLOCKS, type ParsedConfig } from "./config.js";
+import { findInconsistencies } from "./consistency.js";
+import { ADDED_DIRECTIVES, DIRECTIVES } from "./directives.js";
+import { findReferenceError, findUnknownVariable } from "./references.js";
+import { findValueError, isObsolete, valueTypeOf } from "./values.js";
 
 interface DirectiveRule {
   /** The blocks in which the directive is allowed, such as `http` or `server`. */
@@ -21,8 +26,25 @@ for (const [blocks, namesBySyntax] of Object.entries(DIRECTIVES)) {
   }
 }
 
-/** Blocks whose contents are not validated. */
-const UNCHECKED_BLOCKS = new Set(["types", "map", "geo", "split_clients", "charset_map", "mail", "stream"]);
+const firstVersions = new Map(
+  Object.entries(ADDED_DIRECTIVES).flatMap(([version, names]) => names.split(" ").map((name) => [name, version])),
+);
+/** This version and later ones may have directives and variables that mockube does not know. */
+const FIRST_UNKNOWN_VERSION = "1.32.0";
+
+function hasDirective({ oldestVersion, newestVersion }: NginxBuild, name: string): boolean {
+  if (name === "ssl") return isOlderThan(oldestVersion, "1.25.1");
+  return rules.has(name) && !isOlderThan(newestVersion, firstVersions.get(name) ?? newestVersion);
+}
+
+/** Like flags and plain values, these directives may occur only once in a block. */
+const SINGLE_DIRECTIVE =
+  /^(?:alias|auth_basic|charset|default_type|events|expires|http|internal|keepalive|pid|proxy_http_version|proxy_pass|resolver|root|server_tokens|ssl_ciphers|try_files|use|worker_connections)$|_temp_path$/;
+
+const isSingle = (name: string): boolean =>
+  SINGLE_DIRECTIVE.test(name) ||
+  valueTypeOf(name) !== undefined ||
+  (rules.get(name)?.[0].syntax === "flag" && !isObsolete(name));
 
 function allowsArgumentCount(syntax: string, count: number): boolean {
   if (syntax === "flag") return count === 1;
@@ -31,13 +53,11 @@ function allowsArgumentCount(syntax: string, count: number): boolean {
 }
 
 /**
- * Returns nginx's error message if a directive is unknown, not allowed in `context`, or has invalid arguments. Source:
+ * Returns nginx's error message if a directive is not allowed in `context`, or has the wrong syntax. Source:
  * ngx_conf_file.c ngx_conf_handler, ngx_conf_set_flag_slot.
  */
-function validateDirective({ name, args, block }: NginxDirective, context: string): string | undefined {
-  const candidates = rules.get(name);
-  if (!candidates) return `unknown directive "${name}"`;
-  const rule = candidates.find(({ blocks }) => blocks.has(context));
+function findSyntaxError({ name, args, block }: NginxDirective, context: string): string | undefined {
+  const rule = rules.get(name)?.find(({ blocks }) => blocks.has(context));
   if (!rule) return `"${name}" directive is not allowed here`;
 
   const takesBlock = rule.syntax.includes("{");
@@ -51,14 +71,82 @@ function validateDirective({ name, args, block }: NginxDirective, context: strin
   return undefined;
 }
 
-/** Validates directives and their nested blocks. Throws NginxConfigError. */
-export function checkDirectives(directives: readonly NginxDirective[], context = "main"): void {
-  // Skip validation if modules are loaded, because their directives are unknown to mockube.
-  if (directives.some(({ name }) => name === "load_module")) return;
-  for (const directive of directives) {
-    const { name, block, sourceLocation } = directive;
-    const error = validateDirective(directive, context);
-    if (error) throw new NginxConfigError(`${error} in ${sourceLocation}`);
-    if (block && !UNCHECKED_BLOCKS.has(name)) checkDirectives(block, name === "if" ? `if-in-${context}` : name);
+function findArgumentError(directive: NginxDirective, place: DirectivePlace): string | undefined {
+  const { name } = directive;
+  if (isSingle(name) && place.repeatsInBlock(name)) return `"${name}" directive is duplicate`;
+  return findValueError(directive) || ARGUMENT_RULES[name]?.(directive, place) || findReferenceError(directive);
+}
+
+/** Creates a function that tells whether it has been called with a key before. */
+function createRepeatDetector(): (key: string) => boolean {
+  const keys = new Set<string>();
+  return (key) => {
+    const isRepeat = keys.has(key);
+    keys.add(key);
+    return isRepeat;
+  };
+}
+
+export class ConfigChecker {
+  /** The directives that look wrong, but that a module, an unread file or a skipped script could make valid. */
+  readonly undecided: string[] = [];
+  private readonly repeatsInConfig = createRepeatDetector();
+  private mayHaveUnknownNames: boolean;
+
+  constructor(
+    private readonly build: NginxBuild,
+    /** Whether the real nginx would read the same text. */
+    private readonly isComplete: boolean,
+  ) {
+    this.mayHaveUnknownNames = !isOlderThan(build.version, FIRST_UNKNOWN_VERSION);
+  }
+
+  /** Returns the directives that are known to be well-formed. Throws NginxConfigError. */
+  check({ directives, error }: ParsedConfig): NginxBlock {
+    const config = this.checkBlock(directives, "main");
+    if (error) throw error;
+    if (!config.some(({ name }) => name === "events" || name === "include"))
+      throw new NginxConfigError('no "events" section in configuration');
+    return config;
+  }
+
+  private checkBlock(directives: NginxBlock, context: string, parent?: NginxDirective): NginxBlock {
+    const place = { parent, repeatsInBlock: createRepeatDetector(), repeatsInConfig: this.repeatsInConfig };
+    return directives.flatMap((directive) => {
+      const { name, block } = directive;
+      if (name === "load_module" || (name === "include" && !parent)) this.mayHaveUnknownNames = true;
+      if (!hasDirective(this.build, name))
+        return this.reject(directive, `unknown directive "${name}"`, !this.mayHaveUnknownNames);
+      const syntaxError = findSyntaxError(directive, context);
+      if (syntaxError) return this.reject(directive, syntaxError, true);
+      const argumentError = findArgumentError(directive, place);
+      if (argumentError) return this.reject(directive, argumentError);
+      return block ? { ...directive, block: this.checkContents(directive, block, context) } : directive;
+    });
+  }
+
+  private checkContents(owner: NginxDirective, block: NginxBlock, context: string): NginxBlock {
+    const { name, endLocation } = owner;
+    if (OPAQUE_BLOCKS.has(name)) {
+      const nested = name !== "mail" && name !== "stream" && block.find((entry) => entry.block);
+      return nested ? this.reject(nested, 'unexpected "{"', true) : block;
+    }
+    const checked = this.checkBlock(block, name === "if" ? `if-in-${context}` : name, owner);
+    if (name === "upstream" && endLocation && !block.some((entry) => entry.name === "server"))
+      this.reject({ ...owner, sourceLocation: endLocation }, "no servers are inside upstream");
+    if (name === "http" && endLocation) this.checkWholeHttpBlock([{ ...owner, block: checked }]);
+    return checked;
+  }
+
+  private checkWholeHttpBlock(config: NginxBlock): void {
+    for (const { directive, message } of findInconsistencies(config)) this.reject(directive, message);
+    const variable = this.isComplete && !this.mayHaveUnknownNames && findUnknownVariable(config);
+    if (variable) throw new NginxConfigError(`unknown "${variable}" variable`);
+  }
+
+  private reject({ name, sourceLocation }: NginxDirective, message: string, isCertain = this.isComplete): [] {
+    if (isCertain) throw new NginxConfigError(`${message} in ${sourceLocation}`);
+    this.undecided.push(`${name} (validity unknown)`);
+    return [];
   }
 }

@@ -1,5 +1,6 @@
 /** Reads nginx's configuration as directives and blocks. */
 
+import { posix } from "node:path";
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { formatErrno } from "./messages.js";
@@ -7,29 +8,49 @@ import { formatErrno } from "./messages.js";
 export interface NginxDirective {
   readonly name: string;
   readonly args: readonly string[];
-  readonly block?: readonly NginxDirective[];
-  /** The directive's file and line, such as `/etc/nginx/nginx.conf:12`. */
+  readonly block?: NginxBlock;
+  /** The file and line of the directive's `;` or `{`, such as `/etc/nginx/nginx.conf:12`. */
   readonly sourceLocation: string;
+  /** The file and line of the `}` that closes its block. */
+  endLocation?: string;
 }
+
+export type NginxBlock = readonly NginxDirective[];
 
 /** A configuration error, whose message follows `[emerg]` in the log. */
 export class NginxConfigError extends Error {}
 
-interface NginxToken {
-  readonly text: string;
-  readonly isQuoted: boolean;
-  readonly line: number;
-}
+export const directivesNamed = (block: NginxBlock, name: string): NginxBlock =>
+  block.filter((directive) => directive.name === name);
 
-/** One unit of an unquoted word: a variable in braces, an escaped character or an ordinary character. */
-const CHARACTER = /\$\{\w+\}|\\[\s\S]|[^\s{};\\]/.source;
-/**
- * Matches whitespace or a comment, or captures a double-quoted string, a single-quoted string, punctuation or a word.
- */
-const TOKEN = new RegExp(
-  `\\s+|#[^\\n]*|"((?:[^"\\\\]|\\\\[\\s\\S])*)"|'((?:[^'\\\\]|\\\\[\\s\\S])*)'|([{};])|((?:${CHARACTER})+)`,
-  "gy",
-);
+/** Blocks that hold a table, or the directives of another protocol than HTTP. */
+export const OPAQUE_BLOCKS = new Set(["types", "map", "geo", "split_clients", "charset_map", "mail", "stream"]);
+
+/** Lists the directives at every depth, except for the contents of opaque blocks. */
+export const flattenDirectives = (block: NginxBlock = []): NginxBlock =>
+  block.flatMap((directive) =>
+    OPAQUE_BLOCKS.has(directive.name) ? directive : [directive, ...flattenDirectives(directive.block)],
+  );
+
+/** Resolves a relative path against the prefix with which the image's nginx was built. */
+export const resolvePath = (path: string): string => (path.startsWith("/") ? path : `/etc/nginx/${path}`);
+
+/** nginx reads a file through a buffer of this size, into which each word must fit. */
+const MAX_WORD_BYTES = 4096;
+/** The maximum depth of nested includes and blocks. */
+const MAX_DEPTH = 40;
+/** Includes multiply the text. After this many bytes, further ones are not simulated. */
+const MAX_TOTAL_BYTES = 4 * 1024 * 1024;
+const COMMAND_LINE = "command line";
+
+const WHITESPACE_OR_COMMENT = /[ \t\r\n]+|#[^\n]*/y;
+const repeated = (unit: RegExp): RegExp => new RegExp(`(?:\\\\[^]|${unit.source}){0,${MAX_WORD_BYTES + 1}}`, "y");
+/** The text of a word, by its opening quote. Inside a word, `}` and `#` are ordinary characters. */
+const WORD_PATTERNS: Readonly<Record<string, RegExp>> = {
+  '"': repeated(/[^"]/),
+  "'": repeated(/[^']/),
+  "": repeated(/\$\{+|[^ \t\r\n;{]/),
+};
 
 const CONTROL_ESCAPES: Readonly<Record<string, string>> = { t: "\t", r: "\r", n: "\n" };
 
@@ -37,134 +58,156 @@ const CONTROL_ESCAPES: Readonly<Record<string, string>> = { t: "\t", r: "\r", n:
 const decodeEscapes = (text: string): string =>
   text.replace(/\\(["'\\trn])/g, (_, character: string) => CONTROL_ESCAPES[character] ?? character);
 
-function* tokenize(text: string): Generator<NginxToken> {
-  let line = 1;
-  for (const [matched, doubleQuoted, singleQuoted, punctuation, word] of text.matchAll(TOKEN)) {
-    const quoted = doubleQuoted ?? singleQuoted;
-    if (quoted !== undefined) yield { text: decodeEscapes(quoted), isQuoted: true, line };
-    else if (punctuation ?? word) yield { text: punctuation ?? word, isQuoted: false, line };
-    line += matched.split("\n").length - 1;
+/** Splits the text of one file into statements. */
+class StatementScanner {
+  private offset = 0;
+  private line = 1;
+
+  constructor(
+    private readonly path: string,
+    private readonly text: string,
+  ) {}
+
+  get location(): string {
+    return this.path === COMMAND_LINE ? this.path : `${this.path}:${this.line}`;
+  }
+
+  error(message: string): NginxConfigError {
+    return new NginxConfigError(`${message} in ${this.location}`);
+  }
+
+  /** Reads words and the `{`, `}` or `;` that terminates them. At the end of the file, the terminator is empty. */
+  next(): { words: string[]; terminator: string } {
+    const words: string[] = [];
+    for (;;) {
+      if (this.take(WHITESPACE_OR_COMMENT)) continue;
+      const terminator = this.take(/[{};]/y);
+      if (terminator || this.offset === this.text.length) {
+        this.checkTerminator(terminator, words.length > 0);
+        return { words, terminator };
+      }
+      words.push(this.readWord());
+    }
+  }
+
+  private checkTerminator(terminator: string, hasWords: boolean): void {
+    if (hasWords === (terminator === ";" || terminator === "{")) return;
+    if (terminator) throw this.error(`unexpected "${terminator}"`);
+    if (this.path === COMMAND_LINE) throw this.error('unexpected end of parameter, expecting ";"');
+    throw this.error('unexpected end of file, expecting ";" or "}"');
+  }
+
+  private readWord(): string {
+    const firstLine = this.line;
+    const quote = this.take(/["']/y);
+    const word = this.take(WORD_PATTERNS[quote]);
+    if (Buffer.byteLength(word) > MAX_WORD_BYTES && this.path !== COMMAND_LINE) {
+      this.line = firstLine;
+      const hint = quote ? `, probably missing terminating "${quote}" character` : ` "${word.slice(0, 10)}..." started`;
+      throw this.error(`too long parameter${hint}`);
+    }
+    if (quote) {
+      this.take(/["']/y);
+      const attached = this.take(/[^ \t\r\n;{)]/y);
+      if (attached) throw this.error(`unexpected "${attached}"`);
+    }
+    return decodeEscapes(word);
+  }
+
+  /** Consumes and returns the text that a sticky pattern matches, which may be empty. */
+  private take(pattern: RegExp): string {
+    pattern.lastIndex = this.offset;
+    const matched = pattern.exec(this.text)?.[0] ?? "";
+    this.offset += matched.length;
+    if (matched.includes("\n")) this.line += matched.split("\n").length - 1;
+    return matched;
   }
 }
 
-/** The maximum depth of nested includes or blocks. */
-const MAX_DEPTH = 20;
-
-/** Expands a glob. `*` is supported only in the last path component. */
-function expandGlob(files: ProcessFiles, pattern: string): readonly string[] {
-  const slash = pattern.lastIndexOf("/");
-  const namePattern = pattern.slice(slash + 1);
-  if (!namePattern.includes("*")) return [pattern];
-  const folder = pattern.slice(0, slash);
-  const [before = "", after = ""] = namePattern.split("*");
-  if (files.kind(folder) !== "directory") return [];
+/** Expands a glob. Returns undefined unless its only wildcard is one `*` in the last path component. */
+function expandGlob(files: ProcessFiles, pattern: string): readonly string[] | undefined {
+  if (!/[*?[]/.test(pattern)) return [pattern];
+  const [, folder, before, after] = /^([^*?[]*\/)([^*?[/]*)\*([^*?[/]*)$/.exec(pattern) ?? [];
+  if (folder === undefined) return undefined;
+  if (files.kind(folder) !== "directory" || !files.may(folder, "read")) return [];
   return files
     .names(folder)
-    .filter(
-      (name) =>
-        !name.startsWith(".") &&
-        name.startsWith(before) &&
-        name.endsWith(after) &&
-        name.length >= before.length + after.length,
-    )
-    .map((name) => `${folder}/${name}`);
+    .filter((name) => name.startsWith(before) && name.slice(before.length).endsWith(after))
+    .filter((name) => before !== "" || !name.startsWith("."))
+    .map((name) => folder + name);
 }
 
-const isPunctuation = ({ text, isQuoted }: NginxToken): boolean => !isQuoted && /^[{};]$/.test(text);
-
-/** Parses the text of one configuration file. */
-class NginxConfigParser {
-  private readonly tokens: readonly NginxToken[];
-  private readonly lastLine: number;
-  private tokenIndex = 0;
+/** Reads the directives of `-g`, a file and its includes. An `include` that cannot be expanded stays a directive. */
+export class ParsedConfig {
+  /** After an error, these are the directives before it. nginx would report their errors first. */
+  readonly directives: NginxDirective[] = [];
+  readonly error: NginxConfigError | undefined;
+  /** The files, and the folders of patterns. */
+  readonly reads = new Set<string>();
+  hasUnreadIncludes = false;
+  private totalBytes = 0;
 
   constructor(
     private readonly files: ProcessFiles,
     private readonly path: string,
-    text: string,
-    private readonly includeDepth: number,
-    private readonly reads: Set<string>,
+    globalDirectives = "",
   ) {
-    this.tokens = [...tokenize(text)];
-    this.lastLine = text.split("\n").length;
+    try {
+      this.parse(new StatementScanner(COMMAND_LINE, globalDirectives), this.directives, 0);
+      this.parse(this.open(path, ""), this.directives, 0);
+    } catch (error) {
+      if (!(error instanceof NginxConfigError)) throw error;
+      this.error = error;
+    }
   }
 
-  /** Parses the directives up to the block's closing brace. At depth 0, the block is the whole file. */
-  parseBlock(blockDepth = 0): readonly NginxDirective[] {
-    const directives: NginxDirective[] = [];
-    for (;;) {
-      const { words, terminator } = this.readWords();
-      if (words.length === 0) {
-        this.checkEndOfBlock(terminator, blockDepth);
-        return directives;
-      }
-      if (!terminator) throw this.unexpectedEndOfFile('";" or "}"');
-      if (terminator.text === "}") throw this.unexpected(terminator);
+  private open(path: string, errorSuffix: string): StatementScanner {
+    this.reads.add(path);
+    try {
+      const bytes = this.files.read(path);
+      this.totalBytes += Math.max(bytes.length, 1024);
+      return new StatementScanner(path, Buffer.from(bytes).toString());
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      if (error.code === "EISDIR") throw new NginxConfigError(`pread() "${path}" failed ${formatErrno(error)}`);
+      throw new NginxConfigError(`open() "${path}" failed ${formatErrno(error)}${errorSuffix}`);
+    }
+  }
 
-      const [{ text: name, line }, ...args] = words;
-      const directive = { name, args: args.map((arg) => arg.text), sourceLocation: `${this.path}:${line}` };
-      if (terminator.text === "{") {
-        if (blockDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested blocks in ${directive.sourceLocation}`);
-        directives.push({ ...directive, block: this.parseBlock(blockDepth + 1) });
+  /** Appends the directives up to the terminator `end`. */
+  private parse(scanner: StatementScanner, directives: NginxDirective[], depth: number, end = ""): void {
+    if (depth > MAX_DEPTH) throw scanner.error("too many nested blocks and includes");
+    for (;;) {
+      const { words, terminator } = scanner.next();
+      if (terminator === end) return;
+      if (words.length === 0) throw scanner.error(end ? 'unexpected end of file, expecting "}"' : 'unexpected "}"');
+
+      const [name, ...args] = words;
+      const directive = { name, args, sourceLocation: scanner.location };
+      if (terminator === "{") {
+        const block: NginxDirective[] = [];
+        const opened: NginxDirective = { ...directive, block };
+        directives.push(opened);
+        this.parse(scanner, block, depth + 1, "}");
+        opened.endLocation = scanner.location;
       } else if (name === "include" && args.length === 1) {
-        this.appendIncluded(directives, directive);
+        this.include(directive, directives, depth + 1);
       } else {
         directives.push(directive);
       }
     }
   }
 
-  /** Reads words and the `{`, `}` or `;` that terminates them. At the end of the file, there is no terminator. */
-  private readWords(): { words: NginxToken[]; terminator: NginxToken | undefined } {
-    const words: NginxToken[] = [];
-    for (;;) {
-      const token = this.tokens.at(this.tokenIndex++);
-      if (!token || isPunctuation(token)) return { words, terminator: token };
-      words.push(token);
+  private include(directive: NginxDirective, directives: NginxDirective[], depth: number): void {
+    const { args, sourceLocation } = directive;
+    const pattern = args[0].startsWith("/") ? args[0] : `${posix.dirname(this.path)}/${args[0]}`;
+    this.reads.add(pattern.replace(/\/[^/]*\*.*/, ""));
+    const paths = sourceLocation === COMMAND_LINE ? undefined : expandGlob(this.files, pattern);
+    if (paths && this.totalBytes <= MAX_TOTAL_BYTES) {
+      for (const path of paths) this.parse(this.open(path, ` in ${sourceLocation}`), directives, depth);
+    } else {
+      this.hasUnreadIncludes = true;
+      directives.push(directive);
     }
   }
-
-  /** Checks that a nested block ends with `}`, and that the top level ends with the file. */
-  private checkEndOfBlock(terminator: NginxToken | undefined, blockDepth: number): void {
-    const isNested = blockDepth > 0;
-    if (isNested && terminator?.text === "}") return;
-    if (terminator) throw this.unexpected(terminator);
-    if (isNested) throw this.unexpectedEndOfFile('"}"');
-  }
-
-  /** Parses the files that an `include` directive names, and appends their directives. */
-  private appendIncluded(directives: NginxDirective[], include: NginxDirective): void {
-    const { files, includeDepth, reads } = this;
-    if (includeDepth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${include.sourceLocation}`);
-    const [target] = include.args;
-    const pattern = target.startsWith("/") ? target : `/etc/nginx/${target}`;
-    reads.add(pattern.replace(/\/[^/]*\*.*/, ""));
-    for (const file of expandGlob(files, pattern)) directives.push(...readConfig(files, file, reads, includeDepth + 1));
-  }
-
-  private unexpected({ text, line }: NginxToken): NginxConfigError {
-    return new NginxConfigError(`unexpected "${text}" in ${this.path}:${line}`);
-  }
-
-  private unexpectedEndOfFile(expected: string): NginxConfigError {
-    return new NginxConfigError(`unexpected end of file, expecting ${expected} in ${this.path}:${this.lastLine}`);
-  }
-}
-
-/** Parses a file and its includes, and adds them and the folders of patterns to `reads`. Throws NginxConfigError. */
-export function readConfig(
-  files: ProcessFiles,
-  path: string,
-  reads = new Set<string>(),
-  includeDepth = 0,
-): readonly NginxDirective[] {
-  reads.add(path);
-  let text: string;
-  try {
-    text = Buffer.from(files.read(path)).toString();
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    throw new NginxConfigError(`open() "${path}" failed ${formatErrno(error)}`);
-  }
-  return new NginxConfigParser(files, path, text, includeDepth, reads).parseBlock();
 }

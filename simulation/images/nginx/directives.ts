@@ -180,7 +180,39 @@ ssl_reject_handshake ssl_session_tickets ssl_stapling ssl_stapling_verify unders
     "12": "hash keepalive least_time zone",
     "2+": "sticky",
   },
+  "main events http server location upstream if-in-server if-in-location limit_except": {
+    "1": "include",
+  },
   server: {
     "1+": "listen server_name",
   },
+};
+
+/** The directives that each release since 1.15 added. For 1.31, only the main ones are listed. */
+export const ADDED_DIRECTIVES: Readonly<Record<string, string>> = {
+  "1.15.1": "random",
+  "1.15.3": "ssl_early_data",
+  "1.15.6":
+    "fastcgi_socket_keepalive grpc_socket_keepalive memcached_socket_keepalive proxy_socket_keepalive scgi_socket_keepalive uwsgi_socket_keepalive",
+  "1.17.1": "limit_req_dry_run",
+  "1.17.6": "limit_conn_dry_run",
+  "1.17.10": "auth_delay",
+  "1.19.0": "ssl_ocsp ssl_ocsp_cache ssl_ocsp_responder",
+  "1.19.3": "proxy_cookie_flags userid_flags",
+  "1.19.4": "grpc_ssl_conf_command proxy_ssl_conf_command ssl_conf_command ssl_reject_handshake uwsgi_ssl_conf_command",
+  "1.19.10": "keepalive_time",
+  "1.21.4": "mp4_start_key_frame",
+  "1.25.0":
+    "http3 http3_hq http3_max_concurrent_streams http3_stream_buffer_size quic_active_connection_id_limit quic_bpf quic_gso quic_host_key quic_retry",
+  "1.25.1": "http2",
+  "1.27.2": "proxy_pass_trailers",
+  "1.27.4":
+    "grpc_ssl_certificate_cache keepalive_min_timeout proxy_ssl_certificate_cache ssl_certificate_cache ssl_object_cache_inheritable uwsgi_ssl_certificate_cache",
+  "1.29.0": "early_hints",
+  "1.29.1": "ssl_certificate_compression",
+  "1.29.3": "add_header_inherit add_trailer_inherit",
+  "1.29.4": "ssl_ech_file",
+  "1.29.6": "sticky",
+  "1.29.8": "max_headers",
+  "1.31.0": "least_time tunnel_pass",
 };

@@ -24,6 +24,15 @@ function siteNotes(process: Process): readonly string[] {
   ];
 }
 
+const inputFolders = ({ env }: Process): string[] => [
+  "/docker-entrypoint.d",
+  env.get("NGINX_ENVSUBST_TEMPLATE_DIR") || "/etc/nginx/templates",
+];
+
+/** The user's scripts and templates, which the simulated entry point does not apply. */
+export const skippedEntrypointFiles = (process: Process): string[] =>
+  inputFolders(process).flatMap((path) => listFiles(process.files, path));
+
 /** Prints what the entry point prints while it runs the scripts in /docker-entrypoint.d. */
 async function simulateEntrypointScripts(process: Process, version: string): Promise<void> {
   const printLine = (text: string): Promise<void> => process.stdout.write(`/docker-entrypoint.sh: ${text}\n`);
@@ -38,9 +47,11 @@ async function simulateEntrypointScripts(process: Process, version: string): Pro
     for (const note of notes) await process.stdout.write(`${script}: info: ${note}\n`);
   }
   // Any script or template can add a site.
-  const reads = ["/docker-entrypoint.d", process.env.get("NGINX_ENVSUBST_TEMPLATE_DIR") || "/etc/nginx/templates"];
-  const ignored = reads.flatMap((path) => listFiles(process.files, path));
-  await reportServer(process, { ignored, opensPorts: /./, reads });
+  await reportServer(process, {
+    ignored: skippedEntrypointFiles(process),
+    opensPorts: /./,
+    reads: inputFolders(process),
+  });
   await printLine("Configuration complete; ready for start up");
 }
 

@@ -1,97 +1,67 @@
 /** Answers and logs a request. */
-import { isYieldDue } from "../../../api/machinery/work.js";
-import { CLOSE_CONNECTION, type WebHandler } from "../web/http.js";
-import { appendToLogFile } from "../write.js";
-import { accessLine, logTime } from "./messages.js";
-import { finalResponse, handleLocation, type NginxRequest } from "./response.js";
+import { warnOfIgnored } from "../../kernel/unsimulated.js";
+import type { Process } from "../../program.js";
+import { CLOSE_CONNECTION, type WebHandler, type WebRequest } from "../web/http.js";
+import { parseTarget } from "../web/text.js";
+import { logRequest } from "./logs.js";
+import type { NginxRequest } from "./request.js";
+import { completeResponse, HTTP_TO_HTTPS } from "./response.js";
+import { closesConnection, RequestRouter } from "./routing.js";
 import type { NginxSetup } from "./setup.js";
-import { effectiveDirectives, type NginxSite, selectLocation, selectSite } from "./sites.js";
-import { proxyRequest } from "./upstream.js";
+import { selectSite } from "./sites.js";
 
-/** With this status and no text, nginx closes the connection. */
-const NO_RESPONSE = 444;
-const ERROR_LOG = "/var/log/nginx/error.log";
-
-/** Formats a line of the access log in the `main` format of the default configuration. */
-function accessLogEntry({ request, process }: NginxRequest, status: number, bodySize: number): string {
-  const headerOrDash = (name: string): string =>
-    String(request.headers[name] ?? "-").replace(
-      /[\x80-\xff]/g,
-      (byte) => `\\x${byte.charCodeAt(0).toString(16).toUpperCase()}`,
-    );
-  const clientFields = `"${headerOrDash("referer")}" "${headerOrDash("user-agent")}" "${headerOrDash("x-forwarded-for")}"`;
-  const bytesSent = request.method === "HEAD" ? 0 : bodySize;
-  return `${accessLine(request, process.now(), status, bytesSent)} ${clientFields}\n`;
+function createContext(setup: NginxSetup, port: number, received: WebRequest, process: Process): NginxRequest {
+  const { path = "", query } = parseTarget(received.target);
+  // nginx refuses a malformed path before it reads the headers.
+  const request = path ? received : { ...received, headers: {} };
+  const host = (request.headers.host ?? "").toLowerCase().replace(/\.?(?::\d*)?$/, "");
+  const isLoopback = /^(?:127\.|::1$)/.test(request.remoteAddress);
+  const localAddress = isLoopback ? request.remoteAddress : process.machine.network.address;
+  const site = selectSite(setup.sites, port, host, localAddress);
+  return {
+    site,
+    port,
+    localAddress,
+    host,
+    request,
+    process,
+    files: process.files.fork(setup.worker),
+    version: setup.version,
+    variables: new Map(setup.ownVariables.map((name) => [name, ""])),
+    ignored: new Set(),
+    errors: [],
+    scope: site,
+    method: request.method,
+    uri: path,
+    query,
+    isRedirected: false,
+    captures: [],
+  };
 }
 
-/** Lists the files that log a request. Entries for a syslog server are dropped. Source: ngx_http_log_set_log. */
-function accessLogFiles({ site, location }: NginxRequest): string[] {
-  const targets = effectiveDirectives(site, location, "access_log").map(({ args }) => args[0]);
-  if (targets.length === 0) return ["/var/log/nginx/access.log"];
-  return targets.includes("off") ? [] : targets.filter((target) => !target.startsWith("syslog:"));
-}
-
-function errorLogEntry(
-  { site, request, process }: NginxRequest,
-  connectionNumber: number,
-  fault: string,
-  upstream: string | undefined,
-): string {
-  const fields = [
-    fault,
-    `client: ${request.remoteAddress}`,
-    `server: ${site.serverNames[0] ?? ""}`,
-    `request: "${request.method} ${request.target} HTTP/${request.version}"`,
-    ...(upstream ? [`upstream: "${upstream}"`] : []),
-    `host: "${request.headers.host ?? ""}"`,
-  ];
-  return `${logTime(process.now())} [error] ${process.pid}#${process.pid}: *${connectionNumber} ${fields.join(", ")}\n`;
+function findRefusal({ uri, host, request }: NginxRequest, isTlsPort: boolean): number | undefined {
+  if (uri === "" || /\/|\.\./.test(host)) return 400;
+  if (request.method === "TRACE") return 405;
+  return isTlsPort && !request.isSecure ? HTTP_TO_HTTPS : undefined;
 }
 
 /** Creates a port's request handler, which answers or proxies a request and writes the error and access logs. */
-export const createHandler = (
-  { sites, identities, upstreams, worker }: NginxSetup,
-  port: number,
-  serverVersion: string,
-): WebHandler => {
+export function createHandler(setup: NginxSetup, port: number): WebHandler {
   // The connection number for the error log. Counting requests is close enough, because most clients do not reuse
   // connections.
   let connections = 0;
   return async (request, process) => {
-    if (isYieldDue()) await process.turn();
-    connections++;
-    const site = selectSite(sites, port, (request.headers.host ?? "").replace(/:\d+$/, "")) as NginxSite;
-    const context: NginxRequest = {
-      site,
-      location: selectLocation(site, request.path),
-      port,
-      isSecure: identities.has(port),
-      request,
-      process,
-      files: process.files.fork(worker),
-      serverHeader: serverVersion,
-    };
-    const localResult = handleLocation(context);
-    const result = localResult.proxyPass
-      ? await proxyRequest(context, localResult.proxyPass, localResult.location, upstreams)
-      : localResult;
-    const closesConnection = result.status === NO_RESPONSE && result.body === undefined;
-    const { errorLogMessage, headers, status, body = "" } = closesConnection ? result : finalResponse(context, result);
-
-    if (errorLogMessage)
-      await appendToLogFile(process, ERROR_LOG, errorLogEntry(context, connections, errorLogMessage, result.upstream));
-    const size = Buffer.byteLength(body);
-    for (const path of accessLogFiles(context))
-      await appendToLogFile(process, path, accessLogEntry(context, status, size));
-    if (closesConnection) return CLOSE_CONNECTION;
-
-    const { "Content-Type": type, ...otherHeaders } = headers ?? {};
-    const defaultHeaders = {
-      Server: serverVersion,
-      Date: new Date(process.now()).toUTCString(),
-      "Content-Type": type ?? "text/html",
-      "Content-Length": String(size),
-    };
-    return { status, headers: { ...defaultHeaders, ...otherHeaders }, body };
+    const connectionNumber = ++connections;
+    const context = createContext(setup, port, request, process);
+    const refusal = findRefusal(context, setup.identities.has(port));
+    const result = await new RequestRouter(context, setup.upstreams).respond(refusal);
+    const response = completeResponse(context, result);
+    const size = Buffer.byteLength(response.body ?? "");
+    const framing = result.isChunked && request.version === "1.1" ? `${size.toString(16)}\r\n\r\n0\r\n\r\n` : "";
+    if (request.method !== "HEAD" && !closesConnection(result))
+      context.variables.set("body_bytes_sent", String(size + framing.length));
+    await warnOfIgnored(process, context.ignored);
+    await logRequest(context, connectionNumber);
+    return closesConnection(result) ? CLOSE_CONNECTION : response;
   };
-};
+}

@@ -1,4 +1,5 @@
 /** The `nginx` command and its master process. */
+import { posix } from "node:path";
 import { SystemError } from "../../errors.js";
 import { KERNEL_RELEASE } from "../../files/sysctl.js";
 import type { Process } from "../../program.js";
@@ -7,14 +8,15 @@ import { CPU_COUNT } from "../../shell/system/machine.js";
 import { waitForSignals } from "../signals.js";
 import { serveHttp } from "../web/http.js";
 import { writeAndReturn } from "../write.js";
-import { compilerOf } from "./builds.js";
-import { NginxConfigError, readConfig } from "./config.js";
+import { compilerOf, type NginxBuild } from "./builds.js";
+import { NginxConfigError } from "./config.js";
 import { createHandler } from "./handler.js";
 import { formatErrno } from "./messages.js";
 import { type NginxSetup, OPTIONS, readSetup } from "./setup.js";
-import { listenHosts } from "./sites.js";
+import { allListens, listenHosts } from "./sites.js";
 import {
   AddressesInUseError,
+  createCachesAndLogs,
   logNotice,
   logStartupError,
   makeTemporaryFolders,
@@ -29,16 +31,16 @@ const CONFIG_FILE = "/etc/nginx/nginx.conf";
  * Listens on all ports of the configuration, and returns a function that closes them. Throws AddressesInUseError if a
  * port is in use.
  */
-function listen(process: Process, setup: NginxSetup, serverVersion: string): () => void {
+function listen(process: Process, setup: NginxSetup): () => void {
   const closeFunctions: (() => void)[] = [];
   const close = (): void => {
     for (const closeListener of closeFunctions.splice(0)) closeListener();
   };
-  for (const port of new Set(setup.sites.flatMap((site) => site.ports))) {
+  for (const port of new Set(allListens(setup.sites).map((address) => address.port))) {
     const hosts = listenHosts(setup.sites, port);
     try {
       closeFunctions.push(
-        serveHttp(process, port, createHandler(setup, port, serverVersion), {
+        serveHttp(process, port, createHandler(setup, port), {
           identity: setup.identities.get(port),
           allowsPlaintext: true,
           hosts,
@@ -57,11 +59,6 @@ function listen(process: Process, setup: NginxSetup, serverVersion: string): () 
 /** The PID of the first worker in the Docker image. There is one worker per CPU. */
 const FIRST_WORKER_PID = 29;
 const WORKER_PIDS = Array.from({ length: CPU_COUNT }, (_, i) => FIRST_WORKER_PID + i);
-
-interface NginxBuild {
-  readonly version: string;
-  readonly isAlpine: boolean;
-}
 
 async function logStartupAndWritePid(
   process: Process,
@@ -95,20 +92,18 @@ async function logShutdown(process: Process, signal: "QUIT" | "TERM" | "INT"): P
  * Runs the master process, which opens the ports, reloads on SIGHUP and exits on a stop signal. It logs the start and
  * exit of worker processes, but creates none.
  */
-async function serve(process: Process, path: string, build: NginxBuild): Promise<number> {
-  const { version, isAlpine } = build;
-  const serverVersion = `nginx/${version}`;
+async function serve(process: Process, path: string, build: NginxBuild, setup: NginxSetup): Promise<number> {
+  const { isAlpine } = build;
   process.title = `nginx: master process ${process.args.join(" ")}`;
-  const setup = await readSetup(process, path);
-  makeTemporaryFolders(process, setup.config);
-  let close = await openPorts(process, () => listen(process, setup, serverVersion), isAlpine);
+  let close = await openPorts(process, () => listen(process, setup), isAlpine);
 
   const reload = async (): Promise<void> => {
     await logNotice(process, "signal 1 (SIGHUP) received, reconfiguring");
     try {
-      const newSetup = await readSetup(process, path);
+      const newSetup = await readSetup(process, path, build);
+      if (newSetup.isComplete) await createCachesAndLogs(process, newSetup.config);
       close();
-      close = await openPorts(process, () => listen(process, newSetup, serverVersion), isAlpine);
+      close = await openPorts(process, () => listen(process, newSetup), isAlpine);
     } catch (error) {
       if (!(error instanceof NginxConfigError)) throw error;
       await logNotice(process, error.message, "emerg");
@@ -135,10 +130,10 @@ async function serve(process: Process, path: string, build: NginxBuild): Promise
 const SIGNALS = { stop: "TERM", quit: "QUIT", reload: "HUP", reopen: "USR1" } as const;
 
 /** Signals the master process, as in `nginx -s reload`. */
-async function sendSignal(process: Process, signalName: string, path: string): Promise<number> {
+async function sendSignal(process: Process, signalName: string, { config }: NginxSetup): Promise<number> {
   if (!Object.hasOwn(SIGNALS, signalName))
     return writeAndReturn(process.stderr, `nginx: invalid option: "-s ${signalName}"\n`, 1);
-  const file = pidFile(readConfig(process.files, path));
+  const file = pidFile(config);
   if (process.files.kind(file) !== "file")
     return writeAndReturn(process.stderr, `nginx: [error] open() "${file}" failed (2: No such file or directory)\n`, 1);
   await logNotice(process, "signal process started");
@@ -146,14 +141,10 @@ async function sendSignal(process: Process, signalName: string, path: string): P
   return process.machine.signal(pid, SIGNALS[signalName as keyof typeof SIGNALS]) ? 0 : 1;
 }
 
-/** Whether nginx stays in the foreground, because `-g` or the configuration says `daemon off`. */
-const runsInForeground = (process: Process, path: string, globalDirectives = ""): boolean =>
-  /\bdaemon\s+off\b/.test(globalDirectives) ||
-  readConfig(process.files, path).some(({ name, args }) => name === "daemon" && args[0] === "off");
+const runsInForeground = ({ config }: NginxSetup): boolean =>
+  config.some(({ name, args }) => name === "daemon" && args[0].toLowerCase() === "off");
 
-/** Tests the configuration, as `nginx -t` does. Throws NginxConfigError. */
-async function testConfig(process: Process, path: string, isQuiet: boolean): Promise<number> {
-  await readSetup(process, path);
+async function reportSuccessfulTest(process: Process, path: string, isQuiet: boolean): Promise<number> {
   if (isQuiet) return 0;
   return writeAndReturn(
     process.stderr,
@@ -164,7 +155,7 @@ async function testConfig(process: Process, path: string, isQuiet: boolean): Pro
 export async function runNginx(process: Process, build: NginxBuild): Promise<number> {
   const { args } = process;
   const { has, value } = readOptions(args, OPTIONS);
-  const path = value("c") ?? CONFIG_FILE;
+  const path = posix.resolve(process.files.folder, value("p") ?? posix.dirname(CONFIG_FILE), value("c") ?? CONFIG_FILE);
   if (has("v") || has("V")) {
     const buildInfo = has("V") ? `built by ${compilerOf(build.version, build.isAlpine)}\n` : "";
     return writeAndReturn(process.stderr, `nginx version: nginx/${build.version}\n${buildInfo}`);
@@ -172,11 +163,14 @@ export async function runNginx(process: Process, build: NginxBuild): Promise<num
 
   const signal = value("s");
   try {
-    if (signal !== undefined) return await sendSignal(process, signal, path);
-    if (has("t")) return await testConfig(process, path, has("q"));
-    if (runsInForeground(process, path, value("g"))) return await serve(process, path, build);
+    const setup = await readSetup(process, path, build);
+    if (signal !== undefined) return await sendSignal(process, signal, setup);
+    makeTemporaryFolders(process, setup.config);
+    if (setup.isComplete) await createCachesAndLogs(process, setup.config);
+    if (has("t")) return await reportSuccessfulTest(process, path, has("q"));
+    if (runsInForeground(setup)) return await serve(process, path, build, setup);
     // Daemonize: a child process keeps serving after this one exits.
-    process.run({ args, program: (child) => serve(child, path, build), leads: true });
+    process.run({ args, program: (child) => serve(child, path, build, setup), leads: true });
     return 0;
   } catch (error) {
     if (!(error instanceof NginxConfigError)) throw error;

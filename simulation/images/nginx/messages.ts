@@ -10,16 +10,28 @@ const TITLES: Readonly<Record<number, string>> = {
   308: "Permanent Redirect",
   400: "Bad Request",
   401: "Authorization Required",
+  402: "Payment Required",
   403: "Forbidden",
   404: "Not Found",
   405: "Not Allowed",
+  406: "Not Acceptable",
+  409: "Conflict",
+  410: "Gone",
+  411: "Length Required",
+  412: "Precondition Failed",
   413: "Request Entity Too Large",
+  414: "Request-URI Too Large",
+  415: "Unsupported Media Type",
+  416: "Requested Range Not Satisfiable",
+  421: "Misdirected Request",
   429: "Too Many Requests",
   500: "Internal Server Error",
   501: "Not Implemented",
   502: "Bad Gateway",
   503: "Service Temporarily Unavailable",
   504: "Gateway Time-out",
+  505: "HTTP Version Not Supported",
+  507: "Insufficient Storage",
 };
 
 /** The reason phrases of internal status codes, which clients receive as 400. */
@@ -28,7 +40,7 @@ const INTERNAL_STATUS_REASONS: Readonly<Record<number, string>> = {
 };
 
 /** Returns nginx's built-in page for a status, or an empty string if it has none. */
-export function defaultStatusPage(status: number, server: string): string {
+export function defaultStatusPage(status: number, server: string, bodyTag = "<body>"): string {
   const reason = INTERNAL_STATUS_REASONS[status];
   const clientStatus = reason ? 400 : status;
   const title = TITLES[clientStatus];
@@ -36,7 +48,7 @@ export function defaultStatusPage(status: number, server: string): string {
   const lines = [
     "<html>",
     `<head><title>${clientStatus} ${reason ?? title}</title></head>`,
-    "<body>",
+    bodyTag,
     `<center><h1>${clientStatus} ${title}</h1></center>`,
   ];
   if (reason) lines.push(`<center>${reason}</center>`);
@@ -47,6 +59,12 @@ export function defaultStatusPage(status: number, server: string): string {
 export const logTime = (ms: number): string =>
   new Date(ms).toISOString().slice(0, 19).replaceAll("-", "/").replace("T", " ");
 
+/** Formats a time as `02/Jan/2026:03:04:05 +0000`. */
+export function accessTime(ms: number): string {
+  const [, day, month, year, time] = new Date(ms).toUTCString().split(" ");
+  return `${day}/${month}/${year}:${time} +0000`;
+}
+
 /** The beginning of a line in an access log: `10.244.1.3 - - [02/Jan/2026:03:04:05 +0000] "GET / HTTP/1.1" 200 12`. */
 export function accessLine(
   { remoteAddress, method, target, version }: WebRequest,
@@ -54,9 +72,7 @@ export function accessLine(
   status: number,
   size: number,
 ): string {
-  const timestamp = new Date(now).toUTCString();
-  const [, day, month, year, time] = timestamp.split(" ");
-  return `${remoteAddress} - - [${day}/${month}/${year}:${time} +0000] "${method} ${target} HTTP/${version}" ${status} ${size}`;
+  return `${remoteAddress} - - [${accessTime(now)}] "${method} ${target} HTTP/${version}" ${status} ${size}`;
 }
 
 /** The template of the HTML pages that ship with nginx. */

@@ -2,12 +2,15 @@ import type { ProcessUser } from "../../files/files.js";
 import type { TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
 import { readOptions } from "../../shell/options.js";
-import { reportServer } from "../../supervision/servers.js";
-import { checkDirectives } from "./check.js";
-import { NginxConfigError, type NginxDirective, readConfig } from "./config.js";
-import { IGNORED_EFFECTS, ignoredDirectives, ignoredGlobalDirectives, mentionsHttp2 } from "./ignored.js";
+import { isConfigurationKnown, reportServer } from "../../supervision/servers.js";
+import type { NginxBuild } from "./builds.js";
+import { ConfigChecker } from "./check.js";
+import { type NginxBlock, ParsedConfig } from "./config.js";
+import { skippedEntrypointFiles } from "./entrypoint.js";
+import { IGNORED_EFFECTS, ignoredAddresses, ignoredDirectives } from "./ignored.js";
+import { ownVariables } from "./references.js";
 import { type NginxSite, parseSites } from "./sites.js";
-import { logStartupError, workerUser } from "./start.js";
+import { checkAccounts, logStartupError, workerUser } from "./start.js";
 import { loadPortIdentities } from "./tls.js";
 import { resolveUpstreams, type Upstreams } from "./upstream.js";
 
@@ -15,7 +18,12 @@ export const OPTIONS = "c:e:g:p:s:qtvV";
 
 /** The parsed configuration that the server needs to start. */
 export interface NginxSetup {
-  readonly config: readonly NginxDirective[];
+  readonly version: string;
+  readonly config: NginxBlock;
+  /** False if something that mockube left out could have changed the configuration or prepared its files. */
+  readonly isComplete: boolean;
+  /** The variables of `set`, which are empty until they are assigned. */
+  readonly ownVariables: readonly string[];
   readonly sites: readonly NginxSite[];
   /** The certificates of the TLS ports, by port. */
   readonly identities: ReadonlyMap<number, TlsIdentity>;
@@ -24,31 +32,47 @@ export interface NginxSetup {
 }
 
 /** Loads and validates the configuration. Throws NginxConfigError. */
-export async function readSetup(process: Process, path: string): Promise<NginxSetup> {
+export async function readSetup(process: Process, path: string, build: NginxBuild): Promise<NginxSetup> {
   const { files } = process;
-  const reads = new Set<string>();
-  const config = readConfig(files, path, reads);
-  checkDirectives(config);
   const { has, value } = readOptions(process.args, OPTIONS);
+  const parsed = new ParsedConfig(files, path, value("g"));
+  const reads = [...parsed.reads];
+  const isComplete =
+    !parsed.hasUnreadIncludes &&
+    !has("p") &&
+    skippedEntrypointFiles(process).length === 0 &&
+    isConfigurationKnown(process, { reads });
+  const checker = new ConfigChecker(build, isComplete);
+  const config = checker.check(parsed);
+
   const flags = ["e", "p"].filter(has).map((letter) => `-${letter}`);
-  const ignored = [...flags, ...ignoredGlobalDirectives(value("g")), ...ignoredDirectives(config)];
-  await reportServer(process, { ignored, ...IGNORED_EFFECTS, reads: [...reads], maySpeakH2c: mentionsHttp2(config) });
+  const ignored = [
+    ...flags,
+    ...ignoredDirectives(config),
+    ...ignoredAddresses(config, process.machine.network.address),
+    ...checker.undecided,
+  ];
+  const maySpeakH2c = ignored.includes("http2") || ignored.includes("listen (http2)");
+  if (!has("s")) await reportServer(process, { ignored, ...IGNORED_EFFECTS, reads, maySpeakH2c });
+
+  const isRoot = files.user.uid === 0;
   const user = config.find(({ name }) => name === "user");
-  if (user && files.user.uid !== 0)
+  if (user && isRoot && isComplete) checkAccounts(files, user);
+  if (user && !isRoot)
     await logStartupError(
       process,
       `the "user" directive makes sense only if the master process runs with super-user privileges, ignored in ${user.sourceLocation}`,
       "warn",
     );
-  if (!config.some(({ name }) => name === "events")) throw new NginxConfigError('no "events" section in configuration');
-  const sites = parseSites(config);
-  const http = config.filter(({ name }) => name === "http");
+  const sites = parseSites(config, isRoot);
   return {
+    version: build.version,
     config,
+    isComplete,
+    ownVariables: ownVariables(config),
     sites,
-    identities: loadPortIdentities(files, sites),
-    upstreams: await resolveUpstreams(process, http),
-    // A `user` in `-g` is not applied, so no file must be refused because of it.
-    worker: ignored.includes("user") ? files.user : workerUser(process, config),
+    identities: loadPortIdentities(files, sites, path),
+    upstreams: await resolveUpstreams(process, config),
+    worker: workerUser(process, config),
   };
 }

@@ -1,10 +1,13 @@
 /** nginx's startup: creates its folders, binds its ports and writes its PID file. */
 
 import { SystemError } from "../../errors.js";
-import type { ProcessUser } from "../../files/files.js";
+import type { ProcessFiles, ProcessUser } from "../../files/files.js";
 import type { Process } from "../../program.js";
 import { findMemberGroups, lookUpId, readGroups, readUsers } from "../../shell/users.js";
-import { NginxConfigError, type NginxDirective } from "./config.js";
+import { isConfigurationKnown } from "../../supervision/servers.js";
+import { appendToLogFile } from "../write.js";
+import { flattenDirectives, NginxConfigError, type NginxDirective, resolvePath } from "./config.js";
+import { logFileOf } from "./logs.js";
 import { formatErrno, logTime } from "./messages.js";
 
 export const logNotice = (process: Process, text: string, level = "notice"): Promise<void> =>
@@ -48,6 +51,44 @@ export function makeTemporaryFolders({ files }: Process, config: readonly NginxD
   }
 }
 
+/** Creates the cache folders and log files, as nginx does before it serves. Throws NginxConfigError. */
+export async function createCachesAndLogs(process: Process, config: readonly NginxDirective[]): Promise<void> {
+  const { files } = process;
+  const directives = flattenDirectives(config);
+  const caches = directives.flatMap(({ name, args }) => (name.endsWith("_cache_path") ? resolvePath(args[0]) : []));
+  for (const path of caches)
+    if (!files.kind(path) && isConfigurationKnown(process, { reads: [path] }))
+      withSyscallError("mkdir", path, () => files.makeFolder(path, 0o700));
+  const logs = directives.filter(({ name }) => name === "access_log" || name === "error_log");
+  for (const path of new Set(logs.flatMap((log) => logFileOf(log) ?? []))) {
+    try {
+      await appendToLogFile(process, path, "");
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      if (!/^\/(?:dev|proc)\//.test(path) && isConfigurationKnown(process, { reads: [path] }))
+        throw new NginxConfigError(`open() "${path}" failed ${formatErrno(error)}`);
+    }
+  }
+}
+
+/** Users and groups of Debian or Alpine that the simulated systems leave out. */
+const OMITTED_ACCOUNTS =
+  `_apt abuild adm at audio backup cdrom cron cyrus dialout dip disk fax floppy ftp games gnats halt \
+input irc kmem kvm list lp mail man netdev news ntp operator ping plugdev postgres postmaster proxy sasl shadow shutdown \
+squid src sshd sudo sync tape utmp uucp video voice xfs`.split(" ");
+
+/** Checks that the user and group of a `user` directive exist. nginx takes no numeric IDs. Throws NginxConfigError. */
+export function checkAccounts(
+  files: ProcessFiles,
+  { args: [user, group = user], sourceLocation }: NginxDirective,
+): void {
+  const mayExist = (accounts: readonly { name: string }[], wanted: string): boolean =>
+    OMITTED_ACCOUNTS.includes(wanted) || accounts.some(({ name }) => name === wanted);
+  if (!mayExist(readUsers(files), user)) throw new NginxConfigError(`getpwnam("${user}") failed in ${sourceLocation}`);
+  if (!mayExist(readGroups(files), group))
+    throw new NginxConfigError(`getgrnam("${group}") failed in ${sourceLocation}`);
+}
+
 /**
  * The user that serves requests. A master that runs as root gives its workers the account of the `user` directive, with
  * that account's groups instead of the pod's. Source: ngx_process_cycle.c ngx_worker_process_init.
@@ -60,7 +101,7 @@ export function workerUser({ files }: Process, config: readonly NginxDirective[]
 }
 
 export const pidFile = (config: readonly NginxDirective[]): string =>
-  config.find(({ name }) => name === "pid")?.args[0] ?? "/run/nginx.pid";
+  resolvePath(config.find(({ name }) => name === "pid")?.args[0] ?? "/run/nginx.pid");
 
 /** Writes the PID file. Throws NginxConfigError on failure. */
 export function writePid({ files, pid }: Process, config: readonly NginxDirective[]): void {

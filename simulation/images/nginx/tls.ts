@@ -2,11 +2,13 @@
  * The TLS certificates of servers. Sources: ngx_http_ssl_module.c ngx_http_ssl_merge_srv_conf, ngx_http_ssl_init;
  * ngx_event_openssl.c ngx_ssl_certificate.
  */
+import { posix } from "node:path";
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { createTlsContext, TlsError, type TlsIdentity } from "../../kernel/secure.js";
 import { NginxConfigError } from "./config.js";
-import { defaultSite, effectiveDirectives, type NginxSite, namedSite } from "./sites.js";
+import { effectiveDirectives, isEnabled } from "./locations.js";
+import { allListens, type NginxSite, selectSite } from "./sites.js";
 
 /** OpenSSL 3's error for a file that cannot be opened, by errno. */
 const OPEN_ERRORS: Readonly<Record<string, { readonly systemCode: string; readonly bioError: string }>> = {
@@ -54,17 +56,15 @@ function loadPemFile(files: ProcessFiles, part: "cert" | "key", path: string): U
   return pem;
 }
 
-/** Relative paths are resolved against the configuration folder. */
-const resolvePath = (path: string): string => (path.startsWith("/") ? path : `/etc/nginx/${path}`);
-
 /** Loads all certificates of a server to validate them, and returns the first. */
-function loadSiteIdentity(files: ProcessFiles, site: NginxSite): TlsIdentity | undefined {
+function loadSiteIdentity(files: ProcessFiles, site: NginxSite, configFile: string): TlsIdentity | undefined {
   const configuredPaths = (directive: string): string[] =>
-    effectiveDirectives(site, undefined, directive).map(({ args }) => resolvePath(args[0] ?? ""));
+    effectiveDirectives(site, directive).map(({ args }) => posix.resolve(posix.dirname(configFile), args[0]));
   const certPaths = configuredPaths("ssl_certificate");
   const keyPaths = configuredPaths("ssl_certificate_key");
   if (keyPaths.length < certPaths.length)
     throw new NginxConfigError(`no "ssl_certificate_key" is defined for certificate "${certPaths.at(-1)}"`);
+  if ([...certPaths, ...keyPaths].some((path) => path.includes("$"))) return undefined;
   const identities = certPaths.map((path, i): TlsIdentity => {
     const identity = { cert: loadPemFile(files, "cert", path), key: loadPemFile(files, "key", keyPaths[i]) };
     assertAcceptedByOpenSsl(identity, `SSL_CTX_use_PrivateKey("${keyPaths[i]}")`);
@@ -74,20 +74,26 @@ function loadSiteIdentity(files: ProcessFiles, site: NginxSite): TlsIdentity | u
 }
 
 /** Loads the certificates for each TLS port. Throws NginxConfigError. */
-export function loadPortIdentities(files: ProcessFiles, sites: readonly NginxSite[]): ReadonlyMap<number, TlsIdentity> {
-  const identityBySite = new Map(sites.map((site) => [site, loadSiteIdentity(files, site)] as const));
-  const ports = new Set(sites.flatMap((site) => site.securePorts));
+export function loadPortIdentities(
+  files: ProcessFiles,
+  sites: readonly NginxSite[],
+  configFile: string,
+): ReadonlyMap<number, TlsIdentity> {
+  const identityBySite = new Map(sites.map((site) => [site, loadSiteIdentity(files, site, configFile)] as const));
+  const ports = new Set(allListens(sites).flatMap(({ port, isSecure }) => (isSecure ? port : [])));
 
   const identityByPort = new Map<number, TlsIdentity>();
   for (const port of ports) {
-    const site = defaultSite(sites, port) as NginxSite;
-    const defaultIdentity = identityBySite.get(site);
-    if (!defaultIdentity)
+    const site = selectSite(sites, port);
+    if (effectiveDirectives(site, "ssl_certificate").length === 0 && !isEnabled(site, "ssl_reject_handshake", "off"))
       throw new NginxConfigError(
         `no "ssl_certificate" is defined for the "listen ... ssl" directive in ${site.sourceLocation}`,
       );
+    // Variables in a certificate's path and `ssl_reject_handshake` are reported as ignored.
+    const defaultIdentity = identityBySite.get(site) ?? [...identityBySite.values()].find(Boolean);
+    if (!defaultIdentity) continue;
     const identityForName = (name: string): TlsIdentity | undefined =>
-      identityBySite.get(namedSite(sites, port, name) ?? site);
+      identityBySite.get(selectSite(sites, port, name.toLowerCase()));
     identityByPort.set(port, { ...defaultIdentity, forServerName: identityForName });
   }
   return identityByPort;

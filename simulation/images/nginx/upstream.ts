@@ -17,42 +17,24 @@ import {
 import { isAddress, resolveAddresses, resolverConfig, searchCandidates } from "../../shell/system/dns/resolver.js";
 import { type HttpResponse, sendRequest } from "../../shell/system/http.js";
 import { readResponseBody } from "../web/client.js";
-import { NginxConfigError, type NginxDirective } from "./config.js";
-import { expandHeader, expandVariables, type LocationResult, type NginxRequest } from "./response.js";
-import { effectiveDirectives, type NginxLocation } from "./sites.js";
+import { isValidPort, type ProxyPass, parseProxyUrl, splitHostPort } from "./addresses.js";
+import { isOlderThan } from "./builds.js";
+import { flattenDirectives, NginxConfigError, type NginxDirective } from "./config.js";
+import { effectiveDirectives, effectiveValue, isEnabled } from "./locations.js";
+import { escapeUri, logFailure, type NginxRequest, type NginxResponse, querySuffix, redirectUrl } from "./request.js";
+import { parseTime } from "./values.js";
+import { expandToBytes, expandVariables } from "./variables.js";
 
 /** Servers that are selected round-robin. */
 interface UpstreamGroup {
   readonly servers: readonly NetworkAddress[];
+  /** Tried only if all other servers fail. */
+  readonly backups?: readonly NetworkAddress[];
   nextIndex: number;
 }
 
 /** Upstream groups by their name in `proxy_pass`. Names are resolved once, at startup. */
 export type Upstreams = ReadonlyMap<string, UpstreamGroup>;
-
-interface ProxyPass {
-  readonly scheme: string;
-  /** The host as written in the URL, including any port. */
-  readonly host: string;
-  /** The part after the host. */
-  readonly uri: string;
-}
-
-/** Parses a `proxy_pass` URL. Returns undefined if it is invalid. */
-function parseProxyUrl(url: string): ProxyPass | undefined {
-  const [, scheme, host, uri = ""] = /^(https?):\/\/([^/?]+)(.*)$/s.exec(url) ?? [];
-  return scheme === undefined || host === undefined ? undefined : { scheme, host, uri };
-}
-
-function splitHostPort(host: string, scheme: string): { readonly name: string; readonly port: number } {
-  const [, name = host, port] = /^(.*?|\[.*\])(?::(\d+))?$/.exec(host) ?? [];
-  return { name, port: Number(port ?? (scheme === "https" ? 443 : 80)) };
-}
-
-const isValidPort = (port: number): boolean => port >= 1 && port <= 65535;
-
-const flattenDirectives = (config: readonly NginxDirective[]): readonly NginxDirective[] =>
-  config.flatMap((directive) => [directive, ...flattenDirectives(directive.block ?? [])]);
 
 /** Resolves a host of the configuration. The last two parameters are for the error that is thrown on failure. */
 async function resolveHost(
@@ -63,22 +45,26 @@ async function resolveHost(
   configLocation: string,
 ): Promise<readonly NetworkAddress[]> {
   const { name, port } = splitHostPort(host, scheme);
-  if (!isValidPort(port)) throw new NginxConfigError(`invalid port in upstream "${host}" in ${configLocation}`);
-  const addresses = await resolveAddresses(process, name);
+  const addresses = await resolveAddresses(process, name.replace(/^\[(.*)\]$/, "$1"));
   if (addresses.length === 0)
     throw new NginxConfigError(`host not found in upstream "${displayName}" in ${configLocation}`);
   return addresses.map((address) => ({ address, port }));
 }
 
-/** Resolves the servers of an `upstream` block, except Unix sockets and servers that are marked `down`. */
+/** Resolves the servers of an `upstream` block, except Unix sockets. */
 async function resolveUpstreamBlock(process: Process, block: readonly NginxDirective[]): Promise<UpstreamGroup> {
   const servers: NetworkAddress[] = [];
+  const backups: NetworkAddress[] = [];
   for (const { name, args, sourceLocation } of block) {
     const [host = "", ...parameters] = args;
-    if (name !== "server" || host.startsWith("unix:") || parameters.includes("down")) continue;
-    servers.push(...(await resolveHost(process, host, "http", host, sourceLocation)));
+    if (name !== "server" || host.startsWith("unix:")) continue;
+    // With `resolve`, a name need not exist yet.
+    if (parameters.includes("resolve") && (await resolveAddresses(process, splitHostPort(host).name)).length === 0)
+      continue;
+    const addresses = await resolveHost(process, host, "http", host, sourceLocation);
+    if (!parameters.includes("down")) (parameters.includes("backup") ? backups : servers).push(...addresses);
   }
-  return { servers, nextIndex: 0 };
+  return { servers, backups, nextIndex: 0 };
 }
 
 /**
@@ -105,18 +91,17 @@ export async function resolveUpstreams(process: Process, config: readonly NginxD
   const directives = flattenDirectives(config);
   await checkResolvers(process, directives);
   for (const { args, block = [] } of directives.filter(({ name }) => name === "upstream")) {
-    groups.set(args[0] ?? "", await resolveUpstreamBlock(process, block));
+    groups.set(args[0].toLowerCase(), await resolveUpstreamBlock(process, block));
   }
 
   for (const { args, sourceLocation } of directives.filter(({ name }) => name === "proxy_pass")) {
     const [url = ""] = args;
-    if (url.includes("$") || url.includes("://unix:")) continue;
     const target = parseProxyUrl(url);
-    if (!target) throw new NginxConfigError(`invalid URL prefix in ${sourceLocation}`);
+    if (!target || url.includes("$") || target.host.startsWith("unix:")) continue;
     const { host, scheme } = target;
-    if (groups.has(host)) continue;
+    if (groups.has(host.toLowerCase())) continue;
     const servers = await resolveHost(process, host, scheme, splitHostPort(host, scheme).name, sourceLocation);
-    groups.set(host, { servers, nextIndex: 0 });
+    groups.set(host.toLowerCase(), { servers, nextIndex: 0 });
   }
   return groups;
 }
@@ -126,13 +111,12 @@ export async function resolveUpstreams(process: Process, config: readonly NginxD
  * DNS search list. Returns an error message on failure.
  */
 async function resolveDynamicUpstream(
-  { site, process }: NginxRequest,
-  location: NginxLocation | undefined,
+  { scope, process }: NginxRequest,
   { host, scheme }: ProxyPass,
 ): Promise<UpstreamGroup | string> {
   const { name, port } = splitHostPort(host, scheme);
   if (isAddress(name)) return { servers: [{ address: name, port }], nextIndex: 0 };
-  if (effectiveDirectives(site, location, "resolver").length === 0) return `no resolver defined to resolve ${name}`;
+  if (effectiveDirectives(scope, "resolver").length === 0) return `no resolver defined to resolve ${name}`;
   const addresses = await resolveAddresses(process, `${name}.`);
   return addresses.length > 0
     ? { servers: addresses.map((address) => ({ address, port })), nextIndex: 0 }
@@ -162,28 +146,32 @@ const HIDDEN_HEADERS = new Set([
   "upgrade",
 ]);
 
-function buildUpstreamHeaders(
-  context: NginxRequest,
-  location: NginxLocation | undefined,
-  host: string,
-): readonly (readonly [string, string])[] {
-  const { request, site } = context;
-  const extraVariables = {
-    proxy_host: host,
-    proxy_add_x_forwarded_for: [request.headers["x-forwarded-for"], request.remoteAddress].filter(Boolean).join(", "),
-  };
-  const configured = effectiveDirectives(site, location, "proxy_set_header").map(
-    ({ args: [name = "", value = ""] }) => [name, expandHeader(value, context, extraVariables)] as const,
+/** Since this version, requests to upstream servers use HTTP/1.1 and have no `Connection: close` by default. */
+const KEEPALIVE_VERSION = "1.29.7";
+
+function buildUpstreamHeaders(context: NginxRequest, target: ProxyPass): readonly (readonly [string, string])[] {
+  const { request, scope, version } = context;
+  const host = target.host.replace(target.scheme === "https" ? /:443$/ : /:80$/, "");
+  context.variables.set("proxy_host", host);
+  const configured = effectiveDirectives(scope, "proxy_set_header").map(
+    ({ args: [name = "", value = ""] }) => [name, expandToBytes(value, context)] as const,
   );
   const configuredNames = new Set(configured.map(([name]) => name.toLowerCase()));
-  const defaultHeaders = Object.entries({ Host: host, Connection: "close" }).filter(
+  const connection = isOlderThan(version, KEEPALIVE_VERSION) ? { Connection: "close" } : {};
+  const defaultHeaders = Object.entries({ Host: host, ...connection }).filter(
     ([name]) => !configuredNames.has(name.toLowerCase()),
   );
-  const contentLength = request.body.length > 0 ? [["Content-Length", String(request.body.length)] as const] : [];
+  const contentLength =
+    (request.body.length > 0 || "content-length" in request.headers) && !configuredNames.has("content-length")
+      ? [["Content-Length", String(request.body.length)] as const]
+      : [];
+  const validName = isEnabled(scope, "underscores_in_headers", "off") ? /^[\w-]+$/ : /^[a-z\d-]+$/i;
   const clientHeaders = request.rawHeaders.filter(
-    ([name]) => !REPLACED_HEADERS.has(name.toLowerCase()) && !configuredNames.has(name.toLowerCase()),
+    ([name]) =>
+      validName.test(name) && !REPLACED_HEADERS.has(name.toLowerCase()) && !configuredNames.has(name.toLowerCase()),
   );
   // Drop the Upgrade header, so that the upstream connection stays plain HTTP.
+  if (request.headers.upgrade && configuredNames.has("upgrade")) context.ignored.add("the Upgrade header");
   return [
     ...defaultHeaders,
     ...configured.filter(([name, value]) => value !== "" && name.toLowerCase() !== "upgrade"),
@@ -192,26 +180,24 @@ function buildUpstreamHeaders(
   ];
 }
 
-const UPSTREAM_TIMEOUT_MS = 60_000;
-
-function classifyUpstreamError(error: unknown): Pick<LocationResult, "status" | "errorLogMessage"> {
+function classifyUpstreamError(error: unknown): { status: number; message: string } {
   const cause = error instanceof HostUnreachableError ? (error.cause as SystemError) : error;
   if (cause instanceof OperationTimeoutError || (cause instanceof SystemError && cause.code === "ETIMEDOUT"))
     return {
       status: 504,
-      errorLogMessage: "upstream timed out (110: Connection timed out) while connecting to upstream",
+      message: "upstream timed out (110: Connection timed out) while connecting to upstream",
     };
   if (error instanceof HostUnreachableError || error instanceof NameResolutionError) {
     // 111 is ECONNREFUSED, and 113 is EHOSTUNREACH.
     const errno = (cause as SystemError).code === "ECONNREFUSED" ? 111 : 113;
     return {
       status: 502,
-      errorLogMessage: `connect() failed (${errno}: ${(cause as Error).message}) while connecting to upstream`,
+      message: `connect() failed (${errno}: ${(cause as Error).message}) while connecting to upstream`,
     };
   }
   return {
     status: 502,
-    errorLogMessage: "upstream prematurely closed connection while reading response header from upstream",
+    message: "upstream prematurely closed connection while reading response header from upstream",
   };
 }
 
@@ -219,70 +205,74 @@ function classifyUpstreamError(error: unknown): Pick<LocationResult, "status" | 
  * Returns the URI to request from the upstream server. If the `proxy_pass` URL has a path, that path replaces the
  * location's prefix. If the URL also has variables, the path replaces the whole request URI.
  */
-function upstreamUri(
-  { request }: NginxRequest,
-  location: NginxLocation | undefined,
-  target: ProxyPass,
-  hasVariables: boolean,
-): string {
-  if (target.uri === "") return request.target;
-  if (hasVariables) return target.uri;
-  const locationPrefix = location?.kind === "regex" ? "" : (location?.path ?? "");
-  const afterPrefix = request.target.startsWith(locationPrefix)
-    ? request.target.slice(locationPrefix.length)
-    : request.target;
-  return target.uri + afterPrefix;
+function upstreamUri(context: NginxRequest, target: ProxyPass, hasVariables: boolean): string {
+  const { request, scope, uri, isRedirected } = context;
+  if (target.uri === "" && !isRedirected) return request.target;
+  if (target.uri !== "" && hasVariables) return target.uri;
+  const rest = target.uri === "" ? uri : uri.slice(scope.path?.length);
+  return target.uri + (isRedirected || /^[^?]*%/.test(request.target) ? escapeUri(rest) : rest) + querySuffix(context);
+}
+
+function upstreamHttpVersion({ scope, version }: NginxRequest): string {
+  const defaultVersion = isOlderThan(version, KEEPALIVE_VERSION) ? "1.0" : "1.1";
+  return (effectiveValue(scope, "proxy_http_version") ?? defaultVersion) === "1.0" ? "1.0" : "1.1";
+}
+
+/** Yields each server once, in round-robin order, and then the backups. */
+function* serversToTry(group: UpstreamGroup): Generator<NetworkAddress> {
+  for (const _ of group.servers) yield group.servers[group.nextIndex++ % group.servers.length];
+  yield* group.backups ?? [];
 }
 
 /** Forwards a request upstream, and returns the response for the client. */
 export async function proxyRequest(
   context: NginxRequest,
-  { args }: NginxDirective,
-  location: NginxLocation | undefined,
+  { args: [rawUrl] }: NginxDirective,
   upstreams: Upstreams,
-): Promise<LocationResult> {
-  const { request, process, site } = context;
-  const [rawUrl = ""] = args;
+): Promise<NginxResponse> {
+  const { request, process, scope } = context;
   const hasVariables = rawUrl.includes("$");
   const expanded = expandVariables(rawUrl, context);
   const target = parseProxyUrl(expanded);
-  if (!target) return { status: 500, location, errorLogMessage: `invalid URL prefix in "${expanded}"` };
-  if (!isValidPort(splitHostPort(target.host, target.scheme).port))
-    return { status: 500, location, errorLogMessage: `invalid port in upstream "${target.host}${target.uri}"` };
-  const group = upstreams.get(target.host) ?? (await resolveDynamicUpstream(context, location, target));
-  if (typeof group === "string") return { status: 502, location, errorLogMessage: group };
+  if (!target) return logFailure(context, 500, `invalid URL prefix in "${expanded}"`);
+  if (target.host.startsWith("unix:")) return logFailure(context, 502, "mockube: a Unix socket is not simulated");
+  if (target.host === "") return logFailure(context, 500, `no host in upstream "${target.uri}"`);
+  if (!isValidPort(splitHostPort(target.host).port))
+    return logFailure(context, 500, `invalid port in upstream "${target.host}${target.uri}"`);
+  const group = upstreams.get(target.host.toLowerCase()) ?? (await resolveDynamicUpstream(context, target));
+  if (typeof group === "string") return logFailure(context, 502, group);
 
-  const uri = upstreamUri(context, location, target, hasVariables);
-  const headers = buildUpstreamHeaders(context, location, target.host);
+  const uri = upstreamUri(context, target, hasVariables);
+  if (uri.includes(" ")) context.ignored.add("a space in a proxied URI");
+  const headers = buildUpstreamHeaders(context, target);
   const problem = describeInvalidHeader(headers);
-  if (problem)
-    return { status: 500, location, errorLogMessage: `mockube: a malformed request is not simulated: ${problem}` };
-  const version = effectiveDirectives(site, location, "proxy_http_version")[0]?.args[0] ?? "1.0";
-  let failure: LocationResult | undefined;
-  // Try each server at most once, in round-robin order.
-  for (const _ of group.servers) {
-    const { address, port } = group.servers[group.nextIndex++ % group.servers.length] as NetworkAddress;
+  if (problem) return logFailure(context, 500, `mockube: a malformed request is not simulated: ${problem}`);
+  const timeoutOf = (name: string): number => Math.min(parseTime(effectiveValue(scope, name) ?? "60s"), 2 ** 31 - 1);
+  let failure: NginxResponse | undefined;
+  for (const { address, port } of serversToTry(group)) {
     const url = new URL(`${target.scheme}://${address.includes(":") ? `[${address}]` : address}:${port}${uri}`);
     try {
       const pendingReply = sendRequest(process, {
-        method: request.method,
+        method: context.method,
         url,
         target: escapeNonAscii(uri.replace(/^\?/, "/?")),
-        version,
+        version: upstreamHttpVersion(context),
         headers,
         headerEncoding: "latin1",
         body: request.body,
-        connectBy: process.now() + UPSTREAM_TIMEOUT_MS,
+        connectBy: process.now() + timeoutOf("proxy_connect_timeout"),
         tls: { skipsVerification: true },
       });
-      const reply = await withTimeout(process, UPSTREAM_TIMEOUT_MS, pendingReply);
-      return toProxiedResponse(context, location, target, reply, await readResponseBody(reply));
+      const reply = await withTimeout(process, timeoutOf("proxy_read_timeout"), pendingReply);
+      return toProxiedResponse(context, hasVariables ? undefined : target, reply, await readResponseBody(reply));
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
-      failure = { ...classifyUpstreamError(error), location, upstream: url.href };
+      const { status, message } = classifyUpstreamError(error);
+      context.errors.push({ message, upstream: url.href });
+      failure = { status };
     }
   }
-  return failure ?? { status: 502, location, errorLogMessage: "no live upstreams while connecting to upstream" };
+  return failure ?? logFailure(context, 502, "no live upstreams while connecting to upstream");
 }
 
 /** The spelling of the response headers that are later looked up by name, by their lowercase names. */
@@ -291,31 +281,32 @@ const CANONICAL_HEADER_NAMES = new Map([
   ["location", "Location"],
 ]);
 
+/** Makes a redirect to the upstream server point at this location. Source: nginx.org/r/proxy_redirect. */
+function rewriteRedirect(context: NginxRequest, { scheme, host, uri }: ProxyPass, url: string): string {
+  const { scope } = context;
+  const prefix = `${scheme}://${host}${uri || "/"}`;
+  if (!url.startsWith(prefix) || effectiveValue(scope, "proxy_redirect") === "off") return url;
+  return redirectUrl(context, (uri ? toHeaderBytes(scope.path ?? "") : "/") + url.slice(prefix.length));
+}
+
+/** `target` is undefined if its URL has variables. Redirects then stay as they are. */
 function toProxiedResponse(
-  { request, site }: NginxRequest,
-  location: NginxLocation | undefined,
-  target: ProxyPass,
+  context: NginxRequest,
+  target: ProxyPass | undefined,
   reply: HttpResponse,
   body: Buffer,
-): LocationResult {
+): NginxResponse {
   const headers: Record<string, string | string[]> = {};
-  // A redirect that points at the upstream server is rewritten to point at this location, as with `proxy_redirect
-  // default`.
-  const upstreamPrefix = `${target.scheme}://${target.host}${target.uri || (location?.path ?? "/")}`;
-  const rewritesRedirects =
-    location !== undefined && effectiveDirectives(site, location, "proxy_redirect")[0]?.args[0] !== "off";
+  if (reply.header("x-accel-redirect")) context.ignored.add("the X-Accel-Redirect header");
   for (const [name, value] of reply.headers) {
     const lowerName = name.toLowerCase();
     if (HIDDEN_HEADERS.has(lowerName) || lowerName.startsWith("x-accel-")) continue;
     const headerName = CANONICAL_HEADER_NAMES.get(lowerName) ?? name;
-    const rewritten =
-      headerName === "Location" && rewritesRedirects && value.startsWith(upstreamPrefix)
-        ? toHeaderBytes(location.path) + value.slice(upstreamPrefix.length)
-        : value;
+    const rewritten = headerName === "Location" && target ? rewriteRedirect(context, target, value) : value;
     const existing = headers[headerName];
     headers[headerName] = existing === undefined ? rewritten : [existing, rewritten].flat();
   }
   const length = reply.header("content-length");
-  if (request.method === "HEAD" && length !== undefined) headers["Content-Length"] = length;
-  return { status: reply.status, headers, body, location, isProxied: true };
+  if (context.method === "HEAD" && length !== undefined) headers["Content-Length"] = length;
+  return { status: reply.status, headers, body, isProxied: true };
 }

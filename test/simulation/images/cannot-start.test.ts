@@ -241,7 +241,7 @@ describe("nginx's configuration", () => {
   it.each([
     [
       "map, types and upstream",
-      `${EVENTS}http { map $host $name { hostnames; default 0; example.com 1; } types { text/html html; } upstream a { server b:80 backup; keepalive 8; } }`,
+      `${EVENTS}http { map $host $name { hostnames; default 0; example.com 1; } types { text/html html; } upstream a { server 127.0.0.1:81; server b:80 backup; keepalive 8; } }`,
     ],
     [
       "if and limit_except",

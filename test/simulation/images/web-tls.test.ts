@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Mount } from "../../../simulation/container.js";
 import { selfSignedIdentity } from "../../../simulation/images/agnhost/self-signed.js";
+import { DEFAULT_HTTPD_CONF } from "../../../simulation/images/httpd/defaults.js";
 import { cluster, execute } from "../containers.js";
 
 const [ONE, OTHER] = [selfSignedIdentity(), selfSignedIdentity()];
@@ -105,7 +106,8 @@ describe("nginx with TLS", () => {
 
 describe("httpd with TLS", () => {
   const HOST =
-    'Listen 80\nListen 443\n<VirtualHost *:443>\nSSLEngine on\nSSLCertificateFile /tls/tls.crt\nSSLCertificateKeyFile "/tls/tls.key"\n</VirtualHost>\n';
+    'Listen 80\nListen 443\n<VirtualHost *:443>\nSSLEngine on\nSSLCertificateFile /tls/tls.crt\nSSLCertificateKeyFile "/tls/tls.key"\n</VirtualHost>\n' +
+    DEFAULT_HTTPD_CONF.replace("Listen 80", "").replace("#LoadModule ssl", "LoadModule ssl");
   const start = (tls = TLS) => {
     const all = cluster();
     const mounts = [

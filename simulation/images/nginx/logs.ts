@@ -1,0 +1,75 @@
+/** Writes the access and error logs of a request. */
+import { fromHeaderBytes } from "../../../api/http/headers.js";
+import { SystemError } from "../../errors.js";
+import { appendToLogFile } from "../write.js";
+import { type NginxDirective, resolvePath } from "./config.js";
+import { effectiveDirectives } from "./locations.js";
+import { logTime } from "./messages.js";
+import type { NginxRequest } from "./request.js";
+import { expandToBytes } from "./variables.js";
+
+const COMBINED_FORMAT =
+  '$remote_addr - $remote_user [$time_local] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent"';
+
+const escapeByte = (byte: string): string => `\\x${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`;
+
+/** How each kind of format writes a value. Source: nginx.org/r/log_format. */
+const ESCAPES: Readonly<Record<string, (value?: string) => string>> = {
+  "escape=default": (value = "-") => value.replace(/["\\]|[^ -~]/g, escapeByte),
+  "escape=json": (value = "") => JSON.stringify(value).slice(1, -1),
+  "escape=none": (value = "") => value,
+};
+
+type LogDirective = Pick<NginxDirective, "name" | "args">;
+
+/** Returns the file of an `access_log` or `error_log`, unless it is off or its target is not simulated. */
+export function logFileOf({ name, args: [target] }: LogDirective): string | undefined {
+  if (/^(?:syslog|memory):|\$/.test(target) || (name === "access_log" && target === "off")) return undefined;
+  return name === "error_log" && target === "stderr" ? "/dev/stderr" : resolvePath(target);
+}
+
+function accessLogEntry(context: NginxRequest, formatName: string | undefined): string {
+  const format = effectiveDirectives(context.scope, "log_format").find(({ args }) => args[0] === formatName);
+  const parts = format?.args.slice(1) ?? [COMBINED_FORMAT];
+  const [escaping, ...texts] = parts[0].startsWith("escape=") ? parts : ["escape=default", ...parts];
+  return `${fromHeaderBytes(texts.map((text) => expandToBytes(text, context, ESCAPES[escaping])).join(""))}\n`;
+}
+
+function errorLogEntries({ site, request, process, errors }: NginxRequest, connectionNumber: number): string[] {
+  return errors.map(({ message, upstream }) => {
+    const fields = [
+      message,
+      `client: ${request.remoteAddress}`,
+      `server: ${site.serverNames[0] ?? ""}`,
+      `request: "${request.method} ${request.target} HTTP/${request.version}"`,
+      ...(upstream ? [`upstream: "${upstream}"`] : []),
+      `host: "${request.headers.host ?? ""}"`,
+    ];
+    return `${logTime(process.now())} [error] ${process.pid}#${process.pid}: *${connectionNumber} ${fields.join(", ")}\n`;
+  });
+}
+
+function configuredLogs({ scope }: NginxRequest, kind: "access" | "error"): readonly LogDirective[] {
+  const name = `${kind}_log`;
+  const logs = effectiveDirectives(scope, name);
+  return logs.length > 0 ? logs : [{ name, args: [`/var/log/nginx/${kind}.log`] }];
+}
+
+/** A log that cannot be written does not fail the request. */
+async function append({ process }: NginxRequest, log: LogDirective, text: string): Promise<void> {
+  const path = logFileOf(log);
+  try {
+    if (path) await appendToLogFile(process, path, text);
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+  }
+}
+
+export async function logRequest(context: NginxRequest, connectionNumber: number): Promise<void> {
+  for (const entry of errorLogEntries(context, connectionNumber))
+    for (const log of configuredLogs(context, "error"))
+      if (!["crit", "alert", "emerg"].includes(log.args[1])) await append(context, log, entry);
+  const accessLogs = configuredLogs(context, "access");
+  if (accessLogs.some(({ args }) => args[0] === "off")) return;
+  for (const log of accessLogs) await append(context, log, accessLogEntry(context, log.args[1]));
+}
