@@ -40,6 +40,7 @@ import { createReadyCheck } from "./calls/conditions.js";
 import { createLibraryClient } from "./calls/library-client.js";
 import { CallOrder } from "./calls/order.js";
 import { createWhy, type Why } from "./calls/why.js";
+import { lazyContainerEvidence } from "./components/container-evidence.js";
 import { servedResources } from "./components/controllers.js";
 import { lazyObjects } from "./components/lazy-objects.js";
 import { metricsReaderRole } from "./components/metrics-server.js";
@@ -439,20 +440,14 @@ export function createControlPlane(
     hasManualClock: manualTime !== undefined && !isSkipping(clock),
     readyVerdict: (kind, object) => createReadyCheck(kind, informers)(object),
     logTail: (attempt, lines) => pods?.logTail(attempt, lines, Number.POSITIVE_INFINITY) ?? "",
-    refusals: (uid, container) => pods?.kubelet.containerAccess.refusals(uid, container) ?? [],
-    findListeners: (uid, port) => pods?.kubelet.containerAccess.findListeners(uid, port),
+    ...lazyContainerEvidence(() => pods?.kubelet.containerAccess),
     faults,
     warningEvents: (namespace) => listWarningEvents(services, namespace),
     published: () => plane,
     corefileError: () => plane.dns?.corefileError(),
-    configAtStart: (uid, container) => pods?.kubelet.containerAccess.configAtStart(uid, container),
-    evidence: (uid, container) => pods?.kubelet.containerAccess.evidence(uid, container),
-    realRunOf: (uid, container) => pods?.kubelet.containerAccess.realRunOf(uid, container),
-    standInOf: (uid, container) => pods?.kubelet.containerAccess.standInOf(uid, container),
     isMapped: (image) => pods?.mappedImages.isMapped(image) || matchesImage(config.options.realImages ?? [], image),
     unusedMappings: () => pods?.mappedImages.listUnused() ?? [],
     unmatchedRealImages: () => config.realImages?.usage.findUnmatched(informers),
-    skippedCommands: (uid, container) => pods?.kubelet.containerAccess.skippedCommands(uid, container) ?? [],
   };
   const createGatedWhy = (withLogs: boolean): Why => {
     const explain = createWhy(checkContext, withLogs);

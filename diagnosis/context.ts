@@ -32,12 +32,13 @@ export interface UnmatchedImages {
   readonly seen: readonly string[];
 }
 
+export type ContainerFacts = Pick<
+  ContainerAccess,
+  "configAtStart" | "evidence" | "findListeners" | "realRunOf" | "refusals" | "skippedCommands" | "standInOf"
+>;
+
 /** All that the diagnosis knows of a cluster. */
-export interface CheckContext
-  extends Pick<
-    ContainerAccess,
-    "configAtStart" | "evidence" | "findListeners" | "realRunOf" | "refusals" | "skippedCommands" | "standInOf"
-  > {
+export interface CheckContext extends ContainerFacts {
   readonly kinds: KindCatalogue;
   readonly client: Client;
   readonly informers: Informers;

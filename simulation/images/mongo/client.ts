@@ -19,6 +19,8 @@ export interface MongoRequest {
 export class MongoNetworkError extends Error {}
 
 export class MongoClient {
+  /** Whether the server has said that it belongs to a replica set. */
+  isSetMember = false;
   private constructor(private readonly connection: ClientConnection) {}
 
   /** Connects to a server. Throws NameResolutionError or MongoNetworkError. */

@@ -36,8 +36,20 @@ function collectionNamespace({ db, target }: MongoCall): string {
   return namespace;
 }
 
+/** Source: "Implicit Default Write Concern" in MongoDB's manual. */
+function defaultWriteConcern({
+  version,
+  view: { members, majority, lostMembers },
+}: MongoCall["server"]): "majority" | 1 {
+  // A member that has just been added does not count until it has joined.
+  if (!members.some(({ host }) => lostMembers.has(host))) return 1;
+  const voters = members.filter(({ arbiterOnly, votes }) => !arbiterOnly && votes > 0);
+  const reliesOnArbiters = members.some(({ arbiterOnly }) => arbiterOnly) && voters.length <= majority;
+  return Number.parseInt(version, 10) < 5 || reliesOnArbiters ? 1 : "majority";
+}
+
 /** Checks what all write commands share. Throws MongoError. */
-export function checkWrite({ server, target, command: { writeConcern } }: MongoCall): void {
+export function checkWrite({ server, target, command: { writeConcern = {} } }: MongoCall): void {
   if (typeof target === "string" && target.startsWith("system.")) refuse("writing to a system collection");
   if (!isDocument(writeConcern)) return;
   checkFields("a write concern", writeConcern, {
@@ -46,7 +58,7 @@ export function checkWrite({ server, target, command: { writeConcern } }: MongoC
     wtimeout: isCount,
   });
   const { view, replicaSetName } = server;
-  const { w = 1 } = writeConcern;
+  const { w = defaultWriteConcern(server) } = writeConcern;
   if (replicaSetName === undefined) {
     if (Number(w) > 1) throw new MongoError("BadValue", "cannot use 'w' > 1 when a host is not replicated");
     return;

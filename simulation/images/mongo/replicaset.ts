@@ -45,6 +45,8 @@ export class ReplicaSetView {
   electedAt = 0;
   /** The members that are connected. */
   readonly connectedMembers = new Map<string, KnownMember>();
+  /** The members that were connected, and no longer are. */
+  readonly lostMembers = new Set<string>();
   /** The term and start time of the election in which this member is a candidate. */
   private candidacy: { readonly term: number; readonly at: number } | undefined;
   /** When the primary was lost, and how long this member waits before it calls an election. */
@@ -111,6 +113,7 @@ export class ReplicaSetView {
     else if (this.config && !this.me && this.members.some(({ host }) => host === to))
       this.installConfig(this.config, to);
     if (!this.members.some(({ host }) => host === heartbeat.host)) return;
+    this.lostMembers.delete(heartbeat.host);
     const before = this.connectedMembers.get(heartbeat.host);
     this.connectedMembers.set(heartbeat.host, { heartbeat, connectedAt: before?.connectedAt ?? now });
     if (heartbeat.term <= this.term) return;
@@ -120,7 +123,7 @@ export class ReplicaSetView {
 
   onDisconnect(host: string, now: number): void {
     const isPrimary = host === this.primary;
-    this.connectedMembers.delete(host);
+    if (this.connectedMembers.delete(host)) this.lostMembers.add(host);
     if (isPrimary) this.withoutPrimary = { since: now, wait: this.electionTimeoutMs };
   }
 

@@ -40,12 +40,15 @@ async function connectThrough(process: Process, host: string, isSet: boolean): P
   const client = await MongoClient.connect(process, ...splitHost(host));
   // Poll, because members that have just started may still be electing a primary.
   for (let i = 0; ; i++) {
-    const { setName, primary, me } = await client.runCommand("admin", { hello: 1 });
+    const { setName, primary, me, isreplicaset } = await client.runCommand("admin", { hello: 1 });
+    client.isSetMember = setName !== undefined || isreplicaset === true;
     // Stay on this server if it is standalone, is the primary, or was addressed directly.
     if (setName === undefined || primary === me || (primary !== undefined && !isSet)) return client;
     if (typeof primary === "string") {
       client.close();
-      return await MongoClient.connect(process, ...splitHost(primary));
+      const toPrimary = await MongoClient.connect(process, ...splitHost(primary));
+      toPrimary.isSetMember = true;
+      return toPrimary;
     }
     if (i === MAX_PRIMARY_POLLS) return client;
     await process.sleep(PRIMARY_POLL_MS);
@@ -77,6 +80,8 @@ class Mongosh implements ShellServer {
   /** The cursor that `it` continues. */
   private lastCursor: MongoshCursor | undefined;
   private readonly runner: ScriptRunner;
+  private readonly replies = new WeakSet<object>();
+  private hasPrintedReply = false;
 
   constructor(
     private readonly process: Process,
@@ -126,12 +131,19 @@ class Mongosh implements ShellServer {
 
   async runCommand(db: string, command: MongoDocument): Promise<MongoDocument> {
     const reply = await this.client.runCommand(db, toBson(command));
+    this.replies.add(reply);
     if (reply.ok === 1) return reply;
     throw new ScriptError(`MongoServerError[${String(reply.codeName)}]`, String(reply.errmsg), reply);
   }
 
-  private readonly formatValue = async (value: ScriptValue): Promise<string> =>
-    inspectValue(value instanceof ScriptObject ? await value.displayValue() : value);
+  private async formatValue(value: ScriptValue): Promise<string> {
+    if (this.replies.has(Object(value)) && !this.hasPrintedReply) {
+      this.hasPrintedReply = true;
+      if (this.client.isSetMember)
+        await warnOfIgnored(this.process, ["$clusterTime and the other bookkeeping in replies"]);
+    }
+    return inspectValue(value instanceof ScriptObject ? await value.displayValue() : value);
+  }
 
   /** Runs a shell command that is not JavaScript, such as `use` or `show`. */
   private async tryShellCommand(line: string): Promise<string | undefined> {

@@ -118,6 +118,19 @@ describe("mongo: a replica set", () => {
     for (const { container } of [third, back]) container.kill();
   });
 
+  it("acknowledges no write without a majority, and says what its replies lack", async () => {
+    const { start, script, pass } = servers("majority");
+    const [first, second] = await Promise.all([0, 1].map((i) => start(i, "--replSet=rs0")));
+    expect(await script(first, "rs.initiate()")).toMatch(/not simulated.*\$clusterTime/);
+    expect(await script(first, "rs.add('10.244.1.3'); db.c.insertOne({}).acknowledged")).toBe("true");
+    await pass(1000, [first, second]);
+    second.container.kill();
+    await pass(1000, [first]);
+    expect(await script(first, "db.c.insertOne({})")).toContain("only 1 can be reached is not simulated");
+    expect(await script(first, "db.c.insertOne({}, { writeConcern: { w: 1 } }); db.c.countDocuments()")).toBe("2");
+    first.container.kill();
+  });
+
   it("loses no member when two are added at the same time", async () => {
     const { start, script, run } = servers("race");
     const [first] = await Promise.all([0, 1, 2].map((i) => start(i, "--replSet=rs0")));
