@@ -41,7 +41,7 @@ export function describeMount({ informers }: CheckContext, target: InspectedCont
 }
 
 /** How nginx logs a file or folder that it could not serve. */
-const UNSERVED_PATH = /(?:open\(\)|directory index of) "([^"]+)"/g;
+const UNSERVED_PATH = /(?:open\(\)|directory index of) "([^"]+)"|"([^"]*\/)[^"/]*" is not found/g;
 
 /** A web server's volumes bear on its error only if it has looked for the requested file, and outside all of them. */
 export function describeMissingPage(
@@ -54,7 +54,7 @@ export function describeMissingPage(
   const [, requested = "/"] = /:\/\/[^/]*(\/[^?]*)/.exec(request) ?? [];
   const log = readLog(context, pod, { pod: pod.metadata.name ?? "", container: container.name });
   const path = [...log.matchAll(UNSERVED_PATH)]
-    .map(([, logged]) => logged)
+    .map(([, file, folder]) => file ?? folder)
     .findLast((logged) => logged.endsWith(requested));
   return path && !findInnermostMount(container, path) ? describeVolumes(server, home) : [];
 }
