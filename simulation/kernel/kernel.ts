@@ -117,7 +117,7 @@ export class Kernel implements ContainerMachine {
   connectionsSinceStop = 0;
   /** The total bytes that the processes have reported with `allocate`. */
   private allocated = 0;
-  private stepsAtLastConnect = Number.NEGATIVE_INFINITY;
+  private readonly stepsAtConnect = new WeakMap<Duplex, number>();
   private usageByTask: Map<Task, DeclaredUsage> | undefined;
   private mainPid: number | undefined;
   readonly network: NetworkStack;
@@ -173,11 +173,11 @@ export class Kernel implements ContainerMachine {
       const wasRunning = this.tasks.size > 0;
       countWork(STEP_COSTS.connection);
       this.timeSlicer.chargeClient(this.work);
-      this.stepsAtLastConnect = this.work.totalSteps;
       if (!isLoopback(address) && address !== network.address) this.work.wakeUpCount++;
       const connecting = network.connect(address, port);
       if (this.isClusterStopping) this.countUntilClosed(connecting);
       const connection = this.connections.track(setOwner(await connecting, this.work));
+      this.stepsAtConnect.set(connection, this.work.totalSteps);
       // The container exited while the connection was being opened.
       if (wasRunning && this.tasks.size === 0) connection.destroy();
       return connection;
@@ -475,14 +475,17 @@ export class Kernel implements ContainerMachine {
     }
   }
 
-  /** Whether the container works on a lasting connection, or runs a command of `exec`, a probe or a hook. */
+  /** Whether the container has a client, or has done long work on its own connection. A loop of requests has neither. */
   get isInSession(): boolean {
-    // A loop of requests has an open connection most of the time, but always a new connection.
-    const keepsConnecting = this.work.totalSteps - this.stepsAtLastConnect < BRIEF_STEPS;
-    return (
-      (this.connections.list().length > 0 && !keepsConnecting) ||
-      [...this.tasks.values()].some(({ isCommand, pid }) => isCommand && pid !== this.first)
-    );
+    return this.connections.list().some((connection) => {
+      const openedAt = this.stepsAtConnect.get(connection);
+      return openedAt === undefined || this.work.totalSteps - openedAt > BRIEF_STEPS;
+    });
+  }
+
+  /** Whether a command of `exec`, a probe or a hook is running. */
+  get hasExtraCommand(): boolean {
+    return [...this.tasks.values()].some(({ isCommand, pid }) => isCommand && pid !== this.first);
   }
 
   isRunning(program: string): boolean {

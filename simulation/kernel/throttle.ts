@@ -13,8 +13,10 @@ const RECOVERY_MS = 2000;
 
 export interface ThrottleTerms {
   limitInCores(): number | undefined;
-  /** Whether the current work is of a kind that usually ends, such as a Job or a client's request. */
+  /** Whether the current work is of a kind that usually ends, such as a Job or a command of `exec`. */
   isExpectedToEnd(): boolean;
+  /** Whether a server or its client is working through data. That ends with the data, however large it is. */
+  isProcessingData(): boolean;
 }
 
 export class Throttle {
@@ -26,7 +28,7 @@ export class Throttle {
   constructor(public usedMs = 0) {}
 
   get isActive(): boolean {
-    if (!this.terms || this.usedMs < BURST_MS.usual || this.hasRecovered) return false;
+    if (!this.terms || this.usedMs < BURST_MS.usual || this.hasRecovered || this.terms.isProcessingData()) return false;
     return this.usedMs >= BURST_MS.expectedToEnd || !this.terms.isExpectedToEnd();
   }
 
@@ -36,6 +38,7 @@ export class Throttle {
 
   /** Records CPU time that the container has just used while it was endless. */
   charge(cpuMs: number): void {
+    if (this.terms?.isProcessingData()) return;
     const now = performance.now();
     this.usedMs = cpuMs + (this.hasRecovered ? 0 : this.usedMs);
     const cores = this.usedMs < BURST_MS.usual ? 1 : (this.terms?.limitInCores() ?? CORES_WITHOUT_LIMIT);

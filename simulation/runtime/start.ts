@@ -82,8 +82,10 @@ function setLocalOwner({ mounts }: ContainerConfig, { disks }: ContainerStorage,
 }
 
 /** An image with an entry point has its server as the default command. The server loads its data before it listens. */
-const isServerLoading = ({ entrypoint, command }: Image, kernel: Kernel): boolean =>
-  entrypoint !== undefined && command !== undefined && !kernel.hasListened && kernel.isRunning(command[0]);
+const isServerAtWork = ({ entrypoint, command }: Image, kernel: Kernel): boolean =>
+  entrypoint !== undefined &&
+  command !== undefined &&
+  (kernel.isInSession || (!kernel.hasListened && kernel.isRunning(command[0])));
 
 const createThrottleTerms = (
   config: ContainerConfig,
@@ -96,10 +98,8 @@ const createThrottleTerms = (
     return cpuQuota > 0 ? cpuQuota / CPU_PERIOD_MICROSECONDS : undefined;
   },
   isExpectedToEnd: () =>
-    !config.isBackgroundWork ||
-    kernel.isInSession ||
-    main.supervisor.options.knowledge.servers.isInFirstStart ||
-    isServerLoading(image, kernel),
+    !config.isBackgroundWork || kernel.hasExtraCommand || main.supervisor.options.knowledge.servers.isInFirstStart,
+  isProcessingData: () => isServerAtWork(image, kernel),
 });
 
 /** Makes a container and starts its program. Throws SystemError when the program does not exist. */

@@ -4,8 +4,10 @@ import { Throttle } from "../../simulation/kernel/throttle.js";
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-const createThrottle = (limit: number | undefined, isExpectedToEnd = false): Throttle =>
-  Object.assign(new Throttle(), { terms: { limitInCores: () => limit, isExpectedToEnd: () => isExpectedToEnd } });
+const createThrottle = (limit: number | undefined, isExpectedToEnd = false, hasData = false): Throttle =>
+  Object.assign(new Throttle(), {
+    terms: { limitInCores: () => limit, isExpectedToEnd: () => isExpectedToEnd, isProcessingData: () => hasData },
+  });
 
 /** Works in slices of 5 ms on the fake clock, and returns the share of a core that the work has got. */
 function work(throttle: Throttle, cpuMs: number): number {
@@ -34,6 +36,10 @@ describe("the throttle of an endless container", () => {
     const throttle = createThrottle(0.05, true);
     expect(work(throttle, 59_995)).toBe(1);
     expect(work(throttle, 1000)).toBeCloseTo(0.05);
+  });
+
+  it("never slows a database that is loading data", () => {
+    expect(work(createThrottle(0.05, false, true), 70_000)).toBe(1);
   });
 
   it("gives a new burst once the work has ended", () => {
