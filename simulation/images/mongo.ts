@@ -6,6 +6,7 @@ import type { Process, Program } from "../program.js";
 import { tryCall } from "../shell/complain.js";
 import { isConfigurationKnown, reportServer, type ServerReport } from "../supervision/servers.js";
 import { assignDataOwner } from "./data-owner.js";
+import { reportDataFolder } from "./data-volume.js";
 import { debianSystem } from "./debian.js";
 import type { ImageCatalogue } from "./image.js";
 import { listenWhile } from "./listener.js";
@@ -240,6 +241,7 @@ const mongod =
       writeLog("REPL", 21358, "ReplCoord", "Replica set state transition", { newState, oldState });
     };
     const server = new MongoServer(process, { ...options, version, log });
+    reportDataFolder(process, options.folder, () => server.store.oplogLength > 0);
     const accept = (connection: Duplex): void => void server.links.accept(connection);
     const runtimeFiles = planRuntimeFiles(process, options.port);
     try {

@@ -115,6 +115,29 @@ describe("a graceful stop of simulated containers", () => {
     expect(roles).toEqual(["master", "master", "master", "slave", "slave", "slave"]);
   });
 
+  it("holds no election in a MongoDB replica set", async () => {
+    const names = ["a", "b", "c"];
+    const member = {
+      image: "mongo:7",
+      args: ["--replSet=rs0", "--bind_ip_all", "--dbpath=/data"],
+      ...hook(
+        "mongosh --eval 'rs.stepDown()'; for i in 1 2 3 4 5; do sleep 4; done; mongosh --eval 'Number(rs.status().term)' >/data/term",
+      ),
+    };
+    const { cluster, restart } = await start(names.map((name) => writer(name, member)));
+    const members = await Promise.all(
+      names.map(async (name, _id) => ({ _id, host: await run(cluster, name, "hostname -i") })),
+    );
+    await run(
+      cluster,
+      "a",
+      `mongosh --eval 'rs.initiate(${JSON.stringify({ _id: "rs0", members })})' >/dev/null 2>&1 &`,
+    );
+    await cluster.time.advance(10_000);
+    const resumed = await restart();
+    for (const name of names) expect(await run(resumed, name, "cat /data/term")).toBe("1");
+  });
+
   it("saves Redis's data before it waits for anything", async () => {
     const { cluster, state } = await start([writer("db", { image: "redis:7" })]);
     await run(cluster, "db", "redis-cli set tea sencha");
@@ -152,6 +175,7 @@ describe("interrupted work", () => {
 
   it.each([
     ["redis:7", "/data", "redis-cli set tea sencha", "redis-cli get tea"],
+    ["mongo:8", "/data/db", `mongosh --eval 'db.t.insertOne({tea: "sencha"})'`, "mongosh --eval 'db.t.find()'"],
     [
       "postgres:17",
       "/var/lib/postgresql/data",

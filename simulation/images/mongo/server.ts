@@ -242,6 +242,11 @@ export class MongoServer implements PeerHandler {
   onChange(): void {
     const { view, links, process, store } = this;
     if (this.isClosed || !view.config) return;
+    // No member may be elected because the whole cluster stops.
+    if (process.machine.isClusterStopping) {
+      this.save();
+      return;
+    }
     view.evaluate(process.now(), store.oplogLength);
     for (const { host } of view.members) {
       if (view.me && host !== view.host && !view.connectedMembers.has(host)) links.dial(...splitHost(host), host);
@@ -270,7 +275,7 @@ export class MongoServer implements PeerHandler {
   /** Closes the server. A primary first steps down, and waits up to `ms` for another member to take over. */
   async stepDownAndClose(ms: number): Promise<void> {
     const { view, process } = this;
-    if (view.role === "PRIMARY" && view.connectedMembers.size > 0) {
+    if (view.role === "PRIMARY" && view.connectedMembers.size > 0 && !process.machine.isClusterStopping) {
       view.stepDown(process.now(), ms / 1000);
       const handedOver = new Promise<void>((resolve) => {
         this.onHandedOver = resolve;

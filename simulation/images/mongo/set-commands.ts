@@ -4,7 +4,7 @@ import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { isAtLeast } from "../sql/tokens.js";
 import type { MongoCall, MongoHandler } from "./commands.js";
 import { type MongoSetConfig, readConfig } from "./config.js";
-import { MongoError } from "./errors.js";
+import { MongoError, refuse } from "./errors.js";
 import { checkQuorum } from "./quorum.js";
 import type { MongoServer } from "./server.js";
 import { date, isDocument, long, type MongoDocument, objectId } from "./values.js";
@@ -204,6 +204,7 @@ function stepDown({ server, target, command }: MongoCall): MongoDocument {
   if (seconds < Number(secondaryCatchUpPeriodSecs))
     throw new MongoError("BadValue", "stepdown period must be longer than secondaryCatchUpPeriodSecs");
   if (view.role !== "PRIMARY") throw new MongoError("NotWritablePrimary", "not primary so can't step down");
+  if (process.machine.isClusterStopping) refuse("stepping down while the whole cluster stops");
   if (!force && !members.some(({ host, priority }) => priority > 0 && view.connectedMembers.has(host))) {
     const time = new Date(process.now()).toISOString().replace("Z", "+00:00");
     throw new MongoError(
