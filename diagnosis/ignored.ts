@@ -3,7 +3,7 @@ import type { ApiObject } from "../client/api.js";
 import type { RawFinding } from "./finding.js";
 
 /** An annotation with finding codes, separated by commas. */
-const IGNORE_WARNINGS = "mockube.dev/ignore-warnings";
+export const IGNORE_WARNINGS = "mockube.dev/ignore-warnings";
 
 export const ignoredCodesOf = (object: ApiObject | undefined): string[] =>
   object?.metadata.annotations?.[IGNORE_WARNINGS]?.split(/[\s,]+/) ?? [];

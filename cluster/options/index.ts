@@ -150,7 +150,7 @@ export interface ClusterOptions extends ServiceAccountOptions {
    * Default: false.
    */
   readonly enforceLimits?: boolean;
-  /** The longest that `stop({ graceful: true })` and `mockube down` wait for real containers. Default: 90. */
+  /** The longest that `stop({ graceful: true })` and `mockube down` wait for containers. Default: 90. */
   readonly shutdownSeconds?: number;
   /**
    * The maximum number of pods. The API server also rejects new pods when the heap is nearly full. Default: 200,000.

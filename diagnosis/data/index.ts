@@ -1,13 +1,20 @@
 /** Reports what changes have done to the data on persistent volumes. No finding ever says that data is safe. */
 import { type ApiObject, NAMESPACES, PERSISTENT_VOLUME_CLAIMS } from "../../client/api.js";
+import { say } from "../../client/component/phrase.js";
 import type { CheckContext } from "../context.js";
-import type { RawFinding } from "../finding.js";
-import { ignoredCodesOf, isIgnored } from "../ignored.js";
+import { formatObject, type RawFinding } from "../finding.js";
+import { IGNORE_WARNINGS, ignoredCodesOf, isIgnored } from "../ignored.js";
 import { isSilenced } from "../inspect.js";
 import { reportLeftData } from "./findings.js";
 import { findLeftData } from "./left-behind.js";
 import { findChangedPasswords } from "./passwords.js";
 import { listControllers } from "./successors.js";
+
+function withSilencingHint(finding: RawFinding): RawFinding {
+  if (finding.severity === "note") return finding;
+  const hint = say`if this is deliberate, the annotation ${`${IGNORE_WARNINGS}=${finding.code}`} on ${formatObject(finding.object)} silences it`;
+  return { ...finding, facts: [...(finding.facts ?? []), hint] };
+}
 
 function checkNamespace(context: CheckContext, object: ApiObject): RawFinding[] {
   const { informers, dataHistory } = context;
@@ -26,12 +33,14 @@ function checkNamespace(context: CheckContext, object: ApiObject): RawFinding[] 
   ];
   // The workload may be gone, so its claims and its namespace can silence a finding too.
   const claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);
-  return findings.filter(
-    (finding) =>
-      !isSilenced(context, finding) &&
-      !isIgnored(finding, ignoredCodesOf(object)) &&
-      !finding.concerns?.every(({ name }) => isIgnored(finding, ignoredCodesOf(claims.get(namespace, name)))),
-  );
+  return findings
+    .map(withSilencingHint)
+    .filter(
+      (finding) =>
+        !isSilenced(context, finding) &&
+        !isIgnored(finding, ignoredCodesOf(object)) &&
+        !finding.concerns?.every(({ name }) => isIgnored(finding, ignoredCodesOf(claims.get(namespace, name)))),
+    );
 }
 
 export function findDataProblems(context: CheckContext, namespace?: string): RawFinding[] {

@@ -108,13 +108,15 @@ function judgeUnmounted(scope: DataScope, found: LeftData, claim: string, users:
   }
   if (workload ? !pod : removal?.status?.startsWith("pending-")) return undefined;
   if (!informers.informer(PERSISTENT_VOLUMES).get("", volume.name)) return undefined;
-  // A container may give up a volume that another container of a workload goes on using.
+  // A sidecar may give up a volume that its pod goes on using, and a pod may hand a volume over to another workload.
+  const isMain = pod?.spec.containers[0].name === old.container;
+  const heirs = isMain ? users.filter((user) => topWorkloadOf(informers, user).object !== workload?.object) : users;
   const isWrittenBy = (user: Pod): boolean =>
     topWorkloadOf(informers, user).ref.kind !== "Pod" &&
     listClaimMounts(user, currentConfig(informers, namespace)).some(
       (mount) => mount.claim === claim && !mount.isReadOnly,
     );
-  return !replacement && !old.dataDirectory && users.some(isWrittenBy) ? undefined : found;
+  return !replacement && !old.dataDirectory && heirs.some(isWrittenBy) ? undefined : found;
 }
 
 function judgeMount(scope: DataScope, id: string, volume: VolumeRecord, old: MountRecord): LeftData | undefined {

@@ -33,6 +33,8 @@ export const KOREAN_DATA: Readonly<Record<string, string>> = {
   "now: pod {0} has no claim at {1}": "현재 (파드 {0}): {1}에 마운트된 클레임이 없습니다",
   "now: pod {0} has {1}": "현재 (파드 {0}): {1}",
   "{0}, but that claim has another volume": "{0}. 하지만 이 클레임의 볼륨은 이전과 다릅니다",
+  "if this is deliberate, the annotation {0} on {1} silences it":
+    "의도한 것이라면 {1}에 어노테이션 {0}을(를) 달아 이 경고를 끌 수 있습니다",
   "volume: {0}": "볼륨: {0}",
   "the pod has its earlier data again, so this concerns what was written in between":
     "파드가 이전 데이터를 다시 사용하므로, 그 사이에 기록된 내용만 해당합니다",

@@ -49,6 +49,8 @@ const isAlive = ({ container }: HandlerTarget): boolean => container.program?.is
 class PodStop {
   readonly problems: string[] = [];
   private graceLeftMs: number;
+  /** The limit of the whole stop is about real time, so even a long sleep takes only one round from it. */
+  private limitLeftMs: number;
   /** The groups of containers that get the signal together. Sidecars come last. */
   readonly groups: readonly (readonly HandlerTarget[])[];
 
@@ -58,7 +60,8 @@ class PodStop {
     private readonly targets: readonly HandlerTarget[],
   ) {
     const shutdowns = targets.map(describeShutdown);
-    this.graceLeftMs = Math.min(terms.limitMs, Math.max(...shutdowns.map(({ graceMs }) => graceMs)));
+    this.graceLeftMs = Math.max(...shutdowns.map(({ graceMs }) => graceMs));
+    this.limitLeftMs = terms.limitMs;
     const orders = [...new Set([0, ...shutdowns.map(({ order }) => order)])].sort((a, b) => a - b);
     this.groups = orders.map((order) => targets.filter((_, i) => shutdowns[i].order === order));
   }
@@ -68,7 +71,12 @@ class PodStop {
   }
 
   private get deadline(): string {
-    return this.terms.cutShort.aborted ? "before the stop was cut short" : "within its grace period";
+    if (this.terms.cutShort.aborted) return "before the stop was cut short";
+    return this.graceLeftMs > 0 ? "within shutdownSeconds (--shutdown-seconds)" : "within its grace period";
+  }
+
+  private get isOutOfTime(): boolean {
+    return this.graceLeftMs <= 0 || this.limitLeftMs <= 0;
   }
 
   async runHooks(): Promise<void> {
@@ -86,7 +94,7 @@ class PodStop {
     // The container was already being stopped, so its hook has begun.
     if (stop) return () => stop.signalledAt === undefined && stop.hookEndsAt === NEVER;
     const handler = spec.lifecycle?.preStop;
-    if (!handler || handler.sleep || this.graceLeftMs <= 0) return () => false;
+    if (!handler || handler.sleep || this.isOutOfTime) return () => false;
 
     let isPending = true;
     const onSkipped = (): void => this.report(target, "has a preStop hook that is not fully simulated");
@@ -108,6 +116,7 @@ class PodStop {
       if (program?.hasIgnoredSignal) program.kill();
     }
     this.graceLeftMs = Math.max(this.graceLeftMs, MIN_GRACE_MS);
+    this.limitLeftMs = Math.max(this.limitLeftMs, MIN_GRACE_MS);
     await this.runWhile(() => targets.some(isAlive), containers);
     for (const target of targets.filter(isAlive))
       this.report(target, `was killed, because it did not exit ${this.deadline}`);
@@ -119,7 +128,7 @@ class PodStop {
     while (isPending() && !terms.cutShort.aborted) {
       await Promise.all(this.targets.map(({ running }) => awaitWork(running)));
       if (isPending()) await host.activity.whenBlocked("caller");
-      if (!isPending() || this.graceLeftMs <= 0) return;
+      if (!isPending() || this.isOutOfTime) return;
 
       const timers = holdTimers(containers);
       const sleepMs = Math.min(...timers.map((held) => held.nextDelayMs()));
@@ -133,6 +142,7 @@ class PodStop {
         await waitAtMost(Promise.all(containers.map(({ program }) => program?.whenExited())), roundMs);
       }
       this.graceLeftMs -= roundMs;
+      this.limitLeftMs -= Math.min(roundMs, ROUND_MS);
       for (const held of timers) held.skip(roundMs);
     }
   }

@@ -2,10 +2,11 @@
 import type { Pod } from "../../client/api.js";
 import { type ContainerRuntime, isBatchPod, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
 
-/** A placeholder does nothing that it could do twice. */
+/** A placeholder, or a program that only waits, does nothing that it could do twice. */
 export const isUnfinishedWork = (pod: Pod, container: ContainerRuntime): boolean =>
   isRunning(container) &&
   container.program?.runsCommand === true &&
+  !container.program.idle &&
   !pod.metadata.deletionTimestamp &&
   (container.role === "init" || (container.role === "main" && isBatchPod(pod)));
 

@@ -45,6 +45,16 @@ describe("a graceful stop of simulated containers", () => {
     expect([await run(await restart(), "app", "cat /data/log"), notices]).toEqual(["hook\nmain\nside", []]);
   });
 
+  it("lets a hook sleep beyond shutdownSeconds, and names that limit if it ends a loop", async () => {
+    const spec = { terminationGracePeriodSeconds: 300 };
+    const { restart, notices } = await start([
+      writer("a", { image: "nginx", ...hook("sleep 100; touch /data/saved") }, spec),
+      writer("b", trap("true"), spec),
+    ]);
+    expect(await run(await restart(), "a", "ls /data")).toBe("saved");
+    expect(notices).toEqual([expect.stringMatching(/^container main of pod default\/b .* shutdownSeconds/)]);
+  });
+
   it("is not part of a quick stop", async () => {
     const { restart } = await start([writer("app", { ...trap("touch /data/a"), ...hook("touch /data/b") })]);
     expect(await run(await restart(false), "app", "ls /data")).toBe("");
@@ -134,8 +144,10 @@ describe("a graceful stop of simulated containers", () => {
       `mongosh --eval 'rs.initiate(${JSON.stringify({ _id: "rs0", members })})' >/dev/null 2>&1 &`,
     );
     await cluster.time.advance(10_000);
+    const term = await run(cluster, "a", "mongosh --eval 'Number(rs.status().term)'");
+    expect(Number(term)).toBeGreaterThan(0);
     const resumed = await restart();
-    for (const name of names) expect(await run(resumed, name, "cat /data/term")).toBe("1");
+    for (const name of names) expect(await run(resumed, name, "cat /data/term")).toBe(term);
   });
 
   it("saves Redis's data before it waits for anything", async () => {
@@ -157,7 +169,12 @@ describe("interrupted work", () => {
 
   it("is named by a fork, a snapshot and a stop, and by why afterwards", async () => {
     const app = pod("app", { image: "nginx" }, { initContainers: [{ name: "seed", ...shell("date; sleep 60") }] });
-    const { cluster, notices, restart } = await start([job("load", "date; sleep 60"), job("done", "date"), app]);
+    const { cluster, notices, restart } = await start([
+      job("load", "date; sleep 60"),
+      job("done", "date"),
+      job("nap", "sleep 60"),
+      app,
+    ]);
     await cluster.fork();
     await cluster.fork();
     await cluster.snapshot();

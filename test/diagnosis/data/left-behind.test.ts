@@ -71,6 +71,8 @@ describe("a changed mount", () => {
       /^warning HiddenData/,
     );
     expect(await dataFindings(await apply(fork, statefulSet()))).toBe("");
+    await apply(fork, statefulSet({ volumeMounts: [] }, { initContainers }));
+    expect(await dataFindings(fork)).toMatch(/^warning StrandedClaim/);
   });
 
   it("is reported after a change at zero replicas, and becomes a note after a rollback", async () => {
@@ -96,7 +98,7 @@ describe("a deleted claim", () => {
     await release.upgrade(claim(), app());
     await release.upgrade(statefulSet());
     expect(await dataFindings(cluster)).toMatch(
-      /^warning ErasedClaim: the data on claim data was.*revision 2 .* Helm deleted it$/s,
+      /^warning ErasedClaim: the data on claim data was.*revision 2 .* Helm deleted it\n/s,
     );
     await release.upgrade(claim(), app());
     expect(await dataFindings(cluster)).toMatch(/claim data was erased.*but that claim has another volume/s);
