@@ -28,7 +28,13 @@ export const OUTSIDE_CLIENT_WAIT_MS = {
 export const REACTION_POLL_MS = 10;
 
 /** A request is polling once it has repeated this often and this long within one reaction, and until it has a gap. */
-const POLLING = { count: 4, ms: 1500, gapMs: 1000 };
+const POLLING = {
+  reads: 4,
+  // A controller may report its progress with many writes to one object.
+  writes: 100,
+  ms: 1500,
+  gapMs: 1000,
+};
 /** Until its first write, a controller looks like a mere watcher. Such clients get this many chances to react. */
 const MAX_UNUSED_CHANCES = 5;
 
@@ -46,13 +52,15 @@ interface Watch {
 }
 
 interface Repeats {
+  /** The count from which the request is polling. */
+  readonly limit: number;
   readonly firstAt: number;
   lastAt: number;
   count: number;
 }
 
-const isPolling = ({ firstAt, lastAt, count }: Repeats): boolean =>
-  count >= POLLING.count && lastAt - firstAt >= POLLING.ms;
+const isPolling = ({ firstAt, lastAt, count, limit }: Repeats): boolean =>
+  count >= limit && lastAt - firstAt >= POLLING.ms;
 
 /** A client has many connections. Each run of kubectl has its own session. */
 const clientOf = ({ headers }: IncomingMessage): string => `${headers["user-agent"]} ${headers["kubectl-session"]}`;
@@ -68,6 +76,8 @@ export class OutsideClients {
   private readonly runningRequests = new Set<symbol>();
   private runningPollingWrites = 0;
   private unusedChances = 0;
+  /** How often the clock has not waited for a watcher, because that client had never written. */
+  ignoredEventCount = 0;
 
   constructor(private readonly now = (): number => performance.now()) {}
 
@@ -128,7 +138,7 @@ export class OutsideClients {
   private beginRead(key: string): (() => void) | undefined {
     if (!this.isInReaction) this.noticeEvents();
     if (!this.isInReaction) this.forgetRepeats();
-    const repeats = this.countRepeat(key);
+    const repeats = this.countRepeat(key, POLLING.reads);
     // Without a watch, the only reason to read something twice is to see whether it has changed.
     const isIgnored = isPolling(repeats) || (repeats.count > 1 && !this.hasWatches);
     return isIgnored || !this.isInReaction ? undefined : this.beginRequest();
@@ -137,7 +147,7 @@ export class OutsideClients {
   /** A POST has no `key`, because it creates another object each time. */
   private beginWrite(client: string, key: string | undefined): () => void {
     if (!this.isInReaction) this.forgetRepeats();
-    if (key && isPolling(this.countRepeat(key))) return this.beginPollingWrite();
+    if (key && isPolling(this.countRepeat(key, POLLING.writes))) return this.beginPollingWrite();
     if (!this.controllers.has(client) && [...this.watches].some((watch) => watch.client === client))
       this.controllers.add(client);
     this.renewChances();
@@ -164,10 +174,11 @@ export class OutsideClients {
     };
   }
 
-  private countRepeat(key: string): Repeats {
+  private countRepeat(key: string, limit: number): Repeats {
     const now = this.now();
     const known = this.repeats.get(key);
-    const repeats = known && now - known.lastAt < POLLING.gapMs ? known : { firstAt: now, lastAt: now, count: 0 };
+    const repeats =
+      known && now - known.lastAt < POLLING.gapMs ? known : { limit, firstAt: now, lastAt: now, count: 0 };
     repeats.lastAt = now;
     repeats.count++;
     // A load test would fill the map.
@@ -200,7 +211,10 @@ export class OutsideClients {
     const watches = this.runningPollingWrites > 0 ? [] : this.takeWatchesWithEvents();
     if (watches.length === 0) return;
     const hasController = watches.some(({ client }) => this.controllers.has(client));
-    if (!hasController && this.unusedChances >= MAX_UNUSED_CHANCES) return;
+    if (!hasController && this.unusedChances >= MAX_UNUSED_CHANCES) {
+      if (!this.isInReaction) this.ignoredEventCount++;
+      return;
+    }
     if (!this.isInReaction) {
       this.unusedChances++;
       this.forgetRepeats();

@@ -10,10 +10,12 @@ const REAL_TIME_STEP_MS = 50;
 
 export class WaitClock {
   private readonly until: number;
+  private readonly ignoredEventsBefore: number;
   private hasRunOutOfTimers = false;
 
   constructor(private readonly context: CallContext) {
     this.until = context.clock.now() + MAX_ADVANCE_MS;
+    this.ignoredEventsBefore = context.outsideClients.ignoredEventCount;
   }
 
   /** Goes from timer to timer. Real processes start and pass their probes in real time, so with them it goes no faster. */
@@ -30,6 +32,14 @@ export class WaitClock {
       else if (this.hasRunOutOfTimers) await sleep(REACTION_POLL_MS, undefined, { ref: false });
       else await manualTime.advanceUnlessReacting(Math.max(0, nextTimerAt - clock.now()));
     }
+  }
+
+  /** Says so if the clock may have overtaken a controller. */
+  describeOvertaking(): string[] {
+    const { manualTime, outsideClients } = this.context;
+    return manualTime && outsideClients.ignoredEventCount > this.ignoredEventsBefore
+      ? ["the clock stopped waiting for a client that watched, but had never written (see docs/clock.md)"]
+      : [];
   }
 
   /** Says why more real time would not have changed anything, or returns undefined if it might have. */

@@ -3,6 +3,9 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import { cloneJson } from "../../api/machinery/exact.js";
 import { CHANGES_ONLY } from "../../client/index.js";
 import type { WaitVerdict } from "../../diagnosis/context.js";
+import { canWaitingHelp } from "../../diagnosis/settle.js";
+import { withNameCache } from "../../diagnosis/similar-names.js";
+import { WORKLOADS } from "../../diagnosis/workloads.js";
 import { isNonNegativeInteger, type OptionRule, validateCallOptions } from "../options/rules.js";
 import { createReadyCheck, createWaitCheck, type WaitCondition } from "./conditions.js";
 import type { CallContext } from "./context.js";
@@ -166,10 +169,25 @@ export async function awaitGoal(
   if (typeof outcome === "object") return outcome;
 
   assertRunning(context);
-  if (outcome === "failed") throw new WaitError(await describeWaitFailure(context, goal));
+  const isTimeout = outcome === "timeout";
   const forAll = timeoutMs === undefined ? ", or set MOCKUBE_WAIT_TIMEOUT_MS for all waits" : "";
-  const hint = clock.explainStandstill() ?? describeTimeoutOption(context.caller, limitMs) + forAll;
-  throw new WaitError(`${await describeWaitFailure(context, goal, limitMs)}\n${hint}`);
+  const adviseOnTimeout = (): string[] =>
+    isStuck(context, goal) ? [] : [describeTimeoutOption(context.caller, limitMs) + forAll];
+  const hint = isTimeout ? (clock.explainStandstill() ?? adviseOnTimeout()) : [];
+  const failure = await describeWaitFailure(context, goal, isTimeout ? limitMs : undefined);
+  throw new WaitError([failure, clock.describeOvertaking(), hint].flat().join("\n"));
+}
+
+/** Whether the awaited workloads have a failure that time does not end, and no controller is there to end it. */
+function isStuck(context: CallContext, { selection, state }: WaitGoal): boolean {
+  const { kind, namespace } = selection;
+  const isWorkload = kind.schema.builtIn && WORKLOADS.has(kind.kind);
+  // With a real clock, outside clients are not observed.
+  const mayHaveController = !context.manualTime || context.outsideClients.hasWatches;
+  if (!isWorkload || !isReadyState(state) || mayHaveController) return false;
+  return (
+    selectedObjects(context, selection).length > 0 && !canWaitingHelp(withNameCache(context.checkContext), namespace)
+  );
 }
 
 /**

@@ -219,6 +219,11 @@ export class ContainerProgram {
     return this.container?.wakesUpBy?.(time) === true;
   }
 
+  /** Whether the program has only waited so far. A copy of the cluster continues that wait. */
+  get hasOnlyWaited(): boolean {
+    return this.idle !== undefined && this.host.now() < this.idleUntil;
+  }
+
   /** Whether the program does work when it starts, which may depend on the containers before it. */
   get mustStartInOrder(): boolean {
     return this.runsCommand && !this.idle;

@@ -2,11 +2,11 @@
 import type { Pod } from "../../client/api.js";
 import { type ContainerRuntime, isBatchPod, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
 
-/** A placeholder, or a program that only waits, does nothing that it could do twice. */
+/** A placeholder, or a program that has only waited, has done nothing that it could do twice. */
 export const isUnfinishedWork = (pod: Pod, container: ContainerRuntime): boolean =>
   isRunning(container) &&
   container.program?.runsCommand === true &&
-  !container.program.idle &&
+  !container.program.hasOnlyWaited &&
   !pod.metadata.deletionTimestamp &&
   (container.role === "init" || (container.role === "main" && isBatchPod(pod)));
 

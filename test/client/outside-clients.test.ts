@@ -69,7 +69,10 @@ describe("outside clients", () => {
     expect(countHolds(5, () => open(method, url))).toBe(0);
   });
 
-  it.each(["GET", "PUT"])("release the clock if they only repeat a %s", (method) => {
+  it.each([
+    ["GET", 15],
+    ["PUT", 99],
+  ])("release the clock if they only repeat a %s, after about %i requests", (method, count) => {
     const { open, countHolds } = setUp();
     const watch = open("GET", `${PODS}?watch=1`);
     const poll = (): void => {
@@ -78,7 +81,7 @@ describe("outside clients", () => {
       request.close();
     };
     watch.sendEvent();
-    expect(countHolds(100, poll)).toBeLessThan(20);
+    expect(countHolds(200, poll)).toBeCloseTo(count, -1);
     watch.sendEvent();
     expect(countHolds(100, poll)).toBe(2);
   });
@@ -87,10 +90,11 @@ describe("outside clients", () => {
     ["operator", 20],
     ["test", 5],
   ])("hold the clock for a watcher's events after a write by the %s: %i of 20", (writer, holds) => {
-    const { open, countHolds, pass } = setUp();
+    const { clients, open, countHolds, pass } = setUp();
     const watch = open("GET", `${PODS}?watch=1`);
     open("POST", PODS, writer).close();
     expect(countHolds(20, () => [pass(300), watch.sendEvent()])).toBe(holds);
+    expect(clients.ignoredEventCount).toBe(20 - holds);
   });
 
   it("hold the clock for kubectl only if it may be part of a controller", () => {

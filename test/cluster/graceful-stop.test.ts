@@ -168,9 +168,13 @@ describe("interrupted work", () => {
   });
 
   it("is named by a fork, a snapshot and a stop, and by why afterwards", async () => {
-    const app = pod("app", { image: "nginx" }, { initContainers: [{ name: "seed", ...shell("date; sleep 60") }] });
+    const app = pod(
+      "app",
+      { image: "nginx" },
+      { initContainers: [{ name: "seed", ...shell("touch /tmp/row; sleep 60") }] },
+    );
     const { cluster, notices, restart } = await start([
-      job("load", "date; sleep 60"),
+      job("load", "touch /tmp/row; sleep 60"),
       job("done", "date"),
       job("nap", "sleep 60"),
       app,

@@ -270,4 +270,6 @@ it.each<[string, boolean, Manifest[]]>([
   const cluster = await applyAndRun(await start({ dnsPort: 0 }), ...objects);
   const { passed, timeoutHint, text } = await cluster.check({ timeoutMs: 45_000, minUptimeMs: 3000 });
   expect([passed, timeoutHint !== undefined], text).toEqual([false, canHelp]);
+  const error = await cluster.wait("deploy/shop", "ready", { timeoutMs: 1 }).catch(String);
+  if (!canHelp) expect(error).toMatch(/^(?!.*to raise the timeout).*is not ready/s);
 });

@@ -186,7 +186,7 @@ const SIMULATION = {
   shutdownSeconds: {
     type: types.integer(86_400),
     argument: "seconds",
-    description: "the longest that a stop waits for real containers to save their data (default: 90)",
+    description: "the longest that a stop waits for containers to save their data (default: 90)",
   },
   run: {
     type: { schema: { type: "array" } },

@@ -21,7 +21,7 @@ describe("a regenerated password", () => {
       await remove(await apply(cluster, secret(password)), ...others, "pod/shop-0");
       return dataFindings(cluster);
     };
-    expect((await dataFindings(await apply(cluster, secret("second")))).match(/StaleSecret/g)).toHaveLength(1);
+    expect((await dataFindings(await apply(cluster, secret("second")))).match(/StaleSecret:/g)).toHaveLength(1);
     expect(await replacePod("second")).toMatch(CHANGED);
     expect(await replacePod("first")).toBe("");
     expect(await replacePod("third", "pvc/data-shop-0")).toBe("");
