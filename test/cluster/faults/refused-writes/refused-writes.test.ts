@@ -15,6 +15,7 @@ const LEFT_OUT: Readonly<Record<string, string>> = {
   "deleted-pods": "It only observes, for the diagnosis.",
   "external-addresses": "It only explains missing addresses.",
   "former-addresses": "It only observes, for the diagnosis.",
+  "data-history": "It writes files, but no API objects.",
   "skip-history": "It writes files, but no API objects.",
 };
 
