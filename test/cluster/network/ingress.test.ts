@@ -79,7 +79,8 @@ beforeAll(async () => {
     }),
     ingress(
       "large",
-      { rules: [{ host: "large.example", http: { paths: [path("/", "web")] } }] },
+      // nginx has a limit of its own
+      { rules: [{ host: "large.example", http: { paths: [path("/", "echo")] } }] },
       { "nginx.ingress.kubernetes.io/proxy-body-size": "2m" },
     ),
     ingress("other", {
@@ -171,7 +172,7 @@ describe("--publish-ingress", () => {
     ["rejects a body above 1 MiB", "http://app.example/", 2 ** 20 + 1, {}, 413],
     ["rejects a chunked body above 1 MiB", "http://app.example/", 2 ** 20 + 1, { "Transfer-Encoding": "chunked" }, 413],
     ["limits the body for an unknown host", "http://nobody.example/", 2 ** 20 + 1, {}, 413],
-    ["forwards a larger body with proxy-body-size", "http://large.example/", 2 ** 20 + 1, {}, 405],
+    ["forwards a larger body with proxy-body-size", "http://large.example/", 2 ** 20 + 1, {}, 200],
     ["rejects a body above proxy-body-size", "http://large.example/", 2 ** 21 + 1, {}, 413],
   ])("%s", async (_name, url, size, headers, code) => {
     const { hostname } = new URL(url);
@@ -185,10 +186,12 @@ describe("--publish-ingress", () => {
     const answer = await new Promise<IncomingMessage>((resolve, reject) => {
       request(options, resolve).on("error", reject).end(Buffer.alloc(size));
     });
-    expect([answer.statusCode, await text(answer)]).toEqual([
-      code,
-      expect.stringContaining(code === 413 ? "<h1>413 Request Entity Too Large</h1>" : "405 Not Allowed"),
-    ]);
+    const bodies: Record<number, string> = {
+      200: "NOW",
+      405: "405 Not Allowed",
+      413: "<h1>413 Request Entity Too Large</h1>",
+    };
+    expect([answer.statusCode, await text(answer)]).toEqual([code, expect.stringContaining(bodies[code])]);
   });
 
   it("sets the load balancer status only on Ingresses of its class", async () => {
