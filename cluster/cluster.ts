@@ -24,6 +24,7 @@ import { isMachineFault, type MachineFault } from "./faults/machines/options.js"
 import { urlHost } from "./identity/certificate-names.js";
 import { kubeconfigFileGetter, lazyKubeconfigFile } from "./identity/kubeconfig-file.js";
 import { type UserCredential, type UserOptions, validateUserOptions } from "./identity/users.js";
+import { HELD_PORTS } from "./network/held-ports.js";
 import { createHostAccess, type DialCluster } from "./network/host-access/index.js";
 import type { IngressPorts } from "./network/ingress/types.js";
 import { registerNodeNetwork } from "./network/node-network.js";
@@ -356,6 +357,7 @@ export function createClusterHandle(
     controlPort: plane.controlPort,
     etcd: plane.etcd,
     ingress: plane.ingress,
+    ...(plane.servicePorts && { [HELD_PORTS]: plane.servicePorts }),
     token: connection.token,
     ca: connection.ca,
     kubeconfig,

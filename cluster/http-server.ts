@@ -16,6 +16,7 @@ import { routeForkRequests } from "./control/fork-paths.js";
 import { urlHost } from "./identity/certificate-names.js";
 import { issueClientCertificate } from "./identity/users.js";
 import { launcherSettings } from "./launcher-settings.js";
+import { holdIpv6Loopback } from "./network/ipv6-loopback.js";
 import { createRemoteKubeletRuntime } from "./network/remote-kubelets/index.js";
 import { BACKLOG } from "./network/tcp-listener.js";
 import { apiServerFlags, FRONT_PROXY_FLAGS } from "./options/apiserver-flags.js";
@@ -30,7 +31,9 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, isRea
   return {
     audit: plane.externalAudit,
     faults: plane.faults.requests,
-    streamingRuntime: pods?.apiServerRuntime ?? remoteKubeletRuntime(plane),
+    streamingRuntime: pods
+      ? { ...pods.apiServerRuntime, onPortForwardSession: (pod) => plane.servicePorts?.lendToPortForward(pod) }
+      : remoteKubeletRuntime(plane),
     clock: systemClock,
     // The address to advertise to a client. `urlHost` replaces 0.0.0.0 and ::, to which a client cannot connect.
     address: (socket) => `${isInProcessSocket(socket) ? API_ADDRESS : urlHost(host)}:${port()}`,
@@ -108,5 +111,7 @@ export async function listen(
     port,
     accept: (connection) => plane.config.tlsTerminator().acceptInProcess(connection, httpServer.server),
   };
+  const ipv6 = await holdIpv6Loopback(httpServer.server, plane.config.host, requestedPort);
+  shutdown.add(() => ipv6?.close());
   return port;
 }

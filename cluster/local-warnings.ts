@@ -1,13 +1,16 @@
-/** In the environment `local`, tells a client where its workload or Service will not behave as a tutorial expects. */
+/** In the environment `local`, tells a client where its workload, autoscaler or Service will not behave as a tutorial expects. */
 import type { Kind } from "../api/kinds/kind.js";
 import type { ApiObject } from "../api/kinds/object.js";
 import type { Service } from "../api/kinds/schema/api/core.v1.js";
+import { type NamedObject, refOf } from "../client/component/journal.js";
+import { inEnglish } from "../client/component/phrase.js";
 import { isControllerImage } from "../client/helpers/ingress-nginx.js";
 import { subjectOf, templateOf } from "../diagnosis/workloads.js";
 import { resolveImage } from "../kubelet/identity.js";
 import { findImageProfile, findMissingPart } from "../kubelet/images/index.js";
 import { parseReference } from "../kubelet/images/reference.js";
 import { classifyContainer } from "../kubelet/programs/classify.js";
+import { findProgram } from "../runtimes/host/tools.js";
 import type { Services } from "../server/pipeline/types.js";
 import { adviseOnRunning } from "../simulation/images/simulated.js";
 import type { ControlPlane } from "./types.js";
@@ -29,8 +32,11 @@ function predictPlaceholderImages(plane: ControlPlane, kind: Kind, object: ApiOb
   });
 }
 
+const hasPodman = (): boolean =>
+  process.platform === "linux" && findProgram("podman", process.env.PATH ?? "") !== undefined;
+
 /** The text depends only on the image, because kubectl prints identical warnings once. */
-function describePlaceholder(image: string): string {
+function describePlaceholder({ config }: ControlPlane, image: string): string {
   if (isControllerImage(image))
     return `mockube does not run ${image}. Its own Ingress proxy routes the requests to that container.`;
   const reference = parseReference(image);
@@ -39,7 +45,9 @@ function describePlaceholder(image: string): string {
     `a container with the image ${image} will be a placeholder, because mockube does not simulate its command.`,
     "It does no work, passes its probes, and succeeds in a Job.",
     ...(hasKnownTags ? [] : ["Its pull succeeds even if the image or tag does not exist."]),
-    adviseOnRunning(image),
+    hasPodman()
+      ? adviseOnRunning(image, config.options.realImages)
+      : "This machine cannot run the real image, because --real-images needs Linux and Podman. To run a local program instead, see mockube run --help.",
   ].join(" ");
 }
 
@@ -49,7 +57,7 @@ function warnOfPlaceholders(plane: ControlPlane, kind: Kind, object: ApiObject, 
   const known = predictPlaceholderImages(plane, kind, old);
   return predictPlaceholderImages(plane, kind, object)
     .filter((image) => !known.includes(image))
-    .map(describePlaceholder);
+    .map((image) => describePlaceholder(plane, image));
 }
 
 /** kubectl shows such a Service at 127.0.0.1 with its own port, which may lead nowhere or to another program. */
@@ -68,11 +76,36 @@ async function warnOfMovedPorts({ servicePorts }: ControlPlane, service: Service
   return warnings;
 }
 
+async function warnOfClosedNodePorts(
+  { servicePorts }: ControlPlane,
+  service: Service,
+  old?: Service,
+): Promise<string[]> {
+  if (!servicePorts) return [];
+  await servicePorts.whenPortsOpen();
+  return servicePorts
+    .listClosedNodePorts(service)
+    .filter((port) => !old?.spec?.ports?.some(({ nodePort }) => nodePort === port))
+    .map(
+      (port) => `node port ${port} is taken on this machine, so it does not lead to service ${service.metadata.name}`,
+    );
+}
+
+async function warnOfAssumedUsage(plane: ControlPlane, autoscaler: NamedObject): Promise<string[]> {
+  const { describeAssumedUsage } = await import("../diagnosis/assumed-usage.js");
+  return describeAssumedUsage(plane.checkContext, autoscaler).map(inEnglish);
+}
+
 export const createLocalWarnings =
   (getPlane: () => ControlPlane): Services["warningsAfterWrite"] =>
   async (kind, object, old) => {
     if (!kind.schema.builtIn) return [];
-    return kind.kind === "Service"
-      ? warnOfMovedPorts(getPlane(), object as Service, old as Service | undefined)
-      : warnOfPlaceholders(getPlane(), kind, object, old);
+    const plane = getPlane();
+    if (kind.kind === "HorizontalPodAutoscaler") return old ? [] : warnOfAssumedUsage(plane, refOf(kind.kind, object));
+    if (kind.kind !== "Service") return warnOfPlaceholders(plane, kind, object, old);
+    const [service, oldService] = [object as Service, old as Service | undefined];
+    return [
+      ...(await warnOfMovedPorts(plane, service, oldService)),
+      ...(await warnOfClosedNodePorts(plane, service, oldService)),
+    ];
   };

@@ -10,6 +10,7 @@ import { isSameObject, type NamedObject } from "../client/component/journal.js";
 import { formatPhraseValue, inEnglish, type Phrase, say } from "../client/component/phrase.js";
 import { addressedTo } from "../client/component/usage.js";
 import { isNotFound } from "../server/errors.js";
+import { describeAssumedUsage } from "./assumed-usage.js";
 import { describeCause, describeEffects, findChains, findRootCauses, type RootCause } from "./causes/index.js";
 import { describeClockHint, qualifyWait } from "./causes/timers.js";
 import type { CheckContext } from "./context.js";
@@ -389,6 +390,7 @@ export async function explain(
     ...(own
       ? [...describeRewrites(context, own), ...describeHostPaths(context, own), ...describeRepeatedWork(context, own)]
       : []),
+    ...describeAssumedUsage(context, object),
     ...otherFaults.slice(0, MAX_OTHER_FAULTS),
   ];
   return {

@@ -93,7 +93,7 @@ export const sumOfUsage = (containers: Iterable<ComputeUsage>): ComputeUsage => 
   return { cpu, memory };
 };
 
-/** Applies what a simulated `stress` has declared. It is throttled at the CPU limit, and annotations still win. */
+/** Applies what a simulated program has declared. It is throttled at the CPU limit, and annotations still win. */
 function applyDeclaredUsage(pod: Pod, name: string, usage: ComputeUsage, run: RunEvidence | undefined): ComputeUsage {
   if (!run?.declaredUsage) return usage;
   const { cpus, memoryBytes } = run.declaredUsage;
@@ -113,8 +113,11 @@ export const withDeclaredUsage = (
   ...provider,
   containers(pod) {
     const usages = new Map<string, ComputeUsage>();
-    for (const [name, usage] of provider.containers(pod))
-      usages.set(name, applyDeclaredUsage(pod, name, usage, runOf(pod.metadata.uid ?? "", name)));
+    for (const [name, usage] of provider.containers(pod)) {
+      const declared = applyDeclaredUsage(pod, name, usage, runOf(pod.metadata.uid ?? "", name));
+      const hasServiceLoad = name === pod.spec.containers[0].name && provider.hasServiceLoad?.(pod);
+      usages.set(name, hasServiceLoad ? { ...declared, cpu: usage.cpu } : declared);
+    }
     return usages;
   },
 });
@@ -131,6 +134,8 @@ export interface UsageProvider {
   readonly every: number;
   /** Usage of the running containers by name. */
   containers(pod: Pod): ReadonlyMap<string, ComputeUsage>;
+  /** Whether a Service's annotation sets the pod's CPU usage. */
+  hasServiceLoad?(pod: Pod): boolean;
   /** Returns a node's usage, given the total usage of its pods. */
   node(node: Node, pods: ComputeUsage): ComputeUsage;
 }
@@ -140,12 +145,16 @@ type MeasureUsage = (pod: Pod, container: string) => ComputeUsage | undefined;
 
 /** Creates the usage provider. It starts watching Services lazily, when container usage is first requested. */
 export function createUsageProvider(pace: Pace, informers: () => Informers, measure?: MeasureUsage): UsageProvider {
-  let loadOf: ReturnType<typeof createPodLoadReader> | undefined;
+  let readLoad: ReturnType<typeof createPodLoadReader> | undefined;
+  const loadOf = (pod: Pod): number | undefined => {
+    // A Service has no containers, so its annotation is read with an empty container name.
+    readLoad ??= createPodLoadReader(informers(), (service) => readUsageAnnotation(service, "cpu", { name: "" }));
+    return readLoad(pod);
+  };
   return {
     every: atPace(SCRAPE_INTERVAL, pace),
+    hasServiceLoad: (pod) => loadOf(pod) !== undefined,
     containers(pod) {
-      // A Service has no containers, so its annotation is read with an empty container name.
-      loadOf ??= createPodLoadReader(informers(), (service) => readUsageAnnotation(service, "cpu", { name: "" }));
       const simulated = usageOfContainers(pod, loadOf(pod));
       return measure ? new Map([...simulated].map(([name, usage]) => [name, measure(pod, name) ?? usage])) : simulated;
     },

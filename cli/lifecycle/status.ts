@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { describeHeldPort } from "../../cluster/network/held-ports.js";
 import { describeMapping } from "../../runtimes/local/mapping.js";
 import { dim, print, printJson, printStderr } from "../print.js";
 import { findCluster } from "./find.js";
@@ -37,6 +38,8 @@ export function describeStatus(cluster: ClusterStatus): string[] {
     API: url,
     page,
     DNS: dns,
+    ingress: cluster.ingressPort && `http://localhost:${cluster.ingressPort}`,
+    "ingress TLS": cluster.ingressTlsPort && `https://localhost:${cluster.ingressTlsPort}`,
     state: state ?? (pid && "in memory"),
     kubeconfig,
     log,
@@ -47,6 +50,7 @@ export function describeStatus(cluster: ClusterStatus): string[] {
   return [
     `${HEADLINES[status]}${details.length > 0 ? ` (${details.join(", ")})` : ""}`,
     ...Object.entries(rows).flatMap(([name, value]) => (value ? [`  ${dim(name.padEnd(12))}${value}`] : [])),
+    ...(cluster.servicePorts ?? []).map((port) => `  ${dim("port".padEnd(12))}${describeHeldPort(port)}`),
     ...(cluster.mappings ?? []).map(
       (mapping) => `  ${dim("image".padEnd(12))}${mapping.image} ${describeMapping(mapping)}`,
     ),

@@ -1,3 +1,4 @@
+import type { HeldPort } from "../../cluster/network/held-ports.js";
 import type { StartSettings } from "../../cluster/state/up-options.js";
 import type { MappingSummary } from "../../simulation/container.js";
 
@@ -19,6 +20,8 @@ export interface ClusterStatus {
   readonly etcdPort?: number;
   readonly ingressPort?: number;
   readonly ingressTlsPort?: number;
+  /** The ports of this machine that lead to Services. */
+  readonly servicePorts?: readonly HeldPort[];
   readonly kubeconfig?: string;
   readonly context?: string;
   /** The log file. Set only for a cluster that runs in the background. */

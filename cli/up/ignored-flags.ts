@@ -5,7 +5,7 @@ import { storageClassesFor } from "../../controllers/volume/index.js";
 import { NODE_POOL_LABEL } from "../../kubelet/node/pools.js";
 import { formatStateFlag } from "../flags.js";
 import type { UpFlags, UpPlan } from "./plan.js";
-import { separateClusterCommand } from "./summary.js";
+import { separateClusterCommand } from "./separate-cluster.js";
 
 /** Returns warnings for flags that have no effect with --memory. */
 export function ignoredInMemory({ specifiedFlags }: UpPlan): string[] {
@@ -17,7 +17,7 @@ export function ignoredInMemory({ specifiedFlags }: UpPlan): string[] {
 async function nodeCountWarning({ client }: Cluster, flags: UpFlags): Promise<string | undefined> {
   const { items } = await client.resource(NODES).list("");
   if (items.length === flags.nodes) return undefined;
-  return `--nodes ${flags.nodes} has no effect: the cluster already exists and has ${items.length} nodes`;
+  return `--nodes ${flags.nodes} has no effect: the cluster already exists and has ${items.length} ${items.length === 1 ? "node" : "nodes"}`;
 }
 
 async function nodePoolsWarning(
@@ -60,10 +60,11 @@ async function serviceRangeWarning({ client }: Cluster, flags: UpFlags): Promise
 }
 
 /** Returns a warning if the state folder cannot take the requested environment. */
-export function ignoredEnvironment({ flags, refusedEnvironment: environment }: UpPlan): string[] {
+export function ignoredEnvironment(plan: UpPlan): string[] {
+  const { flags, refusedEnvironment: environment } = plan;
   if (environment === undefined) return [];
   return [
-    `--environment ${environment} has no effect: the cluster in ${flags.state} has another environment. To start a separate cluster, run: ${separateClusterCommand(environment, flags)}`,
+    `--environment ${environment} has no effect: the cluster in ${flags.state} has another environment. To start a separate cluster, run: ${separateClusterCommand(plan)}`,
   ];
 }
 
@@ -75,21 +76,22 @@ export async function ignoredByExistingCluster(
 ): Promise<string[]> {
   const { flags, specifiedFlags } = plan;
   const ignored = ignoredEnvironment(plan);
-  if (cluster.isNew || ignored.length > 0) return ignored;
+  if (cluster.isNew) return ignored;
 
   const results: (string | undefined)[] = [];
   if ("nodes" in specifiedFlags) results.push(await nodeCountWarning(cluster, flags));
   if ("nodePools" in specifiedFlags) results.push(await nodePoolsWarning(cluster, flags, pools));
-  if ("environment" in specifiedFlags) {
+  if ("environment" in specifiedFlags && ignored.length === 0) {
     results.push(await storageClassesWarning(cluster, flags));
     results.push(await systemPodsWarning(cluster, flags));
   }
   if ("serviceClusterIpRange" in specifiedFlags) results.push(await serviceRangeWarning(cluster, flags));
   const warnings = results.filter((warning) => warning !== undefined);
-  if (warnings.length === 0) return [];
+  // The warning about the environment has its own advice.
+  if (warnings.length === 0 || ignored.length > 0) return [...warnings, ...ignored];
 
   const advice = flags.name
     ? `to recreate the cluster, first run: mockube down --delete ${formatStateFlag(flags.state)}`
-    : "for a new cluster, use another folder: --state DIR";
+    : `to start a separate cluster, run: ${separateClusterCommand(plan)}`;
   return [...warnings, advice];
 }

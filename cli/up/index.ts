@@ -18,6 +18,7 @@ import { shortestStopFor } from "../../cluster/options/index.js";
 import { unsupportedNodeMessage } from "../../cluster/options/node-version.js";
 import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
 import { describeLockHolder } from "../../cluster/state/process-file.js";
+import { SimulatedOwnersError } from "../../cluster/state/real-images-file.js";
 import { type StartSettings, writeUpOptions } from "../../cluster/state/up-options.js";
 import { SLOW_PODMAN_NOTICE } from "../../runtimes/oci/slow-podman.js";
 import { StorageError } from "../../storage/index.js";
@@ -39,6 +40,7 @@ import { createSpinner, type Spinner } from "../spinner.js";
 import { ignoredByExistingCluster, ignoredEnvironment, ignoredInMemory } from "./ignored-flags.js";
 import { formatFlags, planUp, type UpFlags, type UpPlan } from "./plan.js";
 import { readUpInputs, readUpRequest } from "./request.js";
+import { separateClusterCommand } from "./separate-cluster.js";
 import { readRequestedSettings, withCreationSettings } from "./settings.js";
 import { UpShutdown } from "./shutdown.js";
 import { acquireStartLock } from "./start-lock.js";
@@ -91,16 +93,20 @@ async function reuseRunningOrThrow(error: unknown, plan: UpPlan, launcher: Launc
   const isPortTaken = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
   if ((isLocked || isPortTaken) && (await reuseRunning(plan, launcher, isLocked))) return;
 
-  if (isLocked) throw new UserError(ignoredEnvironment(plan)[0] ?? describeLocked(flags));
+  if (isLocked) throw new UserError(ignoredEnvironment(plan)[0] ?? describeLocked(plan));
+  if (error instanceof SimulatedOwnersError)
+    throw new SimulatedOwnersError(error.subject, separateClusterCommand(plan));
   const resumed = formatFlags(plan.resumedFlags);
   if (resumed) warn(`${flags.name} has saved options, which flags override and --config replaces: ${resumed}`);
   throw error;
 }
 
-const describeLocked = (flags: UpFlags): string =>
-  flags.name
+function describeLocked(plan: UpPlan): string {
+  const { flags } = plan;
+  return flags.name
     ? `the cluster ${flags.name} is already running: add --if-not-running to use it, or stop it with \`${downCommandLine(flags)}\``
-    : `${flags.state} is in use by ${describeLockHolder(flags.state)}: stop that one with \`${downCommandLine(flags)}\`, or give this one its own folder and ports: mockube up --state DIR --port 0 --dns-port 0`;
+    : `${flags.state} is in use by ${describeLockHolder(flags.state)}: stop that one with \`${downCommandLine(flags)}\`, or start a separate cluster: ${separateClusterCommand(plan)}`;
+}
 
 /** With --if-not-running, reports the cluster and returns true if it is already running. */
 async function reuseRunning(plan: UpPlan, launcher?: Launcher, wasLocked?: boolean): Promise<boolean> {

@@ -6,6 +6,7 @@ import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-cla
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { kubeconfigDestinations } from "../../cluster/identity/kubeconfig-file.js";
 import type { Cluster } from "../../cluster/index.js";
+import { describeHeldPort, heldPortsOf } from "../../cluster/network/held-ports.js";
 import { resolveRelease } from "../../cluster/state/version-file.js";
 import type { StorageClass } from "../../controllers/volume/api.js";
 import { defaultClassCommand } from "../../controllers/volume/default-class.js";
@@ -16,15 +17,12 @@ import { DEFAULT_STATE_FOLDER, formatStateFlag } from "../flags.js";
 import type { ClusterStatus } from "../lifecycle/types.js";
 import { dim } from "../print.js";
 import { formatFlags, type UpFlags, type UpPlan } from "./plan.js";
+import { separateClusterCommand } from "./separate-cluster.js";
 
 export function downCommandLine({ memory, kubeconfig = "", state }: UpFlags): string {
   if (memory) return `mockube down --kubeconfig ${quoteForHostShell(kubeconfig)}`;
   return state === DEFAULT_STATE_FOLDER ? "mockube down" : `mockube down ${formatStateFlag(state)}`;
 }
-
-/** A named cluster has its own folder and free ports, so it can run beside this cluster. */
-export const separateClusterCommand = (environment: string, { name }: UpFlags): string =>
-  `mockube up --name ${name === environment ? `${environment}-2` : environment} --environment ${environment}`;
 
 export function buildStatus(
   cluster: Cluster,
@@ -46,6 +44,7 @@ export function buildStatus(
     etcdPort: cluster.etcd?.port,
     ingressPort: cluster.ingress?.port,
     ingressTlsPort: cluster.ingress?.tlsPort,
+    servicePorts: heldPortsOf(cluster)?.list(),
     kubeconfig: kubeconfigDestinations({ kubeconfig: flags.kubeconfig, state }).at(0),
     context: cluster.context?.context,
     log,
@@ -71,7 +70,7 @@ export async function formatSummary(
   if (droppedOptions) lines.push(line("", `options of the last start that are not in effect: ${droppedOptions}`));
   lines.push(...(await defaultClassLines(cluster)));
   if (flags.environment === "eks" && !plan.record.lastStart.environment)
-    lines.push(line("tutorials", `most expect the environment local: ${separateClusterCommand("local", flags)}`));
+    lines.push(line("tutorials", `most expect the environment local: ${separateClusterCommand(plan, "local")}`));
   return [...lines, ...kubeconfigLines(cluster, flags)];
 }
 
@@ -109,6 +108,7 @@ function addressLines(cluster: Cluster, flags: UpFlags, pageUrl: string | undefi
   }
   if (flags.environment === "local" && flags.publishNodeports)
     lines.push(line("services", "on 127.0.0.1; for a URL, run: mockube url service/NAME"));
+  for (const port of heldPortsOf(cluster)?.list() ?? []) lines.push(line("port", describeHeldPort(port)));
   if (cluster.ingress) lines.push(line("ingress", `http://localhost:${cluster.ingress.port}`));
   if (cluster.ingress?.tlsPort) lines.push(line("", `https://localhost:${cluster.ingress.tlsPort}`));
   for (const [listener, port] of Object.entries(flags.publishGateway ?? {})) {

@@ -41,6 +41,7 @@ export const lifecycleRoutes = (plane: ControlPlane, lifecycle: ClusterOptions["
               ...(await lifecycle.status()),
               ...(mappings.length > 0 && { mappings }),
               ...(throttled.length > 0 && { throttled }),
+              servicePorts: plane.servicePorts?.list(),
               realImages: plane.config.options.realImages,
             };
           },

@@ -5,6 +5,7 @@
 import type { Server, Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { NODES, SERVICES } from "../../client/api.js";
+import { FIRST_UNPRIVILEGED_PORT, LISTEN_ERRORS } from "../../client/helpers/host-ports.js";
 import { describeError } from "../../client/user-error.js";
 import { internalAddress } from "../../kubelet/addresses.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
@@ -19,14 +20,6 @@ const HTTP_PORT = 80;
 const HTTPS_PORT = 443;
 const API_SERVER_PORT = 6443;
 const BY_INGRESS_NODE_PORT = "kind/ingress-node-port";
-
-const LISTEN_ERRORS: Readonly<Record<string, string>> = {
-  EACCES: "this user may not open that port",
-  EADDRINUSE: "it is in use",
-  EADDRNOTAVAIL: "this machine does not have that address",
-};
-
-const FIRST_UNPRIVILEGED_PORT = 1024;
 
 /** On kind, Docker's daemon opens the port as root. */
 export function describeListenError(error: unknown, hostPort: number, platform = process.platform): string {

@@ -5,23 +5,26 @@
 
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import type { Service, ServicePort } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod, Service, ServicePort } from "../../api/kinds/schema/api/core.v1.js";
 import { compareValues } from "../../api/machinery/compare.js";
 import { keyOf, NODES, type Node, SERVICES } from "../../client/api.js";
 import type { Informer, Informers } from "../../client/client.js";
+import { LISTEN_ERRORS, LOOPBACK } from "../../client/helpers/host-ports.js";
 import { internalAddress } from "../../kubelet/addresses.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 import type { Datagrams } from "../../simulation/container.js";
 import { ConnectError } from "../../simulation/kernel/attempts.js";
+import type { PortClaims } from "../state/port-claims.js";
+import type { HeldPort, HeldPorts } from "./held-ports.js";
 import { type ListeningPort, listenTcp } from "./tcp-listener.js";
 import { type DatagramFlow, listenUdp } from "./udp-listener.js";
 
-const LOOPBACK = "127.0.0.1";
 const BY_HOST_PORT = "published/port";
 
 interface PublishOptions {
   readonly informers: Informers;
+  readonly claims: PortClaims;
   readonly includesLoadBalancers: boolean;
   readonly connect: StreamingRuntime["connect"];
   /** Opens a UDP port in the cluster's network, for a client outside of it. */
@@ -81,10 +84,8 @@ function udpTarget(nodes: Informer<Node>, { service, servicePort }: PublishedPor
     : { address: clusterIP, port: servicePort.port };
 }
 
-const LISTEN_ERRORS: Readonly<Record<string, string>> = {
-  EACCES: "this user may not open it",
-  EADDRINUSE: "it is in use by another program",
-};
+const isNodePort = ({ port, servicePort }: PublishedPort): boolean => port === servicePort.nodePort;
+const claimOf = ({ service, key }: PublishedPort): string => `${service.metadata.uid} ${key}`;
 
 function describeClosedPort({ service, servicePort: { nodePort }, port }: PublishedPort, reason: string): string {
   const closed = `${port} of service ${keyOf(service)} is not open on ${LOOPBACK}: ${reason}`;
@@ -92,17 +93,25 @@ function describeClosedPort({ service, servicePort: { nodePort }, port }: Publis
   return `port ${closed}${nodePort ? `. Use its node port, ${nodePort}` : ""}`;
 }
 
-/** A node port wins. Among load balancers, the order is the same after a restart. */
-const precedenceOf = ({ service, servicePort, port }: PublishedPort): string =>
-  `${port === servicePort.nodePort ? 0 : 1} ${service.metadata.creationTimestamp} ${keyOf(service)}`;
+/** Orders the load balancers whose claims have not been recorded. */
+const precedenceOf = ({ service }: PublishedPort): string => `${service.metadata.creationTimestamp} ${keyOf(service)}`;
 
-export class ServicePortPublisher {
+function selects({ spec }: Service, { metadata }: Pod): boolean {
+  const selector = Object.entries(spec?.selector ?? {});
+  return selector.length > 0 && selector.every(([label, value]) => metadata.labels?.[label] === value);
+}
+
+export class ServicePortPublisher implements HeldPorts {
   private readonly nodes: Informer<Node>;
   private readonly services: Informer<Service>;
   /** A port that could not be opened resolves to undefined. */
   private readonly listeners = new Map<string, Promise<ListeningPort | undefined>>();
   /** The Service port that gets the connections of each listener. */
   private readonly owners = new Map<string, PublishedPort>();
+  private readonly openListeners = new Map<string, ListeningPort>();
+  private readonly subscribers = new Set<(service: Service) => void>();
+  /** A port is opened only after earlier listeners have closed, or they would be taken for another program. */
+  private whenClosed: Promise<void> = Promise.resolve();
   private readonly removeHandler: () => void;
 
   constructor(private readonly options: PublishOptions) {
@@ -130,6 +139,41 @@ export class ServicePortPublisher {
     return undefined;
   }
 
+  list(service?: Service): HeldPort[] {
+    return (service ? this.wantedBy(service) : [...this.owners.values()])
+      .filter((wanted) => this.listenerOf(wanted))
+      .map(({ port, servicePort: { protocol = "TCP" }, service }) => ({ port, protocol, service: keyOf(service) }));
+  }
+
+  listClosedNodePorts(service: Service): number[] {
+    return this.wantedBy(service)
+      .filter(
+        (wanted) => isNodePort(wanted) && isSamePort(wanted, this.owners.get(wanted.key)) && !this.listenerOf(wanted),
+      )
+      .map(({ port }) => port);
+  }
+
+  subscribe(onChange: (service: Service) => void): () => void {
+    this.subscribers.add(onChange);
+    return () => this.subscribers.delete(onChange);
+  }
+
+  /**
+   * Frees ::1 at the ports of a pod's Services, until the returned function is called. Tutorials forward a load balancer's
+   * own port, and `kubectl port-forward` fails unless it gets one of the loopback addresses. It listens only after it has
+   * connected, and does not say on which port.
+   */
+  lendToPortForward(pod: Pod): () => void {
+    const loans = this.services
+      .list(pod.metadata.namespace)
+      .filter((service) => selects(service, pod))
+      .flatMap((service) => this.wantedBy(service))
+      .map((wanted) => this.listenerOf(wanted)?.ipv6?.lend());
+    return () => {
+      for (const endLoan of loans) endLoan?.();
+    };
+  }
+
   stop(): void {
     this.removeHandler();
     for (const key of [...this.listeners.keys()]) this.close(key);
@@ -137,15 +181,20 @@ export class ServicePortPublisher {
 
   /** Tries a node port again, because the other program may have ended. A load balancer stays at its node port. */
   private async ensureOpen(wanted: PublishedPort): Promise<boolean> {
-    const { key, port, servicePort } = wanted;
+    const { key } = wanted;
     const attempt = this.listeners.get(key);
     if (await attempt) return true;
-    if (port === servicePort.nodePort && this.listeners.get(key) === attempt)
-      this.listeners.set(
-        key,
-        this.open(wanted, () => {}),
-      );
+    if (attempt && isNodePort(wanted) && this.listeners.get(key) === attempt) this.open(wanted, () => {});
     return (await this.listeners.get(key)) !== undefined;
+  }
+
+  private listenerOf(wanted: PublishedPort): ListeningPort | undefined {
+    return isSamePort(wanted, this.owners.get(wanted.key)) ? this.openListeners.get(wanted.key) : undefined;
+  }
+
+  private announce(key: string): void {
+    for (const onChange of this.subscribers)
+      for (const service of this.services.byIndex(BY_HOST_PORT, key)) onChange(service);
   }
 
   private wantedBy(service: Service | undefined): PublishedPort[] {
@@ -154,6 +203,9 @@ export class ServicePortPublisher {
 
   private sync(service: Service | undefined, old: Service | undefined): void {
     const [wanted, wantedBefore] = [this.wantedBy(service), this.wantedBy(old)];
+    if (service?.metadata.uid === old?.metadata.uid)
+      for (const port of wantedBefore)
+        if (!wanted.some(({ key }) => key === port.key)) this.options.claims.withdraw(claimOf(port));
     for (const { key } of [...wantedBefore, ...wanted]) this.syncPort(key);
     for (const port of wanted) {
       const owner = this.owners.get(port.key);
@@ -163,32 +215,57 @@ export class ServicePortPublisher {
   }
 
   private syncPort(key: string): void {
+    const { claims } = this.options;
     const candidates = this.services
       .byIndex(BY_HOST_PORT, key)
       .flatMap((service) => this.wantedBy(service).filter((port) => port.key === key))
+      .filter((port) => isNodePort(port) || !claims.isDisplaced(claimOf(port)))
       .sort((a, b) => compareValues(precedenceOf(a), precedenceOf(b)));
-    const [first] = candidates;
-    if (!first) return void this.close(key);
-    // One load balancer does not take a port from another, whose URL may be in use.
-    const current = candidates.find((port) => isSamePort(port, this.owners.get(key)));
-    this.owners.set(key, first.port === first.servicePort.nodePort ? first : (current ?? first));
-    if (!this.listeners.has(key)) this.listeners.set(key, this.open(first));
+    // A node port wins, but one load balancer does not take a port from another, whose URL may be in use.
+    const firstClaim = claims.claim(candidates.filter((port) => !isNodePort(port)).map(claimOf));
+    const owner = candidates.find(isNodePort) ?? candidates.find((port) => claimOf(port) === firstClaim);
+    if (!owner) return void this.close(key);
+    const isNewOwner = !isSamePort(owner, this.owners.get(key));
+    this.owners.set(key, owner);
+    if (!this.listeners.has(key)) this.open(owner);
+    else if (isNewOwner) this.announce(key);
   }
 
-  private open(wanted: PublishedPort, warn = this.options.warn): Promise<ListeningPort | undefined> {
-    const owner = (): PublishedPort => this.owners.get(wanted.key) ?? wanted;
-    const opening =
-      wanted.servicePort.protocol === "UDP"
-        ? listenUdp(LOOPBACK, wanted.port, (reply) => this.createUdpFlow(owner(), reply))
-        : listenTcp(LOOPBACK, wanted.port, (socket) => this.relay(socket, owner()));
-    return opening.catch(({ code = "", message }: NodeJS.ErrnoException): undefined => {
-      warn(describeClosedPort(wanted, LISTEN_ERRORS[code] ?? message));
-    });
+  private open(wanted: PublishedPort, warn = this.options.warn): void {
+    const { key, port, servicePort } = wanted;
+    const owner = (): PublishedPort => this.owners.get(key) ?? wanted;
+    const listen = (): Promise<ListeningPort> =>
+      servicePort.protocol === "UDP"
+        ? listenUdp(LOOPBACK, port, (reply) => this.createUdpFlow(owner(), reply))
+        : listenTcp(LOOPBACK, port, (socket) => this.relay(socket, owner()));
+    const isCurrent = (): boolean => this.listeners.get(key) === opening;
+    const opening: Promise<ListeningPort | undefined> = this.whenClosed.then(listen).then(
+      (listener) => {
+        if (isCurrent()) this.openListeners.set(key, listener);
+        this.announce(key);
+        return listener;
+      },
+      ({ code = "", message }: NodeJS.ErrnoException): undefined => {
+        warn(describeClosedPort(wanted, LISTEN_ERRORS[code] ?? message));
+        if (code === "EADDRINUSE" && isCurrent()) this.displace(owner());
+      },
+    );
+    this.listeners.set(key, opening);
+  }
+
+  /** Leaves a load balancer's port to the program that has it, which may be stopped at the cluster's next start. */
+  private displace(wanted: PublishedPort): void {
+    if (isNodePort(wanted) || !wanted.servicePort.nodePort) return;
+    this.options.claims.displace(claimOf(wanted));
+    this.close(wanted.key);
+    this.syncPort(wanted.key);
   }
 
   private close(key: string): void {
-    void this.listeners.get(key)?.then((listener) => listener?.close());
+    const closing = this.listeners.get(key)?.then((listener) => listener?.close());
+    this.whenClosed = this.whenClosed.then(() => closing);
     this.listeners.delete(key);
+    this.openListeners.delete(key);
     this.owners.delete(key);
   }
 

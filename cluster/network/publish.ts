@@ -1,5 +1,8 @@
 /** Opens the ports of this machine that lead to a cluster's Ingresses, Gateways and Services. */
+
+import path from "node:path";
 import { launcherSettings } from "../launcher-settings.js";
+import { PortClaims } from "../state/port-claims.js";
 import type { ControlPlane } from "../types.js";
 import { ServicePortPublisher } from "./node-ports.js";
 
@@ -25,11 +28,13 @@ async function serveIngresses(plane: ControlPlane, onNotice: (notice: string) =>
 
 async function publishServices(plane: ControlPlane): Promise<void> {
   const { informers, pods, config, shutdown } = plane;
-  const { publishNodePorts } = config.options;
+  const { publishNodePorts, state } = config.options;
   // Without kubelets, no pod would answer.
   if (!publishNodePorts || !pods) return;
+  const folder = state && path.resolve(state);
   const publisher = new ServicePortPublisher({
     informers,
+    claims: new PortClaims(() => (plane.store.findLoss?.() ? undefined : folder)),
     includesLoadBalancers: config.environment === "local",
     connect: pods.streamingRuntime.connect,
     bindUdp: pods.bindUdp,

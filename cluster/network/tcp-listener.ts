@@ -1,9 +1,13 @@
+import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { assertNoListener } from "../../client/helpers/host-ports.js";
+import { holdIpv6Loopback, type Ipv6LoopbackListener } from "./ipv6-loopback.js";
 
 /** A port whose connections are passed to a server. */
 export interface ListeningPort {
   readonly port: number;
+  /** Set for a TCP port of 127.0.0.1 that was requested by number. */
+  readonly ipv6?: Pick<Ipv6LoopbackListener, "lend"> | undefined;
   /** Stops listening and closes all connections. */
   close(): void;
 }
@@ -39,17 +43,15 @@ export async function listenTcp(
       onConnection(socket);
     },
   );
-  return new Promise((resolve, reject) => {
-    server.once("error", reject);
-    server.listen({ host, port, backlog: BACKLOG }, () => {
-      server.off("error", reject);
-      resolve({
-        port: (server.address() as AddressInfo).port,
-        close() {
-          server.close();
-          for (const socket of sockets) socket.destroy();
-        },
-      });
-    });
-  });
+  await once(server.listen({ host, port, backlog: BACKLOG }), "listening");
+  const ipv6 = await holdIpv6Loopback(server, host, port);
+  return {
+    port: (server.address() as AddressInfo).port,
+    ipv6,
+    close() {
+      server.close();
+      ipv6?.close();
+      for (const socket of sockets) socket.destroy();
+    },
+  };
 }

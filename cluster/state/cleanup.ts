@@ -8,6 +8,7 @@ import { DOMAIN_FILE } from "./domain-file.js";
 import { LOCAL_ENVIRONMENT_FILE } from "./environment-file.js";
 import { KUBECONFIG_LIST } from "./kubeconfig-list.js";
 import { PENDING_SNAPSHOT_FILE } from "./pending-snapshot.js";
+import { PORT_CLAIMS_FILE } from "./port-claims.js";
 import { PROCESS_FILE } from "./process-file.js";
 import { REAL_IMAGES_FILE } from "./real-images-file.js";
 import { RESTART_COUNT_FILE } from "./restart-count.js";
@@ -37,6 +38,7 @@ const STATE_ENTRIES = [
   KUBECONFIG_LIST,
   LOCAL_ENVIRONMENT_FILE,
   PENDING_SNAPSHOT_FILE,
+  PORT_CLAIMS_FILE,
   PROCESS_FILE,
   REAL_IMAGES_FILE,
   RESTART_COUNT_FILE,

@@ -14,6 +14,18 @@ export const hasRealOwners = (folder: string): boolean => existsSync(path.join(f
 const readNames = (folder: string): string[] =>
   hasRealOwners(folder) ? (readFileSync(path.join(folder, REAL_IMAGES_FILE), "utf8").match(/\S+/g) ?? ["*"]) : [];
 
+/** `mockube up` throws it again, with a command that has the user's options. */
+export class SimulatedOwnersError extends UserError {
+  constructor(
+    readonly subject: string,
+    command: string,
+  ) {
+    super(
+      `${subject} has volumes with simulated owners, so it cannot run real images. Create a new cluster: ${command}`,
+    );
+  }
+}
+
 /** Throws unless the files of the existing cluster or snapshot in `folder` suit the requested images. */
 export function assertRealImagesFit(
   subject: "cluster" | "snapshot",
@@ -22,8 +34,9 @@ export function assertRealImagesFit(
 ): void {
   const recorded = readNames(folder);
   if (recorded.length === 0 && requested.length > 0)
-    throw new UserError(
-      `the ${subject} in ${folder} has volumes with simulated owners, so it cannot run real images. Create a new cluster: mockube up --name NAME --real-images '${requested}'`,
+    throw new SimulatedOwnersError(
+      `the ${subject} in ${folder}`,
+      `mockube up --name NAME --real-images '${requested}'`,
     );
   if (requested.includes("*") || recorded.every((name) => requested.includes(name))) return;
   throw new UserError(

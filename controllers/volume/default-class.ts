@@ -27,5 +27,5 @@ export function defaultClassCommand(classes: readonly StorageClass[]): string {
   const usable = findProvisioningClass(classes);
   return usable
     ? `kubectl annotate --overwrite storageclass ${usable.metadata.name} storageclass.kubernetes.io/is-default-class=true`
-    : "mockube up --environment kind --state NEW_FOLDER";
+    : "mockube up --environment kind --name with-storage";
 }

@@ -2,6 +2,8 @@
 export const KOREAN_UPDATES: Readonly<Record<string, string>> = {
   "the API server refused an update from {0} ({1}), with these changes":
     "API 서버가 다음 변경을 담은 {0}의 업데이트를 거부했습니다 ({1})",
+  "remove the existing class with {0}, which keeps its volumes, and then create yours":
+    "{0} 명령으로 기존 클래스를 삭제한 뒤 새 클래스를 만드세요. 기존 볼륨은 유지됩니다",
   "further changed fields: {0}": "그 밖에 변경된 필드: {0}개",
   "the error is about {0}": "오류가 가리키는 필드: {0}",
   "the API server dropped {0} from an update by {1} ({2})":

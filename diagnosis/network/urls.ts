@@ -6,6 +6,7 @@ import { kubectl } from "../../client/component/commands.js";
 import { refOf } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { USAGE } from "../../client/component/usage.js";
+import { FIRST_UNPRIVILEGED_PORT, LOOPBACK } from "../../client/helpers/host-ports.js";
 import {
   ANNOTATION_PREFIX,
   ingressClassOf,
@@ -22,9 +23,6 @@ interface PublishedUrls {
   /** Set if the object is not meant for clients outside the cluster, so that the lack of a URL is no news. */
   readonly isInternal?: boolean;
 }
-
-const LOOPBACK = "127.0.0.1";
-const FIRST_UNPRIVILEGED_PORT = 1024;
 
 function schemeOf({ protocol, appProtocol, name, port }: ServicePort): string {
   if (protocol === "UDP") return "udp";

@@ -4,8 +4,9 @@ import { sameJson } from "../../api/kinds/go-fmt.js";
 import { storedKind } from "../../api/kinds/kind.js";
 import { stringifyLossless } from "../../api/machinery/exact.js";
 import type { StatefulSet } from "../../client/api.js";
+import { kubectl } from "../../client/component/commands.js";
 import type { NamedObject } from "../../client/component/journal.js";
-import { incidental, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { advise, type Fix, incidental, type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { canonicalize } from "../../server/pipeline/normalize.js";
 import type { CheckContext } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
@@ -68,6 +69,14 @@ function shorten(text: string, other: string): string {
   return `${start > 0 ? "…" : ""}${text.slice(start, end)}${end < text.length ? "…" : ""}`;
 }
 
+/** A tutorial's own class `standard` collides with the environment's. Source: ValidateStorageClassUpdate. */
+function adviseOnRefusedClass(ref: NamedObject, refused: readonly FieldChange[]): Fix | undefined {
+  const isImmutable = ({ field }: FieldChange): boolean =>
+    /^(provisioner|parameters|reclaimPolicy|volumeBindingMode)\b/.test(field);
+  if (ref.kind !== "StorageClass" || !refused.some(isImmutable)) return undefined;
+  return advise`remove the existing class with ${kubectl("delete", ref)}, which keeps its volumes, and then create yours`;
+}
+
 function report(
   context: CheckContext,
   entry: RefusedUpdate,
@@ -109,7 +118,7 @@ function report(
     field: "",
     message: say`the API server refused an update from ${update.manager || update.user} (${incidental(describeHistory(context, entry))}), with these changes`,
     facts: [...describeChanges(context, subject.ref, shown), ...elsewhere, ...facts],
-    fix,
+    fix: fix ?? (kind.schema.builtIn ? adviseOnRefusedClass(subject.ref, refused) : undefined),
   };
   return path.some((own) => isIgnored(finding, ignoredCodesOf(own.object))) ? [] : [finding];
 }

@@ -3,7 +3,7 @@
  * are rejected.
  */
 import type { Duplex, Readable, Writable } from "node:stream";
-import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod, PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 
 /** Identifies a container of an existing pod. */
 export interface ContainerReference {
@@ -75,6 +75,8 @@ export interface StreamingRuntime {
     terminal: TerminalSize | undefined,
   ): Promise<ContainerSession>;
   attach(target: ContainerReference, streams: CommandStreams): Promise<ContainerSession>;
+  /** Called before a client's port-forward session is accepted. The returned function is called when it ends. */
+  onPortForwardSession?(pod: Pod): (() => void) | undefined;
   /** Connects to a port of the pod. */
   portForward(target: Omit<ContainerReference, "container">, port: number): Promise<Duplex>;
   /**

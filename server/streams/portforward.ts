@@ -39,6 +39,9 @@ export async function portForward(call: PodCall): Promise<void> {
     if (requestedPorts.includes(0))
       return sendKubeletError(call, 400, `port "${requestedPorts.join(",")}" must be > 0`);
   }
+  const { socket } = request.raw;
+  const onEnd = !socket.destroyed && call.streamingRuntime.onPortForwardSession?.(pod);
+  if (onEnd) socket.once("close", onEnd);
   return serveKubeletPortForward(call, pod, requestedPorts);
 }
 

@@ -183,9 +183,31 @@ const helloGo: Program = (process) =>
 const nodeHello: Program = (process) =>
   serveUntilStopped(process, 8080, () => ({ headers: { "Content-Type": "text/plain" }, body: "Hello Kubernetes!" }));
 
-/** Source: docs/user-guide/horizontal-pod-autoscaling/image in kubernetes. */
-const hpaExample: Program = (process) =>
-  serveUntilStopped(process, 80, () => ({ headers: { "Content-Type": "text/html; charset=UTF-8" }, body: "OK!" }));
+/** The load generator of kubernetes.io's walkthrough sends up to 100 requests a second, which then need its seven pods. */
+const CPU_MS_PER_REQUEST = 6.5;
+const USAGE_WINDOW_MS = 15_000;
+const APACHE_BYTES = 8 * 2 ** 20;
+
+/** Declares CPU usage in proportion to its requests. Source: docs/user-guide/horizontal-pod-autoscaling/image in kubernetes. */
+const hpaExample: Program = (process) => {
+  let requests = 0;
+  let isMeasuring = false;
+  const reportUsage = (): void => {
+    const millicores = Math.round((1000 * requests * CPU_MS_PER_REQUEST) / USAGE_WINDOW_MS);
+    process.declareUsage({ cpus: millicores / 1000, memoryBytes: APACHE_BYTES });
+    // An idle server has no timer.
+    isMeasuring = requests > 0;
+    requests = 0;
+    if (isMeasuring) process.after(USAGE_WINDOW_MS, reportUsage);
+  };
+  reportUsage();
+  return serveUntilStopped(process, 80, () => {
+    requests++;
+    if (!isMeasuring) process.after(USAGE_WINDOW_MS, reportUsage);
+    isMeasuring = true;
+    return { headers: { "Content-Type": "text/html; charset=UTF-8" }, body: "OK!" };
+  });
+};
 
 /** An image with only one program. */
 const singleProgramImage = (name: string, program: Program, idleServer?: IdleServer): Image => ({
@@ -195,13 +217,13 @@ const singleProgramImage = (name: string, program: Program, idleServer?: IdleSer
   isComplete: true,
 });
 
-const imageOnSystem = (system: Image["layer"], name: string, program: Program, idleServer: IdleServer): Image => ({
+const imageOnSystem = (system: Image["layer"], name: string, program: Program, idleServer?: IdleServer): Image => ({
   command: [name],
   idleServer,
   layer: mergeLayers(system, createProgramLayer({ [name]: program })),
 });
 
-const imageOnDebian = (name: string, program: Program, idleServer: IdleServer): Image =>
+const imageOnDebian = (name: string, program: Program, idleServer?: IdleServer): Image =>
   imageOnSystem(debianSystem("", {}, BUILD_TOOLS), name, program, idleServer);
 
 const webServer = (port: number, more?: Partial<IdleServer>): IdleServer => ({ ports: [port], isWeb: true, ...more });
@@ -221,7 +243,8 @@ export const DEMOS: ImageCatalogue = {
       webServer(8080, { stopCode: GO_SIGNAL_EXIT_CODE, variables: /^PORT$/ }),
     ),
   "hello-go-gke": () => imageOnDebian("hello", helloGo, webServer(80, { stopCode: GO_SIGNAL_EXIT_CODE })),
-  "hpa-example": () => imageOnDebian("apache2-foreground", hpaExample, webServer(80)),
+  // Its start is not deferred, because it declares its usage while it is idle too.
+  "hpa-example": () => imageOnDebian("apache2-foreground", hpaExample),
   "kubernetes-bootcamp": (tag) => imageOnDebian("server.js", bootcamp(tag.replace(/^v/, "") || "1"), webServer(8080)),
   "node-hello": () => imageOnDebian("server.js", nodeHello, webServer(8080)),
   serve_hostname: () => singleProgramImage("serve_hostname", serveHostname, webServer(9376)),

@@ -23,18 +23,30 @@ export const formatCommandLine = ({ args }: Pick<Process, "args">): string =>
 const greetingOf = (args: readonly string[]): string =>
   `mockube simulates this container: ${formatCommandLine({ args })}\n`;
 
+const MAX_CLUSTER_SUFFIX_LENGTH = 50;
+
 /** Names the image without its tag and Docker Hub's prefix, as `--real-images` accepts it. */
-export function adviseOnRunning(image: string): string {
-  const name = image.replace(/(?::[^/@]*)?(?:@.*)?$/, "").replace(/^docker\.io\/(?:library\/)?/, "");
-  return `To run it, start mockube with --real-images ${name} (needs Linux and Podman), or see mockube run --help.`;
+const realImageNameOf = (image: string): string =>
+  image.replace(/(?::[^/@]*)?(?:@.*)?$/, "").replace(/^docker\.io\/(?:library\/)?/, "");
+
+/** The page has no `mockube up` command, because scripts search a server's response for words such as "up". */
+const adviseOnPage = (image: string): string =>
+  `To run it, start mockube with --real-images ${realImageNameOf(image)} (needs Linux and Podman), or see mockube run --help.`;
+
+/** The command starts a new cluster, because a cluster with simulated volumes cannot run real images. */
+export function adviseOnRunning(image: string, realImages: readonly string[] = []): string {
+  const name = realImageNameOf(image);
+  const suffix = name.replace(/.*\//, "").replaceAll("_", "-").slice(-MAX_CLUSTER_SUFFIX_LENGTH);
+  const command = `mockube up --name real-${suffix} --environment local --real-images ${[...realImages, name].join()}`;
+  return `To run it, start a cluster with \`${command}\` (needs Linux and Podman), or see mockube run --help.`;
 }
 
 type PlaceholderOwner = Pick<ContainerConfig, "image" | "hostname">;
 
 /** The tag and the host name let the reader of a tutorial see routing, load balancing and rollouts. */
-function explainPlaceholder({ image, hostname }: PlaceholderOwner, exitsImmediately = false): string {
+function explainPlaceholder({ image, hostname }: PlaceholderOwner, advice: string, exitsImmediately = false): string {
   const assumption = exitsImmediately ? "is assumed to have succeeded" : "its probes are assumed to pass";
-  return `This is a placeholder for ${image} in ${hostname}: the image's program did not run, and ${assumption}.\n${adviseOnRunning(image)}\n`;
+  return `This is a placeholder for ${image} in ${hostname}: the image's program did not run, and ${assumption}.\n${advice}\n`;
 }
 
 /**
@@ -87,7 +99,7 @@ async function waitForDetach(process: Process): Promise<number> {
 export function answerOtherPorts(network: NetworkStack, args: readonly string[], owner: PlaceholderOwner): () => void {
   try {
     return network.listen("others", (connection) =>
-      respondAsPlaceholder(connection, greetingOf(args) + explainPlaceholder(owner)),
+      respondAsPlaceholder(connection, greetingOf(args) + explainPlaceholder(owner, adviseOnPage(owner.image))),
     );
   } catch (error) {
     // Another unsimulated container in the pod already listens on the unused ports.
@@ -122,7 +134,8 @@ export const createPlaceholder =
     if (!exitsImmediately) answerOtherPorts(process.machine.network, process.args, owner);
     if (!isSilent) await process.stdout.write(greetingOf(process.args));
     if (hasNote) await process.stderr.write(`${notSimulatedMessage("the command")}, and was skipped\n`);
-    if (!isSilent) await process.stderr.write(explainPlaceholder(owner, exitsImmediately));
+    if (!isSilent)
+      await process.stderr.write(explainPlaceholder(owner, adviseOnRunning(owner.image), exitsImmediately));
     if (exitsImmediately) return 0;
 
     const stopped = process.until(new Promise<number>((resolve) => process.on("TERM", () => resolve(0))));

@@ -57,6 +57,9 @@ describe("`mockube up --environment local`", () => {
     );
     await withSummary(home, ["--pace", "instant"], async (summary) => {
       expect(summary).toMatch(/ingress .*as it was, 1 node/s);
+      const held = /127\.0\.0\.1:\d+ leads to service default\/shop/;
+      expect(summary).toMatch(held);
+      expect((await run(["status"], { env: { HOME: home } })).stdout).toMatch(held);
       const url = (object: string) => run(["url", object], { env: { HOME: home } });
       expect(await (await fetch((await url("service/shop")).stdout)).text()).toContain("Welcome to nginx");
       expect(await url("kubernetes")).toMatchObject({
@@ -78,5 +81,21 @@ describe("`mockube up --environment local`", () => {
     const KUBECONFIG = path.join(home, ".mockube/clusters/local/kubeconfig");
     expect((await run(["down"], { env: { HOME: home, KUBECONFIG } })).stderr).toContain("add --name local");
     expect(stderr).toContain(`To start a separate cluster, run: mockube up ${flags.join(" ")}`);
+  });
+});
+
+describe("the command for a separate cluster", () => {
+  it("keeps the user's flags, and runs beside the cluster that printed it", async () => {
+    const home = createHome();
+    await withSummary(home, ["--name", "kind", "--environment", "local"], () => {});
+    const flags = ["--name", "kind", "--environment", "kind", "--nodes", "2", "--publish-ingress", "0"];
+    const { stderr } = await withSummary(home, flags, async () => {
+      const refusal = await run(["up", ...flags], { env: { HOME: home } });
+      const advised = /run: mockube up (.*)/.exec(refusal.stderr)?.[1].split(" ") ?? [];
+      await withSummary(home, advised, (summary) =>
+        expect(summary).toMatch(/ingress .*kind-2.*2 nodes, storage classes of kind/s),
+      );
+    });
+    expect(stderr).toContain("--nodes 2 has no effect");
   });
 });

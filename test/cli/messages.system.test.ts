@@ -39,13 +39,13 @@ describe("flags that have no effect", () => {
     expect(await stopped(await up("--state", state, "--nodes", "2", "--environment", "kind"))).toBe("\nStopping\n");
     expect(await stopped(await up("--state", state, "--nodes", "2", "--environment", "kind"))).toBe("\nStopping\n");
     const third = await up("--state", state, "--nodes", "5", "--environment", "gke");
-    const second = await run([...UP, "--state", state]);
+    const second = await run([...UP, "--state", state], { env: { HOME: home } });
     expect(second).toMatchObject({ code: 1, stdout: "" });
     expect(second.stderr).toBe(
-      `mockube: ${state} is in use by another mockube (process ${third.pid}): stop that one with \`mockube down --state ${state}\`, or give this one its own folder and ports: mockube up --state DIR --port 0 --dns-port 0\n`,
+      `mockube: ${state} is in use by another mockube (process ${third.pid}): stop that one with \`mockube down --state ${state}\`, or start a separate cluster: mockube up --name eks --environment eks\n`,
     );
     expect(await stopped(third)).toBe(
-      "mockube: --nodes 5 has no effect: the cluster already exists and has 2 nodes\nmockube: --environment gke has no effect on storage classes: the cluster already exists and keeps its own\nmockube: for a new cluster, use another folder: --state DIR\n\nStopping\n",
+      "mockube: --nodes 5 has no effect: the cluster already exists and has 2 nodes\nmockube: --environment gke has no effect on storage classes: the cluster already exists and keeps its own\nmockube: to start a separate cluster, run: mockube up --name gke --environment gke --nodes 5\n\nStopping\n",
     );
   });
   it("warns that an existing cluster gets neither system pods nor another Service range", async () => {
@@ -64,7 +64,7 @@ describe("flags that have no effect", () => {
     expect(await stopped(await up("--state", state, "--node-pools", file))).toBe("\nStopping\n");
     writeFileSync(file, "nodePools: [{ name: gpu, count: 3 }]");
     expect(await stopped(await up("--state", state, "--node-pools", file))).toBe(
-      `mockube: --node-pools ${file} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more\nmockube: for a new cluster, use another folder: --state DIR\n\nStopping\n`,
+      `mockube: --node-pools ${file} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more\nmockube: to start a separate cluster, run: mockube up --name eks --environment eks --node-pools ${file}\n\nStopping\n`,
     );
   });
   it("warns about --state and --fsync with --memory", async () => {

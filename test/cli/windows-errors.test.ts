@@ -39,7 +39,12 @@ describe("a reserved port", () => {
   });
 
   it("moves the web UI from its default port", async () => {
-    vi.spyOn(Server.prototype, "listen").mockImplementationOnce(refuse);
+    // If another cluster has the default port, the first call already asks for a free port.
+    vi.spyOn(Server.prototype, "listen").mockImplementationOnce(function (this: Server, ...args) {
+      if (args[0].port === 0) return this.listen(...args);
+      refuse.call(this);
+      return this;
+    });
     const { url, close } = await servePage({}, "token", () => expect.fail("no request is sent"));
     close();
     expect(new URL(url).port).not.toBe("6480");

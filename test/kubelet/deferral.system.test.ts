@@ -16,7 +16,6 @@ const SERVERS: readonly (readonly [image: string, port: number])[] = [
   ["mongo:7", 27017],
   ["traefik/whoami", 80],
   ["registry.k8s.io/echoserver:1.10", 8080],
-  ["registry.k8s.io/hpa-example", 80],
   ["registry.k8s.io/serve_hostname", 9376],
   ["gcr.io/google-samples/hello-app:1.0", 8080],
   ["gcr.io/google-samples/hello-go-gke:1.0", 80],

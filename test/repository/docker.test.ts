@@ -71,9 +71,16 @@ describe("Docker", () => {
     ]);
     expect(dockerfile).toContain("EXPOSE 6443 6480 10053/tcp 10053/udp");
   });
-  it("uses the image's command in Compose, plus the service name as a SAN", () => {
+  it("uses the image's command in Compose, plus the service name as a SAN and the environment local", () => {
     const alone = JSON.parse(/^CMD (\[.*\])$/m.exec(dockerfile)?.[1] ?? "[]") as string[];
-    expect(service.command).toEqual([...alone, "--san", Object.keys(compose.services)[0]]);
+    expect(service.command).toEqual([
+      ...alone,
+      "--san",
+      Object.keys(compose.services)[0],
+      "--environment",
+      "local",
+      "--no-publish-nodeports",
+    ]);
   });
   it("copies what npm ci needs, and does not run as root", () => {
     const ignored = read(".dockerignore").split("\n");

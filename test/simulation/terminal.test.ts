@@ -110,7 +110,7 @@ describe("attach: a placeholder process", () => {
   const TOLD = `mockube simulates this container: python
 the command is not simulated by mockube, and was skipped
 This is a placeholder for docker.io/library/python:3.13 in web-0: the image's program did not run, and its probes are assumed to pass.
-To run it, start mockube with --real-images python (needs Linux and Podman), or see mockube run --help.
+To run it, start a cluster with \`mockube up --name real-python --environment local --real-images python\` (needs Linux and Podman), or see mockube run --help.
 `;
   const python = { image: "docker.io/library/python:3.13", command: ["python"], stdin: true };
   it.each<[string, object, string, string, number]>([

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
+import type { HeldPort } from "../../cluster/network/held-ports.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
 import type { RunSettings } from "../../runtimes/local/launcher/description.js";
 import { type LaunchObserver, ProcessLauncher } from "../../runtimes/local/launcher/index.js";
@@ -102,6 +103,15 @@ function checkOptions({ network, mounts, command }: RunCommandOptions): void {
   resolveProgram(command, process.cwd());
 }
 
+/** Only a cluster of `mockube up` reports its ports. */
+async function findServiceAt(kubeconfig: readonly string[], hostPort: number): Promise<string | undefined> {
+  const status = await connect(kubeconfig)
+    .then((api) => requireSuccess(api.request("GET", "/mockube/status")))
+    .catch(() => undefined);
+  const ports: readonly HeldPort[] = status?.servicePorts ?? [];
+  return ports.find(({ port, protocol }) => port === hostPort && protocol === "TCP")?.service;
+}
+
 /** Runs a local command in place of a workload's container, and returns its exit code. */
 export async function runWorkload(
   kubeconfig: readonly string[],
@@ -123,7 +133,7 @@ export async function runWorkload(
   const run: RemoteLauncher = new RemoteLauncher(
     socket,
     open,
-    { ...options, namespace },
+    { ...options, namespace, findServiceAt: (port) => findServiceAt(kubeconfig, port) },
     {
       onStart({ pod }) {
         warn(`the program ${hasStarted ? "starts again in" : "runs as"} pod/${pod}`);
@@ -172,7 +182,8 @@ export async function runImage(
   checkOptions(options);
   const open = upgradeConnector((await connect(kubeconfig)).access);
   const socket = await open("run/image", { image, program: options.command[0], network, ports: JSON.stringify(ports) });
-  const run = new RemoteLauncher(socket, open, options, {
+  const settings: RunCommandOptions = { ...options, findServiceAt: (port) => findServiceAt(kubeconfig, port) };
+  const run = new RemoteLauncher(socket, open, settings, {
     onStart: ({ pod, image }) => warn(`container ${image?.container} of pod ${image?.namespace}/${pod} has started`),
     onOutput() {},
     onExit({ container: { pod, image } }, outcome) {

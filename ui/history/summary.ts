@@ -97,6 +97,8 @@ export interface ServiceSummary extends SummaryBase {
   readonly ip?: string;
   readonly type: string;
   readonly ports: readonly string[];
+  /** The ports of the cluster's machine that lead to the Service. */
+  readonly hostPorts?: readonly number[];
   /** The Service's DNS name, such as `web.default.svc.cluster.local`. */
   readonly dnsName?: string;
   readonly selector?: LabelPairs;

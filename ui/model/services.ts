@@ -178,3 +178,9 @@ export function podAt(snapshot: ClusterSnapshot, address: string): string | unde
   for (const [key, object] of snapshot) if (object.kind === "Pod" && object.ip === address && !object.ended) return key;
   return undefined;
 }
+
+/** Says how a Service is reached: at ports of the cluster's machine, by a type other than ClusterIP, or at its IP. */
+export function describeAccess({ hostPorts, type, ip }: ServiceSummary): string {
+  if (hostPorts) return `localhost:${hostPorts.join(", ")}`;
+  return type === "ClusterIP" ? (ip ?? type) : type;
+}

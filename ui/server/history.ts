@@ -2,6 +2,7 @@
 import { Readable } from "node:stream";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { CRDS } from "../../api/kinds/resources.js";
+import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import {
   CHANGES_ONLY,
   type Informer,
@@ -10,9 +11,10 @@ import {
   type ResourceRef,
 } from "../../client/client.js";
 import type { Cluster } from "../../cluster/index.js";
+import { heldPortsOf } from "../../cluster/network/held-ports.js";
 import { ClusterHistory, type HistoryChange } from "../history/history.js";
 import { keyOf, type ObjectSummary, summaryKey } from "../history/summary.js";
-import { WATCHED_CUSTOM_RESOURCES, WATCHED_RESOURCES } from "./summary.js";
+import { summarizeService, WATCHED_CUSTOM_RESOURCES, WATCHED_RESOURCES } from "./summary.js";
 
 /** A browser is disconnected if this many bytes are waiting to be sent to it. It then reconnects. */
 const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
@@ -60,10 +62,9 @@ function watchWhileServed(
 }
 
 /** Starts recording. Changes that do not affect an object's summary, such as node heartbeats, are skipped. */
-export function recordHistory({
-  informers,
-  clusterDomain,
-}: Pick<Cluster, "informers" | "clusterDomain">): HistoryStream {
+export function recordHistory(cluster: Pick<Cluster, "informers" | "clusterDomain">): HistoryStream {
+  const { informers, clusterDomain } = cluster;
+  const heldPorts = heldPortsOf(cluster);
   // Undefined until the initial snapshot has been taken.
   let history: ClusterHistory | undefined;
   const summaryJsonByKey = new Map<string, string>();
@@ -102,11 +103,21 @@ export function recordHistory({
     if (summaryJsonByKey.delete(key)) record({ at: Date.now(), key });
   }
 
+  function withHostPorts(summary: ObjectSummary, object: ApiObject): ObjectSummary {
+    if (summary.kind !== "Service") return summary;
+    const hostPorts = heldPorts?.list(object as Service).map(({ port }) => port);
+    return hostPorts?.length ? { ...summary, hostPorts } : summary;
+  }
+
   const unsubscribers = WATCHED_RESOURCES.map(({ resource, summarize }) => {
-    const onObject = (object: ApiObject): void => put(summarize(object, clusterDomain));
+    const onObject = (object: ApiObject): void => put(withHostPorts(summarize(object, clusterDomain), object));
     const onDelete = (object: ApiObject): void => remove(summaryKey(summarize(object, clusterDomain)));
     return informers.informer(resource).handle({ add: onObject, update: onObject, delete: onDelete });
   });
+  if (heldPorts)
+    unsubscribers.push(
+      heldPorts.subscribe((service) => put(withHostPorts(summarizeService(service, clusterDomain), service))),
+    );
   for (const { kind, resource, summarize } of WATCHED_CUSTOM_RESOURCES) {
     // A CRD without the project's schema admits objects of any shape.
     const onObject = (object: ApiObject): void => put(unlessThrows(() => summarize(object)));

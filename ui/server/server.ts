@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { assertNoListener } from "../../client/helpers/host-ports.js";
 import { describeError } from "../../client/user-error.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
+import { holdIpv6Loopback } from "../../cluster/network/ipv6-loopback.js";
 import { loadOnce } from "../../server/codec/lazy.js";
 import { splitRunToken } from "../course/tokens.js";
 import type { PageSite, SiteFinder } from "./site.js";
@@ -75,12 +76,14 @@ export async function startPageServer(
   });
   const endSockets = acceptSockets(server, hosts, siteOf);
   await new Promise<void>((resolve, reject) => server.once("error", reject).listen({ host, port }, resolve));
+  const ipv6 = await holdIpv6Loopback(server, host, port);
   const { port: boundPort } = server.address() as AddressInfo;
   return {
     port: boundPort,
     urlFor: (token) => `http://${urlHost(host)}:${boundPort}/#${token}`,
     close() {
       server.close();
+      ipv6?.close();
       endSockets();
       server.closeAllConnections();
     },

@@ -266,7 +266,7 @@ function summarizeEvent(event: Event): ObjectSummary {
 const formatServicePort = ({ port, protocol }: { port: number; protocol?: string }): string =>
   `${port}/${protocol ?? "TCP"}`;
 
-function summarizeService(service: Service, clusterDomain: string): ObjectSummary {
+export function summarizeService(service: Service, clusterDomain: string): ObjectSummary {
   const { clusterIP, type = "ClusterIP", ports = [], selector } = service.spec ?? {};
   const ip = clusterIP === "None" ? undefined : clusterIP || undefined;
   return {

@@ -114,6 +114,7 @@ export const en = {
     notSelected: (service: string) => `Its hostname is not in DNS: the Service ${service} does not select it.`,
     notReady: (service: string) => `Its hostname is not in DNS until it is a ready endpoint of the Service ${service}.`,
   },
+  usedByNoPod: "no pod",
   copyName: "Copy name",
   copy: "Copy",
   copied: "Copied",

@@ -113,6 +113,7 @@ export const ko: PageTexts = {
     notSelected: (service) => `호스트네임이 DNS에 없습니다. ${service} 서비스가 이 파드를 선택하지 않습니다.`,
     notReady: (service) => `${service} 서비스의 준비된 엔드포인트가 되어야 호스트네임이 DNS에 등록됩니다.`,
   },
+  usedByNoPod: "파드 없음",
   copyName: "이름 복사",
   copy: "복사",
   copied: "복사됨",

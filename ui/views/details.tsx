@@ -9,7 +9,7 @@ import { groupByRelation } from "../model/relations.js";
 import { type Details as ObjectDetails, type PageState, shownSnapshot } from "../state.js";
 import type { Texts } from "../texts/index.js";
 import { Commands } from "./commands.js";
-import { CopyName } from "./copy-name.js";
+import { Copyable } from "./copyable.js";
 import { EventList, latestEvents } from "./events.js";
 import { HiddenCauses } from "./hidden-causes.js";
 import { Icon } from "./icon.js";
@@ -111,7 +111,9 @@ export function Details({ of, state, actions }: DetailsProps) {
       </button>
       <h2 id="details" tabIndex={-1}>
         <Icon of={kind} />
-        <CopyName key={key} name={name} texts={texts} />{" "}
+        <Copyable key={key} kind="name" texts={texts}>
+          {name}
+        </Copyable>{" "}
         <small>{namespace && namespace !== "default" ? `${kind} · ${namespace}` : kind}</small>
       </h2>
       {goneMessage && <p class="empty">{goneMessage}</p>}
@@ -126,11 +128,15 @@ export function Details({ of, state, actions }: DetailsProps) {
             {texts.why}
             {nowLabel}
           </h3>
-          <Reason text={why} isFault={object?.kind === "Pod" && displayStateOf(object) === "failing"} />
+          <Reason
+            text={why}
+            copyTexts={texts}
+            isFault={object?.kind === "Pod" && displayStateOf(object) === "failing"}
+          />
         </>
       )}
       {findings?.map((text) => (
-        <Reason key={text} text={text} />
+        <Reason key={text} text={text} copyTexts={texts} />
       ))}
       {skipped?.map((sentence) => (
         <p class="why" key={sentence}>

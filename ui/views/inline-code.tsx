@@ -1,3 +1,6 @@
+import type { Texts } from "../texts/index.js";
+import { Copyable } from "./copyable.js";
+
 /** Each word gets an element, because a browser would break the line after its hyphens and slashes. */
 export const InlineCode = ({ text }: { readonly text: string }) => (
   <code>{text.split(/(\S+)/).map((part, i) => (i % 2 === 1 ? <span class="word">{part}</span> : part))}</code>
@@ -19,10 +22,25 @@ const linkLoopbackUrls = (text: string) =>
     ),
   );
 
+const COMMAND = /\b(?:kubectl|helm|mockube) /;
+
+interface WithCodeProps {
+  readonly text: string;
+  readonly hasLinks?: boolean;
+  /** If set, commands get a copy button. */
+  readonly copyTexts?: Texts;
+}
+
 /** Renders a message of mockube, which has commands in backticks. It is not Markdown: `*` and `_` are plain text. */
-export function WithCode({ text, hasLinks }: { readonly text: string; readonly hasLinks?: boolean }) {
+export function WithCode({ text, hasLinks, copyTexts }: WithCodeProps) {
+  const renderCode = (code: string) =>
+    copyTexts && COMMAND.test(code) ? (
+      <Copyable kind="command" texts={copyTexts}>
+        <InlineCode text={code} />
+      </Copyable>
+    ) : (
+      <InlineCode text={code} />
+    );
   const renderProse = (part: string) => (hasLinks ? linkLoopbackUrls(part) : part);
-  return (
-    <>{text.split(/`([^`\n]+)`/).map((part, i) => (i % 2 === 1 ? <InlineCode text={part} /> : renderProse(part)))}</>
-  );
+  return <>{text.split(/`([^`\n]+)`/).map((part, i) => (i % 2 === 1 ? renderCode(part) : renderProse(part)))}</>;
 }

@@ -1,3 +1,4 @@
+import type { Texts } from "../texts/index.js";
 import { WithCode } from "./inline-code.js";
 
 interface ReasonProps {
@@ -12,19 +13,21 @@ interface ReasonProps {
   readonly isHealthy?: boolean;
   /** Whether URLs on this machine become links. */
   readonly hasLinks?: boolean;
+  /** If set, commands get a copy button. */
+  readonly copyTexts?: Texts;
 }
 
 /** Renders a `mockube why` explanation, with the cause on the first line emphasized. */
-export function Reason({ text, isOld, isFault, isHealthy, hasLinks }: ReasonProps) {
+export function Reason({ text, isOld, isFault, isHealthy, hasLinks, copyTexts }: ReasonProps) {
   const [first = "", ...more] = text.split("\n");
   return (
     <p class={["why", isOld && "old", isFault && "failing", isHealthy && "ready"].filter(Boolean).join(" ")}>
       <strong>
-        <WithCode text={first} hasLinks={hasLinks} />
+        <WithCode text={first} hasLinks={hasLinks} copyTexts={copyTexts} />
       </strong>{" "}
       {more.length > 0 && (
         <small>
-          <WithCode text={more.map((line) => line.trim()).join("\n")} hasLinks={hasLinks} />
+          <WithCode text={more.map((line) => line.trim()).join("\n")} hasLinks={hasLinks} copyTexts={copyTexts} />
         </small>
       )}
     </p>

@@ -1,4 +1,4 @@
-import { isHeadless, type ServiceModel, selectorOf, shortDnsName } from "../model/services.js";
+import { describeAccess, isHeadless, type ServiceModel, selectorOf, shortDnsName } from "../model/services.js";
 import type { ViewModel } from "../model/view-model.js";
 import { namespaceToDisplay, type PageState } from "../state.js";
 import type { Texts } from "../texts/index.js";
@@ -44,8 +44,8 @@ interface ServiceProps {
 
 function Service({ of: { key, service, condition, endpoints }, state }: ServiceProps) {
   const { texts } = state;
-  const { name, namespace, ip, type, ports } = service;
-  const address = isHeadless(service) ? texts.headless : (ip ?? type);
+  const { name, namespace, ports } = service;
+  const address = isHeadless(service) ? texts.headless : describeAccess(service);
   const details = [namespaceToDisplay(state, namespace), address, ...ports].filter(Boolean);
   // List the endpoints that are not ready first.
   const shown = endpoints.toSorted((a, b) => Number(a.ready) - Number(b.ready)).slice(0, MAX_ENDPOINTS);

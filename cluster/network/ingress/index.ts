@@ -14,6 +14,7 @@ import { INGRESS_CONTROLLER } from "../../../kubelet/policies/index.js";
 import { routeUpgrades } from "../../../server/http/upgrade.js";
 import { randomStream } from "../../seeds.js";
 import type { ControlPlane } from "../../types.js";
+import { Ipv6LoopbackListener } from "../ipv6-loopback.js";
 import { asSocket } from "../kubelet-server.js";
 import { createEndpointResolver } from "../reverse-proxy/endpoints.js";
 import { sendFailure } from "../reverse-proxy/relay.js";
@@ -106,10 +107,14 @@ export async function openIngress(
     server.requestTimeout = 0;
     routeUpgrades(server, serve);
     const boundPort = await listen(server, portNumber);
+    // A server for connections inside the cluster has no port of this machine.
+    const ipv6 = server.listening ? new Ipv6LoopbackListener(server, boundPort) : undefined;
     shutdown.add(() => {
       server.close();
+      ipv6?.close();
       server.closeAllConnections();
     });
+    await ipv6?.open();
     return boundPort;
   };
 

@@ -13,6 +13,8 @@ export interface RunSettings extends Omit<ImageMapping, "image"> {
   /** Set if the user's IDs differ from this process's IDs, as they do in Podman's user namespace. */
   readonly outerIds?: UserIds | undefined;
   readonly warn: (line: string) => void;
+  /** Finds the Service for which the cluster holds a TCP port of this machine. */
+  readonly findServiceAt?: (port: number) => Promise<string | undefined>;
 }
 
 /** Describes a process that sees this machine's root folder. */

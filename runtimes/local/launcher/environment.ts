@@ -58,8 +58,10 @@ async function findAndReportTakenPorts(
   for (const socket of sockets) socket?.destroy();
   const taken = ports.filter((_, i) => sockets[i]);
   for (const port of taken) {
-    const problem = `port ${hostPort(port)} is in use on this machine`;
-    if (needsFreePorts) throw new UserError(`${problem}. Stop the program that has it, or use the pod's network`);
+    const service = await settings.findServiceAt?.(hostPort(port));
+    const problem = `port ${hostPort(port)} is in use on this machine${service ? `, where it leads to service ${service}` : ""}`;
+    const remedy = service ? "Change that Service's port" : "Stop the program that has it";
+    if (needsFreePorts) throw new UserError(`${problem}. ${remedy}, or use the pod's network`);
     settings.warn(
       `${problem}. Use --network pod, or let the program listen on another port and pass --port ${port}=PORT`,
     );

@@ -121,7 +121,9 @@ describe("a port mapping", () => {
     const other = await listenTcp("127.0.0.1", 0, (socket) => socket.destroy());
     onTestFinished(() => other.close());
     const { notices } = await startKind([{ hostPort: other.port }]);
-    expect(notices).toEqual([`port 80/TCP of node-0 is not open on 127.0.0.1:${other.port}: it is in use`]);
+    expect(notices).toEqual([
+      `port 80/TCP of node-0 is not open on 127.0.0.1:${other.port}: it is in use by another program`,
+    ]);
   });
 });
 

@@ -1,11 +1,18 @@
+import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
+import { networkInterfaces, tmpdir } from "node:os";
+import { join } from "node:path";
 import request from "supertest";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
 import { LAUNCHER_SETTINGS } from "../../../cluster/launcher-settings.js";
+import { heldPortsOf } from "../../../cluster/network/held-ports.js";
+import { recordHistory } from "../../../ui/server/history.js";
 import { deployment, manifest, pod } from "../../diagnosis/support.js";
 import { freePort } from "../../support/ports.js";
+import { hasTool } from "../../support/tools.js";
 
 async function start(options: object = {}): Promise<Cluster> {
   const cluster = await startCluster({ environment: "local", ...options });
@@ -129,6 +136,148 @@ describe("the environment local", () => {
   });
 });
 
+/** Creates an object as kubectl would, and returns the warnings. */
+async function create({ url, token }: Cluster, path: string, object: object): Promise<string | undefined> {
+  const response = await request(url)
+    .post(path)
+    .disableTLSCerts()
+    .auth(token, { type: "bearer" })
+    .send(object)
+    .expect(201);
+  return response.headers.warning;
+}
+
+describe("the ports of this machine", () => {
+  const hasIpv6 = Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === "::1"));
+  const otherLoopback = hasIpv6 ? "::1" : "127.0.0.1";
+  const options = { publishNodePorts() {} };
+  async function occupy(port: number) {
+    const server = createServer((socket) => socket.destroy());
+    onTestFinished(() => void server.close());
+    await once(server.listen(port, otherLoopback), "listening");
+    return server;
+  }
+
+  it("leaves a port to a program on ::1, even if that is stopped at the next start", async () => {
+    const state = mkdtempSync(join(tmpdir(), "mockube-ports-"));
+    onTestFinished(() => rmSync(state, { recursive: true, force: true }));
+    const port = await freePort();
+    const stranger = await occupy(port);
+    const first = await start({ ...options, state });
+    await serve(first, "web", port, BALANCER);
+    const nodePort = Number((await urlOf(first, "service/web")).port);
+    expect(nodePort).not.toBe(port);
+    await first.stop();
+    stranger.close();
+    const second = await start({ ...options, state });
+    expect(heldPortsOf(second)?.list()).toEqual([{ port: nodePort, protocol: "TCP", service: "default/web" }]);
+  });
+
+  it("returns a port to its load balancer after a restore, and shows it in the web UI", async () => {
+    const cluster = await start(options);
+    const history = recordHistory(cluster);
+    onTestFinished(() => history.stop());
+    const port = await freePort();
+    await serve(cluster, "web", port, BALANCER);
+    await serve(cluster, "api", port, BALANCER);
+    await expect.poll(() => String(history.streamLines().read())).toContain(`"hostPorts":[${port},`);
+    const snapshot = await cluster.snapshot();
+    await cluster.delete("service/web");
+    await cluster.wait("service/web", "deleted");
+    await cluster.restore(snapshot);
+    expect((await urlOf(cluster, "service/web")).port).toBe(String(port));
+  });
+
+  it("warns a client of a taken node port", async () => {
+    const nodePort = 32_411;
+    await occupy(nodePort);
+    const service = manifest("v1", "Service", "web", { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
+    expect(await create(await start(options), "/api/v1/namespaces/default/services", service)).toContain(
+      `node port ${nodePort} is taken`,
+    );
+  });
+
+  it.skipIf(!hasTool("kubectl"))("shares a port only with a port-forward to the same Service", async () => {
+    const cluster = await start(options);
+    const port = await freePort();
+    await serve(cluster, "web", port, BALANCER);
+    await serve(cluster, "api", port);
+    await urlOf(cluster, "service/web");
+    await expect(occupy(port)).rejects.toThrow("EADDRINUSE");
+    function forward(name: string) {
+      const child = spawn("kubectl", [
+        "--kubeconfig",
+        cluster.kubeconfigFile,
+        "port-forward",
+        `service/${name}`,
+        `${port}`,
+      ]);
+      onTestFinished(() => void child.kill());
+      return child;
+    }
+    expect(await once(forward("api"), "exit")).toEqual([1, null]);
+    if (!hasIpv6) return;
+
+    const own = forward("web");
+    const fetchPage = async () => (await fetch(`http://[::1]:${port}`, { headers: { connection: "close" } })).text();
+    expect(String(await once(own.stdout, "data"))).toContain(`Forwarding from [::1]:${port}`);
+    expect(await fetchPage()).toBe("web");
+    own.kill();
+    await once(own, "exit");
+    await expect.poll(fetchPage).toBe("web");
+  });
+});
+
+describe("an autoscaler", () => {
+  async function autoscale(image: string) {
+    const cluster = await start({ clock: "manual" });
+    const shop = deployment({ image, resources: { requests: { cpu: "200m" }, limits: { cpu: "500m" } } });
+    await cluster.apply([
+      shop,
+      manifest("v1", "Service", "shop", { spec: { selector: { app: "shop" }, ports: [{ port: 80 }] } }),
+    ]);
+    const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "shop" };
+    const spec = { scaleTargetRef, maxReplicas: 10, targetCPUUtilizationPercentage: 50 };
+    const warning = await create(
+      cluster,
+      "/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers",
+      manifest("autoscaling/v1", "HorizontalPodAutoscaler", "shop", { spec }),
+    );
+    const replicasAfter = async (seconds: number) => {
+      await cluster.time.advance(seconds * 1000);
+      return (await cluster.get("deployment/shop")).spec.replicas;
+    };
+    const annotate = () =>
+      cluster.client
+        .resource({ group: "", version: "v1", resource: "services" })
+        .patch("default", "shop", "application/merge-patch+json", {
+          metadata: { annotations: { "simulate.mockube.dev/cpu": "700m" } },
+        });
+    return { cluster, warning, replicasAfter, annotate };
+  }
+
+  it("follows the requests to hpa-example, unless an annotation sets the load", async () => {
+    const { cluster, warning, replicasAfter, annotate } = await autoscale("registry.k8s.io/hpa-example");
+    expect([warning, await replicasAfter(30)]).toEqual([undefined, 1]);
+    const script = "for i in $(seq 400); do wget -qO- http://shop; done; sleep infinity";
+    await startPod(cluster, "load", { image: "busybox:1.28", command: ["sh", "-c", script] });
+    expect(await replicasAfter(45)).toBe(2);
+    expect(await replicasAfter(360)).toBe(1);
+    await annotate();
+    expect(await replicasAfter(90)).toBe(7);
+  });
+
+  it("says that other usage is assumed, until its advice is followed", async () => {
+    const { cluster, warning, replicasAfter, annotate } = await autoscale("nginx");
+    const advice = "kubectl annotate service/shop -n default simulate.mockube.dev/cpu=700m";
+    expect(warning).toContain(advice);
+    expect((await cluster.why("hpa/shop")).text).toContain(advice);
+    await annotate();
+    expect(await replicasAfter(90)).toBe(7);
+    expect((await cluster.why("hpa/shop")).text).not.toContain("assumed");
+  });
+});
+
 describe("an installed ingress-nginx", () => {
   it.each([false, true])("routes through the Ingress proxy, with hostNetwork: %s", async (hostNetwork) => {
     const cluster = await start({ environment: "eks", clock: "manual" });
@@ -163,12 +312,12 @@ describe("the warning about a placeholder", () => {
   it("comes once for each new image that will not run", async () => {
     const apply = await connect({ programs: { own: async () => 0 } });
     expect(await apply(deployment())).toMatch(
-      /example.com\/shop:1.*placeholder.*tag does not exist.*--real-images example.com\/shop /,
+      /example.com\/shop:1.*placeholder.*tag does not exist.*--real-images (example.com\/shop`|needs Linux)/,
     );
     expect(await apply(deployment({}, {}, 2))).toBeUndefined();
     for (const image of ["nginx", "ngnix", "own"]) expect(await apply(deployment({ image }))).toBeUndefined();
     expect(await apply(deployment({ image: "python:3", args: ["python", "app.py"] }))).toContain(
-      "--real-images python ",
+      "python:3 will be a placeholder",
     );
   });
 

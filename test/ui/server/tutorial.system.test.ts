@@ -84,6 +84,11 @@ describe.runIf(hasTool("chromium"))("the web UI during a tutorial", () => {
     expect(await textOf(`.tile${buttonFor("Pod", "crash")}`)).not.toContain("placeholder");
   });
   it("says that a claim is Pending", () => shown(buttonFor("PersistentVolumeClaim", "data"), "Pending"));
+  it("copies the command of a fix", async () => {
+    await click(buttonFor("PersistentVolumeClaim", "data"));
+    await click(".why .copy-command");
+    expect(await page.evaluate("String(getSelection())")).toContain("kubectl ");
+  });
   it("links a Service to a pod that has no address yet", async () => {
     await click(buttonFor("Service", "db"));
     await shown(`.relations ${buttonFor("Pod", "db")}`, "db");

@@ -12,6 +12,7 @@ import { layOutMaps, type MapBand, type MapSheet, type NamespaceMap } from "../.
 import { narrowBand } from "../../model/map/stacked.js";
 import { problemTextOf } from "../../model/problems.js";
 import { relatedTo } from "../../model/related.js";
+import { describeAccess } from "../../model/services.js";
 import type { ViewModel } from "../../model/view-model.js";
 import type { Texts } from "../../texts/index.js";
 import { Icon } from "../icon.js";
@@ -80,7 +81,7 @@ const KINDS: Readonly<Record<MapColumn, string>> = {
 const longestServiceAddress = (sheets: readonly MapSheet[]): number =>
   sheets
     .flatMap(({ model }) => model.services)
-    .map(({ service: { ip, ports } }) => (ip ? `${ip} · ${ports.join(", ")}` : ""))
+    .map(({ service }) => (service.ip ? `${describeAccess(service)} · ${service.ports.join(", ")}` : ""))
     .reduce((max, address) => Math.max(max, address.length), 0);
 
 const longestLabel = (sheets: readonly MapSheet[]): number =>

@@ -86,11 +86,9 @@ export function StorageRows({ of: sheet, texts, hasHeads }: RowsProps & { readon
       <List class="storage-rows" label={`${claims}, ${volumes}`}>
         {rows.map(({ key, claim, volume, pods }) => (
           <li key={key}>
-            {pods.length > 0 && (
-              <small>
-                <Icon of="Pod" /> {pods.map(nameOf).join(", ")}
-              </small>
-            )}
+            <small>
+              <Icon of="Pod" /> {pods.map(nameOf).join(", ") || texts.usedByNoPod}
+            </small>
             {claim && <div class="of-claims">{renderClaim(claim)}</div>}
             {claim && volume && <span class="binding" />}
             {volume && <div class="of-volumes">{renderVolume(volume)}</div>}

@@ -2,7 +2,7 @@
 import { keyOf } from "../../history/summary.js";
 import { hasHttpRoute, hostsOf } from "../../model/ingresses.js";
 import type { MapColumn } from "../../model/map/cards.js";
-import { isHeadless, selectorOf } from "../../model/services.js";
+import { describeAccess, isHeadless, selectorOf } from "../../model/services.js";
 import type { ViewModel } from "../../model/view-model.js";
 import type { VolumeCondition } from "../../model/volumes.js";
 import type { Texts } from "../../texts/index.js";
@@ -55,7 +55,7 @@ const TEXT_BUILDERS: Readonly<Record<Exclude<MapColumn, "pods">, (model: ViewMod
     services.map(({ key, service, condition }) => [
       key,
       {
-        detail: isHeadless(service) ? texts.headless : (service.ip ?? service.type),
+        detail: isHeadless(service) ? texts.headless : describeAccess(service),
         ports: service.ports.join(", "),
         look: isHeadless(service) ? "headless" : undefined,
         icon: serviceIcon(service),

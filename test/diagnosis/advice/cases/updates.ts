@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import type { Json } from "../../../support/http.js";
-import { statefulSet } from "../../support.js";
+import { manifest, statefulSet } from "../../support.js";
 import { advance, apply, type Failure, IN_NAMESPACE, run, type Step, says, shell } from "../follow.js";
 
 /** With this policy, an ordinary deletion would take the claims with it. */
@@ -62,7 +62,20 @@ function refusingAfter(set: Json, command: string) {
   return { ...failure, breakWith: [apply(set), shell(`${command} sts/shop -n store`), ...failure.breakWith.slice(1)] };
 }
 
+const OWN_CLASS = manifest("storage.k8s.io/v1", "StorageClass", "standard", {
+  provisioner: "kubernetes.io/no-provisioner",
+});
+
 export const UPDATES: Failure[] = [
+  {
+    name: "a class with the name of the environment's class",
+    ...refusing(OWN_CLASS),
+    options: { environment: "local" },
+    object: "storageclass/standard",
+    workload: "statefulset/shop",
+    proves: ["remove the existing class"],
+    follow: [run("kubectl delete"), apply(OWN_CLASS)],
+  },
   {
     name: "a changed claim template",
     ...refusing(LABELLED),

@@ -1,0 +1,67 @@
+import { once } from "node:events";
+import { createServer, type Server } from "node:net";
+import { IPV6_LOOPBACK, LOOPBACK } from "../../client/helpers/host-ports.js";
+
+const RETRY_MS = 1000;
+
+/** Serves the port of a server on 127.0.0.1 at ::1 too, so that no later program can get some clients of `localhost`. */
+export class Ipv6LoopbackListener {
+  private listener: Server | undefined;
+  private borrowers = 0;
+  private isClosed = false;
+
+  constructor(
+    private readonly server: Server,
+    private readonly port: number,
+  ) {}
+
+  /** Never rejects, because a machine may have no IPv6. */
+  async open(): Promise<void> {
+    if (this.isClosed || this.borrowers > 0 || this.listener) return;
+    const listener = createServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
+      this.server.emit("connection", socket),
+    );
+    this.listener = listener;
+    try {
+      await once(listener.listen(this.port, IPV6_LOOPBACK), "listening");
+      // It was lent or closed while it was opening.
+      if (this.listener !== listener) listener.close();
+    } catch (error) {
+      this.release();
+      // No event says when a borrower has closed its listener.
+      if ((error as NodeJS.ErrnoException).code === "EADDRINUSE") setTimeout(() => void this.open(), RETRY_MS).unref();
+    }
+  }
+
+  /** Leaves the address to another program until the returned function is called. */
+  lend(): () => void {
+    this.borrowers++;
+    this.release();
+    return () => {
+      this.borrowers--;
+      void this.open();
+    };
+  }
+
+  close(): void {
+    this.isClosed = true;
+    this.release();
+  }
+
+  private release(): void {
+    if (this.listener?.listening) this.listener.close();
+    this.listener = undefined;
+  }
+}
+
+/** Adds ::1 to a port of 127.0.0.1 that was requested by number. Other programs do not ask for a random port. */
+export async function holdIpv6Loopback(
+  server: Server,
+  host: string,
+  requestedPort: number,
+): Promise<Ipv6LoopbackListener | undefined> {
+  if (host !== LOOPBACK || requestedPort === 0) return undefined;
+  const listener = new Ipv6LoopbackListener(server, requestedPort);
+  await listener.open();
+  return listener;
+}
