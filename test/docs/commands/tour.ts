@@ -29,6 +29,14 @@ const missingFor = (command: string): Tool[] =>
 /** Later commands depend on what kubectl changes. The other programs can be left out. */
 const blocksLaterCommands = (tool: Tool): boolean => tool === "kubectl";
 
+const README_FLAGS =
+  marked(read("README.md"), "sh start")
+    ?.replace(/.*npm start -- /, "")
+    .split(" ") ?? [];
+const README_MANIFEST = "examples/statefulset/web.yaml";
+const nameOf = (flags: readonly string[]): string | undefined => (flags[0] === "--name" ? flags[1] : undefined);
+const kubeconfigOf = (name: string | undefined): string => `.mockube/${name ? `clusters/${name}/` : ""}kubeconfig`;
+
 /** A cluster in a home of its own. */
 interface Stage {
   readonly home: string;
@@ -45,11 +53,11 @@ async function build(flags: readonly string[]): Promise<Stage> {
   const ports = new Map<string, number>();
   for (const port of flags.join(" ").match(PUBLISHED_PORT) ?? []) ports.set(port, await freePort());
   const withFreePorts = (text: string): string => text.replace(PUBLISHED_PORT, (port) => `${ports.get(port) ?? port}`);
-  const cluster = mockube(["up", "--port", "0", "--dns-port", "0", ...flags.map(withFreePorts)], {
+  const cluster = mockube(["up", ...flags.map(withFreePorts), "--port", "0", "--dns-port", "0"], {
     env: { HOME: home },
   });
   const dns = (await cluster.shows(/DNS +127\.0\.0\.1:(\d+)[\s\S]*export KUBECONFIG=/))[1];
-  const kubeconfig = path.join(home, ".mockube/kubeconfig");
+  const kubeconfig = path.join(home, kubeconfigOf(nameOf(flags)));
   const text = readFileSync(kubeconfig);
   const api = await connect(kubeconfig, true);
   await requireSuccess(api.request("POST", "/mockube/snapshots?name=first"));
@@ -87,23 +95,30 @@ class Stages {
   }
 }
 
-/** Runs a document's commands in order, against a cluster with the document's flags. */
+/** Runs a document's commands in order, against its own cluster or the cluster that the README leaves. */
 function tour(document: string, stages: Stages): void {
   const text = read(document);
-  const command = marked(text, "sh cluster") ?? marked(text, "sh start")?.replace(/.*npm start --/, "mockube up");
-  const flags = (command ?? "mockube up").split(" ").slice(2);
+  const flags = marked(text, "sh cluster")?.split(" ").slice(2) ?? README_FLAGS;
+  const name = nameOf(flags);
+  const followsReadme = !name && !TOURS.readme.test(document);
   let stage: Stage;
   let env: NodeJS.ProcessEnv;
 
   beforeAll(async () => {
-    stage = await stages.find(flags);
+    stage = await stages.find(followsReadme ? [...flags, "--from", path.join(ROOT, README_MANIFEST)] : flags);
     const { home } = stage;
     env = {
       ...process.env,
       HOME: home,
-      KUBECONFIG: path.join(home, ".mockube/kubeconfig"),
+      KUBECONFIG: path.join(home, kubeconfigOf(nameOf(flags))),
       PATH: `${buildOnce()}:${process.env.PATH}`,
     };
+  });
+
+  it("uses the README's cluster, or selects a cluster that is named after it", () => {
+    if (!name) return expect(flags).toEqual(README_FLAGS);
+    expect(document).toContain(name);
+    expect(text).toContain(`export KUBECONFIG=~/${kubeconfigOf(name)}`);
   });
 
   const start = blocksOf(text).findIndex((b) => b.info === "sh start");
@@ -133,7 +148,9 @@ function tour(document: string, stages: Stages): void {
         await watch.established();
       }
       const lines = await shell(
-        stage.withFreePorts(withLongTimeout({ command, output })).replace("-p 10053", `-p ${stage.dns}`),
+        stage
+          .withFreePorts(withLongTimeout({ command, output }))
+          .replace(`-p ${name ? flags[flags.indexOf("--dns-port") + 1] : 10053}`, `-p ${stage.dns}`),
         env,
       );
       // kubectl says nothing of what is gone before it begins to wait, which can be any of the objects
