@@ -67,13 +67,13 @@ const COMMANDS = Object.entries(GROUPS).flatMap(([group, commands]) =>
 
 /** Maps commands of kind, k3d and minikube to a hint about mockube's equivalent. */
 const FOREIGN_COMMANDS = new Map([
-  ["create", "To create a cluster, run: mockube up --detach [--name NAME]"],
-  ["start", "To start or resume a cluster, run: mockube up --detach [--name NAME]"],
-  ["stop", "To stop a cluster and keep its data, run: mockube down [--name NAME]"],
-  ["delete", "To delete a cluster, run: mockube down --delete [--name NAME]"],
+  ["create", "To create a cluster, run: mockube up --detach. For a named cluster, add --name NAME"],
+  ["start", "To start or resume a cluster, run: mockube up --detach. For a named cluster, add --name NAME"],
+  ["stop", "To stop a cluster and keep its data, run: mockube down. For a named cluster, add --name NAME"],
+  ["delete", "To delete a cluster, run: mockube down --delete. For a named cluster, add --name NAME"],
   [
     "get",
-    "To get objects, use kubectl. To list clusters, run: mockube list. To print a kubeconfig, run: mockube kubeconfig [--name NAME]",
+    "To get objects, use kubectl. To list clusters, run: mockube list. To print a kubeconfig, run: mockube kubeconfig. For a named cluster, add --name NAME",
   ],
   ["kubectl", "Use kubectl itself, after: export KUBECONFIG=$(mockube kubeconfig --path)"],
   ["service", "To get the URL of a Service, run: mockube url service/NAME"],

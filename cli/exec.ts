@@ -15,7 +15,6 @@ import { makeFolder } from "../cluster/state/make-folder.js";
 import { createTemporaryFolder, keepFolder, removeTemporaryFolder } from "../runtimes/host/temporary/index.js";
 import { findOuterIds, withIds } from "../runtimes/host/user-ids.js";
 import { withWatchdog } from "../runtimes/local/watchdog.js";
-import { quoteForHostShell } from "../testing/process/shell-quote.js";
 import { addClusterFlags, anonymousAccessWarning, commandLineFlags } from "./cluster-flags.js";
 import { exportOnExit } from "./data/export-on-exit.js";
 import { watchForMissingDefaultClass } from "./default-class-notice.js";
@@ -123,9 +122,8 @@ async function exec(
   }
 
   if (!isKept) return;
-  const openCommand = `mockube up --state ${quoteForHostShell(folder)}${flags.clock === "real" ? "" : ` --clock ${flags.clock}`}`;
-  const realImages = flags.realImages?.length ? ` --real-images ${quoteForHostShell(flags.realImages.join())}` : "";
-  warn(`the command failed. Its cluster is in ${folder}; to open it: ${openCommand}${realImages}`);
+  const { keptClusterCommand } = await import("./up/separate-cluster.js");
+  warn(`the command failed. Its cluster is in ${folder}; to open it: ${keptClusterCommand(folder, specified)}`);
 }
 
 /**

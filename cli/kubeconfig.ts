@@ -6,6 +6,7 @@ import { kubeconfigFiles, kubectlFiles } from "../client/kubeconfig/locations.js
 import { renderKubeconfig } from "../client/kubeconfig/render.js";
 import { UserError } from "../client/user-error.js";
 import { readUpOptions } from "../cluster/state/up-options.js";
+import { advisedCommand } from "./advised-command.js";
 import { addStateFlags, formatStateFlag } from "./flags.js";
 import { withKnownClusters } from "./lifecycle/known-clusters.js";
 import { describeForeignServer } from "./lifecycle/ownership.js";
@@ -53,7 +54,7 @@ async function show({ state, internal, path: pathOnly, kubeconfig }: KubeconfigF
     if (error.code !== "ENOENT" && error.code !== "ENOTDIR") throw error;
     throw new UserError(
       withKnownClusters(
-        `no kubeconfig in ${path.dirname(file)}: start a cluster there with \`mockube up ${formatStateFlag(state)}\``,
+        `no kubeconfig in ${path.dirname(file)}: start a cluster there with \`${advisedCommand("up", { state })}\``,
       ),
     );
   });

@@ -7,6 +7,13 @@ import { createProgram, flattenCommands, refuseForeignCommand } from "./commands
 import { print, printStderr, warn } from "./print.js";
 import { printCrash, printError, printUsageError } from "./print-error.js";
 
+async function withAdvice(error: unknown): Promise<unknown> {
+  const { UnreachableError } = await import("../client/remote/cluster-api.js");
+  if (!(error instanceof UnreachableError)) return error;
+  const { adviseResuming } = await import("./up/resume-command.js");
+  return new UserError(error.message + adviseResuming(error.kubeconfigs));
+}
+
 /** Runs the command that the first word names. */
 async function runCommandLine(name: string, args: readonly string[]): Promise<void> {
   // Only the script of `mockube kind-assets` runs this command.
@@ -68,7 +75,7 @@ async function main(): Promise<void> {
   } catch (error) {
     if (error instanceof CommanderError) process.exitCode = error.exitCode;
     else {
-      printError(error);
+      printError(await withAdvice(error));
       process.exitCode = error instanceof UserError ? error.code : 1;
     }
     // Exit explicitly, because a failed start may have left sockets or timers that keep the process alive.

@@ -8,6 +8,7 @@ import { decodeText } from "../api/kinds/text.js";
 import { homeKubeconfig, kubeconfigFiles } from "../client/kubeconfig/locations.js";
 import { clusterNameOf, hasKindMarker, namedClusterFolder } from "../client/named-clusters.js";
 import { UserError } from "../client/user-error.js";
+import { advisedCommand } from "./advised-command.js";
 import { addStateFlags, DEFAULT_STATE_FOLDER } from "./flags.js";
 import { withKnownClusters } from "./lifecycle/known-clusters.js";
 
@@ -105,7 +106,7 @@ export function resolveKubeconfig(
   const location = usesStateFolder ? `in ${path.dirname(files[0])}` : `at ${files.join(" or ")}`;
   throw new UserError(
     withKnownClusters(
-      `no kubeconfig ${location}: start a cluster with \`mockube up\`, or specify one with --kubeconfig or --state`,
+      `no kubeconfig ${location}: start a cluster with \`${advisedCommand("up", usesStateFolder ? { state } : {})}\`, or specify one with --kubeconfig or --state`,
     ),
   );
 }

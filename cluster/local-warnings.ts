@@ -28,7 +28,9 @@ function predictPlaceholderImages(plane: ControlPlane, kind: Kind, object: ApiOb
     const { image = "" } = container;
     if (!canPull(plane, image) || plane.checkContext.isMapped(image)) return [];
     if (programs.hasUserProgram(resolveImage(image).canonicalName)) return [];
-    return classifyContainer(programs, container, spec) === "none" ? image : [];
+    // A mount could hold a command, but hardly the entry point of an image.
+    const volumeMounts = container.command || container.args ? container.volumeMounts : [];
+    return classifyContainer(programs, { ...container, volumeMounts }, spec) === "none" ? image : [];
   });
 }
 
@@ -60,15 +62,19 @@ function warnOfPlaceholders(plane: ControlPlane, kind: Kind, object: ApiObject, 
     .map((image) => describePlaceholder(plane, image));
 }
 
-/** kubectl shows such a Service at 127.0.0.1 with its own port, which may lead nowhere or to another program. */
-async function warnOfMovedPorts({ servicePorts }: ControlPlane, service: Service, old?: Service): Promise<string[]> {
+/** A load balancer either takes a port from the user, or is not at the port that kubectl shows. */
+async function warnOfBalancedPorts({ servicePorts }: ControlPlane, service: Service, old?: Service): Promise<string[]> {
   const balancedPortsOf = (object?: Service) =>
     (object?.spec?.type === "LoadBalancer" && !object.spec.loadBalancerClass && object.spec.ports) || [];
   const warnings: string[] = [];
   for (const port of balancedPortsOf(service)) {
     if (balancedPortsOf(old).some((known) => known.port === port.port)) continue;
     const hostPort = await servicePorts?.findHostPort(service, port);
-    if (hostPort && hostPort !== port.port)
+    if (hostPort === port.port)
+      warnings.push(
+        `service ${service.metadata.name} now holds port ${hostPort} of this machine; delete the Service to free the port for another program or port-forward`,
+      );
+    else if (hostPort)
       warnings.push(
         `port ${port.port} of this machine is privileged or taken, so mockube serves service ${service.metadata.name} at 127.0.0.1:${hostPort}`,
       );
@@ -105,7 +111,7 @@ export const createLocalWarnings =
     if (kind.kind !== "Service") return warnOfPlaceholders(plane, kind, object, old);
     const [service, oldService] = [object as Service, old as Service | undefined];
     return [
-      ...(await warnOfMovedPorts(plane, service, oldService)),
+      ...(await warnOfBalancedPorts(plane, service, oldService)),
       ...(await warnOfClosedNodePorts(plane, service, oldService)),
     ];
   };

@@ -49,7 +49,7 @@ function describeResource(
       ? kubectl("annotate", refOf("Service", services[0]), setting, "--overwrite")
       : command("kubectl", "annotate", "pods", "-n", namespace, "-l", selector, setting, "--overwrite");
   return [
-    say`the ${resource} usage of this autoscaler's pods is assumed, and no load changes it; to set it, run ${annotate}`,
+    say`the ${resource} usage of this autoscaler's pods is assumed to be half of their request, and no load changes it; to set it, with 0 for an idle app, run ${annotate}`,
   ];
 }
 

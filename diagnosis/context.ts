@@ -84,7 +84,10 @@ export interface CheckContext extends ContainerFacts {
   /** The ports of this machine that lead into the cluster. */
   published(): {
     readonly ingress: { readonly port: number; readonly tlsPort?: number } | undefined;
-    readonly servicePorts?: { findHostPort(service: Service, port: ServicePort): Promise<number | undefined> };
+    readonly servicePorts?: {
+      findHostPort(service: Service, port: ServicePort): Promise<number | undefined>;
+      list(): readonly { readonly port: number }[];
+    };
   };
   /** Why DNS has rejected the Corefile in its ConfigMap, if it has. */
   corefileError(): string | undefined;

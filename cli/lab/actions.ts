@@ -24,6 +24,7 @@ import { createLab } from "../../labs/engine/new.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
 import { recordMissingOwners } from "../../labs/engine/state-folder.js";
 import { currentStep, type LabSession } from "../../labs/engine/steps.js";
+import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import { bold, print, printJson, warn } from "../print.js";
 import { resolveKubeconfig, type TargetFlags } from "../target.js";
 import { formatCodeBlock, renderMarkdown } from "./markdown.js";
@@ -136,7 +137,8 @@ export async function reset(session: LabSession): Promise<void> {
 
 export async function newLab(folder: string): Promise<void> {
   await createLab(folder);
+  const argument = quoteForHostShell(folder);
   print(
-    `Created a starter lab in ${folder}. Edit it, then run \`mockube lab test ${folder}\` and \`mockube lab start ${folder}\``,
+    `Created a starter lab in ${folder}. Edit it, then run \`mockube lab test ${argument}\` and \`mockube lab start ${argument}\``,
   );
 }

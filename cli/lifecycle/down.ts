@@ -96,16 +96,9 @@ async function describeOtherContext(state: string): Promise<string> {
 }
 
 async function findOtherContext(state: string): Promise<{ name: string; folder: string | undefined } | undefined> {
-  const { readContexts } = await import("../../client/kubeconfig/contexts.js");
-  const configs = kubectlFiles().map(readContexts);
-  const currentName = configs.map(({ current }) => current).find(Boolean);
-  const contexts = configs.find((config) => config.contexts.some(({ name }) => name === currentName))?.contexts ?? [];
-  const current = contexts.find(({ name }) => name === currentName);
-  // Find the state folder of the current context's cluster, which mockube records in a context's `owner`. Contexts of
-  // added users have no `owner`, so search all contexts of that cluster.
-  const folder = contexts.find(({ cluster, owner }) => owner && cluster === current?.cluster)?.owner?.state;
-  if (!current || (folder !== undefined && isSameFolder(folder, state))) return undefined;
-  return { name: current.name, folder };
+  const { findCurrentContext } = await import("../../client/kubeconfig/contexts.js");
+  const current = findCurrentContext(kubectlFiles());
+  return current?.folder !== undefined && isSameFolder(current.folder, state) ? undefined : current;
 }
 
 /**

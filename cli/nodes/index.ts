@@ -9,6 +9,7 @@ import type { NodePool } from "../../cluster/index.js";
 import { createPrograms } from "../../cluster/options/flags/image-modules.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/index.js";
+import { advisedCommand } from "../advised-command.js";
 import { flagOption } from "../cluster-flags.js";
 import { integerParser } from "../flags.js";
 import { createLog, LOG_LEVELS } from "../log.js";
@@ -171,6 +172,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
   const pollTimer = printCountChanges(counts, describeCounts);
   await signalled;
   clearInterval(pollTimer);
-  printStderr("", "Stopping. The Node objects stay: `mockube nodes --remove` removes them");
+  const remove = advisedCommand("nodes --remove", { kubeconfig: flags.kubeconfig, context: flags.context });
+  printStderr("", `Stopping. The Node objects stay: \`${remove}\` removes them`);
   await joined.stop();
 }

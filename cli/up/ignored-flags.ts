@@ -3,7 +3,7 @@ import type { Cluster, NodePool } from "../../cluster/index.js";
 import { platformOf } from "../../cluster/options/index.js";
 import { storageClassesFor } from "../../controllers/volume/index.js";
 import { NODE_POOL_LABEL } from "../../kubelet/node/pools.js";
-import { formatStateFlag } from "../flags.js";
+import { advisedCommand } from "../advised-command.js";
 import type { UpFlags, UpPlan } from "./plan.js";
 import { separateClusterCommand } from "./separate-cluster.js";
 
@@ -91,7 +91,7 @@ export async function ignoredByExistingCluster(
   if (warnings.length === 0 || ignored.length > 0) return [...warnings, ...ignored];
 
   const advice = flags.name
-    ? `to recreate the cluster, first run: mockube down --delete ${formatStateFlag(flags.state)}`
+    ? `to recreate the cluster, first run: ${advisedCommand("down --delete", { state: flags.state })}`
     : `to start a separate cluster, run: ${separateClusterCommand(plan)}`;
   return [...warnings, advice];
 }

@@ -51,7 +51,7 @@ export interface UpPlan {
   readonly record: UpOptionsRecord;
 }
 
-const FREE_PORTS = { port: 0, dnsPort: 0, pagePort: 0 } as const;
+export const FREE_PORTS = { port: 0, dnsPort: 0, pagePort: 0 } as const;
 
 /** Returns the flags to save in the state folder: all but the transient ones, with absolute paths. */
 const recordable = (values: FlagValues): FlagValues =>

@@ -13,16 +13,17 @@ import { defaultClassCommand } from "../../controllers/volume/default-class.js";
 import { sqliteDriverName } from "../../storage/index.js";
 import { quoteForHostShell, setVariableCommands } from "../../testing/process/shell-quote.js";
 import type { ClusterPage } from "../../ui/server/index.js";
-import { DEFAULT_STATE_FOLDER, formatStateFlag } from "../flags.js";
+import { advisedCommand } from "../advised-command.js";
+import { formatStateFlag } from "../flags.js";
 import type { ClusterStatus } from "../lifecycle/types.js";
 import { dim } from "../print.js";
 import { formatFlags, type UpFlags, type UpPlan } from "./plan.js";
 import { separateClusterCommand } from "./separate-cluster.js";
 
-export function downCommandLine({ memory, kubeconfig = "", state }: UpFlags): string {
-  if (memory) return `mockube down --kubeconfig ${quoteForHostShell(kubeconfig)}`;
-  return state === DEFAULT_STATE_FOLDER ? "mockube down" : `mockube down ${formatStateFlag(state)}`;
-}
+const commandFor = (words: string, { memory, kubeconfig, state }: UpFlags): string =>
+  advisedCommand(words, memory ? { kubeconfig } : { state });
+
+export const downCommandLine = (flags: UpFlags): string => commandFor("down", flags);
 
 export function buildStatus(
   cluster: Cluster,
@@ -107,7 +108,7 @@ function addressLines(cluster: Cluster, flags: UpFlags, pageUrl: string | undefi
     );
   }
   if (flags.environment === "local" && flags.publishNodeports)
-    lines.push(line("services", "on 127.0.0.1; for a URL, run: mockube url service/NAME"));
+    lines.push(line("services", `on 127.0.0.1; for a URL, run: ${commandFor("url service/NAME", flags)}`));
   for (const port of heldPortsOf(cluster)?.list() ?? []) lines.push(line("port", describeHeldPort(port)));
   if (cluster.ingress) lines.push(line("ingress", `http://localhost:${cluster.ingress.port}`));
   if (cluster.ingress?.tlsPort) lines.push(line("", `https://localhost:${cluster.ingress.tlsPort}`));

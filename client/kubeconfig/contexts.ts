@@ -34,3 +34,15 @@ export const useContext = (file: string, context: string): Promise<void> =>
     document.setCurrentContext(context);
     return document.text();
   });
+
+/** Returns the current context of these files, and the state folder of its cluster. */
+export function findCurrentContext(files: readonly string[]): { name: string; folder: string | undefined } | undefined {
+  const configs = files.map(readContexts);
+  const currentName = configs.map(({ current }) => current).find(Boolean);
+  const contexts = configs.find((config) => config.contexts.some(({ name }) => name === currentName))?.contexts ?? [];
+  const current = contexts.find(({ name }) => name === currentName);
+  // Find the state folder of the current context's cluster, which mockube records in a context's `owner`. Contexts of
+  // added users have no `owner`, so search all contexts of that cluster.
+  const folder = contexts.find(({ cluster, owner }) => owner && cluster === current?.cluster)?.owner?.state;
+  return current && { name: current.name, folder };
+}

@@ -40,10 +40,9 @@ export async function connect(
   const send = (...args: Parameters<RestTransport["request"]>): ReturnType<RestTransport["request"]> =>
     transport.request(...args).catch((error: NodeJS.ErrnoException) => {
       if (error instanceof MultilineError) throw new UserError(error.lines);
-      const hint = error.code === "ECONNREFUSED" ? ". If you have stopped it, start it again with `mockube up`" : "";
-      throw new UnreachableError(
-        `cannot connect to ${access.url} (${error.code ?? error.message}), the server in ${fileNames}${hint}`,
-      );
+      const message = `cannot connect to ${access.url} (${error.code ?? error.message}), the server in ${fileNames}`;
+      const mayBeStopped = error.code === "ECONNREFUSED" && context === undefined;
+      throw new UnreachableError(message, mayBeStopped ? [files].flat() : []);
     });
   return {
     namespace: access.namespace ?? "default",
@@ -117,4 +116,12 @@ export async function requireSuccess(response: Promise<ApiResponse>): Promise<Ap
 }
 
 /** The request got no response. */
-export class UnreachableError extends UserError {}
+export class UnreachableError extends UserError {
+  /** `kubeconfigs` are the files whose current context may name a stopped cluster. */
+  constructor(
+    message: string,
+    readonly kubeconfigs: readonly string[],
+  ) {
+    super(message);
+  }
+}

@@ -3,11 +3,13 @@ import { createServer, type Server } from "node:net";
 import { IPV6_LOOPBACK, LOOPBACK } from "../../client/helpers/host-ports.js";
 
 const RETRY_MS = 1000;
+/** kubectl listens as soon as it has connected, but no event says that it has chosen another port. */
+const MAX_LOAN_MS = 3000;
 
 /** Serves the port of a server on 127.0.0.1 at ::1 too, so that no later program can get some clients of `localhost`. */
 export class Ipv6LoopbackListener {
   private listener: Server | undefined;
-  private borrowers = 0;
+  private readonly loans = new Set<NodeJS.Timeout>();
   private isClosed = false;
 
   constructor(
@@ -17,7 +19,7 @@ export class Ipv6LoopbackListener {
 
   /** Never rejects, because a machine may have no IPv6. */
   async open(): Promise<void> {
-    if (this.isClosed || this.borrowers > 0 || this.listener) return;
+    if (this.isClosed || this.loans.size > 0 || this.listener) return;
     const listener = createServer({ allowHalfOpen: true, noDelay: true }, (socket) =>
       this.server.emit("connection", socket),
     );
@@ -33,14 +35,17 @@ export class Ipv6LoopbackListener {
     }
   }
 
-  /** Leaves the address to another program until the returned function is called. */
+  /** Gives another program a moment to take the address. The returned function takes it back as soon as it is free. */
   lend(): () => void {
-    this.borrowers++;
-    this.release();
-    return () => {
-      this.borrowers--;
+    const endLoan = (): void => {
+      clearTimeout(loan);
+      this.loans.delete(loan);
       void this.open();
     };
+    const loan = setTimeout(endLoan, MAX_LOAN_MS).unref();
+    this.loans.add(loan);
+    this.release();
+    return endLoan;
   }
 
   close(): void {

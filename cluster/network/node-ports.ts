@@ -159,7 +159,7 @@ export class ServicePortPublisher implements HeldPorts {
   }
 
   /**
-   * Frees ::1 at the ports of a pod's Services, until the returned function is called. Tutorials forward a load balancer's
+   * Briefly frees ::1 at the ports of a pod's Services. Call the result when the session ends. Tutorials forward a load balancer's
    * own port, and `kubectl port-forward` fails unless it gets one of the loopback addresses. It listens only after it has
    * connected, and does not say on which port.
    */

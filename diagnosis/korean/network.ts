@@ -3,8 +3,8 @@ export const KOREAN_NETWORK: Readonly<Record<string, string>> = {
   // reasons
   "has no endpoints": "엔드포인트가 없습니다",
   "it is an alias for {0}": "{0}의 다른 이름일 뿐입니다",
-  "the {0} usage of this autoscaler's pods is assumed, and no load changes it; to set it, run {1}":
-    "이 오토스케일러가 보는 파드의 {0} 사용량은 가정한 값이라 부하를 주어도 바뀌지 않습니다. 사용량을 지정하는 명령: {1}",
+  "the {0} usage of this autoscaler's pods is assumed to be half of their request, and no load changes it; to set it, with 0 for an idle app, run {1}":
+    "이 오토스케일러가 보는 파드의 {0} 사용량은 요청량의 절반으로 가정한 값이라 부하를 주어도 바뀌지 않습니다. 사용량을 지정하는 명령(유휴 상태는 0): {1}",
   "this machine reaches it at {0}": "이 컴퓨터에서 접속할 주소: {0}",
   "mockube cannot open its node ports on this machine, where another program may have them: {0}":
     "이 컴퓨터에서 노드 포트를 열 수 없습니다. 다른 프로그램이 사용 중일 수 있습니다: {0}",

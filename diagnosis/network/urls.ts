@@ -30,15 +30,16 @@ function schemeOf({ protocol, appProtocol, name, port }: ServicePort): string {
 }
 
 /** kubectl forwards only TCP, and only to the pods that a selector finds. */
-function portForwardCommand(service: Service): string | undefined {
+function portForwardCommand(service: Service, heldPorts: readonly number[]): string | undefined {
   const port = service.spec?.ports?.find(({ protocol }) => protocol === "TCP")?.port;
   if (!port || !service.spec?.selector) return undefined;
   // The port of a load balancer may be taken, so kubectl then picks a free port.
   const sameNumber = service.spec.type === "LoadBalancer" ? "" : port;
+  const localPort = port < FIRST_UNPRIVILEGED_PORT ? 8000 + port : sameNumber;
   return kubectl(
     "port-forward",
     refOf("Service", service),
-    `${port < FIRST_UNPRIVILEGED_PORT ? 8000 + port : sameNumber}:${port}`,
+    `${localPort && heldPorts.includes(localPort) ? "" : localPort}:${port}`,
   );
 }
 
@@ -56,7 +57,7 @@ async function findServiceAccess(context: CheckContext, service: Service): Promi
   if (!ports.some(({ nodePort }) => nodePort)) reason = say`it has no node port, so this machine cannot reach it`;
   else if (!servicePorts)
     reason = say`this machine reaches its node ports only with ${USAGE.publishNodePorts}, and never in a fork`;
-  const forward = portForwardCommand(service);
+  const forward = portForwardCommand(service, servicePorts?.list().map(({ port }) => port) ?? []);
   const isInternal = type !== "NodePort" && type !== "LoadBalancer" && !servicePorts;
   return { urls, unpublished: forward ? say`${reason}; to forward a port, run ${forward}` : reason, isInternal };
 }

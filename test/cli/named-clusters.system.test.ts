@@ -92,7 +92,7 @@ describe("named clusters", () => {
     ["snapshot list --name a", "there is no cluster named a"],
     ["create cluster --name a", "mockube up --detach"],
     ["start", "mockube up --detach"],
-    ["stop", "mockube down ["],
+    ["stop", "mockube down. For"],
     ["delete cluster", "mockube down --delete"],
   ])("refuse mockube %s", async (line, message) => {
     expect(await cli(line)).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });

@@ -123,7 +123,7 @@ describe("mockube node", () => {
     );
     writeFileSync(broken, readFileSync(config, "utf8").replace(/(server: https:\/\/127\.0\.0\.1):\d+/, "$1:1"));
     expect(await complains(["stop", "node-0", "--kubeconfig", broken])).toMatch(
-      /^mockube: cannot connect to https:\/\/127\.0\.0\.1:1 \(ECONNREFUSED\), the server in \S+ If .* `mockube up`\n$/,
+      /^mockube: cannot connect to https:\/\/127\.0\.0\.1:1 \(ECONNREFUSED\), the server in \S+\n$/,
     );
     writeFileSync(broken, readFileSync(config, "utf8").replace(/token: .*/, "token: wrong"));
     expect(await complains(["stop", "node-0", "--kubeconfig", broken])).toBe("mockube: Unauthorized\n");

@@ -45,4 +45,8 @@ export const describeReportedFailures = ({ checkContext }: CallContext): string[
   formatAll(checkContext, findReportedFailures(checkContext));
 
 export const describeRefusedUpdates = ({ checkContext }: CallContext): string[] =>
-  formatAll(checkContext, findRefusedUpdates(checkContext));
+  // The report has a section of its own for pruned fields.
+  formatAll(
+    checkContext,
+    findRefusedUpdates(checkContext).filter(({ code }) => code !== "PrunedField"),
+  );

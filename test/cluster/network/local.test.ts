@@ -204,13 +204,13 @@ describe("the ports of this machine", () => {
     await serve(cluster, "api", port);
     await urlOf(cluster, "service/web");
     await expect(occupy(port)).rejects.toThrow("EADDRINUSE");
-    function forward(name: string) {
+    function forward(name: string, ports = `${port}`) {
       const child = spawn("kubectl", [
         "--kubeconfig",
         cluster.kubeconfigFile,
         "port-forward",
         `service/${name}`,
-        `${port}`,
+        ports,
       ]);
       onTestFinished(() => void child.kill());
       return child;
@@ -225,7 +225,25 @@ describe("the ports of this machine", () => {
     own.kill();
     await once(own, "exit");
     await expect.poll(fetchPage).toBe("web");
+
+    await once(forward("web", `:${port}`).stdout, "data");
+    await expect.poll(fetchPage).toBe("web");
   });
+
+  it("announces a load balancer's port, and advises no port-forward from it", async () => {
+    const cluster = await start(options);
+    const port = await freePort();
+    const service = manifest("v1", "Service", "web", { spec: { ...BALANCER, ports: [{ port }] } });
+    expect(await create(cluster, "/api/v1/namespaces/default/services", service)).toContain(`now holds port ${port}`);
+    await serve(cluster, "api", port);
+    expect((await cluster.why("service/api")).text).toContain(`service/api -n default :${port}`);
+  });
+});
+
+it("warns of a placeholder whose volume is named like its program", async () => {
+  const container = { image: "grafana/grafana", volumeMounts: [{ name: "data", mountPath: "/var/lib/grafana" }] };
+  const grafana = pod("grafana", container, { volumes: [{ name: "data", emptyDir: {} }] });
+  expect(await create(await start(), "/api/v1/namespaces/default/pods", grafana)).toContain("will be a placeholder");
 });
 
 describe("an autoscaler", () => {
