@@ -3,6 +3,7 @@
 import type { AddressInfo } from "node:net";
 import { systemClock } from "../client/clock/clock.js";
 import { assertNoListener } from "../client/helpers/host-ports.js";
+import { holdIpv6Loopback } from "../client/helpers/ipv6-loopback.js";
 import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
 import type { HttpOptions } from "../server/apiserver.js";
 import { PRIVILEGED_GROUP } from "../server/auth/authorizer.js";
@@ -16,7 +17,6 @@ import { routeForkRequests } from "./control/fork-paths.js";
 import { urlHost } from "./identity/certificate-names.js";
 import { issueClientCertificate } from "./identity/users.js";
 import { launcherSettings } from "./launcher-settings.js";
-import { holdIpv6Loopback } from "./network/ipv6-loopback.js";
 import { createRemoteKubeletRuntime } from "./network/remote-kubelets/index.js";
 import { BACKLOG } from "./network/tcp-listener.js";
 import { apiServerFlags, FRONT_PROXY_FLAGS } from "./options/apiserver-flags.js";

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import dns2 from "dns2";
 import { allowLargeDatagrams, assertNoListener, isPortUnavailable } from "../client/helpers/host-ports.js";
+import { holdIpv6Loopback } from "../client/helpers/ipv6-loopback.js";
 import type { DnsExchange } from "./exchange.js";
 import { addLengthPrefix, createFrameReader } from "./wire/frames.js";
 
@@ -129,9 +130,11 @@ async function listenOnPort(host: string, port: number, exchange: DnsExchange): 
   tcp.listen(port, host);
   await waitUntilListening(tcp);
   const boundPort = (tcp.address() as AddressInfo).port;
+  const ipv6 = await holdIpv6Loopback(tcp, host, port);
 
   const udp = new UdpServer(host, exchange);
   const stop = async (): Promise<void> => {
+    ipv6?.close();
     await Promise.all([tcp.stop(), udp.stop()]);
   };
   try {

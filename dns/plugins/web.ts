@@ -3,6 +3,7 @@ import { createServer, type Server, type ServerResponse } from "node:http";
 import { isIP } from "node:net";
 import { isLoopbackHost } from "../../api/machinery/addresses.js";
 import { assertNoListener } from "../../client/helpers/host-ports.js";
+import { holdIpv6Loopback, type Ipv6LoopbackListener } from "../../client/helpers/ipv6-loopback.js";
 import { CorefileError } from "../corefile/directive.js";
 import type { DnsPlugin } from "../plugin.js";
 
@@ -40,6 +41,7 @@ export function parseWebAddress(text: string, line: number): WebAddress {
 interface PluginWebServer {
   readonly server: Server;
   readonly pages: PluginPage[];
+  readonly ipv6?: Ipv6LoopbackListener | undefined;
 }
 
 /**
@@ -63,7 +65,7 @@ async function startWebServer(host: string, port: number): Promise<PluginWebServ
   server.on("request", (request, response) => servePage(shared, request.url ?? "/", response));
   server.listen(port, host);
   await once(server, "listening");
-  return shared;
+  return { ...shared, ipv6: await holdIpv6Loopback(server, host, port) };
 }
 
 /**
@@ -91,6 +93,7 @@ export function pagePlugin(name: string, owner: object, { host, port }: WebAddre
       shared.pages.splice(index, 1);
       if (shared.pages.length > 0) return;
       servers?.delete(key);
+      shared.ipv6?.close();
       await new Promise((resolve) => {
         shared.server.close(resolve);
         shared.server.closeAllConnections();

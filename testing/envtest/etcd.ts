@@ -4,9 +4,10 @@
  */
 import { writeSync } from "node:fs";
 import { createServer } from "node:http";
-import type { Socket } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import path from "node:path";
 import { assertNoListener } from "../../client/helpers/host-ports.js";
+import { holdIpv6Loopback } from "../../client/helpers/ipv6-loopback.js";
 
 /** The name of the protocol between `kube-apiserver` and `etcd`, for the HTTP upgrade. */
 export const UPGRADE_PROTOCOL = "mockube-apiserver";
@@ -78,6 +79,7 @@ async function startEtcd(args: readonly string[]): Promise<Etcd> {
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject).listen(port, hostWithoutBrackets, resolve);
   });
+  const ipv6 = await holdIpv6Loopback(server, (server.address() as AddressInfo).address, port);
   return {
     dataDir: path.resolve(flagValue(args, "data-dir", "default.etcd")),
     onApiServer(handler) {
@@ -85,6 +87,7 @@ async function startEtcd(args: readonly string[]): Promise<Etcd> {
       for (const connection of waiting.splice(0)) handler(connection);
     },
     close() {
+      ipv6?.close();
       server.close();
       server.closeAllConnections();
     },

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:net";
-import { IPV6_LOOPBACK, LOOPBACK } from "../../client/helpers/host-ports.js";
+import { IPV6_LOOPBACK, LOOPBACK } from "./host-ports.js";
 
 const RETRY_MS = 1000;
 /** kubectl listens as soon as it has connected, but no event says that it has chosen another port. */
