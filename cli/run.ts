@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { UserError } from "../client/user-error.js";
 import { CWD_ACCESS_MODES } from "../runtimes/local/mapping.js";
+import { quoteForHostShell } from "../testing/process/shell-quote.js";
 import type { RunCommandOptions } from "../testing/run/run.js";
 import { integerParser } from "./flags.js";
 import { print, warn } from "./print.js";
@@ -19,6 +20,13 @@ function parsePortMapping(text: string, before: PortMappings): PortMappings {
   if (podPort === undefined) throw new InvalidArgumentError("expected PORT or POD_PORT=PROCESS_PORT.");
   const parsePort = integerParser(65535);
   return { ...before, [parsePort(podPort)]: parsePort(hostPort) };
+}
+
+/** Repeats the user's arguments without the program's words, so that advice keeps the cluster and the namespace. */
+function formatOwnArguments(programWords: readonly string[]): string {
+  const words = process.argv.slice(2).filter((word) => word !== "--");
+  for (const word of programWords) words.splice(words.lastIndexOf(word), 1);
+  return words.map((word) => quoteForHostShell(word)).join(" ");
 }
 
 export function runCommand(): Command {
@@ -85,7 +93,7 @@ Examples:
       // Require `--`, because Commander would otherwise parse the program's options as options of `mockube run`.
       const separator = process.argv.indexOf("--");
       if (separator < 0 || argv.length === 0)
-        throw new UserError(`put the command after --: mockube run ${image ? "--image " : ""}${target} -- COMMAND`);
+        throw new UserError(`put the command after --: mockube ${formatOwnArguments(argv)} -- COMMAND`);
       if (image !== undefined && argv.length > process.argv.length - separator - 1)
         throw new UserError(`--image cannot be used with a workload (${argv[0]})`);
       if (image === undefined && flags.cwdAccess)

@@ -1,5 +1,7 @@
 import { Command } from "commander";
 import { connect } from "../../client/remote/cluster-api.js";
+import { quoteForHostShell } from "../../testing/process/shell-quote.js";
+import { advisedCommand } from "../advised-command.js";
 import { print } from "../print.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
 import { assertMockube } from "./mockube-only.js";
@@ -31,7 +33,7 @@ Examples:
 
 async function exportCluster(folder: string, flags: ExportFlags, command: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(command, flags));
-  await assertMockube(api, `mockube record ${folder}`);
+  await assertMockube(api, advisedCommand(`record ${quoteForHostShell(folder)}`, { kubeconfig: flags.kubeconfig }));
   const { exportTo, createJsonApiClient } = await import("../../cluster/copies/import-export/index.js");
   const client = createJsonApiClient(api.access);
   try {

@@ -3,6 +3,7 @@ import { Command, Option } from "commander";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "../../dns/domain.js";
+import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import { flagOption } from "../cluster-flags.js";
 import { integerParser } from "../flags.js";
 import { print, printFile, printStderr } from "../print.js";
@@ -90,7 +91,7 @@ Examples:
 }
 
 const rootOf = ({ root }: SetupFlags): string => path.resolve(root);
-const formatRootFlag = (root: string): string => (root === "/" ? "" : ` --root ${root}`);
+const formatRootFlag = (root: string): string => (root === "/" ? "" : ` --root ${quoteForHostShell(root)}`);
 
 async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   const root = rootOf(flags);

@@ -137,7 +137,8 @@ export async function reset(session: LabSession): Promise<void> {
 
 export async function newLab(folder: string): Promise<void> {
   await createLab(folder);
-  const argument = quoteForHostShell(folder);
+  // Without a slash, the name could mean a built-in lab.
+  const argument = quoteForHostShell(folder.includes("/") ? folder : `./${folder}`);
   print(
     `Created a starter lab in ${folder}. Edit it, then run \`mockube lab test ${argument}\` and \`mockube lab start ${argument}\``,
   );

@@ -1,11 +1,11 @@
 /** Formats labs for the terminal. */
 
 import { minutesLeft } from "../../labs/engine/exam.js";
-import { type Lab, labReference, textsAt, textsInLanguage } from "../../labs/engine/format.js";
+import { type Lab, textsAt, textsInLanguage } from "../../labs/engine/format.js";
 import { replaceFolds } from "../../labs/engine/markup.js";
 import { type LabPhrases, phrasesFor } from "../../labs/engine/phrases.js";
 import type { Progress } from "../../labs/engine/progress.js";
-import { quoteForHostShell } from "../../testing/process/shell-quote.js";
+import { restartCommand } from "../../labs/engine/restart-command.js";
 import type { CheckMessage, ExamSummary } from "../../ui/lab/state.js";
 import { bold, cyan, dim, green, linesOf, red } from "../print.js";
 import { renderMarkdown } from "./markdown.js";
@@ -29,7 +29,7 @@ export function recapText(lab: Lab, progress: Progress, nextLab?: Lab): readonly
     "",
     ...(isOnCoursePage()
       ? [phrases.goOnInCourse]
-      : [...next, ...renderMarkdown(phrases.again(quoteForHostShell(labReference(lab))))]),
+      : [...next, ...renderMarkdown(phrases.again(restartCommand(lab, progress)))]),
   ];
 }
 
@@ -86,7 +86,7 @@ function taskResultText(task: ExamSummary["steps"][number], phrases: LabPhrases)
 }
 
 /** Formats an exam result, with each task's points and whether the learner passed. */
-export function resultText(lab: Lab, progress: Pick<Progress, "language">, result: ExamSummary): readonly string[] {
+export function resultText(lab: Lab, progress: Progress, result: ExamSummary): readonly string[] {
   const { steps, passed, points, all: totalPoints, took, minutes, pass } = result;
   const phrases = phrasesFor(progress);
   return [
@@ -97,7 +97,7 @@ export function resultText(lab: Lab, progress: Pick<Progress, "language">, resul
     `${passed ? green(phrases.passed) : red(phrases.notPassed)}: ${phrases.points(points, totalPoints, took, minutes, pass)}`,
     "",
     ...renderMarkdown(
-      `${phrases.over}\n${isOnCoursePage() ? phrases.goOnInCourse : phrases.examAgain(quoteForHostShell(labReference(lab)))}`,
+      `${phrases.over}\n${isOnCoursePage() ? phrases.goOnInCourse : phrases.examAgain(restartCommand(lab, progress))}`,
     ),
   ];
 }

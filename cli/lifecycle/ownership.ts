@@ -70,8 +70,10 @@ export async function describeForeignServer(state: string): Promise<string | und
   if (!server) return undefined;
 
   const other = server.state === undefined ? "" : ` but the one in ${server.state}`;
+  const { describeResumeCommand } = await import("../up/resume-command.js");
+  // The other server may have taken the ports of this cluster.
   const advice = isFolderInUse(state)
     ? `wait until the cluster is ready, or switch the current context of ${file}`
-    : `start the cluster with \`mockube up ${formatStateFlag(state)}\``;
+    : `start the cluster with ${describeResumeCommand(state, { needsFreePorts: true })}`;
   return `the server in the folder's kubeconfig, ${server.url}, is not the cluster in ${state}${other}: ${advice}`;
 }

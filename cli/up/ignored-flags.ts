@@ -30,7 +30,7 @@ async function nodePoolsWarning(
     items.filter(({ metadata }) => metadata.labels?.[NODE_POOL_LABEL] === pool).length;
   if (pools.every(({ name, count = 1 }) => countNodes(name) === count)) return undefined;
   const option = typeof flags.nodePools === "string" ? `--node-pools ${flags.nodePools}` : "nodePools";
-  return `${option} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more`;
+  return `${option} has no effect: the cluster already exists and keeps its nodes. Use \`${advisedCommand("node add", { state: flags.state })}\` to add more`;
 }
 
 async function storageClassesWarning({ client }: Cluster, flags: UpFlags): Promise<string | undefined> {

@@ -2,18 +2,21 @@
 import { findCurrentContext } from "../../client/kubeconfig/contexts.js";
 import { readUpOptions } from "../../cluster/state/up-options.js";
 import { advisedCommand } from "../advised-command.js";
-import { formatPastableFlags } from "./separate-cluster.js";
+import { FREE_PORTS } from "./plan.js";
+import { describeOmitted, formatPastableFlags, withoutSharedResources } from "./separate-cluster.js";
 
 /** A named cluster resumes with its saved options. Any other cluster needs its flags again. */
-function resumeCommand(state: string): string {
+export function describeResumeCommand(state: string, { needsFreePorts = false } = {}): string {
   const { lastStart = {}, saved } = readUpOptions(state) ?? {};
-  return advisedCommand("up", { state }, saved ? "" : formatPastableFlags(lastStart));
+  const flags = saved ? {} : lastStart;
+  const kept = needsFreePorts ? { ...withoutSharedResources(flags), ...FREE_PORTS } : flags;
+  return `\`${advisedCommand("up", { state }, formatPastableFlags(kept))}\`${describeOmitted(flags, kept)}`;
 }
 
 /** Completes the error about a refused connection. Returns "" unless `mockube up` has saved that cluster. */
 export function adviseResuming(kubeconfigs: readonly string[]): string {
   const state = findCurrentContext(kubeconfigs)?.folder;
   return state && readUpOptions(state)
-    ? `. If you have stopped it, start it again with \`${resumeCommand(state)}\``
+    ? `. If you have stopped it, start it again with ${describeResumeCommand(state)}`
     : "";
 }

@@ -19,7 +19,6 @@ const UNSHARED: readonly FlagKey[] = [
   "port",
   "dnsPort",
   "pagePort",
-  "dnsExtra",
   "publishGateway",
 ];
 /** These flags also turn a listener on, so they are kept with a free port. */
@@ -37,29 +36,50 @@ function findUnusedName(base: string): string {
   return name;
 }
 
+const needsConfigFile = (values: FlagValues, key: FlagKey): boolean =>
+  (key === "run" || key === "nodePools") && Array.isArray(values[key]);
+
+/** Returns a sentence to append to an advised command, or "" if the command has all of these options. */
+export function describeOmitted(requested: FlagValues, kept: FlagValues): string {
+  // A Gateway cannot be published on port 0.
+  const isOmitted = (key: FlagKey): boolean => needsConfigFile(kept, key) || (key === "publishGateway" && !kept[key]);
+  const omitted = formatFlags(filterFlags(requested, isOmitted));
+  return omitted && `. This command leaves out ${omitted}`;
+}
+
 /** Leaves out what only a config file can say: image mappings, node pools, and `false` for a flag without a `--no-` form. */
 export function formatPastableFlags(values: FlagValues): string {
   const defaults: FlagValues = { ...FLAG_DEFAULTS, publishNodeports: true };
-  const hasFlag = (key: FlagKey): boolean => key !== "run" && !(key === "nodePools" && Array.isArray(values[key]));
-  return formatFlags(filterFlags(values, (key) => hasFlag(key) && (values[key] !== false || defaults[key] === true)));
+  return formatFlags(
+    filterFlags(values, (key) => !needsConfigFile(values, key) && (values[key] !== false || defaults[key] === true)),
+  );
 }
 
-const withoutSharedResources = (requested: FlagValues): FlagValues => ({
+export const withoutSharedResources = (requested: FlagValues): FlagValues => ({
   ...filterFlags(requested, (key) => !UNSHARED.includes(key)),
   ...Object.fromEntries(OPTIONAL_PORTS.filter((key) => key in requested).map((key) => [key, 0])),
+  ...(requested.dnsExtra && { dnsExtra: Object.fromEntries(Object.keys(requested.dnsExtra).map((mode) => [mode, 0])) }),
 });
 
 export function separateClusterCommand(
   { flags, resumedFlags, specifiedFlags, refusedEnvironment }: UpPlan,
   environment: string = refusedEnvironment ?? flags.environment,
 ): string {
-  const { environment: _, ...kept } = withoutSharedResources(overrideFlags(resumedFlags, specifiedFlags));
+  const requested = overrideFlags(resumedFlags, specifiedFlags);
+  const { environment: _, ...kept } = withoutSharedResources(requested);
   const state = namedClusterFolder(findUnusedName(environment));
-  return advisedCommand("up", { state }, `--environment ${environment} ${formatPastableFlags(kept)}`.trimEnd());
+  const command = advisedCommand(
+    "up",
+    { state },
+    `--environment ${environment} ${formatPastableFlags(kept)}`.trimEnd(),
+  );
+  return command + describeOmitted(requested, kept);
 }
 
 /** Opens the cluster that `mockube exec` has kept, beside any other cluster, and without loading its manifests again. */
 export function keptClusterCommand(state: string, specified: FlagValues): string {
   const kept = filterFlags(withoutSharedResources(specified), (key) => key !== "from" && !FLAGS[key].isTransient);
-  return advisedCommand("up", { state }, formatPastableFlags({ ...kept, ...FREE_PORTS }));
+  return (
+    advisedCommand("up", { state }, formatPastableFlags({ ...kept, ...FREE_PORTS })) + describeOmitted(specified, kept)
+  );
 }

@@ -34,7 +34,7 @@ const en = {
   cannotSolve: (error: string) => `this step's solution does not work in the cluster's current state: ${error}`,
   nextLab: (name: string, title: string) =>
     `The next lab is "${title}". Press Ctrl-D to exit this one, then run \`mockube lab start ${name}\`.`,
-  again: (name: string) => `To restart this lab: \`mockube lab start ${name} --again\``,
+  again: (command: string) => `To restart this lab: \`${command}\``,
   goOnInCourse: 'To start another lab or repeat this one, choose "All labs" at the top of the page.',
   insideCourse: 'this terminal belongs to a running lab: to start another, choose "All labs" at the top of the page',
   insideLab:
@@ -58,8 +58,8 @@ const en = {
   seeResult: "Run `mockube lab finish` to see your result.",
   solutionsWithheld: "your teacher has not released the solutions yet",
   over: "The exam is over, and this result is final. `mockube lab solution` shows a solution for each task.",
-  examAgain: (name: string) =>
-    `To retake the exam, press Ctrl-D and run \`mockube lab start ${name} --again\`. This deletes the result and your files.`,
+  examAgain: (command: string) =>
+    `To retake the exam, press Ctrl-D and run \`${command}\`. This deletes the result and your files.`,
   practise: "To practise what you missed:",
   passed: "passed",
   notPassed: "not passed",
@@ -102,7 +102,7 @@ const ko: LabPhrases = {
   cannotSolve: (error) => `지금 상태에서는 이 단계의 정답이 동작하지 않습니다: ${error}`,
   nextLab: (name, title) =>
     `다음 실습은 "${title}"입니다. Ctrl-D로 이 실습을 끝내고 \`mockube lab start ${name}\` 명령을 실행하세요.`,
-  again: (name) => `이 실습을 처음부터 다시 하려면: \`mockube lab start ${name} --again\``,
+  again: (command) => `이 실습을 처음부터 다시 하려면: \`${command}\``,
   goOnInCourse: '다른 실습을 시작하거나 이 실습을 다시 하려면 페이지 위쪽의 "모든 실습"을 누르세요.',
   insideCourse: '이 터미널은 실행 중인 실습의 것입니다. 다른 실습을 시작하려면 페이지 위쪽의 "모든 실습"을 누르세요',
   insideLab:
@@ -126,8 +126,8 @@ const ko: LabPhrases = {
   seeResult: "결과를 보려면 `mockube lab finish`를 실행하세요.",
   solutionsWithheld: "선생님이 아직 정답을 공개하지 않았습니다",
   over: "시험이 끝났습니다. 이 결과는 바뀌지 않습니다. `mockube lab solution`이 문제의 정답을 보여 줍니다.",
-  examAgain: (name) =>
-    `시험을 다시 보려면 Ctrl-D를 누른 다음 \`mockube lab start ${name} --again\` 명령을 실행하세요. 이때 결과와 파일은 삭제됩니다.`,
+  examAgain: (command) =>
+    `시험을 다시 보려면 Ctrl-D를 누른 다음 \`${command}\` 명령을 실행하세요. 이때 결과와 파일은 삭제됩니다.`,
   practise: "부족한 점을 연습하려면:",
   passed: "합격",
   notPassed: "불합격",

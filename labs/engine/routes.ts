@@ -2,7 +2,6 @@
 
 import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import type { CheckResult, ExamSummary, LabCourse, ShownSolution, StepChange } from "../../ui/lab/state.js";
 import { nameButtons, withButtonNames } from "./buttons.js";
 import type { CheckFailure } from "./check.js";
@@ -25,6 +24,7 @@ import { minutesLeft } from "./exam.js";
 import { type Lab, labReference, textsAt, textsInLanguage } from "./format.js";
 import { readImage } from "./images.js";
 import { phrasesFor } from "./phrases.js";
+import { restartCommand } from "./restart-command.js";
 import { currentStep, type LabSession, localizedProgress } from "./steps.js";
 import { findNamespaceKeys, findSubjects } from "./subjects.js";
 import type { StepTexts } from "./texts.js";
@@ -107,7 +107,7 @@ async function describeCourse(
     ...(exam ? { exam } : {}),
     ...(next ? { next: { name: labReference(next), title: textsInLanguage(next, progress.language).title } } : {}),
     ...(startedBy ? { startedBy } : {}),
-    ...(startedBy === "command" ? { again: `mockube lab start ${quoteForHostShell(labReference(lab))} --again` } : {}),
+    ...(startedBy === "command" ? { again: restartCommand(lab, progress) } : {}),
     terminal: hasTerminal,
     foldsLongIntro: lab.dialect !== undefined,
     runsOnlyMarkedCode: lab.dialect !== undefined,

@@ -29,17 +29,19 @@ const MAX_CLUSTER_SUFFIX_LENGTH = 50;
 const realImageNameOf = (image: string): string =>
   image.replace(/(?::[^/@]*)?(?:@.*)?$/, "").replace(/^docker\.io\/(?:library\/)?/, "");
 
-/** The page has no `mockube up` command, because scripts search a server's response for words such as "up". */
-const adviseOnPage = (image: string): string =>
-  `To run it, start mockube with --real-images ${realImageNameOf(image)} (needs Linux and Podman), or see mockube run --help.`;
-
-/** The command starts a new cluster, because a cluster with simulated volumes cannot run real images. */
-export function adviseOnRunning(image: string, realImages: readonly string[] = []): string {
+/** The flags name a new cluster, because a cluster with simulated volumes cannot run real images. */
+function formatRealImageFlags(image: string, realImages: readonly string[] = []): string {
   const name = realImageNameOf(image);
   const suffix = name.replace(/.*\//, "").replaceAll("_", "-").slice(-MAX_CLUSTER_SUFFIX_LENGTH);
-  const command = `mockube up --name real-${suffix} --environment local --real-images ${[...realImages, name].join()}`;
-  return `To run it, start a cluster with \`${command}\` (needs Linux and Podman), or see mockube run --help.`;
+  return `--name real-${suffix} --environment local --real-images ${[...realImages, name].join()}`;
 }
+
+/** The page has only the flags of `mockube up`, because scripts search a server's response for words such as "up". */
+const adviseOnPage = (image: string): string =>
+  `To run it, start mockube with ${formatRealImageFlags(image)} (needs Linux and Podman), or see mockube run --help.`;
+
+export const adviseOnRunning = (image: string, realImages?: readonly string[]): string =>
+  `To run it, start a cluster with \`mockube up ${formatRealImageFlags(image, realImages)}\` (needs Linux and Podman), or see mockube run --help.`;
 
 type PlaceholderOwner = Pick<ContainerConfig, "image" | "hostname">;
 

@@ -1,9 +1,11 @@
 /** Pastes advised commands into a shell, in the situation that has printed them. */
-import { execFile } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { freePort } from "../support/ports.js";
+import { hasTool } from "../support/tools.js";
 import { buildOnce, mockube } from "./mockube.js";
 
 const FREE_PORTS = "--port 0 --dns-port 0 --no-page";
@@ -17,11 +19,15 @@ afterEach(async () => {
   fs.rmSync(home, { recursive: true, force: true, maxRetries: 3 });
 });
 
-function shell(line: string): Promise<{ isSuccess: boolean; output: string }> {
+function shellOptions(): { cwd: string; env: NodeJS.ProcessEnv } {
   const PATH = `${buildOnce()}${path.delimiter}${process.env.PATH}`;
   const env = { ...process.env, PATH, HOME: home, TMPDIR: home, KUBECONFIG: undefined, NO_COLOR: "1" };
+  return { cwd: home, env: { ...env, MOCKUBE_LANGUAGE: "en" } };
+}
+
+function shell(line: string): Promise<{ isSuccess: boolean; output: string }> {
   return new Promise((resolve) =>
-    execFile("sh", ["-c", line], { cwd: home, env }, (error, stdout, stderr) =>
+    execFile("sh", ["-c", line], shellOptions(), (error, stdout, stderr) =>
       resolve({ isSuccess: !error, output: stdout + stderr }),
     ),
   );
@@ -31,6 +37,22 @@ async function paste(line: string): Promise<string> {
   const { isSuccess, output } = await shell(line);
   expect(isSuccess, `${line}\n${output}`).toBe(true);
   return output;
+}
+
+/** Pastes a command that keeps running, and stops it when it has printed `text`. */
+async function pasteUntil(line: string, text: string): Promise<void> {
+  const child = spawn("sh", ["-c", `exec ${line} 2>&1`], shellOptions());
+  let output = "";
+  for await (const chunk of child.stdout) {
+    output += chunk;
+    if (output.includes(text) && !child.killed) child.kill("SIGINT");
+  }
+  expect(output).toContain(text);
+}
+
+function save(file: string, content: object): void {
+  fs.mkdirSync(path.dirname(path.join(home, file)), { recursive: true });
+  fs.writeFileSync(path.join(home, file), JSON.stringify(content));
 }
 
 function findAdvice(output: string, words: string): string {
@@ -88,4 +110,104 @@ it("opens a kept cluster with its options, and removes the nodes that have joine
 
 it("starts a new lab whose folder needs quotes", async () => {
   await paste(`${await adviceOf("mkdir 'my labs' && mockube lab new 'my labs/first'", "lab start")} -- true`);
+});
+
+it.skipIf(!hasTool("kubectl"))(
+  "tests a new lab that has a built-in name, and restarts it only in its own state folder",
+  async () => {
+    const created = await paste("mockube lab new first-pod");
+    const checks = [{ name: "ready", get: "namespace/shop", holds: "true" }];
+    save("first-pod/lab.yaml", {
+      level: "beginner",
+      minutes: 1,
+      steps: [{ checks, solution: "kubectl create ns shop" }],
+    });
+    await paste(`${findAdvice(created, "lab test")} --no-class`);
+    const start = findAdvice(created, "lab start");
+    expect(await paste(`${start} -- touch kept`)).toContain("First step");
+    const recap = await paste(`${start} --state 'my state' -- sh -c 'touch discarded; mockube lab next --anyway'`);
+    await paste(`${findAdvice(recap, "lab start '")} -- true`);
+    expect(fs.readdirSync(path.join(home, ".mockube/labs/first-pod.own/files"))).toEqual(["kept"]);
+    expect(fs.readdirSync(path.join(home, "my state/files"))).toEqual([]);
+    await paste(`${findAdvice(recap, "lab start").replace(/\.$/, "")} -- true`);
+  },
+);
+
+it("opens an imported course", async () => {
+  save("source/tea/index.json", { details: { steps: [{ title: "Tea" }] } });
+  const open = await adviceOf("mockube lab import source 'my course'", "course");
+  await pasteUntil(`${open} --no-open --port 0`, "http://");
+});
+
+it("resumes a stopped kind cluster", async () => {
+  await paste("mockube kind-assets bin && bin/kind create cluster --name e2e && mockube down --name e2e");
+  await paste(await adviceOf("bin/kind get kubeconfig --name e2e", "up"));
+  await paste("bin/kind get kubeconfig --name e2e");
+});
+
+it("resumes a cluster with its options after another cluster has taken its port", async () => {
+  const up = `mockube up -d --port ${await freePort()} --dns-port 0 --no-page`;
+  await paste(`${up} --state a --clock manual && mockube down --state a && ${up} --state b`);
+  const advance = "mockube clock advance 1s --state a";
+  const { output } = await shell(advance);
+  expect(output).toContain("is not the cluster in");
+  await paste(`${findAdvice(output, "up")} -d && ${advance}`);
+});
+
+it("returns to the previous context, and gets a default StorageClass", async () => {
+  save("my config", { "current-context": "work", contexts: [{ name: "work", context: {} }] });
+  const summary = await paste("mockube up -d --name bare --environment none --kubeconfig 'my config'");
+  expect(await paste(findAdvice(summary, "kubeconfig --remove"))).toContain("the current context is work");
+  expect(await paste(`${findAdvice(summary, "up --environment")} -d`)).toContain("storage classes of kind");
+
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  save("claim.json", { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec });
+  const exec = await adviceOf("mockube exec --environment none --from claim.json -- true", "exec");
+  expect(await paste(`${exec} --from claim.json -- true`)).not.toContain("no default StorageClass");
+});
+
+it("adds a node, and starts a separate cluster with free ports, saying what it leaves out", async () => {
+  save("pools.json", { nodePools: [{ name: "gpu", count: 2 }] });
+  const up = `mockube up -d --state a ${FREE_PORTS}`;
+  const gateway = `--publish-gateway front:80=${await freePort()}`;
+  await paste(`${up} && mockube down --state a`);
+  const output = await paste(
+    `${up} --config pools.json --gateway-api ${gateway} --dns-extra verified=${await freePort()}`,
+  );
+  expect(output).toContain(`This command leaves out ${gateway} and the nodePools gpu (2)`);
+  await paste(findAdvice(output, "node add"));
+  expect(await paste(findAdvice(output, "up --name eks"))).toContain("verified");
+});
+
+it("runs a local program in the cluster that the user has named", async () => {
+  const containers = [{ name: "app", image: "example.com/app", args: ["-c", "printf started-%s 2; echo"] }];
+  const labels = { app: "app" };
+  const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
+  save("app.json", { apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "app" }, spec });
+  await paste("mockube up -d --name shop --pace instant --from app.json");
+  const run = await adviceOf("mockube run deployment/app --name shop --no-mounts sh", "run");
+  await pasteUntil(run.replace("COMMAND", "sh"), "started-2");
+
+  fs.symlinkSync("/bin/sh", path.join(home, "my app"));
+  const serve = await adviceOf("mockube up --program 'example.com/shop=my app'", "run");
+  expect(await paste(`${serve.split(" -- ")[1]} -c 'echo found'`)).toBe("found\n");
+  await pasteUntil(`env KUBECONFIG=.mockube/clusters/shop/kubeconfig ${serve}`, "Ctrl-C");
+});
+
+it("repeats a change to the resolver's files once it has permission", async () => {
+  const folder = path.join(home, "my root/etc/dnsmasq.d");
+  fs.mkdirSync(folder, { recursive: true });
+  // Root ignores file modes unless it gives up this capability.
+  const unprivileged = process.getuid?.() === 0 ? "setpriv --inh-caps=-dac_override --bounding-set=-dac_override" : "";
+  const retry = async (words: string): Promise<string[]> => {
+    fs.chmodSync(folder, 0o555);
+    const advice = await adviceOf(`${unprivileged} mockube dns ${words} --yes --root 'my root'`, "dns \\w+ --yes");
+    fs.chmodSync(folder, 0o755);
+    // Any other root would change this machine.
+    expect(advice).toMatch(/ --root '.*my root'$/);
+    await paste(advice);
+    return fs.readdirSync(folder);
+  };
+  expect(await retry("install --for dnsmasq --dns-port 10053")).toEqual(["mockube.conf"]);
+  expect(await retry("remove")).toEqual([]);
 });

@@ -64,7 +64,7 @@ describe("flags that have no effect", () => {
     expect(await stopped(await up("--state", state, "--node-pools", file))).toBe("\nStopping\n");
     writeFileSync(file, "nodePools: [{ name: gpu, count: 3 }]");
     expect(await stopped(await up("--state", state, "--node-pools", file))).toBe(
-      `mockube: --node-pools ${file} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more\nmockube: to start a separate cluster, run: mockube up --name eks --environment eks --node-pools ${file}\n\nStopping\n`,
+      `mockube: --node-pools ${file} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add --state ${state}\` to add more\nmockube: to start a separate cluster, run: mockube up --name eks --environment eks --node-pools ${file}\n\nStopping\n`,
     );
   });
   it("warns about --state and --fsync with --memory", async () => {

@@ -179,6 +179,10 @@ describe("mockube record", () => {
       code: 1,
       stderr: expect.stringContaining("mockube record out"),
     });
+    const inHome = { cwd: folder, env: { HOME: folder } };
+    const { stderr } = await run(["export", "advised", "--kubeconfig", "proxy"], inHome);
+    const advised = /clusters: mockube (.*)/.exec(stderr)?.[1].split(" ") ?? [];
+    expect(await run(advised, inHome)).toMatchObject({ code: 0, stdout: expect.stringContaining("advised") });
     expect(asked.filter((line) => !line.startsWith("GET "))).toEqual([]);
   });
 });

@@ -7,7 +7,7 @@ import { cluster, execute } from "./containers.js";
 const SIMULATED = { image: "example.com/shop:2", address: "10.244.1.3" };
 const TEXT = `mockube simulates this container: shop
 This is a placeholder for ${SIMULATED.image} in web-0: the image's program did not run, and its probes are assumed to pass.
-To run it, start mockube with --real-images example.com/shop (needs Linux and Podman), or see mockube run --help.
+To run it, start mockube with --name real-shop --environment local --real-images example.com/shop (needs Linux and Podman), or see mockube run --help.
 `;
 
 describe("a placeholder container's ports", () => {

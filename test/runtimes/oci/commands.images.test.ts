@@ -153,3 +153,29 @@ describe("real images for an unprivileged user", () => {
     expect(await asUser(`${command} && echo works`)).toBe("works\n");
   });
 });
+
+describe("the advice to run a real image", () => {
+  it("leads from a placeholder's log and page, and from a saved cluster's refusal, to the image", async () => {
+    save("plain.json", pod("app", { ...SMALL, command: ["unsimulated-server"] }));
+    save("real.json", pod("app", SERVING));
+    const use = (name: string): string => `KUBECONFIG=$(mockube kubeconfig --path --name ${name}) || exit; ${READY}`;
+    const output = await asUser(
+      `mockube up -d --name saved --environment kind --pace instant --from plain.json >/dev/null; ${use("saved")}
+      kubectl logs app; kubectl get --raw /api/v1/namespaces/default/pods/app:80/proxy/
+      mockube down --name saved; mockube up -d --name saved --real-images small; mockube down --name saved --delete --yes`,
+    );
+    const [inLog, onPage, inRefusal] = [/`(mockube up .*)`/, /start mockube with (.*) \(/, /new cluster: (.*)/].map(
+      (pattern) => pattern.exec(output)?.[1],
+    );
+    expect(`mockube up ${onPage}`, output).toBe(inLog);
+    for (const [name, command] of Object.entries({ "real-small": inLog, kind: inRefusal })) {
+      const result = await asUser(`${command} -d --from real.json; ${use(name)}`);
+      try {
+        await expect.poll(() => countProcesses("httpd -p 80"), { message: result }).toBeGreaterThan(0);
+      } finally {
+        await asUser(`mockube down --name ${name} --delete --yes`);
+      }
+      await expect.poll(() => countProcesses("httpd -p 80")).toBe(0);
+    }
+  });
+});
