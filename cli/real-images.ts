@@ -1,7 +1,7 @@
 /** Runs the command line again in Podman's user namespace, which a process with threads cannot enter. */
 
 import { once } from "node:events";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, unlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { toShellExitCode } from "../client/helpers/exit-code.js";
 import type { FlagValues } from "../cluster/options/flags/types.js";
@@ -22,7 +22,7 @@ export function takePassedConfig(): FlagValues | undefined {
   if (!file) return undefined;
   delete process.env[CONFIG_VARIABLE];
   const config = JSON.parse(readFileSync(file, "utf8"));
-  rmSync(file);
+  unlinkSync(file);
   return config;
 }
 

@@ -5,11 +5,12 @@
  * over to a new namespace of the same name.
  */
 
-import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { type ApiObject, NAMESPACES, PODS, type Pod, SECRETS } from "../client/api.js";
 import { isSameObject, type NamedObject } from "../client/component/journal.js";
 import type { Controller, Logger } from "../client/component/types.js";
+import { removeTreeSync } from "../client/helpers/remove-tree.js";
 import { replaceFileSync } from "../client/helpers/replace-file.js";
 import { CHANGES_ONLY, type Informers } from "../client/index.js";
 import { toRunningController } from "../client/workqueue/work-queue.js";
@@ -209,7 +210,7 @@ export class SkipHistory implements SecretCreators, Controller {
 
   private remove({ metadata: { uid = "" } }: ApiObject): void {
     this.cache.delete(uid);
-    this.changeFolder(uid, (folder) => rmSync(folder, { recursive: true, force: true }));
+    this.changeFolder(uid, (folder) => removeTreeSync(folder));
   }
 
   /** Modifies a history folder. Errors are only logged, so that a full disk cannot keep a container from starting. */

@@ -8,6 +8,7 @@ import { CodeCache } from "./code-cache.js";
 import { type Bundle, type Chunk, instantiate } from "./instantiate.js";
 
 // The build, which cannot import TypeScript, takes these functions from here.
+export { removeTreeSync } from "../client/helpers/remove-tree.js";
 export { renameWithRetries } from "../client/helpers/rename.js";
 export { packArchive } from "./archive.js";
 

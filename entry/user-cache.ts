@@ -13,12 +13,12 @@ import {
   openSync,
   readdirSync,
   renameSync,
-  rmSync,
   statSync,
   writeFileSync,
 } from "node:fs";
 import path from "node:path";
 import { cachedDataVersionTag } from "node:v8";
+import { removeFileSync } from "../client/helpers/remove-tree.js";
 import { type Archive, openArchive, packArchive, readSections, type Sections } from "./archive.js";
 import { isPrivate, resolvePrivateFolder } from "./private-folder.js";
 
@@ -113,7 +113,7 @@ function writeEntry(folder: string, name: string, update: (saved: Sections) => S
     writeFileSync(temporary, packArchive(sections), { mode: 0o600 });
     renameSync(temporary, path.join(folder, name));
   } finally {
-    rmSync(temporary, { force: true });
+    removeFileSync(temporary);
   }
 }
 
@@ -127,8 +127,7 @@ function prune(folder: string, current: string): void {
   // Not `Date.now()`, which a test may have faked.
   const cutoff = lstatSync(folder).mtimeMs - ABANDONED_AFTER_MS;
   const abandoned = files.filter(({ name, time }) => TEMPORARY_NAME.test(name) && time < cutoff);
-  for (const { name } of [...entries.slice(MAX_ENTRIES - 1), ...abandoned])
-    rmSync(path.join(folder, name), { force: true });
+  for (const { name } of [...entries.slice(MAX_ENTRIES - 1), ...abandoned]) removeFileSync(path.join(folder, name));
 }
 
 /**

@@ -2,7 +2,8 @@
 // test runners, the web UI, the type declarations, and V8's code cache for the bundle.
 // usage: node scripts/build.mjs [--outdir FOLDER] [--no-types]
 import { execFileSync } from "node:child_process";
-import { chmodSync, copyFileSync, cpSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, copyFileSync, writeFileSync } from "node:fs";
+import { cp, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -22,7 +23,7 @@ const target = path.resolve(flags.outdir ?? fromRoot("dist"));
 const commit = commitOf(root);
 // The old files stay in place until the end, for a mockube that runs during the build.
 const outdir = `${target}.new`;
-rmSync(outdir, { recursive: true, force: true });
+await rm(outdir, { recursive: true, force: true });
 
 /** Packages with native code, which cannot be bundled. */
 const NATIVE = ["better-sqlite3", "libsql", "@lydell/node-pty"];
@@ -98,7 +99,7 @@ copyFileSync(
 );
 copyFileSync(fromRoot("api/kinds/schema/descriptions.json"), `${outdir}/bundle/descriptions.json`);
 for (const folder of ["cluster/network/gateway/generated", "cluster/cert-manager/generated"])
-  cpSync(fromRoot(folder), `${outdir}/bundle/generated`, { recursive: true });
+  await cp(fromRoot(folder), `${outdir}/bundle/generated`, { recursive: true });
 
 // The entry points, which share one loader. An old Node must be able to run them as far as the version check.
 const OLDEST_NODE = "node12.22";
@@ -219,5 +220,5 @@ if (types) {
   await types;
   stamp(outdir, commit);
 }
-rmSync(target, { recursive: true, force: true, maxRetries: 5 });
+await rm(target, { recursive: true, force: true, maxRetries: 5 });
 renameWithRetries(outdir, target);

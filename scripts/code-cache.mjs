@@ -3,7 +3,7 @@
 // commands.
 // usage: node scripts/code-cache.mjs DIST
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import https from "node:https";
 import { createRequire } from "node:module";
 import os from "node:os";
@@ -14,7 +14,7 @@ import { promisify } from "node:util";
 process.env.MOCKUBE_CODE_CACHE = "off";
 const dist = path.resolve(process.argv[2]);
 const loader = path.join(dist, "bundle/load.cjs");
-const { chunkNames, load, saveCodeCache } = createRequire(import.meta.url)(loader);
+const { chunkNames, load, removeTreeSync, saveCodeCache } = createRequire(import.meta.url)(loader);
 const home = mkdtempSync(path.join(os.tmpdir(), "mockube-build-"));
 const state = path.join(home, "state");
 const kubeconfig = path.join(home, "kubeconfig");
@@ -135,5 +135,5 @@ writeFileSync(recorder, `process.on("exit", require(${JSON.stringify(loader)}).s
 for (const args of [["--help"], ["status", "--state", state], ["why", "pod/web-0", "--kubeconfig", kubeconfig]])
   await promisify(execFile)(process.execPath, ["--require", recorder, path.join(dist, "cli/main.js"), ...args]);
 
-process.on("exit", () => rmSync(home, { recursive: true, force: true }));
+process.on("exit", () => removeTreeSync(home));
 process.emit("SIGTERM");

@@ -1,7 +1,8 @@
 // Writes the type declarations of the library. `node scripts/types.mjs FOLDER` adds them to a build that was created
 // without them.
 import { execFile } from "node:child_process";
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -53,7 +54,7 @@ export async function writeTypes(outdir) {
         );
     }
   } finally {
-    rmSync(tempFolder, { recursive: true, force: true });
+    await rm(tempFolder, { recursive: true, force: true });
   }
 }
 

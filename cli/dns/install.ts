@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, unlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { UserError } from "../../client/user-error.js";
 import type { MachineFiles } from "./detect.js";
@@ -36,7 +36,7 @@ export function createResolverMachine(root: string): ResolverMachine {
       mkdirSync(path.dirname(underRoot(file)), { recursive: true });
       writeFileSync(underRoot(file), text, { mode: 0o644 });
     },
-    remove: (file) => rmSync(underRoot(file)),
+    remove: (file) => unlinkSync(underRoot(file)),
     run: ([command, ...args]) => {
       if (root !== "/") return;
       const { error, status, stderr } = spawnSync(command, args, { encoding: "utf8" });

@@ -2,8 +2,9 @@
  * Records which named clusters the stand-in for kind has created. It lists and deletes no others. The marker holds the
  * cluster's KindSettings, so that `mockube up` resumes with them.
  */
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { removeFileSync, removeTreeSync } from "../../client/helpers/remove-tree.js";
 import { replaceFileSync } from "../../client/helpers/replace-file.js";
 import { hasKindMarker, KIND_AUDIT_FOLDER, KIND_MARKER_FILE } from "../../client/named-clusters.js";
 import { UserError } from "../../client/user-error.js";
@@ -56,6 +57,6 @@ export function withKindSettings(options: ClusterOptions): LauncherOptions {
 export function removeStaleKindMarker(state: string): void {
   const file = path.join(state, KIND_MARKER_FILE);
   if (!existsSync(file) || hasCluster(state)) return;
-  rmSync(path.join(state, KIND_AUDIT_FOLDER), { recursive: true, force: true });
-  rmSync(file, { force: true });
+  removeTreeSync(path.join(state, KIND_AUDIT_FOLDER));
+  removeFileSync(file);
 }

@@ -5,10 +5,11 @@
 
 import { type SpawnOptions, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { closeSync, existsSync, openSync, readFileSync, renameSync, rmSync, writeSync } from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync, renameSync, writeSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { createDeferred } from "../../client/helpers/deferred.js";
+import { removeFileSync } from "../../client/helpers/remove-tree.js";
 import { UserError } from "../../client/user-error.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { LOG_FILE } from "../../cluster/state/cleanup.js";
@@ -129,7 +130,7 @@ export async function startDetached(
   if (typeof result === "number" || result.wasRunning) {
     printStderr(...errors.filter((line) => !logText.includes(sanitizeLine(line).trim())));
     closeSync(logFd);
-    rmSync(startLog, { force: true });
+    removeFileSync(startLog);
     await removeEmptyFolders(createdFolders);
     return result;
   }

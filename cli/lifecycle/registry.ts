@@ -4,7 +4,16 @@
  * without a home folder.
  */
 import { createHash } from "node:crypto";
-import { lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmdirSync,
+  statSync,
+  unlinkSync,
+  writeFileSync,
+} from "node:fs";
 import path from "node:path";
 import { homeFolder, isProcessRunning } from "../../client/local-machine.js";
 import { clusterNameOf, mockubeHome, namedClustersFolder } from "../../client/named-clusters.js";
@@ -59,7 +68,7 @@ export function registerCluster({ state, kubeconfig, pid }: ClusterLocation): vo
 function readOrRemoveEntry(file: string): ClusterLocation | undefined {
   const location: ClusterLocation = JSON.parse(readFileSync(file, "utf8"));
   if (hasCluster(location.state) || isProcessRunning(location.pid)) return location;
-  rmSync(file);
+  unlinkSync(file);
   return undefined;
 }
 
@@ -70,7 +79,7 @@ export const pruneRegistry = (): ClusterLocation[] =>
 /** Removes a cluster's registry entry, and then the registry's folders if they are empty. */
 export function unregisterCluster(location: ClusterLocation): void {
   ignoringErrors(() => {
-    rmSync(entryFile(location));
+    unlinkSync(entryFile(location));
     for (const folder of [registryFolder(), namedClustersFolder(), mockubeHome()]) {
       // Skip a symlink that the user has created, because on Windows `rmdir` would remove it.
       if (lstatSync(folder).isDirectory()) rmdirSync(folder);

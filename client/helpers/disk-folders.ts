@@ -9,10 +9,11 @@
  *
  * Nothing is cached, so forks, restores and restarts need only the files.
  */
-import { existsSync, mkdirSync, opendirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, opendirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { PersistentVolume } from "../api.js";
 import { type DiskIdentity, hasUserPath, identifyDisk, sha256Hex } from "./disk-identity.js";
+import { removeFileSync } from "./remove-tree.js";
 import { describeMissingFolder, isVolumeMissing, MISSING_VOLUME_ADVICE, usedVolumesFolder } from "./used-volumes.js";
 
 /**
@@ -79,7 +80,7 @@ function writeRecordIfMissing(file: string, text: string): void {
     writeFileSync(file, text);
   } catch (error) {
     // Part of a name would count as the record of another folder.
-    rmSync(file, { force: true });
+    removeFileSync(file);
     throw error;
   }
 }
@@ -117,7 +118,7 @@ export function createDiskFolders(root: string): DiskFolders {
     assertPresent,
     release(folder) {
       assertPresent(folder);
-      rmSync(join(usedRoot, folder), { force: true });
+      removeFileSync(join(usedRoot, folder));
       used.forget(folder);
     },
   };
@@ -200,8 +201,8 @@ function createDiskRecords(root: string): DiskRecords {
     forget(folder) {
       const hash = readRecord(folderRecordPath(folder));
       if (hash === undefined) return;
-      if (readRecord(keyRecordPath(hash)) === folder) rmSync(keyRecordPath(hash), { force: true });
-      rmSync(folderRecordPath(folder), { force: true });
+      if (readRecord(keyRecordPath(hash)) === folder) removeFileSync(keyRecordPath(hash));
+      removeFileSync(folderRecordPath(folder));
     },
   };
 }

@@ -1,6 +1,7 @@
-import { fsync, rmSync, writeFileSync } from "node:fs";
+import { fsync, writeFileSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { promisify } from "node:util";
+import { removeFileSync } from "./remove-tree.js";
 import { renameWithRetries } from "./rename.js";
 
 interface ReplaceFileOptions {
@@ -18,12 +19,12 @@ export function replaceFileSync(
   { mode = 0o666, flush = false, temporary = `${file}.new` }: ReplaceFileOptions = {},
 ): void {
   // A crash may have left the temporary file, and `mode` applies only to a new one.
-  rmSync(temporary, { force: true });
+  removeFileSync(temporary);
   try {
     writeFileSync(temporary, text, { mode, flush });
     renameWithRetries(temporary, file);
   } catch (error) {
-    rmSync(temporary, { force: true });
+    removeFileSync(temporary);
     throw error;
   }
 }
@@ -47,7 +48,7 @@ export async function replaceFile(
     }
     renameWithRetries(temporary, file);
   } catch (error) {
-    rmSync(temporary, { force: true });
+    removeFileSync(temporary);
     throw error;
   }
 }

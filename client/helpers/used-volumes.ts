@@ -5,8 +5,9 @@
  *
  * `root` is always the `volumes` folder.
  */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { removeFileSync } from "./remove-tree.js";
 import { replaceFileSync } from "./replace-file.js";
 
 export const USED_VOLUMES = ".used-volumes";
@@ -44,7 +45,7 @@ export function recordVolumeUse(root: string, name: string): void {
 
 export function forgetVolumeUse(root: string, name: string): void {
   try {
-    rmSync(join(usedVolumesFolder(root), name), { force: true });
+    removeFileSync(join(usedVolumesFolder(root), name));
   } catch {
     // The volume only stays protected.
   }

@@ -3,6 +3,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { decodeText } from "../../api/kinds/text.js";
+import { removeFileSync } from "../helpers/remove-tree.js";
 import { renameWithRetries } from "../helpers/rename.js";
 import { KubeconfigError } from "./error.js";
 
@@ -47,7 +48,7 @@ export async function modifyKubeconfig(
       // A cluster must be reachable on a full disk, also if its port has changed.
       if (overwriteIfUnchanged(target, oldBytes, Buffer.from(newText))) return;
     } finally {
-      fs.rmSync(temporary, { force: true });
+      removeFileSync(temporary);
     }
   }
 }
@@ -163,7 +164,7 @@ async function withFileLocks<T>(files: readonly string[], deadline: number, acti
         throw new KubeconfigError(`${files[0]} is being changed by another program; if there is none, delete ${lock}`);
     } finally {
       // Use `force`, because another program that waited for the lock may have removed the folder.
-      for (const lock of acquiredLocks) fs.rmSync(lock, { force: true });
+      for (const lock of acquiredLocks) removeFileSync(lock);
     }
     await sleep(LOCK_PAUSE_MS);
   }

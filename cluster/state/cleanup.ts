@@ -1,5 +1,6 @@
-import { readdirSync, rmdirSync, rmSync } from "node:fs";
+import { readdirSync, rmdirSync } from "node:fs";
 import path from "node:path";
+import { removeTreeSync } from "../../client/helpers/remove-tree.js";
 import { KIND_AUDIT_FOLDER, KIND_MARKER_FILE } from "../../client/named-clusters.js";
 import { isWorkFolder } from "../../runtimes/oci/names.js";
 import { lockStore } from "../../storage/index.js";
@@ -74,7 +75,7 @@ export function prepareStateCleanup(folder: string): () => void {
     }
     try {
       for (const name of STATE_ENTRIES.filter((entry) => !entriesBeforeStart?.includes(entry)))
-        rmSync(path.join(folder, name), { recursive: true, force: true });
+        removeTreeSync(path.join(folder, name));
       removeStoreFiles(folder, STORE_FILES);
     } finally {
       release();
@@ -96,8 +97,7 @@ export function prepareStateCleanup(folder: string): () => void {
  */
 export function removeStoreFiles(folder: string, names: readonly string[]): void {
   // `store.db` is a prefix of the other names, so it comes last in descending order.
-  for (const name of names.filter(isStoreFile).sort().reverse())
-    rmSync(path.join(folder, name), { recursive: true, force: true });
+  for (const name of names.filter(isStoreFile).sort().reverse()) removeTreeSync(path.join(folder, name));
 }
 
 /** Lists a folder, or returns undefined if it does not exist. */

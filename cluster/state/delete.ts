@@ -1,9 +1,9 @@
 /** Deletes a stopped cluster from its state folder. Only what the cluster is known to have created is removed. */
 
-import { lstatSync, readdirSync, rmSync } from "node:fs";
+import { lstatSync, readdirSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import path from "node:path";
-import { removeTree } from "../../client/helpers/remove-tree.js";
+import { removeFileSync, removeTree } from "../../client/helpers/remove-tree.js";
 import { hasOnlyOurEntries } from "../../client/kubeconfig/edit.js";
 import { readRegularFile } from "../../client/kubeconfig/file.js";
 import { cleanKubeconfig } from "../../client/kubeconfig/index.js";
@@ -97,7 +97,7 @@ async function removeFromKubeconfigs(
     const { contexts } = await cleanKubeconfig(file, folder);
     if (contexts.length > 0 && file !== stateKubeconfig) cleaned.push({ file, contexts });
   }
-  if (hasOnlyOurEntries(readRegularFile(stateKubeconfig))) rmSync(stateKubeconfig, { force: true });
+  if (hasOnlyOurEntries(readRegularFile(stateKubeconfig))) removeFileSync(stateKubeconfig);
   return cleaned;
 }
 

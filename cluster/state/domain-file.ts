@@ -1,6 +1,7 @@
 /** Records the cluster domain of a state folder. A folder without the file has the default domain. */
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { removeFileSync } from "../../client/helpers/remove-tree.js";
 import { UserError } from "../../client/user-error.js";
 import { DEFAULT_CLUSTER_DOMAIN, isClusterDomain } from "../../dns/domain.js";
 
@@ -24,6 +25,6 @@ export function readClusterDomain(folder: string, requested: string | undefined)
  */
 export function writeClusterDomain(folder: string, domain: string): void {
   const file = path.join(folder, DOMAIN_FILE);
-  if (domain === DEFAULT_CLUSTER_DOMAIN) rmSync(file, { force: true });
+  if (domain === DEFAULT_CLUSTER_DOMAIN) removeFileSync(file);
   else writeFileSync(file, `${domain}\n`, { flush: true });
 }

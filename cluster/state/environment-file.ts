@@ -2,8 +2,9 @@
  * Records that a state folder has the environment `local`. The other environments are not recorded, because each start
  * may choose among them. A cluster can neither become local nor cease to be, because its objects have this machine's address.
  */
-import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { removeFileSync } from "../../client/helpers/remove-tree.js";
 import { hasCluster } from "./up-options.js";
 
 export const LOCAL_ENVIRONMENT_FILE = "local-environment";
@@ -25,5 +26,5 @@ export function resolveEnvironment<Name extends string>(
 export function recordEnvironment(folder: string, environment: string): void {
   const file = path.join(folder, LOCAL_ENVIRONMENT_FILE);
   if (environment === "local") writeFileSync(file, "", { flush: true });
-  else rmSync(file, { force: true });
+  else removeFileSync(file);
 }

@@ -2,8 +2,9 @@
  * Marks a state folder whose first start, from an etcd snapshot, has not finished. After a kill, the same start then
  * neither refuses the half-created cluster, nor takes an empty store for a restored one.
  */
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { removeFileSync } from "../../client/helpers/remove-tree.js";
 
 export const PENDING_SNAPSHOT_FILE = "pending-snapshot";
 
@@ -17,6 +18,6 @@ export const isSnapshotPending = (folder: string, snapshot: string): boolean =>
 
 /** Records the snapshot that the cluster is being created from, or removes the record. */
 export function setPendingSnapshot(folder: string, snapshot: string | undefined): void {
-  if (snapshot === undefined) rmSync(markerPath(folder), { force: true });
+  if (snapshot === undefined) removeFileSync(markerPath(folder));
   else writeFileSync(markerPath(folder), path.resolve(snapshot));
 }

@@ -3,7 +3,7 @@
  * stays behind when the process is killed. To find out whether the folder is in use, mockube checks the lock on the
  * store. The recorded process is signalled only if its `identity` is verified.
  */
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, unlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { isProcessRunning } from "../../client/local-machine.js";
 
@@ -28,7 +28,7 @@ export function writeProcessFile(folder: string, url?: string, identity?: string
 
 export function removeProcessFile(folder: string): void {
   try {
-    rmSync(path.join(folder, PROCESS_FILE));
+    unlinkSync(path.join(folder, PROCESS_FILE));
   } catch {
     // Ignore the error. A stale file does no harm, and throwing would keep the shutdown from closing the store.
   }

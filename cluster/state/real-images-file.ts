@@ -2,7 +2,7 @@
  * Records which images a cluster runs for real. Its volumes then have real owners and real servers' data, so it cannot
  * do without them again. A folder without the file has simulated owners.
  */
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readFileSync, unlinkSync } from "node:fs";
 import path from "node:path";
 import { replaceFileSync } from "../../client/helpers/replace-file.js";
 import { UserError } from "../../client/user-error.js";
@@ -48,6 +48,6 @@ export function assertRealImagesFit(
 export function recordRealImages(folder: string, names: readonly string[] = []): void {
   if (readNames(folder).join() === names.join()) return;
   const file = path.join(folder, REAL_IMAGES_FILE);
-  if (names.length === 0) rmSync(file);
+  if (names.length === 0) unlinkSync(file);
   else replaceFileSync(file, `${names.join("\n")}\n`, { flush: true });
 }

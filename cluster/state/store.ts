@@ -1,8 +1,8 @@
 /** Opens a cluster's store, which also makes this process the owner of the state folder. */
-import { rmSync } from "node:fs";
 import path from "node:path";
 import { event } from "../../api/kinds/core/event/index.js";
 import { storagePrefix } from "../../api/kinds/kind.js";
+import { removeFileSync } from "../../client/helpers/remove-tree.js";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import {
   hasStorageCode,
@@ -38,7 +38,7 @@ export function openClusterStore(
   shutdown.add(() => store.close());
   if (folder) {
     // A process file is left only by an owner that was killed, possibly while it held the lock on its own kubeconfig.
-    if (readProcessFile(folder)) rmSync(path.join(folder, "kubeconfig.lock"), { force: true });
+    if (readProcessFile(folder)) removeFileSync(path.join(folder, "kubeconfig.lock"));
     writeProcessFile(folder);
     const timer = setInterval(() => store.findLoss(), CHECK_INTERVAL_MS).unref();
     shutdown.add(() => {

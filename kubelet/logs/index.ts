@@ -3,9 +3,10 @@
  * ("segments"). The output of a program's startup is backdated: it is stamped with the container's start time.
  */
 
-import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readSync, rmSync, statSync } from "node:fs";
+import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readSync, statSync } from "node:fs";
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
+import { removeTreeSync } from "../../client/helpers/remove-tree.js";
 import type { Sink } from "../../simulation/container.js";
 import { isPodFolder } from "../programs/folders.js";
 import type { ContainerAttempt, LogWriter } from "../programs/types.js";
@@ -185,7 +186,7 @@ const parseStreamName = (stream: string | undefined): OutputName | undefined => 
  */
 function remove(folder: string): void {
   try {
-    rmSync(folder, { recursive: true, force: true });
+    removeTreeSync(folder);
   } catch {
     // A failure to remove a log must not block the pod.
   }

@@ -8,13 +8,13 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
-  rmSync,
   statSync,
   writeFileSync,
   writevSync,
 } from "node:fs";
 import path from "node:path";
 import { assertDiskRoom } from "../../client/helpers/disk-headroom.js";
+import { removeFileSync } from "../../client/helpers/remove-tree.js";
 
 /** The default of the kubelet's containerLogMaxSize. */
 const MAX_SEGMENT_BYTES = 10 * 1024 * 1024;
@@ -91,6 +91,6 @@ export class LogSegments {
     const lastOverLimit = this.newest - KEPT_FOR_READERS;
     const lastToDelete = Math.max(lastOverLimit, lastUnneeded);
     for (const segment of listSegments(this.folder))
-      if (segment <= lastToDelete) rmSync(segmentPath(this.folder, segment), { force: true });
+      if (segment <= lastToDelete) removeFileSync(segmentPath(this.folder, segment));
   }
 }

@@ -3,8 +3,9 @@
  * as long as the log does: across restarts, and in forks and snapshots.
  */
 
-import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { removeFileSync } from "../../client/helpers/remove-tree.js";
 import { replaceFileSync } from "../../client/helpers/replace-file.js";
 import { INCOMPLETE_DATA_PREFIX } from "../../simulation/container.js";
 
@@ -106,7 +107,7 @@ export function createSkippedCommands(folder: string, isFolderLost?: () => boole
       }
     },
     clear: (uid, container) => {
-      if (!isFolderLost?.()) rmSync(fileOf(uid, container), { force: true });
+      if (!isFolderLost?.()) removeFileSync(fileOf(uid, container));
     },
   };
 }

@@ -1,6 +1,7 @@
 /** The folders in which containers save the changes of exec and attach (simulation/files/saved). */
-import { existsSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { removeTreeSync } from "../../client/helpers/remove-tree.js";
 import type { Folders } from "./folders.js";
 import type { ContainerAttempt } from "./types.js";
 
@@ -19,7 +20,7 @@ export class ChangeFolders {
   /** Removes the changes of a container's earlier runs. */
   clear(uid: string, container: string): void {
     try {
-      rmSync(this.parentOf(uid, container), { recursive: true, force: true });
+      removeTreeSync(this.parentOf(uid, container));
     } catch {
       // The new run has a folder of its own.
     }

@@ -1,9 +1,10 @@
 /** Deleting a Node object does not touch its machine, so a node that registers again finds its persistent volumes. */
-import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { PersistentVolume } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import { hasUserPath } from "../../client/helpers/disk-identity.js";
+import { removeFileSync } from "../../client/helpers/remove-tree.js";
 import type { Folders } from "./folders.js";
 
 /** Removes the disk unless a PersistentVolume is on it, because nodes that come and go would fill the state folder. */
@@ -19,7 +20,7 @@ export function releaseNodeDisk(folders: Folders, node: string, volumes: Informe
   const marker = join(dirname(disk), `.${node}.kept`);
   try {
     if (isKept) writeFileSync(marker, "");
-    else rmSync(marker, { force: true });
+    else removeFileSync(marker);
   } catch {
     // On a full disk, the folder stays as if it were the user's.
   }

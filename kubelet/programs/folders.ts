@@ -2,12 +2,12 @@
  * The folders of pods and nodes, below the state folder. Containers create them (simulation/files); this file removes
  * them.
  */
-import { existsSync, lstatSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { PersistentVolume } from "../../client/api.js";
 import { createDiskFolders, type DiskLocation, hasFiles } from "../../client/helpers/disk-folders.js";
 import { hasUserPath, identifyDisk } from "../../client/helpers/disk-identity.js";
-import { removeTree, removeTreeSync } from "../../client/helpers/remove-tree.js";
+import { removeFileSync, removeTree, removeTreeSync } from "../../client/helpers/remove-tree.js";
 import { moveToTrash } from "../../client/helpers/trash.js";
 import { normalizePath } from "./launch-config/folders.js";
 import { type FileKind, fileKindAt, type HostPathOf, isWithinFolder } from "./links.js";
@@ -161,7 +161,7 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
       moveToTrash(folder, trash);
       removeInBackground(trash);
       // Also remove the record of file ownership (simulation/files/disks.ts).
-      rmSync(join(stateFolder, `${owner}s`, `.${name}.owners`), { force: true });
+      removeFileSync(join(stateFolder, `${owner}s`, `.${name}.owners`));
     },
   };
 }

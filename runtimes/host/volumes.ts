@@ -10,7 +10,6 @@ import {
   readlinkSync,
   realpathSync,
   renameSync,
-  rmSync,
   statSync,
   symlinkSync,
   unlinkSync,
@@ -18,6 +17,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
+import { removeFileSync, removeTreeSync } from "../../client/helpers/remove-tree.js";
 import { UserError } from "../../client/user-error.js";
 import type { Mount, VolumeFile } from "../../simulation/container.js";
 import { fsGroupMode } from "../../simulation/files/group.js";
@@ -131,7 +131,7 @@ export function writeVolume(
     }
     if (realOwners) applyOwners(newDataFolder, files, realOwners.group);
   } catch (error) {
-    rmSync(newDataFolder, { recursive: true });
+    removeTreeSync(newDataFolder);
     throw error;
   }
 
@@ -140,12 +140,12 @@ export function writeVolume(
   const oldNames = oldDataFolder ? readdirSync(oldDataFolder) : [];
   // Remove stale links first, because new names may differ from them only in case.
   for (const name of oldNames) {
-    if (!names.includes(name)) rmSync(path.join(folder, name), { force: true });
+    if (!names.includes(name)) removeFileSync(path.join(folder, name));
   }
   for (const name of names) {
     if (!entryExists(path.join(folder, name))) symlinkSync(path.join(DATA_LINK, name), path.join(folder, name));
   }
-  if (oldDataFolder) rmSync(oldDataFolder, { recursive: true });
+  if (oldDataFolder) removeTreeSync(oldDataFolder);
 }
 
 /** Throws if symlinks cannot be created in a folder. Windows requires a privilege, and some file systems lack them. */

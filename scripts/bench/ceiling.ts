@@ -1,7 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import Fastify from "fastify";
+import { removeTreeSync } from "../../client/helpers/remove-tree.js";
 import { generateCertificates } from "../../server/auth/ca.js";
 import { defaultSqliteDriver } from "../../storage/sqlite/driver.js";
 
@@ -46,5 +47,5 @@ process.stdout.write(`${JSON.stringify({ url: `https://127.0.0.1:${port}`, ca: c
 process.once("SIGTERM", async () => {
   await app.close();
   db.close();
-  rmSync(folder, { recursive: true, force: true });
+  removeTreeSync(folder);
 });

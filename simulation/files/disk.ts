@@ -4,14 +4,14 @@
  * between check and use. Only a hard link that a user creates on the host goes undetected. Real programs that share a
  * disk must neither create nor move symlinks; see labs/class/sandbox/seccomp.ts.
  */
-import { lutimesSync, renameSync, rmdirSync, rmSync, type Stats, unlinkSync } from "node:fs";
+import { lutimesSync, renameSync, rmdirSync, type Stats, unlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { SystemError } from "../errors.js";
 import { type Anchor, Anchors } from "./anchors.js";
 import { DiskFile, DiskFolder, type DiskPath } from "./disk-nodes.js";
 import { DiskSpace, measureSize, type SizeLimit, startMeasurement, UNTRACKED_SPACE } from "./disk-space.js";
 import type { Stat } from "./files.js";
-import { scratchPathIn } from "./host.js";
+import { removeHostFile, scratchPathIn } from "./host.js";
 import { callHost, lstatIfExists } from "./host-calls.js";
 import type { HostEntry, HostFileNames } from "./host-names.js";
 import { journalFile } from "./journal-file.js";
@@ -198,7 +198,7 @@ export class DiskRoot {
   /** Removes a folder that is empty for pods. */
   removeFolder(hostPath: string): void {
     const { metadataFile } = this.names.host;
-    if (metadataFile) rmSync(join(hostPath, metadataFile), { force: true });
+    if (metadataFile) removeHostFile(join(hostPath, metadataFile));
     rmdirSync(hostPath);
   }
 

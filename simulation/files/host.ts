@@ -1,6 +1,7 @@
 /** How the host's file system differs from that of a Linux node. */
 import { randomUUID } from "node:crypto";
-import { existsSync, lstatSync, mkdirSync, readdirSync, rmSync, type Stats } from "node:fs";
+// biome-ignore lint/style/noRestrictedImports: the probe does not run on Windows
+import { existsSync, lstatSync, mkdirSync, readdirSync, rmSync, type Stats, unlinkSync } from "node:fs";
 import { join } from "node:path";
 
 export interface HostNameRules {
@@ -29,6 +30,11 @@ export interface HostFileSystem {
  * (kubelet/programs/folders.ts).
  */
 export const scratchPathIn = (folder: string): string => join(folder, `.${randomUUID()}.gone`);
+
+/** Removes a file of the host, if it exists. */
+export function removeHostFile(path: string): void {
+  if (lstatSync(path, { throwIfNoEntry: false })) unlinkSync(path);
+}
 
 /**
  * Detects a file system's naming rules by creating test folders. The operating system alone does not determine them.

@@ -1,5 +1,6 @@
 /** The host file of an ownership journal. A write that fails leaves the file as it was. */
-import { appendFileSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, renameSync, truncateSync, writeFileSync } from "node:fs";
+import { removeHostFile } from "./host.js";
 import { callHost, lstatIfExists } from "./host-calls.js";
 import type { LineJournal } from "./owners.js";
 
@@ -20,7 +21,7 @@ export function journalFile(path: string, assertRoom: () => void, flush?: (path:
         callHost(() => appendFileSync(path, separator + text, { mode: 0o600 }));
         action?.();
       } catch (error) {
-        callHost(() => (size === undefined ? rmSync(path, { force: true }) : truncateSync(path, size)));
+        callHost(() => (size === undefined ? removeHostFile(path) : truncateSync(path, size)));
         throw error;
       }
       separator = "";
@@ -33,7 +34,7 @@ export function journalFile(path: string, assertRoom: () => void, flush?: (path:
           flush?.(temporary);
           renameSync(temporary, path);
         } catch (error) {
-          rmSync(temporary, { force: true });
+          removeHostFile(temporary);
           throw error;
         }
       });

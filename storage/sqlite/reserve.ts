@@ -1,4 +1,4 @@
-import { closeSync, openSync, rmSync, statfsSync, statSync, writeFile } from "node:fs";
+import { closeSync, existsSync, openSync, statfsSync, statSync, unlinkSync, writeFile } from "node:fs";
 import path from "node:path";
 import { promisify } from "node:util";
 import type { DiskReserve } from "../reserve.js";
@@ -31,7 +31,7 @@ export function isDiskFullError(error: unknown): boolean {
 /** Deletes the reserve file. Returns whether it existed. */
 export function removeReserve(database: string): boolean {
   if (!statSync(reservePath(database), { throwIfNoEntry: false })) return false;
-  rmSync(reservePath(database), { force: true });
+  unlinkSync(reservePath(database));
   return true;
 }
 
@@ -58,7 +58,7 @@ export class FileReserve implements DiskReserve {
       const descriptor = openSync(this.#file, "w", 0o600);
       await write(descriptor, Buffer.alloc(RESERVE_BYTES)).finally(() => closeSync(descriptor));
     } catch {
-      rmSync(this.#file, { force: true });
+      if (existsSync(this.#file)) unlinkSync(this.#file);
     }
   }
 

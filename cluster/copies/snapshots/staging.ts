@@ -16,7 +16,7 @@
  */
 
 import { randomUUID } from "node:crypto";
-import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, unlinkSync } from "node:fs";
 import path from "node:path";
 import type { ActivityTracker } from "../../../client/component/types.js";
 import type { CopyTree } from "../../../client/helpers/copy-tree.js";
@@ -184,7 +184,7 @@ export function rollBackFiles(folder: string, store: Store): void {
       // Remove the list before moving the old files back. Otherwise a retry would delete old files that have the same
       // names as added ones.
       flushMoves({ folder, store }, id);
-      rmSync(addedListFile);
+      unlinkSync(addedListFile);
       flushMoves({ folder, store }, id);
     }
     for (const entry of listEntries(old)) move(entry, old, liveLocation(folder));

@@ -1,10 +1,10 @@
 /** The directories that back disks. A provisioned disk's directory is named after its volume. */
-import { mkdirSync, rmSync, utimesSync } from "node:fs";
+import { mkdirSync, utimesSync } from "node:fs";
 import { join, sep } from "node:path";
 import { isManual } from "../../../client/clock/clock.js";
 import type { ControllerContext } from "../../../client/component/types.js";
 import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../client/helpers/disk-folders.js";
-import { removeTree, removeTreeSync } from "../../../client/helpers/remove-tree.js";
+import { removeFileSync, removeTree, removeTreeSync } from "../../../client/helpers/remove-tree.js";
 import { moveToTrash } from "../../../client/helpers/trash.js";
 import type { PersistentVolume } from "../api.js";
 import { createSnapshotFolders, type SnapshotFolders, type VolumeCopier } from "./snapshot-folders.js";
@@ -57,7 +57,7 @@ export function createDirectories(
     const removal = removeTree(trash);
     await (activity?.awaitHost(removal) ?? removal);
     // Also remove the record of file ownership (simulation/files/disks.ts).
-    rmSync(join(root, `.${name}.owners`), { force: true });
+    removeFileSync(join(root, `.${name}.owners`));
   };
   const disks = createDiskFolders(root);
   /**

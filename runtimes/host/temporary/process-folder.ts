@@ -1,7 +1,7 @@
 /** The process-wide temporary folder. It outlives individual clusters, and is removed when the process exits. */
-import { rmSync } from "node:fs";
 import { runInThisContext } from "node:vm";
 import { realProcess } from "../../../client/helpers/real-process.js";
+import { FILE_CALLS, removeEntryByEntry, removeTreeSync } from "../../../client/helpers/remove-tree.js";
 
 /**
  * The folder's path is stored on `process` under this symbol. Test runners load this module several times, and all
@@ -14,15 +14,15 @@ const processGlobals = realProcess as { [FOLDER_KEY]?: string };
  * Registers an exit handler that removes the folder. Compiled in the main context, because a closure from this module
  * would retain everything that Jest loaded for the test file.
  */
-const removeOnExit: (remove: typeof rmSync, folder: string) => void = runInThisContext(
-  '(remove, folder) => void process.once("exit", () => remove(folder, { recursive: true, force: true }))',
+const removeOnExit: (calls: typeof FILE_CALLS, folder: string) => void = runInThisContext(
+  `(calls, folder) => void process.once("exit", () => (${removeEntryByEntry})(calls, folder))`,
 );
 
 export const getProcessTempFolder = (): string | undefined => processGlobals[FOLDER_KEY];
 
 export function setProcessTempFolder(folder: string): void {
   processGlobals[FOLDER_KEY] = folder;
-  removeOnExit(rmSync, folder);
+  removeOnExit(FILE_CALLS, folder);
 }
 
 /**
@@ -30,5 +30,5 @@ export function setProcessTempFolder(folder: string): void {
  * folder.
  */
 export function removeProcessTempFolder(): void {
-  if (processGlobals[FOLDER_KEY] !== undefined) rmSync(processGlobals[FOLDER_KEY], { recursive: true, force: true });
+  if (processGlobals[FOLDER_KEY] !== undefined) removeTreeSync(processGlobals[FOLDER_KEY]);
 }

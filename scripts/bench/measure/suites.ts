@@ -3,11 +3,13 @@
  * taken from the folder in MOCKUBE_TEST_RUNNERS, or else installed with npm.
  */
 import { execFile } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cp } from "node:fs/promises";
 import { createRequire } from "node:module";
 import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
+import { removeTreeSync } from "../../../client/helpers/remove-tree.js";
 import manifest from "../../../package.json" with { type: "json" };
 import { median } from "../load.js";
 import { statefulSet } from "../objects.js";
@@ -64,10 +66,10 @@ async function findJest(scratch: string): Promise<string> {
 }
 
 /** Creates a project that has installed the build of `cli`, which then has no code cache until its first run. */
-function createProject(folder: string, cli: string, fileCount: number, jest: string) {
+async function createProject(folder: string, cli: string, fileCount: number, jest: string) {
   const inProject = (file: string): string => path.join(folder, file);
   const dist = inProject("node_modules/mockube/dist");
-  cpSync(path.join(cli, "../.."), dist, { recursive: true, filter: (file) => !file.endsWith(".cache") });
+  await cp(path.join(cli, "../.."), dist, { recursive: true, filter: (file) => !file.endsWith(".cache") });
   writeFileSync(inProject("node_modules/mockube/package.json"), JSON.stringify(manifest));
   const vitest = path.dirname(createRequire(import.meta.url).resolve("vitest/package.json"));
   symlinkSync(vitest, inProject("node_modules/vitest"));
@@ -104,18 +106,20 @@ function createProject(folder: string, cli: string, fileCount: number, jest: str
 
 async function measureSetups(
   { builds, fileCount, setups }: { builds: readonly string[]; fileCount: number; setups: readonly SuiteSetup[] },
-  measure: (setup: SuiteSetup, projects: ReturnType<typeof createProject>[]) => Promise<Figure>,
+  measure: (setup: SuiteSetup, projects: Awaited<ReturnType<typeof createProject>>[]) => Promise<Figure>,
 ): Promise<Figure[]> {
   if (builds.length === 0) return [];
   const scratch = mkdtempSync(path.join(os.tmpdir(), "mockube-suites-"));
   try {
     const jest = await findJest(scratch);
-    const projects = builds.map((cli, i) => createProject(path.join(scratch, String(i)), cli, fileCount, jest));
+    const projects = await Promise.all(
+      builds.map((cli, i) => createProject(path.join(scratch, String(i)), cli, fileCount, jest)),
+    );
     const figures: Figure[] = [];
     for (const setup of setups) figures.push(await measure(setup, projects));
     return figures;
   } finally {
-    rmSync(scratch, { recursive: true, force: true });
+    removeTreeSync(scratch);
   }
 }
 

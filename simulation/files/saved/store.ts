@@ -2,11 +2,12 @@
  * The host folder that holds a container's saved changes. A journal has a JSON line for each change of a path, of which
  * the last one counts. Contents are in files with random names, so no path of a container reaches the host.
  */
-import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync, writeSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { ignoreSystemError, SystemError } from "../../errors.js";
 import type { Disks } from "../disks.js";
 import type { Stat } from "../files.js";
+import { removeHostFile } from "../host.js";
 import { callHost } from "../host-calls.js";
 import { journalFile } from "../journal-file.js";
 import type { LineJournal } from "../owners.js";
@@ -170,7 +171,7 @@ export class ChangeStore {
     if (paths.size > 0) return;
     this.contents.delete(name);
     this.usedBytes -= size;
-    ignoreSystemError(() => callHost(() => rmSync(join(this.folder, name), { force: true })));
+    ignoreSystemError(() => callHost(() => removeHostFile(join(this.folder, name))));
   }
 
   private prepareWrite(bytes: number): void {

@@ -1,0 +1,43 @@
+import fs from "node:fs";
+import { rm } from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
+import os from "node:os";
+import path from "node:path";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { removeFileSync, removeTreeSync } from "../../../client/helpers/remove-tree.js";
+
+describe("removal on Windows, where rmSync does nothing", () => {
+  let home: string;
+  const at = (name: string): string => path.join(home, name);
+
+  beforeEach(() => {
+    home = fs.mkdtempSync(path.join(os.tmpdir(), "김 민수-"));
+    fs.mkdirSync(at("tree/deep"), { recursive: true });
+    fs.writeFileSync(at("tree/deep/é"), "");
+    vi.spyOn(process, "platform", "get").mockReturnValue("win32");
+    vi.spyOn(fs, "rmSync").mockReturnValue();
+    syncBuiltinESMExports();
+  });
+  afterEach(async () => {
+    vi.restoreAllMocks();
+    syncBuiltinESMExports();
+    await rm(home, { recursive: true });
+  });
+
+  it("removes a tree without following its links", () => {
+    fs.mkdirSync(at("kept/inside"), { recursive: true });
+    fs.symlinkSync(at("kept"), at("tree/link"), "junction");
+    removeTreeSync(at("tree"));
+    expect(fs.readdirSync(home, { recursive: true })).toEqual(["kept", path.join("kept", "inside")]);
+  });
+
+  it.each([removeFileSync, removeTreeSync])("removes a file with $name, and accepts a missing file", (remove) => {
+    remove(at("tree/deep/é"));
+    remove(at("tree/deep/é"));
+    expect(fs.readdirSync(at("tree/deep"))).toEqual([]);
+  });
+
+  it("refuses to remove a folder as a file", () => {
+    expect(() => removeFileSync(at("tree"))).toThrow(/EISDIR|EPERM/);
+  });
+});
