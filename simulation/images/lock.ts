@@ -20,3 +20,7 @@ export function tryLockFile(process: Process, path: string): boolean {
   process.reportAttempt({ kind: "lock", target: path, error: isLocked ? undefined : "locked", by: holderOf(file) });
   return isLocked;
 }
+
+/** Returns the descriptors for a child that may outlive the server, and so must not hold the server's lock. */
+export const descriptorsWithoutLock = ({ descriptors }: Process): Process["descriptors"] =>
+  new Map([...descriptors].filter(([fd]) => fd !== LOCK_FD));

@@ -5,6 +5,7 @@ import { UNSIMULATED_CODE } from "../../kernel/unsimulated.js";
 import type { Process, ProcessStart } from "../../program.js";
 import { CommandError } from "../../shell/options.js";
 import { Supervisor } from "../../supervision/supervisor.js";
+import { descriptorsWithoutLock } from "../lock.js";
 import { listFiles } from "../write.js";
 import { SqlInitialization } from "./initialization.js";
 import type { SqlServer } from "./server.js";
@@ -89,7 +90,7 @@ async function runScript(process: Process, start: ProcessStart, onGap: () => voi
     process.machine.signal(-child.pid, "KILL");
   };
   const supervisor = knowledge && new Supervisor({ knowledge, streams: process.descriptors, onGap, onAbandon });
-  const child = process.run({ ...start, supervisor, leads: true });
+  const child = process.run({ ...start, supervisor, leads: true, descriptors: descriptorsWithoutLock(process) });
   const code = await waitForChild(process, child);
   supervisor?.finish(code);
   return isAbandoned ? undefined : code;

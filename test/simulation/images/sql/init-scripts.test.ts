@@ -17,6 +17,13 @@ describe("init scripts", () => {
     (await containers.connect(address, port)).destroy();
   });
 
+  it.each(["mysql:8.4", "postgres:16"])("of %s may leave a loop running", async (image) => {
+    const before = `echo 'while sleep 60; do :; done &' > ${SCRIPTS}/a.sh`;
+    const { sql, log } = await databases().server(image, { before });
+    expect(log()).not.toMatch(/lock/);
+    expect(await sql("SELECT 1")).toBe("1");
+  });
+
   // Each script must leave only the row 1 in the table t.
   it.each([
     [
