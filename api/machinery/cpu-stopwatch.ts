@@ -13,3 +13,15 @@ export function startCpuStopwatch(): () => number {
     return Math.min(wallMs, (user + system) / 1000);
   };
 }
+
+/** Returns a test for whether this thread has used more than `limitMs` since. It suits frequent calls. */
+export function startCpuLimit(): (limitMs: number) => boolean {
+  const [start, elapsedMs] = [performance.now(), startCpuStopwatch()];
+  /** The wall time in which the thread did not run. Measuring it takes a system call. */
+  let waitedMs = 0;
+  return (limitMs) => {
+    const wallMs = performance.now() - start;
+    if (wallMs - waitedMs > limitMs) waitedMs = wallMs - elapsedMs();
+    return wallMs - waitedMs > limitMs;
+  };
+}

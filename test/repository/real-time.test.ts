@@ -4,7 +4,7 @@ import { projectFiles, read } from "./files.js";
 const RULES = {
   "real timers and clocks": {
     pattern:
-      /(?<![.\w])set(Timeout|Interval)\b(?!\(run: )|Date\.now|(?<![.\w])Date\(\)|\bperformance\.|process\.(hrtime|uptime|cpuUsage)|AbortSignal\.timeout|"node:timers|\b(systemClock|steadyClock|startCpuStopwatch|waitAtMost)\b/,
+      /(?<![.\w])set(Timeout|Interval)\b(?!\(run: )|Date\.now|(?<![.\w])Date\(\)|\bperformance\.|process\.(hrtime|uptime|cpuUsage)|AbortSignal\.timeout|"node:timers|\b(systemClock|steadyClock|startCpuStopwatch|startCpuLimit|waitAtMost)\b/,
     exceptions: {
       "waits for real processes": [
         "kubelet/real-processes.ts",

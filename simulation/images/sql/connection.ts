@@ -5,11 +5,12 @@
 
 import { createHash } from "node:crypto";
 import type { Database, PreparedStatement } from "@sqlite.org/sqlite-wasm";
-import { startCpuStopwatch } from "../../../api/machinery/cpu-stopwatch.js";
+import { startCpuLimit } from "../../../api/machinery/cpu-stopwatch.js";
 import { countWork } from "../../../api/machinery/work.js";
 import { type AutoIncrementTarget, IdAllocator } from "./auto-increment.js";
 import { COLLATIONS } from "./collations.js";
 import { fail, SqlError } from "./errors.js";
+import { NativeValues } from "./native-values.js";
 import { type SqlRowObserver, watchRows } from "./preupdate.js";
 import { parseType, runtimeFunctions } from "./runtime.js";
 import type { SqliteFile } from "./sqlite.js";
@@ -56,6 +57,9 @@ export class SqlConnection {
   readonly lastWrittenByColumn = new Map<string, { readonly value: SqlScalar; readonly row: number }>();
   private idAllocator: IdAllocator | undefined;
   private readonly database: Database;
+  private readonly values: NativeValues;
+  /** The pointers to our SQL functions, which must be freed. */
+  private readonly functionPointers: number[] = [];
   private event: SqlEvent | undefined;
   /** The number of random values that the current statement has generated. */
   private randomCount = 0;
@@ -71,6 +75,7 @@ export class SqlConnection {
     const { capi } = file.sqlite;
     const database = file.connect();
     this.database = database;
+    this.values = new NativeValues(file.sqlite);
     database.exec(`PRAGMA max_page_count = ${MAX_DATABASE_BYTES / PAGE_BYTES}`);
     capi.sqlite3_limit(database, capi.SQLITE_LIMIT_LENGTH, MAX_RESULT_SIZE);
     // Restrict SQLite itself, because a replica runs SQL from its source without passing it through the translator.
@@ -97,14 +102,10 @@ export class SqlConnection {
   }
 
   private defineCollations(): void {
-    const { capi, wasm } = this.file.sqlite;
-    let heap = wasm.heap8u();
+    const { capi } = this.file.sqlite;
     for (const [name, compare] of Object.entries(COLLATIONS)) {
-      const xCompare = (_: number, aLength: number, a: number, bLength: number, b: number): number => {
-        // When the WebAssembly memory grows, the old typed array is detached and has length 0.
-        if (heap.length === 0) heap = wasm.heap8u();
-        return compare(heap, a, a + aLength, b, b + bLength);
-      };
+      const xCompare = (_: number, aLength: number, a: number, bLength: number, b: number): number =>
+        compare(this.values.heap, a, a + aLength, b, b + bLength);
       capi.sqlite3_create_collation_v2(this.database, name, capi.SQLITE_UTF8, 0, xCompare, 0);
     }
   }
@@ -145,29 +146,27 @@ export class SqlConnection {
     { deterministic }: { deterministic: boolean },
     functions: Record<string, (...args: never[]) => unknown>,
   ): void {
+    const { capi, wasm } = this.file.sqlite;
+    // The declared type has only the encoding.
+    const flags = (capi.SQLITE_UTF8 | (deterministic ? capi.SQLITE_DETERMINISTIC : 0)) as typeof capi.SQLITE_UTF8;
     for (const [name, run] of Object.entries(functions)) {
-      const xFunc = (callContext: number, ...args: unknown[]) => {
+      const onCall = (call: number, count: number, array: number): void => {
         try {
+          const args: SqlScalar[] = [];
+          for (let i = 0; i < count; i++) args.push(this.values.read(array, i));
           // SQLite checks the deadline only in loops, so check it here for long expressions
-          const mayBeSlow = name === "is_like" || String(args[0]).length > 1000;
+          const mayBeSlow = name === "is_like" || (typeof args[0] === "string" && args[0].length > 1000);
           if (mayBeSlow && this.isPastDeadline()) throw this.toSqlError("SQLITE_INTERRUPT");
-          const result = args.includes(null) ? null : run(...(args as never[]));
-          return this.passResult(callContext, result);
+          this.values.setResult(call, args.includes(null) ? null : (run(...(args as never[])) as SqlScalar));
         } catch (error) {
           this.functionError = error;
-          throw error;
+          capi.sqlite3_result_error_js(call, error as Error);
         }
       };
-      this.database.createFunction({ name, xFunc, arity: run.length, deterministic });
+      const pointer = wasm.installFunction(onCall, "v(pip)");
+      this.functionPointers.push(pointer);
+      this.database.checkRc(capi.sqlite3_create_function(this.database, name, run.length, flags, 0, pointer, 0, 0));
     }
-  }
-
-  /** Hands the result of a SQL function to SQLite. The caller must return the returned value. */
-  private passResult(callContext: number, result: unknown): SqlScalar {
-    const { capi } = this.file.sqlite;
-    // Set these results directly: SQLite's JavaScript API would turn large integers into floats, and -0 into 0.
-    if (typeof result === "bigint") return capi.sqlite3_result_int64(callContext, result) as never;
-    return (Object.is(result, -0) ? capi.sqlite3_result_double(callContext, -0) : result) as SqlScalar;
   }
 
   get isInTransaction(): boolean {
@@ -220,10 +219,10 @@ export class SqlConnection {
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(event.checksForeignKeys), 0);
 
     const limitMs = timeFactor * (CPU_LIMIT_MS + Math.min(event.statements.join().length, MAX_STATEMENT_LENGTH) / 1000);
-    const elapsedMs = startCpuStopwatch();
+    const hasUsed = startCpuLimit();
     const watch = observer && watchRows(this.file.sqlite, this.database, observer);
     // Time spent on recording rows for the binary log extends the deadline, up to a limit of its own.
-    this.isPastDeadline = () => elapsedMs() > limitMs + Math.min(watch?.overheadMs ?? 0, LOGGING_FACTOR * limitMs);
+    this.isPastDeadline = () => hasUsed(limitMs + Math.min(watch?.overheadMs ?? 0, LOGGING_FACTOR * limitMs));
 
     try {
       const results = event.statements.map((sql) => this.query(sql));
@@ -249,8 +248,8 @@ export class SqlConnection {
     const prepared = new Map<string, PreparedStatement>();
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(checksForeignKeys), 0);
     this.query("PRAGMA defer_foreign_keys = ON");
-    const elapsedMs = startCpuStopwatch();
-    this.isPastDeadline = () => elapsedMs() > timeFactor * CPU_LIMIT_MS;
+    const hasUsed = startCpuLimit();
+    this.isPastDeadline = () => hasUsed(timeFactor * CPU_LIMIT_MS);
     try {
       work((sql, values) => {
         const statement = prepared.get(sql) ?? this.database.prepare(sql);
@@ -286,5 +285,6 @@ export class SqlConnection {
 
   close(): void {
     this.database.close();
+    for (const pointer of this.functionPointers.splice(0)) this.file.sqlite.wasm.uninstallFunction(pointer);
   }
 }

@@ -8,12 +8,12 @@ export interface SqlDecimal {
 }
 
 const MAX_DIGITS = 1000;
+const NUMBER_PARTS = /^([^.e]*)(?:\.([^e]*))?(?:e(.*))?/i;
 const powerOfTen = (exponent: number): bigint => 10n ** BigInt(exponent);
 const magnitude = (value: bigint): bigint => (value < 0n ? -value : value);
 
 export function parseDecimal(value: string | number | bigint): SqlDecimal {
-  const [mantissa, exponent = 0] = String(value).split(/e/i);
-  const [whole, fraction = ""] = mantissa.split(".");
+  const [, whole, fraction = "", exponent = 0] = NUMBER_PARTS.exec(String(value)) as RegExpExecArray;
   const scale = fraction.length - Number(exponent);
   if (whole.length + Math.abs(scale) > MAX_DIGITS) fail("limit", `decimal numbers to ${MAX_DIGITS} digits`);
   return rescale({ digits: BigInt(whole + fraction), scale }, Math.max(scale, 0));

@@ -1,5 +1,5 @@
 /** The events of the binary log, each of which describes the effect of one statement. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import type { SqlEvent } from "./connection.js";
 import type { SqlRowChange, SqlRowObserver } from "./preupdate.js";
 import type { SqlTable, SqlTableName } from "./tables.js";
@@ -46,8 +46,14 @@ export type BinlogEvent = RowsEvent | BulkEvent | DefinitionEvent | SqlEvent;
  * Serializes a value as JSON. Bigints become strings, which SQLite converts back when it stores them in an integer
  * column.
  */
-export const toLogText = (value: unknown): string =>
-  JSON.stringify(value, (_, item) => (typeof item === "bigint" ? String(item) : item));
+export function toLogText(value: unknown): string {
+  try {
+    return JSON.stringify(value);
+  } catch {
+    // Bigints are rare, and a replacer makes serialization several times slower.
+    return JSON.stringify(value, (_, item) => (typeof item === "bigint" ? String(item) : item));
+  }
+}
 
 /** Lists a table's column types, without the display widths of integers. */
 export const columnTypesOf = ({ columns }: SqlTable): string =>
@@ -75,8 +81,8 @@ export class RowRecorder implements SqlRowObserver {
   }
 
   onChange(change: SqlRowChange): void {
-    const hash = change.after ? createHash("sha1").update(toLogText(change.after)).digest().readUInt32BE() : 1;
-    this.checksum = (this.checksum + hash) >>> 0;
+    const rowHash = change.after ? Number.parseInt(hash("sha1", toLogText(change.after)).slice(0, 8), 16) : 1;
+    this.checksum = (this.checksum + rowHash) >>> 0;
     if (this.bytesLeft <= 0) return;
     this.bytesLeft -= Buffer.byteLength(toLogText(change));
     this.rows.push(change);

@@ -1,5 +1,6 @@
 /** Reports the rows that a statement changes, through SQLite's pre-update hook. */
 import type { Database, Sqlite3Static } from "@sqlite.org/sqlite-wasm";
+import { NativeValues } from "./native-values.js";
 import type { SqlTable } from "./tables.js";
 import type { SqlScalar } from "./types.js";
 
@@ -28,18 +29,24 @@ type HookArguments = [context: number, db: number, operation: number, schema: nu
 const NULL_POINTER = 0;
 
 /** Watches a table for direct changes, which excludes those of foreign key actions. */
-export function watchRows({ capi, wasm }: Sqlite3Static, database: Database, observer: SqlRowObserver): SqlRowWatch {
+export function watchRows(sqlite: Sqlite3Static, database: Database, observer: SqlRowObserver): SqlRowWatch {
+  const { capi, wasm } = sqlite;
   const { table } = observer;
-  const readRow = (read: typeof capi.sqlite3_preupdate_old_js) =>
-    table.columns.map((_, column) => read(database, column) as SqlScalar);
+  const values = new NativeValues(sqlite);
+  const output = wasm.allocPtr(1) as number;
+  const readRow = (read: (db: unknown, column: number, output: number) => number): SqlScalar[] =>
+    table.columns.map((_, column) => {
+      database.checkRc(read(database.pointer, column, output));
+      return values.read(output, 0);
+    });
   const onUpdate = (...[_context, db, operation, _schema, tableName, rowid]: HookArguments): void => {
     const start = performance.now();
     const isIndirectChange = wasm.exports.sqlite3_preupdate_depth(db) > 0;
-    if (isIndirectChange || wasm.cstrToJs(tableName) !== `${table.database}.${table.name}`) return;
+    if (isIndirectChange || values.readText(tableName) !== `${table.database}.${table.name}`) return;
 
-    const after = operation === capi.SQLITE_DELETE ? undefined : readRow(capi.sqlite3_preupdate_new_js);
+    const after = operation === capi.SQLITE_DELETE ? undefined : readRow(wasm.exports.sqlite3_preupdate_new);
     if (operation === capi.SQLITE_INSERT || !observer.needsOldValues) observer.onChange({ after });
-    else observer.onChange({ before: readRow(capi.sqlite3_preupdate_old_js), after, rowid: Number(rowid) });
+    else observer.onChange({ before: readRow(wasm.exports.sqlite3_preupdate_old), after, rowid: Number(rowid) });
     watch.overheadMs += performance.now() - start;
   };
 
@@ -51,6 +58,7 @@ export function watchRows({ capi, wasm }: Sqlite3Static, database: Database, obs
     stop() {
       wasm.exports.sqlite3_preupdate_hook(database.pointer, NULL_POINTER, NULL_POINTER);
       wasm.uninstallFunction(hook);
+      wasm.dealloc(output);
     },
   };
   return watch;
