@@ -1,5 +1,6 @@
 import { type FolderEntry, file, folder, link } from "../files/layer.js";
 import { ALPINE_APPLETS } from "./applets.js";
+import { BUSYBOX_DATES } from "./busybox-dates.js";
 import type { ImageCatalogue } from "./image.js";
 import { createPackageLayer, packageManager } from "./packages.js";
 import { type Accounts, createBaseLayer, createProgramLayer, mergeLayers, osReleaseFile } from "./system.js";
@@ -108,5 +109,9 @@ export function alpineSystem(
 }
 
 export const ALPINE: ImageCatalogue = {
-  "library/alpine": (tag) => ({ command: ["/bin/sh"], omittedEnv: [], layer: alpineSystem(tag) }),
+  "library/alpine": (tag) => ({
+    command: ["/bin/sh"],
+    omittedEnv: [],
+    layer: mergeLayers(alpineSystem(tag), BUSYBOX_DATES),
+  }),
 };

@@ -1,6 +1,7 @@
 import { executable, folder } from "../files/layer.js";
 import { nslookup128 } from "../shell/system/nslookup.js";
 import { BUSYBOX_APPLETS } from "./applets.js";
+import { BUSYBOX_DATES } from "./busybox-dates.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { createBaseLayer, mergeLayers } from "./system.js";
 
@@ -40,6 +41,7 @@ const busybox = (): Image => ({
       etc: {},
     }),
     BUSYBOX_APPLETS,
+    BUSYBOX_DATES,
   ),
   isComplete: true,
 });

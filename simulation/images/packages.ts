@@ -25,6 +25,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   bsdextrautils: names("column hd hexdump"),
   bsdmainutils: names("column hd hexdump"),
   "busybox-extras": names("httpd telnet"),
+  coreutils: names("date touch"),
   curl: ["curl"],
   dnsutils: names("dig host nslookup"),
   file: ["file"],
@@ -53,7 +54,7 @@ export const BUILD_TOOLS = ["curl", "file", "procps", "wget"];
 /** Commands whose packaged implementation differs from busybox's. */
 const PACKAGED_VARIANTS: Readonly<Record<string, Program>> = { nc: openBsdNetcat, nslookup: bindNslookup };
 /** Packages whose installation succeeds without doing anything, because simulated containers need nothing from them. */
-const NOT_NEEDED = /^(?:ca-certificates|tzdata|locales|coreutils|findutils|grep|sed|tar|gzip|apt-transport-https)$/;
+const NOT_NEEDED = /^(?:ca-certificates|tzdata|locales|findutils|grep|sed|tar|gzip|apt-transport-https)$/;
 
 /**
  * Builds a layer with every package's commands in the hidden folder, and those of the `preinstalled` packages also in

@@ -92,6 +92,14 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
   return parseTextualDate(trimmed, zoneOffsetMs) ?? applyRelative(now, trimmed);
 }
 
+/** BusyBox knows no relative dates, `T` or zone names. Its only format with a word is `Jan 2 03:04:05 2026`. */
+const BUSYBOX_DATE = /^(?:@-?\d+|[-+.: \d]+Z?|[a-z]+ +\d+ \d+:\d+:\d+ \d+)$/i;
+
+export type DateParser = typeof parseDate;
+
+export const parseBusyboxDate: DateParser = (text, now, zone) =>
+  BUSYBOX_DATE.test(text) ? parseDate(text, now, zone) : undefined;
+
 function fromIsoMatch(iso: RegExpExecArray, defaultOffsetMs: number): number | undefined {
   const [, year, month, day, hour = "0", minute = "0", second = "0", explicitZone, relativeDate = ""] = iso;
   const ms = Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute), Number(second));

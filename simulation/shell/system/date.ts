@@ -1,8 +1,9 @@
 import { SystemError } from "../../errors.js";
+import type { Process, Program } from "../../program.js";
 import { printingProgram } from "../complain.js";
 import { parseTimeZone, strftime, UTC } from "../dates.js";
 import { CommandError, type CommandOptions, readOptions, UsageError } from "../options.js";
-import { parseDate } from "../parse-date.js";
+import { type DateParser, parseDate } from "../parse-date.js";
 
 const ISO_FORMATS: Readonly<Record<string, string>> = {
   date: "%Y-%m-%d",
@@ -31,7 +32,7 @@ function formatFromOptions(options: CommandOptions): string | undefined {
   return options.has("R") ? "%a, %d %b %Y %H:%M:%S %z" : undefined;
 }
 
-export const date = printingProgram((process) => {
+function formatRequestedDate(process: Process, parse: DateParser): string {
   const options = readOptions(
     process.args,
     "u,utc,universal R,rfc-2822,rfc-email d,date: r,reference: s,set: I,iso-8601:: --rfc-3339:",
@@ -44,7 +45,7 @@ export const date = printingProgram((process) => {
 
   const newDate = options.value("s") ?? (format.startsWith("+") ? undefined : format);
   if (newDate !== undefined) {
-    const isValid = SET_OPERAND.test(newDate) || parseDate(newDate, process.now(), zone) !== undefined;
+    const isValid = SET_OPERAND.test(newDate) || parse(newDate, process.now(), zone) !== undefined;
     throw new CommandError(isValid ? "can't set date: Operation not permitted" : `invalid date '${newDate}'`);
   }
   if (others.length > 0) throw new UsageError(`extra operand '${others[0]}'`);
@@ -53,8 +54,12 @@ export const date = printingProgram((process) => {
 
   let ms: number | undefined = process.now();
   if (reference !== undefined) ms = files.stat(reference).modified;
-  else if (text !== undefined) ms = parseDate(text, ms, zone);
+  else if (text !== undefined) ms = parse(text, ms, zone);
   if (ms === undefined) throw new UsageError(`invalid date '${text}'`);
   const outputFormat = formatFromOptions(options) ?? format.slice("+".length);
   return `${strftime(outputFormat, ms, zone)}\n`;
-});
+}
+
+export const createDate = (parse: DateParser): Program =>
+  printingProgram((process) => formatRequestedDate(process, parse));
+export const date = createDate(parseDate);

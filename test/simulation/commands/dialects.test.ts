@@ -42,10 +42,8 @@ const GNU: Cases = {
   "ls -l --time-style=long-iso n.txt": "-rw-r--r-- 1 root root 14 2026-01-02 03:04 n.txt\n",
   "ls --group-directories-first d": "sub\nh.txt\n",
   "grep -oP '\\d+|(?:fo)u' t.txt": "2\nfou\n",
-  "grep -P 'a(?=b)' t.txt": [
-    "grep: support for the -P option is not compiled into this --disable-perl-regexp binary\n",
-    2,
-  ],
+  "grep -P 'a(?=b)' t.txt": ["grep: the Perl syntax (?= is not simulated by mockube\n", 2],
+  "grep -P 'o\\x6ee' t.txt": ["grep: the Perl syntax \\x is not simulated by mockube\n", 2],
   "ls -X": "d\ndl\ne\nnn\nn.txt\nt.txt\n",
   "ls --nonsense": [`ls: option --nonsense is not simulated by mockube, or does not exist\n${hint("ls")}`, 2],
   "cp nothing x": [`cp: cannot stat 'nothing': ${NONE}`, 1],

@@ -1,4 +1,4 @@
-import { warnOfIgnored } from "../../../kernel/unsimulated.js";
+import { notSimulatedMessage, warnOfIgnored } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
 import { isGnu } from "../../users.js";
@@ -36,15 +36,14 @@ async function compileGlobs(process: Process, globs: readonly string[]): Promise
   return (name) => withRegexLimit(() => patterns.some((pattern) => pattern.test(toBinaryString(name))));
 }
 
-/**
- * Translates a Perl regex to POSIX extended syntax. If POSIX cannot express the pattern, throws the UsageError that a
- * grep built without `-P` reports.
- */
+/** `(?…)` groups other than `(?:…)`, escapes such as `\K` and `\t`, backreferences, and lazy or possessive quantifiers. */
+const PERL_ONLY = /\(\?[^:]|\\(?![dws])[a-z\d]|[*+?}][?+]/i;
+
+/** Translates a Perl regex to POSIX extended syntax. Throws UsageError if POSIX cannot express the pattern. */
 function translatePcre(source: string): string {
-  // Reject `(?…)` groups other than `(?:…)`, escapes such as `\K` and `\b`, backreferences, and lazy or possessive
-  // quantifiers.
-  if (/\(\?(?!:)|\\[KbBGQAZz1-9]|[*+?}][?+]/.test(source))
-    throw new UsageError("support for the -P option is not compiled into this --disable-perl-regexp binary");
+  // An escaped punctuation mark is an ordinary character in both syntaxes.
+  const [unsupported] = PERL_ONLY.exec(source.replace(/\\\W/g, "_")) ?? [];
+  if (unsupported) throw new UsageError(notSimulatedMessage(`the Perl syntax ${unsupported}`));
   const classes: Readonly<Record<string, string>> = { d: "0-9", w: "[:alnum:]_", s: "[:space:]" };
   // Expand `\d`, `\w` and `\s` inside bracket expressions first, because there they need no brackets of their own.
   return source
