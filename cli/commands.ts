@@ -94,7 +94,7 @@ export function refuseForeignCommand(name: string): void {
 
 const EXAMPLES = `
 Examples:
-  $ mockube up
+  $ mockube up --environment local
   $ export KUBECONFIG=$(mockube kubeconfig --path)
   $ kubectl get nodes
   $ mockube exec -- kubectl get storageclass

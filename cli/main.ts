@@ -4,6 +4,7 @@ import { endFailedContainer } from "../cluster/options/flags/image-modules.js";
 import { reportToBoundary } from "../server/error-boundary.js";
 import { exitOnBrokenPipe } from "./broken-pipe.js";
 import { createProgram, flattenCommands, refuseForeignCommand } from "./commands.js";
+import { FIRST_SCREEN } from "./first-screen.js";
 import { print, printStderr, warn } from "./print.js";
 import { printCrash, printError, printUsageError } from "./print-error.js";
 
@@ -60,6 +61,11 @@ async function main(): Promise<void> {
   }
 
   exitOnBrokenPipe();
+  if (name === undefined) {
+    // A script whose command came from an unset variable must still fail.
+    process.exitCode = 1;
+    return print(...FIRST_SCREEN);
+  }
   // Only the libraries for other languages run this command.
   if (name === "redirect") return (await import("../testing/redirect/command.js")).runRedirect(print);
   // Handle completion before Commander, which would reject the incomplete command line.

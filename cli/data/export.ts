@@ -25,7 +25,7 @@ export function exportCommand(): Command {
       `
 Examples:
   $ mockube export cluster/
-  $ mockube up --from cluster/
+  $ mockube up --name copy --from cluster/
 `,
     )
     .action(exportCluster);

@@ -15,12 +15,11 @@ export function upCommand(): Command {
       "after",
       `
 Examples:
-  $ mockube up
   $ mockube up --environment local
-  $ mockube up --detach
+  $ mockube up --environment local --detach
   $ mockube up --detach --if-not-running --name e2e --config mockube.yaml
   $ mockube up --memory --port 0 --dns-port 0 --kubeconfig ./kubeconfig
-  $ mockube up --environment kind --nodes 1 --pace real
+  $ mockube up --name slow --environment kind --nodes 1 --pace real
 `,
     )
     .action(async () => (await import("./index.js")).runUp(command));

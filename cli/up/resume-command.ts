@@ -2,6 +2,7 @@
 import { findCurrentContext } from "../../client/kubeconfig/contexts.js";
 import { readUpOptions } from "../../cluster/state/up-options.js";
 import { advisedCommand } from "../advised-command.js";
+import { isFolderInUse } from "../lifecycle/ownership.js";
 import { FREE_PORTS } from "./plan.js";
 import { describeOmitted, formatPastableFlags, withoutSharedResources } from "./separate-cluster.js";
 
@@ -13,10 +14,10 @@ export function describeResumeCommand(state: string, { needsFreePorts = false } 
   return `\`${advisedCommand("up", { state }, formatPastableFlags(kept))}\`${describeOmitted(flags, kept)}`;
 }
 
-/** Completes the error about a refused connection. Returns "" unless `mockube up` has saved that cluster. */
+/** Completes the error about a refused connection. Returns "" unless `mockube up` has saved that cluster, and it is stopped. */
 export function adviseResuming(kubeconfigs: readonly string[]): string {
   const state = findCurrentContext(kubeconfigs)?.folder;
-  return state && readUpOptions(state)
+  return state && readUpOptions(state) && !isFolderInUse(state)
     ? `. If you have stopped it, start it again with ${describeResumeCommand(state)}`
     : "";
 }

@@ -4,7 +4,7 @@ import type { Database } from "./driver.js";
 import type { WalStatus } from "./inspect-wal.js";
 import { readSeal } from "./seal.js";
 
-const COPY_ADVICE = "copy the whole folder while mockube is stopped, or use `mockube export`";
+const COPY_ADVICE = "copy the whole folder while mockube is stopped, or use `mockube export FOLDER`";
 
 /**
  * Detects a database file that was copied or replaced, and returns notices for the user. Throws StorageError (corrupt)

@@ -90,7 +90,9 @@ it("reaches, resumes and recreates a named cluster", async () => {
 });
 
 it("replaces the commands of kind and minikube", async () => {
-  await paste(`${await adviceOf("mockube start", "up")} ${FREE_PORTS}`);
+  const start = await adviceOf("mockube start", "up");
+  expect(await adviceOf("mockube create", "up")).toBe(start);
+  await paste(`${start} ${FREE_PORTS}`);
   expect(await paste(await adviceOf("mockube get clusters", "list"))).toContain("running");
   expect(await paste(await adviceOf("mockube get kubeconfig", "kubeconfig"))).toContain("current-context");
   await paste(await adviceOf("mockube stop", "down"));
@@ -133,10 +135,12 @@ it.skipIf(!hasTool("kubectl"))(
   },
 );
 
-it("opens an imported course", async () => {
+it.skipIf(!hasTool("kubectl") || process.platform !== "linux")("opens an imported course", async () => {
   save("source/tea/index.json", { details: { steps: [{ title: "Tea" }] } });
-  const open = await adviceOf("mockube lab import source 'my course'", "course");
-  await pasteUntil(`${open} --no-open --port 0`, "http://");
+  const course = await paste("mockube lab import source 'my course'");
+  await pasteUntil(`${findAdvice(course, "course")} --no-open --port 0`, "http://");
+  await paste(findAdvice(course, "lab test"));
+  await pasteUntil(await adviceOf("mockube lab import source/tea 'my lab/tea'", "lab start"), "http://");
 });
 
 it("resumes a stopped kind cluster", async () => {
@@ -210,4 +214,85 @@ it("repeats a change to the resolver's files once it has permission", async () =
   };
   expect(await retry("install --for dnsmasq --dns-port 10053")).toEqual(["mockube.conf"]);
   expect(await retry("remove")).toEqual([]);
+});
+
+const WEB = [
+  {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: "web", labels: { app: "web" } },
+    spec: { containers: [{ name: "web", image: "nginx" }] },
+  },
+  {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name: "web" },
+    spec: { type: "NodePort", selector: { app: "web" }, ports: [{ port: 80 }] },
+  },
+];
+const saveWeb = (): void => save("web.json", { apiVersion: "v1", kind: "List", items: WEB });
+
+it("follows the first screen, and the replacements for minikube's network commands", async () => {
+  saveWeb();
+  const { output, isSuccess } = await shell("mockube");
+  expect(isSuccess).toBe(false);
+  const commands = output.match(/(?<=^ {2})mockube(?: \S+)+/gm) ?? [];
+  const [up, ui, url, why, down, course, help] = commands.map((line) => line.replace("NAME", "web"));
+  expect(commands).toHaveLength(7);
+  await paste(`${up} -d --port 0 --dns-port 0 --page-port 0 --publish-ingress 0 --from web.json`);
+  expect(await adviceOf("mockube dashboard", "ui")).toBe(ui);
+  const page = await paste(`${ui} --no-open`);
+  expect((await fetch(page)).status).toBe(200);
+  for (const name of ["service", "ip", "tunnel"])
+    expect((await adviceOf(`mockube ${name}`, "url")).split(",")[0].replace("NAME", "web")).toBe(url);
+  expect(await paste(url)).toContain("http://127.0.0.1:");
+  expect(await paste(why)).toContain("web");
+  const [, selection] = (await shell("mockube kubectl")).output.trim().split("after: ");
+  expect(await paste(`${selection}; cat "$KUBECONFIG"`)).toContain("current-context");
+  await paste(down);
+  expect(await paste(help)).toContain(`$ ${up}\n`);
+  if (hasTool("kubectl")) await pasteUntil(`${course} --no-open --port 0`, "http://");
+});
+
+it("advances the clock, starts a node and stops an in-memory cluster", async () => {
+  saveWeb();
+  const up = `mockube up -d --memory --nodes 1 --clock manual ${FREE_PORTS} --from web.json`;
+  const down = await adviceOf(up, "down");
+  await paste(`${up} --kubeconfig FILE`);
+  const why = "mockube why pod/web --kubeconfig FILE";
+  const advance = "mockube clock advance 1m --kubeconfig FILE";
+  await paste(await adviceOf(why, "clock"));
+  await paste(`${advance} && mockube node stop node-0 --kubeconfig FILE && ${advance}`);
+  await paste((await adviceOf(why, "node start")).split(")")[0]);
+  await paste(`${advance} && mockube check --kubeconfig FILE`);
+  await paste(down);
+});
+
+it("repairs the scripts of an installation that has moved", async () => {
+  await paste("mockube kind-assets 'my bin' && sed -i.old 's#^main=.*#main=/gone#' 'my bin/kind'");
+  const kind = "PATH=/nowhere 'my bin/kind' version";
+  await paste(await adviceOf(kind, "kind-assets"));
+  expect(await paste(kind)).toContain("kind");
+});
+
+it.skipIf(!hasTool("kubectl"))("follows the list of labs, a step's commands and an exam's result", async () => {
+  const start = await adviceOf("mockube lab list", "lab start");
+  const verbs = (await adviceOf(`${start} -- true`, "lab check \\|")).replace("mockube lab ", "").split(" | ");
+  const script = verbs.map((verb) => `mockube lab ${verb}`).join("; ");
+  expect(await paste(`${start} -- sh -c '${script}'`)).toMatch(/kubectl .*The step was reset/s);
+
+  await paste("mockube lab new exam");
+  const checks = [{ name: "ready", get: "namespace/shop", holds: "true" }];
+  const steps = [{ points: 1, lesson: "first-pod", checks, solution: "kubectl create ns shop" }];
+  save("exam/lab.yaml", { level: "beginner", minutes: 9, exam: { pass: 50 }, steps });
+  const finish = await adviceOf("mockube lab start ./exam -- mockube lab hint", "lab finish");
+  const { output } = await shell(`mockube lab start ./exam -- ${finish}`);
+  expect(findAdvice(output, "lab start")).toBe(start);
+  expect(await paste(`${findAdvice(output, "lab start '")} -- true`)).not.toContain("The exam is over");
+});
+
+it.skipIf(!hasTool("kubectl"))("runs the examples of usage errors", async () => {
+  expect(await paste(await adviceOf("mockube exec --wide", "exec --"))).toContain("No resources found");
+  save("typo.json", { xyzzy: true });
+  expect(await paste(await adviceOf("mockube up --config typo.json", "up --help"))).toContain("--nodes");
 });

@@ -9,22 +9,31 @@ const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
     "cli/commands.ts",
     "cli/default-class-notice.ts",
     "cli/dns/setup.ts",
+    "cli/exec.ts",
+    "cli/first-screen.ts",
     "cli/kind/clusters.ts",
     "cli/kubeconfig.ts",
     "cli/lab/actions.ts",
+    "cli/lab/text.ts",
     "cli/nodes/index.ts",
     "cli/run.ts",
     "cli/target.ts",
     "cli/up/ignored-flags.ts",
+    "cli/up/index.ts",
     "cli/up/resume-command.ts",
     "cli/up/separate-cluster.ts",
     "cli/up/summary.ts",
+    "client/component/usage.ts",
+    "cluster/options/config-file/decode.ts",
     "cluster/options/flags/value-types.ts",
     "controllers/volume/default-class.ts",
+    "kubelet/pod-workers/why.ts",
     "labs/engine/phrases.ts",
     "labs/engine/restart-command.ts",
     "labs/import/phrases.ts",
+    "testing/process/launcher-scripts.ts",
   ],
+  "test/cli/lab/teacher.system.test.ts": ["cli/class/setup-warnings.ts"],
   "test/cli/record.test.ts": ["cli/data/export.ts"],
   "test/diagnosis/advice/follow.system.test.ts": [
     "diagnosis/causes/new-nodes.ts",
@@ -34,33 +43,22 @@ const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
   "test/runtimes/oci/commands.images.test.ts": ["cluster/state/real-images-file.ts", "simulation/images/simulated.ts"],
 };
 
-/** Advice that no test takes from its message, including the remaining advice of the files above. */
-const NOT_FOLLOWED: Readonly<Record<string, string>> = {
-  "cli/class/setup-warnings.ts": "lab test",
-  "cli/commands.ts": "the replacements for create, kubectl, service, ip, tunnel and dashboard",
-  "cli/exec.ts": "an example of --",
-  "cli/lab/actions.ts": "lab start, below the list of labs",
-  "cli/lab/text.ts": "a step's commands, and lab start after an exam",
+/**
+ * These messages have no complete command of their own. They name a flag or a help text, leave an argument to the user,
+ * or repeat a command that the tests above run.
+ */
+const POINTERS: Readonly<Record<string, string>> = {
   "cli/lifecycle/known-clusters.ts": "list",
-  "cli/up/index.ts": "down --kubeconfig FILE",
-  "client/component/usage.ts": "clock advance",
-  "cluster/calls/target-arguments.ts": "an example of why",
+  "cluster/calls/target-arguments.ts": "why TYPE/NAME",
   "cluster/local-warnings.ts": "run --help",
-  "cluster/options/config-file/decode.ts": "up --help",
-  "cluster/state/real-images-file.ts": "the library's up --name NAME, and the flag for a restart",
   "diagnosis/rules/host-paths.ts": "--nodes 1",
-  "kubelet/pod-workers/why.ts": "node start",
-  "labs/engine/phrases.ts": "the commands inside a lab",
   "labs/engine/progress.ts": "lab list, lab start NAME",
-  "labs/import/phrases.ts": "lab test, lab start",
   "server/webhooks/services.ts": "--service",
-  "simulation/images/simulated.ts": "run --help",
-  "storage/sqlite/copy-check.ts": "export",
-  "testing/process/launcher-scripts.ts": "envtest-assets, kind-assets",
+  "storage/sqlite/copy-check.ts": "export FOLDER",
   "ui/lab/result.tsx": "lab start",
   "ui/server/routes.ts": "ui",
   "ui/texts/en.ts": "ui, course, lab start, and the commands of a class's terminal",
-  "ui/views/injected-faults.tsx": "fault remove",
+  "ui/views/injected-faults.tsx": "fault remove, as a tooltip",
 };
 
 /** These files only name mockube or a command, as in a help text or a label. */
@@ -107,7 +105,7 @@ it("lists every source file that prints a mockube command", () => {
   const files = projectFiles();
   const sources = files.filter((file) => /\.tsx?$/.test(file) && !SKIPPED_FILES.test(file));
   const found = sources.filter((file) => command.test(read(file).replace(SKIPPED_LINES, "")));
-  const listed = new Set([...Object.values(FOLLOWED_BY).flat(), ...Object.keys(NOT_FOLLOWED), ...NO_ADVICE]);
+  const listed = new Set([...Object.values(FOLLOWED_BY).flat(), ...Object.keys(POINTERS), ...NO_ADVICE]);
   expect(found.sort()).toEqual([...listed].sort());
   expect(files).toEqual(expect.arrayContaining(Object.keys(FOLLOWED_BY)));
 });

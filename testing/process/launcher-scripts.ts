@@ -30,7 +30,7 @@ if [ -f "$main" ]; then
   exec "$node" "$main" ${name} "$@"
 fi
 if command -v mockube > /dev/null; then exec mockube ${name} "$@"; fi
-echo "${name}: mockube is no longer at $main, and not on the PATH: run \\\`mockube ${writer}\\\` again" >&2
+echo "${name}: mockube is no longer at $main, and not on the PATH: install it, and run \\\`mockube ${writer} \\"\${0%/*}\\"\\\`" >&2
 exit 127
 `;
 

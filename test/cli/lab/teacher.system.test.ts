@@ -84,12 +84,16 @@ describeSandboxed("a failed setup", () => {
 
   it("is reported once by mockube class, and again after a restart", async () => {
     const lab = writeLab("taught", FAILING);
+    let advice = "";
     for (const detail of ["Last command, on line 2", "before the class was restarted"]) {
       const started = mockube(["class", "--learners", "2", "--lab", lab, "--state", "class", "--port", "0"], inHome);
       await started.shows(/mockube is ready/).finally(() => started.kill("SIGTERM"));
       const { stderr } = await started.ended;
       expect(stderr.match(/the setup of taught, step 1, had an error/g)).toHaveLength(1);
       expect(stderr).toContain(detail);
+      advice = /`mockube (lab test .*)`/.exec(stderr)?.[1] ?? "";
     }
+    const { stdout, stderr } = await run(advice.split(" "), inHome);
+    expect(stdout + stderr).toContain("Last command, on line 2");
   });
 });

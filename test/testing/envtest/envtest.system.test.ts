@@ -113,7 +113,7 @@ describe("mockube envtest-assets", () => {
     });
     writeFileSync(moved, text, { mode: 0o755 });
     expect(() => execFileSync(moved, [], { env: { PATH: "/usr/bin:/bin" }, stdio: "pipe" })).toThrow(
-      /mockube is no longer at .*run `mockube envtest-assets` again/,
+      /mockube is no longer at .*run `mockube envtest-assets ".+"`/,
     );
   });
   it("writes a kubectl that runs the first real kubectl on the PATH", async () => {
