@@ -7,7 +7,7 @@ import { installedProject, like, VITEST } from "./project.js";
 const { run } = installedProject();
 const canTerminate = existsSync("/proc/thread-self/children");
 
-describe.skipIf(!hasTool("kubectl"))("a failing operator test", () => {
+describe.skipIf(!hasTool("kubectl"))("a failing operator test in Vitest", () => {
   let output: string;
   beforeAll(() => {
     output = run("operator.test.mjs", read("test/testing/runners/failing-operator.mjs"), ...VITEST);

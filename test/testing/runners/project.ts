@@ -6,7 +6,9 @@ import { afterAll, beforeAll } from "vitest";
 import { buildOnce } from "../../cli/mockube.js";
 import { ROOT } from "../../repository/files.js";
 
-export const VITEST = [path.join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "--testTimeout=30000"];
+/** The variable names a folder in which another version of Vitest is installed. */
+const VITEST_PACKAGE = path.join(process.env.MOCKUBE_TEST_VITEST ?? ROOT, "node_modules/vitest");
+export const VITEST = [path.join(VITEST_PACKAGE, "vitest.mjs"), "run", "--testTimeout=30000"];
 /** A script that runs a test file as Jest or Mocha does. */
 export const like = (name: string): string => path.join(ROOT, "test/testing/runners/likes", name);
 
@@ -20,7 +22,7 @@ export function installedProject() {
     writeFileSync(path.join(installed, "package.json"), readFileSync(path.join(ROOT, "package.json")));
     // a copy, because the helpers import the library by the name of the package that they are in
     cpSync(path.join(buildOnce(), "../dist"), path.join(installed, "dist"), { recursive: true });
-    symlinkSync(path.join(ROOT, "node_modules/vitest"), path.join(folder, "node_modules/vitest"));
+    symlinkSync(VITEST_PACKAGE, path.join(folder, "node_modules/vitest"));
     for (const parent of [folder, installed]) symlinkSync(path.join(ROOT, "examples"), path.join(parent, "examples"));
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));

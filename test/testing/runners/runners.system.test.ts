@@ -84,6 +84,10 @@ describe("clusterPerTest", () => {
       "cluster.url: there is no cluster yet. It starts before the first test: use it in tests and hooks",
     );
   });
+  it("passes the fixture's own tests in Vitest", () => {
+    const output = run("fixture.test.ts", read("test/testing/runners/vitest.test.ts"), ...VITEST);
+    expect(output).toMatch(/Test Files +1 passed/);
+  });
   it("reports unready objects and provides threadCluster in Vitest", () => {
     const text = `import { execFileSync } from "node:child_process";
       import { test } from "mockube/vitest";
@@ -101,7 +105,7 @@ describe("clusterPerTest", () => {
     expect(output).toContain(`Error: broken\n\nNot ready in this test's cluster:\n  ${TROUBLE}`);
     expect(output).toMatch(/1 failed \| 2 passed/);
   });
-  it("points KUBECONFIG to no cluster in hooks and tests that have none", () => {
+  it("points KUBECONFIG to no cluster in hooks and tests that have none, also in Vitest", () => {
     const show = "const show = (when) => console.log(when + ': ' + process.env.KUBECONFIG + '.');";
     const inNode = run(
       "hooks.mjs",
