@@ -3,6 +3,7 @@ import { startServer } from "../server.js";
 import type { Figure } from "../types.js";
 import {
   type ClusterStarter,
+  measureIdle,
   measureRollout,
   measureStartup,
   medianFigures,
@@ -11,7 +12,7 @@ import {
 import { buildGoLoad, type GoFigures } from "./go-load.js";
 import { type ComparedServer, startUpstream } from "./upstream.js";
 
-export const COMPARISONS = ["startup", "rollout", "requests"] as const;
+export const COMPARISONS = ["startup", "idle", "rollout", "requests"] as const;
 export type BenchComparison = (typeof COMPARISONS)[number];
 
 /** One figure of mockube compared with the real control plane. */
@@ -77,6 +78,7 @@ export async function compareWithUpstream(options: CompareOptions): Promise<Upst
 
   const ratios: UpstreamRatio[] = [];
   if (isSelected("startup")) ratios.push(...(await inTurns("startup", options.runs, measureStartup)));
+  if (isSelected("idle")) ratios.push(...(await inTurns("idle", 1, measureIdle)));
   for (const pods of isSelected("rollout") ? (options.pods ?? [Math.ceil(ROLLOUT_PODS * options.scale)]) : [])
     ratios.push(...(await inTurns(`rollout of ${pods} pods`, 1, (start) => measureRollout(start, pods))));
   if (isSelected("requests")) ratios.push(...(await compareRequests(options)));

@@ -13,6 +13,9 @@ const KWOK_STAGES = "kwok-stages.yaml";
 const REPLICAS = 3;
 const POLL_INTERVAL_MS = 20;
 const READY_TIMEOUT_MS = 120_000;
+/** Long enough for both sides to finish their startup work, and to release memory. */
+const SETTLING_MS = 30_000;
+const IDLE_MS = 60_000;
 
 /** Starts a cluster with this many nodes. */
 export type ClusterStarter = (nodes: number) => Promise<ComparedServer>;
@@ -120,6 +123,20 @@ export const measureStartup = (start: ClusterStarter): Promise<Figure[]> =>
       { name: "the same without volumes", unit: "ms", value: withoutVolumesMs },
       { name: "CPU time of start and example", unit: "ms", value: cpu === undefined ? null : cpu * 1000 },
       { name: "peak memory of start and example", unit: "MB", value: peak === undefined ? null : peak / 1e6 },
+    ];
+  });
+
+/** Starts a new cluster with the example StatefulSet, and leaves it alone. */
+export const measureIdle = (start: ClusterStarter): Promise<Figure[]> =>
+  withCluster(start, 3, async ({ pids }, api) => {
+    await toReady(api, statefulSet({ replicas: REPLICAS, claims: true }), "default");
+    await pause(SETTLING_MS);
+    const before = (await sumOf(pids, cpuOf)) ?? 0;
+    await pause(IDLE_MS);
+    const [after, rss] = [await sumOf(pids, cpuOf), await sumOf(pids, rssOf)];
+    return [
+      { name: "CPU time of an idle minute", unit: "ms", value: after === undefined ? null : (after - before) * 1000 },
+      { name: "resident memory when idle", unit: "MB", value: rss === undefined ? null : rss / 1e6 },
     ];
   });
 
