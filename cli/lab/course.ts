@@ -2,7 +2,6 @@
 import { type CourseOptions, openCourse } from "../../labs/course/index.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
 import { adoptAcceptedConnections } from "../../server/error-boundary.js";
-import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { createLocalSandboxFactory } from "../class/sandbox.js";
 import { isKubectlMissing } from "../find-program.js";
 import { print, warn } from "../print.js";
@@ -14,7 +13,6 @@ import { assertOutsideLab } from "./nesting.js";
 export type CourseFlags = Omit<CourseOptions, "executable"> & { readonly open: boolean };
 
 export async function startCourse({ open, ...flags }: CourseFlags): Promise<void> {
-  requirePosixShell("mockube course");
   await assertOutsideLab(flags);
   const signalled = untilSignal();
   adoptAcceptedConnections();

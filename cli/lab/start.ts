@@ -1,11 +1,11 @@
-import { UserError } from "../../client/user-error.js";
+import { createInterface } from "node:readline";
 import { hasPassedAll, nextUnfinishedLab } from "../../labs/engine/course.js";
 import { computeExamResult } from "../../labs/engine/exam.js";
 import { findLab, type Lab, textsInLanguage } from "../../labs/engine/format.js";
+import { onlyInBrowserError, usesOnlySimulatedShell } from "../../labs/engine/home.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
 import type { Progress } from "../../labs/engine/progress.js";
 import { type LabOptions, openLab, type RunningLab } from "../../labs/engine/start.js";
-import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { createLocalSandboxFactory } from "../class/sandbox.js";
 import { runInTerminal } from "../exec.js";
 import { isKubectlMissing } from "../find-program.js";
@@ -26,23 +26,25 @@ async function progressText(lab: Lab, progress: Progress): Promise<readonly stri
 }
 
 /** Waits for Ctrl-C, or for Ctrl-D, which the page names as the way to leave any lab. */
-async function serveUntilStopped({ progress, pageUrl }: RunningLab): Promise<void> {
-  const { stdin } = process;
+async function serveUntilStopped({ lab, progress, pageUrl }: RunningLab): Promise<void> {
+  const { stdin: input, platform } = process;
   const signalled = untilSignal();
-  const inputEnded = new Promise(
-    (resolve) => stdin.isTTY && stdin.once("end", resolve).once("error", resolve).resume(),
-  );
-  print(`mockube ui: ${pageUrl}`, phrasesFor(progress).openSandboxedLab);
+  // A Windows console does not end its input at Ctrl-D, so there readline reads the keys, and closes at either of them.
+  const keyboard = input.isTTY ? createInterface({ input, terminal: platform === "win32" }) : undefined;
+  const inputEnded = new Promise((resolve) => keyboard?.once("close", () => resolve(undefined)).on("error", resolve));
+  const phrases = phrasesFor(progress);
+  print(`mockube ui: ${pageUrl}`, lab.sandbox ? phrases.openSandboxedLab : phrases.openLabOnWindows);
+  if (await isKubectlMissing()) warn(phrases.noKubectl);
   await Promise.race([signalled, inputEnded]);
-  stdin.pause();
+  keyboard?.close();
 }
 
 /** Runs a lab until the learner's shell, or `command` if it is not empty, exits. */
 export async function startLab(name: string, command: readonly string[], flags: StartFlags): Promise<void> {
-  requirePosixShell("mockube lab start");
   await assertOutsideLab(flags);
-  const { sandbox } = await findLab(name);
-  if (sandbox && command.length > 0) throw new UserError(phrasesFor(flags).onlyInBrowser);
+  const requested = await findLab(name);
+  const isOnlyInBrowser = usesOnlySimulatedShell(requested);
+  if (isOnlyInBrowser && command.length > 0) throw onlyInBrowserError(requested, flags);
   const running = await openLab(name, {
     ...flags,
     executable: process.argv[1] ?? "",
@@ -52,12 +54,12 @@ export async function startLab(name: string, command: readonly string[], flags: 
     onStateLost: ({ message }) => warn(message),
     onTimeUp(progress) {
       const { timeIsUp, seeResult } = phrasesFor(progress);
-      print("", ...renderMarkdown(sandbox ? timeIsUp : `${timeIsUp} ${seeResult}`));
+      print("", ...renderMarkdown(isOnlyInBrowser ? timeIsUp : `${timeIsUp} ${seeResult}`));
     },
   });
   try {
     const { lab, progress } = running;
-    if (lab.sandbox) return await serveUntilStopped(running);
+    if (isOnlyInBrowser) return await serveUntilStopped(running);
     if (running.isNew) print("", ...renderMarkdown(textsInLanguage(lab, flags.language).intro));
     print(...(await progressText(lab, progress)), "", `mockube ui: ${running.pageUrl}`);
     if (await isKubectlMissing()) warn(phrasesFor(progress).noKubectl);

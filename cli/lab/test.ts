@@ -7,7 +7,6 @@ import type { FindSandbox } from "../../labs/engine/machine.js";
 import { type LabReport, playAll } from "../../labs/play/index.js";
 import { listHostCommands, reviewLab } from "../../labs/play/review.js";
 import type { ClassConditions } from "../../labs/play/stage.js";
-import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { createLocalSandboxFactory } from "../class/sandbox.js";
 import { linesOf, print, warn } from "../print.js";
 import { createTestProgress } from "./test-progress.js";
@@ -54,7 +53,6 @@ function formatSummary(labs: readonly Lab[], outcomes: readonly LabOutcome[], un
 }
 
 export async function testLabs(names: readonly string[], flags: LabTestFlags): Promise<void> {
-  requirePosixShell("mockube lab test");
   const entries = await Promise.all((names.length > 0 ? names : [BUILT_IN]).map(readEntry));
   const unreadable = entries.flatMap(({ problems }) => problems);
   const labs = entries.flatMap((entry) => entry.labs);
@@ -62,9 +60,10 @@ export async function testLabs(names: readonly string[], flags: LabTestFlags): P
   warn(...unreadable.flat());
   let sandbox: ReturnType<FindSandbox> | undefined;
   const findSandbox = () => (sandbox ??= createLocalSandboxFactory());
-  const classConditions = flags.class ? await localClassConditions(findSandbox) : undefined;
+  const testsClass = flags.class && !labs[0].lacksHostShell;
+  const classConditions = testsClass ? await localClassConditions(findSandbox) : undefined;
   // Playing the whole course twice takes minutes, and test/labs/play.system.test.ts plays it alone.
-  const isClassEnough = flags.solutions && flags.class && names.length === 0;
+  const isClassEnough = flags.solutions && testsClass && names.length === 0;
   if (isClassEnough)
     warn(`playing the built-in labs only as in a class: add the argument ${BUILT_IN} to play them alone too`);
   const progress = createTestProgress(labs);

@@ -27,7 +27,7 @@ export interface Catalog {
 
 /** Returns the folder of an entry that is one lab. A path that exists is never taken for a built-in lab's name. */
 function labFolderOfEntry(entry: string): string | undefined {
-  const isOwnPath = entry.includes("/") && existsSync(entry);
+  const isOwnPath = (entry.includes("/") || entry.includes(path.sep)) && existsSync(entry);
   return labFolderOf(isOwnPath ? path.resolve(entry) : entry);
 }
 

@@ -13,7 +13,7 @@ import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { type CommandEnvironment, runHostScript, type ScriptResult, withLimit } from "./commands.js";
 import type { Lab, LabCheck, StepDefinition } from "./format.js";
 import { type GetResult, runGetCommand } from "./get.js";
-import { type LabCommands, type LearnerHome, requiredSandbox } from "./home.js";
+import { type LabCommands, type LearnerHome, requiredSandbox, usesOnlySimulatedShell } from "./home.js";
 import { commandOf } from "./scripts.js";
 import { savedUids, saveUids } from "./variables/before.js";
 import { CHECK_VARIABLES } from "./variables/index.js";
@@ -87,7 +87,7 @@ export interface LabCheckContext {
   readonly progress: { readonly step: number };
 }
 
-/** Runs a lab's commands on the host, unless the lab has `sandbox: true`. */
+/** Runs a lab's commands on the host, unless the lab uses only the simulated shell. */
 export function runLabCommands(commands: LabCommands, context: LabCheckContext): Promise<ScriptResult> {
   const sandbox = requiredSandbox(context);
   if (sandbox) return sandbox.runCheck(commands);
@@ -102,7 +102,8 @@ export function runLabCommands(commands: LabCommands, context: LabCheckContext):
 async function runCheck(check: LabCheck, context: LabCheckContext): Promise<ScriptResult> {
   const { home, lab } = context;
   const { run = "", script, host } = check;
-  if (home && !host && (lab.sandbox || script || !(await home.findUnsupported(run)))) return home.runCheck(check);
+  if (home && !host && (usesOnlySimulatedShell(lab) || script || !(await home.findUnsupported(run))))
+    return home.runCheck(check);
   return runLabCommands(check, context);
 }
 

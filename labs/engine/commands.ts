@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Limiter } from "../../client/limiter.js";
 import { UserError } from "../../client/user-error.js";
+import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 
 export interface ScriptResult {
   readonly exitCode: number;
@@ -15,6 +16,9 @@ export interface ScriptResult {
 
 /** Returns the shell for commands in lab.yaml, which their first line can choose. */
 export const shellOf = (commands: string): "sh" | "bash" => (/^#!.*\bbash\b/.test(commands) ? "bash" : "sh");
+
+/** Quotes a word of a lab's commands, which run in a POSIX shell even on Windows. */
+export const quoteForSh = (word: string): string => quoteForHostShell(word, "linux");
 
 /** The folder in which commands run, and the environment in which kubectl finds the cluster. */
 export interface CommandEnvironment {

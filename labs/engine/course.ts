@@ -9,7 +9,7 @@ import { runHostScript } from "./commands.js";
 import { isLabDone, markDone } from "./done.js";
 import { computeExamResult } from "./exam.js";
 import { findByReference, type Lab, textsAt } from "./format.js";
-import { requiredSandbox } from "./home.js";
+import { onlyInBrowserError, requiredSandbox, usesOnlySimulatedShell } from "./home.js";
 import { foldsIn } from "./markup.js";
 import { phrasesFor } from "./phrases.js";
 import { loadProgress, type Progress, restoreStep, saveProgress, saveProgressFields } from "./progress.js";
@@ -33,7 +33,7 @@ const CHECK_TIMEOUT_MS = 5000;
 export async function loadSession(api: ClusterApi, env: NodeJS.ProcessEnv): Promise<LabSession> {
   const progress = await loadProgress(api);
   const lab = await findByReference(progress.lab);
-  if (lab.sandbox) throw new UserError(phrasesFor(progress).onlyInBrowser);
+  if (usesOnlySimulatedShell(lab)) throw onlyInBrowserError(lab, progress);
   return { api, progress, lab, commandEnvironment: { folder: progress.desk, env } };
 }
 

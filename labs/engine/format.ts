@@ -107,6 +107,8 @@ export interface Lab {
   readonly gatewayApi?: boolean;
   /** Whether all of the lab's commands run on the learner's sandboxed machine, where `~` is /root, and none on the host. */
   readonly sandbox?: boolean;
+  /** Set on Windows, which has no POSIX shell. It is not a field of lab.yaml. */
+  readonly lacksHostShell?: boolean;
   readonly steps: readonly StepDefinition[];
   /** The texts by language. */
   readonly texts: ReadonlyMap<string, LabTexts>;
@@ -439,7 +441,8 @@ export async function readLab(folder: string): Promise<Lab> {
   }
 
   if (mistakes.length > 0) throw invalidLabError(folder, mistakes);
-  return { ...(fields as Pick<Lab, "level" | "minutes">), name: path.basename(folder), folder, steps, texts };
+  const host = process.platform === "win32" && { lacksHostShell: true };
+  return { ...(fields as Pick<Lab, "level" | "minutes">), ...host, name: path.basename(folder), folder, steps, texts };
 }
 
 /** The folder of the built-in labs. The relative path works both from this file and from the bundle. */
@@ -456,7 +459,7 @@ export function labFolderOf(name: string): string | undefined {
   const relocatedFolders =
     path.dirname(folder) === path.dirname(LESSONS) ? [path.join(LESSONS, path.basename(folder))] : [];
   // `./jobs` is the user's own lab, although a built-in one has that name.
-  const ownFirst = name.includes("/") ? [folder] : [];
+  const ownFirst = name.includes("/") || name.includes(path.sep) ? [folder] : [];
   return [...ownFirst, path.join(LESSONS, name), folder, ...relocatedFolders].find(isLab);
 }
 

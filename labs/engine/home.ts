@@ -34,6 +34,12 @@ export interface LearnerHome {
   writeFile(name: string, content: Buffer, mode: number): Promise<void>;
 }
 
+/** Whether all of a lab's commands run in the simulated shell. Only `lab.sandbox` says whether kubectl is confined. */
+export const usesOnlySimulatedShell = ({ sandbox, lacksHostShell }: Lab): boolean => Boolean(sandbox || lacksHostShell);
+
+export const onlyInBrowserError = ({ sandbox }: Lab, options: { readonly language: string }): UserError =>
+  new UserError(phrasesFor(options)[sandbox ? "onlyInBrowser" : "onlyInBrowserOnWindows"]);
+
 /** Returns the machine that runs all of a lab's commands, or undefined if the lab may use the host. */
 export function requiredSandbox({
   lab,
@@ -42,8 +48,8 @@ export function requiredSandbox({
   readonly lab: Lab;
   readonly home?: LearnerHome;
 }): LearnerHome | undefined {
-  if (!lab.sandbox) return undefined;
-  if (!home) throw new UserError(phrasesFor({ language: "en" }).onlyInBrowser);
+  if (!usesOnlySimulatedShell(lab)) return undefined;
+  if (!home) throw onlyInBrowserError(lab, { language: "en" });
   return home;
 }
 

@@ -5,6 +5,7 @@ import { isWithin } from "../../api/machinery/paths.js";
 import { UserError } from "../../client/user-error.js";
 import { imageFileOf, type MarkdownNode, parseMarkdown } from "../../ui/lab/markdown-tree.js";
 import type { Lab } from "./format.js";
+import { withSlashes } from "./scripts.js";
 
 const MAX_IMAGE_MIB = 5;
 
@@ -39,7 +40,8 @@ export async function readImage(lab: Lab, name: string): Promise<string> {
     .catch(() => realpath(path.join(lab.folder, name.normalize("NFD"))))
     .catch(() => refuse("is not in the lab's folder"));
   const stats = await stat(file);
-  if (!isWithin(file, await realpath(lab.folder)) || !stats.isFile()) refuse("is not in the lab's folder");
+  if (!isWithin(withSlashes(file), withSlashes(await realpath(lab.folder))) || !stats.isFile())
+    refuse("is not in the lab's folder");
   if (stats.size > MAX_IMAGE_MIB * 2 ** 20) refuse(`is larger than ${MAX_IMAGE_MIB} MiB`);
   const extension = path.extname(name).slice(1).toLowerCase();
   const subtype = { svg: "svg+xml", jpg: "jpeg" }[extension] ?? extension;

@@ -14,13 +14,18 @@ export type SoloMachine = OpenLaptop & { close(): Promise<void> };
 
 const LEARNER = { id: "learner", name: "learner" };
 
-/** Returns the sandbox factory if the lab needs one. Throws if it is not available. */
+/**
+ * Returns what runs the simulated shell's kubectl, or undefined if the lab uses the host's shell. The lab alone decides
+ * whether kubectl is confined: if it needs a sandbox and there is none, this throws.
+ */
 export async function findSandboxFor(
   lab: Lab,
   language: string,
   findSandbox: FindSandbox = async () => "none was configured",
 ): Promise<OpenSandbox | undefined> {
-  const found = lab.sandbox ? await findSandbox() : undefined;
+  if (!lab.sandbox)
+    return lab.lacksHostShell ? (await import("../class/unconfined/index.js")).openUnconfined : undefined;
+  const found = await findSandbox();
   if (typeof found === "string") throw new UserError(phrasesFor({ language }).needsSandbox(lab.name, found));
   return found;
 }

@@ -26,6 +26,10 @@ const en = {
   needsSandbox: (name: string, reason: string) =>
     `the lab ${name} runs only in a sandbox, which is not available: ${reason}`,
   onlyInBrowser: "this lab runs only in a sandbox: use the terminal and the buttons on its page",
+  onlyInBrowserOnWindows:
+    "on Windows, labs run only in the browser: use the terminal and the buttons on the lab's page",
+  openLabOnWindows:
+    "On Windows, labs run in the browser. Open the link to take this one. Press Ctrl-C here to stop; your progress is saved.",
   openSandboxedLab:
     "This lab runs in a sandbox. Open the link to take it. Press Ctrl-C here to stop; your progress is saved.",
   noHint: "this step has no hints: see `mockube lab solution`",
@@ -94,6 +98,9 @@ const ko: LabPhrases = {
   noKubectl: "PATH에 kubectl이 없습니다. 이 실습에 필요하니 설치하세요: https://kubernetes.io/ko/docs/tasks/tools/",
   needsSandbox: (name, reason) => `${name} 실습은 샌드박스에서만 실행되는데, 샌드박스를 쓸 수 없습니다: ${reason}`,
   onlyInBrowser: "이 실습은 샌드박스에서만 실행됩니다. 실습 페이지의 터미널과 버튼을 사용하세요",
+  onlyInBrowserOnWindows: "Windows에서는 실습이 브라우저에서만 실행됩니다. 실습 페이지의 터미널과 버튼을 사용하세요",
+  openLabOnWindows:
+    "Windows에서는 실습이 브라우저에서 실행됩니다. 링크를 열어 진행하세요. 여기서 Ctrl-C로 끝내도 진행 상황은 저장됩니다.",
   openSandboxedLab:
     "이 실습은 샌드박스에서 실행됩니다. 링크를 열어 진행하세요. 여기서 Ctrl-C로 끝내도 진행 상황은 저장됩니다.",
   noHint: "이 단계에는 힌트가 없습니다. `mockube lab solution`을 보세요",

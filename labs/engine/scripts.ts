@@ -4,7 +4,7 @@ import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { UserError } from "../../client/user-error.js";
 import type { VolumeFile } from "../../simulation/container.js";
-import { quoteForHostShell } from "../../testing/process/shell-quote.js";
+import { quoteForSh } from "./commands.js";
 
 export const MAX_FOLDER_MIB = 32;
 
@@ -16,22 +16,26 @@ export interface LabScript {
   readonly text: string;
 }
 
+export const withSlashes = (file: string): string => file.replaceAll(path.sep, "/");
+
 /** Reads a script that lab.yaml names. Problems are added to `mistakes`. */
 export async function readScript(labFolder: string, name: string, mistakes: string[]): Promise<LabScript> {
   const folder = path.resolve(labFolder, "scripts");
   const file = path.resolve(folder, name);
-  const text = isWithin(file, folder) ? await readFile(file, "utf8").catch(() => undefined) : undefined;
+  const text = isWithin(withSlashes(file), withSlashes(folder))
+    ? await readFile(file, "utf8").catch(() => undefined)
+    : undefined;
   if (text === undefined) mistakes.push(`the folder scripts has no file ${name}`);
   else if (/^\uFEFF|\r\n/.test(text))
     mistakes.push(`scripts/${name} has CRLF line endings or a byte order mark, which shells cannot read`);
-  return { folder, name: path.relative(folder, file), text: text ?? "" };
+  return { folder, name: withSlashes(path.relative(folder, file)), text: text ?? "" };
 }
 
 /** Returns the command that runs a script with the interpreter of its `#!` line, or bash. It need not be executable. */
 export function commandOf(script: LabScript, folder = script.folder): string {
   const [, interpreter = "bash", argument] = /^#![ \t]*(\S+)(.*)/.exec(script.text) ?? [];
-  const words = [interpreter, argument?.trim(), path.join(folder, script.name)];
-  return words.flatMap((word) => (word ? quoteForHostShell(word) : [])).join(" ");
+  const words = [interpreter, argument?.trim(), path.posix.join(folder, script.name)];
+  return words.flatMap((word) => (word ? quoteForSh(word) : [])).join(" ");
 }
 
 /** Reads all files of the folder, because a script may use its neighbours. */
@@ -44,7 +48,7 @@ export async function readScriptsFolder(folder: string): Promise<VolumeFile[]> {
     bytes += stats.size;
     if (bytes > MAX_FOLDER_MIB * 2 ** 20)
       throw new UserError(`the lab's scripts folder is larger than ${MAX_FOLDER_MIB} MiB`);
-    files.push({ path: name, content: await readFile(path.join(folder, name)), mode: stats.mode & 0o777 });
+    files.push({ path: withSlashes(name), content: await readFile(path.join(folder, name)), mode: stats.mode & 0o777 });
   }
   return files;
 }

@@ -20,6 +20,7 @@ import { clusterOptionsOf } from "./cluster.js";
 import { loadSession, nextUnfinishedLab, restartStep } from "./course.js";
 import { copyProgress } from "./done.js";
 import { copyLabFiles, findByReference, findLab, type Lab } from "./format.js";
+import { usesOnlySimulatedShell } from "./home.js";
 import { identityOf, isSameLab } from "./identity.js";
 import { type FindSandbox, findSandboxFor, openMachine, type SoloMachine } from "./machine.js";
 import {
@@ -126,7 +127,7 @@ async function resumeProgress(
 
 /** Loads the latest progress. Commands in a sandbox can edit it, so there it must choose neither a lab nor a folder. */
 async function reloadSession(initial: LabSession): Promise<LabSession> {
-  if (!initial.lab.sandbox) return loadSession(initial.api, initial.commandEnvironment.env);
+  if (!usesOnlySimulatedShell(initial.lab)) return loadSession(initial.api, initial.commandEnvironment.env);
   const { lab, desk } = initial.progress;
   return { ...initial, progress: { ...(await loadProgress(initial.api)), lab, desk } };
 }
@@ -176,7 +177,7 @@ export async function runLab(
     state: folder,
     pace: "brisk",
     ...clusterOptionsOf(lab),
-    ...(openSandbox && LEARNER_LIMITS),
+    ...(lab.sandbox && LEARNER_LIMITS),
     page: url,
     log,
     onStateLost,

@@ -3,10 +3,11 @@
  * copy the learner's versions and restore the step's. So merely reading a solution changes none of the learner's work.
  */
 import path, { posix } from "node:path";
-import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import { MAX_FILE_BYTES } from "../../ui/editor/protocol.js";
 import { type LabFolder, listFiles, readFile, saveFile } from "../editor/folder.js";
 import { hostFolder } from "../editor/host-folder.js";
+import { quoteForSh } from "./commands.js";
+import { usesOnlySimulatedShell } from "./home.js";
 import type { LabSession } from "./steps.js";
 
 /** A file in the learner's folder, with the texts that the solution's files had when the step began. */
@@ -70,7 +71,7 @@ const learnerFolderOf = async ({ home, commandEnvironment }: LabSession): Promis
   home?.folder() ?? hostFolder(commandEnvironment.folder);
 
 /** Whether setup commands run in a copy of the lab's files, which the learner cannot change. */
-const hasSetupCopy = ({ home, lab }: LabSession): boolean => home !== undefined && !lab.sandbox;
+const hasSetupCopy = ({ home, lab }: LabSession): boolean => home !== undefined && !usesOnlySimulatedShell(lab);
 
 /** Call it after the step's setup. */
 export async function recordStepFiles(session: LabSession, step: number): Promise<void> {
@@ -103,7 +104,7 @@ function findOriginals(session: LabSession, folder: LabFolder, solution: string)
 
 /** Copies stay out of subfolders, where a chart or `--from-file` would pick them up. */
 const flatten = (name: string): string => name.replaceAll("/", "+");
-const operand = (name: string): string => quoteForHostShell(name.replace(/^-/, "./-"));
+const operand = (name: string): string => quoteForSh(name.replace(/^-/, "./-"));
 const keepCommand = (name: string): string =>
   `cp ${operand(name)} "$(mktemp ${operand(`${flatten(name)}.mine-XXXXXX`)})"`;
 

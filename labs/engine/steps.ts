@@ -12,7 +12,7 @@ import {
 import { createNodes } from "./cluster.js";
 import { type ScriptResult, withLimit } from "./commands.js";
 import type { StepDefinition } from "./format.js";
-import { type LabCommands, shareSetupFiles } from "./home.js";
+import { type LabCommands, shareSetupFiles, usesOnlySimulatedShell } from "./home.js";
 import { type ExamScore, type Progress, saveProgress, snapshotStep, UNCHECKED } from "./progress.js";
 import { forgetSetup, withSetupSnapshot } from "./setup-snapshot.js";
 import { recordStepFiles } from "./step-files.js";
@@ -104,7 +104,7 @@ async function runSetup(session: LabSession, step: number, commands: LabCommands
   session.onSetupProgress?.(step, source);
   const setUp = () => runLabCommands({ ...commands, onCommand }, session);
   const result = await withLimit(commandEnvironment, () =>
-    home && !lab.sandbox ? shareSetupFiles(commandEnvironment.folder, home, setUp) : setUp(),
+    home && !usesOnlySimulatedShell(lab) ? shareSetupFiles(commandEnvironment.folder, home, setUp) : setUp(),
   );
   if (result.unavailable) session.onSetupWarning?.(step, `its setup could not run a command: ${result.unavailable}`);
   return { ...result, lastCommand };

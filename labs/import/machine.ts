@@ -5,7 +5,7 @@
 import { posix } from "node:path";
 import { BETA_REGION_LABEL, BETA_ZONE_LABEL, REGION_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import { LAB_SCRIPTS_PATH } from "../../simulation/images/laptop.js";
-import { quoteForHostShell } from "../../testing/process/shell-quote.js";
+import { quoteForSh } from "../engine/commands.js";
 import { type ScenarioFiles, textIn } from "./folder.js";
 import { hasWorkerNode, type Scenario, type ScenarioAsset, scriptsOf } from "./scenario.js";
 
@@ -71,7 +71,7 @@ function copyCommands({ file, target, chmod }: ScenarioAsset): string {
     ["cp", posix.join(LAB_SCRIPTS_PATH, file), target],
     ...(chmod ? [["chmod", chmod, target]] : []),
   ];
-  return commands.map((words) => `${words.map((word) => quoteForHostShell(word)).join(" ")}\n`).join("");
+  return commands.map((words) => `${words.map((word) => quoteForSh(word)).join(" ")}\n`).join("");
 }
 
 export const formatMachineScript = (scenario: Scenario, files: ScenarioFiles): string =>

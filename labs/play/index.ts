@@ -3,6 +3,7 @@
  */
 import { createLimiter } from "../../client/limiter.js";
 import type { Lab } from "../engine/format.js";
+import { usesOnlySimulatedShell } from "../engine/home.js";
 import { type FindSandbox, findSandboxFor } from "../engine/machine.js";
 import { beginStep, type LabSession } from "../engine/steps.js";
 import { type ClassConditions, type LabFixture, needsRealTime, withLabFixture } from "./stage.js";
@@ -60,7 +61,7 @@ async function playOnce(
 ): Promise<LabReport> {
   const problems: string[] = [];
   const warnings: string[] = [];
-  const conditions = lab.sandbox ? "" : describeConditions(classConditions);
+  const conditions = usesOnlySimulatedShell(lab) ? "" : describeConditions(classConditions);
   const reportProgress = (step: number, activity: string): void =>
     onProgress?.(lab, `step ${step + 1} of ${lab.steps.length}, ${activity}`);
 
@@ -109,7 +110,7 @@ async function playOnce(
   return { problems, warnings };
 }
 
-/** A lab with `sandbox: true` has the same machine and limits alone and in a class, so it is played once. */
+/** Plays a lab once: with `sandbox: true`, it has the same machine and limits in a class, and Windows has no classes. */
 const playInSandbox = (lab: Lab, options: PlayOptions): Promise<LabReport> =>
   findSandboxFor(lab, "en", options.findSandbox).then(
     (openSandbox) => playOnce(lab, { ...options, classConditions: { openSandbox } }),
@@ -119,7 +120,7 @@ const playInSandbox = (lab: Lab, options: PlayOptions): Promise<LabReport> =>
 /** Tests a lab. Problems under the restrictions of a class are reported only if the lab works for a single learner. */
 export async function playLab(lab: Lab, options: PlayOptions = {}): Promise<LabReport> {
   const { classConditions, isClassEnough } = options;
-  if (lab.sandbox) return playInSandbox(lab, options);
+  if (usesOnlySimulatedShell(lab)) return playInSandbox(lab, options);
   if (!classConditions) return playOnce(lab, options);
   const classReport = await playOnce(lab, { ...options, isQuick: true });
   if (isClassEnough && classReport.problems.length === 0) return classReport;

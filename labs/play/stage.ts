@@ -51,7 +51,7 @@ export async function withLabFixture(
     kubeconfig,
     ...(needsRealTime(lab) ? { pace: "brisk" } : { clock: "skipping" }),
     ...clusterOptionsOf(lab),
-    ...(inClass && LEARNER_LIMITS),
+    ...(inClass && !inClass.openSandbox?.isUnconfined && LEARNER_LIMITS),
   });
   let machine: SoloMachine | undefined;
   try {

@@ -5,6 +5,7 @@ import { allChecksPass, type CheckFailure } from "../engine/check.js";
 import { type ScriptResult, shellOf } from "../engine/commands.js";
 import { compareOutput, firstError, lastOutputLines } from "../engine/evidence.js";
 import type { StepDefinition } from "../engine/format.js";
+import { usesOnlySimulatedShell } from "../engine/home.js";
 import { phrasesFor } from "../engine/phrases.js";
 import { prepareStep, waitForStep } from "../engine/steps.js";
 import { type LabFixture, needsRealTime } from "./stage.js";
@@ -133,17 +134,16 @@ export async function testHalfFinished(trial: StepTrial): Promise<string[]> {
 
 async function describeFailure({ session }: StepTrial, failure: CheckFailure): Promise<string> {
   const { name, run, prints, host } = failure.check;
-  const { sandbox } = session.lab;
+  const isSimulated = usesOnlySimulatedShell(session.lab);
   if (failure.unavailable) {
-    const remedy = sandbox ? "" : "\n  With `host: true` it runs outside the sandbox, without the learner's files";
+    const remedy = isSimulated ? "" : "\n  With `host: true` it runs outside the sandbox, without the learner's files";
     return `the check "${name}" could not check: ${failure.unavailable}${remedy}`;
   }
   const details = [...compareOutput(failure, phrasesFor(session.progress)), ...firstError(failure)];
   if (prints === undefined && failure.output !== undefined)
     details.push(`Exit code: ${failure.exitCode}`, ...lastOutputLines(failure));
-  const unsupported = host
-    ? session.home && "host: true"
-    : run && !sandbox && (await session.home?.findUnsupported(run));
+  const home = isSimulated ? undefined : session.home;
+  const unsupported = host ? home && "host: true" : run && (await home?.findUnsupported(run));
   if (unsupported) details.push(`It runs outside the sandbox, without the learner's files: ${unsupported}`);
   return [`the check "${name}" fails after the solution`, ...details].join("\n  ");
 }

@@ -15,9 +15,10 @@ export type NamespaceTools<More extends OptionalTool = never> = Readonly<
 export type SandboxTools = NamespaceTools<SandboxTool>;
 
 /** Lists the programs with this name in the folders. A program that several folders link to is listed once. */
-export function listPrograms(name: string, folders: string): string[] {
+export function listPrograms(name: string, folders: string | readonly string[]): string[] {
   const byTarget = new Map<string, string>();
-  for (const folder of folders.split(":").filter((entry) => path.isAbsolute(entry))) {
+  const entries = typeof folders === "string" ? folders.split(":") : folders;
+  for (const folder of entries.filter((entry) => path.isAbsolute(entry))) {
     const file = path.join(folder, name);
     try {
       accessSync(file, constants.X_OK);

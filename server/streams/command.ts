@@ -9,6 +9,7 @@ import { getUpgradeConnection, getWebSocketConnection } from "../http/upgrade.js
 import type { PodCall, StreamCall } from "./call.js";
 import { isRunning } from "./containers.js";
 import { sendKubeletError } from "./errors.js";
+import { findLentTerminal, type LentTerminal } from "./lent-terminals.js";
 import { checkNode, getPod, resolveContainer } from "./location.js";
 import { parseAttachOptions, parseExecOptions } from "./options.js";
 import type { CommandStreams, ContainerReference, ContainerSession } from "./pods.js";
@@ -40,6 +41,9 @@ export function attach(call: PodCall): Promise<void> {
   return serveKubeletAttach(call, pod, target, options);
 }
 
+const lentTerminalOf = ({ request }: StreamCall, { stdin }: StreamOptions): LentTerminal | undefined =>
+  stdin ? findLentTerminal(request.raw.socket) : undefined;
+
 /** The kubelet's implementation of `/exec`. */
 export function serveKubeletExec(
   call: StreamCall,
@@ -51,6 +55,7 @@ export function serveKubeletExec(
   const notRunningError = isRunning(pod, target.container) ? undefined : `container not found ("${target.container}")`;
   return serveSession(call, streamOptions, notRunningError, {
     command,
+    lentTerminal: lentTerminalOf(call, streamOptions),
     errorPrefix: "error executing command in container",
     start: async (streams, terminal) => {
       const initialSize = await terminal?.firstSize;
@@ -84,8 +89,9 @@ export function serveKubeletAttach(
 
   // Whether an attached session has a terminal depends on the container's spec, not on the request's `tty` option.
   const tty = containerHasTty(pod, container);
+  const lentTerminal = tty ? lentTerminalOf(call, streamOptions) : undefined;
   const ttyError =
-    tty && streamOptions.stderr && !streamOptions.tty
+    tty && !lentTerminal && streamOptions.stderr && !streamOptions.tty
       ? "rpc error: code = InvalidArgument desc = tty and stderr cannot both be true"
       : undefined;
 
@@ -98,7 +104,8 @@ export function serveKubeletAttach(
       exited: session.exited.then(() => 0),
     };
   };
-  return serveSession(call, { ...streamOptions, tty }, notRunningError ?? ttyError, {
+  return serveSession(call, lentTerminal ? streamOptions : { ...streamOptions, tty }, notRunningError ?? ttyError, {
+    lentTerminal,
     command: [],
     errorPrefix: "error attaching to container",
     start,
@@ -120,6 +127,8 @@ function checkUpgrade({ request }: PodCall): void {
 interface SessionStart {
   /** Empty for attach. */
   readonly command: readonly string[];
+  /** A terminal of which the client knows nothing, so it opens its streams as without one. */
+  readonly lentTerminal: LentTerminal | undefined;
   /** The prefix of error messages. */
   readonly errorPrefix: string;
   start(streams: CommandStreams, terminal: TerminalSizes | undefined): Promise<ContainerSession>;
@@ -130,7 +139,7 @@ async function serveSession(
   call: StreamCall,
   options: StreamOptions,
   errorText: string | undefined,
-  { command, errorPrefix, start }: SessionStart,
+  { command, lentTerminal, errorPrefix, start }: SessionStart,
 ): Promise<void> {
   const request = call.request.raw;
   // A terminal merges stderr into stdout, so there is no separate stderr stream.
@@ -145,8 +154,10 @@ async function serveSession(
     ? await acceptWebSocketClient(call, connection, streamOptions, command)
     : await acceptSpdyClient(call, connection, streamOptions, command);
   if (!client) return;
-  const terminal = options.tty ? new TerminalSizes(call.clock) : undefined;
+  const terminal = options.tty || lentTerminal ? new TerminalSizes(call.clock) : undefined;
+  if (terminal) lentTerminal?.acquire(terminal.onResize);
   const outcome = await runSession(client, (streams) => start(streams, terminal), errorPrefix, call.clock, terminal);
+  lentTerminal?.release();
   // These are a shell's exit codes for "cannot execute" and "not found".
   if ("error" in outcome || [126, 127].includes(outcome.code))
     call.request.audit?.annotate(NOT_STARTED_ANNOTATION, "true");

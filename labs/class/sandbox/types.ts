@@ -19,6 +19,8 @@ export interface SandboxedCommand {
   readonly isCheck?: boolean;
   /** If set, kubectl runs on a terminal of this size instead of with pipes. */
   readonly terminal?: WindowSize;
+  /** Follows the shell's symbolic links in a path, for a program that cannot. */
+  resolveLinks?(file: string): string;
 }
 
 export interface SandboxedProcess {
@@ -33,6 +35,8 @@ export interface SandboxedProcess {
   /** Resolves when stdin can take more input. */
   ready(): Promise<void>;
   resize(size: WindowSize): void;
+  /** Set if the program has no pseudoterminal. The shell's terminal then stays in line mode until `listener` is called. */
+  onRawMode?(listener: ((isRaw: boolean) => void) | undefined): void;
   signal(name: SandboxSignal): void;
   /** The exit code, or 128 plus the signal number. The streams may still have unread output. */
   readonly exited: Promise<number>;
@@ -87,6 +91,8 @@ export interface SandboxOptions {
   readonly home: { readonly source: string; readonly path: string };
   /** The contents of `CHECK_KUBECONFIG`. */
   readonly checkKubeconfig?: string;
+  /** The API server's port on this machine. */
+  readonly apiPort?: number;
   /** Connection handlers for the loopback ports in the sandbox, such as that of the learner's API server. */
   readonly ports: Readonly<Record<number, (connection: Duplex) => void>>;
 }
@@ -94,6 +100,8 @@ export interface SandboxOptions {
 /** Creates the sandbox of one learner. */
 export interface OpenSandbox {
   (options: SandboxOptions): Promise<Sandbox>;
+  /** Set by ../unconfined, whose kubectl has the host's files and network. */
+  readonly isUnconfined?: boolean;
   readonly hasHelm?: boolean;
   /** Why the host's Helm was left out. */
   readonly helmProblem?: string;

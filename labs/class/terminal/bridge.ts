@@ -36,6 +36,8 @@ class BridgeSession {
       KUBE_EDITOR: `kubectl --kubeconfig=/dev/null --server=http://127.0.0.1:${BRIDGE_PORT} --as=${this.id} get --raw`,
       KUBECTL_EXTERNAL_DIFF: `${DIFF_LAUNCHER} --filename=- --as=${this.id}`,
       TMPDIR: this.folder,
+      // An unconfined kubectl has another launcher, which sends the same requests.
+      MOCKUBE_BRIDGE_SESSION: this.id,
     };
   }
 

@@ -1,6 +1,7 @@
 /** The home folder of a learner: the files of the lab, and a kubeconfig. */
-import { cp, mkdir, rename, rm, stat } from "node:fs/promises";
+import { cp, mkdir, rm, stat } from "node:fs/promises";
 import path from "node:path";
+import { renameWithRetries } from "../../../client/helpers/rename.js";
 import { writeFileAtomic } from "../../../cluster/state/atomic-write.js";
 import { isStrayFile } from "../../engine/format.js";
 
@@ -23,5 +24,5 @@ export async function makeHome({ folder, labFilesFolder, kubeconfig }: NewHome):
     await cp(labFilesFolder, staging, { recursive: true, filter: (file) => !isStrayFile(file) });
   await mkdir(path.join(staging, ".kube", "tmp"), { recursive: true });
   await writeFileAtomic(path.join(staging, ".kube", "config"), kubeconfig);
-  await rename(staging, folder);
+  renameWithRetries(staging, folder);
 }

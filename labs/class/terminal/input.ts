@@ -4,7 +4,7 @@
  */
 
 /** Returns kubectl's own arguments. Those after `--` belong to the command that runs in a container. */
-const argsBeforeSeparator = (args: readonly string[]): readonly string[] =>
+export const argsBeforeSeparator = (args: readonly string[]): readonly string[] =>
   args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
 
 /**
@@ -25,11 +25,13 @@ export const needsTerminal = (args: readonly string[]): boolean =>
 /** The flags without a value that every command has, and those of `cp`. */
 const SWITCH =
   /^--(?:insecure-skip-tls-verify|match-server-version|warnings-as-errors|disable-compression|no-preserve)$/;
-const takesNextArgument = (arg = ""): boolean => /^(?:-\w|--[\w-]+)$/.test(arg) && !SWITCH.test(arg);
+const takesNextArgument = (arg = ""): boolean => /^(?:-R?\w|--[\w-]+)$/.test(arg) && !SWITCH.test(arg);
+
+export const isOperand = (arg: string, index: number, args: readonly string[]): boolean =>
+  !arg.startsWith("-") && !takesNextArgument(args[index - 1]);
 
 /** Returns the command and its operands, wherever the flags are. Like kubectl, it assumes that an unknown flag has a value. */
-export const findOperands = (args: readonly string[]): readonly string[] =>
-  argsBeforeSeparator(args).filter((arg, i) => !arg.startsWith("-") && !takesNextArgument(args[i - 1]));
+export const findOperands = (args: readonly string[]): readonly string[] => argsBeforeSeparator(args).filter(isOperand);
 
 /** Captures a flag that names a file, and its value if that is part of the same argument. */
 const FILE_FLAG = /^(-R?[fk]|--(?:filename|kustomize|from-file|from-env-file|patch-file|kubeconfig)(?==|$))=?(.+)?$/;

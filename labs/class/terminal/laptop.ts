@@ -12,8 +12,8 @@ import type { ContainerConfig, Containers, RunningContainer, Sink, VolumeFile } 
 import { ignoreSystemError } from "../../../simulation/errors.js";
 import type { ProcessFiles } from "../../../simulation/files/files.js";
 import { LAB_SCRIPTS_PATH } from "../../../simulation/images/laptop.js";
-import { quoteForHostShell } from "../../../testing/process/shell-quote.js";
 import type { LabFolder } from "../../editor/folder.js";
+import { quoteForSh } from "../../engine/commands.js";
 import type { Lab } from "../../engine/format.js";
 import type { LearnerName } from "../names.js";
 import { BRIDGE_PORT, type OpenSandbox, type Sandbox } from "../sandbox/types.js";
@@ -22,7 +22,7 @@ import { makeHome } from "./home.js";
 import { addNodesToHosts, connectLaptop, hostnameOf } from "./network.js";
 import type { SandboxHost } from "./programs.js";
 import { LearnerQuota } from "./quota.js";
-import { MAX_ROOT_BYTES, makeRoot, rootFileSystem, rootFolderOf, setImageModes } from "./root.js";
+import { addMissingLinks, MAX_ROOT_BYTES, makeRoot, rootFileSystem, rootFolderOf, setImageModes } from "./root.js";
 import { runScript } from "./script.js";
 
 export interface LaptopOwner {
@@ -95,13 +95,17 @@ if command -v helm >/dev/null; then complete -o default -F __start_helm helm; fi
 `;
 
 /** Builds a script that writes the kubeconfig to `<folder>/config`, unless a non-empty file is already there. */
-const restoreScript = (folder: string, kubeconfig: string): string => `folder=${quoteForHostShell(folder)}
+const restoreScript = (folder: string, kubeconfig: string): string => `folder=${quoteForSh(folder)}
 if [ -f "$folder/config" ] && [ -s "$folder/config" ]; then exit 0; fi
 mkdir -p "$folder"
 rm -f "$folder/config"
-printf %s ${quoteForHostShell(kubeconfig)} > "$folder/config"
+printf %s ${quoteForSh(kubeconfig)} > "$folder/config"
 chmod 600 "$folder/config"
 `;
+
+/** An unconfined kubectl connects to the cluster's own port, which changes with each start. */
+const updateServerScript = (kubeconfig: string, server: string): string =>
+  `sed -i 's|server: https://127.0.0.1:[0-9]*|server: ${server}|' ${quoteForSh(kubeconfig)}`;
 
 /** Proxies a connection to a port of this machine. */
 function proxyTo(connection: Duplex, host: string, port: number): void {
@@ -117,6 +121,8 @@ function proxyTo(connection: Duplex, host: string, port: number): void {
 
 export function createLaptop(owner: LaptopOwner, { folder, address, containers, openSandbox }: LaptopParts): Laptop {
   const { learner, cluster, lab } = owner;
+  const { isUnconfined } = openSandbox;
+  if (lab.sandbox && isUnconfined) throw new Error("a lab with `sandbox: true` cannot use an unconfined kubectl");
   // Remove the brackets around an IPv6 address.
   const host = new URL(cluster.url).hostname.replace(/^\[(.*)\]$/, "$1");
   const [user, home] = lab.sandbox ? ["root", "/root"] : [learner.id, `/home/${learner.id}`];
@@ -177,18 +183,21 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
     // On a full disk, the terminal starts with the host's modes.
     if (isNew) ignoreSystemError(() => setImageModes(files));
     ignoreSystemError(() => addNodesToHosts(files, owner));
+    if (isNew) addMissingLinks(files);
+    if (isUnconfined) await runScript(started, updateServerScript(`${home}/.kube/config`, server));
     return started;
   }
 
   return {
     owner,
-    quota: new LearnerQuota(containers, limitedFolders, closed.signal),
+    quota: new LearnerQuota(containers, isUnconfined ? [] : limitedFolders, closed.signal),
     bridge,
     sandbox() {
       sandbox ??= openSandbox({
         root: rootFolderOf(folder),
         home: { source: folder, path: home },
         checkKubeconfig: kubeconfig,
+        apiPort: cluster.port,
         ports: {
           [apiPort]: (connection) => proxyTo(connection, host, cluster.port),
           [BRIDGE_PORT]: (connection) => bridge.accept(connection),

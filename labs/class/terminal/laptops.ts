@@ -9,9 +9,8 @@ import { bindToBoundary } from "../../../server/error-boundary.js";
 import { LAB_SCRIPTS_PATH } from "../../../simulation/images/laptop.js";
 import type { Process } from "../../../simulation/program.js";
 import { createContainers } from "../../../simulation/runtime.js";
-import { quoteForHostShell } from "../../../testing/process/shell-quote.js";
 import { attachShell, refuseTerminal, type TerminalSocketHandler } from "../../../ui/server/terminal.js";
-import { shellOf } from "../../engine/commands.js";
+import { quoteForSh, shellOf } from "../../engine/commands.js";
 import type { LearnerHome } from "../../engine/home.js";
 import { commandOf, readScriptsFolder } from "../../engine/scripts.js";
 import { CHECK_KUBECONFIG, type OpenSandbox } from "../sandbox/types.js";
@@ -52,7 +51,7 @@ const homeOf = (laptop: Laptop, unsupported: Map<string, Promise<string | undefi
   },
   runAsLearner: async (script) => runScript(await laptop.container(), script, { shell: "bash" }),
   async runCheck({ run = "", script, timeout, onCommand }, credentialsFile) {
-    const ownName = script ? path.join(LAB_SCRIPTS_PATH, script.name) : shellOf(run);
+    const ownName = script ? path.posix.join(LAB_SCRIPTS_PATH, script.name) : shellOf(run);
     const onShellCommand: Process["onShellCommand"] = (name, line, args) => {
       if (name === ownName) onCommand?.(line, args);
     };
@@ -72,7 +71,7 @@ const homeOf = (laptop: Laptop, unsupported: Map<string, Promise<string | undefi
   },
   async writeFile(name, content, mode) {
     // Write the file from inside the container. On the host, the learner's symlinks could escape the home folder.
-    const file = quoteForHostShell(`./${name}`);
+    const file = quoteForSh(`./${name}`);
     const script = `mkdir -p "$(dirname ${file})"; rm -f ${file}; cat > ${file}; chmod ${mode.toString(8)} ${file}`;
     await runScript(await laptop.container(), script, { input: content });
   },

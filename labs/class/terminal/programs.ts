@@ -98,7 +98,10 @@ async function attach(
 
   const stopPiping = readsStdin && input ? pipeInput(input, child) : undefined;
   if (terminal) {
-    terminal.raw = true;
+    terminal.raw = !child.onRawMode;
+    child.onRawMode?.((isRaw) => {
+      terminal.raw = isRaw;
+    });
   } else if (!readsStdin) {
     // Writing undefined closes the program's stdin.
     child.write(undefined);
@@ -112,6 +115,7 @@ async function attach(
     return await process.until(child.exited);
   } finally {
     stopPiping?.();
+    child.onRawMode?.(undefined);
     if (terminal) terminal.raw = false;
   }
 }
@@ -122,6 +126,13 @@ function findUnsharedFolder(files: ProcessFiles, file: string): string | undefin
   if (!existing || file === "/dev/null") return undefined;
   const [, topFolder] = files.real(existing).split("/");
   return UNSHARED_FOLDERS.includes(topFolder) ? `/${topFolder}` : undefined;
+}
+
+/** Returns the real path at which a file is or would be created. */
+function resolveLinks(files: ProcessFiles, file: string): string {
+  if (files.kind(file)) return files.real(file);
+  const { dir, base } = posix.parse(file);
+  return dir && files.kind(dir) ? posix.join(files.real(dir), base) : file;
 }
 
 /** Runs the real program. Throws SandboxBusy if it cannot start, or exceeds the quota. */
@@ -139,6 +150,7 @@ async function runProgram(process: Process, host: SandboxHost, needs: ProgramNee
       args: process.args.slice(1),
       isCheck,
       cwd: process.files.folder,
+      resolveLinks: (file) => resolveLinks(process.files, file),
       env: { ...Object.fromEntries(process.env), ...needs.env },
       terminal: terminal && { columns: terminal.columns, rows: terminal.rows },
     }),

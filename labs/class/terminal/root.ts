@@ -3,9 +3,11 @@
  * a crash. Only the programs come from the image, read-only, so a learner cannot replace one that a check calls.
  */
 import { existsSync } from "node:fs";
-import { mkdir, rename, rm, symlink, writeFile } from "node:fs/promises";
+import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
+import { renameWithRetries } from "../../../client/helpers/rename.js";
 import type { ContainerConfig, FolderSource, Mount } from "../../../simulation/container.js";
+import { ignoreSystemError } from "../../../simulation/errors.js";
 import type { ProcessFiles } from "../../../simulation/files/files.js";
 import type { LayerEntry } from "../../../simulation/files/layer.js";
 import { laptopImage } from "../../../simulation/images/laptop.js";
@@ -16,27 +18,43 @@ export const MAX_ROOT_BYTES = 256 * 1024 * 1024;
 const PROGRAM_FOLDERS = { usr: "usr", bin: "usr/bin", sbin: "usr/sbin", lib: "usr/lib" };
 /** /etc and /home are mount points so that they cannot be replaced by files, which would fail the mounts below them. */
 const WRITABLE_MOUNTS = ["etc", "home", "usr/local"];
-const LOCAL_PROGRAMS = ["apt", "apt-get", "kubectl", "mockube"];
+const LOCAL_PROGRAMS = ["apt", "apt-get", "kubectl", "mockube"].map((name): [string, LayerEntry] => [
+  `usr/local/bin/${name}`,
+  { kind: "link", target: `../../bin/${name}` },
+]);
+/** On Windows, creating a symbolic link needs a privilege. */
+const HOST_HAS_LINKS = process.platform !== "win32";
 
 /** Returns the folder that belongs to a home folder, which is `homes/ID` in the class's folder. */
 export const rootFolderOf = (home: string): string => path.join(home, "../../roots", path.basename(home));
 
 async function writeEntry(file: string, entry: LayerEntry): Promise<void> {
   if (entry.kind === "file") await writeFile(file, entry.content);
-  if (entry.kind === "link") await symlink(entry.target, file);
+  if (entry.kind === "link" && HOST_HAS_LINKS) await symlink(entry.target, file);
   if (entry.kind !== "directory") return;
   await mkdir(file);
   for (const [name, child] of Object.entries(entry.entries)) await writeEntry(path.join(file, name), child);
 }
 
-const entriesOnDisk = (): [string, LayerEntry][] =>
-  Object.entries(laptopImage({}).layer.entries).filter(([name]) => !(name in PROGRAM_FOLDERS));
+const entriesOnDisk = (): [string, LayerEntry][] => [
+  ...Object.entries(laptopImage({}).layer.entries).filter(([name]) => !(name in PROGRAM_FOLDERS)),
+  ...LOCAL_PROGRAMS,
+];
 
 /** Gives the files of a new root the image's modes, such as 1777 for /tmp, which they must not have on the host. */
 export function setImageModes(files: ProcessFiles, entries = entriesOnDisk(), parent = ""): void {
   for (const [name, entry] of entries) {
     if ("mode" in entry) files.setMode(`${parent}/${name}`, entry.mode);
     if (entry.kind === "directory") setImageModes(files, Object.entries(entry.entries), `${parent}/${name}`);
+  }
+}
+
+/** Creates the links that `makeRoot` could not, in the form in which volumes store them. */
+export function addMissingLinks(files: ProcessFiles, entries = entriesOnDisk(), parent = ""): void {
+  if (HOST_HAS_LINKS) return;
+  for (const [name, entry] of entries) {
+    if (entry.kind === "link") ignoreSystemError(() => files.makeLink(`${parent}/${name}`, entry.target));
+    if (entry.kind === "directory") addMissingLinks(files, Object.entries(entry.entries), `${parent}/${name}`);
   }
 }
 
@@ -47,9 +65,8 @@ export async function makeRoot(folder: string): Promise<boolean> {
   await rm(staging, { recursive: true, force: true });
   for (const name of ["bin", "lib", "sbin", "share"])
     await mkdir(path.join(staging, "usr/local", name), { recursive: true });
-  for (const name of LOCAL_PROGRAMS) await symlink(`../../bin/${name}`, path.join(staging, "usr/local/bin", name));
   for (const [name, entry] of entriesOnDisk()) await writeEntry(path.join(staging, name), entry);
-  await rename(staging, folder);
+  renameWithRetries(staging, folder);
   return true;
 }
 
