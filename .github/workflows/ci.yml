@@ -14,8 +14,8 @@ concurrency:
 
 jobs:
   ci:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -23,7 +23,7 @@ jobs:
           node-version: 26
           cache: npm
       # for Node 20, Redis and PostgreSQL
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # a class's terminals and the pods' network need user namespaces
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: bash .ci/run
@@ -34,7 +34,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest]
+        os: [ubuntu-24.04, macos-latest]
         # Node 20 uses libsql, and later versions use better-sqlite3
         node: [20, 22, 24, 26]
     runs-on: ${{ matrix.os }}
@@ -50,15 +50,23 @@ jobs:
       - run: npm test
 
   windows:
-    # Many tests need a POSIX shell, so this only tries the installed package.
+    # Many tests need a POSIX shell, so this runs the checks of scripts/wine. The runner has kubectl.
     runs-on: windows-latest
-    timeout-minutes: 15
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
           node-version: 26
           cache: npm
+      - name: Build a clone with CRLF below a Korean folder, and play the README and labs
+        shell: bash
+        run: |
+          git clone --no-checkout . '../김 민수/mockube'
+          cd '../김 민수/mockube'
+          echo '* text=auto eol=crlf' > .git/info/attributes
+          git reset --hard
+          node scripts/wine/clone.mjs
       - run: npm ci
       - run: node dist/cli/main.js exec --from examples/statefulset/corrected.yaml -- node dist/cli/main.js check
       - name: Install the package in an empty project
@@ -66,13 +74,13 @@ jobs:
         run: |
           mkdir ../project
           npm pack --pack-destination ../project
-          cp scripts/wine/smoke.mjs ../project
+          cp scripts/wine/{smoke,checks}.mjs ../project
           cd ../project
           echo '{}' > package.json
           npm install ./mockube-*.tgz
-      - name: Try up --detach, down, a fork and a restore
+      - name: Try the installed package
         working-directory: ../project
-        run: node smoke.mjs lifecycle volumes
+        run: node smoke.mjs
       - name: Call the installed command from PowerShell
         working-directory: ../project
         run: |
@@ -83,7 +91,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest]
+        os: [ubuntu-24.04, macos-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 15
     steps:
@@ -97,7 +105,7 @@ jobs:
 
   compose:
     # the runner has Docker, kubectl and dig
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v5

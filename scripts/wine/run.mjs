@@ -1,8 +1,8 @@
-// Packs mockube, installs it into an empty project, and runs smoke.mjs there with Windows Node under Wine:
+// Runs clone.mjs and smoke.mjs with Windows Node under Wine, as a user whose name has a space and Korean letters:
 //
-//   apt-get install --no-install-recommends wine wine64
-//   micromamba create -p DIR --platform win-64 -c conda-forge nodejs=22
-//   node scripts/wine/run.mjs DIR [CHECK…]
+//   apt-get install --no-install-recommends wine wine64 binutils
+//   bash scripts/wine/programs.sh DIR
+//   node scripts/wine/run.mjs DIR [clone|smoke [CHECK…]]
 //
 // Wine ignores case and refuses Windows' reserved characters, but it is not Windows: it has no symbolic links, and it
 // allows some operations on open files that Windows does not.
@@ -23,43 +23,86 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
-const [nodeFolder = "", ...checks] = process.argv.slice(2);
-const node = path.resolve(nodeFolder, "node.exe");
-if (!existsSync(node)) {
-  console.error("usage: node scripts/wine/run.mjs DIR [CHECK…], where DIR contains node.exe and npm.cmd");
+const [programs = "", suite, ...checks] = process.argv.slice(2);
+const SUITES = { clone: checkClone, smoke: checkPackage };
+if (!existsSync(path.resolve(programs, "node.exe")) || (suite && !SUITES[suite])) {
+  console.error(
+    "usage: node scripts/wine/run.mjs DIR [clone|smoke [CHECK…]], where DIR has node.exe, npm.cmd and kubectl.exe",
+  );
   process.exit(2);
 }
 
+const FOR_WINDOWS = ["--os=win32", "--cpu=x64", "--ignore-scripts"];
+const TIMEOUT_MS = 30 * 60_000;
 const scratch = mkdtempSync(path.join(os.tmpdir(), "mockube-wine-"));
-const project = path.join(scratch, "a project");
 // the paths of this machine, in variables such as TMPDIR and NODE_EXTRA_CA_CERTS, mean nothing to Windows programs
 const env = {
   PATH: process.env.PATH,
   HOME: scratch,
+  USER: "김 민수",
   LANG: "C.UTF-8",
   WINEPREFIX: path.join(scratch, "wine"),
-  WINEPATH: `Z:${path.dirname(node).replaceAll("/", "\\")}`,
+  WINEPATH: `Z:${path.resolve(programs).replaceAll("/", "\\")}`,
   WINEDEBUG: "-all",
-  WINEDLLOVERRIDES: "mscoree,mshtml=",
-  NODE_SKIP_PLATFORM_CHECK: "1",
+  WINEDLLOVERRIDES: "mscoree,mshtml=;winedbg.exe=d",
 };
-const npm = (cwd, ...args) => execFileSync("npm", [...args, "--loglevel=error"], { cwd, stdio: "inherit" });
+const home = path.join(env.WINEPREFIX, "drive_c/users", env.USER);
+const onLinux = (cwd, program, ...args) => execFileSync(program, args, { cwd, stdio: "inherit" });
+const npm = (cwd, ...args) => onLinux(cwd, "npm", ...args, "--loglevel=error");
 
-try {
+function wine(cwd, ...args) {
+  // under Wine, Node cannot write to a pipe or terminal that it has inherited from Unix
+  const log = path.join(mkdtempSync(path.join(scratch, "log-")), "log");
+  const output = openSync(log, "a");
+  const { status, error } = spawnSync("wine", args, {
+    cwd,
+    env,
+    stdio: ["ignore", output, output],
+    timeout: TIMEOUT_MS,
+  });
+  process.stdout.write(readFileSync(log));
+  if (error) throw error;
+  if (status !== 0) process.exitCode = 1;
+}
+
+/** Go programs, such as kubectl and esbuild, import ProcessPrng, which Wine 8 lacks. This DLL forwards it. */
+function addProcessPrng() {
+  const dll = path.join(env.WINEPREFIX, "drive_c/windows/system32/bcryptprimitives.dll");
+  if (existsSync(dll)) return;
+  const definition = "LIBRARY bcryptprimitives.dll\nEXPORTS\nProcessPrng = advapi32.SystemFunction036\n";
+  writeFileSync(path.join(scratch, "prng.def"), definition);
+  execFileSync("as", ["-o", "empty.o"], { cwd: scratch, input: "ret\n" });
+  onLinux(scratch, "objcopy", "-O", "pe-x86-64", "empty.o", "empty.obj");
+  onLinux(scratch, "ld", "-m", "i386pep", "--shared", "-e", "0", "-o", dll, "prng.def", "empty.obj");
+}
+
+/** Clones the last commit with CRLF line endings, in spite of .gitattributes. */
+function checkClone() {
+  const clone = path.join(home, "mockube");
+  onLinux(home, "git", "clone", "--quiet", "--no-checkout", "--no-hardlinks", root, clone);
+  writeFileSync(path.join(clone, ".git/info/attributes"), "* text=auto eol=crlf\n");
+  onLinux(clone, "git", "reset", "--quiet", "--hard");
+  npm(clone, "ci", ...FOR_WINDOWS);
+  wine(clone, "node", "scripts/wine/clone.mjs", ...checks);
+}
+
+/** Packs mockube, and installs it into an empty project. */
+function checkPackage() {
+  const project = path.join(home, "a project");
   mkdirSync(project);
   writeFileSync(path.join(project, "package.json"), "{}");
   npm(root, "pack", "--pack-destination", scratch);
   const archive = readdirSync(scratch).find((name) => name.endsWith(".tgz"));
-  npm(project, "install", "--os=win32", "--cpu=x64", "--ignore-scripts", path.join(scratch, archive));
-  copyFileSync(new URL("smoke.mjs", import.meta.url), path.join(project, "smoke.mjs"));
-  // under Wine, Node cannot write to a pipe or terminal that it has inherited from Unix
-  const log = path.join(scratch, "log");
-  const output = openSync(log, "a");
-  const stdio = ["ignore", output, output];
-  const { status, error } = spawnSync("wine", [node, "smoke.mjs", ...checks], { cwd: project, env, stdio });
-  process.stdout.write(readFileSync(log));
-  if (error) throw error;
-  process.exitCode = status ?? 1;
+  npm(project, "install", ...FOR_WINDOWS, path.join(scratch, archive));
+  for (const name of ["smoke.mjs", "checks.mjs"])
+    copyFileSync(new URL(name, import.meta.url), path.join(project, name));
+  wine(project, "node", "smoke.mjs", ...checks);
+}
+
+try {
+  wine(scratch, "winecfg", "-v", "win10");
+  addProcessPrng();
+  for (const name of suite ? [suite] : Object.keys(SUITES)) SUITES[name]();
 } finally {
   // ends the programs of this prefix only
   spawnSync("wineserver", ["--kill"], { env });

@@ -5,13 +5,12 @@ import { spawn, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { startCluster } from "mockube";
+import { runChecks, TIMEOUT_MS, until } from "./checks.mjs";
 
 const PACKAGE = path.resolve("node_modules/mockube");
 const MAIN = path.join(PACKAGE, "dist/cli/main.js");
 const FREE_PORTS = ["--port", "0", "--dns-port", "0", "--no-page"];
-const TIMEOUT_MS = 120_000;
 const NAMES = ["x", "X", "x.", "x ", "\u00e9", "e\u0301", "NUL", "aux.c", "dump-12:30.sql", "a\\b", "..\\up", "*"];
 
 const newState = () => path.join(mkdtempSync(path.resolve("cluster-")), "state");
@@ -28,11 +27,6 @@ function succeed(...args) {
   const { status, stdout, output } = mockube(...args);
   assert.equal(status, 0, output);
   return stdout;
-}
-
-async function until(what, isTrue) {
-  for (const end = Date.now() + TIMEOUT_MS; !(await isTrue()); await sleep(200))
-    assert(Date.now() < end, `timed out waiting for ${what}`);
 }
 
 function isRunning(pid) {
@@ -143,8 +137,7 @@ async function volumes() {
     await verify(cluster);
     const reuse = "cd /data; echo old > f; exec 3< f; rm f; echo new > f; cat - f <&3; exec 3<&-; cat f; rm f";
     assert.equal(await sh(cluster, "files", reuse), "old\nnew\nnew\n");
-    const link = await sh(cluster, "files", "ln -s x /data/link 2>&1 || true");
-    assert.match(link, /no symbolic links on Windows/);
+    assert.equal(await sh(cluster, "files", "cd /data; ln -s x link; readlink link; cat link; rm link"), "x\nx\n");
     await startPod(cluster, "clone", busybox, { dataSource: { kind: "PersistentVolumeClaim", name: "files" } });
     assert.equal(await sh(cluster, "clone", 'cd /data; cat "$@"', ...NAMES), `${NAMES.join("\n")}\n`);
     const fork = await cluster.fork();
@@ -204,20 +197,11 @@ async function processes() {
 
 function refusals() {
   assert.match(succeed("lab", "list"), /names/);
-  for (const args of [["lab", "start", "names"], ["lab", "test"], ["class"], ["envtest-assets", "bin"]]) {
+  for (const args of [["class"], ["envtest-assets", "bin"]]) {
     const { status, output } = mockube(...args);
     assert.equal(status, 1, output);
     assert.match(output, new RegExp(`mockube ${args[0]}.* does not work on Windows`));
   }
 }
 
-const CHECKS = { lifecycle, volumes, database, exec, processes, refusals };
-for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(CHECKS)) {
-  try {
-    await CHECKS[name]();
-    console.log(`ok ${name}`);
-  } catch (error) {
-    console.log(`FAILED ${name}: ${error.stack}`);
-    process.exitCode = 1;
-  }
-}
+await runChecks({ lifecycle, volumes, database, exec, processes, refusals });
