@@ -10,7 +10,7 @@ export const TASKS_PER_COMMIT = 10;
 /** Converts a limit that a caller states in milliseconds. */
 export const TASKS_PER_MS = 5;
 
-/** In tasks. docs/clock.md and docs/databases.md state some of them in shell commands. */
+/** In tasks. A task is about 50 simple shell commands. */
 export const BUDGETS = {
   /** A program's time slice. It takes a few milliseconds, so the API keeps responding. */
   slice: 25,

@@ -10,7 +10,7 @@ import type { EventEmitter } from "node:events";
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 
-/** None of these limits runs out on simulated work that can still go on. docs/clock.md states them. */
+/** None of these limits runs out on simulated work that can still go on. docs/clock.md states `pause`. */
 export const OUTSIDE_CLIENT_WAIT_MS = {
   /** A call waits this long for a component whose request is held by a webhook or a fault. */
   response: 2000,

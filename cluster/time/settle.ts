@@ -82,7 +82,7 @@ export function nextLeapTarget(
 
 /**
  * One call stops for at most this many background timers, so that an endless loop cannot make a long advance endless
- * too. `BUDGETS.advance` is for loops whose rounds are expensive. docs/clock.md states both.
+ * too. `BUDGETS.advance` is for loops whose rounds are expensive.
  */
 const MAX_WAKE_UPS = 20_000;
 

@@ -4,7 +4,7 @@ import type { ActivityTracker, Clock } from "../../client/component/types.js";
 import type { InitScripts } from "../../simulation/container.js";
 import type { FirstStartSign, FirstStartWatch, WaitTerms } from "./types.js";
 
-/** Both limits are for one run, so endless scripts delay only one copy. docs/databases.md states them. */
+/** Both limits are for one run, so endless scripts delay only one copy. */
 const MAX_STEPS = inSteps(BUDGETS.firstStart);
 const MAX_SLEEP_MS = 60_000;
 const SLEEP_POLL_MS = 250;

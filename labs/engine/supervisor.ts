@@ -9,6 +9,7 @@ import { adoptConnection, type ErrorBoundary, runInBoundary } from "../../server
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { PageSite } from "../../ui/server/site.js";
 
+/** An error that keeps recurring leaves the cluster stopped, instead of restarting it forever. */
 export const MAX_RESTARTS = 3;
 /** How long calls may take after an uncaught error. The callback that threw may be the one that they wait for. */
 const GRACE_MS = 10_000;

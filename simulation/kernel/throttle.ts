@@ -3,7 +3,7 @@
  * They change nothing that is repeatable, because the cluster no longer waits for such a container.
  */
 
-/** How much CPU time an endless container gets at full speed, because its work may yet end. docs/clock.md states both. */
+/** How much CPU time an endless container gets at full speed, because its work may yet end. */
 const BURST_MS = { usual: 2000, expectedToEnd: 60_000 };
 const CORES_WITHOUT_LIMIT = 0.1;
 /** Even with a tiny limit, a program must react to its input. */

@@ -6,6 +6,7 @@ import { sqliteErrorCode } from "./driver.js";
 import type { FileMonitor } from "./file-monitor.js";
 import type { Wal } from "./wal.js";
 
+/** Freed when the disk fills up, so that objects can still be updated and deleted. */
 const RESERVE_BYTES = 4 * 1024 * 1024;
 /** With this much free space the disk no longer counts as full. */
 const MIN_FREE_BYTES = 4 * RESERVE_BYTES;

@@ -43,6 +43,20 @@ describe("links to headings", () => {
   });
 });
 
+describe("pages that the source names", () => {
+  it("exist, with their headings", () => {
+    const named = files
+      .filter((file) => /\.(tsx?|java|py|go|sh|proto)$/.test(file) && !file.startsWith("test/"))
+      .flatMap((file) => read(file).match(/\bdocs\/[\w/-]+\.md(#[\w-]+)?/g) ?? []);
+    expect(named.length).toBeGreaterThan(0);
+    const broken = named.filter((link) => {
+      const [page, heading] = link.split("#");
+      return !files.includes(page) || (heading !== undefined && !headingsOf(page).includes(heading));
+    });
+    expect(broken).toEqual([]);
+  });
+});
+
 describe("files and folders", () => {
   const top = new Set(files.map((file) => file.split("/")[0]));
   const folderPages = [

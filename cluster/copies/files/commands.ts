@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import type { Logger } from "../../../client/component/types.js";
 import { listTrees, signalIfAlive } from "../../../runtimes/host/process-tree.js";
 
-/** docs/control.md states it. */
+/** A copy pauses real processes, so it fails after this long without progress, and lets them continue. */
 const STALL_SECONDS = 30;
 /** A process that waits for a lost device cannot be killed. */
 const KILL_WAIT_MS = 2000;
