@@ -56,12 +56,13 @@ export function exploreCommand(): Command {
       integerParser(1000),
     )
     .option("--json", "print the report as JSON");
-  return addClusterFlags(command, DEFAULTS, "exec")
+  return addClusterFlags(command, { ...DEFAULTS, pace: undefined }, "exec")
     .addHelpText(
       "after",
       `
 The exit code is 0 for a pass, 2 for findings, 3 for an incomplete exploration,
-and 1 for an error.
+and 1 for an error. Without --pace, new pods start at once and stay unready for
+1.5 seconds.
 
 Examples:
   $ mockube explore steps --from config/crd/bases -- bin/manager
@@ -128,6 +129,8 @@ async function explore(steps: string, operator: string[], own: ExploreFlags, com
   const cluster = await startCluster({
     ...options,
     state: undefined,
+    // Only a pace that the user has chosen turns off the time for which new pods stay unready.
+    pace: specified.pace,
     audit: audit.settings,
     shortestStopMs: shortestStopFor(options),
     onNotice(notice) {

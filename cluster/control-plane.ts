@@ -345,6 +345,7 @@ function createClusterPods(
     },
     programMemory: options.programMemory,
     shortestStopMs: options.shortestStopMs ?? 0,
+    shortestUnreadyMs: options.pace ? 0 : launcherSettings(options).defaultUnreadyMs,
   });
 }
 

@@ -25,6 +25,8 @@ interface LauncherSettings {
   readonly controlPlaneNodes?: readonly string[];
   /** Whether the metrics API is built in even with `kind-full`. */
   readonly keepsMetrics?: boolean;
+  /** How long a new container stays unready, unless the user has chosen a pace. */
+  readonly defaultUnreadyMs?: number;
   readonly nodePorts?: PortRange;
   readonly kind?: KindSettings;
   /** Set if the launcher itself writes the kubeconfig that a config file names. */

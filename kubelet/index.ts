@@ -36,6 +36,8 @@ export interface KubeletOptions extends SimulationOptions {
    * can recreate a pod within milliseconds, so that `kubectl delete` misses the deletion and waits forever.
    */
   readonly shortestStopMs?: number;
+  /** The minimum time from a container's start to its readiness, regardless of `pace`. Default: 0. */
+  readonly shortestUnreadyMs?: number;
   /**
    * The runtime for programs in containers. Without it, nothing is run, and a container's exit is predicted from its
    * command.
@@ -123,6 +125,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
         pace: options.pace ?? "brisk",
         behaviourOn: behaviour ? () => behaviour : createBehaviourSelector(options.images ?? "known"),
         shortestStopMs: options.shortestStopMs ?? 0,
+        shortestUnreadyMs: options.shortestUnreadyMs,
         isRemote: endpointOf !== undefined,
         terminations: options.terminations,
         ...(options.programRuntime

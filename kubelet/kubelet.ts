@@ -53,6 +53,7 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "programRun
   readonly networkFaults: NetworkFaults;
   /** The minimum duration of a graceful stop, in milliseconds. */
   readonly shortestStopMs: number;
+  readonly shortestUnreadyMs?: number;
   /** Called when a node evicts a pod for lack of memory. */
   onEviction(node: string): void;
   /** Whether the API server runs in another process. If so, the pod informer can lag behind the node informer. */
@@ -244,6 +245,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     },
     pace,
     shortestStopMs,
+    shortestUnreadyMs: options.shortestUnreadyMs,
     behaviourOn,
     maySkipProbes: (pod) => ctx.activity.maySkipRounds && !volumes.mayShareFiles(pod),
     recordEvents,

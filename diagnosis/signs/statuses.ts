@@ -14,13 +14,13 @@ const BAD_TYPE = /(Stalled|Failed|Failure|Error|Degraded|Denied|Pressure|Unavail
 const NEGATION = /^(Not?|Non)(?=[A-Z])/;
 const NEGATED_VERDICT = /^(NotReady|Unready|Unhealthy)$/;
 /** The types that are good if true, such as `BackupReady`. If false, the part may only be switched off. */
-const GOOD_PART =
+export const GOOD_PART =
   /(?<!Not?|Non)(Ready|Available|Healthy|Synced|Reconciled|Succeeded|Success(ful)?|Completed?|Initialized|Approved|Installed|Deployed|Valid)$/;
 /** These reasons may only reflect a limit of mockube. For example, an APIService's server is usually a placeholder. */
 const UNSIMULATED_REASONS = ["NotSimulated", "FailedDiscoveryCheck"];
-const ERROR_FIELD = /^(errors?|errorMessage|failureMessage)$|[a-z]Error$/;
-const PHASE_FIELD = /^(phase|state)$/;
-const BAD_PHASE = /^(failed|failure|error|errored|lost|degraded)$/i;
+export const ERROR_FIELD = /^(errors?|errorMessage|failureMessage)$|[a-z]Error$/;
+export const PHASE_FIELD = /^(phase|state)$/;
+export const BAD_PHASE = /^(failed|failure|error|errored|lost|degraded)$/i;
 
 const isVerdictType = (type: string): boolean => type === "Ready" || type === "Stalled" || NEGATED_VERDICT.test(type);
 
@@ -42,7 +42,7 @@ const isOutdated = ({ metadata: { generation = 0 } }: ConventionalObject, observ
   typeof observed === "number" && observed > 0 && observed < generation;
 
 /** Returns the status with which a condition of this type reports trouble, if its name tells. */
-function badStatusOf(type: string): "True" | "False" | undefined {
+export function badStatusOf(type: string): "True" | "False" | undefined {
   if (NEGATED_VERDICT.test(type)) return "True";
   const positive = type.replace(NEGATION, "");
   const isBad = BAD_TYPE.test(positive);

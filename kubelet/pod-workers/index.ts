@@ -35,7 +35,7 @@ import type { PodView } from "./view.js";
 import { retryNow, WaitingPods } from "./waiting.js";
 
 export interface PodWorkersOptions
-  extends Pick<PodView, "pace" | "shortestStopMs" | "images" | "devices" | "onEviction"> {
+  extends Pick<PodView, "pace" | "shortestStopMs" | "shortestUnreadyMs" | "images" | "devices" | "onEviction"> {
   podOf(namespace: string, name: string): Pod | undefined;
   /** The pod's node; undefined if it does not exist or is offline. */
   nodeOf(pod: Pod): Node | undefined;
@@ -149,7 +149,7 @@ class PodSyncer {
   }
 
   createView(pod: Pod, runtime: PodRuntime): PodView {
-    const { pace, shortestStopMs, images, volumes, devices, runtimes, onEviction } = this.options;
+    const { pace, shortestStopMs, shortestUnreadyMs, images, volumes, devices, runtimes, onEviction } = this.options;
     const behaviour = this.options.behaviourOn(runtime.node);
     return {
       pod,
@@ -160,6 +160,7 @@ class PodSyncer {
       // clock cannot delay its start.
       pace: isAddon(pod) ? "instant" : pace,
       shortestStopMs,
+      shortestUnreadyMs,
       images,
       volumes,
       devices,

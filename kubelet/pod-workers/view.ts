@@ -18,6 +18,8 @@ export interface PodView {
   readonly pace: Pace;
   /** The minimum duration of a graceful stop, in milliseconds. */
   readonly shortestStopMs: number;
+  /** The minimum time from a container's start to its readiness, in milliseconds. */
+  readonly shortestUnreadyMs?: number;
   readonly images: Pick<ImageManager, "awaitsRealImage" | "ensureImageExists" | "syncWarnings">;
   readonly volumes: Pick<VolumeManager, "areReady" | "unprocessed" | "unattached" | "setUpFailures" | "setUp">;
   /** Reports why a pod's claimed devices are unavailable, if they are. */

@@ -168,6 +168,9 @@ export class Prober {
     // Whatever its probes say, a container without its files cannot be trusted to serve.
     if (container.program?.realContainer?.isImageRemoved)
       return container.ready ? [statusStep(runtime, 0, () => (container.ready = false))] : [];
+    const probesBeginAt = view.shortestUnreadyMs ? container.runningSince + view.shortestUnreadyMs : undefined;
+    if (probesBeginAt && view.now < probesBeginAt && !container.ready)
+      return [{ dueAt: probesBeginAt, apply: () => NO_EFFECTS }];
     return [
       ...activeProbes(runtime, container).map((type) => this.nextAttempt(view, container, type)),
       nextUnprobedStep(view, container),

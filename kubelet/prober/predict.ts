@@ -5,7 +5,10 @@ import { connectionRefusedMessage, isProbeRefused, networkErrorMessage, portName
 import { describeNetworkError, type ProbeResult, refused, SUCCESS, UNKNOWN } from "../programs/run-probe.js";
 import type { ContainerRuntime, Probe, ProbeType } from "../runtime-manager/runtime.js";
 
-export type ProbedPod = Pick<PodView, "pod" | "runtime" | "now" | "behaviour" | "pace" | "runner">;
+export type ProbedPod = Pick<
+  PodView,
+  "pod" | "runtime" | "now" | "behaviour" | "pace" | "shortestUnreadyMs" | "runner"
+>;
 
 /** One probe of a container. */
 export interface ProbeTask {

@@ -5,6 +5,7 @@ import { UserError } from "../../client/user-error.js";
 import { bypassProxy, pointToKubeconfig } from "../../cluster/identity/environment.js";
 import { listTrees, sampleProcesses, signalIfAlive } from "../../runtimes/host/process-tree.js";
 import { withWatchdog } from "../../runtimes/local/watchdog.js";
+import type { OperatorHome } from "./home.js";
 
 /** A process that has left the group can keep the output open for ever. */
 const CLOSE_TIMEOUT_MS = 2000;
@@ -36,10 +37,10 @@ function environmentFor(kubeconfig: string): NodeJS.ProcessEnv {
 
 export function startChildGroup(
   [program, ...args]: readonly string[],
-  { kubeconfig, cwd }: { readonly kubeconfig: string; readonly cwd?: string },
+  { kubeconfig, cwd, home }: { readonly kubeconfig: string; readonly cwd?: string; readonly home?: OperatorHome },
   onOutput: (text: string) => void,
 ): ChildGroup {
-  const env = environmentFor(kubeconfig);
+  const env = { ...environmentFor(kubeconfig), ...home?.env };
   const child = withWatchdog(
     () => spawn(program, args, { env, cwd, detached: true, stdio: ["ignore", "pipe", "pipe"] }),
     { isGroupLeader: true },

@@ -9,7 +9,9 @@ type FlatFields = Map<string, string>;
 /** Whether the user ignores a field of a kind. The path `""` stands for the whole kind. */
 export type IsIgnored = (kind: string, path: string) => boolean;
 
-const TIME = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| ?[+-]\d\d:?\d\d( [A-Z]+)?)?/g;
+export const TIME = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z| ?[+-]\d\d:?\d\d( [A-Z]+)?)?/g;
+/** A Unix time, or a time as it is written in a name, such as `20300101-120000`. */
+export const COMPACT_TIME = /(?<![a-z\d])(1\d{9}(\d{3}){0,3}|20\d\d-?[01]\d-?[0-3]\d([-t]?\d\d){2,3}z?)(?![a-z\d])/gi;
 const UID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g;
 
 export const withPlaceholders = (text: string): string => text.replace(TIME, "<time>").replace(UID, "<uid>");
@@ -78,20 +80,16 @@ export const isInterchangeable = ({ kind }: WrittenKind, object: WrittenObject):
   ["Pod", "ReplicaSet", "Job"].includes(kind) &&
   ["Deployment", "ReplicaSet", "DaemonSet", "Job", "CronJob"].includes(controllerKind(object));
 
+export const isPodReady = ({ status }: WrittenObject): boolean =>
+  status?.phase === "Succeeded" || flattenFields(status?.conditions).get("[Ready].status") === '"True"';
+
 function reduceBuiltIn(kind: string, object: WrittenObject): object {
   const { spec = {}, status = {} } = object;
-  const { labels, ownerReferences } = object.metadata;
   switch (kind) {
-    case "Pod": {
-      const ready = status.phase === "Succeeded" || flattenFields(status.conditions).get("[Ready].status") === '"True"';
-      return { metadata: { labels, ownerReferences }, status: { ready } };
-    }
+    case "Pod":
+      return { ...object, status: { ready: isPodReady(object) } };
     case "PersistentVolumeClaim":
-      return {
-        metadata: { labels, ownerReferences },
-        spec: { resources: spec.resources },
-        status: { phase: status.phase, capacity: status.capacity },
-      };
+      return { ...object, status: { phase: status.phase, capacity: status.capacity } };
     case "StatefulSet":
     case "Deployment":
     case "DaemonSet": {
@@ -112,16 +110,40 @@ function reduceBuiltIn(kind: string, object: WrittenObject): object {
 const CONDITION_DETAIL = /conditions\[[^\]]*\]\.(?!status$|observedGeneration$)/;
 const REVISION =
   /^metadata\.(labels\.controller-revision-hash|annotations\.(deployment\.kubernetes\.io\/revision|deprecated\.daemonset\.template\.generation))$/;
-const ALLOCATED = /^spec\.(clusterIP|healthCheckNodePort|ports\[.*\]\.nodePort)/;
+/** The fields that Kubernetes fills in, by chance or with its own bookkeeping, unless the operator sets them. */
+const ASSIGNED: Readonly<Record<string, RegExp | undefined>> = {
+  Service: /^spec\.(clusterIP|healthCheckNodePort|ports\[.*\]\.nodePort)/,
+  Pod: /^spec\.nodeName$|^metadata\.labels\.topology\.kubernetes\.io\//,
+  PersistentVolumeClaim: /^spec\.volumeName$|^metadata\.annotations\.(pv|volume)\.(\w+\.)?kubernetes\.io\//,
+};
+const TOKEN_VOLUME = /kube-api-access-\w{5}\b/g;
 
-export function comparableFields({ kind, isCustom }: WrittenKind, object: WrittenObject | undefined): FlatFields {
-  if (!object) return new Map();
+/** Returns the fields that a write sets or removes, without the addresses and ports that the API server allocates for it. */
+export function findWrittenPaths({ kind, isCustom, before, after }: InterceptedWrite): string[] {
+  if (!after || isCustom) return [];
+  // The API server sets the status of a new object.
+  const paths = differingPaths(flattenFields(before), flattenFields(before ? after : { ...after, status: undefined }));
+  if (kind !== "Service") return paths;
+  const managed = JSON.stringify(after.metadata.managedFields ?? []);
+  return paths.filter((path) => !ASSIGNED.Service?.test(path) || managed.includes(`"f:${path.split(".").at(-1)}"`));
+}
+
+/** `written` has the fields that the operator has written, which are compared even where Kubernetes maintains the rest. */
+export function comparableFields(
+  { kind, isCustom }: WrittenKind,
+  original: WrittenObject | undefined,
+  written: ReadonlySet<string>,
+): FlatFields {
+  if (!original) return new Map();
+  const object: WrittenObject =
+    kind === "Pod" ? JSON.parse(JSON.stringify(original).replace(TOKEN_VOLUME, "kube-api-access")) : original;
   const fields = flattenFields(isCustom ? object : reduceBuiltIn(kind, object));
+  for (const [path, value] of flattenFields(object.status, "status")) if (written.has(path)) fields.set(path, value);
   for (const [path, value] of fields) {
     const isNoise =
       (path.startsWith("status.") && CONDITION_DETAIL.test(path)) ||
       REVISION.test(path) ||
-      (kind === "Service" && ALLOCATED.test(path) && value !== '"None"') ||
+      (!isCustom && ASSIGNED[kind]?.test(path) && value !== '"None"' && !written.has(path)) ||
       (path.startsWith("metadata.annotations.") && isTimeValue(value));
     if (isNoise) fields.delete(path);
     else if (path.endsWith(".observedGeneration"))

@@ -3,6 +3,7 @@ import type { ExploredStep, ExploreFinding, ExploreReport, StateDifference } fro
 
 const MAX_DIFFERENCES = 10;
 const MAX_WIDTH = 240;
+const ERROR_IN_LOG = /\b(err|error|exception)"?[:=] ?("(\\.|[^"\\])*"|.*)/i;
 const NOTES = {
   "status-only": "only a custom resource's status differs",
   "not-repeated": "the difference did not appear in every run",
@@ -11,8 +12,23 @@ const NOTES = {
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 const shorten = (text: string, start = 0): string =>
   `${start > 0 ? "…" : ""}${text.slice(start, start + MAX_WIDTH)}${text.length > start + MAX_WIDTH ? "…" : ""}`;
+
+/** Structured loggers put the error after many other fields, and a wrapped error ends with its cause. */
+function shortenLogLine(line: string): string {
+  const withBothEnds = (text: string, length: number): string =>
+    text.length > 2 * length ? `${text.slice(0, length)}…${text.slice(-length)}` : text;
+  const error = ERROR_IN_LOG.exec(line);
+  if (!error || line.length <= 2 * MAX_WIDTH) return withBothEnds(line, MAX_WIDTH);
+  const [before, after] = [line.slice(0, error.index), line.slice(error.index + error[0].length)];
+  return (
+    withBothEnds(before, MAX_WIDTH / 2) + withBothEnds(error[0], 2 * MAX_WIDTH) + withBothEnds(after, MAX_WIDTH / 4)
+  );
+}
+
 const formatLog = (log: readonly string[]): string[] =>
-  log.length > 0 ? ["  The log ends with:", ...log.map((line) => `    ${shorten(line.replaceAll("\t", " "))}`)] : [];
+  log.length > 0
+    ? ["  The log ends with:", ...log.map((line) => `    ${shortenLogLine(line.replaceAll("\t", " "))}`)]
+    : [];
 const titleOf = ({ step, note }: ExploreFinding): string =>
   note ? `Note on ${step} (${NOTES[note]})` : `Finding in ${step}`;
 const placeOf = ({ subject, field }: StateDifference): string => (field ? `${subject}: ${field}` : subject);

@@ -1,15 +1,22 @@
 /**
  * Explores an operator's faults, as docs/explore.md describes. `step.ts` decides which runs to make, `run.ts` makes one,
- * `trace.ts` records it, and `compare.ts` compares it with the clean runs.
+ * `trace.ts` records it, `outcome.ts` summarizes it, and `compare.ts` compares it with the clean runs.
  *
  * Nothing passes by default: a step that has not reached the state "done" is reported as unexplored.
  */
+
+import path from "node:path";
 import { UserError } from "../../client/user-error.js";
+import type { InternalForkOptions } from "../../cluster/copies/fork/options.js";
 import type { Cluster } from "../../cluster/index.js";
+import { LAUNCHER_SETTINGS } from "../../cluster/launcher-settings.js";
 import { type OptionRule, validateCallOptions } from "../../cluster/options/rules.js";
 import { requirePosixShell } from "../process/posix-shell.js";
+import { userHome } from "./home.js";
+import { NO_NAMES } from "./names.js";
+import { NotConnectedError, UNREADY_MS } from "./run.js";
 import { ExploreSession } from "./session.js";
-import { StepExplorer, UnexploredError } from "./step.js";
+import { StepExplorer, type StepStart, UnexploredError } from "./step.js";
 import { checkStep, readSteps, type StepFile } from "./steps.js";
 import type { ExploredStep, ExploreOptions, ExploreReport } from "./types.js";
 
@@ -40,6 +47,9 @@ const RULES: Readonly<Record<keyof ExploreOptions, OptionRule>> = {
   onFinding: CALLBACK,
 };
 
+const NOT_CONNECTED =
+  "the operator has not opened a watch in its fork. If it ignores KUBECONFIG and HOME, another cluster may have been changed";
+
 function checkOptions(cluster: Cluster, options: ExploreOptions): void {
   requirePosixShell("explore");
   if (!cluster?.interceptWrites) throw new TypeError("explore: the first argument must be a cluster from startCluster");
@@ -48,19 +58,25 @@ function checkOptions(cluster: Cluster, options: ExploreOptions): void {
   if (cluster.time) throw new UserError("explore needs the real clock, because the operator runs in real time");
   if (options.fault && options.step === undefined) throw new UserError("to choose a fault, choose its step too");
   if (options.keep && !options.fault) throw new UserError("to keep a cluster, choose a fault");
+  // The user's shell has expanded `~` before the operator gets its own home folder.
+  const ownKubeconfig = path.join(userHome(), ".kube/config");
+  if (options.command.some((word) => String(word).includes(ownKubeconfig)))
+    throw new UserError(
+      `the command names ${ownKubeconfig}, so the operator would change your own cluster. Run it with sh -c '…', and pass it "$KUBECONFIG" there`,
+    );
 }
 
 /** A step's faults run while the next step makes its clean runs, which mostly wait. */
 async function exploreSteps(
   session: ExploreSession,
-  base: Cluster,
+  start: StepStart,
   [step, ...laterSteps]: readonly StepFile[],
   [progress, ...laterProgress]: readonly ExploredStep[],
 ): Promise<void> {
   if (!step) return;
-  const explorer = new StepExplorer(session, base, step, progress);
+  const explorer = new StepExplorer(session, start, step, progress);
   const getsFaults = session.options.step === undefined || laterSteps.length === 0;
-  let result: Cluster;
+  let result: StepStart;
   try {
     result = await explorer.runCleanly(getsFaults);
   } catch (error) {
@@ -75,6 +91,8 @@ async function exploreSteps(
 
 function createReport(session: ExploreSession, steps: readonly ExploredStep[], cause: string): ExploreReport {
   for (const { name, state } of steps) if (state !== "done") session.addUnexplored(name, cause);
+  if (session.connection === "awaited" && !session.unexplored.some(({ reason }) => reason === NOT_CONNECTED))
+    session.addUnexplored(steps[0].name, NOT_CONNECTED);
   for (const [fault, { step, subject }] of session.suspects)
     session.addUnexplored(step, `a difference is still unconfirmed: ${subject}`, "", fault);
   const inOrder = <T extends { step: string }>(items: readonly T[]): T[] =>
@@ -89,7 +107,7 @@ function createReport(session: ExploreSession, steps: readonly ExploredStep[], c
     findings,
     notes: outcomes.filter(({ note }) => note),
     unexplored: inOrder(session.unexplored),
-    kubeconfigFile: session.keptFork?.kubeconfigFile,
+    kubeconfigFile: session.kept?.fork.kubeconfigFile,
   };
 }
 
@@ -100,8 +118,9 @@ export async function exploreOperator(cluster: Cluster, options: ExploreOptions)
   const steps = files.map(
     ({ name }): ExploredStep => ({ name, state: "waiting", faults: [], explored: 0, irregular: [] }),
   );
+  const forkOptions: InternalForkOptions = { [LAUNCHER_SETTINGS]: { defaultUnreadyMs: UNREADY_MS } };
   // Stopping this fork stops all the others.
-  const root = await cluster.fork();
+  const root = await cluster.fork(forkOptions);
   const end = new AbortController();
   const session = new ExploreSession(options, end.signal);
   const interrupt = (): void => end.abort("the exploration was interrupted");
@@ -109,16 +128,19 @@ export async function exploreOperator(cluster: Cluster, options: ExploreOptions)
   options.signal?.addEventListener("abort", interrupt);
   if (options.signal?.aborted) interrupt();
   try {
-    await exploreSteps(session, root, files, steps);
+    await exploreSteps(session, { cluster: root, names: NO_NAMES }, files, steps);
   } catch (error) {
-    if (!end.signal.aborted) throw error;
+    if (error instanceof NotConnectedError) {
+      session.addUnexplored((steps.find(({ state }) => state !== "done") ?? steps[0]).name, NOT_CONNECTED, error.log);
+      end.abort("the exploration has stopped, because the operator opens no watch");
+    } else if (!end.signal.aborted) throw error;
   } finally {
     // Only the first reason counts. Without an earlier one, nothing else can have left a step unfinished.
     end.abort("an earlier step has no clean result");
     clearTimeout(timer);
     options.signal?.removeEventListener("abort", interrupt);
     await session.endAllRuns();
-    if (!session.keptFork) await root.stop();
+    if (!session.kept) await root.stop();
   }
   return createReport(session, steps, end.signal.reason);
 }

@@ -4,10 +4,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { UserError } from "../../client/user-error.js";
 import type { Cluster, InterceptedWrite } from "../../cluster/index.js";
 import { type ChildGroup, startChildGroup } from "./child.js";
-import type { RunOutcome } from "./compare.js";
+import { createOperatorHome, type OperatorHome } from "./home.js";
+import type { RunOutcome } from "./outcome.js";
 import type { PlannedFault } from "./plan.js";
 import type { StepFile } from "./steps.js";
-import { OPERATOR_USER, type RunTrace } from "./trace.js";
+import { describeWrite, OPERATOR_USER, type RunTrace } from "./trace.js";
 
 const TICK_MS = 100;
 /** While the operator computes or waits for a processor, time counts this much. With 0, a busy loop would never end. */
@@ -16,12 +17,23 @@ const BUSY_WEIGHT = 0.05;
 const ASLEEP_MS = 4000;
 /** The least time that an operator gets to start, and a script to end, however short the quiet period is. */
 const PATIENCE_MS = 30_000;
+/** How long new pods stay unready, unless the user has chosen a pace. An operator sees that even with the longest lag. */
+export const UNREADY_MS = 1500;
+/** How long an unready pod keeps a run from counting as quiet. */
+const POD_WAIT_MS = UNREADY_MS + 500;
 const MAX_EXITS = 5;
 const MAX_WRITES = 2000;
 const MAX_LOG_LENGTH = 64 * 1024;
 const LEASES = { group: "coordination.k8s.io", version: "v1", resource: "leases" };
 
 export const OPERATOR_EXITS = "the operator exits";
+
+/** Ends the whole exploration, because each further run could change another cluster. */
+export class NotConnectedError extends Error {
+  constructor(readonly log: string) {
+    super("the operator opens no watch in its fork");
+  }
+}
 
 export interface OperatorPlan {
   readonly command: readonly string[];
@@ -46,11 +58,15 @@ export class OperatorRun {
   trouble: string | undefined;
 
   private elapsedMs = 0;
+  /** How long nothing has happened while a pod was starting. This is no pause of the operator. */
+  private podWaitMs = 0;
+  private hasHitWrite = false;
   private seenActivity = 0;
   private hasCrashed = false;
   private operator: ChildGroup;
   private script: ChildGroup | undefined;
   private readonly kubeconfig: string;
+  private readonly home: OperatorHome;
   private readonly leases = new Set<string>();
   private readonly stopIntercepting: () => void;
 
@@ -60,6 +76,7 @@ export class OperatorRun {
     private readonly settings: OperatorPlan,
   ) {
     this.kubeconfig = fork.user({ name: OPERATOR_USER, groups: ["system:masters"] }).kubeconfigFile;
+    this.home = createOperatorHome(this.kubeconfig);
     fork.requests.clear();
     this.stopIntercepting = fork.interceptWrites((write) => this.intercept(write));
     this.operator = this.startOperator();
@@ -67,7 +84,7 @@ export class OperatorRun {
 
   get hasFired(): boolean {
     const { fault } = this.settings;
-    return fault !== undefined && (fault.type === "lag" ? this.trace.delivered : this.trace.writes).has(fault.target);
+    return fault?.resource ? this.trace.delivered.has(fault.resource) : this.hasHitWrite;
   }
 
   outcome(): RunOutcome {
@@ -78,10 +95,10 @@ export class OperatorRun {
     this.settings.signal.throwIfAborted();
     if (this.trouble) return;
     const { fault } = this.settings;
-    if (fault?.type === "lag") this.fork.fault({ user: OPERATOR_USER, resource: fault.target, lagMs: fault.lagMs });
+    if (fault?.type === "lag") this.fork.fault({ user: OPERATOR_USER, resource: fault.resource, lagMs: fault.lagMs });
     this.readRequests();
     this.trace.beginStep();
-    this.idleMs = this.elapsedMs = this.longestPauseMs = 0;
+    this.idleMs = this.elapsedMs = this.longestPauseMs = this.podWaitMs = 0;
     if (command) {
       const place = { kubeconfig: this.fork.kubeconfigFile, cwd: path.dirname(file) };
       this.script = startChildGroup(command, place, (text) => this.appendLog(text));
@@ -93,9 +110,13 @@ export class OperatorRun {
       });
   }
 
+  async waitForWatch(): Promise<void> {
+    while (!this.trouble && this.trace.watched.size === 0) await this.tick();
+  }
+
   /** Waits until the run has stopped using the processor for a moment, although it may not have finished. */
   async waitForLull(): Promise<void> {
-    while (!this.trouble && this.idleMs < 3 * TICK_MS && this.elapsedMs < ASLEEP_MS) await this.tick();
+    while (!this.trouble && this.idleMs + this.podWaitMs < 3 * TICK_MS && this.elapsedMs < ASLEEP_MS) await this.tick();
   }
 
   /**
@@ -127,11 +148,12 @@ export class OperatorRun {
   async stopProcesses(): Promise<void> {
     await Promise.all([this.script?.kill(), this.stopOperator()]);
     this.stopIntercepting();
+    await this.home.remove();
   }
 
   async stop(): Promise<void> {
     await Promise.all([this.script?.kill(), this.operator.kill()]);
-    await this.fork.stop();
+    await Promise.all([this.fork.stop(), this.home.remove()]);
   }
 
   readRequests(): void {
@@ -141,7 +163,9 @@ export class OperatorRun {
   }
 
   private startOperator(): ChildGroup {
-    return startChildGroup(this.settings.command, { kubeconfig: this.kubeconfig }, (text) => this.appendLog(text));
+    return startChildGroup(this.settings.command, { kubeconfig: this.kubeconfig, home: this.home }, (text) =>
+      this.appendLog(text),
+    );
   }
 
   /** Deletes the operator's Leases too, so that its successor need not wait for them to expire. */
@@ -171,15 +195,20 @@ export class OperatorRun {
     if (write.group === LEASES.group && write.resource === LEASES.resource) this.trackLease(write);
     // A watch that was opened since the last tick gets this change.
     this.readRequests();
+    return this.trace.addWrite(write, () => this.injectAtLastWrite()) ? undefined : "fail";
+  }
+
+  /** Returns whether the write is refused. */
+  private injectAtLastWrite(): boolean {
     const { fault } = this.settings;
-    const name = this.trace.addWrite(write, fault?.type === "error" ? fault.target : undefined);
-    if (!fault || name !== fault.target) return undefined;
+    if (this.hasHitWrite || !fault?.write?.isLast(this.trace.writes)) return false;
+    this.hasHitWrite = true;
     this.appendLog(`[mockube] ${fault.description}\n`);
-    if (fault.type === "error") return "fail";
+    if (fault.type === "error") return true;
     // The write is stored in this turn of the event loop, so the operator never learns of its success.
     this.hasCrashed = true;
     void this.operator.kill();
-    return undefined;
+    return false;
   }
 
   private trackLease({ user, before, after }: InterceptedWrite): void {
@@ -204,12 +233,13 @@ export class OperatorRun {
     this.readRequests();
     const countedMs = this.operator.isRunnable() || this.script?.isRunnable() ? tickMs * BUSY_WEIGHT : tickMs;
     this.elapsedMs += countedMs;
-    this.idleMs += countedMs;
+    if (this.trace.unreadyPods.size > 0 && this.podWaitMs < POD_WAIT_MS) this.podWaitMs += countedMs;
+    else this.idleMs += countedMs;
     await this.checkProcesses();
     if (this.trace.activity !== this.seenActivity) {
       this.seenActivity = this.trace.activity;
       this.longestPauseMs = Math.max(this.longestPauseMs, this.idleMs);
-      this.idleMs = 0;
+      this.idleMs = this.podWaitMs = 0;
     }
     this.trouble ??= this.findExceededLimit();
   }
@@ -233,12 +263,16 @@ export class OperatorRun {
 
   private findExceededLimit(): string | undefined {
     const patienceMs = Math.max(PATIENCE_MS, this.settings.quietMs);
-    if (this.elapsedMs - this.idleMs > 4 * patienceMs || this.trace.writes.size > MAX_WRITES) {
-      this.appendLog(`[mockube] the operator's last write: ${[...this.trace.writes].at(-1) ?? "none"}\n`);
+    if (this.elapsedMs - this.idleMs > 4 * patienceMs || this.trace.writes.length > MAX_WRITES) {
+      const last = this.trace.writes.at(-1);
+      this.appendLog(
+        `[mockube] the operator's last write: ${last ? describeWrite(last.action, last.changes.values()) : "none"}\n`,
+      );
       return "the cluster never goes quiet";
     }
     if (this.idleMs < patienceMs) return undefined;
-    if (this.trace.watched.size === 0) return "the operator opens no watch with the kubeconfig in KUBECONFIG";
+    if (this.trace.watched.size === 0 && !this.trace.hasStepBegun) throw new NotConnectedError(this.log);
+    if (this.trace.watched.size === 0) return "the operator opens no watch after its restart";
     return this.script && "the step's script does not end";
   }
 }

@@ -3,9 +3,10 @@ import { randomInt } from "node:crypto";
 import os from "node:os";
 import { createLimiter, type Limiter } from "../../client/limiter.js";
 import type { Cluster } from "../../cluster/index.js";
-import { maskValuesOf } from "../../diagnosis/secret-masking.js";
 import { differenceKey } from "./compare.js";
 import { compileIgnored, type WrittenObject } from "./fields.js";
+import { maskSecretValues } from "./masking.js";
+import { NO_NAMES } from "./names.js";
 import { type OperatorPlan, OperatorRun } from "./run.js";
 import { RunTrace } from "./trace.js";
 import type { ExploredFault, ExploreFinding, ExploreOptions, Unexplored } from "./types.js";
@@ -14,7 +15,7 @@ import type { ExploredFault, ExploreFinding, ExploreOptions, Unexplored } from "
 const DEFAULT_QUIET_MS = 70_000;
 const LOG_LINES = 15;
 const LINES_AFTER_EVENT = 3;
-export const CLEAN_RUNS = 3;
+const CLEAN_RUNS = 3;
 
 export const publicFault = ({ id, type, description }: ExploredFault): ExploredFault => ({ id, type, description });
 
@@ -35,7 +36,9 @@ export class ExploreSession {
   readonly unexplored: Unexplored[] = [];
   /** The faults whose first run differed, and whose repeats have not ended. */
   readonly suspects = new Map<ExploredFault, { readonly step: string; readonly subject: string }>();
-  keptFork: Cluster | undefined;
+  kept: { readonly fork: Cluster; readonly differs: boolean } | undefined;
+  /** Whether the operator has been started, and whether it has then opened a watch in a fork. */
+  connection: "untried" | "awaited" | "seen" = "untried";
 
   private readonly runs = new Set<OperatorRun>();
   private readonly secretsByRun: WrittenObject[][] = [];
@@ -50,15 +53,22 @@ export class ExploreSession {
     this.withFaultSlot = createLimiter(Math.max(CLEAN_RUNS, this.parallel - CLEAN_RUNS));
   }
 
-  async startRun(base: Cluster, settings: Pick<OperatorPlan, "watches" | "fault">): Promise<OperatorRun> {
+  async startRun(
+    base: Cluster,
+    settings: Pick<OperatorPlan, "watches" | "fault">,
+    names = NO_NAMES,
+  ): Promise<OperatorRun> {
     const { signal, quietMs, options } = this;
     signal.throwIfAborted();
     // Forks would otherwise repeat each other's random values, which would then look like required ones.
     const fork = await base.fork({ seed: randomInt(2 ** 31) });
-    const secrets: WrittenObject[] = await fork.list("secrets", { allNamespaces: true });
+    const list = (resource: string): Promise<WrittenObject[]> => fork.list(resource, { allNamespaces: true });
+    const existing = { Secret: await list("secrets"), ConfigMap: await list("configmaps"), Pod: await list("pods") };
     signal.throwIfAborted();
-    this.secretsByRun.push(secrets);
-    const trace = new RunTrace(compileIgnored(options.ignore ?? []), secrets);
+    const isIgnored = compileIgnored(options.ignore ?? []);
+    const trace = new RunTrace({ isIgnored, names, existing, keepsInput: !settings.fault });
+    this.secretsByRun.push(trace.secrets);
+    if (this.connection === "untried") this.connection = "awaited";
     const run = new OperatorRun(fork, trace, { ...settings, command: options.command, quietMs, signal });
     this.runs.add(run);
     return run;
@@ -67,6 +77,13 @@ export class ExploreSession {
   async endRun(run: OperatorRun, { keepsFork = false } = {}): Promise<void> {
     await (keepsFork ? run.stopProcesses() : run.stop());
     this.runs.delete(run);
+  }
+
+  /** Keeps the first fork that differs from the clean runs, and until then the first fork. Returns whether it is this fork. */
+  offerFork(fork: Cluster, differs: boolean): boolean {
+    if (!this.options.keep || this.kept?.differs || (this.kept && !differs)) return false;
+    this.kept = { fork, differs };
+    return true;
   }
 
   async endAllRuns(): Promise<void> {
@@ -102,7 +119,7 @@ export class ExploreSession {
   }
 
   private mask(text: string): string {
-    return maskValuesOf(this.secretsByRun.flat(), text);
+    return maskSecretValues(this.secretsByRun.flat(), text);
   }
 
   /** A stack trace or a restart can push the cause out of the last lines, so earlier events keep their next lines. */

@@ -9,13 +9,15 @@ import {
   differenceKey,
   findUnfinishedWork,
   isIncident,
+  isSerious,
   type RunDifference,
-  type RunOutcome,
   unionOf,
 } from "./compare.js";
-import { type CleanRun, findGaps, findIrregular, type PlannedFault, planFaults } from "./plan.js";
+import { type KnownNames, learnNames, NO_NAMES } from "./names.js";
+import type { RunOutcome } from "./outcome.js";
+import { type CleanRun, findFault, findGaps, findIrregular, type PlannedFault, planFaults } from "./plan.js";
 import { OPERATOR_EXITS, type OperatorRun } from "./run.js";
-import { CLEAN_RUNS, type ExploreSession, publicFault } from "./session.js";
+import { type ExploreSession, publicFault } from "./session.js";
 import type { StepFile } from "./steps.js";
 import { OPERATOR_USER } from "./trace.js";
 import type { ExploredStep } from "./types.js";
@@ -54,7 +56,16 @@ interface FaultyRun {
   afterRestart?: RunOutcome;
 }
 
+/** The state in which a step begins. */
+export interface StepStart {
+  readonly cluster: Cluster;
+  readonly names: KnownNames;
+}
+
+type FinishedRun = Pick<OperatorRun, "fork" | "trace" | "longestPauseMs">;
+
 export class StepExplorer {
+  private names: KnownNames;
   private readonly clean: CleanRun[] = [];
   private readonly inTurn = createLimiter();
   private extraCleanRuns: Promise<unknown> | undefined;
@@ -64,18 +75,35 @@ export class StepExplorer {
 
   constructor(
     private readonly session: ExploreSession,
-    private readonly base: Cluster,
+    private readonly start: StepStart,
     private readonly step: StepFile,
     private readonly progress: ExploredStep,
-  ) {}
+  ) {
+    this.names = start.names;
+  }
 
-  /** Returns the cluster in which the next step begins. A step that gets no faults needs only one run. */
-  async runCleanly(getsFaults: boolean): Promise<Cluster> {
+  /** Returns the start of the next step. A step that gets no faults needs only two runs, which reveal its generated names. */
+  async runCleanly(getsFaults: boolean): Promise<StepStart> {
     this.report({ state: "clean-runs" });
-    const roles = ["base", this.session.parallel > 1 ? "witness" : "plain", "plain"] as const;
-    const [result] = await Promise.all(roles.slice(0, getsFaults ? CLEAN_RUNS : 1).map((role) => this.cleanRun(role)));
+    // The first copy runs alone until it has connected, in case it acts on another cluster.
+    let onWatch = (): void => {};
+    const watching = new Promise<void>((resolve) => {
+      onWatch = resolve;
+    });
+    const first = this.cleanRun("base", onWatch);
+    await Promise.race([first, watching]);
+    const others = [this.cleanRun("plain")];
+    if (getsFaults) others.push(this.cleanRun(this.session.parallel > 1 ? "witness" : "plain"));
+    const runs = await Promise.all([first, ...others]);
+
+    this.names = learnNames(
+      runs.map(({ trace }) => trace.created),
+      this.names,
+    );
+    for (const run of runs) this.addCleanRun(run);
     if (!getsFaults) this.report({ state: "done" });
-    return result;
+    const inherited = new Map([...this.names.inherited, ...runs[0].trace.withNames(this.names).generated]);
+    return { cluster: runs[0].fork, names: { ...NO_NAMES, inherited } };
   }
 
   async injectFaults(): Promise<void> {
@@ -104,7 +132,7 @@ export class StepExplorer {
   private chooseFaults(): PlannedFault[] {
     const { fault: chosen } = this.session.options;
     if (chosen === undefined) return planFaults(this.clean);
-    const fault = this.clean.flatMap((run) => planFaults([run])).find(({ id }) => id === chosen);
+    const fault = findFault(this.clean, chosen);
     if (!fault) this.session.addUnexplored(this.step.name, `no clean run has a write or watch for the fault ${chosen}`);
     return fault ? [fault] : [];
   }
@@ -125,11 +153,21 @@ export class StepExplorer {
     return Math.max(...this.clean.map((run) => run.longestPauseMs));
   }
 
-  private cleanRun(role: "base" | "witness" | "plain" | "slow"): Promise<Cluster> {
+  private addCleanRun(run: FinishedRun): void {
+    const trace = run.trace.withNames(this.names);
+    this.clean.push({ ...trace, outcome: trace.outcome(), longestPauseMs: run.longestPauseMs });
+  }
+
+  private cleanRun(role: "base" | "witness" | "plain" | "slow", onWatch?: () => void): Promise<FinishedRun> {
     const { session } = this;
     return session.withRunSlot(async () => {
-      const run = await session.startRun(this.base, { watches: [] });
+      const run = await session.startRun(this.start.cluster, { watches: [] }, this.names);
       const { trace, fork } = run;
+      await run.waitForWatch();
+      if (trace.watched.size > 0) {
+        session.connection = "seen";
+        onWatch?.();
+      }
       await run.waitForQuiet(MATCH_MS);
       await this.inTurn(() => sleep(STAGGER_MS));
       const delayMs = role === "slow" ? SLOW_WRITE_MS : 0;
@@ -137,26 +175,23 @@ export class StepExplorer {
       await run.beginStep(this.step);
       await run.waitForQuiet(session.quietMs + 4 * delayMs);
 
-      const outcome = run.outcome();
-      const problem = findUnfinishedWork(outcome);
+      const problem = findUnfinishedWork(run.outcome());
       if (problem) {
         await session.endRun(run);
         throw new UnexploredError(`in a clean run, ${problem}${this.explainExit(problem, run)}`, run.log);
       }
-      const { writes, watched, watchedAtStart, delivered, changedByUser, obstacles } = trace;
-      // A witness's trace goes on.
-      const seen = structuredClone({ writes, watched, watchedAtStart, delivered, changedByUser, obstacles });
-      this.clean.push({ ...seen, outcome, longestPauseMs: run.longestPauseMs });
+      // The trace is copied, because a witness goes on.
+      const finished = { fork, trace: trace.withNames(this.names), longestPauseMs: run.longestPauseMs };
       this.cleanLog = run.log;
       if (role === "witness") this.witness = run;
       else await session.endRun(run, { keepsFork: role === "base" });
-      return fork;
+      return finished;
     });
   }
 
   private explainExit(problem: string, { log, trace }: OperatorRun): string {
     if (!problem.startsWith(OPERATOR_EXITS)) return "";
-    const isParallel = this.session.parallel > 1;
+    const isParallel = this.session.parallel > 1 && this.session.connection === "seen";
     if (isParallel && /address (already )?in use|EADDRINUSE/i.test(log))
       return ", because its port is in use. Several copies run at once: turn its fixed ports off, or set --parallel 1";
     return [
@@ -169,7 +204,7 @@ export class StepExplorer {
     const { witness, session } = this;
     if (!witness) return;
     witness.readRequests();
-    const outcome = witness.outcome();
+    const outcome = witness.trace.withNames(this.names).outcome();
     const [late] = [
       ...this.compare(outcome).map(differenceKey),
       ...[...outcome.commands].filter((command) => !this.clean.some((run) => run.outcome.commands.has(command))),
@@ -184,12 +219,14 @@ export class StepExplorer {
   }
 
   private async exploreFault(fault: PlannedFault): Promise<void> {
-    const runs = [await this.session.withFaultSlot(() => this.runUntilFired(fault, STARTED_MS))];
+    const runs = [await this.session.withFaultSlot(() => this.firstRun(fault))];
     const differences = this.compare(runs[0].outcome);
     if (differences.length === 0) return;
     this.session.suspects.set(fault, { step: this.step.name, subject: differences[0].subject });
     // A fault also delays the operator. What a mere delay causes, such as an extra rollout, is not a finding.
-    this.extraCleanRuns ??= Promise.all([this.cleanRun("plain"), this.cleanRun("slow")]);
+    this.extraCleanRuns ??= Promise.all(
+      [this.cleanRun("plain"), this.cleanRun("slow")].map(async (run) => this.addCleanRun(await run)),
+    );
     if (differences.some(isIncident)) await this.extraCleanRuns;
     if (!this.compare(runs[0].outcome).some(isIncident)) {
       const [, ...repeats] = await Promise.all([
@@ -202,10 +239,20 @@ export class StepExplorer {
     this.judge(fault, runs);
   }
 
+  /** A finding can come from a race, so a fault that the user has chosen gets several runs to show a difference. */
+  private async firstRun(fault: PlannedFault): Promise<FaultyRun> {
+    const first = await this.runUntilFired(fault, STARTED_MS);
+    const differs = ({ outcome }: FaultyRun): boolean => this.compare(outcome).length > 0;
+    if (this.session.options.fault === undefined || differs(first)) return first;
+    const runs = await Promise.all(
+      Array.from({ length: MAX_ATTEMPTS - 1 }, () => this.runUntilFired(fault, STARTED_MS)),
+    );
+    return runs.find(differs) ?? first;
+  }
+
   private judge(fault: PlannedFault, runs: readonly FaultyRun[]): void {
     const all = runs.map(({ outcome }) => this.compare(outcome));
     const confirmed = confirmDifferences(all);
-    const isSerious = (list: readonly RunDifference[]): boolean => list.some(({ weight }) => weight !== "status");
     if (!isSerious(confirmed) && all.every(isSerious))
       throw new UnexploredError(
         `each run differs from the clean runs in another way, such as in ${all[0][0].subject}`,
@@ -249,7 +296,7 @@ export class StepExplorer {
     const { session } = this;
     const watches = commonTo(this.clean.map(({ watchedAtStart }) => watchedAtStart));
     const run = await session.withProcessor(async () => {
-      const started = await session.startRun(this.base, { watches, fault });
+      const started = await session.startRun(this.start.cluster, { watches, fault }, this.names);
       await started.waitForQuiet(restMs);
       await started.beginStep(this.step);
       await started.waitForLull();
@@ -258,9 +305,9 @@ export class StepExplorer {
     await this.waitForMatch(run, fault, session.quietMs);
     const result: FaultyRun = { hasFired: run.hasFired, exits: run.exits, outcome: run.outcome(), log: run.log };
     const counts = run.hasFired && (run.exits === 0 || acceptsExit);
-    const keepsFork = counts && session.options.keep === true && !session.keptFork;
-    if (keepsFork) session.keptFork = run.fork;
-    else if (counts && !run.trouble && this.compare(result.outcome).length > 0) {
+    const differs = this.compare(result.outcome).length > 0;
+    const keepsFork = counts && session.offerFork(run.fork, differs);
+    if (counts && differs && !keepsFork && !run.trouble) {
       await run.restartOperator();
       await this.waitForMatch(run, fault, Math.min(session.quietMs, this.longestPauseMs + HEAL_MS));
       result.afterRestart = run.outcome();

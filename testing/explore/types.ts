@@ -3,7 +3,7 @@
 export interface ExploreOptions {
   /** A folder of numbered manifests and scripts, such as `1-create.yaml` and `2-delete.sh`. */
   readonly steps: string;
-  /** The operator's program and arguments. It must find its cluster through `KUBECONFIG`. */
+  /** The operator's program and arguments. It must find its cluster through `KUBECONFIG` or `$HOME/.kube/config`. */
   readonly command: readonly string[];
   /** The number or file name of the only step to explore. Earlier steps run without faults. */
   readonly step?: string | number;
@@ -49,6 +49,7 @@ export interface ExploreFinding {
   /** Why this is only a note: just a custom resource's status differs, or the difference did not appear every time. */
   readonly note?: "status-only" | "not-repeated";
   readonly faults: ExploredFault[];
+  /** The worst comes first: lost or deleted objects, then specs, then statuses. */
   readonly differences: readonly StateDifference[];
   /** Whether the differences disappear when the operator restarts. Absent if that was not tried. */
   readonly restartHeals?: boolean;

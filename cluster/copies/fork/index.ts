@@ -21,6 +21,7 @@ import { startComponentsAndDns } from "../../components/start.js";
 import { stopPods } from "../../components/stop.js";
 import { listenControlGrpc } from "../../control/grpc-listener.js";
 import { createControlPlane } from "../../control-plane.js";
+import { LAUNCHER_SETTINGS, launcherSettings } from "../../launcher-settings.js";
 import { attachConfiguredMappings } from "../../run/configured.js";
 import { reportForkNotices } from "../../run/notices.js";
 import { withdrawStaleReadiness } from "../../run/stale-readiness.js";
@@ -32,7 +33,7 @@ import { savePodDataForCopy } from "../unsaved-data.js";
 import { clusterStoppedError } from "./child-forks.js";
 import { copyPodDataToTemp } from "./folder.js";
 import { listenForFork, openDnsPort } from "./listener.js";
-import type { ForkOptions } from "./options.js";
+import type { ForkOptions, InternalForkOptions } from "./options.js";
 import type { ForkLease } from "./types.js";
 
 function forkClock(clock: Clock): Clock {
@@ -119,13 +120,23 @@ async function startForkComponents(plane: ControlPlane, listening: Promise<unkno
 export const createFork = (origin: ControlPlane, options: ForkOptions, forkLease?: ForkLease): Promise<Fork> =>
   origin.callOrder.run(() => whenCopyable(origin, (copyVolumes) => startFork(origin, options, forkLease, copyVolumes)));
 
+function configOfFork(
+  { config }: ControlPlane,
+  { [LAUNCHER_SETTINGS]: added }: InternalForkOptions,
+): ControlPlane["config"] {
+  if (!added) return config;
+  const options = { ...config.options, [LAUNCHER_SETTINGS]: { ...launcherSettings(config.options), ...added } };
+  return { ...config, options };
+}
+
 async function startFork(
   origin: ControlPlane,
-  { seed }: ForkOptions,
+  forkOptions: InternalForkOptions,
   forkLease: ForkLease | undefined,
   copyVolumes?: CopyTree,
 ): Promise<Fork> {
-  const { config, childForks, createControlRoutes } = origin;
+  const { childForks, createControlRoutes } = origin;
+  const config = configOfFork(origin, forkOptions);
   if (childForks.isClosed) throw clusterStoppedError(childForks.stopCause);
 
   const shutdown = createShutdownStack();
@@ -145,7 +156,7 @@ async function startFork(
       () => url,
     );
   const updateApiEndpoints = createEndpointsUpdate(() => listening.then(() => plane));
-  const seeds = forkSeeds(origin.seeds, origin.random, seed);
+  const seeds = forkSeeds(origin.seeds, origin.random, forkOptions.seed);
   const plane: ControlPlane = createControlPlane(
     config,
     {

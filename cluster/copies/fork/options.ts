@@ -1,3 +1,4 @@
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../launcher-settings.js";
 import { isNonNegativeInteger, isObject, isUnset, validateCallOptions } from "../../options/rules.js";
 
 /** The options of `cluster.fork`. */
@@ -9,12 +10,15 @@ export interface ForkOptions {
   readonly seed?: number;
 }
 
+/** `mockube explore` adds settings to its fork, which the forks of that fork inherit. */
+export type InternalForkOptions = ForkOptions & Pick<LauncherOptions, typeof LAUNCHER_SETTINGS>;
+
 /** Ignores anything but a plain object, such as the argument that `fork` gets as a callback. */
-export function readForkOptions(options: unknown): ForkOptions {
+export function readForkOptions(options: unknown): InternalForkOptions {
   // Jest's objects have another realm's prototype.
   const prototype: unknown = isObject(options) && Object.getPrototypeOf(options);
   if (!prototype || Object.getPrototypeOf(prototype) !== null) return {};
   validateCallOptions("fork", options, { seed: { expected: "a non-negative integer", isValid: isNonNegativeInteger } });
-  const { seed } = options as ForkOptions;
-  return isUnset("seed", seed) ? {} : { seed: Number(seed) };
+  const { seed, [LAUNCHER_SETTINGS]: settings } = options as InternalForkOptions;
+  return { ...(!isUnset("seed", seed) && { seed: Number(seed) }), ...(settings && { [LAUNCHER_SETTINGS]: settings }) };
 }
