@@ -47,6 +47,9 @@ const RULES: Readonly<Record<keyof ExploreOptions, OptionRule>> = {
   onFinding: CALLBACK,
 };
 
+/** The options of the fork from which all runs descend. */
+export const ROOT_FORK: InternalForkOptions = { [LAUNCHER_SETTINGS]: { defaultUnreadyMs: UNREADY_MS } };
+
 const NOT_CONNECTED =
   "the operator has not opened a watch in its fork. If it ignores KUBECONFIG and HOME, another cluster may have been changed";
 
@@ -118,9 +121,8 @@ export async function exploreOperator(cluster: Cluster, options: ExploreOptions)
   const steps = files.map(
     ({ name }): ExploredStep => ({ name, state: "waiting", faults: [], explored: 0, irregular: [] }),
   );
-  const forkOptions: InternalForkOptions = { [LAUNCHER_SETTINGS]: { defaultUnreadyMs: UNREADY_MS } };
   // Stopping this fork stops all the others.
-  const root = await cluster.fork(forkOptions);
+  const root = await cluster.fork(ROOT_FORK);
   const end = new AbortController();
   const session = new ExploreSession(options, end.signal);
   const interrupt = (): void => end.abort("the exploration was interrupted");

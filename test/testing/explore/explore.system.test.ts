@@ -1,11 +1,12 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { planFaults } from "../../../testing/explore/plan.js";
+import { ROOT_FORK } from "../../../testing/explore/index.js";
+import { NotConnectedError } from "../../../testing/explore/run.js";
 import { ExploreSession } from "../../../testing/explore/session.js";
 import { type ExploreOptions, type ExploreReport, explore } from "../../../testing/runners/explore.js";
 import { mockube, run } from "../../cli/mockube.js";
@@ -14,7 +15,8 @@ import { hasTool } from "../../support/tools.js";
 const EXAMPLE = path.join(import.meta.dirname, "../../../examples/explore");
 const OPERATOR = [process.execPath, path.join(import.meta.dirname, "operator.mjs")];
 const ARGS = ["explore", "steps", "--from", "crd.yaml", "--quiet-period", "2s"];
-const [FIRST_ERROR] = planFaults([{ writes: new Set(["create ConfigMap default/first"]), delivered: new Set() }]);
+/** A 500 at the creation of the ConfigMap `first`. */
+const FIRST_ERROR = "error-301af2cf";
 
 let cluster: Cluster;
 let folder: string;
@@ -49,7 +51,9 @@ async function whyIncomplete(args: string[], options?: Partial<ExploreOptions>):
 // These tests mostly wait for operators to stay quiet.
 describe.concurrent("explore", () => {
   it("finds the example's three bugs", async () => {
-    const { code, stdout, stderr } = await run([...ARGS, "--json", "--", "node", "buggy.mjs"], { cwd: EXAMPLE });
+    // These bugs need no unready pod, and this is the longest test.
+    const args = [...ARGS, "--pace", "instant"];
+    const { code, stdout, stderr } = await run([...args, "--json", "--", "node", "buggy.mjs"], { cwd: EXAMPLE });
     const { findings, unexplored }: ExploreReport = JSON.parse(stdout);
     const found = findings.map(
       ({ faults, differences: [first] }) => `${faults[0].type}: ${first.subject} ${first.actual}`,
@@ -65,18 +69,25 @@ describe.concurrent("explore", () => {
     const guide = readFileSync(path.join(EXAMPLE, "../../docs/explore.md"), "utf8");
     expect(stderr).toContain(/```text\n(.*?)```/s.exec(guide)?.[1]);
     expect(stderr).toContain(
-      `mockube ${ARGS.join(" ")} --step 2-resize.yaml --fault crash-181043e1 --keep -- node buggy.mjs`,
+      `mockube ${args.join(" ")} --step 2-resize.yaml --fault crash-181043e1 --keep -- node buggy.mjs`,
     );
   });
 
-  it("passes the corrected example", async () => {
-    const { code, stdout } = await run([...ARGS, "--", "node", "fixed.mjs"], { cwd: EXAMPLE });
+  it("passes the corrected example, even if it reads ~/.kube/config", async () => {
+    const HOME = mkdtempSync(path.join(folder, "home"));
+    mkdirSync(path.join(HOME, ".kube"));
+    const own = await cluster.fork();
+    writeFileSync(path.join(HOME, ".kube/config"), own.user({ name: "me" }).kubeconfig);
+    own.requests.clear();
+    const operator = ["sh", "-c", "KUBECONFIG=~/.kube/config exec node fixed.mjs"];
+    const { code, stdout } = await run([...ARGS, "--", ...operator], { cwd: EXAMPLE, env: { HOME } });
+    expect(own.requests({ user: "me" })).toEqual([]);
     expect(stdout).toContain("Passed: 0 findings and 0 notes from 18 faults");
     expect(code).toBe(0);
   });
 
   it("reports a fault that never fires", async () => {
-    const reasons = await whyIncomplete(["tiring", path.join(folder, "starts")], { fault: FIRST_ERROR.id });
+    const reasons = await whyIncomplete(["tiring", path.join(folder, "starts")], { fault: FIRST_ERROR });
     expect(reasons).toEqual([
       "the fault never fired in 5 runs, and the last run differs from the clean runs in ConfigMap default/first",
     ]);
@@ -90,7 +101,7 @@ describe.concurrent("explore", () => {
   });
 
   it.skipIf(!hasTool("kubectl"))("finds a bug that an accidental restart has hidden, and keeps a cluster", async () => {
-    const options = optionsFor(["stumbling", path.join(folder, "stumbles")], { fault: FIRST_ERROR.id, keep: true });
+    const options = optionsFor(["stumbling", path.join(folder, "stumbles")], { fault: FIRST_ERROR, keep: true });
     const { findings, kubeconfigFile = "" } = await explore(cluster, options);
     expect(findings).toMatchObject([{ differences: [{ subject: "ConfigMap default/first" }], restartHeals: true }]);
     const get = promisify(execFile)("kubectl", ["--kubeconfig", kubeconfigFile, "get", "configmap/first"]);
@@ -100,7 +111,7 @@ describe.concurrent("explore", () => {
   it("reports work that comes after the quiet period", async () => {
     const signalFile = path.join(folder, "resume");
     const reasons = await whyIncomplete(["pausing", signalFile], {
-      fault: FIRST_ERROR.id,
+      fault: FIRST_ERROR,
       onProgress: ({ state }) => state === "faults" && writeFileSync(signalFile, ""),
     });
     expect(reasons).toEqual([expect.stringMatching(/quiet period is too short.*ConfigMap default\/second/)]);
@@ -146,9 +157,38 @@ describe.concurrent("explore", () => {
     await expect(run.beginStep({ name: "1", file: "1.yaml" })).rejects.toBe("the time limit was reached");
   });
 
+  it("stops at a run that does not connect", async () => {
+    const session = new ExploreSession(optionsFor([], { command: ["sleep", "600"] }), new AbortController().signal);
+    const run = await session.startRun(cluster, { watches: [] });
+    run.idleMs = 30_000;
+    await expect(run.waitForWatch().finally(() => session.endAllRuns())).rejects.toThrow(NotConnectedError);
+  });
+
+  it.each([
+    [undefined, false],
+    ["instant", true],
+  ] as const)("with the pace %s, gives a container that has just started the readiness %s", async (pace, ready) => {
+    const origin = await startCluster({ pace, clock: "manual", nodes: 1 });
+    try {
+      const fork = await (await origin.fork(ROOT_FORK)).fork();
+      const containers = [
+        { name: "a", image: "example.com/a" },
+        { name: "b", image: "example.com/b", readinessProbe: { tcpSocket: { port: 80 } } },
+      ];
+      await fork.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "new" }, spec: { containers } });
+      for (const expected of [{ ready, state: { running: {} } }, { ready: true }]) {
+        await fork.time.advance(1000);
+        expect((await fork.get("pod/new")).status?.containerStatuses).toMatchObject([expected, expected]);
+      }
+    } finally {
+      await origin.stop();
+    }
+  });
+
   it("mentions the prerequisites of an operator that exits before the step", async () => {
     expect(await whyIncomplete([], { command: ["false"], parallel: 1 })).toEqual([
       "in a clean run, the operator exits with code 1 before the step. If it needs a CRD or another object, add that to --from",
+      expect.stringContaining("another cluster may have been changed"),
     ]);
   });
 
@@ -167,9 +207,11 @@ describe.concurrent("explore", () => {
     const [TMPDIR, pids] = ["tmp", "pids"].map((name) => mkdtempSync(path.join(folder, name)));
     const operator = ["sh", "-c", ': > "$0/$$"; exec sleep 600', pids];
     const command = mockube([...ARGS, "--parallel", "3", "--", ...operator], { cwd: EXAMPLE, env: { TMPDIR } });
-    await expect.poll(() => readdirSync(pids)).toHaveLength(3);
+    await expect.poll(() => readdirSync(pids)).toHaveLength(1);
     command.kill("SIGINT");
     expect(await command.ended).toMatchObject({ code: 3, stdout: expect.stringContaining("was interrupted") });
+    // No further copy starts before the first has connected.
+    expect(readdirSync(pids)).toHaveLength(1);
     expect(readdirSync(TMPDIR)).toEqual([]);
     for (const pid of readdirSync(pids)) expect(() => process.kill(Number(pid), 0)).toThrow("ESRCH");
   });
@@ -180,6 +222,7 @@ describe.concurrent("explore", () => {
     [{ ignore: [""] }, "ignore"],
     [{ parallel: 0 }, "parallel"],
     [{ command: ["./missing"] }, "./missing: command not found"],
+    [{ command: ["false", `--kubeconfig=${path.join(os.homedir(), ".kube/config")}`] }, "your own cluster"],
     [{ keep: true }, "choose a fault"],
   ])("rejects %j", async (options, message) => {
     await expect(explore(cluster, optionsFor([], options))).rejects.toThrow(message);
