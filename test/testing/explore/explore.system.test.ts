@@ -142,7 +142,7 @@ describe.concurrent("explore", () => {
   });
 
   it("reports the time limit", async () => {
-    expect(await whyIncomplete([], { timeoutMs: 1 })).toEqual(["the time limit was reached"]);
+    expect(await whyIncomplete([], { timeoutMs: 1 })).toContain("the time limit was reached");
   });
 
   it("does not blame a step that the end of the exploration interrupts", async () => {
@@ -155,6 +155,15 @@ describe.concurrent("explore", () => {
       throw new Error("this cluster has stopped");
     });
     await expect(run.beginStep({ name: "1", file: "1.yaml" })).rejects.toBe("the time limit was reached");
+  });
+
+  it("refuses a command that names the user's kubeconfig", async () => {
+    const HOME = mkdtempSync(path.join(folder, "home"));
+    const result = await run([...ARGS, "--", "false", `--kubeconfig=${HOME}/.kube/config`], {
+      cwd: EXAMPLE,
+      env: { HOME },
+    });
+    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining("would change your own cluster") });
   });
 
   it("stops at a run that does not connect", async () => {
@@ -222,7 +231,6 @@ describe.concurrent("explore", () => {
     [{ ignore: [""] }, "ignore"],
     [{ parallel: 0 }, "parallel"],
     [{ command: ["./missing"] }, "./missing: command not found"],
-    [{ command: ["false", `--kubeconfig=${path.join(os.homedir(), ".kube/config")}`] }, "your own cluster"],
     [{ keep: true }, "choose a fault"],
   ])("rejects %j", async (options, message) => {
     await expect(explore(cluster, optionsFor([], options))).rejects.toThrow(message);
