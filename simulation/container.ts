@@ -606,6 +606,8 @@ export interface Containers {
    * and does not follow links.
    */
   hostPath(folder: string, path: string): string;
+  /** Returns the target of a symbolic link that a volume stores as an empty file, as it does on Windows. */
+  readStoredLink(hostPath: string): string | undefined;
   /**
    * Lets programs save the data that they hold in memory, and returns the failures. Call it before stopping or copying
    * the cluster.

@@ -194,6 +194,7 @@ export function createContainers({
     resetSharedFile: (source) => resetSharedFile(source, disks),
     storeSharedFile: (source) => storeSharedFile(source, disks),
     hostPath: (folder, path) => disks.hostPath(folder, path),
+    readStoredLink: (hostPath) => disks.readStoredLink(hostPath),
     checkpoint: () => [...kernelOptions.checkpointHandlers].flatMap((save) => save() ?? []),
     forgetDisks() {
       disks = openDisks();

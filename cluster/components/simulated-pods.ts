@@ -333,7 +333,7 @@ export function createSimulatedPods({
   const kubeletEnvironment = {
     isPrepared: hasTokens && createTokenCheck(containers, hasTokens),
     renewsTokens: hasTokens !== undefined,
-    folders: protectSharedFolders(createFolders(folder, containers.hostPath), isRunByOtherProcess),
+    folders: protectSharedFolders(createFolders(folder, containers), isRunByOtherProcess),
     dns: { address: nameServer, domain: clusterDomain },
     issueToken,
   };

@@ -10,7 +10,7 @@ import { hasUserPath, identifyDisk } from "../../client/helpers/disk-identity.js
 import { removeFileSync, removeTree, removeTreeSync } from "../../client/helpers/remove-tree.js";
 import { moveToTrash } from "../../client/helpers/trash.js";
 import { normalizePath } from "./launch-config/folders.js";
-import { type FileKind, fileKindAt, type HostPathOf, isWithinFolder } from "./links.js";
+import { type DiskLayout, type FileKind, fileKindAt, type HostPathOf, isWithinFolder } from "./links.js";
 
 type FolderOwner = "pod" | "node";
 
@@ -51,6 +51,8 @@ export interface Folders {
   remove(owner: FolderOwner, name: string): void;
 }
 
+const PLAIN_LAYOUT: DiskLayout = { hostPath: join, readStoredLink: () => undefined };
+
 /** The size limit for `read`, which is more than any environment file needs. */
 const MAX_READ_BYTES = 1024 * 1024;
 
@@ -78,45 +80,46 @@ function emptyTrash(stateFolder: string): void {
 }
 
 /** Returns the type of the file at a path below `folder`, or "link" if the path leads through a symlink. */
-function findKindBelow(folder: string, file: string, hostPath: HostPathOf): FileKind | undefined {
+function findKindBelow(folder: string, file: string, layout: DiskLayout): FileKind | undefined {
   let current = folder;
-  let kind = fileKindAt(current);
+  let kind = fileKindAt(current, layout);
   for (const name of normalizePath(file).split("/").filter(Boolean)) {
     if (kind !== "directory") return kind === "link" ? kind : undefined;
-    current = hostPath(current, name);
-    kind = fileKindAt(current);
+    current = layout.hostPath(current, name);
+    kind = fileKindAt(current, layout);
   }
   return kind;
 }
 
-function readShortFile(folder: string, file: string, hostPath: HostPathOf): string | undefined {
+function readShortFile(folder: string, file: string, layout: DiskLayout): string | undefined {
   const segments = file.split("/").filter((segment) => segment !== "" && segment !== ".");
   if (segments.includes("..")) return undefined;
   const fileName = segments.pop();
   if (fileName === undefined) return undefined;
 
   // Every ancestor must be a real directory, so that no symlink is followed.
-  const subfolders = segments.map((_, i) => hostPath(folder, segments.slice(0, i + 1).join("/")));
-  if ([folder, ...subfolders].some((ancestor) => fileKindAt(ancestor) !== "directory")) return undefined;
+  const subfolders = segments.map((_, i) => layout.hostPath(folder, segments.slice(0, i + 1).join("/")));
+  if ([folder, ...subfolders].some((ancestor) => fileKindAt(ancestor, layout) !== "directory")) return undefined;
 
-  const parent = hostPath(folder, segments.join("/"));
-  const fullPath = hostPath(parent, fileName);
-  const stats = lstatSync(fullPath, { throwIfNoEntry: false });
-  return stats?.isFile() && stats.size <= MAX_READ_BYTES ? readFileSync(fullPath, "utf8") : undefined;
+  const parent = layout.hostPath(folder, segments.join("/"));
+  const fullPath = layout.hostPath(parent, fileName);
+  const isShortFile = fileKindAt(fullPath, layout) === "file" && lstatSync(fullPath).size <= MAX_READ_BYTES;
+  return isShortFile ? readFileSync(fullPath, "utf8") : undefined;
 }
 
 /**
  * Manages the pod and node directories in the state folder. The `volumes` directory is managed by the provisioners
  * (controllers/volume/provisioner/directory.ts).
  */
-export function createFolders(stateFolder: string, hostPath: HostPathOf = join): Folders {
+export function createFolders(stateFolder: string, layout = PLAIN_LAYOUT): Folders {
+  const hostPath: HostPathOf = (folder, path) => layout.hostPath(folder, path);
   emptyTrash(stateFolder);
 
   const path = (owner: FolderOwner, name: string): string => {
     if (!/^[a-z0-9][a-z0-9.-]*$/i.test(name)) throw new Error(`"${name}" is no name of a ${owner}`);
     return join(stateFolder, `${owner}s`, name);
   };
-  const fileKindOnNode: Folders["fileKindOnNode"] = (node, file) => findKindBelow(path("node", node), file, hostPath);
+  const fileKindOnNode: Folders["fileKindOnNode"] = (node, file) => findKindBelow(path("node", node), file, layout);
   const disks = createDiskFolders(join(stateFolder, "volumes"));
   const locate = ({ folder, path }: DiskLocation): VolumeFolder => {
     const disk = join(stateFolder, "volumes", folder);
@@ -144,9 +147,9 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
       const missing = disks.findMissing(volume);
       return missing && locate({ folder: missing.folder }).disk;
     },
-    read: (folder, file) => readShortFile(folder, file, hostPath),
-    contains: (folder, path) => isWithinFolder(stateFolder, folder, path, hostPath),
-    exists: (folder, path) => findKindBelow(folder, path, hostPath) !== undefined,
+    read: (folder, file) => readShortFile(folder, file, layout),
+    contains: (folder, path) => isWithinFolder(stateFolder, folder, path, layout),
+    exists: (folder, path) => findKindBelow(folder, path, layout) !== undefined,
     fileKindOnNode,
     listPodUids() {
       const folder = join(stateFolder, "pods");

@@ -4,20 +4,24 @@
  */
 import { lstatSync, readlinkSync } from "node:fs";
 import { basename, join, relative, sep } from "node:path";
+import type { Containers } from "../../simulation/container.js";
 
 export type FileKind = "directory" | "file" | "link";
 
 /** Converts a container's path below `folder` to a host path, escaping names that the host cannot store. */
 export type HostPathOf = (folder: string, path: string) => string;
 
+/** How the files of containers are stored on the host. */
+export type DiskLayout = Pick<Containers, "hostPath" | "readStoredLink">;
+
 /**
  * Returns the file type at a path. Returns undefined if the path is missing or invalid, since names come from users.
  */
-export function fileKindAt(path: string): FileKind | undefined {
+export function fileKindAt(path: string, layout: DiskLayout): FileKind | undefined {
   try {
     const stats = lstatSync(path);
     if (stats.isDirectory()) return "directory";
-    if (stats.isFile()) return "file";
+    if (stats.isFile()) return layout.readStoredLink(path) ? "link" : "file";
     return stats.isSymbolicLink() ? "link" : undefined;
   } catch {
     return undefined;
@@ -34,11 +38,8 @@ interface PendingPathSegment {
   readonly isEscaped: boolean;
 }
 
-const hostPathOfSegment = (
-  parentPath: string,
-  { name, isEscaped }: PendingPathSegment,
-  hostPath: HostPathOf,
-): string => (isEscaped ? join(parentPath, name) : hostPath(parentPath, name));
+const hostPathOfSegment = (parentPath: string, { name, isEscaped }: PendingPathSegment, layout: DiskLayout): string =>
+  isEscaped ? join(parentPath, name) : layout.hostPath(parentPath, name);
 
 /** Splits a path into a stack of segments, with the first segment on top. */
 const toSegmentStack = (path: string, { isFromLink = false } = {}): PendingPathSegment[] =>
@@ -57,7 +58,7 @@ function resolvePath(
   root: string,
   from: readonly string[],
   path: string,
-  hostPath: HostPathOf,
+  layout: DiskLayout,
   { isNodeDisk = false } = {},
 ): readonly string[] | undefined {
   const resolved: string[] = [];
@@ -65,7 +66,7 @@ function resolvePath(
     ...toSegmentStack(path),
     ...from.map((name) => ({ name, isFromLink: false, isEscaped: true })).reverse(),
   ];
-  let parentKind = fileKindAt(root);
+  let parentKind = fileKindAt(root, layout);
   let linksFollowed = 0;
   for (let segment = pending.pop(); segment; segment = pending.pop()) {
     if (segment.name === "..") {
@@ -75,8 +76,8 @@ function resolvePath(
     }
     if (parentKind === "file" || parentKind === "link") return undefined;
 
-    const entryPath = hostPathOfSegment(join(root, ...resolved), segment, hostPath);
-    const entryKind = parentKind && fileKindAt(entryPath);
+    const entryPath = hostPathOfSegment(join(root, ...resolved), segment, layout);
+    const entryKind = parentKind && fileKindAt(entryPath, layout);
     if (entryKind === undefined && segment.isFromLink) return undefined;
     if (entryKind !== "link") {
       resolved.push(basename(entryPath));
@@ -84,7 +85,7 @@ function resolvePath(
       continue;
     }
 
-    const target = readlinkSync(entryPath);
+    const target = layout.readStoredLink(entryPath) ?? readlinkSync(entryPath);
     const isAbsolute = target.startsWith("/");
     linksFollowed++;
     if (linksFollowed > MAX_SYMLINKS || (isAbsolute && !isNodeDisk)) return undefined;
@@ -98,13 +99,13 @@ function resolvePath(
  * Whether `path` stays inside the volume directory `folder` after its links are resolved. The last segments of `path`
  * need not exist, but link targets must. Source: pkg/volume/util/subpath SafeMakeDir, PrepareSafeSubpath.
  */
-export function isWithinFolder(stateFolder: string, folder: string, path: string, hostPath: HostPathOf): boolean {
+export function isWithinFolder(stateFolder: string, folder: string, path: string, layout: DiskLayout): boolean {
   // The root of the volume's disk is two levels below `stateFolder`, such as `nodes/<name>`.
   const [diskType = "", name = "", ...pathOnDisk] = relative(stateFolder, folder).split(sep);
   const root = join(stateFolder, diskType, name);
-  const volume = resolvePath(root, pathOnDisk, "", hostPath, { isNodeDisk: diskType === "nodes" });
+  const volume = resolvePath(root, pathOnDisk, "", layout, { isNodeDisk: diskType === "nodes" });
   // A broken path to the volume itself is reported separately.
   if (!volume) return true;
-  const target = resolvePath(root, volume, path, hostPath);
+  const target = resolvePath(root, volume, path, layout);
   return target !== undefined && volume.every((segment, i) => segment === target[i]);
 }

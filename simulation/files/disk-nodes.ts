@@ -13,7 +13,6 @@ import {
   openSync,
   readlinkSync,
   readSync,
-  renameSync,
   rmdirSync,
   type Stats,
   symlinkSync,
@@ -21,7 +20,7 @@ import {
 } from "node:fs";
 import { sep } from "node:path";
 import { SystemError } from "../errors.js";
-import type { DiskRoot } from "./disk.js";
+import type { DiskRoot, RecordedOwner } from "./disk.js";
 import type { DiskSpace } from "./disk-space.js";
 import type { Stat } from "./files.js";
 import { withExactInode } from "./host.js";
@@ -42,6 +41,8 @@ import { isLinuxName } from "./stored-name.js";
 const { O_RDONLY, O_RDWR, O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants;
 /** Limits folder depth, because each path component is checked synchronously. */
 const MAX_DEPTH = 256;
+/** PATH_MAX of Linux, without the final NUL. */
+const MAX_LINK_BYTES = 4095;
 /** The unit of `Stats.blocks`. */
 const STAT_BLOCK_BYTES = 512;
 /** S_IFIFO. On the host, a named pipe is an empty regular file. Its mode in the ownership journal has this bit. */
@@ -50,6 +51,9 @@ const PIPE_BIT = 0o10000;
 const SOCKET_BITS = 0o140000;
 
 const typeBitsOf = ({ pipe, isSocket }: Stat): number => (pipe ? PIPE_BIT : 0) | (isSocket ? SOCKET_BITS : 0);
+
+const createEmptyFile = (hostPath: string): void =>
+  closeSync(openSync(hostPath, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600));
 
 export interface DiskPath {
   /** The path on the disk as pods see it, with slashes. */
@@ -118,9 +122,11 @@ export class DiskFile extends DiskNode implements FileNode {
   open(toWrite: boolean): OpenNode {
     const mayBePipe = toWrite && ((this.disk.owners.get(this.path)?.mode ?? 0) & PIPE_BIT) !== 0;
     if (mayBePipe && this.stat().pipe) return openPipeNode(this);
-    const fd = callHost(() => openSync(this.hostPath, (toWrite ? O_RDWR : O_RDONLY) | O_NOFOLLOW | O_NONBLOCK));
+    const file = callHost(() =>
+      this.disk.openFiles.open(this.hostPath, (toWrite ? O_RDWR : O_RDONLY) | O_NOFOLLOW | O_NONBLOCK),
+    );
     const { disk, diskSpace } = this;
-    const size = (): number => callHost(() => fstatSync(fd)).size;
+    const size = (): number => callHost(() => fstatSync(file.fd)).size;
     /** Runs a write that takes the file from `oldSize` to `newSize`. If it fails, only what was written is counted. */
     const resize = (oldSize: number, newSize: number, write: () => void): void => {
       diskSpace.reserve(newSize - oldSize);
@@ -131,21 +137,23 @@ export class DiskFile extends DiskNode implements FileNode {
         throw error;
       }
       const now = disk.clusterTime();
-      if (now !== undefined) callHost(() => futimesSync(fd, now / 1000, now / 1000));
+      if (now !== undefined) callHost(() => futimesSync(file.fd, now / 1000, now / 1000));
     };
     return {
       stat: () =>
-        this.toContainerStat(callHost(() => withExactInode(fstatSync(fd), () => fstatSync(fd, { bigint: true })))),
+        this.toContainerStat(
+          callHost(() => withExactInode(fstatSync(file.fd), () => fstatSync(file.fd, { bigint: true }))),
+        ),
       read(position, length) {
         const bytes = new Uint8Array(Math.max(0, Math.min(length, size() - position)));
         let read = 0;
         // Repeat partial reads until the buffer is full or a read returns 0 bytes.
         for (let chunkLength = 1; chunkLength > 0 && read < bytes.length; read += chunkLength)
-          chunkLength = callHost(() => readSync(fd, bytes, read, bytes.length - read, position + read));
+          chunkLength = callHost(() => readSync(file.fd, bytes, read, bytes.length - read, position + read));
         return read < bytes.length ? bytes.subarray(0, read) : bytes;
       },
       write(position, bytes) {
-        const { size: fileSize, blocks } = callHost(() => fstatSync(fd));
+        const { size: fileSize, blocks } = callHost(() => fstatSync(file.fd));
         const from = position === "end" ? fileSize : position;
         const end = from + bytes.length;
         // Overwriting takes no space, unless it fills a hole.
@@ -153,12 +161,12 @@ export class DiskFile extends DiskNode implements FileNode {
         if (bytes.length > 0 && (end > fileSize || mayHaveHoles)) disk.assertRoom(bytes.length);
         resize(fileSize, Math.max(fileSize, end), () => {
           for (let written = 0; written < bytes.length; )
-            written += writeSync(fd, bytes, written, bytes.length - written, from + written);
+            written += writeSync(file.fd, bytes, written, bytes.length - written, from + written);
         });
         return end;
       },
-      truncate: (length) => resize(size(), length, () => ftruncateSync(fd, length)),
-      close: () => callHost(() => closeSync(fd)),
+      truncate: (length) => resize(size(), length, () => ftruncateSync(file.fd, length)),
+      close: () => callHost(() => disk.openFiles.close(file)),
     };
   }
 }
@@ -171,11 +179,38 @@ class DiskLink extends DiskNode implements LinkNode {
   }
 }
 
+/**
+ * A link that was created on Windows, which requires a privilege for real links and rewrites their targets. It is an
+ * empty file, whose target is in the ownership journal.
+ */
+class StoredLink extends DiskNode implements LinkNode {
+  readonly kind = "link";
+
+  constructor(
+    disk: DiskRoot,
+    entry: DiskPath,
+    diskSpace: DiskSpace,
+    readonly target: string,
+  ) {
+    super(disk, entry, diskSpace);
+  }
+
+  override stat(): Stat {
+    return { ...super.stat(), size: Buffer.byteLength(this.target) };
+  }
+
+  override setOwner(uid: number, gid: number): void {
+    this.disk.changeOwner(this, this.kind, { uid, gid, linkTarget: this.target }, 0o777);
+  }
+}
+
 export class DiskFolder extends DiskNode implements FolderNode {
   readonly kind = "directory";
 
   child(name: string): FileTreeNode | undefined {
     const { stats, ...entry } = this.childEntry(name);
+    const linkTarget = stats && this.disk.readStoredLink(entry.path, stats);
+    if (linkTarget) return new StoredLink(this.disk, entry, this.diskSpace, linkTarget);
     if (stats?.isFile()) return new DiskFile(this.disk, entry, this.diskSpace, stats);
     if (stats?.isDirectory()) return new DiskFolder(this.disk, entry, this.diskSpace, stats);
     return stats?.isSymbolicLink() ? new DiskLink(this.disk, entry, this.diskSpace, stats) : undefined;
@@ -186,9 +221,7 @@ export class DiskFolder extends DiskNode implements FolderNode {
   }
 
   makeFile(name: string, mode: number, owner: FileOwner): FileNode {
-    const entry = this.createEntry(name, "file", mode, owner, (hostPath) =>
-      closeSync(openSync(hostPath, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600)),
-    );
+    const entry = this.createEntry(name, "file", mode, owner, createEmptyFile);
     return new DiskFile(this.disk, entry, this.diskSpace);
   }
 
@@ -198,9 +231,10 @@ export class DiskFolder extends DiskNode implements FolderNode {
   }
 
   makeLink(name: string, target: string, owner: FileOwner): void {
-    // Windows would rewrite the link's target as a Windows path, even if it allowed creating the link.
-    if (this.disk.names.host.isWindows) throw new SystemError("EPERM", "volumes have no symbolic links on Windows");
-    this.createEntry(name, "link", 0o777, owner, (hostPath) => symlinkSync(target, hostPath));
+    if (Buffer.byteLength(target) > MAX_LINK_BYTES) throw new SystemError("ENAMETOOLONG");
+    if (this.disk.names.host.isWindows)
+      this.createEntry(name, "link", 0o777, { ...owner, linkTarget: target }, createEmptyFile);
+    else this.createEntry(name, "link", 0o777, owner, (hostPath) => symlinkSync(target, hostPath));
   }
 
   makePipe(name: string, mode: number, owner: FileOwner): void {
@@ -243,11 +277,7 @@ export class DiskFolder extends DiskNode implements FolderNode {
     // The host may treat the new name as equal to that of another file, such as `A` and `a`. Refuse the rename then,
     // because it would overwrite that file.
     if (!target.stats && callHost(() => names.host.lstat(target.hostPath))) throw new SystemError("EEXIST");
-    this.disk.owners.move(source.path, target.path, () =>
-      callHost(() =>
-        names.host.isWindows ? renameOnWindows(source.hostPath, target) : renameSync(source.hostPath, target.hostPath),
-      ),
-    );
+    this.disk.owners.move(source.path, target.path, () => callHost(() => this.disk.rename(source.hostPath, target)));
     if (source.stats.isDirectory()) names.clearListings();
     names.markRemoved(source.hostPath);
     names.markAdded(target.hostPath);
@@ -276,7 +306,7 @@ export class DiskFolder extends DiskNode implements FolderNode {
     name: string,
     kind: Stat["kind"],
     mode: number,
-    owner: FileOwner,
+    owner: RecordedOwner,
     createOnHost: (hostPath: string) => void,
   ): DiskPath {
     const entry = this.entryForCreate(name);
@@ -301,17 +331,5 @@ export class DiskFolder extends DiskNode implements FolderNode {
     if (stats?.isFile() && stats.nlink === 1) this.diskSpace.reserve(-stats.size);
     this.disk.markRemoved(path, stats);
     this.disk.touch(this);
-  }
-}
-
-/** Works around Windows, which cannot replace a folder or an open file, or move a folder that has open files. */
-function renameOnWindows(source: string, { hostPath, stats }: HostEntry): void {
-  if (stats?.isDirectory()) rmdirSync(hostPath);
-  try {
-    renameSync(source, hostPath);
-  } catch (error) {
-    if (stats?.isDirectory()) mkdirSync(hostPath);
-    if (!["EPERM", "EBUSY"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
-    throw new SystemError("EBUSY", "Windows cannot replace an open file, or move a folder that contains one");
   }
 }

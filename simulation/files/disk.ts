@@ -4,7 +4,7 @@
  * between check and use. Only a hard link that a user creates on the host goes undetected. Real programs that share a
  * disk must neither create nor move symlinks; see labs/class/sandbox/seccomp.ts.
  */
-import { lutimesSync, renameSync, rmdirSync, type Stats, unlinkSync } from "node:fs";
+import { lutimesSync, mkdirSync, renameSync, rmdirSync, type Stats, unlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { SystemError } from "../errors.js";
 import { type Anchor, Anchors } from "./anchors.js";
@@ -16,8 +16,11 @@ import { callHost, lstatIfExists } from "./host-calls.js";
 import type { HostEntry, HostFileNames } from "./host-names.js";
 import { journalFile } from "./journal-file.js";
 import type { ContainerVolume, FileNode, FileOwner, FileTreeNode, FolderNode, VolumeDiskLocation } from "./node.js";
+import { OpenFiles } from "./open-files.js";
 import { type Ownership, OwnershipJournal } from "./owners.js";
 import type { VolumeOwners } from "./volume-owners.js";
+
+export type RecordedOwner = Omit<Ownership, "mode">;
 
 /** What a disk needs from its cluster. */
 interface DiskEnvironment {
@@ -44,6 +47,7 @@ export class DiskRoot {
   private readonly anchors = new Anchors<DiskSpace>();
   /** The tokens of named pipes, by inode. */
   private readonly pipes = new Map<number, object>();
+  readonly openFiles = new OpenFiles();
   readonly mounts: VolumeDiskLocation["mounts"] = new Map();
   onFirstFile: (() => void) | undefined;
 
@@ -102,7 +106,8 @@ export class DiskRoot {
     }
     const { hostPath, stats } = entry;
     if (stats?.isDirectory()) return new DiskFolder(this, { path, hostPath }, diskSpace, stats);
-    if (stats?.isFile()) return new DiskFile(this, { path, hostPath }, diskSpace, stats);
+    if (stats?.isFile() && !this.readStoredLink(path, stats))
+      return new DiskFile(this, { path, hostPath }, diskSpace, stats);
     throw new SystemError("ENOENT");
   }
 
@@ -154,6 +159,11 @@ export class DiskRoot {
     return recorded || ownership.uid !== 0 ? ownership : { ...ownership, ...this.findLocalOwner(path) };
   }
 
+  /** Returns the target of a link that is stored as an empty file. A file that was filled on the host is no link. */
+  readStoredLink(path: string, stats: Stats): string | undefined {
+    return stats.isFile() && stats.size === 0 ? this.owners.get(path)?.linkTarget : undefined;
+  }
+
   pipeOf({ ino }: Stats): object {
     const token = this.pipes.get(ino) ?? {};
     this.pipes.set(ino, token);
@@ -167,7 +177,7 @@ export class DiskRoot {
   }
 
   /** Records a new owner or mode. If that fails, the file keeps its old ones. */
-  changeOwner(entry: DiskPath, kind: Stat["kind"], owner: FileOwner, mode: number): void {
+  changeOwner(entry: DiskPath, kind: Stat["kind"], owner: RecordedOwner, mode: number): void {
     const old = lstatIfExists(entry.hostPath);
     try {
       this.recordOwner(entry, kind, owner, mode);
@@ -184,15 +194,16 @@ export class DiskRoot {
   }
 
   /** Records the owner and mode of a new file. */
-  recordOwner({ path, hostPath }: DiskPath, kind: Stat["kind"], { uid, gid }: FileOwner, mode: number): void {
+  recordOwner({ path, hostPath }: DiskPath, kind: Stat["kind"], owner: RecordedOwner, mode: number): void {
+    const { uid, gid, linkTarget } = owner;
     if (kind !== "directory") this.markUsed();
     this.environment.volumeOwners.write(this.folder, hostPath, kind, { uid, gid, mode });
     // A root-owned file needs no journal entry if the host stores its mode exactly. Read the mode back to check,
     // because some file systems ignore chmod.
     const mayOmitEntry = uid === 0 && gid === 0 && !this.initialModes.has(path) && !this.owners.mayHaveHardLinks(path);
-    const stats = mayOmitEntry && !this.findLocalOwner(path) && lstatIfExists(hostPath);
+    const stats = mayOmitEntry && !linkTarget && !this.findLocalOwner(path) && lstatIfExists(hostPath);
     if (stats && this.defaultMode(stats) === mode) this.owners.forget(path);
-    else this.owners.set(path, { uid, gid, mode });
+    else this.owners.set(path, { uid, gid, mode, linkTarget });
   }
 
   /** Removes a folder that is empty for pods. */
@@ -210,6 +221,26 @@ export class DiskRoot {
       renameSync(hostPath, scratchPath);
       unlinkSync(scratchPath);
     } else unlinkSync(hostPath);
+  }
+
+  rename(source: string, { hostPath, stats }: HostEntry): void {
+    if (!this.names.host.isWindows) {
+      renameSync(source, hostPath);
+      return;
+    }
+    // Windows cannot replace a folder or an open file.
+    if (stats?.isDirectory()) rmdirSync(hostPath);
+    try {
+      if (stats?.isFile()) this.openFiles.replace(source, hostPath, scratchPathIn(dirname(this.folder)));
+      else renameSync(source, hostPath);
+    } catch (error) {
+      if (stats?.isDirectory()) mkdirSync(hostPath);
+      if (!["EPERM", "EBUSY"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+      throw new SystemError(
+        "EBUSY",
+        "Windows cannot move a folder with open files, or replace a file that a program of the host has open",
+      );
+    }
   }
 
   markRemoved(path: string, stats: Stats | undefined): void {

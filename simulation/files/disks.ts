@@ -102,6 +102,14 @@ export class Disks {
     return this.hostNamesForGroup(relative(this.root, folder).split(sep)[0]).toHostPath(folder, path);
   }
 
+  /** Implements `Containers.readStoredLink`. */
+  readStoredLink(hostPath: string): string | undefined {
+    const stats = lstatIfExists(hostPath);
+    if (!stats?.isFile() || stats.size > 0) return undefined;
+    const { disk, path } = this.locate(hostPath);
+    return disk.readStoredLink(path, stats);
+  }
+
   /** Returns the total size of a folder in bytes. */
   usedBytes(folder: string): number {
     const { disk, path } = this.locate(folder);

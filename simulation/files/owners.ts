@@ -10,6 +10,8 @@ export interface Ownership {
   readonly uid: number;
   readonly gid: number;
   readonly mode: number;
+  /** Marks an empty file of the host as a symbolic link. */
+  readonly linkTarget?: string | undefined;
 }
 
 /** A text file that is appended to line by line. */
@@ -33,12 +35,13 @@ const MIN_COMPACTION_LENGTH = 65_536;
 
 const isNumber = (value: unknown): value is number => Number.isSafeInteger(value);
 const formatLine = (...parts: readonly (string | number)[]): string => `${JSON.stringify(parts)}\n`;
-const formatSetLine = (path: string, { uid, gid, mode }: Ownership): string => formatLine(path, uid, gid, mode);
+const formatSetLine = (path: string, { uid, gid, mode, linkTarget }: Ownership): string =>
+  formatLine(path, uid, gid, mode, ...(linkTarget ? [linkTarget] : []));
 const formatLinkLine = (path: string, otherPath: string): string => formatLine(path, otherPath, "join");
 
 /**
  * Stores file ownership in a journal, with one JSON line per change:
- * - `["a/b",1000,1000,420]` sets the UID, GID and mode.
+ * - `["a/b",1000,1000,420]` sets the UID, GID and mode. A fifth field is the target of a symbolic link.
  * - `["a/b"]` removes the record.
  * - `["a/b","c"]` renames a path and its descendants.
  * - `["a/b","c","join"]` adds a hard link.
@@ -65,8 +68,9 @@ export class OwnershipJournal {
 
   set(path: string, ownership: Ownership): void {
     const old = this.get(path);
-    if (old?.uid === ownership.uid && old.gid === ownership.gid && old.mode === ownership.mode) return;
-    this.append(formatSetLine(path, ownership), (records) => setRecord(records, path, ownership));
+    const line = formatSetLine(path, ownership);
+    if (old && formatSetLine(path, old) === line) return;
+    this.append(line, (records) => setRecord(records, path, ownership));
   }
 
   /** Makes a hard link with `link`, and records it, so that later ownership changes apply to both paths. */
@@ -176,10 +180,11 @@ function replayJournal(text: string): OwnerRecords {
     if (typeof path !== "string") continue;
     // The types of the fields tell which of the four kinds of line this is. See `OwnershipJournal`.
     const [otherPath, operation] = fields;
-    const [uid, gid, mode] = fields;
+    const [uid, gid, mode, target] = fields;
+    const linkTarget = typeof target === "string" ? target : undefined;
     if (typeof otherPath === "string" && operation === "join") linkRecord(records, path, otherPath);
     else if (typeof otherPath === "string") renameRecords(records, path, otherPath);
-    else if (isNumber(uid) && isNumber(gid) && isNumber(mode)) setRecord(records, path, { uid, gid, mode });
+    else if (isNumber(uid) && isNumber(gid) && isNumber(mode)) setRecord(records, path, { uid, gid, mode, linkTarget });
     else if (fields.length === 0) records.delete(path);
   }
   return records;

@@ -50,7 +50,7 @@ export async function simulatedNode({ pace = "instant", startsAtOnce, strict, ve
   };
   const logs = createLogs({ folder: path.join(folder, "logs"), now });
   const dns = { address: "10.96.0.10", domain: "cluster.local" };
-  const environment = { folders: createFolders(folder, containers.hostPath), dns };
+  const environment = { folders: createFolders(folder, containers), dns };
   const kubelet = createKubelet({ pace, programRuntime: { containers, logs, environment } });
   const ctx = version ? { ...cluster.ctx, release: getRelease(version) } : cluster.ctx;
   let running = await kubelet.start(ctx);

@@ -7,6 +7,8 @@ import { nodeFolder } from "../../kubelet/programs/launch-config/folders.js";
 import { Disks } from "../../simulation/files/disks.js";
 import type { ProcessFiles } from "../../simulation/files/files.js";
 import { type HostFileSystem, LOCAL_FILE_SYSTEM, withExactInode } from "../../simulation/files/host.js";
+import { changeVolumeGroup } from "../../simulation/files/mounts.js";
+import type { FileNode, FolderNode } from "../../simulation/files/node.js";
 import { escapeName, isPortableName, unescapeName } from "../../simulation/files/stored-name.js";
 import { HOSTS, type SimulatedHost } from "../support/hosts.js";
 import { machine, mounted, scratch, TIME, text } from "./files-mounted.js";
@@ -27,6 +29,7 @@ const contents = (files: ProcessFiles, folder = "/data"): unknown =>
   files.names(folder).map((name) => {
     const path = `${folder}/${name}`;
     const { kind, mode, uid, links } = files.lstat(path);
+    if (kind === "link") return [name, mode, uid, files.readLink(path), files.lstat(path).size];
     return [name, mode, uid, kind === "file" ? [links, text(files.read(path))] : contents(files, path)];
   });
 
@@ -95,6 +98,7 @@ describe.each(Object.entries(HOSTS))("a volume on %s", (_, host) => {
         (view) => view.makeFolder(first),
         (view) => view.rename(first, other),
         (view) => view.join(first, other),
+        (view) => view.makeLink(first, other),
         (view) => view.remove(first),
         (view) => view.removeFolder(first),
         (view) => view.setMode(first, step % 0o1000),
@@ -116,7 +120,7 @@ describe.each(Object.entries(HOSTS))("a volume on %s", (_, host) => {
   it("keeps similar subPaths and hostPaths distinct", () => {
     const { state } = machine();
     const disks = new Disks(state, () => TIME, host);
-    const folders = createFolders(state, (folder, path) => disks.hostPath(folder, path));
+    const folders = createFolders(state, disks);
     const names = ["Data", "data", "a:b", "..\\..\\up"];
     const mount = (path: string, subPath?: string) =>
       mounted([{ path: "/m", subPath, source: { kind: "folder", folder: nodeFolder({ folders }, "n", path) } }], {
@@ -157,6 +161,25 @@ describe.each(Object.entries(HOSTS))("a volume on %s", (_, host) => {
   });
 });
 
+/** Makes Linux refuse what Windows refuses, until the test ends. */
+function refuseToReplaceOpenFiles(): void {
+  const rename = fs.renameSync;
+  const spy = vi.spyOn(fs, "renameSync").mockImplementation((from, to) => {
+    const { dev, ino } = fs.statSync(to);
+    const open = readdirSync("/proc/self/fd").map((fd) =>
+      fs.statSync(`/proc/self/fd/${fd}`, { throwIfNoEntry: false }),
+    );
+    if (open.some((stats) => stats?.dev === dev && stats.ino === ino))
+      throw Object.assign(new Error("rename"), { code: "EPERM" });
+    rename(from, to);
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+}
+
 describe("a volume on Windows", () => {
   it("preserves modes although the host does not", () => {
     const { files, folder, restart } = on(HOSTS.NTFS);
@@ -169,8 +192,54 @@ describe("a volume on Windows", () => {
     expect(["run.sh", "own"].map((name) => restart().stat(`/data/${name}`).mode)).toEqual([0o700, 0o755]);
   });
 
-  it("refuses symbolic links, and says why", () => {
-    expect(() => on(HOSTS.NTFS).files.makeLink("/data/link", "x")).toThrow("volumes have no symbolic links on Windows");
+  it("stores a symbolic link as an empty file, which survives chown, a restart and a copy to Linux", () => {
+    const { files, folder, state, restart } = on(HOSTS.NTFS);
+    files.write("/data/a\\한글", "content");
+    files.makeLink("/data/link", "a\\한글");
+    const disks = new Disks(state, () => TIME, HOSTS.NTFS);
+    changeVolumeGroup({ kind: "folder", folder }, 2000, "Always", disks);
+    const { root } = disks.locate(folder).disk.createVolume("", { device: "", type: "" });
+    (root as FolderNode).child("link")?.setOwner(7, 7);
+    expect(readFileSync(join(folder, "link"), "utf8")).toBe("");
+    const copy = machine();
+    cpSync(state, copy.state, { recursive: true });
+    for (const view of [restart(), copy.start()]) {
+      expect(view.lstat("/data/link")).toMatchObject({ kind: "link", uid: 7, mode: 0o777 });
+      expect(text(view.read("/data/link"))).toBe("content");
+    }
+  });
+
+  it("shows its symbolic links to the kubelet", () => {
+    const { files, folder, state } = on(HOSTS.NTFS);
+    files.makeFolder("/data/real");
+    files.makeLink("/data/inside", "real");
+    files.makeLink("/data/outside", "/etc");
+    const folders = createFolders(state, new Disks(state, () => TIME, HOSTS.NTFS));
+    expect(["inside/new", "outside"].map((path) => folders.contains(folder, path))).toEqual([true, false]);
+    expect(folders.read(folder, "outside")).toBeUndefined();
+  });
+
+  it.runIf(process.platform === "linux").each([
+    { holder: "a pod", content: "new", error: undefined },
+    { holder: "the host too", content: "old", error: "EBUSY" },
+  ])("has the $content content after a rename over a file that $holder has open", ({ content, error }) => {
+    const { files, folder, state } = on(HOSTS.NTFS);
+    files.write("/data/log", "old");
+    files.write("/data/next", "new");
+    const disk = new Disks(state, () => TIME, HOSTS.NTFS).locate(folder).disk;
+    const root = disk.createVolume("", { device: "", type: "" }).root as FolderNode;
+    const reader = (root.child("log") as FileNode).open(false);
+    if (error) {
+      const fd = fs.openSync(join(folder, "log"), "r");
+      onTestFinished(() => fs.closeSync(fd));
+    }
+    refuseToReplaceOpenFiles();
+    const rename = (): void => root.move("next", root, "log");
+    if (error) expect(rename).toThrow(expect.objectContaining({ code: error }));
+    else rename();
+    expect([text(reader.read(0, 9)), text(files.read("/data/log"))]).toEqual(["old", content]);
+    reader.close();
+    expect(readdirSync(join(state, "volumes"))).toEqual(["pvc-1"]);
   });
 
   it("distinguishes files whose IDs exceed 2^53", () => {

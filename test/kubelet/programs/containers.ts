@@ -143,6 +143,7 @@ export function fakeContainers({
     tryFileSystem: () => undefined,
     resetSharedFile() {},
     storeSharedFile() {},
+    readStoredLink: () => undefined,
     hostPath: (folder, path) => `${folder}/${path}`,
     checkpoint: () => [],
     forgetDisks() {},
