@@ -71,7 +71,10 @@ func start(args []string) (server, error) {
 	ended := make(chan struct{})
 	go func() { _ = process.Wait(); close(ended) }()
 	stop := func() {
-		_ = process.Process.Signal(syscall.SIGTERM)
+		// Windows has no SIGTERM. The cluster is in memory, so it has nothing to save.
+		if process.Process.Signal(syscall.SIGTERM) != nil {
+			_ = process.Process.Kill()
+		}
 		select {
 		case <-ended:
 		case <-time.After(stopWithin):
