@@ -3,14 +3,19 @@
  * escape codes.
  */
 import { randomUUID } from "node:crypto";
+import { stripVTControlCharacters } from "node:util";
 import pc from "picocolors";
 import { escapeControlCharacters, escapeJsonControls } from "../api/kinds/text.js";
+
+/** picocolors alone would colour pipes too, on Windows and in CI. */
+const hasColors = (stream: NodeJS.WriteStream): boolean =>
+  pc.isColorSupported && (stream.isTTY || !["", "0", "false"].includes(process.env.FORCE_COLOR ?? ""));
 
 /**
  * Marks the start of mockube's own escape codes until a line has been sanitized. The marker is random, so untrusted
  * text cannot contain it.
  */
-const ESCAPE_PLACEHOLDER = pc.isColorSupported ? randomUUID() : undefined;
+const ESCAPE_PLACEHOLDER = hasColors(process.stdout) ? randomUUID() : undefined;
 
 /** Creates a function that wraps text in the ANSI SGR codes that turn a style on and off. */
 const style =
@@ -30,8 +35,10 @@ export const sanitizeLine = (line: string): string =>
     ? escapeControlCharacters(line).replaceAll(ESCAPE_PLACEHOLDER, "\x1b[")
     : escapeControlCharacters(line);
 
-const write = (stream: NodeJS.WriteStream, lines: readonly string[]): void =>
-  void stream.write(lines.map((line) => `${sanitizeLine(line)}\n`).join(""));
+function write(stream: NodeJS.WriteStream, lines: readonly string[]): void {
+  const text = lines.map((line) => `${sanitizeLine(line)}\n`).join("");
+  stream.write(ESCAPE_PLACEHOLDER && !hasColors(stream) ? stripVTControlCharacters(text) : text);
+}
 
 /** Prints the result of a command on standard output. */
 export const print = (...lines: readonly string[]): void => write(process.stdout, lines);
