@@ -82,12 +82,13 @@ install_missing() {
   fi
 }
 
-# Debian has no Helm, and its packages would start both servers, so missing programs come from conda-forge.
+# Debian has no Helm or PowerShell, and its packages would start both servers, so missing programs come from conda-forge.
 install_servers() {
   local packages=()
   command -v redis-server >/dev/null || packages+=(redis-server)
   command -v postgres >/dev/null || packages+=(postgresql)
   command -v helm >/dev/null || packages+=(kubernetes-helm)
+  command -v pwsh >/dev/null || packages+=(powershell)
   ((${#packages[@]} == 0)) || micromamba create -y -q -p "$scratch/servers" -c conda-forge "${packages[@]}"
 }
 
@@ -144,9 +145,9 @@ use_installed_clone() { enter_clone mockube && ensure_installed; }
 # uses_sqlite DRIVER
 uses_sqlite() { logged node .ci/native.mjs && grep -q "$1" "$log"; }
 
-# readme NAME: the command of the README's block that is marked ```sh NAME
+# readme NAME: the commands of the README's block that is marked ```sh NAME, joined with &&
 readme() {
-  sed -n "/^\`\`\`sh $1\$/,/^\`\`\`\$/p" README.md | sed '1d;$d' | grep . || { echo "README.md has no block marked sh $1" >&2; return 1; }
+  sed -n "/^\`\`\`sh $1\$/,/^\`\`\`\$/p" README.md | sed '1d;$d' | sed '$!s/$/ \&\&/' | grep . || { echo "README.md has no block marked sh $1" >&2; return 1; }
 }
 
 # logged COMMAND…: also writes the output to the file $log

@@ -6,6 +6,7 @@ import { Command } from "commander";
 import { UserError } from "../client/user-error.js";
 import manifest from "../package.json" with { type: "json" };
 import { HELP_LAYOUT } from "./help.js";
+import { exampleForHost } from "./host-examples.js";
 import { addJsonAlias } from "./json-flags.js";
 import { warn } from "./print.js";
 
@@ -75,7 +76,7 @@ const FOREIGN_COMMANDS = new Map([
     "get",
     "To get objects, use kubectl. To list clusters, run: mockube list. To print a kubeconfig, run: mockube kubeconfig. For a named cluster, add --name NAME",
   ],
-  ["kubectl", "Use kubectl itself, after: export KUBECONFIG=$(mockube kubeconfig --path)"],
+  ["kubectl", `Use kubectl itself, after: ${exampleForHost("export KUBECONFIG=$(mockube kubeconfig --path)")}`],
   ["service", "To get the URL of a Service, run: mockube url service/NAME"],
   [
     "ip",

@@ -5,6 +5,7 @@ import { reportToBoundary } from "../server/error-boundary.js";
 import { exitOnBrokenPipe } from "./broken-pipe.js";
 import { createProgram, flattenCommands, refuseForeignCommand } from "./commands.js";
 import { FIRST_SCREEN } from "./first-screen.js";
+import { helpForHost } from "./host-examples.js";
 import { print, printStderr, warn } from "./print.js";
 import { printCrash, printError, printUsageError } from "./print-error.js";
 
@@ -33,11 +34,14 @@ async function runCommandLine(name: string, args: readonly string[]): Promise<vo
 
 function withSharedSettings(program: Command): Command {
   for (const command of flattenCommands(program)) {
-    const { outputError } = command.configureOutput();
+    const { outputError, writeOut } = command.configureOutput();
     command
       .exitOverride()
       .showHelpAfterError("(try --help)")
-      .configureOutput({ outputError: (text) => outputError?.(text, printUsageError) });
+      .configureOutput({
+        writeOut: (text) => writeOut?.(helpForHost(text)),
+        outputError: (text) => outputError?.(text, printUsageError),
+      });
   }
   return program;
 }

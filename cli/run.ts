@@ -93,7 +93,9 @@ Examples:
       // Require `--`, because Commander would otherwise parse the program's options as options of `mockube run`.
       const separator = process.argv.indexOf("--");
       if (separator < 0 || argv.length === 0)
-        throw new UserError(`put the command after --: mockube ${formatOwnArguments(argv)} -- COMMAND`);
+        throw new UserError(
+          `put the command after --: mockube ${formatOwnArguments(argv)} ${quoteForHostShell("--")} COMMAND`,
+        );
       if (image !== undefined && argv.length > process.argv.length - separator - 1)
         throw new UserError(`--image cannot be used with a workload (${argv[0]})`);
       if (image === undefined && flags.cwdAccess)

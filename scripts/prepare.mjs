@@ -25,8 +25,10 @@ function build() {
     () => console.log(`Still building mockube, for ${Math.round((Date.now() - from) / 1000)} s now`),
     PROGRESS_INTERVAL_MS,
   );
-  spawn(process.execPath, [`${root}scripts/build.mjs`], { stdio: "inherit" }).on("close", (code) => {
+  spawn(process.execPath, [`${root}scripts/build.mjs`], { stdio: "inherit" }).on("close", (code, signal) => {
     clearInterval(timer);
+    // A crash of Node prints nothing.
+    if (code !== 0) console.error(`The build of mockube failed with ${signal ?? `exit code ${code}`}`);
     process.exitCode = code === 0 ? 0 : 1;
   });
 }

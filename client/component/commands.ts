@@ -1,12 +1,16 @@
-/** Formats the commands that messages suggest, so that they can be pasted into a POSIX shell. */
+/** Formats the commands that messages suggest, so that they can be pasted into the user's shell. */
 
 import { singleQuote } from "../../api/machinery/single-quote.js";
+import { quoteForWindows } from "../helpers/windows-quote.js";
 import type { NamedObject } from "./journal.js";
 
 export const shellQuote = (word: string): string => (/^[\w./:=@%+-]+$/.test(word) ? word : singleQuote(word));
 
+export const commandLine = (...words: readonly string[]): string =>
+  words.map(process.platform === "win32" ? quoteForWindows : shellQuote).join(" ");
+
 /** Formats a command in backticks, which show where it ends in a sentence. */
-export const command = (...words: readonly string[]): string => `\`${words.map(shellQuote).join(" ")}\``;
+export const command = (...words: readonly string[]): string => `\`${commandLine(...words)}\``;
 
 /** Formats `kubectl VERB TYPE/NAME`. It names even the default namespace, because the user's context may have another. */
 export function kubectl(verb: string, { kind, namespace, name }: NamedObject, ...args: readonly string[]): string {
@@ -14,8 +18,27 @@ export function kubectl(verb: string, { kind, namespace, name }: NamedObject, ..
   return command("kubectl", ...verb.split(" "), target, ...(namespace ? ["-n", namespace] : []), ...args);
 }
 
+/**
+ * Formats the argument of `kubectl patch -p`. No way of quoting JSON works in every shell of Windows, so there the patch
+ * is YAML with single quotes. It needs the marker `---`, because kubectl parses whatever begins with `{` as JSON.
+ */
+export const formatPatch = (patch: object): string =>
+  process.platform === "win32" ? `--- ${toFlowYaml(JSON.parse(JSON.stringify(patch)))}` : JSON.stringify(patch);
+
+function toFlowYaml(value: unknown): string {
+  if (typeof value === "string") return `'${value.replaceAll("'", "''")}'`;
+  if (Array.isArray(value)) return `[${value.map(toFlowYaml).join(", ")}]`;
+  if (typeof value !== "object" || value === null) return String(value);
+  const entries = Object.entries(value).map((entry) => entry.map(toFlowYaml).join(": "));
+  return `{${entries.join(", ")}}`;
+}
+
 export const kubectlPatch = (object: NamedObject, patch: object, ...args: readonly string[]): string =>
-  kubectl("patch", object, ...args, "--type=merge", "-p", JSON.stringify(patch));
+  kubectl("patch", object, ...args, "--type=merge", "-p", formatPatch(patch));
 
 export const kubectlCreate = (manifest: object): string =>
   `\`echo ${singleQuote(JSON.stringify(manifest))} | kubectl create -f -\``;
+
+/** The mkdir of PowerShell and cmd.exe creates the parents without a flag. */
+export const mkdirCommand = (folder: string): string =>
+  command("mkdir", ...(process.platform === "win32" ? [] : ["-p"]), folder);

@@ -3,6 +3,7 @@ import path from "node:path";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { MultilineError, textOfFile } from "../../api/kinds/text.js";
 import { isRecord } from "../../api/machinery/exact.js";
+import { commandLine } from "../../client/component/commands.js";
 import { RECORDED_PODS_FILE, readExportRecord } from "../copies/import-export/folder.js";
 import { readTextFile } from "../options/text-file.js";
 import { parseDocument, type SourceDocument, splitDocuments } from "./documents.js";
@@ -93,14 +94,14 @@ export async function listManifestFiles(
 }
 
 const kustomizationAdvice = (inputPath: string): string =>
-  `a kustomization, not plain manifests; render it to a file first: kubectl kustomize ${inputPath} > all.yaml`;
+  `a kustomization, not plain manifests; render it to a file first: kubectl kustomize ${commandLine(inputPath)} > all.yaml`;
 
 /**
  * Files that mark a folder as a Helm chart or a kustomization, each with the error text that explains how to render it.
  */
 const GENERATOR_FILES: Readonly<Record<string, (inputPath: string) => string>> = {
   "Chart.yaml": (inputPath) =>
-    `a Helm chart, not plain manifests; render it to a file first: helm template ${inputPath} > all.yaml`,
+    `a Helm chart, not plain manifests; render it to a file first: helm template ${commandLine(inputPath)} > all.yaml`,
   "kustomization.yaml": kustomizationAdvice,
   "kustomization.yml": kustomizationAdvice,
   Kustomization: kustomizationAdvice,

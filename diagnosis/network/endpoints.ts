@@ -5,7 +5,7 @@ import { findClosestWord } from "../../api/kinds/nearest.js";
 import { formatLabels } from "../../api/kinds/printing.js";
 import type { Service, ServicePort } from "../../api/kinds/schema/api/core.v1.js";
 import { ENDPOINT_SLICES, PODS, type Pod } from "../../client/api.js";
-import { kubectl, kubectlPatch } from "../../client/component/commands.js";
+import { formatPatch, kubectl, kubectlPatch } from "../../client/component/commands.js";
 import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
 import { advise, type Fix, incidental, type Phrase, type PhraseValue, say } from "../../client/component/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
@@ -143,7 +143,7 @@ function explainNoPods(inquiry: ServiceInquiry, service: Service, selector: Labe
  */
 export function retarget(service: Service, port: ServicePort): Fix {
   const path = `/spec/ports/${service.spec.ports?.indexOf(port)}/targetPort`;
-  const patch = JSON.stringify([{ op: "replace", path, value: port.port }]);
+  const patch = formatPatch([{ op: "replace", path, value: port.port }]);
   return advise`set targetPort to ${port.port}: ${kubectl("patch", refOf("Service", service), "--type=json", "-p", patch)}`;
 }
 

@@ -11,7 +11,7 @@ import {
   STORAGE_CLASSES,
   type StatefulSet,
 } from "../../client/api.js";
-import { command, kubectl } from "../../client/component/commands.js";
+import { command, formatPatch, kubectl } from "../../client/component/commands.js";
 import { podRef, refOf } from "../../client/component/journal.js";
 import { advise, deleting, type Fix, type Phrase, say } from "../../client/component/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
@@ -72,7 +72,7 @@ export function adviseOnSmallClaims(informers: Informers, set: StatefulSet): Sma
           say`claim ${formatList(names)} cannot grow, because its StorageClass (${className || "<none>"}) does not allow expansion`,
         ],
       };
-    const patch = JSON.stringify({ spec: { resources: { requests: { storage: requestOf(template) } } } });
+    const patch = formatPatch({ spec: { resources: { requests: { storage: requestOf(template) } } } });
     const expand = command(
       "kubectl",
       "patch",

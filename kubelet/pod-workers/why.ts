@@ -1,6 +1,6 @@
 /** Explains for `mockube why` why a pod is not Ready or not yet deleted, based on the kubelet's state. */
 import { type Node, type Pod, splitKey } from "../../client/api.js";
-import { command } from "../../client/component/commands.js";
+import { command, mkdirCommand } from "../../client/component/commands.js";
 import { type DecisionStatement, podRef } from "../../client/component/journal.js";
 import { advise, incidental, type Phrase, say, verbatim, withError } from "../../client/component/phrase.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
@@ -351,7 +351,7 @@ function explainVolumes(diagnostics: PodDiagnostics, runtime: PodRuntime, node: 
       isFailure: true,
       facts: describeSigners(pod, volume),
       fix: missingFolder
-        ? advise`mount the disk or put the files back. To continue without the data, run ${command("mkdir", "-p", missingFolder)}`
+        ? advise`mount the disk or put the files back. To continue without the data, run ${mkdirCommand(missingFolder)}`
         : undefined,
       ...(runtime.mountBackoff ? { next: nextTry(runtime.mountBackoff.retryAt) } : {}),
     }),

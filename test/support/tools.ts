@@ -16,6 +16,7 @@ const TOOLS = [
   "chromium",
   "zsh",
   "fish",
+  "pwsh",
   "redis-server",
   "postgres",
 ] as const;

@@ -1,4 +1,5 @@
 import { singleQuote } from "../../api/machinery/single-quote.js";
+import { powerShellQuote, quoteForWindows } from "../../client/helpers/windows-quote.js";
 
 /** Quotes a word for the platform's shell if it needs it. */
 export function quoteForHostShell(word: string, platform = process.platform): string {
@@ -6,13 +7,8 @@ export function quoteForHostShell(word: string, platform = process.platform): st
     const isSafeUnquoted = /^[\w@%+=:,./~-]+$/.test(word) && !word.startsWith("~");
     return isSafeUnquoted ? word : singleQuote(word);
   }
-  if (/^[\w:./-]+$/.test(word)) return word;
-  // Double quotes work in PowerShell, cmd.exe and Git Bash alike, unless the word contains `"`, `$` or a backtick.
-  return /["$`]/.test(word) ? powerShellQuote(word) : `"${word}"`;
+  return quoteForWindows(word);
 }
-
-/** Escapes single quotes by doubling them, including the typographic ones (U+2018 to U+201B). */
-const powerShellQuote = (word: string): string => `'${word.replace(/['\u2018-\u201b]/g, "$&$&")}'`;
 
 /** Returns the commands that set an environment variable, one for each shell that the user may have. */
 export function setVariableCommands(

@@ -9,7 +9,7 @@ import { type GateSettings, parseGateSettings } from "../../../api/kinds/release
 import { KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../../api/kinds/releases/index.js";
 import { parseDuration } from "../../../api/kinds/time.js";
 import { cidrText, parseCIDRSloppy } from "../../../api/machinery/ip.js";
-import { singleQuote } from "../../../api/machinery/single-quote.js";
+import { commandLine } from "../../../client/component/commands.js";
 import { readHead } from "../../../client/helpers/read-head.js";
 import { CLUSTER_NAME_PATTERN } from "../../../client/named-clusters.js";
 import { EXPECTED_CLUSTER_DOMAIN, isClusterDomain } from "../../../dns/domain.js";
@@ -148,7 +148,7 @@ export const imageModules: FlagValueType = {
     if (!existsSync(absolute)) throw new Error(`there is no file ${absolute}`);
     if (isNativeProgram(absolute))
       throw new Error(
-        `${absolute} is not a JavaScript module. To run a local program, use: mockube run --image ${name} -- ${singleQuote(absolute)}`,
+        `${absolute} is not a JavaScript module. To run a local program, use: ${commandLine("mockube", "run", "--image", name, "--", absolute)}`,
       );
     return { ...previous, [name]: pathToFileURL(absolute).href };
   },

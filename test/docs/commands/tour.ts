@@ -29,10 +29,7 @@ const missingFor = (command: string): Tool[] =>
 /** Later commands depend on what kubectl changes. The other programs can be left out. */
 const blocksLaterCommands = (tool: Tool): boolean => tool === "kubectl";
 
-const README_FLAGS =
-  marked(read("README.md"), "sh start")
-    ?.replace(/.*npm start -- /, "")
-    .split(" ") ?? [];
+const README_FLAGS = marked(read("README.md"), "sh start")?.replace("node scripts/start.mjs ", "").split(" ") ?? [];
 const README_MANIFEST = "examples/statefulset/web.yaml";
 const nameOf = (flags: readonly string[]): string | undefined => (flags[0] === "--name" ? flags[1] : undefined);
 const kubeconfigOf = (name: string | undefined): string => `.mockube/${name ? `clusters/${name}/` : ""}kubeconfig`;

@@ -1,0 +1,38 @@
+// @ts-check
+// Installs and builds what a clone lacks, and runs `mockube up`. It is not an npm script, because PowerShell's npm.ps1
+// drops `--`, and the default execution policy of Windows refuses to run that file.
+// usage: node scripts/start.mjs [FLAG OF `mockube up`…]
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
+
+const root = fileURLToPath(new URL("..", import.meta.url));
+
+/** @type {(lockFile: string) => Record<string, { version?: string, optional?: boolean }>} */
+const packagesIn = (lockFile) => JSON.parse(readFileSync(root + lockFile, "utf8")).packages;
+
+function isInstalled() {
+  // npm writes this file once it has unpacked every package.
+  const record = "node_modules/.package-lock.json";
+  if (!existsSync(root + record)) return false;
+  const installed = packagesIn(record);
+  return Object.entries(packagesIn("package-lock.json")).every(([folder, { version, optional }]) =>
+    folder in installed ? installed[folder].version === version : folder === "" || optional,
+  );
+}
+
+/** @param {import("node:child_process").SpawnSyncReturns<Buffer>} result */
+function exitOnFailure({ error, status }) {
+  if (error) console.error(error.message);
+  if (status !== 0) process.exit(status || 1);
+}
+
+// On Windows, npm is a batch file, which needs a shell.
+if (!isInstalled()) exitOnFailure(spawnSync("npm ci --include=dev", { cwd: root, stdio: "inherit", shell: true }));
+exitOnFailure(spawnSync(process.execPath, [`${root}scripts/prepare.mjs`], { stdio: "inherit" }));
+
+// The cluster runs in this process, so that it gets Ctrl-C and other signals directly.
+const main = fileURLToPath(new URL("../dist/cli/main.js", import.meta.url));
+process.argv.splice(1, 1, main, "up");
+createRequire(import.meta.url)(main);
