@@ -5,7 +5,7 @@
 //   node scripts/wine/run.mjs DIR [clone|smoke [CHECK…]]
 //
 // Wine ignores case and refuses Windows' reserved characters, but it is not Windows: it has no symbolic links, and it
-// allows some operations on open files that Windows does not.
+// allows some operations on open files that Windows does not. Wine 8 itself sometimes fails with "wineserver crashed".
 import { execFileSync, spawnSync } from "node:child_process";
 import {
   copyFileSync,
@@ -24,8 +24,9 @@ import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const [programs = "", suite, ...checks] = process.argv.slice(2);
+const node = path.resolve(programs, "node.exe");
 const SUITES = { clone: checkClone, smoke: checkPackage };
-if (!existsSync(path.resolve(programs, "node.exe")) || (suite && !SUITES[suite])) {
+if (!existsSync(node) || (suite && !SUITES[suite])) {
   console.error(
     "usage: node scripts/wine/run.mjs DIR [clone|smoke [CHECK…]], where DIR has node.exe, npm.cmd and kubectl.exe",
   );
@@ -83,7 +84,7 @@ function checkClone() {
   writeFileSync(path.join(clone, ".git/info/attributes"), "* text=auto eol=crlf\n");
   onLinux(clone, "git", "reset", "--quiet", "--hard");
   npm(clone, "ci", ...FOR_WINDOWS);
-  wine(clone, "node", "scripts/wine/clone.mjs", ...checks);
+  wine(clone, node, "scripts/wine/clone.mjs", ...checks);
 }
 
 /** Packs mockube, and installs it into an empty project. */
@@ -96,7 +97,7 @@ function checkPackage() {
   npm(project, "install", ...FOR_WINDOWS, path.join(scratch, archive));
   for (const name of ["smoke.mjs", "checks.mjs"])
     copyFileSync(new URL(name, import.meta.url), path.join(project, name));
-  wine(project, "node", "smoke.mjs", ...checks);
+  wine(project, node, "smoke.mjs", ...checks);
 }
 
 try {

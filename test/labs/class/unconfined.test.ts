@@ -49,11 +49,11 @@ describe("the command line of an unconfined kubectl", () => {
   });
 
   it.each([
-    [String.raw`stored to "C:\\a (b)\\home\\.kube\\x.yaml"`, 'stored to "/root/.kube/x.yaml"'],
-    [String.raw`replace -f C:\a (b)\home\x.yaml a\b`, String.raw`replace -f /root/x.yaml a\b`],
+    [String.raw`stored to "C:\\a (b)\\home\\.kube\\x.yaml"`, 'stored to "/shell/.kube/x.yaml"'],
+    [String.raw`replace -f C:\a (b)\home\x.yaml a\b`, String.raw`replace -f /shell/x.yaml a\b`],
     [String.raw`C:\a (b)\homes`, String.raw`C:\a (b)\homes`],
   ])("shows the shell's path in %s", (message, expected) =>
-    expect(replaceHostPath(message, String.raw`C:\a (b)\home`, "/root")).toBe(expected),
+    expect(replaceHostPath(message, String.raw`C:\a (b)\home`, "/shell")).toBe(expected),
   );
 });
 
