@@ -31,6 +31,7 @@ function exitOnFailure({ error, status }) {
 // On Windows, npm is a batch file, which needs a shell.
 if (!isInstalled()) exitOnFailure(spawnSync("npm ci --include=dev", { cwd: root, stdio: "inherit", shell: true }));
 exitOnFailure(spawnSync(process.execPath, [`${root}scripts/prepare.mjs`], { stdio: "inherit" }));
+performance.mark("mockube-built");
 
 // The cluster runs in this process, so that it gets Ctrl-C and other signals directly.
 const main = fileURLToPath(new URL("../dist/cli/main.js", import.meta.url));

@@ -135,7 +135,9 @@ async function upDetached(flags: UpFlags, config: FlagValues | undefined): Promi
 }
 
 function printReport({ status, summary, wasRunning }: StartReport, { json }: UpFlags, progress?: Spinner): void {
-  const seconds = process.uptime().toFixed(2);
+  // scripts/start.mjs sets this mark, so that its installation and build are not counted.
+  const buildMs = performance.getEntriesByName("mockube-built").at(0)?.startTime ?? 0;
+  const seconds = (process.uptime() - buildMs / 1000).toFixed(2);
   if (json) printJson(JSON.stringify(status));
   else {
     if (!wasRunning) progress?.done(`mockube is ready (Kubernetes ${status.kubernetesVersion}, ${seconds} s)`);

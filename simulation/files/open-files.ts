@@ -3,7 +3,7 @@ import { closeSync, fstatSync, linkSync, lstatSync, openSync, renameSync, unlink
 import { SystemError } from "../errors.js";
 
 /** The descriptor can change between two calls, so every read and write must give its position. */
-class OpenFile {
+class HostDescriptor {
   private descriptor: number | undefined;
 
   constructor(private readonly flags: number) {}
@@ -29,16 +29,16 @@ class OpenFile {
 }
 
 export class OpenFiles {
-  private readonly files = new Set<OpenFile>();
+  private readonly files = new Set<HostDescriptor>();
 
-  open(hostPath: string, flags: number): OpenFile {
-    const file = new OpenFile(flags);
+  open(hostPath: string, flags: number): HostDescriptor {
+    const file = new HostDescriptor(flags);
     file.attach(hostPath);
     this.files.add(file);
     return file;
   }
 
-  close(file: OpenFile): void {
+  close(file: HostDescriptor): void {
     this.files.delete(file);
     file.detach();
   }

@@ -34,6 +34,7 @@ const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
     "testing/process/launcher-scripts.ts",
   ],
   "test/cli/lab/teacher.system.test.ts": ["cli/class/setup-warnings.ts"],
+  "test/cli/powershell-advice.system.test.ts": ["cli/host-examples.ts"],
   "test/cli/record.test.ts": ["cli/data/export.ts"],
   "test/diagnosis/advice/follow.system.test.ts": [
     "diagnosis/causes/new-nodes.ts",

@@ -169,6 +169,7 @@ describe("the import check", () => {
       "simulation/files/host-sockets.ts",
       "simulation/files/host.ts",
       "simulation/files/journal-file.ts",
+      "simulation/files/open-files.ts",
       "simulation/files/saved/store.ts",
       "simulation/files/volume-owners.ts",
       "simulation/kernel/secure.ts",

@@ -148,7 +148,7 @@ export const imageModules: FlagValueType = {
     if (!existsSync(absolute)) throw new Error(`there is no file ${absolute}`);
     if (isNativeProgram(absolute))
       throw new Error(
-        `${absolute} is not a JavaScript module. To run a local program, use: ${commandLine("mockube", "run", "--image", name, "--", absolute)}`,
+        `${absolute} is not a JavaScript module. To run a local program, use: mockube run --image ${commandLine(name, "--", absolute)}`,
       );
     return { ...previous, [name]: pathToFileURL(absolute).href };
   },
