@@ -2,6 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import os from "node:os";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
+import { downCommand } from "../../../cli/lifecycle/down.js";
 import { upCommand } from "../../../cli/up/command.js";
 import { buildOnce, mockube, run } from "../../cli/mockube.js";
 import { projectFiles, ROOT, read } from "../../repository/files.js";
@@ -69,10 +70,10 @@ describe("README", () => {
     const options = upCommand().options.filter(({ hidden }) => !hidden);
     expect(options.length).toBeGreaterThan(8);
     expect(options.filter(({ description }) => !description)).toEqual([]);
-    const named = [...read("docs/clusters.md").matchAll(/^\| .*/gm)].flatMap(([row]) =>
-      [...row.matchAll(/`(--[a-z-]*[a-z])`/g)].map(([, flag]) => flag),
-    );
-    expect(named.filter((flag) => !options.some(({ long }) => long === flag))).toEqual([]);
+    const named = read("docs/clusters.md").match(/(?<=`)--[a-z-]+/g) ?? [];
+    expect(named).toContain("--name");
+    const known = [...options, ...downCommand().options].map(({ long }) => long);
+    expect(named.filter((flag) => !known.includes(flag))).toEqual([]);
   });
   const files = projectFiles();
   it.each(DOCUMENTS)("has no broken links in %s", (document) => {
