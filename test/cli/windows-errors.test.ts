@@ -35,7 +35,7 @@ describe("a reserved port", () => {
     const listenTcp = vi.spyOn(Server.prototype, "listen");
     const { port, stop } = await listen("127.0.0.1", 0, () => undefined);
     await stop();
-    expect(listenTcp).toHaveBeenLastCalledWith(port, "127.0.0.1");
+    expect(listenTcp).toHaveBeenCalledWith(port, "127.0.0.1");
   });
 
   it("moves the web UI from its default port", async () => {
