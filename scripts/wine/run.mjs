@@ -5,8 +5,9 @@
 //   node scripts/wine/run.mjs DIR [clone|smoke [CHECK…]]
 //
 // Wine ignores case and refuses Windows' reserved characters, but it is not Windows: it has no symbolic links, and it
-// allows some operations on open files that Windows does not. Wine 8 itself sometimes fails with "wineserver crashed".
-import { execFileSync, spawnSync } from "node:child_process";
+// allows some operations on open files that Windows does not.
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import {
   copyFileSync,
   existsSync,
@@ -35,6 +36,7 @@ if (!existsSync(node) || (suite && !SUITES[suite])) {
 
 const FOR_WINDOWS = ["--os=win32", "--cpu=x64", "--ignore-scripts"];
 const TIMEOUT_MS = 30 * 60_000;
+const MAX_ATTEMPTS = 3;
 const scratch = mkdtempSync(path.join(os.tmpdir(), "mockube-wine-"));
 // the paths of this machine, in variables such as TMPDIR and NODE_EXTRA_CA_CERTS, mean nothing to Windows programs
 const env = {
@@ -51,19 +53,35 @@ const home = path.join(env.WINEPREFIX, "drive_c/users", env.USER);
 const onLinux = (cwd, program, ...args) => execFileSync(program, args, { cwd, stdio: "inherit" });
 const npm = (cwd, ...args) => onLinux(cwd, "npm", ...args, "--loglevel=error");
 
-function wine(cwd, ...args) {
+/** Ends the programs of this prefix only. Unlike `wineserver --kill`, it also works after wineserver has crashed. */
+function killPrefix() {
+  for (const pid of readdirSync("/proc").map(Number).filter(Boolean)) {
+    try {
+      const variables = readFileSync(`/proc/${pid}/environ`, "utf8").split("\0");
+      if (variables.includes(`WINEPREFIX=${env.WINEPREFIX}`)) process.kill(pid, "SIGKILL");
+    } catch {
+      // the process has ended, or is another user's
+    }
+  }
+}
+
+/** Wine 8's server sometimes crashes while labs run, and its programs then hang. Only that failure is retried. */
+async function wine(cwd, ...args) {
   // under Wine, Node cannot write to a pipe or terminal that it has inherited from Unix
-  const log = path.join(mkdtempSync(path.join(scratch, "log-")), "log");
+  const log = path.join(scratch, "log");
   const output = openSync(log, "a");
-  const { status, error } = spawnSync("wine", args, {
-    cwd,
-    env,
-    stdio: ["ignore", output, output],
-    timeout: TIMEOUT_MS,
-  });
-  process.stdout.write(readFileSync(log));
-  if (error) throw error;
-  if (status !== 0) process.exitCode = 1;
+  const hasCrashed = () => readFileSync(log).includes("wineserver crashed");
+  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+    writeFileSync(log, "");
+    const child = spawn("wine", args, { cwd, env, stdio: ["ignore", output, output], timeout: TIMEOUT_MS });
+    const watchdog = setInterval(() => hasCrashed() && killPrefix(), 1000);
+    const [status] = await once(child, "exit").finally(() => clearInterval(watchdog));
+    process.stdout.write(readFileSync(log));
+    if (status === 0) return;
+    if (!hasCrashed()) break;
+    killPrefix();
+  }
+  process.exitCode = 1;
 }
 
 /** Go programs, such as kubectl and esbuild, import ProcessPrng, which Wine 8 lacks. This DLL forwards it. */
@@ -78,17 +96,17 @@ function addProcessPrng() {
 }
 
 /** Clones the last commit with CRLF line endings, in spite of .gitattributes. */
-function checkClone() {
+async function checkClone() {
   const clone = path.join(home, "mockube");
   onLinux(home, "git", "clone", "--quiet", "--no-checkout", "--no-hardlinks", root, clone);
   writeFileSync(path.join(clone, ".git/info/attributes"), "* text=auto eol=crlf\n");
   onLinux(clone, "git", "reset", "--quiet", "--hard");
   npm(clone, "ci", ...FOR_WINDOWS);
-  wine(clone, node, "scripts/wine/clone.mjs", ...checks);
+  await wine(clone, node, "scripts/wine/clone.mjs", ...checks);
 }
 
 /** Packs mockube, and installs it into an empty project. */
-function checkPackage() {
+async function checkPackage() {
   const project = path.join(home, "a project");
   mkdirSync(project);
   writeFileSync(path.join(project, "package.json"), "{}");
@@ -97,16 +115,14 @@ function checkPackage() {
   npm(project, "install", ...FOR_WINDOWS, path.join(scratch, archive));
   for (const name of ["smoke.mjs", "checks.mjs"])
     copyFileSync(new URL(name, import.meta.url), path.join(project, name));
-  wine(project, node, "smoke.mjs", ...checks);
+  await wine(project, node, "smoke.mjs", ...checks);
 }
 
 try {
-  wine(scratch, "winecfg", "-v", "win10");
+  await wine(scratch, "winecfg", "-v", "win10");
   addProcessPrng();
-  for (const name of suite ? [suite] : Object.keys(SUITES)) SUITES[name]();
+  for (const name of suite ? [suite] : Object.keys(SUITES)) await SUITES[name]();
 } finally {
-  // ends the programs of this prefix only
-  spawnSync("wineserver", ["--kill"], { env });
-  spawnSync("wineserver", ["--wait"], { env });
-  rmSync(scratch, { recursive: true, force: true });
+  killPrefix();
+  rmSync(scratch, { recursive: true, force: true, maxRetries: 3 });
 }

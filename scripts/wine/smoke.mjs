@@ -113,7 +113,7 @@ async function lifecycle() {
 
 async function volumes() {
   const state = newState();
-  const script = `for dir in /data /aux /host; do cd $dir; for name; do cat "$name"; done; ls -A | wc -l; done
+  const script = `for dir in /data /aux /host; do cd $dir; for name; do cat "$name"; done; ls -A | grep -vc lost+found; done
     cat /data/keys/key /data/keys/KEY; stat -c %a /data/X /data/x`;
   const expected = `${`${NAMES.join("\n")}\n${NAMES.length + 1}\n`.repeat(3)}lowerUPPER750\n644\n`;
   const verify = async (cluster) => {
@@ -166,7 +166,11 @@ async function database() {
 function exec() {
   const script = 'node -e "process.exit(process.env.MOCKUBE_URL ? 7 : 1)"';
   writeFileSync("package.json", JSON.stringify({ scripts: { test: script } }));
+  // Wine's cmd.exe cannot run npm.cmd if the temporary folder's path has a space
+  const { TMP, SystemRoot } = process.env;
+  process.env.TMP = path.join(SystemRoot, "Temp");
   const { status, output } = mockube("exec", "--", "npm", "test");
+  process.env.TMP = TMP;
   assert.equal(status, 7, output);
 }
 
