@@ -35,9 +35,13 @@ function compareField(
   const [{ from }] = [run, ...clean].flatMap(({ changes }) => changes.get(field) ?? []);
   const finalValue = ({ changes }: ObjectOutcome): string | undefined =>
     changes.has(field) ? changes.get(field)?.to : from;
+  // Random values differ little in length, unlike an empty string or a placeholder in their place.
+  const minLength = Math.min(...clean.map((object) => finalValue(object)?.length ?? 0)) / 2;
   const roughly = (object: ObjectOutcome): string => {
-    if (finalValue(object) === undefined) return "absent";
-    return object.changes.has(field) ? "a new value" : "unchanged";
+    const value = finalValue(object);
+    if (value === undefined) return "absent";
+    if (!object.changes.has(field)) return "unchanged";
+    return value.startsWith('"') && value.length < minLength ? "a much shorter value" : "a new value";
   };
   const exactly = (object: ObjectOutcome): string =>
     roughly(object) === "unchanged" ? `${from} (unchanged)` : (object.changes.get(field)?.to ?? "absent");

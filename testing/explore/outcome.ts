@@ -9,7 +9,7 @@ import {
 } from "./fields.js";
 import { findUnhealthyFields } from "./health.js";
 import { nameObject, withPatterns } from "./names.js";
-import { type FieldTokens, type RunTokens, tokensOf } from "./shared-values.js";
+import { type FieldTokens, hashesOf, type RunTokens, tokensOf } from "./shared-values.js";
 
 export interface ObjectTrace extends WrittenKind {
   readonly first: WrittenObject | undefined;
@@ -123,7 +123,8 @@ export function summarizeObjects(
     for (const [path, text] of newTextsOf(outcome, last)) {
       const field = normalize(path);
       const place: FieldTokens = tokens.get(`${subject}: ${field}`) ?? { subject, field, values: [] };
-      place.values.push(tokensOf(text));
+      const words = tokensOf(text);
+      place.values.push(kind === "Secret" && words.includes(text) ? [...words, ...hashesOf(text)] : words);
       tokens.set(`${subject}: ${field}`, place);
     }
   }

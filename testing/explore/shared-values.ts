@@ -1,4 +1,6 @@
 /** Finds the generated values, such as passwords, that two fields share in every clean run. Everything here is pure. */
+
+import { hash } from "node:crypto";
 import { COMPACT_TIME, TIME } from "./fields.js";
 
 export interface FieldTokens {
@@ -24,6 +26,10 @@ export function tokensOf(value: string): string[] {
   const tokens = [...(/\s/.test(text) ? [] : [text]), ...(text.match(TOKEN) ?? [])];
   return tokens.filter((token) => token.length >= MIN_TOKEN_LENGTH && /[a-z]/i.test(token));
 }
+
+/** Returns the unsalted hashes of a Secret's value, which a server's configuration or a checksum annotation may hold. */
+export const hashesOf = (value: string): string[] =>
+  ["sha1", "sha256", "sha512"].flatMap((algorithm) => [hash(algorithm, value), hash(algorithm, value, "base64")]);
 
 /** Keeps the tokens that no other run has. */
 function keepGenerated(runs: readonly RunTokens[]): Map<string, string[][]>[] {

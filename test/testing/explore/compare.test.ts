@@ -1,3 +1,4 @@
+import { hash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import type { AuditEvent, KubeObject } from "../../../cluster/index.js";
 import { compareRuns, confirmDifferences, findUnfinishedWork } from "../../../testing/explore/compare.js";
@@ -198,6 +199,22 @@ describe("the comparison of runs", () => {
     expect(compare([pair(1), pair(2)], pair(3, 4))).toMatchObject(Array(count).fill(mismatch));
     expect(compare([pair(1), pair(2)], pair(3))).toEqual([]);
     expect(compare([pair(1), pair(2, 5)], pair(3, 4))).toEqual([]);
+  });
+
+  const secret = (name: string, key: string) => ({ metadata: { name }, data: { key: btoa(key) } });
+  const random = (seed: number): string => hash("md5", String(seed));
+
+  it.each(["", "undefined"])("does not take %j for a random value", (value) => {
+    const clean = [1, 2].map((seed) => created("Secret", secret("a", random(seed))));
+    expect(compare(clean, created("Secret", secret("a", random(3).slice(4))))).toEqual([]);
+    expect(compare(clean, created("Secret", secret("a", value)))).toMatchObject([{ actual: "a much shorter value" }]);
+  });
+
+  it.each(["hex", "base64"] as const)("notices the %s hash of another password", (encoding) => {
+    const pair = (seed: number, hashed = seed) =>
+      created("Secret", secret("a", random(seed)), secret("b", hash("sha256", random(hashed), encoding)));
+    expect(compare([pair(1), pair(2)], pair(3))).toEqual([]);
+    expect(compare([pair(1), pair(2)], pair(3, 4))).toMatchObject([{ subject: "Secret b" }]);
   });
 
   it("matches generated objects by their labels and content", () => {
