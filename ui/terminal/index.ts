@@ -197,13 +197,18 @@ const TERMINAL_OPTIONS = {
   macOptionIsMeta: false,
 };
 
-/** `keyCode` names this key also in layouts without Latin letters. */
+/** `keyCode` names these keys also in layouts without Latin letters. */
+const C_KEY_CODE = 67;
 const V_KEY_CODE = 86;
 
+const isWindows = (): boolean => navigator.platform.startsWith("Win");
+
 /** Whether the browser handles a key, instead of the shell. */
-function isBrowserKey({ key, keyCode, shiftKey, ctrlKey, altKey }: KeyboardEvent): boolean {
+function isBrowserKey({ key, keyCode, shiftKey, ctrlKey, altKey }: KeyboardEvent, hasSelection: boolean): boolean {
   // Tab goes to the shell, so let Shift+Tab move the focus out of the terminal.
   if (key === "Tab") return shiftKey;
+  // As in Windows Terminal, Ctrl-C copies a selection, and the next Ctrl-C interrupts.
+  if (keyCode === C_KEY_CODE) return ctrlKey && !altKey && hasSelection && isWindows();
   // Ctrl-V pastes, except on a Mac, which has Cmd-V for that.
   return keyCode === V_KEY_CODE && ctrlKey && !altKey && !navigator.platform.startsWith("Mac");
 }
@@ -218,7 +223,8 @@ export function openTerminalScreen(element: HTMLElement, options: ScreenOptions)
   terminal.open(element);
   terminal.textarea?.setAttribute("aria-label", texts().terminal);
 
-  terminal.attachCustomKeyEventHandler((event) => !isBrowserKey(event));
+  terminal.attachCustomKeyEventHandler((event) => !isBrowserKey(event, terminal.hasSelection()));
+  element.addEventListener("copy", () => isWindows() && terminal.clearSelection());
   acceptInsertedText(terminal);
   // Detect user input through DOM events. xterm's `onData` is unsuitable, because it also fires for the terminal's
   // automatic replies to the shell.

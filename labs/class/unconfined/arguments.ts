@@ -22,6 +22,8 @@ const FILE_FLAGS = new Set([
   "--www",
 ]);
 const FILE_LIST_FLAGS = new Set(["-f", "-Rf", "--filename", "--from-env-file"]);
+/** Stdin, a URL, or a path as Explorer copies it. kubectl understands these as they are. */
+const NOT_IN_SHELL = /^-?$|^\w+:\/\/|^[a-z]:\\/i;
 /** Captures a flag, and the separator and value if they are part of the same argument. */
 const FLAG = /^(--[\w-]+|-R?\w)(=?)(.*)$/s;
 
@@ -36,7 +38,7 @@ function mapFlagValue(command: string, flag: string, value: string, map: MapFile
 
 /** Replaces each path of a local file in kubectl's arguments. */
 export function mapFileArguments(args: readonly string[], mapFile: MapFile): string[] {
-  const map: MapFile = (file, namesKey) => (/^-?$|^\w+:\/\//.test(file) ? file : mapFile(file, namesKey));
+  const map: MapFile = (file, namesKey) => (NOT_IN_SHELL.test(file) ? file : mapFile(file, namesKey));
   const own = argsBeforeSeparator(args);
   const commandIndex = own.findIndex(isOperand);
   const command = own[commandIndex];

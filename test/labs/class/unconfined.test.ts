@@ -36,6 +36,7 @@ describe("the command line of an unconfined kubectl", () => {
     "-n cp cp -c main <a> web:/a",
     "kustomize <a> -o <b>",
     "get pods -o jsonpath-file=<a> -o jsonpath={.file=a}",
+    "apply -f C:\\Downloads\\web.yaml",
     "logs -f web",
     "exec web -- tail -f /a",
   ])("has its files in %s", (line) => {

@@ -28,7 +28,7 @@ function testCommandBlocks(lab: LabPages): void {
 describeAlone("the terminals", testCommandBlocks);
 
 describeInClass("the terminals", (lab) => {
-  it("continues a typed line after a backslash, and pastes with Ctrl-V", async () => {
+  it("continues a typed line after a backslash, pastes with Ctrl-V, and copies with Ctrl-C on Windows", async () => {
     const page = await lab.open({ permissions: ["clipboard-read", "clipboard-write"] });
     await page.locator(".screen textarea").focus();
     await page.evaluate("navigator.clipboard.writeText('pot')");
@@ -37,6 +37,16 @@ describeInClass("the terminals", (lab) => {
     await onScreen(page, /> pot\s*$/);
     await page.keyboard.press("Enter");
     await onScreen(page, "teapot");
+
+    await page.evaluate("void Object.defineProperty(navigator, 'platform', { value: 'Win32' })");
+    await page
+      .locator(".screen")
+      .getByText("teapot")
+      .dblclick({ force: true, position: { x: 5, y: 5 } });
+    await page.keyboard.press("ControlOrMeta+c");
+    await expect.poll(() => page.evaluate("navigator.clipboard.readText()")).toBe("teapot");
+    await page.keyboard.press("Control+c");
+    await onScreen(page, /\^C/);
   });
   testCommandBlocks(lab);
   it("never types Edit into a pod's shell or an editor, but runs a lesson's commands for the pod", async () => {
