@@ -2,6 +2,7 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
+import { describeCrlfScript } from "../../client/helpers/crlf.js";
 import { UserError } from "../../client/user-error.js";
 import type { VolumeFile } from "../../simulation/container.js";
 import { quoteForSh } from "./commands.js";
@@ -26,8 +27,9 @@ export async function readScript(labFolder: string, name: string, mistakes: stri
     ? await readFile(file, "utf8").catch(() => undefined)
     : undefined;
   if (text === undefined) mistakes.push(`the folder scripts has no file ${name}`);
-  else if (/^\uFEFF|\r\n/.test(text))
-    mistakes.push(`scripts/${name} has CRLF line endings or a byte order mark, which shells cannot read`);
+  else if (text.startsWith("\uFEFF")) mistakes.push(`scripts/${name} has a byte order mark, which shells cannot read`);
+  const problem = describeCrlfScript(`scripts/${name}`, text ?? "");
+  if (problem) mistakes.push(problem);
   return { folder, name: withSlashes(path.relative(folder, file)), text: text ?? "" };
 }
 

@@ -1,6 +1,7 @@
 /** Creates and reads the files in the temporary folder that each start of a process gets. */
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { describeCrlfScript } from "../../client/helpers/crlf.js";
 import { readHead, readTail } from "../../client/helpers/read-head.js";
 import { UserError } from "../../client/user-error.js";
 import { MAX_TERMINATION_MESSAGE_BYTES } from "../../simulation/container.js";
@@ -11,8 +12,10 @@ const MAX_SHEBANG_BYTES = 256;
 
 /** The kernel takes a carriage return as part of the interpreter's name, and then reports the script as missing. */
 export function refuseCrlfScript(file: string, name = file): void {
-  if (process.platform !== "win32" && /^#! *\S+\r\n/.test(readHead(file, MAX_SHEBANG_BYTES)))
-    throw new UserError(`${name} has CRLF line endings, so its interpreter is not found. Save it with LF.`, 127);
+  if (process.platform === "win32") return;
+  const [interpreter = ""] = /^#! *\S+\r?\n/.exec(readHead(file, MAX_SHEBANG_BYTES)) ?? [];
+  const problem = describeCrlfScript(name, interpreter);
+  if (problem) throw new UserError(problem, 127);
 }
 
 export const terminationLogIn = (folder: string): string => path.join(folder, "termination-log");

@@ -1,6 +1,7 @@
 /** Reads the folder of steps. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
+import { describeCrlfScript } from "../../client/helpers/crlf.js";
 import { UserError } from "../../client/user-error.js";
 import { readManifestsAtPath } from "../../cluster/manifests/read.js";
 
@@ -26,8 +27,10 @@ function readStep(folder: string, name: string): StepFile {
 export async function checkStep({ name, file, command }: StepFile): Promise<void> {
   if (!command && (await readManifestsAtPath(file)).length === 0)
     throw new UserError(`the step ${name} has no objects`);
-  if (command && name.endsWith(".sh") && /^.*\r\n/.test(readFileSync(file, "utf8")))
-    throw new UserError(`the step ${name} has Windows line endings (CRLF), which a shell cannot run: save it with LF`);
+  if (!command || !name.endsWith(".sh")) return;
+  const [firstLine] = readFileSync(file, "utf8").split(/(?<=\n)/, 1);
+  const problem = describeCrlfScript(`the step ${name}`, firstLine);
+  if (problem) throw new UserError(problem);
 }
 
 /** Returns the steps in order, up to the one that `last` names. */

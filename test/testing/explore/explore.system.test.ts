@@ -204,7 +204,7 @@ describe.concurrent("explore", () => {
   it.each([
     ["2-broken.yaml", "a: [", /2-broken\.yaml/],
     ["2-empty.yaml", "# nothing\n", /2-empty\.yaml has no objects/],
-    ["2-windows.sh", "true\r\n", /2-windows\.sh has Windows line endings/],
+    ["2-windows.sh", "true\r\n", /2-windows\.sh has CRLF line endings/],
   ])("rejects the step %s before any run", async (name, text, message) => {
     const steps = mkdtempSync(path.join(folder, "steps"));
     writeFileSync(path.join(steps, "1-first.sh"), "true");
