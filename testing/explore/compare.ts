@@ -1,5 +1,5 @@
 /** Compares a run with the clean runs. Everything here is pure. */
-import { missesGoodValue } from "./health.js";
+import { showsHealth } from "./health.js";
 import { matchObjects } from "./matching.js";
 import type { ObjectOutcome, RunOutcome } from "./outcome.js";
 import { findMismatches } from "./shared-values.js";
@@ -46,11 +46,11 @@ function compareField(
   const exactly = (object: ObjectOutcome): string =>
     roughly(object) === "unchanged" ? `${from} (unchanged)` : (object.changes.get(field)?.to ?? "absent");
 
-  const isUnhealthy =
-    run.unhealthy.has(field) || (run.isCustom && missesGoodValue(field, clean.map(finalValue), finalValue(run)));
+  const concernsHealth =
+    run.unhealthy.has(field) || (run.isCustom && clean.every((object) => showsHealth(field, finalValue(object))));
   const describe = run.unhealthy.has(field) || new Set(clean.map(exactly)).size === 1 ? exactly : roughly;
   if (clean.map(describe).includes(describe(run))) return undefined;
-  const weight = isUnhealthy ? "health" : weighField(field, run.isCustom);
+  const weight = concernsHealth ? "health" : weighField(field, run.isCustom);
   // An annotation can hold a copy of the data.
   if (run.kind !== "Secret" || !/^(data|metadata\.annotations)\./.test(field))
     return { expected: eitherOf(clean.map(describe)), actual: exactly(run), weight };

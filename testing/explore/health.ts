@@ -49,12 +49,8 @@ export function findUnhealthyFields(fields: readonly (readonly [string, string])
   );
 }
 
-/** Whether a field lacks the good value that clean runs end with. Their phase counts as good, whatever its name. */
-export function missesGoodValue(
-  path: string,
-  clean: readonly (string | undefined)[],
-  actual: string | undefined,
-): boolean {
-  const read = (value: string | undefined) => (value === undefined ? undefined : readSignal(path, value));
-  return !read(actual)?.isGood && clean.map(read).every((signal) => signal?.isGood ?? signal?.scope === "overall");
+/** Whether a clean run's final value stands for health. Its phase does, whatever its name. */
+export function showsHealth(path: string, json: string | undefined): boolean {
+  const signal = json === undefined ? undefined : readSignal(path, json);
+  return signal?.isGood ?? signal?.scope === "overall";
 }

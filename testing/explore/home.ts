@@ -1,8 +1,8 @@
 /** Gives the operator a home folder in which `~/.kube/config` leads to its fork, and everything else to the user's files. */
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
-import { rm } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
+import { removeTree } from "../../client/helpers/remove-tree.js";
 
 export interface OperatorHome {
   readonly env: NodeJS.ProcessEnv;
@@ -51,7 +51,7 @@ export function createOperatorHome(kubeconfig: string, home = userHome(), env = 
     if (name !== ".kube") symlinkSync(path.join(home, name), path.join(folder, name));
   return {
     env: { ...toolchainFolders(home, env), HOME: folder },
-    // `rm` removes a link without following it. What it cannot remove must not cost the exploration its result.
-    remove: () => rm(folder, { recursive: true, force: true }).catch(() => {}),
+    // Links are not followed. A file that cannot be removed must not cost the exploration its result.
+    remove: () => removeTree(folder).catch(() => {}),
   };
 }

@@ -87,6 +87,7 @@ describe("the comparison of runs", () => {
     ["a condition's status", "Cache", condition("True", ""), condition("False", ""), "health"],
     ["a resource that never becomes ready", "Cache", condition("True", ""), {}, "health"],
     ["another phase", "Cache", { status: { phase: "All is well" } }, { status: { phase: "Joining" } }, "health"],
+    ["a task that never ends", "Cache", { status: { phase: "Completed" } }, { status: { phase: "Running" } }, "health"],
     ["a lasting error", "Cache", {}, { status: { error: "exists" } }, "health"],
     ["a past error", "Cache", { status: { ready: true } }, { status: { ready: true, lastError: "500" } }, "status"],
     ["a counter", "Cache", { status: { attempts: 1 } }, { status: { attempts: 2 } }, "status"],
