@@ -115,6 +115,14 @@ export class ExploreSession {
     };
     finding.faults.push(publicFault(fault));
     this.findings.set(key, finding);
+    // A bug that depends on a race looks like this on a busy machine, so it must not pass.
+    if (outcome.note === "not-repeated")
+      this.addUnexplored(
+        outcome.step,
+        "only some runs of this fault differ from the clean runs, as its note shows",
+        "",
+        fault,
+      );
     this.options.onFinding?.(finding);
   }
 

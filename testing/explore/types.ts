@@ -77,7 +77,7 @@ export interface Unexplored {
 }
 
 export interface ExploreReport {
-  /** `"findings"` takes precedence over `"incomplete"`. Notes do not affect the result. */
+  /** `"findings"` takes precedence over `"incomplete"`. A `"not-repeated"` note makes the result incomplete. */
   readonly result: "passed" | "findings" | "incomplete";
   readonly quietMs: number;
   readonly steps: readonly ExploredStep[];
