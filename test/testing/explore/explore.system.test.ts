@@ -161,11 +161,11 @@ describe.concurrent("explore", () => {
 
   it("refuses a command that names the user's kubeconfig", async () => {
     const HOME = mkdtempSync(path.join(folder, "home"));
-    const result = await run([...ARGS, "--", "false", `--kubeconfig=${HOME}/.kube/config`], {
-      cwd: EXAMPLE,
-      env: { HOME },
-    });
-    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining("would change your own cluster") });
+    // The options are checked synchronously, so no concurrent test sees this folder.
+    const homedir = vi.spyOn(os, "homedir").mockReturnValue(HOME);
+    const report = explore(cluster, optionsFor([], { command: ["false", `--kubeconfig=${HOME}/.kube/config`] }));
+    homedir.mockRestore();
+    await expect(report).rejects.toThrow("would change your own cluster");
   });
 
   it.each([
