@@ -8,7 +8,7 @@ import {
 import type { WrittenObject } from "./fields.js";
 import { nameObject } from "./names.js";
 
-interface ContainerStart {
+interface ConfigAtLaunch {
   readonly id: string;
   readonly sources: readonly { readonly reference: ConfigReference; readonly config: WrittenObject | undefined }[];
 }
@@ -38,7 +38,7 @@ function referencesOf(spec: PodSpec, containerName: string): ConfigReference[] {
 
 export class StartConfigs {
   private readonly configs = new Map<string, WrittenObject | undefined>();
-  private readonly pods = new Map<string, { pod: WrittenObject; starts: Map<string, ContainerStart> }>();
+  private readonly pods = new Map<string, { pod: WrittenObject; starts: Map<string, ConfigAtLaunch> }>();
 
   /** Takes each version of a built-in object. `current` is undefined once the object is gone. */
   update(kind: string, { metadata }: WrittenObject, current: WrittenObject | undefined): void {
@@ -66,7 +66,7 @@ export class StartConfigs {
   }
 
   private updatePod(key: string, pod: WrittenObject): void {
-    const starts = this.pods.get(key)?.starts ?? new Map<string, ContainerStart>();
+    const starts = this.pods.get(key)?.starts ?? new Map<string, ConfigAtLaunch>();
     this.pods.set(key, { pod, starts });
     const statuses: ContainerStatus[] = [
       ...(pod.status?.initContainerStatuses ?? []),
