@@ -42,7 +42,7 @@ export function unconfinedEnvironment(
     .map((file) => (isCheck && file === CHECK_KUBECONFIG ? checkKubeconfig : file && paths.absolute(file)));
   const node = path.basename(process.execPath);
   const own: NodeJS.ProcessEnv = {
-    ...Object.fromEntries(Object.entries(env).filter(([name]) => /^(?:KUBE|MOCKUBE_BRIDGE_)/.test(name))),
+    ...Object.fromEntries(Object.entries(env).filter(([name]) => name.startsWith("KUBE"))),
     KUBECONFIG: kubeconfigs.join(path.delimiter),
     KUBECACHEDIR: cache,
     ...(env.KUBERC && env.KUBERC !== "off" && { KUBERC: paths.absolute(env.KUBERC) }),
@@ -61,6 +61,7 @@ export function unconfinedEnvironment(
     NODE_OPTIONS: `--import=data:text/javascript;base64,${Buffer.from(LAUNCHER).toString("base64")}`,
     MOCKUBE_BRIDGE_PORT: String(bridgePort),
     MOCKUBE_BRIDGE_FOLDER: env.TMPDIR,
+    MOCKUBE_BRIDGE_SESSION: env.MOCKUBE_BRIDGE_SESSION,
   };
   // A package manager's shim may need the other variables. Windows ignores the case of their names.
   const inherited = Object.entries(process.env).filter(
