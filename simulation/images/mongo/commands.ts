@@ -6,7 +6,7 @@ import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { isAtLeast } from "../sql/tokens.js";
 import { MongoError, refuse } from "./errors.js";
 import { checkFields, isAnything, isBoolean, isCount, isOneOf } from "./fields.js";
-import { compileFilter, hasOperators, sortDocuments } from "./queries.js";
+import { compileFilter, compileSort, hasOperators } from "./queries.js";
 import type { MongoServer } from "./server.js";
 import type { MongoChange } from "./store.js";
 import { buildUpsertBase, compileUpdate } from "./updates.js";
@@ -73,8 +73,10 @@ export function checkWrite({ server, target, command: { writeConcern = {} } }: M
 function find(call: MongoCall, filter: MongoValue): readonly MongoDocument[] {
   const { sort, skip = 0, limit = 0 } = call.command;
   const stored = call.server.store.documentsIn(collectionNamespace(call));
+  // The real shell checks the sort order before the server sees the filter.
+  const applySort = isDocument(sort) ? compileSort(sort) : undefined;
   const found = [...stored.values()].filter(compileFilter(filter ?? {}));
-  const sorted = isDocument(sort) ? sortDocuments(found, sort) : found;
+  const sorted = applySort?.(found) ?? found;
   return sorted.slice(Number(skip), limit === 0 ? undefined : Number(skip) + Number(limit));
 }
 
@@ -96,6 +98,8 @@ function update(call: MongoCall): MongoDocument {
   const errors = batch.run(call.command.updates, call.command, (statement, index) => {
     checkFields("update", statement, { q: isAnything, u: isAnything, multi: isBoolean, upsert: isBoolean });
     const { q, u, multi, upsert } = statement;
+    // The collection remains even if the upsert is invalid or fails.
+    if (upsert) batch.createCollection();
     const applyUpdate = compileUpdate(u);
     const found = batch.find(q).slice(0, multi ? undefined : 1);
     if (multi && !hasOperators(u))
@@ -111,8 +115,6 @@ function update(call: MongoCall): MongoDocument {
     n += found.length;
     nModified += modified;
     if (found.length > 0 || !upsert) return;
-    // The collection remains even if the upsert fails.
-    batch.createCollection();
     const document = applyUpdate(buildUpsertBase(q));
     if (Array.isArray(document._id)) refuse("an upsert with an array as its _id");
     upserted.push({ index, _id: batch.insert(document) });

@@ -111,19 +111,20 @@ function readSortKey(document: MongoDocument, path: readonly string[]): MongoVal
   return values[0];
 }
 
-/** Sorts by a specification such as `{ name: 1, age: -1 }`. Throws MongoError. */
-export function sortDocuments(documents: readonly MongoDocument[], order: MongoDocument): readonly MongoDocument[] {
-  if (isSame(order, { $natural: 1 })) return documents;
-  if (isSame(order, { $natural: -1 })) return documents.toReversed();
+/** Takes a specification such as `{ name: 1, age: -1 }`. It and its result throw MongoError. */
+export function compileSort(order: MongoDocument): (documents: readonly MongoDocument[]) => readonly MongoDocument[] {
+  if (isSame(order, { $natural: 1 })) return (documents) => documents;
+  if (isSame(order, { $natural: -1 })) return (documents) => documents.toReversed();
   const keys = Object.entries(order).map(([name, direction]) => {
     if (direction !== 1 && direction !== -1) refuse(`the sort direction ${JSON.stringify(direction)}`);
     return { path: splitPath(name), direction };
   });
-  return documents.toSorted((a, b) => {
-    for (const { path, direction } of keys) {
-      const comparison = compare(readSortKey(a, path), readSortKey(b, path));
-      if (comparison) return comparison * direction;
-    }
-    return 0;
-  });
+  return (documents) =>
+    documents.toSorted((a, b) => {
+      for (const { path, direction } of keys) {
+        const comparison = compare(readSortKey(a, path), readSortKey(b, path));
+        if (comparison) return comparison * direction;
+      }
+      return 0;
+    });
 }

@@ -34,6 +34,7 @@ describe("mongo: input that is invalid or not simulated", () => {
     "db.c.deleteMany({}, { collation: { locale: 'en' } })",
     "db.c.insertOne({}, {}, {})",
     "db.none.find({ n: { $size: 1 } })",
+    "db.c.find({ n: { $in: 1 } }).sort({ n: 0 })",
     "db.createCollection('d', { validator: { n: 1 } })",
     "db.runCommand({ delete: 'c', deletes: [{ q: {}, limit: 1 }, { q: { $where: '1' }, limit: 1 }] })",
     "try { db.c.createIndex({ n: 1 }) } catch (e) {}",
@@ -60,6 +61,14 @@ describe("mongo: input that is invalid or not simulated", () => {
   ])("answers %j with %j in a replica set", async (step, message) => {
     const [before, after] = await runSimulated(IMAGE, [FIXTURE, step], true);
     expect(after).toEqual({ output: expect.stringContaining(message), data: before.data });
+  });
+
+  it.each([
+    ["{ n: { $in: 1 } }, { $set: { a: 1 } }", "$in needs an array"],
+    ["{}, { $inc: { a: 'one' } }", "Cannot increment"],
+  ])("creates the collection for an upsert with the invalid arguments %s", async (args, message) => {
+    const [result] = await runSimulated(IMAGE, [`db.fresh.updateOne(${args}, { upsert: true })`]);
+    expect(result).toEqual({ output: expect.stringContaining(message), data: "fresh" });
   });
 });
 
