@@ -11,7 +11,7 @@ export async function runSimulated(
   const { container } = cluster().start({ image: `docker.io/library/${image}`, args });
   await container.whenIdle();
   if (isReplicaSet) await execute(container, ["mongosh", "--eval", "rs.initiate()"]);
-  const lines = [DEFINE_DUMP, ...steps.flatMap((step) => [step, DUMP])];
+  const lines = [`${DEFINE_DUMP}; undefined`, ...steps.flatMap((step) => [step, DUMP])];
   const { out } = await execute(container, ["sh", "-c", `printf '%s\\n' "$@" | mongosh --quiet 2>&1`, "sh", ...lines]);
   container.kill();
   return readResults(out, START);

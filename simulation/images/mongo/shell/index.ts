@@ -23,6 +23,7 @@ import { ReplicaSetHelper } from "./rs.js";
 import { ScriptRunner } from "./run.js";
 import { createJsonGlobals, toBson } from "./serialization.js";
 import { ScriptSyntaxError } from "./tokens.js";
+import type { ScriptStatement } from "./tree.js";
 import { numberOf, ScriptError, ScriptObject, type ScriptValue, valueToString } from "./values.js";
 
 /** Thrown by `quit(code)`. */
@@ -31,6 +32,14 @@ class Quit extends Error {
     super();
   }
 }
+
+/** Unlike JavaScript, mongosh gives a top-level function declaration a value. */
+const withFunctionValues = (statements: readonly ScriptStatement[]): ScriptStatement[] =>
+  statements.flatMap((statement): ScriptStatement[] =>
+    statement.kind === "declare" && statement.keyword === "function"
+      ? [statement, { kind: "expression", value: { kind: "value", value: `[Function: ${statement.name}]` } }]
+      : [statement],
+  );
 
 const MAX_PRIMARY_POLLS = 20;
 const PRIMARY_POLL_MS = 100;
@@ -168,9 +177,14 @@ class Mongosh implements ShellServer {
       .join("\n");
   }
 
+  private evaluate(text: string): Promise<ScriptValue> {
+    const statements = parseScript(text);
+    return this.runner.run(this.isLegacy ? statements : withFunctionValues(statements));
+  }
+
   /** Runs a script, and shows its last value. Throws ScriptError, ScriptSyntaxError or Quit. */
   async run(text: string, { showsResult = true } = {}): Promise<void> {
-    const value = (await this.tryShellCommand(text)) ?? (await this.runner.run(parseScript(text)));
+    const value = (await this.tryShellCommand(text)) ?? (await this.evaluate(text));
     if (value instanceof MongoshCursor) this.lastCursor = value;
     if (showsResult && value !== undefined) await this.process.stdout.write(`${await this.formatValue(value)}\n`);
   }

@@ -81,6 +81,8 @@ describe("mongo: the shells", () => {
       String.raw`printf 'for (i = 0; i < 21; i++) db.c.insertOne({ i })\ndb.c.find().sort({ _id: 1 }).map(d => d.i)\nit' | mongosh | tail -2`,
       'Type "it" for more\n[ 20 ]\n',
     ],
+    ["8.0", "echo 'function greet() { function inner() {} }' | mongosh", "[Function: greet]\n"],
+    ["4.4", "echo 'function greet() {}' | mongo", ""],
     [
       "4.4",
       "mongo --eval 'rs.slaveOk(); db.getMongo().setSlaveOk(); db.c.insert({ n: 7 }); tojson(db.c.find().map(d => d.n)[0])'",
