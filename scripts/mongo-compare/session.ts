@@ -19,6 +19,8 @@ export const DEFINE_DUMP = `function dumpData() { print("${MARKER}"); db.getColl
 export const DUMP = "dumpData()";
 
 const DAY_MS = 86_400_000;
+/** As in `ISODate()`, or as `Date()` returns it. */
+const DATE = /\d{4}-\d\d-\d\dT[\d:.]+Z|\w{3} \w{3} \d\d \d{4} [\d:]+ GMT\+0000/g;
 
 /** Removes the layout, warnings, an error's details, and the IDs and dates that depend on the current time. */
 function normalize(text: string, now: number): string {
@@ -28,7 +30,7 @@ function normalize(text: string, now: number): string {
     .replace(/^Uncaught:?\s+/m, "")
     .replace(/^(\w*Error)(?:\[\w+\])?(: .*)[\s\S]*/m, "$1$2")
     .replace(/\b([\da-f]{8})[\da-f]{16}\b/g, (id, time) => (isRecent(Number.parseInt(time, 16) * 1000) ? "new" : id))
-    .replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (date) => (isRecent(Date.parse(date)) ? "now" : date))
+    .replace(DATE, (date) => (isRecent(Date.parse(date)) ? "now" : date))
     .replace(/^(SyntaxError: .*) \(\d+:\d+\)$/m, "$1")
     .replace(/\s+/g, " ")
     .trim();
