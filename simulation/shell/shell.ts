@@ -62,8 +62,10 @@ function runCommandString(shell: Shell, operands: readonly string[], hasInteract
   }
   shell.positional = positional;
 
-  // An interactive shell handles SIGINT. Without a handler, a shell that runs as PID 1 would ignore ^C.
+  // `sh -c` handles SIGINT. Without a handler, a shell that runs as PID 1 would ignore ^C.
+  const { pid, descriptors } = shell.process;
   if (hasInteractiveFlag) shell.traps.set("INT", "exit 130");
+  else if (pid === 1 && descriptors.get(0)?.terminal) shell.traps.exitOnInterrupt();
   // ash counts the lines of `-c` from 0, unless a name for `$0` follows.
   const firstLine = shell.dialect !== "ash" || shell.hasScriptName ? 1 : 0;
   return runScriptText(shell, text, true, firstLine);

@@ -137,6 +137,17 @@ describe("attach: the main process", () => {
     expect(await converse(inside, (streams) => inside.attach(streams), ["\x03"])).toEqual(["^C", 130]);
   });
 
+  it.each<[string, string, string, number | undefined]>([
+    ["ends a loop", "while true; do sleep 2; done", "^C", 130],
+    ["runs the EXIT trap", "trap 'echo bye' EXIT; sleep 60; echo next", "^Cbye\r\n", 130],
+    ["ends a script that has removed its trap", "trap : INT; trap - INT; sleep 60; sleep 60", "^C", 130],
+    ["runs the script's own trap", "trap 'echo no' INT; while true; do sleep 2; done", "^Cno\r\n", undefined],
+    ["does not end a program that has replaced the shell", "exec sleep 60", "^C", undefined],
+  ])("%s when sh -c gets ^C as PID 1", async (_what, script, seen, code) => {
+    const inside = container({ command: ["sh", "-c", script], stdin: true, tty: true });
+    expect(await converse(inside, (streams) => inside.attach(streams), ["\x03"])).toEqual([seen, code]);
+  });
+
   it("replays earlier output only to the first client", async () => {
     const inside = container(cat);
     await inside.whenIdle();

@@ -18,7 +18,8 @@ export class Traps {
   interruptStatus = 0;
   /** Ends the current wait in `interruptible`. */
   private wake: (() => void) | undefined;
-  private catchesInterrupts = false;
+  /** Handles SIGINT while the script has no trap for it. */
+  private onInterrupt: (() => void) | undefined;
   /** Whether the user has pressed ^C since the last check. */
   private isInterrupted = false;
   /** Whether the ERR trap is running. A failure within it does not start it again. */
@@ -39,11 +40,20 @@ export class Traps {
 
   /** Makes ^C interrupt only the current command, for an interactive shell. */
   catchInterrupts(): void {
-    this.catchesInterrupts = true;
-    this.process.on("INT", () => {
+    this.handleInterrupts(() => {
       this.isInterrupted = true;
       this.wake?.();
     });
+  }
+
+  /** Makes ^C exit the shell. This is no trap: `trap` does not list it, and the last command still replaces the shell. */
+  exitOnInterrupt(): void {
+    this.handleInterrupts(() => this.queueAction("INT", `exit ${128 + SIGNALS.INT}`));
+  }
+
+  private handleInterrupts(handler: () => void): void {
+    this.onInterrupt = handler;
+    this.process.on("INT", handler);
   }
 
   /** Throws Interrupted if the user has pressed ^C. */
@@ -72,14 +82,13 @@ export class Traps {
 
     // These events are not signals, and need no signal handler.
     if (event === "EXIT" || event === "ERR" || event === "DEBUG" || event === "RETURN") return;
-    if (action === undefined && event === "INT" && this.catchesInterrupts) this.catchInterrupts();
+    if (action === undefined && event === "INT" && this.onInterrupt) this.process.on(event, this.onInterrupt);
     else if (action === undefined) this.process.on(event, "default");
     else if (action === "") this.process.on(event, "ignore");
     else this.process.on(event, () => this.queueAction(event));
   }
 
-  private queueAction(signal: Signal): void {
-    const action = this.actions.get(signal);
+  private queueAction(signal: Signal, action = this.actions.get(signal)): void {
     if (action === undefined) return;
     if (this.pendingActions.length < MAX_PENDING_SIGNALS) this.pendingActions.push(action);
     this.interruptStatus = 128 + SIGNALS[signal];
