@@ -13,6 +13,7 @@ import type { ControlPlane } from "../types.js";
 import type { CallContext } from "./context.js";
 import { NAMESPACE_RULES, TIMEOUT_RULE } from "./options.js";
 import { assertRunning } from "./stopped.js";
+import { MAX_ADVANCE_MS } from "./wait-clock.js";
 import { describeTimeoutOption } from "./wait-timeout.js";
 
 const POLL_INTERVAL_MS = 200;
@@ -30,6 +31,7 @@ async function awaitRollouts(
   const manualTime = isSkipping(clock) ? undefined : plane.manualTime;
   const now = (): number => (manualTime ? manualTime.now() : performance.now());
   const deadline = now() + Number(timeoutMs);
+  const hurriesUntil = clock.now() + MAX_ADVANCE_MS;
   await plane.startupGate.wait();
   outsideClients.renewChances();
   for (;;) {
@@ -43,6 +45,8 @@ async function awaitRollouts(
     const started = performance.now();
     if (timeoutMs === 0 || isSettled(plane.checkContext, namespace, Number(minUptimeMs))) return false;
     if (now() >= deadline) return true;
+    // Skips slow down in a cluster that nobody uses.
+    if (isSkipping(clock) && clock.now() < hurriesUntil) clock.clientTracker.noteRequest();
 
     // Pause ten times as long as the check took, so that polling a large cluster does not starve the controllers.
     const interval = manualTime ? MANUAL_CLOCK_STEP_MS : Math.max(POLL_INTERVAL_MS, 10 * (performance.now() - started));

@@ -1,11 +1,12 @@
-/** Advances a manual clock for as long as a `wait` lasts. */
+/** Advances a manual clock, or keeps a skipping one at full speed, for as long as a `wait` lasts. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ManualClock } from "../../client/clock/clock.js";
 import { REACTION_POLL_MS } from "../../client/component/outside-clients.js";
+import { isSkipping, type SkippingClock } from "../time/skipping/clock.js";
 import type { CallContext } from "./context.js";
 
-/** How far a wait may advance a manual clock. The same limit as for `settle`. */
-const MAX_ADVANCE_MS = 3_600_000;
+/** How far a wait may advance a manual clock, or hurry a skipping one. The same limit as for `settle`. */
+export const MAX_ADVANCE_MS = 3_600_000;
 const REAL_TIME_STEP_MS = 50;
 
 export class WaitClock {
@@ -21,6 +22,7 @@ export class WaitClock {
   /** Goes from timer to timer. Real processes start and pass their probes in real time, so with them it goes no faster. */
   async run(awaitsProcess: boolean, isFinished: () => Promise<boolean>): Promise<void> {
     const { clock, manualTime, hasMappedProcesses } = this.context;
+    if (isSkipping(clock) && !awaitsProcess) return this.keepSkipping(clock, isFinished);
     if (!manualTime) return;
     await manualTime.advance(0);
     while (!(await isFinished())) {
@@ -52,6 +54,14 @@ export class WaitClock {
     return outsideClients.hasWatches
       ? undefined
       : "the manual clock has no timer to advance to, apart from those of long-running pods, and no client is watching the cluster";
+  }
+
+  /** Skips slow down in a cluster that nobody uses, and a wait sends no requests. */
+  private async keepSkipping(clock: SkippingClock, isFinished: () => Promise<boolean>): Promise<void> {
+    while (!(await isFinished()) && clock.now() < this.until) {
+      clock.clientTracker.noteRequest();
+      await sleep(REAL_TIME_STEP_MS, undefined, { ref: false });
+    }
   }
 
   private get nextTimerAt(): number | undefined {

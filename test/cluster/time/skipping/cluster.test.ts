@@ -2,7 +2,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import https from "node:https";
 import os from "node:os";
 import path from "node:path";
+import { PassThrough } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { SkippingClock } from "../../../../cluster/time/skipping/clock.js";
 import { STOPPED_ANNOTATION } from "../../../../kubelet/node/status.js";
 import { pollUntil, startTestServer, type TestServer } from "../../../support/cluster.js";
 import type { Json } from "../../../support/http.js";
@@ -58,6 +60,20 @@ describe("a cluster with a skipping clock", () => {
     expect(Date.parse(status?.completionTime ?? "") - Date.parse(status?.startTime ?? "")).toBeGreaterThanOrEqual(
       2 * HOUR,
     );
+  });
+  it.each<[string, () => Promise<unknown>]>([
+    ["wait", () => server.cluster.wait("job/late", "failed", { timeoutMs: 15 * SECOND })],
+    ["check", () => server.cluster.check({ timeoutMs: 15 * SECOND })],
+  ])("keeps skipping for as long as a %s lasts", async (_name, call) => {
+    // Each round of the loop needs a skip of its own.
+    const template = pod(["sh", "-c", "until [ -e /tmp/go ]; do sleep 1; done"]);
+    await make(JOBS, { metadata: { name: "late" }, spec: { activeDeadlineSeconds: 300, template } });
+    // No time is skipped while a connection to a pod is open, so the call is past its first second when skips begin.
+    const connection = new PassThrough();
+    (server.cluster.clock as SkippingClock).clientTracker.observeStream(connection);
+    setTimeout(() => connection.destroy(), 1.5 * SECOND);
+    await call();
+    expect((await read(`${JOBS}/late`)).status.conditions?.at(-1)?.reason).toBe("DeadlineExceeded");
   });
   it("skips to a new HorizontalPodAutoscaler's first sync", async () => {
     const { spec } = pod(["sleep", "infinity"], "Always");
