@@ -442,7 +442,8 @@ export class Driver {
   private async killOtherHelper(cluster: Cluster, role: OtherHelper): Promise<void> {
     await this.killHelpers(role, cluster.servers[0]);
     const later = readerOf(this.scenario.latecomer, "later", []);
-    await cluster.api.deploy({ ...later, firstStartSeconds: 0 });
+    // The server ignores its stop signal while it initialises, and only an accurate probe says when that is over.
+    await cluster.api.deploy({ ...later, firstStartSeconds: 0, probe: "accurate" });
     const hasStarted = await eventually(async () => {
       const pod = await cluster.api.podOf(later);
       const [{ state }] = statusesOf(pod);
