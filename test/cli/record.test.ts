@@ -182,7 +182,8 @@ describe("mockube record", () => {
     const inHome = { cwd: folder, env: { HOME: folder } };
     const { stderr } = await run(["export", "advised", "--kubeconfig", "proxy"], inHome);
     const advised = /clusters: mockube (.*)/.exec(stderr)?.[1].split(" ") ?? [];
-    expect(await run(advised, inHome)).toMatchObject({ code: 0, stdout: expect.stringContaining("advised") });
+    expect(await run(advised, inHome)).toMatchObject({ code: 0 });
+    expect(await readFile(path.join(folder, "advised/shop/configmaps/c.yaml"), "utf8")).toContain("name: c");
     expect(asked.filter((line) => !line.startsWith("GET "))).toEqual([]);
   });
 });

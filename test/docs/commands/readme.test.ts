@@ -72,7 +72,7 @@ describe("README", () => {
     expect(options.filter(({ description }) => !description)).toEqual([]);
     const named = read("docs/clusters.md").match(/(?<=`)--[a-z-]+/g) ?? [];
     expect(named).toContain("--name");
-    const known = [...options, ...downCommand().options].map(({ long }) => long);
+    const known = [...upCommand().options, ...downCommand().options].map(({ long }) => long);
     expect(named.filter((flag) => !known.includes(flag))).toEqual([]);
   });
   const files = projectFiles();
