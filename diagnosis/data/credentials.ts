@@ -17,7 +17,7 @@ const MAX_CREDENTIALS = 32;
 const STORED_NAME =
   /passw|passphrase|(^|[-_.])(pass|pwd?)$|(encryption|fernet|master|secret)[-_.]?key|(admin|root)[-_.]?token/i;
 /** Redis reads its password at each start, and the other names are logins at outside services. */
-const UNSTORED_NAME = /redis|valkey|smtp|ldap|aws|s3/i;
+const UNSTORED_NAME = /redis|valkey|smtp|aws|s3/i;
 const CERTIFICATE_KEY = /\.(crt|cert|pem|jks|p12|pfx)$|^(tls|ca)\.key$/;
 /** A PEM block, or a hash in the format of crypt(3), LDAP or PostgreSQL, possibly after a user name. */
 const CERTIFICATE_OR_HASH =
@@ -29,11 +29,15 @@ export const isCertificateOrHash = ({ text, source }: Pick<Setting, "text" | "so
 
 export const digestOf = (text: string): string => createHash("sha256").update(text).digest("base64url").slice(0, 16);
 
-function toCredential(setting: Setting, variable?: string): DataCredential[] {
+/** A directory server stores its administrator's password, while other programs only log in with such a password. */
+const isUnstored = (name: string, image: string): boolean =>
+  UNSTORED_NAME.test(name) || (/ldap/i.test(name) && !/(open|l)ldap[^/]*$/.test(image));
+
+function toCredential(setting: Setting, image: string, variable?: string): DataCredential[] {
   const { text, source } = setting;
   if (source?.kind !== "Secret" || isCertificateOrHash(setting)) return [];
   const names = [source.key, variable ?? ""];
-  if (!names.some((name) => STORED_NAME.test(name)) || names.some((name) => UNSTORED_NAME.test(name))) return [];
+  if (!names.some((name) => STORED_NAME.test(name)) || names.some((name) => isUnstored(name, image))) return [];
   return [{ secret: source.name, key: source.key, variable, digest: digestOf(text) }];
 }
 
@@ -42,10 +46,13 @@ export const listCredentials = ({ spec }: Pod, configOf: (container: string) => 
   containersWithFields(spec)
     .filter(([{ image = "" }]) => !/(^|\/)(redis|valkey)[^/]*$/.test(image))
     .flatMap(([container]) => {
-      const find = configOf(container.name);
+      const { name, image = "" } = container;
+      const find = configOf(name);
       return [
-        ...[...environmentOf(container, "", find)].flatMap(([variable, setting]) => toCredential(setting, variable)),
-        ...listMountedSettings(spec, container, find).flatMap((setting) => toCredential(setting)),
+        ...[...environmentOf(container, "", find)].flatMap(([variable, setting]) =>
+          toCredential(setting, image, variable),
+        ),
+        ...listMountedSettings(spec, container, find).flatMap((setting) => toCredential(setting, image)),
       ];
     })
     .slice(0, MAX_CREDENTIALS);

@@ -27,6 +27,16 @@ describe("a regenerated password", () => {
     expect(await replacePod("third", "pvc/data-shop-0")).toBe("");
   });
 
+  it.each([
+    ["bitnami/openldap:2.6", CHANGED],
+    ["example/wiki:1", /^$/],
+  ])("for LDAP counts only in a directory server: %s", async (image, expected) => {
+    const env = [{ name: "LDAP_ADMIN_PASSWORD", valueFrom: { secretKeyRef: { name: "login", key: "password" } } }];
+    const cluster = await startWith([secret("first"), statefulSet({ image, env })], { containers: "opaque" });
+    await remove(await apply(cluster, secret("second")), "pod/shop-0");
+    expect(await dataFindings(cluster)).toMatch(expected);
+  });
+
   it("is followed into a renamed Secret", async () => {
     const cluster = await startWith([secret("first"), FROM_VARIABLE]);
     await apply(cluster, secret("second", "auth"), statefulSet(secretVariable("auth", "password")));
