@@ -3,8 +3,13 @@ import type { RemoteInfo } from "node:dgram";
 import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import dns2 from "dns2";
-import { allowLargeDatagrams, assertNoListener, isPortUnavailable } from "../client/helpers/host-ports.js";
-import { holdIpv6Loopback } from "../client/helpers/ipv6-loopback.js";
+import {
+  allowLargeDatagrams,
+  assertNoListener,
+  IPV6_LOOPBACK,
+  isPortUnavailable,
+} from "../client/helpers/host-ports.js";
+import { bindIpv6Loopback, holdIpv6Loopback } from "../client/helpers/ipv6-loopback.js";
 import type { DnsExchange } from "./exchange.js";
 import { addLengthPrefix, createFrameReader } from "./wire/frames.js";
 
@@ -133,14 +138,16 @@ async function listenOnPort(host: string, port: number, exchange: DnsExchange): 
   const ipv6 = await holdIpv6Loopback(tcp, host, port);
 
   const udp = new UdpServer(host, exchange);
+  let ipv6Udp: UdpServer | undefined;
   const stop = async (): Promise<void> => {
     ipv6?.close();
-    await Promise.all([tcp.stop(), udp.stop()]);
+    await Promise.all([tcp.stop(), udp.stop(), ipv6Udp?.stop()]);
   };
   try {
     udp.bind({ port: boundPort, address: host, exclusive: true });
     await waitUntilListening(udp);
     allowLargeDatagrams(udp);
+    ipv6Udp = await bindIpv6Loopback(() => new UdpServer(IPV6_LOOPBACK, exchange), host, port);
   } catch (error) {
     await stop();
     throw error;

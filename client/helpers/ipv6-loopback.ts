@@ -1,6 +1,7 @@
+import type { Socket as DatagramSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer, type Server } from "node:net";
-import { IPV6_LOOPBACK, LOOPBACK } from "./host-ports.js";
+import { allowLargeDatagrams, IPV6_LOOPBACK, LOOPBACK } from "./host-ports.js";
 
 const RETRY_MS = 1000;
 /** kubectl listens as soon as it has connected, but no event says that it has chosen another port. */
@@ -69,4 +70,25 @@ export async function holdIpv6Loopback(
   const listener = new Ipv6LoopbackListener(server, requestedPort);
   await listener.open();
   return listener;
+}
+
+/** Does the same for UDP, with a socket from `create`. Rejects with EADDRINUSE if another program has the port on ::1. */
+export async function bindIpv6Loopback<T extends DatagramSocket>(
+  create: () => T,
+  host: string,
+  requestedPort: number,
+): Promise<T | undefined> {
+  if (host !== LOOPBACK || requestedPort === 0) return undefined;
+  const socket = create();
+  try {
+    await once(socket.bind({ port: requestedPort, address: IPV6_LOOPBACK, exclusive: true }), "listening");
+  } catch (error) {
+    socket.close();
+    if ((error as NodeJS.ErrnoException).code === "EADDRINUSE") throw error;
+    // The machine has no IPv6.
+    return undefined;
+  }
+  allowLargeDatagrams(socket);
+  // UDP allows datagrams to be lost.
+  return socket.on("error", () => {});
 }

@@ -1,6 +1,8 @@
 /** UDP ports of this machine that forward to the cluster. */
-import { createSocket } from "node:dgram";
+import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
+import { once } from "node:events";
 import { allowLargeDatagrams } from "../../client/helpers/host-ports.js";
+import { bindIpv6Loopback } from "../../client/helpers/ipv6-loopback.js";
 import type { ListeningPort } from "./tcp-listener.js";
 
 /** The idle timeout of a flow. Source: nf_conntrack_udp_timeout_stream, which kube-proxy does not change. */
@@ -22,14 +24,12 @@ interface ClientFlow extends DatagramFlow {
  * Listens on a UDP port. `createFlow` is called for each new client, with a function that sends datagrams back to that
  * client. Rejects with the system error if it cannot listen.
  */
-export function listenUdp(
+export async function listenUdp(
   host: string,
   port: number,
   createFlow: (reply: (message: Uint8Array) => void) => DatagramFlow,
 ): Promise<ListeningPort> {
   const flows = new Map<string, ClientFlow>();
-  const socket = createSocket(host.includes(":") ? "udp6" : "udp4");
-  socket.once("listening", () => allowLargeDatagrams(socket));
   const closeFlow = (client: string): void => {
     const clientFlow = flows.get(client);
     if (!clientFlow) return;
@@ -38,7 +38,7 @@ export function listenUdp(
     clientFlow.close();
   };
 
-  const openFlow = (client: string, address: string, clientPort: number): ClientFlow => {
+  const openFlow = (client: string, socket: Socket, from: RemoteInfo): ClientFlow => {
     if (flows.size === MAX_FLOWS) {
       const [leastRecentClient] = flows.keys();
       closeFlow(leastRecentClient);
@@ -49,34 +49,38 @@ export function listenUdp(
       // different timer.
       if (flows.get(client)?.timer !== timer) return;
       timer.refresh();
-      socket.send(message, clientPort, address);
+      socket.send(message, from.port, from.address);
     });
     return { send: (message) => flow.send(message), close: () => flow.close(), timer };
   };
 
-  socket.on("message", (message, { address, port: clientPort }) => {
-    const client = `${address} ${clientPort}`;
-    const clientFlow = flows.get(client) ?? openFlow(client, address, clientPort);
-    // Reinsert the flow, so that the Map stays ordered from least to most recently active.
-    flows.delete(client);
-    flows.set(client, clientFlow);
-    clientFlow.timer.refresh();
-    clientFlow.send(message);
-  });
-
-  return new Promise((resolve, reject) => {
-    socket.once("error", reject);
-    socket.bind(port, host, () => {
-      socket.off("error", reject);
-      // Ignore send errors, because UDP allows datagrams to be lost.
-      socket.on("error", () => {});
-      resolve({
-        port: socket.address().port,
-        close() {
-          for (const client of [...flows.keys()]) closeFlow(client);
-          socket.close();
-        },
-      });
+  const serve = (socket: Socket): Socket =>
+    socket.on("message", (message, from) => {
+      const client = `${from.address} ${from.port}`;
+      const clientFlow = flows.get(client) ?? openFlow(client, socket, from);
+      // Reinsert the flow, so that the Map stays ordered from least to most recently active.
+      flows.delete(client);
+      flows.set(client, clientFlow);
+      clientFlow.timer.refresh();
+      clientFlow.send(message);
     });
-  });
+
+  const socket = serve(createSocket(host.includes(":") ? "udp6" : "udp4"));
+  let ipv6: Socket | undefined;
+  const close = (): void => {
+    for (const client of [...flows.keys()]) closeFlow(client);
+    socket.close();
+    ipv6?.close();
+  };
+  try {
+    await once(socket.bind(port, host), "listening");
+    allowLargeDatagrams(socket);
+    // Ignore send errors, because UDP allows datagrams to be lost.
+    socket.on("error", () => {});
+    ipv6 = await bindIpv6Loopback(() => serve(createSocket("udp6")), host, port);
+  } catch (error) {
+    close();
+    throw error;
+  }
+  return { port: socket.address().port, close };
 }

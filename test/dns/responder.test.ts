@@ -12,6 +12,7 @@ import { FakeInformers, namespace, service, slice } from "./support.js";
 const clock = { now: () => 1_700_000_000_000, setTimeout: () => undefined, clearTimeout: () => {} };
 const D = "default.svc.cluster.local";
 const HOST = "127.0.0.1";
+const ipv6 = Object.values(networkInterfaces()).some((list) => list?.some((i) => i.address === "::1"));
 
 function fed(): FakeInformers {
   const informers = new FakeInformers();
@@ -124,7 +125,6 @@ describe("DNS: responder", () => {
     expect(message.readUInt16BE(0)).toBe(7);
   });
 
-  const ipv6 = Object.values(networkInterfaces()).some((list) => list?.some((i) => i.address === "::1"));
   it.skipIf(!ipv6)("listens on IPv6 loopback", async () => {
     const { port } = await start(fed(), 0, "::1");
     const socket = connect(port, "::1");
@@ -155,6 +155,21 @@ describe("DNS: ports", () => {
     await once(probe, "listening");
     probe.close();
     other.close();
+  });
+
+  it.runIf(ipv6)("needs its UDP port on ::1 too, and answers there", async () => {
+    const port = await freePort();
+    const other = createSocket("udp6").bind(port, "::1");
+    await once(other, "listening");
+    await expect(start(fed(), port)).rejects.toMatchObject({ code: "EADDRINUSE", address: "::1" });
+    await once(other.close(), "close");
+
+    await start(fed(), port);
+    const client = createSocket("udp6");
+    client.send(framed(7).subarray(2), port, "::1");
+    const [reply] = await once(client, "message");
+    client.close();
+    expect(reply.readUInt16BE(0)).toBe(7);
   });
 
   it("finds a free TCP and UDP port for each of several concurrent responders", async () => {

@@ -1,7 +1,10 @@
 import { createSocket, type Socket } from "node:dgram";
+import { once } from "node:events";
+import { networkInterfaces } from "node:os";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { ListeningPort } from "../../../cluster/network/tcp-listener.js";
 import { type DatagramFlow, listenUdp } from "../../../cluster/network/udp-listener.js";
+import { freePort } from "../../support/ports.js";
 
 interface Begun extends DatagramFlow {
   readonly number: number;
@@ -58,6 +61,24 @@ afterEach(() => {
 });
 
 describe("listenUdp", () => {
+  const hasIpv6 = Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === "::1"));
+  it.runIf(hasIpv6)("needs a numbered port on ::1 too, and serves it there", async () => {
+    const port = await freePort();
+    const listen = () => listenUdp("127.0.0.1", port, (reply) => ({ send: reply, close() {} }));
+    const other = createSocket("udp6").bind(port, "::1");
+    await once(other, "listening");
+    await expect(listen()).rejects.toMatchObject({ code: "EADDRINUSE", address: "::1" });
+    await once(other.close(), "close");
+
+    const listener = await listen();
+    const sender = createSocket("udp6");
+    sender.send("echo", port, "::1");
+    const [reply] = await once(sender, "message");
+    sender.close();
+    listener.close();
+    expect(String(reply)).toBe("echo");
+  });
+
   it("keeps one flow per client until it is idle for two minutes", async () => {
     expect([await say("a"), await say("b")]).toEqual(["0: a", "0: b"]);
     vi.advanceTimersByTime(119_000);
