@@ -232,6 +232,24 @@ const WEB = [
 ];
 const saveWeb = (): void => save("web.json", { apiVersion: "v1", kind: "List", items: WEB });
 
+it("names the load balancer that holds the port of a local program", async () => {
+  const port = await freePort();
+  const [{ metadata }, service] = WEB;
+  const containers = [{ name: "web", image: "example.com/web", ports: [{ containerPort: port }] }];
+  const spec = { selector: { matchLabels: metadata.labels }, template: { metadata, spec: { containers } } };
+  const items = [
+    { apiVersion: "apps/v1", kind: "Deployment", metadata, spec },
+    { ...service, spec: { type: "LoadBalancer", selector: { app: "web" }, ports: [{ port }] } },
+  ];
+  save("web.json", { apiVersion: "v1", kind: "List", items });
+  await paste(`mockube up -d --environment local ${FREE_PORTS} --publish-ingress 0 --from web.json`);
+  await expect.poll(() => paste("mockube status")).toContain(String(port));
+  const run = "mockube run deployment/web --no-mounts -- sh -c 'exit 0'";
+  expect((await shell(run)).output).toContain(
+    `port ${port} is in use on this machine, where it leads to service default/web`,
+  );
+});
+
 it("follows the first screen, and the replacements for minikube's network commands", async () => {
   saveWeb();
   const { output, isSuccess } = await shell("mockube");

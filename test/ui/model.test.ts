@@ -3,7 +3,7 @@ import { type ObjectSummary, type PodSummary, summaryKey, type WorkloadSummary }
 import { buildNodeModels } from "../../ui/model/nodes.js";
 import { displayStateOf } from "../../ui/model/pods.js";
 import { type ReasonSummary, summarizeReasons } from "../../ui/model/reasons.js";
-import { buildServiceModels, podAt } from "../../ui/model/services.js";
+import { buildServiceModels, describeAccess, podAt } from "../../ui/model/services.js";
 import { buildWorkloadModels, findWaitingKeys } from "../../ui/model/workloads.js";
 import { en } from "../../ui/texts/en.js";
 
@@ -108,6 +108,15 @@ describe("the Workloads view", () => {
 });
 
 describe("the node and Service overview", () => {
+  it.each([
+    [{ type: "ClusterIP" }, "10.96.0.7"],
+    [{ type: "NodePort" }, "NodePort"],
+    [{ type: "LoadBalancer", hostPorts: [3000, 30007] }, "localhost:3000, 30007"],
+  ])("says how a Service with %j is reached", (fields, expected) => {
+    const service = { kind: "Service", namespace: "default", name: "web", ip: "10.96.0.7", ports: [] } as const;
+    expect(describeAccess({ ...service, ...fields })).toBe(expected);
+  });
+
   it("groups pods by node, and lists unscheduled pods", () => {
     const snapshot = snapshotOf(pod("b", { node: "n2" }), pod("c"), pod("done", { node: "n1", ended: true }), {
       kind: "Node",
