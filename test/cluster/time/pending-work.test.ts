@@ -1,6 +1,9 @@
 import { readdir } from "node:fs/promises";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describeStatus } from "../../../cli/lifecycle/status.js";
 import { type Cluster, type ClusterOptions, manualClock, startCluster } from "../../../cluster/index.js";
+import { Throttle } from "../../../simulation/kernel/throttle.js";
+import { HttpClient } from "../../support/http.js";
 import { onSlowMachine } from "../../support/slow-machine.js";
 
 const NOTE = "stopped waiting for container main";
@@ -35,6 +38,31 @@ describe("an endless program", () => {
     await cluster.time.advance(40_000);
     expect((await cluster.get("pod/a")).status?.containerStatuses).toMatchObject([{ ready: true, restartCount: 0 }]);
     expect((await cluster.why("pod/a")).text).toContain(NOTE);
+  });
+
+  it("is throttled after its burst, and status names only its container", async () => {
+    // The first slice of endless work uses up the burst, which would cost two seconds of CPU time.
+    const { charge } = Throttle.prototype;
+    const charging = vi.spyOn(Throttle.prototype, "charge").mockImplementation(function (this: Throttle, cpuMs) {
+      charge.call(this, Math.max(cpuMs, 2000 - this.usedMs));
+    });
+    const pausing = vi.spyOn(Throttle.prototype, "afterPause");
+    const cluster = await start({ lifecycle: { status: async () => ({ status: "running" }), stop: async () => {} } });
+    const api = new HttpClient(cluster.url, cluster);
+    onTestFinished(() => {
+      charging.mockRestore();
+      pausing.mockRestore();
+      api.close();
+    });
+    const status = async () => describeStatus((await api.request("GET", "/mockube/status")).body).join("\n");
+
+    await cluster.apply([pod("a", "cat /dev/zero >/dev/null"), pod("b", `${count(1000)}; sleep infinity`)]);
+    await cluster.wait("pod/b", "ready");
+    await expect.poll(status).toMatch(/throttled.* default\/a\/main \(computing without a pause\)$/);
+    expect(await status()).not.toContain("default/b");
+    await expect.poll(() => pausing.mock.contexts).toContain(charging.mock.contexts[0]);
+    await cluster.delete("pod/a", { gracePeriodSeconds: 0 });
+    await expect.poll(status).toBe("mockube is running");
   });
 
   it("sees the clock move, and so does its log", async () => {
