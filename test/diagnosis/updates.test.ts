@@ -31,8 +31,8 @@ const setNamed = (name: string, template = "data") =>
     spec.volumeClaimTemplates[0].metadata.name = spec.template.spec.containers[0].volumeMounts[0].name = template;
   });
 
-function revision(version: number, status: string, set = "shop", description = "") {
-  const content = { info: { description }, manifest: `kind: StatefulSet\nmetadata: {name: ${set}}\n` };
+function revision(version: number, status: string, set = "shop", description = "", moreManifests = "") {
+  const content = { info: { description }, manifest: `kind: StatefulSet\nmetadata: {name: ${set}}\n${moreManifests}` };
   return manifest("v1", "Secret", "", {
     metadata: { name: `shop.v${version}`, labels: { owner: "helm", name: "shop", version: `${version}`, status } },
     stringData: { release: gzipSync(JSON.stringify(content)).toString("base64") },
@@ -134,6 +134,33 @@ describe("a refused update", () => {
     ]);
   });
 
+  it("names the claim that Helm would delete, and then does not advise recreating the StatefulSet", async () => {
+    const named = (name: string, annotations: object) => ({ ...claim(), metadata: { name, annotations } });
+    const cluster = await startWith(
+      setNamed("shop"),
+      named("dropped", OF_RELEASE),
+      named("listed", OF_RELEASE),
+      named("kept", { ...OF_RELEASE, "helm.sh/resource-policy": "keep" }),
+      named("foreign", { ...OF_RELEASE, "meta.helm.sh/release-name": "other" }),
+      revision(1, "deployed"),
+    );
+    const error = await cluster.client
+      .resource(STATEFUL_SETS)
+      .patch("default", "shop", "application/merge-patch+json", PARALLEL, { fieldManager: "helm" })
+      .catch(String);
+    async function failWith(version: number, ...claims: string[]) {
+      const texts = claims.map((name) => `---\nkind: PersistentVolumeClaim\nmetadata: {name: ${name}}\n`);
+      await cluster.apply(revision(version, "failed", "shop", `${error}`, texts.join("")));
+      return (await found(cluster, "RefusedUpdate"))[0];
+    }
+    expect((await failWith(2, "listed", "dropped")).fix).toContain("kubectl delete");
+    const { message, fix } = await failWith(3, "listed");
+    expect(message.split("\n").filter((line) => line.includes("claim"))).toEqual([
+      "the new chart does not contain claim dropped, so Helm would delete it",
+    ]);
+    expect(fix).toMatch(/^do not delete the StatefulSet/);
+  });
+
   it("by Helm outlasts a rollback, and ends with the next upgrade", async () => {
     const cluster = await startWith(setNamed("shop"), revision(1, "deployed"));
     const update = (set: object) =>
@@ -211,6 +238,24 @@ describe("an upgrade that did not take effect", () => {
     expect(await found(cluster, "TemplateNotRun")).toEqual([]);
     await applyAndRun(cluster, workload("nginx:1.999"));
     expect(await found(cluster, "TemplateNotRun")).toMatchObject([{ severity: "note" }]);
+  });
+
+  it.each([
+    [{ storageClassName: "fast" }, "storageClassName standard, but its template has fast"],
+    [{ accessModes: ["ReadWriteOncePod"] }, "accessModes ReadWriteOnce, but its template has ReadWriteOncePod"],
+  ])("notes the claims that lack their new template's %j", async (settings, difference) => {
+    const setWith = (fields: object) =>
+      changedSet(({ spec }) => {
+        spec.replicas = 2;
+        Object.assign(spec.volumeClaimTemplates[0].spec, fields);
+      });
+    const cluster = await startWith(setWith({}));
+    expect(await found(cluster, "OutdatedClaim")).toEqual([]);
+    await cluster.delete("sts/shop", { cascade: "orphan" });
+    await applyAndRun(cluster, setWith(settings));
+    expect(await found(cluster, "OutdatedClaim")).toMatchObject([
+      { severity: "note", message: `claim data-shop-0, data-shop-1 has ${difference}` },
+    ]);
   });
 
   it("names the claims of a renamed StatefulSet, but not those of a scale-down or another app", async () => {

@@ -91,6 +91,43 @@ describe("a changed mount", () => {
   });
 });
 
+describe("a rollout that changes a mount", () => {
+  const daemonSet = (container: object, spec: object) =>
+    edited(deployment(container, spec), (copy) => {
+      copy.kind = "DaemonSet";
+      copy.spec.replicas = undefined;
+    });
+
+  it.each([
+    ["StatefulSet", statefulSet, {}],
+    ["DaemonSet", daemonSet, onClaim("data")],
+  ])("is reported only once it has replaced the pod of a %s", async (_, workload, volumes) => {
+    const lifecycle = { preStop: { sleep: { seconds: 20 } } };
+    const cluster = await startWith([claim(), workload({ ...mounting(), lifecycle }, volumes)]);
+    const initContainers = [{ name: "wait", ...script("sleep 100") }];
+    const phases = async () => (await cluster.list("pods")).map(({ status }) => status?.phase).sort();
+    await cluster.apply(workload(mounting("/data", "db"), { ...volumes, initContainers }));
+    await cluster.time.advance(10_000);
+    expect([await phases(), await dataFindings(cluster)]).toEqual([expect.arrayContaining(["Running"]), ""]);
+    await cluster.time.advance(50_000);
+    expect([await phases(), await dataFindings(cluster)]).toEqual([expect.arrayContaining(["Pending"]), ""]);
+    await cluster.time.advance(120_000);
+    expect(await dataFindings(cluster)).toMatch(/^warning HiddenData.*\nnow: .* subPath db\n/s);
+  });
+
+  it("is not reported while the old pod of a Deployment runs beside its replacement", async () => {
+    const cluster = await startWith([claim(), OTHER_CLAIM, app()]);
+    await apply(
+      cluster,
+      edited(app("other"), ({ spec }) => Object.assign(spec, { minReadySeconds: 90 })),
+    );
+    expect((await cluster.list("pods")).map(({ status }) => status?.phase)).toEqual(["Running", "Running"]);
+    expect(await dataFindings(cluster)).toBe("");
+    await cluster.time.advance(90_000);
+    expect(await dataFindings(cluster)).toMatch(/^warning StrandedClaim/);
+  });
+});
+
 describe("a deleted claim", () => {
   it("is erased data even after a rollback has restored its name", async () => {
     const cluster = await start();
