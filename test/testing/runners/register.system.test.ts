@@ -217,7 +217,7 @@ describe("mockube/register", { timeout: 240_000 }, () => {
         "mockube/load-once",
       ];
       const { output } = await run("--expose-gc", ...JEST, ...flags);
-      expect(output).toContain("1 failed, 24 passed");
+      expect(output).toContain("1 failed, 28 passed");
       expect(output).toMatch(/> \d \| +test\("fails"/);
       const sizes = [...output.matchAll(/(\d+) MB heap/g)].map(([, size]) => Number(size));
       expect(sizes[3] - sizes[1], output).toBeLessThan(60);

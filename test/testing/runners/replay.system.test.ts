@@ -65,10 +65,15 @@ it("says that a replay needs the hooks of earlier blocks, and lets a test spy on
     let original;
     describe("first", () => {
       before(() => cluster.apply({ apiVersion: "v1", kind: "Secret", metadata: { name: "a" } }));
+      it("mocks", async (t) => {
+        const { mock } = t.mock.method(cluster, "list");
+        console.log("listed " + (await cluster.list("secrets")).length + " in " + mock.callCount() + " call");
+      });
       it("spies", () => { original = cluster.get; cluster.get = () => "spied"; console.log("get is " + cluster.get()); });
     });
     it("restores late, and fails", async () => { cluster.get = original; ${FAIL} });`,
   );
+  expect(output).toContain("listed 1 in 1 call");
   expect(output).toContain("get is spied");
   expect(output).toMatch(/saw,[\w-]{36}/);
   expect(output).toMatch(/must run the same tests as this run\.\n.*MOCKUBE_REPLAY=/);

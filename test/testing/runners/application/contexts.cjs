@@ -65,6 +65,16 @@ test("calls the test's predicates and programs under fake timers", async () => {
   await expect(cluster.wait("pod/shop", () => Promise.reject(own))).rejects.toBe(own);
 });
 
+test("spies on the object of clusterPerTest, and restores its method", async () => {
+  const get = jest.spyOn(cluster, "get").mockResolvedValueOnce("spied");
+  expect(await cluster.get("configmap/a")).toBe("spied");
+  expect((await cluster.get("configmap/a")).data).toEqual({ a: "b" });
+  expect(get).toHaveBeenCalledTimes(2);
+  get.mockRestore();
+  expect(jest.isMockFunction(cluster.get)).toBe(false);
+  expect((await cluster.get("configmap/a")).data).toEqual({ a: "b" });
+});
+
 test("takes back its clocks and snapshots, and shows a fault's hits", async () => {
   const clock = manualClock(Date.now());
   const own = await startCluster({ clock, nodes: 0, requests: true });
