@@ -2,6 +2,8 @@ import { EventEmitter } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { describe, expect, it } from "vitest";
 import { OutsideClients } from "../../client/component/outside-clients.js";
+import type { CallContext } from "../../cluster/calls/context.js";
+import { WaitClock } from "../../cluster/calls/wait-clock.js";
 
 const PODS = "/api/v1/namespaces/default/pods";
 
@@ -95,6 +97,19 @@ describe("outside clients", () => {
     open("POST", PODS, writer).close();
     expect(countHolds(20, () => [pass(300), watch.sendEvent()])).toBe(holds);
     expect(clients.ignoredEventCount).toBe(20 - holds);
+  });
+
+  it("are mentioned by a wait whose manual clock has stopped waiting for a watcher, but not by a later wait", () => {
+    const { clients, open, countHolds, pass } = setUp();
+    const beginWait = (manualTime?: object) =>
+      new WaitClock({ clock: { now: () => 0 }, outsideClients: clients, manualTime } as CallContext);
+    const [manual, other] = [beginWait({}), beginWait()];
+    const watch = open("GET", `${PODS}?watch=1`);
+    const sendEvent = () => [pass(300), watch.sendEvent()];
+    expect([countHolds(5, sendEvent), manual.describeOvertaking()]).toEqual([5, []]);
+    expect(countHolds(1, sendEvent)).toBe(0);
+    expect(manual.describeOvertaking()).toEqual([expect.stringContaining("watched, but had never written")]);
+    expect([other.describeOvertaking(), beginWait({}).describeOvertaking()]).toEqual([[], []]);
   });
 
   it("hold the clock for kubectl only if it may be part of a controller", () => {

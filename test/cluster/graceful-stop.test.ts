@@ -179,8 +179,15 @@ describe("interrupted work", () => {
       job("nap", "sleep 60"),
       app,
     ]);
+    const findRepeated = async (copy: Cluster): Promise<boolean[]> => {
+      const hasRunAgain = async (name: string) => JSON.stringify(await copy.why(name)).includes("ran again");
+      return Promise.all(["job/load", "pod/app", "job/done"].map(hasRunAgain));
+    };
     await cluster.fork();
-    await cluster.fork();
+    const fork = await cluster.fork();
+    await fork.time.advance(70_000);
+    expect(await findRepeated(fork)).toEqual([true, true, false]);
+    expect(await findRepeated(cluster)).toEqual([false, false, false]);
     await cluster.snapshot();
     const resumed = await restart();
     const names = "Job default/load, init container seed of pod default/app";
@@ -190,8 +197,7 @@ describe("interrupted work", () => {
       ),
     );
     await resumed.time.advance(70_000);
-    const hasRunAgain = async (name: string) => JSON.stringify(await resumed.why(name)).includes("ran again");
-    expect(await Promise.all(["job/load", "pod/app", "job/done"].map(hasRunAgain))).toEqual([true, true, false]);
+    expect(await findRepeated(resumed)).toEqual([true, true, false]);
   });
 
   it.each([
