@@ -9,6 +9,7 @@ import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { ordinalOf, revisionOf, startOrdinal } from "../../controllers/statefulset/identity.js";
 import { nameOf } from "../cause-id.js";
+import { rolloutLosesData } from "../data/forecast.js";
 import {
   type CheckSubject,
   childrenOf,
@@ -143,7 +144,9 @@ export function changePodSpec(
   const pods = "ref" in target ? podsOf(informers, target).filter(isPodActive) : [target];
   // A flaw in a template need not be what broke its pods, so an earlier revision may have it too.
   const mayRollBack = !("ref" in target);
-  return replacePods(informers, workload, pods, change, mayRollBack);
+  const fix = replacePods(informers, workload, pods, change, mayRollBack);
+  // A correct image lets a stuck rollout go on to the pods that still have their data.
+  return setCommand?.[0] === "set image" && rolloutLosesData(informers, workload) ? deleting([ref], fix) : fix;
 }
 
 /** Adds the steps that replace these pods, unless their controller does that by itself. */

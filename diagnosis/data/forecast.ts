@@ -5,10 +5,11 @@ import { PERSISTENT_VOLUME_CLAIMS, type Pod, type StatefulSet } from "../../clie
 import type { NamedObject } from "../../client/component/journal.js";
 import { advise, deleting, type Fix, type Phrase, type PhraseValue, say } from "../../client/component/phrase.js";
 import type { Informers } from "../../client/index.js";
-import { newPod, ordinalOf } from "../../controllers/statefulset/identity.js";
+import { claimNames, isOrdinalInRange, newPod, ordinalOf } from "../../controllers/statefulset/identity.js";
+import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";
 import { formatList } from "../finding.js";
 import { currentConfig } from "../settings.js";
-import { podsOf, templateOf, topWorkloadOf } from "../workloads.js";
+import { type CheckSubject, podsOf, templateOf, topWorkloadOf } from "../workloads.js";
 import { type ClaimMount, compareMount, describeMount, listClaimMounts, showsSameFiles, toAbsolute } from "./mounts.js";
 import { findWorkload } from "./successors.js";
 
@@ -74,6 +75,21 @@ function predictReplacement(informers: Informers, pod: Pod): Pod {
     : { ...pod, spec: templateOf(workload)?.spec ?? pod.spec };
 }
 
+function forecastReplacement(informers: Informers, pod: Pod): Phrase[] {
+  const { ref, object } = topWorkloadOf(informers, pod);
+  if (!isKind(object, "StatefulSet", ref.kind) || isOrdinalInRange(object, ordinalOf(pod)))
+    return forecastClaims(informers, pod, predictReplacement(informers, pod));
+  const claims = formatList(claimNames(object, ordinalOf(pod)));
+  if (!claims) return [];
+  return deletesWhenScaled(object)
+    ? [say`no replica is left for claim ${claims}, so whenScaled: Delete erases the data`]
+    : [say`no replica is left for claim ${claims}`];
+}
+
+/** Whether a pod that the workload's rollout has yet to replace has data that its replacement would not find. */
+export const rolloutLosesData = (informers: Informers, workload: CheckSubject): boolean =>
+  podsOf(informers, workload).some((pod) => forecastReplacement(informers, pod).length > 0);
+
 const listDeleted = (value: PhraseValue): readonly NamedObject[] =>
   typeof value === "object" ? (value.deletes ?? value.values.flatMap(listDeleted)) : [];
 
@@ -82,7 +98,7 @@ export function discloseLosses(informers: Informers, fix: Fix): Fix {
   const pods = listDeleted(fix)
     .flatMap(({ kind, namespace = "", name }) => findWorkload(informers, kind, namespace, name))
     .flatMap((subject) => podsOf(informers, subject));
-  const ofClaims = pods.map((pod) => forecastClaims(informers, pod, predictReplacement(informers, pod)));
+  const ofClaims = pods.map((pod) => forecastReplacement(informers, pod));
   const losses = [...(ofClaims.find((found) => found.length > 0) ?? []), ...forecastTemporaryVolumes(pods)];
   if (losses.length === 0) return fix;
   const reasons = losses.reduce((all, loss) => say`${all}; ${loss}`);

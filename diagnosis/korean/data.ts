@@ -52,6 +52,9 @@ export const KOREAN_DATA: Readonly<Record<string, string>> = {
     "새 파드는 해당 클레임을 마운트하지 않으므로 {0}의 데이터를 찾지 못합니다",
   "a new mount at {0} would cover that folder of claim {1}": "{0}의 새 마운트가 클레임 {1}의 해당 폴더를 가립니다",
   "a pod's temporary volumes are erased with it: {0}": "파드의 임시 볼륨은 파드와 함께 지워집니다: {0}",
+  "no replica is left for claim {0}": "클레임 {0}을(를) 사용할 레플리카가 남아 있지 않습니다",
+  "no replica is left for claim {0}, so whenScaled: Delete erases the data":
+    "클레임 {0}을(를) 사용할 레플리카가 남아 있지 않으므로, whenScaled: Delete 때문에 데이터가 지워집니다",
   "copy any files that you need ({0}); then {1}": "필요한 파일을 복사해 두세요 ({0}). 그런 다음 {1}",
   "a new StatefulSet would have no replica for claim {0}":
     "새 스테이트풀셋에는 클레임 {0}을(를) 사용할 레플리카가 없습니다",

@@ -115,12 +115,12 @@ it.runIf(canFollowAdvice).each(SEEDS)("loses no data unannounced with seed %i", 
     const earlier = await findLostMarkers(cluster, namespace, markers);
     await user.follow(fix, changed);
     const lost = (await findLostMarkers(cluster, namespace, markers)).filter((marker) => !earlier.includes(marker));
-    // A corrected image lets the user's own rollout continue, and its losses are not those of the fix.
-    if (!fields.includes("brokenImage"))
-      expect(
-        lost.filter((marker) => !namesVolume(fix, marker)),
-        story.join("\n"),
-      ).toEqual([]);
+    // A corrected image lets the user's own rollout continue, which ends temporary volumes.
+    const isIntended = (marker: Marker) => fields.includes("brokenImage") && !marker.claim;
+    expect(
+      lost.filter((marker) => !isIntended(marker) && !namesVolume(fix, marker)),
+      story.join("\n"),
+    ).toEqual([]);
   }
 
   const after: Json = await cluster.get(target, IN_NAMESPACE);
