@@ -8,6 +8,7 @@ import type { ExplainOptions, Explanation } from "../../diagnosis/why.js";
 import type { AuditEvent } from "../../server/audit/index.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
 import type { IdleResult } from "../components/idle.js";
+import type { StartupGate } from "../components/startup-gate.js";
 import type { TimeControls } from "../time/settle.js";
 import type { CallOrder } from "./order.js";
 import type { Stoppable } from "./stopped.js";
@@ -51,4 +52,5 @@ export interface CallContext extends Stoppable, CallerSettings {
   readonly activity: ActivityTracker;
   readonly outsideClients: OutsideClients;
   readonly callOrder: CallOrder;
+  readonly startupGate: Pick<StartupGate, "wait">;
 }

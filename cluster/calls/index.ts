@@ -194,6 +194,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
     activity: plane.controllerContext.activity,
     outsideClients: plane.outsideClients,
     callOrder: plane.callOrder,
+    startupGate: plane.startupGate,
     settle: (withinMs) => waitForIdle(plane, withinMs),
   };
   return {

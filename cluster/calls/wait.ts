@@ -93,6 +93,8 @@ const checkFromPredicate =
 
 const isDeletedState = (state: string | undefined): boolean => state?.toLowerCase() === "deleted";
 const isReadyState = (state: string | undefined): boolean => state?.toLowerCase() === "ready";
+const dependsOnReadiness = (state = ""): boolean =>
+  /^(condition=)?(ready|containersready|available)(=true)?$/i.test(state);
 
 /** Converts the arguments of `cluster.wait` to a goal. */
 function createGoal(
@@ -134,6 +136,8 @@ export function createWaitCall(context: CallContext): Wait {
   ): Promise<unknown> => {
     validateCallOptions("wait", options, RULES);
     const goal = createGoal(context, reference, until, options);
+    // A copy has the statuses of its origin, until its kubelet has seen whether the servers come back at once.
+    if (dependsOnReadiness(goal.state)) await context.startupGate.wait();
     // The status of a route or Gateway depends on other objects, so its generation does not show that it is outdated.
     if (goal.selection.kind.group === GATEWAY_GROUP && context.checkContext.gateways && isReadyState(goal.state))
       await context.activity.whenIdleWithin({ ignoresLongWork: true });

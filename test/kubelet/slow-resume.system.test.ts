@@ -16,3 +16,29 @@ it("holds a request for a ready pod in a fork until its slow server is back", as
   await fork.wait("pod/slow", "ready");
   expect(await fork.exec("pod/slow", ["redis-cli", "ping"])).toMatchObject({ stdout: "PONG\n", stderr: "" });
 });
+
+it.each([
+  ["pod/slow-0", "ready"],
+  ["pod/slow-0", "condition=Ready"],
+  ["statefulset/slow", "ready"],
+] as const)("waits for %s to be %s in a fork, if only the server's second start is slow", async (target, state) => {
+  const origin = await startCluster({ clock: "skipping" });
+  onTestFinished(() => origin.stop());
+  const script = "if [ -f /data/started ]; then sleep 20; fi; touch /data/started; exec redis-server";
+  const container = {
+    name: "main",
+    image: "redis:7",
+    command: ["sh", "-c", script],
+    readinessProbe: { tcpSocket: { port: 6379 } },
+    volumeMounts: [{ name: "data", mountPath: "/data" }],
+  };
+  const labels = { app: "slow" };
+  const template = { metadata: { labels }, spec: { containers: [container], volumes: [{ name: "data" }] } };
+  const spec = { selector: { matchLabels: labels }, template };
+  await origin.apply({ apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name: "slow" }, spec });
+  await origin.wait("statefulset/slow", "ready");
+
+  const fork = await origin.fork();
+  await fork.wait(target, state);
+  expect(await fork.exec("pod/slow-0", ["redis-cli", "ping"])).toMatchObject({ stdout: "PONG\n", stderr: "" });
+});
