@@ -1,15 +1,13 @@
 import { once } from "node:events";
 import { connect } from "node:net";
-import { networkInterfaces } from "node:os";
 import { expect, it } from "vitest";
 import { assertNoListener } from "../../client/helpers/host-ports.js";
 import { pagePlugin } from "../../dns/plugins/web.js";
 import { listen } from "../../dns/responder.js";
 import { addLengthPrefix } from "../../dns/wire/frames.js";
-import { freePort } from "../support/ports.js";
+import { freePort, hasIpv6 } from "../support/ports.js";
 
 const HOST = "127.0.0.1";
-const hasIpv6 = Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === "::1"));
 
 it("answers over TCP on both loopback addresses, until it stops", async () => {
   const { port, stop } = await listen(HOST, await freePort(), (message) => message);

@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
+import { networkInterfaces } from "node:os";
 
 /**
  * A free port. It is below the range for outgoing connections, so no other program takes it before the test opens it or
@@ -17,3 +18,7 @@ export async function freePort(): Promise<number> {
     return port;
   }
 }
+
+export const hasIpv6 = Object.values(networkInterfaces()).some((list) =>
+  list?.some(({ address }) => address === "::1"),
+);

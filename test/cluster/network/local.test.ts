@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
-import { networkInterfaces, tmpdir } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import request from "supertest";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -11,7 +11,7 @@ import { LAUNCHER_SETTINGS } from "../../../cluster/launcher-settings.js";
 import { heldPortsOf } from "../../../cluster/network/held-ports.js";
 import { recordHistory } from "../../../ui/server/history.js";
 import { deployment, manifest, pod } from "../../diagnosis/support.js";
-import { freePort } from "../../support/ports.js";
+import { freePort, hasIpv6 } from "../../support/ports.js";
 import { hasTool } from "../../support/tools.js";
 
 async function start(options: object = {}): Promise<Cluster> {
@@ -148,7 +148,6 @@ async function create({ url, token }: Cluster, path: string, object: object): Pr
 }
 
 describe("the ports of this machine", () => {
-  const hasIpv6 = Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === "::1"));
   const otherLoopback = hasIpv6 ? "::1" : "127.0.0.1";
   const options = { publishNodePorts() {} };
   async function occupy(port: number) {

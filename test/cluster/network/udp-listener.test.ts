@@ -1,10 +1,9 @@
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
-import { networkInterfaces } from "node:os";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { ListeningPort } from "../../../cluster/network/tcp-listener.js";
 import { type DatagramFlow, listenUdp } from "../../../cluster/network/udp-listener.js";
-import { freePort } from "../../support/ports.js";
+import { freePort, hasIpv6 } from "../../support/ports.js";
 
 interface Begun extends DatagramFlow {
   readonly number: number;
@@ -61,7 +60,6 @@ afterEach(() => {
 });
 
 describe("listenUdp", () => {
-  const hasIpv6 = Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === "::1"));
   it.runIf(hasIpv6)("needs a numbered port on ::1 too, and serves it there", async () => {
     const port = await freePort();
     const listen = () => listenUdp("127.0.0.1", port, (reply) => ({ send: reply, close() {} }));

@@ -6,7 +6,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { generateCertificates } from "../../../server/auth/ca.js";
 import { buildOnce, run } from "../../cli/mockube.js";
-import { freePort } from "../../support/ports.js";
+import { freePort, hasIpv6 } from "../../support/ports.js";
 import { request, type Suite, startSuite } from "./player.js";
 
 let dir: string;
@@ -272,9 +272,6 @@ describe("the envtest launcher", () => {
       expect(String(await once(server.stderr, "data"))).toContain(`waiting for etcd at ${store}`);
       programs.push(spawn(path.join(assets, "etcd"), [`--listen-client-urls=${store}`, `--data-dir=${dir}/late`]));
       await expect.poll(async () => (await request(`https://127.0.0.1:${port}/api`, "GET")).code).toBe(401);
-      const hasIpv6 = Object.values(os.networkInterfaces()).some((list) =>
-        list?.some(({ address }) => address === "::1"),
-      );
       if (hasIpv6) expect((await fetch(`http://[::1]:${new URL(store).port}/health`)).status).toBe(200);
     } finally {
       for (const program of programs) if (program.kill()) await once(program, "exit");
