@@ -53,6 +53,35 @@ export class SystemError extends Error {
   }
 }
 
+/** A file system's refusal to exceed its own capacity. The same request would fit with `excess` fewer bytes. */
+export class CapacityError extends SystemError {
+  constructor(readonly excess: number) {
+    super("ENOSPC");
+  }
+}
+
+/** The file that had no room for a write. */
+export interface FullFile {
+  /** The absolute path. */
+  readonly target: string;
+  /** Whether a volume on disk has reached its capacity. Otherwise, the limit may be mockube's or the host's. */
+  readonly isCertain: boolean;
+}
+
+/** An open file has no room for a write. A command must not report this as an error of its input. */
+export class WriteError extends SystemError {
+  /** `path` is as the program gave it, and undefined for an inherited descriptor, such as standard output. */
+  constructor(
+    readonly file: FullFile,
+    readonly path?: string,
+  ) {
+    super("ENOSPC");
+  }
+}
+
+/** Whether an error comes from a command's output, and so is no reason to go on with the next input. */
+export const isOutputError = (error: SystemError): boolean => error.code === "EPIPE" || error instanceof WriteError;
+
 /** Thrown when a container cannot be created, because of a mount or its working directory. */
 export class FileSystemSetUpError extends SystemError {
   constructor(

@@ -1,7 +1,7 @@
 /** Tracks how much of a volume's capacity its files use. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { SystemError } from "../errors.js";
+import { CapacityError } from "../errors.js";
 import { lstatIfExists } from "./host-calls.js";
 
 /** The default capacity, equal to that of a node's disk. */
@@ -27,7 +27,7 @@ export class DiskSpace {
   /** Adds to the usage, or frees space if `bytes` is negative. Throws ENOSPC if the capacity would be exceeded. */
   reserve(bytes: number): void {
     const { size, used } = this.space();
-    if (bytes > 0 && used + bytes > size) throw new SystemError("ENOSPC");
+    if (bytes > 0 && used + bytes > size) throw new CapacityError(used + bytes - size);
     this.correct(bytes);
   }
 

@@ -52,6 +52,7 @@ export interface Handle {
   stat(): Stat;
   /** Reads from the current position. Returns no bytes at the end of the file. */
   read(length: number): Uint8Array;
+  /** If the file system has no room for all of the bytes, stores those that fit, and throws ENOSPC. */
   write(bytes: Uint8Array): void;
   seek(position: number): void;
   /** Truncates the file to this size, or pads it with zeros. */

@@ -1,4 +1,4 @@
-import { SystemError } from "../errors.js";
+import { CapacityError, ignoreSystemError, SystemError, type WriteError } from "../errors.js";
 import type { Handle, Opening, Stat } from "./files.js";
 import type { OpenNode } from "./node.js";
 
@@ -7,11 +7,15 @@ export class OpenFile implements Handle {
   private position = 0;
   private isClosed = false;
 
-  /** `onRelease` is called when the process stops owning the file, by `close` or by `keep`. */
+  /**
+   * `onRelease` is called when the process stops owning the file, by `close` or by `keep`. `onFull` is called when the
+   * file cannot grow, and returns the error to throw.
+   */
   constructor(
     private readonly node: OpenNode,
     private readonly flags: Opening,
     private readonly onRelease: (file: OpenFile) => void,
+    private readonly onFull: (isAtCapacity: boolean) => WriteError,
   ) {}
 
   stat(): Stat {
@@ -27,7 +31,23 @@ export class OpenFile implements Handle {
 
   write(bytes: Uint8Array): void {
     this.assertAllowed(this.flags.write);
+    try {
+      this.store(bytes);
+    } catch (error) {
+      // Linux stores what fits, and refuses the program's next call with the rest. Source: write(2).
+      if (error instanceof CapacityError && error.excess < bytes.length)
+        ignoreSystemError(() => this.store(bytes.subarray(0, bytes.length - error.excess)));
+      throw this.toWriteError(error);
+    }
+  }
+
+  private store(bytes: Uint8Array): void {
     this.position = this.node.write(this.flags.append ? "end" : this.position, bytes);
+  }
+
+  private toWriteError(error: unknown): unknown {
+    const isFull = error instanceof SystemError && error.code === "ENOSPC";
+    return isFull ? this.onFull(error instanceof CapacityError) : error;
   }
 
   seek(position: number): void {
@@ -38,7 +58,11 @@ export class OpenFile implements Handle {
   truncate(size: number): void {
     this.assertAllowed(this.flags.write);
     if (!Number.isSafeInteger(size) || size < 0) throw new SystemError("EINVAL");
-    this.node.truncate(size);
+    try {
+      this.node.truncate(size);
+    } catch (error) {
+      throw this.toWriteError(error);
+    }
   }
 
   /** Detaches the file from its process without closing it. */

@@ -1,4 +1,5 @@
 import type { Mount } from "../container.js";
+import type { FullFile } from "../errors.js";
 import type { FilePermissions, MissingCapability } from "../kernel/attempts.js";
 import type { ProcessFiles } from "./files.js";
 
@@ -32,6 +33,7 @@ export interface FileObserver {
   onFileMissing(access: FileAccess): void;
   onFileOpened(access: FileAccess, isWrite: boolean): void;
   onAccessDenied(path: string, permissions: FilePermissions): void;
+  onWriteRefused(file: FullFile): void;
   onFileRemoved(path: string): void;
   onChangeRefused(change: RefusedChange): void;
   /** Called after `onFileMissing` if the program meant to change that file. `path` is as the program gave it. */

@@ -2,7 +2,7 @@
  * Limits the size of in-memory files. Each file system has its own limit, and all containers share one quota, like a
  * node's disk.
  */
-import { SystemError } from "../errors.js";
+import { CapacityError, SystemError } from "../errors.js";
 
 /** Limits bytes and directory entries. Usage also counts against the parent quota. */
 export class FileQuota {
@@ -27,11 +27,13 @@ export class FileQuota {
     const exceedsBytes = bytes > 0 && this.bytes + bytes > maxBytes;
     const exceedsEntries = entries > 0 && this.entries + entries > maxEntries;
     try {
-      if (exceedsBytes || exceedsEntries) throw new SystemError("ENOSPC");
+      if (exceedsEntries) throw new SystemError("ENOSPC");
+      if (exceedsBytes) throw new CapacityError(this.bytes + bytes - maxBytes);
       this.parent?.reserve(bytes, entries);
     } catch (error) {
       this.hasRefused = true;
-      throw error;
+      // Other containers share the parent, so no partial write takes its last bytes.
+      throw exceedsBytes ? error : new SystemError("ENOSPC");
     }
     this.bytes += bytes;
     this.entries += entries;

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import { SystemError } from "../errors.js";
+import { SystemError, WriteError } from "../errors.js";
 import type { FilePermissions } from "../kernel/attempts.js";
 import { mayChangeOwners } from "./capabilities.js";
 import type { Handle, MountInfo, Opening, ProcessFiles, ProcessUser, Stat } from "./files.js";
@@ -129,7 +129,16 @@ export class FileTreeView implements ProcessFiles {
     const changes = this.changesAt(place);
     if (isNew) changes?.save(place.path, true);
     const opened = isWrite && changes ? changes.open(node, place.path) : node.open(isWrite);
-    const file = new OpenFile(opened, flags, (closed) => this.openFiles.delete(closed));
+    const file = new OpenFile(
+      opened,
+      flags,
+      (closed) => this.openFiles.delete(closed),
+      (isAtCapacity) => {
+        const full = { target: place.path, isCertain: isAtCapacity && mount.config?.source.kind === "folder" };
+        this.observer?.onWriteRefused(full);
+        return new WriteError(full, path);
+      },
+    );
     this.openFiles.add(file);
     this.observer?.onFileOpened(describeAccess(posix.resolve(this.folder, path), mount), isWrite);
     if (flags.truncate && flags.write && !isNew) file.truncate(0);

@@ -6,7 +6,7 @@ import type { Process, Program } from "../program.js";
 import { tryCall } from "../shell/complain.js";
 import { isConfigurationKnown, reportServer, type ServerReport } from "../supervision/servers.js";
 import { assignDataOwner } from "./data-owner.js";
-import { reportDataFolder } from "./data-volume.js";
+import { lacksRoomFor, reportDataFolder } from "./data-volume.js";
 import { debianSystem } from "./debian.js";
 import type { ImageCatalogue } from "./image.js";
 import { listenWhile } from "./listener.js";
@@ -232,6 +232,14 @@ const mongod =
     if (process.files.may(options.folder, "write") && !tryLockFile(process, lockPath)) {
       const error = `DBPathInUse: Unable to lock the lock file: ${lockPath} (Resource temporarily unavailable). Another mongod instance is already running on the ${options.folder} directory`;
       writeLog("STORAGE", 20557, "initandlisten", "DBException in initAndListen, terminating", { error });
+      return 100;
+    }
+    if (lacksRoomFor(process, lockPath)) {
+      const error = `FileStreamFailed: Unable to write string ${process.pid}\n to file: ${lockPath} ${new SystemError("ENOSPC").message}`;
+      createLogger(process, "E")("CONTROL", 20557, "initandlisten", "DBException in initAndListen, terminating", {
+        error,
+      });
+      process.trace?.onLog(error);
       return 100;
     }
 

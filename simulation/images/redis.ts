@@ -108,9 +108,17 @@ async function runUntilShutdown(
   log("*", `Ready to accept connections${isVersionAtLeast(7, 2) ? " tcp" : ""}`);
   const closeTlsPort = openTlsPort(server);
   const closeClusterBus = server.cluster?.open();
+  const aofFailed = new Promise<"aofFailed">((resolve) => {
+    server.persistence.onFatalAofError = () => resolve("aofFailed");
+  });
   try {
-    const signal = await Promise.race([process.until(shutdownRequested), server.masterLink.run()]);
-    return await shutDown(server, signal, logLevel);
+    const reason = await Promise.race([
+      process.until(Promise.race([shutdownRequested, aofFailed])),
+      server.masterLink.run(),
+    ]);
+    if (reason !== "aofFailed") return await shutDown(server, reason, logLevel);
+    log("#", "Can't recover from AOF write error when the AOF fsync policy is 'always'. Exiting...");
+    return 1;
   } finally {
     closeClusterBus?.();
     closeTlsPort?.();

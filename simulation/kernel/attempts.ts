@@ -126,6 +126,10 @@ export type Operation = {
       readonly lacks?: MissingCapability | undefined;
       /** Set if the script expects that the file may be missing: it only reads it, and discards the error. */
       readonly isOptional?: boolean;
+      /** For ENOSPC, the size in bytes that the file system had. */
+      readonly capacity?: number | undefined;
+      /** For ENOSPC in a server, the room that was left after it had undone the write. */
+      readonly freeBytes?: number | undefined;
       /** Whether the image has a file that the container lacks. */
       readonly isInImage?: boolean;
       /** Some of the names in a directory that had to be empty. */

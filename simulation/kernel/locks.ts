@@ -6,7 +6,9 @@ import type { ContainerName } from "./attempts.js";
 /** An open file description, which several descriptors and processes can share. */
 export interface OpenedFile {
   stat(): Stat;
-  /** Set if a server has opened the file to lock its data. */
+  /** The absolute path by which it was opened. */
+  readonly path: string;
+  /** The container that has asked for a lock on it. */
   holder?: ContainerName | undefined;
   /** Called when no process holds the file any more. */
   closed?: () => void;
@@ -40,7 +42,7 @@ export function tryLock(file: OpenedFile, isShared: boolean): boolean {
 }
 
 export const holderOf = (file: OpenedFile): ContainerName | undefined =>
-  [...(locks.get(keyOf(file))?.owners ?? [])].at(0)?.holder;
+  [...(locks.get(keyOf(file))?.owners ?? [])].find((owner) => owner !== file)?.holder;
 
 export function unlock(file: OpenedFile, key = keyOf(file)): void {
   const lock = locks.get(key);

@@ -1,4 +1,5 @@
 /** Opens paths as descriptors: regular files, and paths such as `/dev/stdout`. */
+import { posix } from "node:path";
 import { SystemError } from "../errors.js";
 import type { Handle, Opening } from "../files/files.js";
 import type { Process } from "../program.js";
@@ -10,7 +11,7 @@ const CHUNK_BYTES = 65_536;
 const noop = (): void => {};
 
 /** Wraps an open file in a descriptor. */
-function createFileDescriptor(handle: Handle): Descriptor {
+function createFileDescriptor(handle: Handle, path: string): Descriptor {
   let pushedBack: Uint8Array | undefined;
   const source: ByteSource = {
     read(done) {
@@ -30,7 +31,7 @@ function createFileDescriptor(handle: Handle): Descriptor {
       return noop;
     },
   };
-  const file: OpenedFile = { stat: () => handle.stat() };
+  const file: OpenedFile = { path, stat: () => handle.stat() };
   const { retain, release } = refCounted(() => {
     file.closed?.();
     handle.close();
@@ -127,5 +128,5 @@ export function open(process: Process, path: string, flags: Opening): Descriptor
     if (!flags.write && isFifoIdle(pipe)) process.trace?.onIdlePipeOpened(path);
     return openFifo(pipe, flags);
   }
-  return createFileDescriptor(process.files.open(path, flags));
+  return createFileDescriptor(process.files.open(path, flags), posix.resolve(process.files.folder, path));
 }

@@ -1,5 +1,5 @@
 import { countWork } from "../../api/machinery/work.js";
-import { OutOfMemory, ProcessEnded, SystemError } from "../errors.js";
+import { OutOfMemory, ProcessEnded, SystemError, WriteError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import type {
   Child,
@@ -15,7 +15,7 @@ import { ProcessTrace } from "../supervision/trace.js";
 import type { Attempt, CommandEvent, OnAttempt } from "./attempts.js";
 import { type Backlog, deliverThrough } from "./backlog.js";
 import { ProcessCauses } from "./causes.js";
-import type { Descriptor } from "./descriptor.js";
+import type { ByteSink, Descriptor } from "./descriptor.js";
 import { findExecutableOrStub } from "./find.js";
 import { callGuarded, markHandled } from "./guard.js";
 import type { Kernel } from "./kernel.js";
@@ -393,11 +393,22 @@ export class Task implements Process, Child {
     if (typeof data === "string") this.trace?.onOutput(data, fd === 2);
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
     countWork(bytes.length);
-    const isReaderOpen = await this.wait<boolean>((done) => sink.write(bytes, done));
+    const isReaderOpen = await this.wait<boolean>((done) => this.writeTo(sink, bytes, done));
     if (isReaderOpen) return;
     this.signal("PIPE");
     this.assertRunning();
     throw new SystemError("EPIPE");
+  }
+
+  /** The file may have been opened by another process, as for a redirection, so the writer knows no path. */
+  private writeTo(sink: ByteSink, bytes: Uint8Array, done: (isOpen: boolean) => void): () => void {
+    try {
+      return sink.write(bytes, done);
+    } catch (error) {
+      if (!(error instanceof WriteError)) throw error;
+      this.trace?.onWriteRefused(error.file);
+      throw new WriteError(error.file);
+    }
   }
 
   /**

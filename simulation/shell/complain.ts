@@ -1,9 +1,10 @@
 /** Helpers with which commands report errors. */
-import { SystemError } from "../errors.js";
+import { isOutputError, SystemError, WriteError } from "../errors.js";
 import type { Process, Program } from "../program.js";
 import { toGnuMessage, usageExitCode, usageHint } from "./gnu.js";
 import { CommandError, HelpRequested, UsageError } from "./options.js";
 import { isGnu } from "./users.js";
+import { describeWriteError } from "./write-errors.js";
 
 /** The command's name in messages, without the path that it was called with. */
 export const commandName = (process: Process): string => (process.args[0] ?? "").replace(/^.*\//s, "");
@@ -14,13 +15,24 @@ export function printError(process: Process, text: string, suffix = ""): Promise
   return process.stderr.write(`${name}: ${isGnu(process.files) ? toGnuMessage(name, text) : text}\n${suffix}`);
 }
 
-/** Wraps a program so that its CommandErrors are printed. */
+/** Prints a failed write in the command's own words, followed by `suffix`. Returns the command's exit code. */
+export async function reportWriteError(process: Process, error: WriteError, suffix = ""): Promise<number> {
+  const { text, exitCode } = describeWriteError(commandName(process), isGnu(process.files), error);
+  await process.stderr.write(text + suffix).catch((second) => {
+    // Standard error may be redirected to the same file.
+    if (!(second instanceof WriteError)) throw second;
+  });
+  return exitCode;
+}
+
+/** Wraps a program so that its CommandErrors and WriteErrors are printed. */
 export const withErrorReporting =
   (program: Program): Program =>
   async (process) => {
     try {
       return await program(process);
     } catch (error) {
+      if (error instanceof WriteError) return reportWriteError(process, error);
       if (!(error instanceof CommandError)) throw error;
       const name = commandName(process);
       if (error instanceof HelpRequested) {
@@ -54,7 +66,7 @@ export const withErrorExitCode =
     try {
       return await program(process);
     } catch (error) {
-      const isReportable = error instanceof CommandError || (error instanceof SystemError && error.code !== "EPIPE");
+      const isReportable = error instanceof CommandError || (error instanceof SystemError && !isOutputError(error));
       if (error instanceof HelpRequested || !isReportable) throw error;
       await printError(process, error.message);
       if (typeof code === "number") return code;
@@ -82,7 +94,7 @@ export async function tryOrReport<T>(
   try {
     return await action();
   } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
+    if (!(error instanceof SystemError) || error instanceof WriteError) throw error;
     await printError(process, `${errorPrefix}: ${error.message}`);
     return undefined;
   }
@@ -102,7 +114,8 @@ export async function forEachOperand(
       await action(word);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      await printError(process, formatError(word, error.message));
+      if (error instanceof WriteError) await reportWriteError(process, error);
+      else await printError(process, formatError(word, error.message));
       code = 1;
     }
   }

@@ -1,7 +1,7 @@
 /** Streams for the files that commands read and write. */
 
 import { countWork } from "../../api/machinery/work.js";
-import { type Errno, SystemError } from "../errors.js";
+import { type Errno, isOutputError, SystemError } from "../errors.js";
 import type { ByteSink, ByteSource, Descriptor } from "../kernel/descriptor.js";
 import { open } from "../kernel/open.js";
 import type { Process, ProgramInput, ProgramOutput } from "../program.js";
@@ -200,7 +200,7 @@ export async function eachInput(
       const input = openInput(process, path);
       await consume(input, path).finally(() => input.close());
     } catch (error) {
-      if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
+      if (!(error instanceof SystemError) || isOutputError(error)) throw error;
       await printError(process, formatError(path, error));
       code = 1;
     }

@@ -14,10 +14,11 @@ const WORDINGS = {
   EACCES: /permission denied|can't cd to [^:]*$/i,
   EPERM: /not permitted/i,
   EROFS: /read-only file system/i,
+  ENOSPC: /no space left|write error|I\/O error/i,
 } satisfies Partial<Record<Errno, RegExp>>;
 const MAX_ACCESSES = 16;
 
-interface RefusedAccess extends Pick<FileFailure, "permissions" | "lacks" | "isOptional"> {
+interface RefusedAccess extends Pick<FileFailure, "permissions" | "lacks" | "isOptional" | "capacity"> {
   readonly code: keyof typeof WORDINGS;
   readonly target: string;
 }
@@ -34,8 +35,10 @@ export class FileFailures {
   /** Servers log their errors to either stream, but only another error replaces one. */
   onOutput(text: string, isError: boolean, isDiscarded: boolean): void {
     const candidates = this.accesses.filter(({ code }) => WORDINGS[code].test(text));
-    // A denial is never routine, and its message may name a parent folder or the final path instead.
+    // A denial is never routine, and its message may name a parent folder or the final path instead. A program may not
+    // know the name of the file that it could not write.
     const access =
+      candidates.findLast(({ code }) => code === "ENOSPC") ??
       candidates.findLast(({ target }) => text.includes(posix.basename(target))) ??
       candidates.findLast(({ code }) => code !== "ENOENT" && text.includes(new SystemError(code).message));
     if (access) this.reported = { ...access, isOptional: access.isOptional && isDiscarded };

@@ -1,8 +1,9 @@
 /** One MongoDB server: its data and its replica set membership. */
 
-import { SystemError } from "../../errors.js";
+import { SystemError, WriteError } from "../../errors.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
+import { describeSave } from "../data-volume.js";
 import { DecisionTimer } from "../decision-timer.js";
 import { type PeerHandler, PeerLinks, type SendValue } from "../peers.js";
 import { replaceFile } from "../write.js";
@@ -57,7 +58,12 @@ const ADMIN_COMMAND = /^(?:replSet|listDatabases$)/;
 const isMessage = (value: unknown): value is MemberMessage =>
   isDocument(value) && typeof value.host === "string" && typeof value.to === "string";
 
+const FULL_VOLUME_WARNING =
+  "mongod: No space left on device. The abort of the real server is not simulated by mockube, and is skipped: writes fail until there is room\n";
+
 export class MongoServer implements PeerHandler {
+  /** Set from a write that the volume had no room for until the next that succeeds. */
+  private isVolumeFull = false;
   /** A random ID by which the server recognizes itself, whichever host name it is reached under. */
   readonly id: string;
   readonly startedAt: number;
@@ -130,10 +136,25 @@ export class MongoServer implements PeerHandler {
     if (changes.length === 0) return;
     const from = this.store.oplogLength;
     const entries = changes.map((change) => ({ id: this.process.random.hex(6), ...change }));
-    this.store.appendToOplog(entries);
+    this.append(entries);
     this.writtenAt = this.process.now();
     for (const to of this.view.connectedMembers.keys())
       this.links.send(to, { host: this.view.host, to, from, changes: entries } satisfies MemberMessage);
+  }
+
+  private append(entries: readonly MongoChange[]): void {
+    const { process, folder, isVolumeFull } = this;
+    try {
+      this.store.appendToOplog(entries);
+    } catch (error) {
+      if (!(error instanceof WriteError)) throw error;
+      this.isVolumeFull = true;
+      process.reportAttempt(describeSave(process, folder, error));
+      if (!isVolumeFull) process.background(process.stderr.write(FULL_VOLUME_WARNING));
+      throw error;
+    }
+    this.isVolumeFull = false;
+    if (isVolumeFull) process.reportAttempt(describeSave(process, folder, undefined));
   }
 
   /** Handles a client's command. Returns false if the message is not a command. */

@@ -17,8 +17,15 @@ export interface NginxDirective {
 
 export type NginxBlock = readonly NginxDirective[];
 
-/** A configuration error, whose message follows `[emerg]` in the log. */
-export class NginxConfigError extends Error {}
+/** A configuration error, whose message follows its level in the log. */
+export class NginxConfigError extends Error {
+  constructor(
+    message: string,
+    readonly level: "emerg" | "crit" = "emerg",
+  ) {
+    super(message);
+  }
+}
 
 export const directivesNamed = (block: NginxBlock, name: string): NginxBlock =>
   block.filter((directive) => directive.name === name);

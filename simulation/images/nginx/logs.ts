@@ -1,10 +1,10 @@
 /** Writes the access and error logs of a request. */
 import { fromHeaderBytes } from "../../../api/http/headers.js";
-import { SystemError } from "../../errors.js";
+import { SystemError, WriteError } from "../../errors.js";
 import { appendToLogFile } from "../write.js";
 import { type NginxDirective, resolvePath } from "./config.js";
 import { effectiveDirectives } from "./locations.js";
-import { logTime } from "./messages.js";
+import { formatErrno, logTime } from "./messages.js";
 import type { NginxRequest } from "./request.js";
 import { expandToBytes } from "./variables.js";
 
@@ -35,7 +35,15 @@ function accessLogEntry(context: NginxRequest, formatName: string | undefined): 
   return `${fromHeaderBytes(texts.map((text) => expandToBytes(text, context, ESCAPES[escaping])).join(""))}\n`;
 }
 
-function errorLogEntries({ site, request, process, errors }: NginxRequest, connectionNumber: number): string[] {
+/** The levels of `error_log` that hide the messages of a level. */
+const HIDING_LEVELS = { error: ["crit", "alert", "emerg"], alert: ["emerg"] };
+type ErrorLevel = keyof typeof HIDING_LEVELS;
+
+function errorLogEntries(
+  { site, request, process, errors }: NginxRequest,
+  connectionNumber: number,
+  level: ErrorLevel,
+): string[] {
   return errors.map(({ message, upstream }) => {
     const fields = [
       message,
@@ -45,7 +53,7 @@ function errorLogEntries({ site, request, process, errors }: NginxRequest, conne
       ...(upstream ? [`upstream: "${upstream}"`] : []),
       `host: "${request.headers.host ?? ""}"`,
     ];
-    return `${logTime(process.now())} [error] ${process.pid}#${process.pid}: *${connectionNumber} ${fields.join(", ")}\n`;
+    return `${logTime(process.now())} [${level}] ${process.pid}#${process.pid}: *${connectionNumber} ${fields.join(", ")}\n`;
   });
 }
 
@@ -55,21 +63,32 @@ function configuredLogs({ scope }: NginxRequest, kind: "access" | "error"): read
   return logs.length > 0 ? logs : [{ name, args: [`/var/log/nginx/${kind}.log`] }];
 }
 
-/** A log that cannot be written does not fail the request. */
-async function append({ process }: NginxRequest, log: LogDirective, text: string): Promise<void> {
+/** A log that cannot be written does not fail the request. Returns the error if its volume is full. */
+async function append({ process }: NginxRequest, log: LogDirective, text: string): Promise<WriteError | undefined> {
   const path = logFileOf(log);
   try {
     if (path) await appendToLogFile(process, path, text);
+    return undefined;
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
+    return error instanceof WriteError ? error : undefined;
   }
 }
 
-export async function logRequest(context: NginxRequest, connectionNumber: number): Promise<void> {
-  for (const entry of errorLogEntries(context, connectionNumber))
+async function logErrors(context: NginxRequest, connectionNumber: number, level: ErrorLevel): Promise<void> {
+  for (const entry of errorLogEntries(context, connectionNumber, level))
     for (const log of configuredLogs(context, "error"))
-      if (!["crit", "alert", "emerg"].includes(log.args[1])) await append(context, log, entry);
+      if (!HIDING_LEVELS[level].includes(log.args[1])) await append(context, log, entry);
+}
+
+export async function logRequest(context: NginxRequest, connectionNumber: number): Promise<void> {
+  await logErrors(context, connectionNumber, "error");
   const accessLogs = configuredLogs(context, "access");
   if (accessLogs.some(({ args }) => args[0] === "off")) return;
-  for (const log of accessLogs) await append(context, log, accessLogEntry(context, log.args[1]));
+  for (const log of accessLogs) {
+    const error = await append(context, log, accessLogEntry(context, log.args[1]));
+    if (!error) continue;
+    const message = `write() to "${error.path}" failed ${formatErrno(error)} while logging request`;
+    await logErrors({ ...context, errors: [{ message }] }, connectionNumber, "alert");
+  }
 }

@@ -174,7 +174,7 @@ export async function runNginx(process: Process, build: NginxBuild): Promise<num
     return 0;
   } catch (error) {
     if (!(error instanceof NginxConfigError)) throw error;
-    await logStartupError(process, error.message);
+    await logStartupError(process, error.message, error.level);
     if (has("t")) await process.stderr.write(`nginx: configuration file ${path} test failed\n`);
     return 1;
   }

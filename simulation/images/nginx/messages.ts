@@ -181,6 +181,7 @@ const ERRNO: Readonly<Record<string, number>> = {
   EACCES: 13,
   ENOTDIR: 20,
   EISDIR: 21,
+  ENOSPC: 28,
   EROFS: 30,
   ENAMETOOLONG: 36,
   ELOOP: 40,

@@ -1,6 +1,6 @@
 /** nginx's startup: creates its folders, binds its ports and writes its PID file. */
 
-import { SystemError } from "../../errors.js";
+import { SystemError, WriteError } from "../../errors.js";
 import type { ProcessFiles, ProcessUser } from "../../files/files.js";
 import type { Process } from "../../program.js";
 import { findMemberGroups, lookUpId, readGroups, readUsers } from "../../shell/users.js";
@@ -38,6 +38,8 @@ function withSyscallError(call: string, path: string, work: () => void): void {
     work();
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
+    if (error instanceof WriteError)
+      throw new NginxConfigError(`pwrite() "${path}" failed ${formatErrno(error)}`, "crit");
     throw new NginxConfigError(`${call}() "${path}" failed ${formatErrno(error)}`);
   }
 }

@@ -163,8 +163,8 @@ class Psql {
     }
 
     const needsTransaction = statements.length > 1 && !this.transaction && !this.connection.channel.isForeign;
-    if (needsTransaction) await this.query("BEGIN", { printsTag: false });
-    let code = EXIT.ok;
+    let code = needsTransaction ? await this.query("BEGIN", { printsTag: false }) : EXIT.ok;
+    if (code !== EXIT.ok) return code;
     for (const sql of statements) {
       code = await this.query(sql);
       if (code !== EXIT.ok) break;

@@ -4,10 +4,10 @@
  */
 
 import type { Pausable } from "../../../api/machinery/work.js";
-import { SystemError } from "../../errors.js";
+import { SystemError, WriteError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { tryCall } from "../../shell/complain.js";
-import { isOnVolume } from "../data-volume.js";
+import { describeSave, isOnVolume } from "../data-volume.js";
 import { replaceFile } from "../write.js";
 import { AppendOnlyFile } from "./aof.js";
 import { AofLoader, LOGS_EXPIRY_FIELD } from "./aof-loader.js";
@@ -51,6 +51,8 @@ export class RedisPersistence {
   lastSaveSucceeded = true;
   /** The error of the last write to the AOF, if it failed. */
   aofError: SystemError | undefined;
+  /** Called if a write to the AOF fails with `appendfsync always`, which ends the server. */
+  onFatalAofError = (): void => {};
   /** The earliest time at which a failed save is retried. */
   private nextRetryAt = 0;
   /** The server's change count at the last checkpoint. */
@@ -138,7 +140,9 @@ export class RedisPersistence {
     } catch (error) {
       if (!(error instanceof RdbError || error instanceof SystemError || error instanceof RedisError)) throw error;
       if (error instanceof SystemError && this.startsFromAof) {
-        log("#", `${this.aof.describeOpenFailure()}: ${error.message}`);
+        const step =
+          error instanceof WriteError ? "Write error writing append only file on disk" : this.aof.describeOpenFailure();
+        log("#", `${step}: ${error.message}`);
         return false;
       }
       log(
@@ -235,6 +239,7 @@ export class RedisPersistence {
       if (!this.aofError) this.server.log("#", `Error writing to the AOF file: ${error.message}`);
       this.aofError = error;
       this.reportSave(error);
+      if (this.server.config.get("appendfsync") === "always") this.onFatalAofError();
     }
     this.scheduleSave();
   }
@@ -346,10 +351,9 @@ export class RedisPersistence {
     const { files } = process;
     // The real image's VOLUME would be writable: see `assertWritable`.
     if (isDataOnReadOnlyRoot(process)) return;
-    const { code, message: error } = failure ?? {};
-    const stat = code === "EACCES" ? tryCall(() => files.stat(files.folder)) : undefined;
+    const stat = failure?.code === "EACCES" ? tryCall(() => files.stat(files.folder)) : undefined;
     const permissions = stat && { ...stat, user: files.user.uid, path: files.folder };
-    process.reportAttempt({ kind: "save", target: files.folder, error, code, permissions });
+    process.reportAttempt({ ...describeSave(process, files.folder, failure), permissions });
   }
 
   private markSaved(changes: number): void {
@@ -371,10 +375,11 @@ export class RedisPersistence {
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       this.nextRetryAt = process.now() + SAVE_RETRY_MS;
-      this.server.log(
-        "#",
-        `Failed opening the temp RDB file ${temporary} (in server root dir ${files.folder}) for saving: ${error.message}`,
-      );
+      const writeFailure = this.server.isVersionAtLeast(7, 2)
+        ? "Write error while saving DB to the disk(fflush)"
+        : "Write error saving DB on disk";
+      const openFailure = `Failed opening the temp RDB file ${temporary} (in server root dir ${files.folder}) for saving`;
+      this.server.log("#", `${error instanceof WriteError ? writeFailure : openFailure}: ${error.message}`);
       return error;
     }
   }

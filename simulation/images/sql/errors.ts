@@ -1,5 +1,9 @@
 /** The errors of both SQL dialects. Sources: MySQL's error reference, and the messages of PostgreSQL 15. */
 
+/** A real server names the file of the table. */
+const POSTGRES_VOLUME_FULL =
+  'could not extend file "mockube.sqlite": No space left on device\nHINT:  Check free disk space.';
+
 /**
  * Each entry has the form `<MySQL error number> <SQLSTATE> <MySQL message>|<PostgreSQL message>`. The last part is
  * empty for errors that only MySQL has. `$1`, `$2` and so on stand for the error's values.
@@ -13,8 +17,10 @@ const MESSAGES = {
   needsRealServer: "1235 42000 $1 is not simulated by mockube: $2|$1 is not simulated by mockube: $2",
   limit: "1105 HY000 mockube limits $1|mockube limits $1",
   other: "1105 HY000 $1|$1",
-  diskFull:
-    "1114 HY000 The table is full: the volume has no space left, or the server has reached mockube's limit of $1 MiB|could not extend file: No space left on device\nHINT:  Check free disk space. mockube also limits a server to $1 MiB.",
+  databaseLimit:
+    "1114 HY000 The table is full: the server has reached mockube's limit of $1 MiB|could not extend file: the server has reached mockube's limit of $1 MiB",
+  volumeFull: `1030 HY000 Got error 28 - 'No space left on device' from storage engine|${POSTGRES_VOLUME_FULL}`,
+  tableFull: `1114 HY000 The table '$1' is full|${POSTGRES_VOLUME_FULL}`,
   login:
     "1045 28000 Access denied for user '$1'@'$2' (using password: $3)|password authentication failed for user \"$1\"",
   noUser: '1133 42000 Can\'t find any matching row in the user table|role "$1" does not exist',
@@ -122,6 +128,10 @@ export class SqlError extends Error {
     return ["unknownSyntax", "notSimulated", "needsRealServer", "limit"].includes(this.kind);
   }
 
+  get isVolumeFull(): boolean {
+    return this.kind === "volumeFull" || this.kind === "tableFull";
+  }
+
   /** Formats the error for a client of MySQL or PostgreSQL. Each inserted value is cut to 200 characters. */
   describe(isPostgres: boolean): SqlFailure {
     const [, number, state, mysqlTemplate, postgresTemplate] = MESSAGE_PARTS.exec(MESSAGES[this.kind]) as string[];
@@ -134,7 +144,7 @@ export class SqlError extends Error {
 
   private summarize(template: string, message: string): string {
     // The values of these errors are the server's own words.
-    if (this.kind === "readOnly" || this.kind === "diskFull") return message.split("\n", 1)[0];
+    if (this.kind === "readOnly" || this.kind === "databaseLimit") return message.split("\n", 1)[0];
     return template.split("\n", 1)[0].replace(/\$\d/g, "…");
   }
 }

@@ -1,7 +1,7 @@
 /** The server code shared by MySQL and PostgreSQL. */
 
 import type { Duplex } from "node:stream";
-import { ProcessEnded } from "../../errors.js";
+import { ProcessEnded, SystemError } from "../../errors.js";
 import { markRefusedLogin } from "../../kernel/logins.js";
 import {
   ANY_ADDRESS,
@@ -13,7 +13,7 @@ import {
 } from "../../kernel/network.js";
 import type { Child, Process } from "../../program.js";
 import { isAddress } from "../../shell/system/dns/resolver.js";
-import { reportDataFolder } from "../data-volume.js";
+import { describeSave, reportDataFolder } from "../data-volume.js";
 import { listenOrReport } from "../listener.js";
 import { type RuntimeFilePlan, withRuntimeFiles } from "../runtime-files.js";
 import { isGranted, type SqlUser } from "./accounts.js";
@@ -60,6 +60,8 @@ export class SqlServer {
   /** Set while the entry point runs its init scripts. */
   initialization: SqlInitialization | undefined;
   onLoginRefused: ((login: SqlLogin, host: string) => void) | undefined;
+  /** Set from a write that the volume had no room for until the next commit. */
+  private isVolumeFull = false;
   private readonly startedAt: number;
   private readonly workers = new Set<Child>();
 
@@ -102,7 +104,7 @@ export class SqlServer {
     reportDataFolder(process, this.folder, () => this.store.commitCount > 0 && !this.initialization);
     const handlers = { accept, onPortInUse };
     const serve = (): Promise<number> =>
-      withRuntimeFiles(process, runtimeFiles, accept, () => this.store.openIfExists().then(work));
+      withRuntimeFiles(process, runtimeFiles, accept, () => this.openStore().then(work));
     const serveLocally = (): Promise<number> => listenOrReport(process, unixSocketPort(port), handlers, serve);
     // `dialLocalServer` also tries loopback, so a server that listens there needs no second port.
     const isOnLoopback = isBoundTo(resolveBindAddresses(hosts, process.machine.network.address), true);
@@ -112,6 +114,13 @@ export class SqlServer {
       this.store.close();
       for (const worker of this.workers) worker.signal("KILL");
     }
+  }
+
+  /** An error here ends the server, which logs the message. */
+  private openStore(): Promise<void> {
+    return this.store.openIfExists().catch((error) => {
+      throw error instanceof SqlError ? new Error(error.describe(this.dialect.isPostgres).message) : error;
+    });
   }
 
   /** Runs work in a process of its own, which ends with the server. */
@@ -170,8 +179,24 @@ export class SqlServer {
   }
 
   private execute(session: SqlSession, sql: string): Promise<SqlReply> {
-    const run = (): Promise<SqlReply> => session.execute(sql).catch((cause) => Promise.reject(toSqlError(cause)));
+    const run = async (): Promise<SqlReply> => {
+      const { commitCount } = this.store;
+      try {
+        const reply = await session.execute(sql);
+        if (this.isVolumeFull && this.store.commitCount > commitCount) this.reportVolume(false);
+        return reply;
+      } catch (cause) {
+        const error = toSqlError(cause);
+        if (error.isVolumeFull) this.reportVolume(true);
+        throw error;
+      }
+    };
     return this.initialization ? this.initialization.execute(session, sql, run) : run();
+  }
+
+  private reportVolume(isFull: boolean): void {
+    this.isVolumeFull = isFull;
+    this.process.reportAttempt(describeSave(this.process, this.folder, isFull ? new SystemError("ENOSPC") : undefined));
   }
 
   private errorReply(cause: unknown): SqlReply {

@@ -100,6 +100,8 @@ export class SqlSession {
   /** The state of the current transaction. Undefined outside a transaction. */
   transactionState: SqlReply["transaction"];
   private hasWritten = false;
+  /** The table whose rows the current statement changes, which MySQL names if it is full. */
+  private changedTable: string | undefined;
   /** The events that the current transaction adds to the binary log when it commits. */
   private events: BinlogEvent[] = [];
   private readonly memory: Allocation;
@@ -160,6 +162,7 @@ export class SqlSession {
     // Answer health checks such as `SELECT 1` without loading SQLite.
     const healthCheckReply = this.transactionState === undefined && answerConstantSelect(sql, isPostgres);
     if (healthCheckReply) return healthCheckReply;
+    this.changedTable = undefined;
     try {
       if (sql.includes("\0")) fail("other", "the statement contains a NUL byte; is it UTF-16 instead of UTF-8?");
       await server.store.open();
@@ -174,7 +177,8 @@ export class SqlSession {
       const wasRolledBack = this.hasWritten && !server.store.writer.isInTransaction;
       const abortsTransaction = isPostgres && !server.initialization?.shouldSkip(error);
       if (this.transactionState && (abortsTransaction || wasRolledBack)) this.finish("failed");
-      throw this.explainSqlMode(error);
+      const isTableFull = error instanceof SqlError && error.isVolumeFull && this.changedTable !== undefined;
+      throw isTableFull ? new SqlError("tableFull", `${this.changedTable}`) : this.explainSqlMode(error);
     } finally {
       if (this.transactionState === undefined) this.finish();
     }
@@ -340,6 +344,7 @@ export class SqlSession {
     const isLogged =
       isWrite && context.lookUpConstant("@@log_bin") === 1 && context.lookUpConstant("@@sql_log_bin") !== 0;
 
+    if (ROW_CHANGE.test(commandTag)) this.changedTable = plan.table?.name;
     if (isWrite) store.begin();
     try {
       const { results, affectedRows, firstId } = isLogged

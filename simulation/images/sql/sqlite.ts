@@ -4,18 +4,26 @@
  */
 import { posix } from "node:path";
 import type { Database, Sqlite3Static } from "@sqlite.org/sqlite-wasm";
-import { SystemError } from "../../errors.js";
+import { SystemError, WriteError } from "../../errors.js";
 import type { Handle, ProcessFiles } from "../../files/files.js";
 
 export interface SqliteFile {
   readonly sqlite: Sqlite3Static;
   /** Opens another connection. SQLite's locks do nothing, so the caller must allow only one writer at a time. */
   connect(): Database;
+  /** Whether the volume has refused a write since the last call. SQLite has one code for that and its own limit. */
+  takeRefusedWrite(): boolean;
   /** Cuts all connections off from the file, because another server may now own it. */
   detach(): void;
 }
 
+interface SqliteFileSystem {
+  readonly files: ProcessFiles;
+  hasRefusedWrite: boolean;
+}
+
 interface OpenSqliteFile {
+  readonly fileSystem: SqliteFileSystem;
   readonly handle: Handle;
   flush(): void;
 }
@@ -28,7 +36,7 @@ const HEAP_BYTES = 256 * 1024 * 1024;
  * The container file systems, by ID. A file name that is passed to SQLite starts with this ID, as in
  * `7/var/lib/mysql/…`.
  */
-const fileSystems = new Map<number, ProcessFiles>();
+const fileSystems = new Map<number, SqliteFileSystem>();
 let lastFileSystemId = 0;
 let loading: Promise<Sqlite3Static> | undefined;
 
@@ -74,8 +82,14 @@ function createFileMethods({ capi, wasm }: Sqlite3Static, handles: Map<number, O
       heap.set(bytes, buffer);
       return bytes.length < length ? capi.SQLITE_IOERR_SHORT_READ : capi.SQLITE_OK;
     },
-    xWrite: (file, buffer, length, position) =>
-      seek(file, position).write(wasm.heap8u().slice(buffer, buffer + length)),
+    xWrite(file, buffer, length, position) {
+      try {
+        seek(file, position).write(wasm.heap8u().slice(buffer, buffer + length));
+      } catch (error) {
+        (handles.get(file) as OpenSqliteFile).fileSystem.hasRefusedWrite = error instanceof WriteError;
+        throw error;
+      }
+    },
     xTruncate: (file, size) => seek(file, 0).truncate(Number(size)),
     xFileSize: (file, result) => wasm.poke(result, BigInt(seek(file, 0).stat().size) as never, "i64"),
     xClose(file) {
@@ -98,17 +112,17 @@ function createFileSystemMethods(
   handles: Map<number, OpenSqliteFile>,
   fileMethodsPointer: number,
 ): SqliteVfsMethods {
-  const resolveFileName = (name: number): { files: ProcessFiles; path: string } => {
+  const resolveFileName = (name: number): { fileSystem: SqliteFileSystem; files: ProcessFiles; path: string } => {
     const text = wasm.cstrToJs(name) ?? "";
-    const files = fileSystems.get(Number.parseInt(text, 10));
-    if (!files) throw new SystemError("EBADF");
-    return { files, path: text.slice(text.indexOf("/")) };
+    const fileSystem = fileSystems.get(Number.parseInt(text, 10));
+    if (!fileSystem) throw new SystemError("EBADF");
+    return { fileSystem, files: fileSystem.files, path: text.slice(text.indexOf("/")) };
   };
   return {
     xOpen(_vfs, name, file) {
       // The file struct starts with a pointer to its methods, which stays null if opening fails.
       wasm.pokePtr(file, 0);
-      const { files, path } = resolveFileName(name);
+      const { fileSystem, files, path } = resolveFileName(name);
       let isNew = files.kind(path) === undefined;
       const handle = files.open(path, { read: true, write: true, create: true, mode: 0o660 });
       const flush = (): void => {
@@ -116,7 +130,7 @@ function createFileSystemMethods(
         if (isNew) files.flush(posix.dirname(path));
         isNew = false;
       };
-      handles.set(file, { handle, flush });
+      handles.set(file, { fileSystem, handle, flush });
       wasm.pokePtr(file, fileMethodsPointer);
     },
     xDelete(_vfs, name) {
@@ -161,9 +175,15 @@ export async function openSqlite(files: ProcessFiles, path: string): Promise<Sql
   });
   const sqlite = await loading;
   const fileSystemId = ++lastFileSystemId;
-  fileSystems.set(fileSystemId, files);
+  const fileSystem = { files, hasRefusedWrite: false };
+  fileSystems.set(fileSystemId, fileSystem);
   return {
     sqlite,
+    takeRefusedWrite() {
+      const { hasRefusedWrite } = fileSystem;
+      fileSystem.hasRefusedWrite = false;
+      return hasRefusedWrite;
+    },
     detach: () => void fileSystems.delete(fileSystemId),
     connect() {
       // The flag "c" creates the file if it is missing.

@@ -8,6 +8,7 @@ import type { ProcessFiles } from "../../files/files.js";
 import type { Process } from "../../program.js";
 import { tryCall } from "../../shell/complain.js";
 import { readUsers } from "../../shell/users.js";
+import { lacksRoomFor } from "../data-volume.js";
 import { readRequiredOptions } from "../mysql/settings.js";
 import { findConfigError } from "../postgres/settings.js";
 import { readSeed } from "./store.js";
@@ -133,6 +134,23 @@ function checkTemporaryAccount({ process: { files, env } }: SqlStartup): string 
   }
 }
 
+const NO_SPACE = new SystemError("ENOSPC").message;
+
+/** A rule for the first file that the real program writes in the data directory. */
+const needsRoom = (
+  product: StartupRule["product"],
+  stages: StartupRule["stages"],
+  name: string,
+  describe: (path: string) => string,
+): StartupRule => ({
+  product,
+  stages,
+  check: ({ process, folder }) => lacksRoomFor(process, `${folder}/${name}`) && describe(`${folder}/${name}`),
+});
+
+const describeInnodbFailure = (name: string): string =>
+  `[ERROR] [InnoDB] Error number 28 means '${NO_SPACE}'\n[ERROR] [InnoDB] Could not set the file size of './${name}'. Probably out of disk space`;
+
 const RULES: readonly StartupRule[] = [
   { product: "MySQL", stages: ["setup", "server"], check: checkRemovedOptions },
   {
@@ -185,6 +203,26 @@ const RULES: readonly StartupRule[] = [
     stages: ["server"],
     check: ({ process, args, folder }) => findConfigError(process, args, folder),
   },
+  needsRoom(
+    "PostgreSQL",
+    ["setup"],
+    "PG_VERSION",
+    (path) => `initdb: error: could not write file "${path}": ${NO_SPACE}`,
+  ),
+  needsRoom(
+    "PostgreSQL",
+    ["server"],
+    "postmaster.pid",
+    () => `FATAL:  could not write lock file "postmaster.pid": ${NO_SPACE}`,
+  ),
+  needsRoom("MySQL", ["setup"], "ibdata1", () => describeInnodbFailure("ibdata1")),
+  needsRoom("MySQL", ["server"], "ibtmp1", () => describeInnodbFailure("ibtmp1")),
+  needsRoom(
+    "MariaDB",
+    ["setup", "server"],
+    "ddl_recovery.log",
+    () => `[ERROR] mariadbd: Error writing file './ddl_recovery.log' (Errcode: 28 "${NO_SPACE}")\n[ERROR] Aborting`,
+  ),
 ];
 
 /**

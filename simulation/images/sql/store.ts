@@ -86,9 +86,11 @@ export class SqlStore {
     private readonly seed: SqlSeed,
   ) {}
 
-  /** Opens the database file if it exists, in which case it supersedes the seed. */
+  /** Opens the database file if it exists, in which case it supersedes the seed. A full volume can leave it empty. */
   async openIfExists(): Promise<void> {
-    if (!this.file && this.process.files.kind(`${this.folder}/${DATA_FILE}`)) await this.open();
+    const { files } = this.process;
+    const path = `${this.folder}/${DATA_FILE}`;
+    if (!this.file && files.kind(path) && files.stat(path).size > 0) await this.open();
   }
 
   /** Commits are of no use without the other files, which an entrypoint or a restored backup may have just written. */

@@ -1,11 +1,11 @@
 /** Copies and removes whole trees of files. */
 
 import { isWithin } from "../../../api/machinery/paths.js";
-import { SystemError } from "../../errors.js";
+import { SystemError, WriteError } from "../../errors.js";
 import { mayChangeOwners } from "../../files/capabilities.js";
 import type { Handle, ProcessFiles, Stat } from "../../files/files.js";
 import type { Process } from "../../program.js";
-import { printError, tryOrReport } from "../complain.js";
+import { printError, reportWriteError, tryOrReport } from "../complain.js";
 import { type FolderVisit, visitFolder } from "./loops.js";
 
 const CHUNK_BYTES = 262_144;
@@ -95,6 +95,9 @@ async function copyFile(
     if (!target) return 1;
     try {
       await copyBytes(process, source, target);
+    } catch (error) {
+      if (!(error instanceof WriteError)) throw error;
+      return await reportWriteError(process, error);
     } finally {
       target.close();
     }

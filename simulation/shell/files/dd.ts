@@ -1,6 +1,7 @@
-import { SystemError } from "../../errors.js";
+import { SystemError, WriteError } from "../../errors.js";
+import type { Stat } from "../../files/files.js";
 import type { Process, Program } from "../../program.js";
-import { forEachOperand } from "../complain.js";
+import { forEachOperand, reportWriteError } from "../complain.js";
 import { Allocation } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
 import { formatHumanSize, parseSize } from "../sizes.js";
@@ -13,6 +14,8 @@ const MAX_BLOCK_SIZE = 64 * 1024 * 1024;
 
 interface DdOutput {
   write(bytes: Uint8Array): void | Promise<void>;
+  /** Absent for streams. */
+  stat?(): Stat;
   close(): void;
 }
 
@@ -21,6 +24,8 @@ interface DdTotals {
   fullBlocks: number;
   partialBlocks: number;
   bytes: number;
+  /** The block that was read, but did not fit. */
+  failed?: { readonly error: WriteError; readonly isFull: boolean };
 }
 
 function parseOperands(args: readonly string[]): ReadonlyMap<string, string> {
@@ -70,7 +75,7 @@ async function copyBlocks(
   process: Process,
   source: string,
   output: DdOutput,
-  { blockSize, skip, maxBlocks }: { blockSize: number; skip: number; maxBlocks: number },
+  { blockSize, skip, maxBlocks, offset }: Readonly<Record<"blockSize" | "skip" | "maxBlocks" | "offset", number>>,
 ): Promise<DdTotals> {
   const totals: DdTotals = { fullBlocks: 0, partialBlocks: 0, bytes: 0 };
   if (maxBlocks <= 0) return totals;
@@ -78,13 +83,31 @@ async function copyBlocks(
   let blocksRead = 0;
   for await (const block of readBlocks(process, source, blockSize)) {
     if (blocksRead++ < skip) continue;
-    await output.write(block);
+    try {
+      await output.write(block);
+    } catch (error) {
+      if (!(error instanceof WriteError)) throw error;
+      // The file now ends with the part of the block that has fitted.
+      const bytes = Math.max(totals.bytes, (output.stat?.().size ?? 0) - offset);
+      return { ...totals, bytes, failed: { error, isFull: block.length === blockSize } };
+    }
     totals.bytes += block.length;
     if (block.length === blockSize) totals.fullBlocks++;
     else totals.partialBlocks++;
     if (totals.fullBlocks + totals.partialBlocks >= maxBlocks) break;
   }
   return totals;
+}
+
+/** Formats the statistics that dd prints at its end, as far as the operand `status` allows. */
+function formatTotals(totals: DdTotals, status: string | undefined, elapsedMs: number): string {
+  if (status === "none") return "";
+  const { fullBlocks, partialBlocks, bytes, failed } = totals;
+  const blocksIn = `${fullBlocks + Number(failed?.isFull === true)}+${partialBlocks + Number(failed?.isFull === false)}`;
+  const records = `${blocksIn} records in\n${fullBlocks}+${partialBlocks} records out\n`;
+  if (status === "noxfer") return records;
+  const seconds = Math.max(elapsedMs / 1000, 0.000001);
+  return `${records}${bytes} bytes (${formatHumanSize(bytes)}B) copied, ${seconds.toFixed(6)} seconds, ${formatHumanSize(bytes / seconds)}B/s\n`;
 }
 
 export const dd: Program = async (process) => {
@@ -96,29 +119,20 @@ export const dd: Program = async (process) => {
     throw new UsageError(`invalid number '${operands.get("bs") ?? operands.get("ibs")}'`);
   const maxBlocks = numberOperand("count", Number.POSITIVE_INFINITY);
   const skip = numberOperand("skip", 0);
-  const seek = numberOperand("seek", 0);
+  const offset = numberOperand("seek", 0) * blockSize;
 
   const startTime = process.now();
   const source = operands.get("if") ?? "-";
   const path = operands.get("of");
   if (source !== "-" && !source.startsWith("/dev/") && !process.files.kind(source))
     throw new UsageError(`can't open '${source}': ${new SystemError("ENOENT").message}`);
-  const output = openOutput(process, path, seek * blockSize, /notrunc/.test(operands.get("conv") ?? ""));
-  const { fullBlocks, partialBlocks, bytes } = await copyBlocks(process, source, output, {
-    blockSize,
-    skip,
-    maxBlocks,
-  });
+  const output = openOutput(process, path, offset, /notrunc/.test(operands.get("conv") ?? ""));
+  const totals = await copyBlocks(process, source, output, { blockSize, skip, maxBlocks, offset });
   output.close();
 
-  const status = operands.get("status");
-  if (status === "none") return 0;
-  await process.stderr.write(`${fullBlocks}+${partialBlocks} records in\n${fullBlocks}+${partialBlocks} records out\n`);
-  if (status === "noxfer") return 0;
-  const seconds = Math.max((process.now() - startTime) / 1000, 0.000001);
-  await process.stderr.write(
-    `${bytes} bytes (${formatHumanSize(bytes)}B) copied, ${seconds.toFixed(6)} seconds, ${formatHumanSize(bytes / seconds)}B/s\n`,
-  );
+  const statistics = formatTotals(totals, operands.get("status"), process.now() - startTime);
+  if (totals.failed) return reportWriteError(process, totals.failed.error, statistics);
+  if (statistics) await process.stderr.write(statistics);
   return 0;
 };
 

@@ -1,5 +1,5 @@
 import { createGunzip, createGzip } from "node:zlib";
-import { SystemError } from "../../errors.js";
+import { SystemError, WriteError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
@@ -22,6 +22,10 @@ async function convert(process: Process, path: string, options: CommandOptions, 
   const output = options.has("t") ? { write: async () => {}, close: () => {} } : openOutputFile(process, target);
   try {
     for await (const bytes of streamThroughZlib(process, readChunks(input), engine)) await output.write(bytes);
+  } catch (error) {
+    // The input is kept, and a partial file would be taken for its copy.
+    if (error instanceof WriteError && error.path !== undefined) process.files.remove(target);
+    throw error;
   } finally {
     input.close();
     output.close();
@@ -62,7 +66,7 @@ async function convertOrReport(process: Process, path: string, options: CommandO
     await convert(process, path, options, decompress);
     return 0;
   } catch (error) {
-    if (!(error instanceof ZipError || error instanceof SystemError)) throw error;
+    if (error instanceof WriteError || !(error instanceof ZipError || error instanceof SystemError)) throw error;
     await printError(process, error instanceof ZipError ? error.message : `${path}: ${error.message}`);
     return 1;
   }

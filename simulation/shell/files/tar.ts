@@ -148,7 +148,10 @@ async function extractOrList(
   });
 
   let code = 0;
-  await readArchive(await gunzipIfNeeded(process, archive), async (member, bytes) => {
+  const input = await gunzipIfNeeded(process, archive);
+  // GNU tar ends with the archive, unless it has to wait for gzip.
+  const endsAt = isGnu(process.files) && input === archive ? "record" : "input";
+  await readArchive(input, endsAt, async (member, bytes) => {
     await process.turn();
     const name = trimTrailingSlashes(member.name);
     const matchedName = requestedNames.find((prefix) => isWithin(name, prefix));
@@ -163,6 +166,7 @@ async function extractOrList(
     const isExtracted = await extract(member, bytes);
     if (!isExtracted) code = 1;
   });
+  if (code !== 0 && isGnu(process.files)) await printError(process, "error exit delayed from previous errors");
 
   for (const name of requestedNames) {
     if (foundNames.has(name)) continue;

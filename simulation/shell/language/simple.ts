@@ -1,5 +1,5 @@
 /** Runs a simple command: assignments, functions, built-in commands and programs. */
-import { OutOfMemory, SystemError } from "../../errors.js";
+import { OutOfMemory, SystemError, WriteError } from "../../errors.js";
 import { waitForChild } from "../../kernel/causes.js";
 import type { Child } from "../../program.js";
 import { STRING_OVERHEAD } from "../memory.js";
@@ -328,6 +328,11 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
       return yield* wait(shell.reportError(error));
     }
     if (!(error instanceof SystemError)) throw error;
+    if (error instanceof WriteError) {
+      const message = `write error: ${error.message}`;
+      yield* wait(shell.printAppletError([`${args[0]}: I/O error`, message, message]));
+      return 1;
+    }
     const isWriteError = error.code === "EPIPE" || error.code === "EBADF";
     yield* wait(shell.printError(isWriteError ? `write error: ${error.message}` : error.message));
     return 1;

@@ -1,6 +1,6 @@
 import { SystemError } from "../../errors.js";
 import { waitForChild } from "../../kernel/causes.js";
-import { type OpenedFile, tryLock, unlock, watchLock } from "../../kernel/locks.js";
+import { holderOf, type OpenedFile, tryLock, unlock, watchLock } from "../../kernel/locks.js";
 import { open } from "../../kernel/open.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
@@ -49,7 +49,9 @@ function parseCommand(process: Process, words: readonly string[]): readonly stri
 /** Waits up to `timeoutMs` for the lock. Returns false on timeout. */
 async function lock(process: Process, file: OpenedFile, isShared: boolean, timeoutMs: number): Promise<boolean> {
   const deadline = process.now() + timeoutMs;
+  file.holder = process.machine.name;
   while (!tryLock(file, isShared)) {
+    process.reportAttempt({ kind: "lock", target: file.path, error: "locked", by: holderOf(file) });
     if (process.now() >= deadline) return false;
     const [changed, stopWatching] = watchLock(file);
     let cancelTimeout = (): void => {};
@@ -60,6 +62,7 @@ async function lock(process: Process, file: OpenedFile, isShared: boolean, timeo
     stopWatching();
     cancelTimeout();
   }
+  process.reportAttempt({ kind: "lock", target: file.path });
   return true;
 }
 

@@ -1,4 +1,4 @@
-import { SystemError } from "../../errors.js";
+import { isOutputError, SystemError } from "../../errors.js";
 import type { Handle } from "../../files/files.js";
 import type { Process, Program, ProgramInput } from "../../program.js";
 import { printError } from "../complain.js";
@@ -150,7 +150,7 @@ class TailPrinter {
       if (range.countsFromStart) await printFrom(input, process, range);
       else await printLast(input, process, range);
     } catch (error) {
-      if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
+      if (!(error instanceof SystemError) || isOutputError(error)) throw error;
       await printError(process, readingError(process, path, error));
       if (followsByName) files.push({ path, handle: undefined, position: 0 });
       this.hasUnreadableFile ||= error.code !== "EISDIR";

@@ -1,5 +1,6 @@
-import type { Program } from "../../program.js";
-import { forEachOperand } from "../complain.js";
+import { WriteError } from "../../errors.js";
+import type { Program, ProgramOutput } from "../../program.js";
+import { forEachOperand, reportWriteError } from "../complain.js";
 import { readOptions } from "../options.js";
 import { openOutputFile } from "../streams.js";
 
@@ -8,12 +9,23 @@ export const tee: Program = async (process) => {
   if (options.has("i")) process.on("INT", "ignore");
   const outputs: ReturnType<typeof openOutputFile>[] = [];
   // For tee, `-` is a file name rather than stdout.
-  const code = await forEachOperand(process, options.operands, (path) =>
+  let code = await forEachOperand(process, options.operands, (path) =>
     outputs.push(openOutputFile(process, path === "-" ? "./-" : path, options.has("a"))),
   );
-  for (let bytes = await process.stdin.read(); bytes; bytes = await process.stdin.read()) {
-    await process.stdout.write(bytes);
-    for (const output of outputs) await output.write(bytes);
+  const working = new Set<ProgramOutput>([process.stdout, ...outputs]);
+  while (working.size > 0) {
+    const bytes = await process.stdin.read();
+    if (!bytes) break;
+    for (const output of working) {
+      try {
+        await output.write(bytes);
+      } catch (error) {
+        if (!(error instanceof WriteError)) throw error;
+        // The other outputs still get all of the input.
+        working.delete(output);
+        code = await reportWriteError(process, error);
+      }
+    }
   }
   for (const output of outputs) output.close();
   return code;

@@ -3,7 +3,7 @@ import type { Process } from "../../../program.js";
 import { tryOrReport } from "../../complain.js";
 import { lookUpName, readGroups, readUsers } from "../../users.js";
 import { join } from "../copying.js";
-import { encodeHeader, paddingBytes, TAR_BLOCK_SIZE, type TarMember } from "./member.js";
+import { encodeHeader, paddingBytes, TAR_BLOCK_SIZE, TAR_RECORD_SIZE, type TarMember } from "./member.js";
 
 export interface ArchiveOptions {
   /** Stores the targets of links instead of the links. */
@@ -15,8 +15,6 @@ export interface ArchiveOptions {
 }
 
 const CHUNK_BYTES = 65_536;
-/** The length of an archive is padded to a multiple of this size, tar's record size. */
-const RECORD_BYTES = 20 * TAR_BLOCK_SIZE;
 
 /** Strips the leading components that would escape the extraction folder. */
 function safeName(path: string): string {
@@ -99,5 +97,7 @@ export async function* createArchive(
     }
   }
   // End with two blocks of zeros, padded to a whole record.
-  yield new Uint8Array(Math.ceil((bytesWritten + 2 * TAR_BLOCK_SIZE) / RECORD_BYTES) * RECORD_BYTES - bytesWritten);
+  yield new Uint8Array(
+    Math.ceil((bytesWritten + 2 * TAR_BLOCK_SIZE) / TAR_RECORD_SIZE) * TAR_RECORD_SIZE - bytesWritten,
+  );
 }

@@ -1,9 +1,9 @@
-import { SystemError } from "../../../errors.js";
+import { SystemError, WriteError } from "../../../errors.js";
 import { mayChangeOwners } from "../../../files/capabilities.js";
 import type { ProcessFiles } from "../../../files/files.js";
 import type { Process } from "../../../program.js";
 import { tryOrReport } from "../../complain.js";
-import { lookUpId, readGroups, readUsers } from "../../users.js";
+import { isGnu, lookUpId, readGroups, readUsers } from "../../users.js";
 import { lstatIfExists } from "../copying.js";
 import { makeFolders } from "../mkdir.js";
 import type { TarMember } from "./member.js";
@@ -85,7 +85,14 @@ export function createExtractor(
     if (path === "" || (options.keepOld && lstatIfExists(files, path))) return true;
     // The kind "join" is a hard link.
     const noun = member.kind === "join" ? "link" : member.kind;
-    const done = await tryOrReport(process, `can't create ${noun} '${path}'`, () => extractTo(path, member, bytes));
-    return done ?? false;
+    try {
+      const done = await tryOrReport(process, `can't create ${noun} '${path}'`, () => extractTo(path, member, bytes));
+      return done ?? false;
+    } catch (error) {
+      // GNU tar goes on with the next member, and BusyBox ends.
+      if (!(error instanceof WriteError && isGnu(files))) throw error;
+      await process.stderr.write(`tar: ${path}: Cannot write: ${error.message}\n`);
+      return false;
+    }
   };
 }

@@ -19,6 +19,8 @@ export interface TarMember {
 }
 
 export const TAR_BLOCK_SIZE = 512;
+/** The length of an archive is padded to a multiple of this size. */
+export const TAR_RECORD_SIZE = 20 * TAR_BLOCK_SIZE;
 const TYPE_FLAG_BY_KIND: Readonly<Record<MemberKind, string>> = { file: "0", directory: "5", link: "2", join: "1" };
 const KIND_BY_TYPE_FLAG: Readonly<Record<string, MemberKind>> = {
   "\0": "file",

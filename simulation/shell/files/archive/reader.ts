@@ -1,6 +1,14 @@
 import type { ProgramInput } from "../../../program.js";
 import { takeBytes } from "../../streams.js";
-import { kindOf, type MemberHeader, paddingBytes, readHeader, TAR_BLOCK_SIZE, type TarMember } from "./member.js";
+import {
+  kindOf,
+  type MemberHeader,
+  paddingBytes,
+  readHeader,
+  TAR_BLOCK_SIZE,
+  TAR_RECORD_SIZE,
+  type TarMember,
+} from "./member.js";
 
 /** The input is not a tar file, or is truncated. */
 export class ArchiveError extends Error {}
@@ -70,11 +78,8 @@ async function readNextHeader(input: ProgramInput, isFirst: boolean): Promise<Me
   input.unread(peeked);
 
   const block = await readExactly(input, TAR_BLOCK_SIZE);
-  // A block of zeros ends the archive. Drain the remaining padding, so that the writer does not get SIGPIPE.
-  if (block.every((byte) => byte === 0)) {
-    while (await input.read());
-    return undefined;
-  }
+  // A block of zeros ends the archive.
+  if (block.every((byte) => byte === 0)) return undefined;
   const header = readHeader(block);
   if (!header) throw new ArchiveError("invalid tar magic");
   return header;
@@ -98,11 +103,36 @@ async function readExtension(input: ProgramInput, header: MemberHeader): Promise
   return header.typeFlag === "x" ? { pax: parsePaxRecords(bytes) } : {};
 }
 
-/** Passes each member with its bytes to `consume`, and skips bytes that are not read. Throws ArchiveError. */
+type MemberConsumer = (member: TarMember, bytes: AsyncGenerator<Uint8Array, void>) => Promise<void>;
+
+/**
+ * Passes each member with its bytes to `consume`, and skips bytes that are not read. Then it reads the padding, so that
+ * the writer does not get SIGPIPE: to the end of the input, or only of the last record. Throws ArchiveError.
+ */
 export async function readArchive(
-  input: ProgramInput,
-  consume: (member: TarMember, bytes: AsyncGenerator<Uint8Array, void>) => Promise<void>,
+  source: ProgramInput,
+  endsAt: "input" | "record",
+  consume: MemberConsumer,
 ): Promise<void> {
+  let offset = 0;
+  const input: ProgramInput = {
+    async read() {
+      const bytes = await source.read();
+      offset += bytes?.length ?? 0;
+      return bytes;
+    },
+    unread(bytes) {
+      offset -= bytes.length;
+      source.unread(bytes);
+    },
+  };
+  await readMembers(input, consume);
+  // The end marker has a second block.
+  const recordEnd = Math.ceil((offset + TAR_BLOCK_SIZE) / TAR_RECORD_SIZE) * TAR_RECORD_SIZE;
+  for await (const _ of takeBytes(input, endsAt === "record" ? recordEnd - offset : Number.POSITIVE_INFINITY));
+}
+
+async function readMembers(input: ProgramInput, consume: MemberConsumer): Promise<void> {
   let extensions: ArchiveExtension = {};
   for (let isFirst = true; ; isFirst = false) {
     const header = await readNextHeader(input, isFirst);

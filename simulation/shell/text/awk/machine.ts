@@ -1,5 +1,5 @@
 import { countWork, isYieldDue, type Pausable } from "../../../../api/machinery/work.js";
-import { SystemError } from "../../../errors.js";
+import { SystemError, WriteError } from "../../../errors.js";
 import { runPausable } from "../../../kernel/turns.js";
 import type { Process } from "../../../program.js";
 import { ENTRY_OVERHEAD, VariableMemory } from "../../memory.js";
@@ -216,7 +216,7 @@ export class AwkMachine {
         if (line !== undefined && from === "command") this.incrementCounter("NR");
       }
     } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
+      if (!(error instanceof SystemError) || error instanceof WriteError) throw error;
       return -1;
     }
     return line === undefined ? 0 : new InputText(line);

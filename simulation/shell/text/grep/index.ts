@@ -1,5 +1,5 @@
 import { isYieldDue } from "../../../../api/machinery/work.js";
-import { SystemError } from "../../../errors.js";
+import { isOutputError, SystemError } from "../../../errors.js";
 import type { Process, Program, ProgramInput } from "../../../program.js";
 import { commandName, printError, withErrorExitCode } from "../../complain.js";
 import { type FolderVisit, visitFolder } from "../../files/loops.js";
@@ -178,7 +178,7 @@ class Grep {
         if (!hasOption("s")) await printError(this.process, `${path}: ${new SystemError("EISDIR").message}`);
       }
     } catch (error) {
-      if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
+      if (!(error instanceof SystemError) || isOutputError(error)) throw error;
       this.hasFailed = true;
       if (!hasOption("s")) await printError(this.process, `${path}: ${error.message}`);
     } finally {

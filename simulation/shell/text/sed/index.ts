@@ -1,4 +1,4 @@
-import { SystemError } from "../../../errors.js";
+import { SystemError, WriteError } from "../../../errors.js";
 import { mayChangeOwners } from "../../../files/capabilities.js";
 import { runPausable } from "../../../kernel/turns.js";
 import { warnOfIgnored } from "../../../kernel/unsimulated.js";
@@ -86,7 +86,7 @@ async function editInPlace(
     return result;
   } catch (error) {
     if (files.kind(temporary)) files.remove(temporary);
-    throw error instanceof SystemError
+    throw error instanceof SystemError && !(error instanceof WriteError)
       ? new CommandError(`can't move '${temporary}' to '${path}': ${error.message}`)
       : error;
   } finally {

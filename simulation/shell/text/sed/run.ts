@@ -1,5 +1,5 @@
 import { isYieldDue, STEPS_PER_ITEM } from "../../../../api/machinery/work.js";
-import { OutOfMemory, SystemError } from "../../../errors.js";
+import { isOutputError, OutOfMemory, SystemError } from "../../../errors.js";
 import { runPausable } from "../../../kernel/turns.js";
 import type { Process } from "../../../program.js";
 import { STRING_OVERHEAD, textSize, VariableMemory } from "../../memory.js";
@@ -302,7 +302,7 @@ export class Sed {
             await this.output.writeText(`${line}\n`);
         } catch (error) {
           // A missing file counts as empty.
-          if (!(error instanceof SystemError)) throw error;
+          if (!(error instanceof SystemError) || isOutputError(error)) throw error;
         }
     }
   }
