@@ -11,7 +11,7 @@ import { createTlsTerminator, type TlsTerminator } from "../server/http/tls-term
 import { nthAddressOf } from "../server/pipeline/resources/service-ips.js";
 import { DEFAULT_SERVICE_RANGES, type ServiceRanges } from "../server/pipeline/resources/services.js";
 import type { ProgramAddress } from "../server/webhooks/programs.js";
-import { API_ADDRESS } from "./components/bootstrap.js";
+import { API_ADDRESS } from "./built-in-objects/bootstrap.js";
 import { PortHistory } from "./copies/fork/ports.js";
 import { issueAdminCertificate } from "./identity/admin.js";
 import { normalizeHost, type ServerNames, serverNames, withClusterDomain } from "./identity/certificate-names.js";
@@ -72,7 +72,7 @@ export interface SharedClusterConfig extends ClusterSettings {
   /** The code that serves Gateways. It is loaded only for the `gatewayApi` option. */
   readonly gatewayModule: typeof import("./network/gateway/index.js") | undefined;
   /** Set only for the `realImages` option. */
-  readonly realImages?: import("./run/real-images.js").RealImages | undefined;
+  readonly realImages?: import("./real-processes/real-images.js").RealImages | undefined;
   /** The stand-in for cert-manager. It is loaded only for the `certManager` option. */
   readonly certManagerModule: typeof import("./cert-manager/index.js") | undefined;
 }

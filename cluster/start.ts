@@ -17,17 +17,16 @@ import { defaultCorefile } from "../dns/corefile/default.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "../dns/domain.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../runtimes/host/temporary/index.js";
 import type { OpenedStore, Store } from "../storage/index.js";
+import { startClusterCompaction } from "./assembly/compaction.js";
+import { createControlPlane } from "./assembly/control-plane.js";
+import { createDeferredStart, isLargeCluster } from "./assembly/deferred-start.js";
+import { startComponentsAndDns } from "./assembly/start-components.js";
+import { describeDataLoss, describeShutdownWait, stopPods } from "./assembly/stop-components.js";
 import { openAudit } from "./audit/log.js";
+import { bootstrap } from "./built-in-objects/bootstrap.js";
 import { adminConnection, type Cluster, createClusterHandle, type StopOptions } from "./cluster.js";
-import { bootstrap } from "./components/bootstrap.js";
-import { startClusterCompaction } from "./components/compaction.js";
-import { createDeferredStart, isLargeCluster } from "./components/deferred-start.js";
-import { waitForIdleAtStart } from "./components/idle.js";
-import { startComponentsAndDns } from "./components/start.js";
-import { describeDataLoss, describeShutdownWait, stopPods } from "./components/stop.js";
 import { listenControlGrpc } from "./control/grpc-listener.js";
 import { createControlRoutes } from "./control/index.js";
-import { createControlPlane } from "./control-plane.js";
 import { createPrivatePodData } from "./copies/fork/folder.js";
 import { forkCluster } from "./copies/fork/index.js";
 import { importStartObjects, readStartObjects, type StartObjects } from "./copies/import-export/start.js";
@@ -41,9 +40,9 @@ import { notify } from "./notify.js";
 import type { ClusterOptions } from "./options/index.js";
 import { defaultNodeCount } from "./options/index.js";
 import { validateClusterOptions } from "./options/validate.js";
+import { attachConfiguredMappings } from "./real-processes/configured-mappings.js";
+import { withdrawStaleReadiness } from "./real-processes/stale-readiness.js";
 import { readReplayVariable } from "./replay.js";
-import { attachConfiguredMappings } from "./run/configured.js";
-import { withdrawStaleReadiness } from "./run/stale-readiness.js";
 import { chooseSeeds, type Seeds } from "./seeds.js";
 import { type ClusterSettings, resolveSettings, withCredentials } from "./shared-config.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
@@ -62,6 +61,7 @@ import { beginUpgrade, type Upgrade, upgradeObjects } from "./state/upgrade.js";
 import { refuseDowngrade, resolveRelease, writeVersionFile } from "./state/version-file.js";
 import { skippingClock } from "./time/skipping/clock.js";
 import type { ControlPlane, DeferredStart } from "./types.js";
+import { waitForIdleAtStart } from "./waiting/idle.js";
 
 /**
  * Starts a cluster in this process, and resolves when its API server, controllers, nodes and DNS are ready. Without
@@ -179,7 +179,7 @@ class ClusterStartup {
         "--enforce-limits (enforceLimits) applies only to real containers: add --real-images (realImages)",
       );
     if (!options.realImages?.length) return;
-    const { openRealImages } = await import("./run/real-images.js");
+    const { openRealImages } = await import("./real-processes/real-images.js");
     this.realImages = await openRealImages(
       {
         names: options.realImages,

@@ -17,11 +17,10 @@ import type { ControlEndpoints } from "../server/http/control.js";
 import type { UnsavedData } from "../simulation/container.js";
 import type { InheritedBudgets } from "../simulation/runtime/work-registry.js";
 import type { Store } from "../storage/index.js";
+import type { SimulatedPods } from "./assembly/simulated-pods.js";
 import type { RequestRecorder } from "./audit/request-recorder.js";
 import type { CallOrder } from "./calls/order.js";
 import type { Why } from "./calls/why.js";
-import type { SimulatedPods } from "./components/simulated-pods.js";
-import type { StartupGate } from "./components/startup-gate.js";
 import type { ChildForks } from "./copies/fork/child-forks.js";
 import type { ForkLease, LeasedFork } from "./copies/fork/types.js";
 import type { SnapshotsFolder } from "./copies/snapshots/types.js";
@@ -35,6 +34,7 @@ import type { Random } from "./random.js";
 import type { Seeds } from "./seeds.js";
 import type { SharedClusterConfig } from "./shared-config.js";
 import type { TimeControls } from "./time/settle.js";
+import type { StartupGate } from "./waiting/startup-gate.js";
 
 /** The options for creating the control plane of a cluster or fork. */
 export interface ControlPlaneOptions {
@@ -142,7 +142,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   issueUserCredential(userOptions: UserOptions): UserCredential;
 }
 
-/** The controllers and kubelets. `stopPods` of `components/stop.ts` ends them. */
+/** The controllers and kubelets. `stopPods` of `assembly/stop-components.ts` ends them. */
 export interface RunningComponents {
   readonly shutdown: ShutdownStack;
   readonly cutShort: AbortController;
@@ -159,7 +159,7 @@ export interface StoppedPods {
   readonly notices: readonly string[];
 }
 
-/** Starts the components of a large cluster after its API server is ready. See `components/deferred-start.ts`. */
+/** Starts the components of a large cluster after its API server is ready. See `assembly/deferred-start.ts`. */
 export interface DeferredStart {
   readonly initialSync: DeferredInitialSync;
   /** Starts the components, one after the other, in later turns of the event loop. */

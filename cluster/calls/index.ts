@@ -1,10 +1,10 @@
 /** Assembles the cluster's kubectl-like methods, such as `apply`, `get` and `wait`. */
 
 import { explain } from "../../diagnosis/why.js";
-import { waitForIdle } from "../components/idle.js";
 import type { HostAccess } from "../network/host-access/index.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";
+import { waitForIdle } from "../waiting/idle.js";
 import { type Apply, createApplyCall } from "./apply.js";
 import { type Check, createCheckCall } from "./check.js";
 import type { CallContext, CallerSettings } from "./context.js";

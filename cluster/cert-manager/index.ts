@@ -5,7 +5,7 @@ import { createCertManagerController } from "../../controllers/cert-manager/inde
 import type { CertManagerDeps } from "../../controllers/cert-manager/types.js";
 import { isPlaceholder } from "../../controllers/placeholder-secrets/plan.js";
 import type { Services } from "../../server/pipeline/types.js";
-import { seedDefinitions } from "../components/seed-definitions.js";
+import { seedDefinitions } from "../built-in-objects/seed-definitions.js";
 import { signCertificate } from "./sign.js";
 
 /** Written by scripts/generate-cert-manager.mjs. The build copies it, so that the bundle does not grow. */

@@ -1,12 +1,12 @@
 /** Assembles the control API, which offers mockube's extra features to clients in any language. */
 import type { ControlEndpoints } from "../../server/http/control.js";
+import { isFork } from "../assembly/start-components.js";
 import { type ClusterMethods, createClusterMethods } from "../calls/index.js";
-import { isFork } from "../components/start.js";
 import { createSnapshots } from "../copies/snapshots/index.js";
 import { launcherSettings } from "../launcher-settings.js";
 import { createHostAccess } from "../network/host-access/index.js";
 import type { ClusterOptions } from "../options/index.js";
-import { runRoutes } from "../run/index.js";
+import { runRoutes } from "../real-processes/run-routes.js";
 import { trackCalls } from "../time/skipping/track-calls.js";
 import type { ControlPlane } from "../types.js";
 import { loadRoutes } from "./apply.js";

@@ -1,7 +1,7 @@
 import { describeError, UserError } from "../../client/user-error.js";
 import { bareInternalError } from "../../server/errors.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
-import { describeDataLoss, describeShutdownWait, stopPods } from "../components/stop.js";
+import { describeDataLoss, describeShutdownWait, stopPods } from "../assembly/stop-components.js";
 import { describeUnsavedData } from "../copies/unsaved-data.js";
 import type { ClusterOptions } from "../options/index.js";
 import type { ControlPlane } from "../types.js";

@@ -2,7 +2,7 @@
 import type { Duplex } from "node:stream";
 import { NODES, type Node } from "../../client/api.js";
 import { internalAddress } from "../../kubelet/addresses.js";
-import type { SimulatedPods } from "../components/simulated-pods.js";
+import type { SimulatedPods } from "../assembly/simulated-pods.js";
 import type { ControlPlane } from "../types.js";
 
 export interface NodeNetwork extends Pick<SimulatedPods, "bindUdp"> {

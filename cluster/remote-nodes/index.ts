@@ -1,5 +1,5 @@
 /**
- * `mockube nodes`: runs simulated nodes for a remote API server. Assembles the kubelets as cluster/control-plane.ts
+ * `mockube nodes`: runs simulated nodes for a remote API server. Assembles the kubelets as cluster/assembly/control-plane.ts
  * does for a local cluster. Several processes can divide the nodes among themselves through Leases. `clusterInformers`
  * watch the remote cluster, and `informers` is the view for the nodes that this process owns.
  */
@@ -30,7 +30,7 @@ import { type Sharing, shareByLeases } from "../../kubelet/sharing/index.js";
 import { createOwnNodes, type OwnNodes } from "../../kubelet/sharing/own-nodes.js";
 import { createUsageProvider } from "../../kubelet/usage.js";
 import type { Programs } from "../../simulation/own/types.js";
-import { createSimulatedPods } from "../components/simulated-pods.js";
+import { createSimulatedPods } from "../assembly/simulated-pods.js";
 import { reachableAddress } from "./address.js";
 import { apiEndpoints, createApiServerProxy } from "./api-server-proxy.js";
 import { createKubeletAuth } from "./auth.js";

@@ -71,7 +71,7 @@ export const DEFERRED_MODULES = [
   "server/pipeline/admission/scope.ts",
   // other features that few clusters use
   "cluster/copies/files/copier.ts",
-  "cluster/copies/import-export/batch.ts",
+  "cluster/manifests/batch.ts",
   "cluster/copies/import-export/import.ts",
   "cluster/network/kubelet-server.ts",
   "cluster/network/remote-kubelets/streams.ts",

@@ -182,7 +182,7 @@ export interface RequestContext {
   readonly isBootstrap?: true;
   /**
    * The revision whose quotas, admission policies and Pod Security labels judge this write. Default: the latest. See
-   * cluster/copies/import-export/apply-manifests.ts.
+   * cluster/manifests/apply.ts.
    */
   readonly policiesAt?: number | undefined;
   /**

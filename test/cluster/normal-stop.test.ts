@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createShutdownStack } from "../../client/helpers/shutdown-stack.js";
-import { quietAfterStop } from "../../cluster/components/quiet-log.js";
+import { quietAfterStop } from "../../cluster/assembly/quiet-log.js";
 import { startCluster } from "../../cluster/index.js";
 import { HttpClient } from "../support/http.js";
 

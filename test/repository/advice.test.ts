@@ -83,7 +83,7 @@ const NO_ADVICE = [
   "cli/why.ts",
   "cluster/calls/local-ready.ts",
   "cluster/options/flags/definitions.ts",
-  "cluster/run/index.ts",
+  "cluster/real-processes/run-routes.ts",
   "controllers/cert-manager/types.ts",
   "diagnosis/rules/real-programs.ts",
   "labs/engine/buttons.ts",

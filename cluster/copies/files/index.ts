@@ -14,16 +14,11 @@ import { copyAtOnce, type VolumeCopier } from "../../../controllers/volume/provi
 import { isInFolder, pauseTogether } from "../../../runtimes/host/copy-pauses.js";
 import { removeTemporaryFolder, reserveTempPath } from "../../../runtimes/host/temporary/index.js";
 import { ApiError, bareInternalError } from "../../../server/errors.js";
-import {
-  awaitFirstStarts,
-  createWaitTerms,
-  describeCutStarts,
-  listFirstStarts,
-} from "../../components/first-starts.js";
 import { notify } from "../../notify.js";
 import { flushCopy, flushCopyInBackground } from "../../state/flush.js";
 import { adviseOnMissingVolumes } from "../../state/missing-volumes.js";
 import type { ControlPlane } from "../../types.js";
+import { awaitFirstStarts, createWaitTerms, describeCutStarts, listFirstStarts } from "../../waiting/first-starts.js";
 import { clusterStoppedError } from "../fork/child-forks.js";
 import { VOLUME_FOLDERS } from "../fork/folder.js";
 import { Copier } from "./copier.js";

@@ -1,8 +1,8 @@
 /**
  * Creates forks: isolated copies of a running cluster. A fork shares all immutable data with its origin
- * (`cluster/shared-config.ts`), and has its own control plane (`cluster/control-plane.ts`). Its API port opens
+ * (`cluster/shared-config.ts`), and has its own control plane (`cluster/assembly/control-plane.ts`). Its API port opens
  * immediately. Its components start when a client writes or reaches the startup gate, or else after one second. They
- * start in the same way as after a restart (`cluster/components/start.ts`), but do not repeat the origin's Events (see
+ * start in the same way as after a restart (`cluster/assembly/start-components.ts`), but do not repeat the origin's Events (see
  * `isResumed` in the controller context).
  */
 
@@ -13,22 +13,22 @@ import type { CopyTree } from "../../../client/helpers/copy-tree.js";
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { createClient } from "../../../client/index.js";
 import { removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
+import { startClusterCompaction } from "../../assembly/compaction.js";
+import { createControlPlane } from "../../assembly/control-plane.js";
+import { startComponentsAndDns } from "../../assembly/start-components.js";
+import { stopPods } from "../../assembly/stop-components.js";
 import { createForkAuditLog } from "../../audit/log.js";
+import { reconcileApiEndpoints } from "../../built-in-objects/bootstrap.js";
 import { adminConnection, type Cluster, createClusterHandle, type StopOptions } from "../../cluster.js";
-import { reconcileApiEndpoints } from "../../components/bootstrap.js";
-import { startClusterCompaction } from "../../components/compaction.js";
-import { startComponentsAndDns } from "../../components/start.js";
-import { stopPods } from "../../components/stop.js";
 import { listenControlGrpc } from "../../control/grpc-listener.js";
-import { createControlPlane } from "../../control-plane.js";
 import { LAUNCHER_SETTINGS, launcherSettings } from "../../launcher-settings.js";
-import { attachConfiguredMappings } from "../../run/configured.js";
-import { reportForkNotices } from "../../run/notices.js";
-import { withdrawStaleReadiness } from "../../run/stale-readiness.js";
+import { attachConfiguredMappings } from "../../real-processes/configured-mappings.js";
+import { withdrawStaleReadiness } from "../../real-processes/stale-readiness.js";
 import { forkSeeds } from "../../seeds.js";
 import { isSkipping, isStoppedClock, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
 import { whenCopyable } from "../files/index.js";
+import { reportForkNotices } from "../notices.js";
 import { savePodDataForCopy } from "../unsaved-data.js";
 import { clusterStoppedError } from "./child-forks.js";
 import { copyPodDataToTemp } from "./folder.js";

@@ -7,14 +7,14 @@ import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { isRecord } from "../../../api/machinery/exact.js";
 import { ignoreErrors } from "../../../client/errors.js";
 import { POLICIES_AT_PARAMETER } from "../../../server/pipeline/types.js";
+import { loadBatch } from "../../manifests/batch.js";
 import { isBuiltInKind, isCrd, objectIdentity } from "../../manifests/order.js";
 import type { ManifestObject } from "../../manifests/read.js";
 import { describeRefusedManifest } from "../../manifests/refusal.js";
+import type { BatchWriter } from "../../manifests/writer.js";
 import { ApiResponseError, type JsonApiClient } from "./api-client.js";
-import { loadBatch } from "./batch.js";
 import { collectionPath, discoverResources, type ResourceDescription } from "./discovery.js";
 import { isJobFinished, isSystemFinalizer, portableStatus, toPortableManifests } from "./portable.js";
-import type { BatchWriter } from "./writer.js";
 
 export interface ImportOptions {
   /** The namespace for objects that name none; default `default`. */

@@ -17,8 +17,8 @@ import type { MatchResources } from "../../../api/kinds/schema/api/admissionregi
 import type { LimitRange, Pod, ResourceQuota } from "../../../api/kinds/schema/api/core.v1.js";
 import { groupBy } from "../../../api/machinery/lists.js";
 import { admitsUnchanged } from "../../../server/pipeline/admission/limitranger.js";
+import { isAdmissionPolicy } from "../../manifests/dependencies.js";
 import { isBuiltInKind } from "../../manifests/order.js";
-import { isAdmissionPolicy } from "./dependencies.js";
 import type { ClusterLookup } from "./lookup.js";
 import { findGenerator, isActiveWorkload } from "./workloads.js";
 

@@ -7,14 +7,14 @@ import { isKind } from "../../../api/kinds/conventions.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { controllerOf } from "../../../client/helpers/pod-template.js";
 import { JOB_TRACKING_FINALIZER } from "../../../controllers/job/pods.js";
+import { isPolicy } from "../../manifests/dependencies.js";
 import { isBuiltInKind } from "../../manifests/order.js";
 import type { ManifestObject } from "../../manifests/read.js";
-import { isPolicy } from "./dependencies.js";
+import { type BatchWriter, createSettler } from "../../manifests/writer.js";
 import { createClusterLookup } from "./lookup.js";
 import { JOB_LABELS } from "./portable.js";
 import { orderWrites } from "./restore-order.js";
 import { findGenerator, isActiveWorkload } from "./workloads.js";
-import { type BatchWriter, createSettler } from "./writer.js";
 
 /** The workload that is to adopt each generated object. */
 type Adoptions = ReadonlyMap<ManifestObject, ApiObject>;

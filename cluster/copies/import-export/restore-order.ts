@@ -13,10 +13,10 @@ import {
 } from "../../../api/kinds/resource-list.js";
 import type { LimitRange, PersistentVolumeClaim, ResourceQuota } from "../../../api/kinds/schema/api/core.v1.js";
 import { admitsClaim } from "../../../server/pipeline/admission/limitranger.js";
+import { isAdmissionPolicy, isPolicy } from "../../manifests/dependencies.js";
 import { isBuiltIn } from "../../manifests/groups.js";
 import { isBuiltInKind, objectIdentity, sortByInstallOrder } from "../../manifests/order.js";
 import type { ManifestObject } from "../../manifests/read.js";
-import { isAdmissionPolicy, isPolicy } from "./dependencies.js";
 import { matchedResources, mayJudgeGeneratedObjects, NO_DEVICES } from "./recorded-pods.js";
 import { isActiveWorkload } from "./workloads.js";
 

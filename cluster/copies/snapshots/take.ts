@@ -2,10 +2,10 @@
 
 import type { CopyTree } from "../../../client/helpers/copy-tree.js";
 import { removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
-import { reportSnapshotNotices } from "../../run/notices.js";
 import type { ControlPlane } from "../../types.js";
 import { whenCopyable } from "../files/index.js";
 import { copyPodDataToTemp } from "../fork/folder.js";
+import { reportSnapshotNotices } from "../notices.js";
 import { savePodDataForCopy } from "../unsaved-data.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
 

@@ -1,9 +1,9 @@
 import type { ActivityTracker } from "../../../client/component/types.js";
 import type { Client, Informers } from "../../../client/index.js";
 import type { FaultFacts } from "../../../diagnosis/faults.js";
+import type { SimulatedPods } from "../../assembly/simulated-pods.js";
 import type { CallOrder } from "../../calls/order.js";
-import type { SimulatedPods } from "../../components/simulated-pods.js";
-import type { StartupGate } from "../../components/startup-gate.js";
+import type { StartupGate } from "../../waiting/startup-gate.js";
 import type { MachineFault } from "./options.js";
 
 /** The parts of the control plane that these faults act on. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
-import { createControllers } from "../../../cluster/components/controllers.js";
+import { createControllers } from "../../../cluster/assembly/controllers.js";
 import { createControllerFilter } from "../../../cluster/options/controller-names.js";
 
 const kubelet = { name: "kubelet", start: () => ({ stop() {} }) };

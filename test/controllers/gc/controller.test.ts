@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject, OwnerReference } from "../../../api/kinds/object.js";
-import { servedResources } from "../../../cluster/components/controllers.js";
+import { servedResources } from "../../../cluster/assembly/controllers.js";
 import { createGarbageCollector } from "../../../controllers/gc/index.js";
 import type { ServedResource } from "../../../controllers/runtime/served-resources.js";
 import { FakeControlPlane } from "../../kubelet/fake-control-plane.js";

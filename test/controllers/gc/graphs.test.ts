@@ -3,7 +3,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Controller, RunningController } from "../../../client/component/types.js";
-import { servedResources } from "../../../cluster/components/controllers.js";
+import { servedResources } from "../../../cluster/assembly/controllers.js";
 import { customResourceDefinitionController } from "../../../controllers/customresourcedefinition/index.js";
 import { createGarbageCollector } from "../../../controllers/gc/index.js";
 import { ROOT } from "../../repository/files.js";

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { servedResources } from "../../../cluster/components/controllers.js";
+import { servedResources } from "../../../cluster/assembly/controllers.js";
 import { createNamespaceController } from "../../../controllers/namespace/index.js";
 import { createPipeline, podSpec } from "../../server/pipeline/test-pipeline.js";
 import { type ControllerHarness, runControllers } from "../support/harness.js";

@@ -6,7 +6,7 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import { column, NAME_COLUMN, printer } from "../../../api/kinds/printing.js";
 import { createControllerContext, silentLog } from "../../../client/component/context.js";
 import { createClient, createInformers } from "../../../client/index.js";
-import { servedResources } from "../../../cluster/components/controllers.js";
+import { servedResources } from "../../../cluster/assembly/controllers.js";
 import { createGarbageCollector } from "../../../controllers/gc/index.js";
 import { createNamespaceController } from "../../../controllers/namespace/index.js";
 import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";

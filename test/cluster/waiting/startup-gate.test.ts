@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { createActivity } from "../../../client/component/activity.js";
 import { createDeferred } from "../../../client/helpers/deferred.js";
-import { StartupGate } from "../../../cluster/components/startup-gate.js";
+import { StartupGate } from "../../../cluster/waiting/startup-gate.js";
 
 /** The gate takes a few turns of the event loop to see that the components are idle. */
 const outcome = (waiting: Promise<void>): Promise<string> =>

@@ -9,6 +9,7 @@ import { rememberFormerAddresses } from "../../diagnosis/network/former-addresse
 import { startDns } from "../../dns/index.js";
 import { signRequest } from "../../server/auth/sign.js";
 import { createVolumeCopier } from "../copies/files/index.js";
+import { createCorefileReporter } from "../evidence/corefile-event.js";
 import { certificateClock } from "../identity/credential-clock.js";
 import { launcherSettings } from "../launcher-settings.js";
 import { seededRandom } from "../random.js";
@@ -16,8 +17,7 @@ import { isSkipping } from "../time/skipping/clock.js";
 import { startSkipping } from "../time/skipping/index.js";
 import type { ControlPlane, RunningComponents } from "../types.js";
 import { apiServerControllers, createControllers, servedResources } from "./controllers.js";
-import { createCorefileReporter } from "./corefile-event.js";
-import { stopPods } from "./stop.js";
+import { stopPods } from "./stop-components.js";
 
 /** DNS uses a separate random sequence, so that queries do not affect generated pod names. */
 const DNS_SEED = 0x646e73;

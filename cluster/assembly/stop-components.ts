@@ -4,9 +4,9 @@ import type { FirstStart } from "../../kubelet/first-start/types.js";
 import type { GracefulStopResult } from "../../kubelet/programs/types.js";
 import type { KilledContainer } from "../../runtimes/oci/shutdown.js";
 import { describeUnsavedData } from "../copies/unsaved-data.js";
+import { describeInterruptedWork, formatNames } from "../evidence/interrupted-work.js";
 import type { ControlPlane, RunningComponents, StoppedPods } from "../types.js";
-import { awaitFirstStarts, createWaitTerms, describeCutStarts, listFirstStarts } from "./first-starts.js";
-import { describeInterruptedWork, formatNames } from "./interrupted-work.js";
+import { awaitFirstStarts, createWaitTerms, describeCutStarts, listFirstStarts } from "../waiting/first-starts.js";
 
 const DEFAULT_SHUTDOWN_SECONDS = 90;
 const NOTHING_STOPPED: StoppedPods = { unsaved: [], killed: [], uninitialised: [], notices: [] };

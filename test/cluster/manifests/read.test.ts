@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { parseManifests, readManifestsAtPath } from "../../../../cluster/manifests/read.js";
+import { parseManifests, readManifestsAtPath } from "../../../cluster/manifests/read.js";
 
 const config = (name: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: ${name}\n`;
 const names = async (content: string | Uint8Array): Promise<unknown[]> =>

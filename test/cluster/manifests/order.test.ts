@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { apiVersionOf } from "../../../../api/kinds/kind.js";
-import type { OwnerReference } from "../../../../api/kinds/object.js";
-import { KINDS } from "../../../../api/kinds/registry.js";
-import { isBuiltIn } from "../../../../cluster/manifests/groups.js";
-import { sortByInstallOrder } from "../../../../cluster/manifests/order.js";
+import { apiVersionOf } from "../../../api/kinds/kind.js";
+import type { OwnerReference } from "../../../api/kinds/object.js";
+import { KINDS } from "../../../api/kinds/registry.js";
+import { isBuiltIn } from "../../../cluster/manifests/groups.js";
+import { sortByInstallOrder } from "../../../cluster/manifests/order.js";
 
 /** Parses `apps/v1 Deployment shop/web < v1 Pod shop/a`, where the object after `<` is the owner. */
 function parse(text: string) {

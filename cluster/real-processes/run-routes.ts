@@ -17,8 +17,8 @@ import { serviceTargetPorts, watchClusterPorts } from "../../runtimes/local/port
 import { SharedProcess } from "../../runtimes/local/shared-process.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { ConnectionHijack, type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
+import type { SimulatedPods } from "../assembly/simulated-pods.js";
 import type { ClusterMethods } from "../calls/index.js";
-import type { SimulatedPods } from "../components/simulated-pods.js";
 import { isImageName } from "../options/mappings.js";
 import type { ControlPlane } from "../types.js";
 

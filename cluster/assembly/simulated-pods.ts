@@ -37,6 +37,7 @@ import type { Programs } from "../../simulation/own/types.js";
 import { type InheritedBudgets, WorkRegistry } from "../../simulation/runtime/work-registry.js";
 import type { ContainersOptions } from "../../simulation/runtime.js";
 import { createContainers } from "../../simulation/runtime.js";
+import { API_ADDRESS, dnsAddress } from "../built-in-objects/bootstrap.js";
 import { markLocalPrograms } from "../copies/files/mark.js";
 import { findKubeletError } from "../faults/kubelet-error.js";
 import { withSilentSessions } from "../faults/silent-sessions.js";
@@ -46,9 +47,8 @@ import { createNodeServers, type NodeServers } from "../network/node-servers.js"
 import { createPodDnsFactory } from "../network/pod-dns.js";
 import { createNetwork, type InProcessListener } from "../network/pod-network.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../options/heap-limits.js";
-import type { RealImageUsage } from "../run/image-usage.js";
-import { API_ADDRESS, dnsAddress } from "./bootstrap.js";
-import type { StartupGate } from "./startup-gate.js";
+import type { RealImageUsage } from "../real-processes/image-usage.js";
+import type { StartupGate } from "../waiting/startup-gate.js";
 
 interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   readonly clock: Clock;

@@ -1,9 +1,9 @@
 /** What users must know about a copy, although nothing has failed. */
 
-import { describeCutStarts, listFirstStarts } from "../components/first-starts.js";
-import { describeDatabasesWithoutVolume, describeInterruptedWork } from "../components/interrupted-work.js";
+import { describeDatabasesWithoutVolume, describeInterruptedWork } from "../evidence/interrupted-work.js";
 import { notify } from "../notify.js";
 import type { ControlPlane } from "../types.js";
+import { describeCutStarts, listFirstStarts } from "../waiting/first-starts.js";
 
 /** Names the images whose containers are simulated in a fork, and the pods whose copy may be incomplete. */
 function listForkNotices(origin: ControlPlane): string[] {

@@ -3,9 +3,7 @@
  * so they apply to all that controllers create. An object that is listed before a policy is judged by the policies of
  * the revision before that one was written, so it is accepted as it would be by `kubectl apply`.
  */
-import { MODE_LABEL_KEYS } from "../../../api/kinds/podsecurity/standards.js";
-import { sortByInstallOrder } from "../../manifests/order.js";
-import type { ManifestObject } from "../../manifests/read.js";
+import { MODE_LABEL_KEYS } from "../../api/kinds/podsecurity/standards.js";
 import {
   createBindingFinder,
   isAdmissionPolicy,
@@ -15,6 +13,8 @@ import {
   requirementKey,
   requirementsOf,
 } from "./dependencies.js";
+import { sortByInstallOrder } from "./order.js";
+import type { ManifestObject } from "./read.js";
 import { type BatchWriter, createSettler } from "./writer.js";
 
 interface PlannedWrite extends ManifestObject {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseManifests } from "../../../../cluster/manifests/read.js";
-import type { Fixture } from "../../../support/fixture.js";
+import { parseManifests } from "../../../cluster/manifests/read.js";
+import type { Fixture } from "../../support/fixture.js";
 
 const yaml = (name: string, style = "|"): string =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}}\ndata:\n  k: ${style}\n    one\n    two`;

@@ -13,7 +13,7 @@ import { forEachYielding, scheduleTask } from "../../server/cooperative-tasks.js
 import { decodeEntry } from "../../server/pipeline/objects.js";
 import type { Store } from "../../storage/index.js";
 import type { ControlPlane, DeferredStart } from "../types.js";
-import { componentStartSteps } from "./start.js";
+import { componentStartSteps } from "./start-components.js";
 
 /**
  * A cluster with more pods than this gets a deferred start. A smaller one waits for the controllers' initial sync,

@@ -1,10 +1,6 @@
 import { describe, expect, it } from "vitest";
-import {
-  createJsonApiClient,
-  importInto,
-  readManifestsAtPath,
-} from "../../../../cluster/copies/import-export/index.js";
-import type { Cluster } from "../../../../cluster/index.js";
+import { createJsonApiClient, importInto, readManifestsAtPath } from "../../../cluster/copies/import-export/index.js";
+import type { Cluster } from "../../../cluster/index.js";
 import {
   claim,
   crd,
@@ -22,7 +18,7 @@ import {
   scratch,
   start,
   validating,
-} from "./support.js";
+} from "../copies/import-export/support.js";
 
 const configMap = (name: string, data = {}) => object("v1", "ConfigMap", name, { data });
 

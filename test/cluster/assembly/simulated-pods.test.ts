@@ -1,6 +1,6 @@
 import packet from "dns-packet";
 import { describe, expect, it } from "vitest";
-import { toForwardedAnswer } from "../../../cluster/components/simulated-pods.js";
+import { toForwardedAnswer } from "../../../cluster/assembly/simulated-pods.js";
 import { startTestServer } from "../../support/cluster.js";
 
 describe("DNS answers for external names", () => {

@@ -1,9 +1,9 @@
 /** Loads a batch of objects in two operations: it restores what an export has written, and applies the rest. */
 
-import type { ManifestObject } from "../../manifests/read.js";
-import { applyManifests } from "./apply-manifests.js";
+import { restoreExport } from "../copies/import-export/restore-export.js";
+import { applyManifests } from "./apply.js";
 import { createBindingFinder, isPolicy, isWebhook, requirementKey, requirementsOf } from "./dependencies.js";
-import { restoreExport } from "./restore-export.js";
+import type { ManifestObject } from "./read.js";
 import type { BatchWriter } from "./writer.js";
 
 /** `namespace` is that of the objects that name none. */

@@ -1,5 +1,5 @@
-import type { ApiObject } from "../../../api/kinds/object.js";
-import type { ManifestObject } from "../../manifests/read.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { ManifestObject } from "./read.js";
 
 /** The cluster that a batch is loaded into. `policiesAt` is the revision whose policies judge a write. */
 export interface BatchWriter {

@@ -1,11 +1,11 @@
 /** Finds the objects that must exist before another can be written, or before a policy can judge anything. */
-import { isKind } from "../../../api/kinds/conventions.js";
-import { groupOf } from "../../../api/kinds/kind.js";
-import { matchesLabelSelector } from "../../../api/kinds/labels.js";
-import type { ApiObject } from "../../../api/kinds/object.js";
-import type { ParamKind, ParamRef } from "../../../api/kinds/schema/api/admissionregistration.v1.js";
-import { isBuiltIn } from "../../manifests/groups.js";
-import { isBuiltInKind, isCrd } from "../../manifests/order.js";
+import { isKind } from "../../api/kinds/conventions.js";
+import { groupOf } from "../../api/kinds/kind.js";
+import { matchesLabelSelector } from "../../api/kinds/labels.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { ParamKind, ParamRef } from "../../api/kinds/schema/api/admissionregistration.v1.js";
+import { isBuiltIn } from "./groups.js";
+import { isBuiltInKind, isCrd } from "./order.js";
 
 export const isAdmissionPolicy = (object: ApiObject): boolean => isBuiltInKind(object, /AdmissionPolicy/);
 export const isPolicy = (object: ApiObject): boolean => isBuiltInKind(object, /^ResourceQuota$|AdmissionPolicy/);
