@@ -12,7 +12,7 @@ import { SLEEP_UNIT_SECONDS } from "./command.js";
 import { canonicalImage } from "./identity.js";
 import type { ContainerEnding } from "./prediction.js";
 import { CONTAINER_MODES, type ContainerMode } from "./programs/types.js";
-import type { ContainerSpec } from "./runtime-manager/runtime.js";
+import type { ContainerSpec } from "./runtime-manager/records.js";
 
 /**
  * The prefix of the annotations that control simulated pods. An annotation applies to all of a pod's containers, unless

@@ -3,7 +3,7 @@ import { pullsAlways } from "./identity.js";
 import { findImageProfile, findMissingPart, type ImageProfile } from "./images/index.js";
 import { fullName, type ImageReference, parseReference } from "./images/reference.js";
 import { type ContainerEnding, type ContainerPrediction, predictContainer } from "./prediction.js";
-import { type ContainerRuntime, type ContainerSpec, isBatchPod, type ProbeType } from "./runtime-manager/runtime.js";
+import { type ContainerRuntime, type ContainerSpec, isBatchPod, type ProbeType } from "./runtime-manager/records.js";
 
 /** The result of an image pull. `message` is the runtime's error, as Events and the waiting state show it. */
 export type ImagePullResult =

@@ -4,7 +4,7 @@ import type * as core from "../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../client/api.js";
 import type { CertificateProjections } from "./certificates/index.js";
 import { projectionId } from "./certificates/sources.js";
-import type { ContainerSpec } from "./runtime-manager/runtime.js";
+import type { ContainerSpec } from "./runtime-manager/records.js";
 import { findFallibleVolumes, ROOT_CA_CONFIG_MAP, type VolumeFailure } from "./volume-manager/volumes.js";
 
 /** A ConfigMap or a Secret. Only ConfigMaps have `binaryData`. */

@@ -1,5 +1,5 @@
 import { imageSize, pullsAlways } from "./identity.js";
-import type { ContainerRuntime } from "./runtime-manager/runtime.js";
+import type { ContainerRuntime } from "./runtime-manager/records.js";
 
 /** An Event about the container that `fieldPath` names, or about the whole pod if `fieldPath` is absent. */
 export interface PodEvent {

@@ -21,7 +21,7 @@ import { parseReference } from "./images/reference.js";
 import { PerNode } from "./per-node.js";
 import { isPulling, pullRealImages, type RealPull } from "./real-pulls.js";
 import type { RealRuntime } from "./real-runtime.js";
-import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/runtime.js";
+import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/records.js";
 
 interface ImageManagerOptions {
   readonly features: Features;

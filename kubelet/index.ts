@@ -13,7 +13,7 @@ import { runPressure } from "./node/pressure.js";
 import type { KubeletEndpoint } from "./node/status.js";
 import type { Pace } from "./pace.js";
 import type { ContainerAccess, GracefulStopResult, GracefulStopTerms, SimulationOptions } from "./programs/types.js";
-import type { PodRuntime } from "./runtime-manager/runtime.js";
+import type { PodRuntime } from "./runtime-manager/records.js";
 
 export type { Behaviour, ImageChoice as Images } from "./behaviour.js";
 export { defaultNodes, type NodePool, poolNodes } from "./node/pools.js";

@@ -41,7 +41,7 @@ import { nodeDiskFiles } from "./programs/launch-config/node-disk.js";
 import type { Runner } from "./programs/runner.js";
 import { createRuntimeManager, type RuntimeManagerOptions } from "./runtime-manager/index.js";
 import { returnToMounting } from "./runtime-manager/recover.js";
-import { allContainers, type PodRuntime } from "./runtime-manager/runtime.js";
+import { allContainers, type PodRuntime } from "./runtime-manager/records.js";
 import { createStatusManager } from "./status-manager/index.js";
 import type { TerminationCounts } from "./status-manager/terminations.js";
 import { createVolumeManager } from "./volume-manager/index.js";

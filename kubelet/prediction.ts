@@ -5,7 +5,7 @@
 import { analyzeCommand, isBareShell, isQuiet } from "./command.js";
 import type { ImageProfile } from "./images/index.js";
 import { hasDefaultConfig } from "./ports.js";
-import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/runtime.js";
+import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/records.js";
 
 /** How a container ends by itself. */
 export interface ContainerEnding {

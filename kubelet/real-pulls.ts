@@ -4,7 +4,7 @@ import { type ImagePullResult, imageNeverPullError } from "./behaviour.js";
 import { alreadyPresentEvent, type NeededImage, type PodEvent, pullingEvent, pullSucceededEvent } from "./events.js";
 import { canonicalImage } from "./identity.js";
 import type { ImageStore, StoredImage } from "./real-runtime.js";
-import type { ContainerRuntime } from "./runtime-manager/runtime.js";
+import type { ContainerRuntime } from "./runtime-manager/records.js";
 
 export interface RealPull {
   /** The image's name in the spec. */

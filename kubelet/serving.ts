@@ -12,7 +12,7 @@ import type { ContainerLogs, LogChunks } from "./logs/index.js";
 import { execErrorMessage, RuntimeExecError } from "./prediction.js";
 import type { ContainerAccess } from "./programs/types.js";
 import { REAL_PROCESS_WAIT_MS } from "./real-processes.js";
-import { statusesOf } from "./runtime-manager/runtime.js";
+import { statusesOf } from "./runtime-manager/records.js";
 
 export interface ContainerKey {
   readonly namespace: string;

@@ -7,7 +7,7 @@ import type { RunEvidence } from "../simulation/container.js";
 import { readContainerAnnotation } from "./annotations.js";
 import { createPodLoadReader } from "./load.js";
 import { atPace, type Pace, type PacedDuration } from "./pace.js";
-import { type ContainerSpec, statusesOf } from "./runtime-manager/runtime.js";
+import { type ContainerSpec, statusesOf } from "./runtime-manager/records.js";
 
 export interface ComputeUsage {
   /** CPU usage in nanocores. */

@@ -18,7 +18,7 @@ import type { PodEvent } from "../events.js";
 import { atPace, type Pace } from "../pace.js";
 import type { PodStep } from "../pod-workers/step.js";
 import { clearBackOff } from "../runtime-manager/restarts.js";
-import { type ContainerRuntime, type ContainerSpec, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, type ContainerSpec, isRunning, type PodRuntime } from "../runtime-manager/records.js";
 import type { PodRejection } from "./admission.js";
 import {
   isSameAllocation,

@@ -1,6 +1,6 @@
 /** Faults of single containers. They do not go through the kubelet, so they also work while it is stopped. */
 import type { FaultCause } from "../runtime-manager/evidence.js";
-import { type ContainerRuntime, countInjectedEnd } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, countInjectedEnd } from "../runtime-manager/records.js";
 
 export const isAlive = ({ program }: ContainerRuntime): boolean => program?.hasExited === false;
 

@@ -11,7 +11,7 @@ import { isOffline, isPoweredOff, isStopped } from "../node/status.js";
 import type { PodWorkers } from "../pod-workers/index.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
 import { recordPowerLoss } from "../runtime-manager/power-loss.js";
-import { allContainers, type PodRuntime } from "../runtime-manager/runtime.js";
+import { allContainers, type PodRuntime } from "../runtime-manager/records.js";
 import type { VolumeManager } from "../volume-manager/index.js";
 import { isAlive, killByFault } from "./containers.js";
 import type { NetworkFaults } from "./network.js";

@@ -1,7 +1,7 @@
 /** Applies changes of a pod's spec to its containers. */
 import type { Pod } from "../../client/api.js";
 import { clearBackOff } from "../runtime-manager/restarts.js";
-import { type ContainerSpec, newContainer, type PodRuntime } from "../runtime-manager/runtime.js";
+import { type ContainerSpec, newContainer, type PodRuntime } from "../runtime-manager/records.js";
 
 /** Applies a changed spec. The next sync restarts containers with a new image, and starts new ephemeral containers. */
 export function applySpec(pod: Pod, runtime: PodRuntime): void {

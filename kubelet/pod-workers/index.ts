@@ -20,7 +20,7 @@ import { Prober } from "../prober/index.js";
 import { nextExitStep } from "../runtime-manager/exits.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
 import { nextBackOffStep } from "../runtime-manager/restarts.js";
-import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/records.js";
 import { nextSignalStep, reactsToStop } from "../runtime-manager/stopping.js";
 import { nextSyncStep } from "../runtime-manager/sync.js";
 import { nextTerminationStep, observeDeletion } from "../runtime-manager/termination.js";

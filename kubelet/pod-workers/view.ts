@@ -4,7 +4,7 @@ import type { ImageManager } from "../image-manager.js";
 import type { Pace } from "../pace.js";
 import type { Runner } from "../programs/runner.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
-import type { PodRuntime } from "../runtime-manager/runtime.js";
+import type { PodRuntime } from "../runtime-manager/records.js";
 import type { VolumeManager } from "../volume-manager/index.js";
 
 /** The input of a lifecycle step: the pod, the services that the step may use, and the runtime that it updates. */

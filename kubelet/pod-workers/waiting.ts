@@ -1,4 +1,4 @@
-import type { PodRuntime } from "../runtime-manager/runtime.js";
+import type { PodRuntime } from "../runtime-manager/records.js";
 
 /** Whether a missing ConfigMap or Secret may be blocking a volume mount or the creation of a container. */
 function lacksConfig({ areVolumesMounted, mountBackoff, containers }: PodRuntime): boolean {

@@ -15,7 +15,7 @@ import {
   type ContainerRuntime,
   isAwaitingResume,
   type PodRuntime,
-} from "../runtime-manager/runtime.js";
+} from "../runtime-manager/records.js";
 import { withStartFailure } from "../status-manager/reported.js";
 import type { VolumeFailure } from "../volume-manager/volumes.js";
 import { NEVER } from "./step.js";

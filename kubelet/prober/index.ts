@@ -17,7 +17,7 @@ import {
   PROBE_FIELDS,
   type Probe,
   type ProbeType,
-} from "../runtime-manager/runtime.js";
+} from "../runtime-manager/records.js";
 import { hasProgram, type ProbedPod, type ProbeTask, predictResult, readyWithoutProbeAt } from "./predict.js";
 import { applyResult, type ProbeAttempt } from "./results.js";
 import { currentMoment, wouldPassAgain } from "./skipping.js";

@@ -3,7 +3,7 @@ import type { ProbeFailureWindow } from "../behaviour.js";
 import type { PodView } from "../pod-workers/view.js";
 import { connectionRefusedMessage, isProbeRefused, networkErrorMessage, portNameError, probePort } from "../ports.js";
 import { describeNetworkError, type ProbeResult, refused, SUCCESS, UNKNOWN } from "../programs/run-probe.js";
-import type { ContainerRuntime, Probe, ProbeType } from "../runtime-manager/runtime.js";
+import type { ContainerRuntime, Probe, ProbeType } from "../runtime-manager/records.js";
 
 export type ProbedPod = Pick<
   PodView,

@@ -4,7 +4,7 @@ import { createProbeWarningEvent, type PodEvent, unhealthyEvent } from "../event
 import { probeHost } from "../ports.js";
 import type { ProbeResult } from "../programs/run-probe.js";
 import type { ProbeFailure } from "../runtime-manager/evidence.js";
-import { countInjectedEnd, PROBE_FIELDS } from "../runtime-manager/runtime.js";
+import { countInjectedEnd, PROBE_FIELDS } from "../runtime-manager/records.js";
 import type { ProbeTask } from "./predict.js";
 import { nextRetryDelayMs, type ProbeWorker, periodMs } from "./worker.js";
 

@@ -7,7 +7,7 @@
 import { atPace, type Pace, type PacedDuration } from "../pace.js";
 import { NEVER } from "../pod-workers/step.js";
 import type { ProbeFailure, ProbeRelapses } from "../runtime-manager/evidence.js";
-import { type ContainerRuntime, PROBE_FIELDS, type Probe, type ProbeType } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, PROBE_FIELDS, type Probe, type ProbeType } from "../runtime-manager/records.js";
 import type { ProbeMoment } from "./skipping.js";
 
 export interface ProbeWorker {

@@ -2,7 +2,7 @@
 import type { PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 import type { CommandContext, Containers, IdleProgram, ProgramActivity } from "../../simulation/container.js";
 import { resolveImage } from "../identity.js";
-import type { ContainerSpec } from "../runtime-manager/runtime.js";
+import type { ContainerSpec } from "../runtime-manager/records.js";
 import type { LaunchConfig } from "./types.js";
 
 type Classifier = Pick<Containers, "classifyCommand">;

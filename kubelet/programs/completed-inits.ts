@@ -5,7 +5,7 @@ import {
   type ContainerSpec,
   hasSucceeded,
   type PodRuntime,
-} from "../runtime-manager/runtime.js";
+} from "../runtime-manager/records.js";
 
 /** Whether a real container gets NET_ADMIN. Being privileged does not give it that, and only cancels `drop`. */
 export function canChangeNetwork({ securityContext = {} }: ContainerSpec): boolean {

@@ -4,7 +4,7 @@
  */
 import type { Pod } from "../../client/api.js";
 import type { ConfigKind, ConfigObject } from "../config.js";
-import type { PodRuntime } from "../runtime-manager/runtime.js";
+import type { PodRuntime } from "../runtime-manager/records.js";
 
 /**
  * The interval between a pod's periodic syncs. Jitter adds up to 50% to it. Source: workerResyncIntervalJitterFactor.

@@ -11,7 +11,7 @@ import {
   evidenceOf,
   isRunning,
   type PodRuntime,
-} from "../runtime-manager/runtime.js";
+} from "../runtime-manager/records.js";
 import type { RefusalRecorder } from "./refusals.js";
 import type { ContainerAccess } from "./types.js";
 import { nameUnfinishedWork } from "./unfinished-work.js";

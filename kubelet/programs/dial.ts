@@ -5,7 +5,7 @@
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { resolveImage } from "../identity.js";
-import { type ContainerRuntime, isBatchPod, isRunning } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, isBatchPod, isRunning } from "../runtime-manager/records.js";
 import type { HandlerTarget } from "./run-probe.js";
 
 /** A failed connection. The message is that of Go's net package. */

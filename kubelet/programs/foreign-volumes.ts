@@ -1,7 +1,7 @@
 import type { Pod } from "../../client/api.js";
 import { configReferences } from "../../client/helpers/config-references.js";
 import { affectsCommand, type SkippedCommands } from "../logs/skipped.js";
-import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
+import type { ContainerRuntime, PodRuntime } from "../runtime-manager/records.js";
 import { normalizePath } from "./launch-config/folders.js";
 
 const volumeAt = (container: ContainerRuntime, path: string): string | undefined =>

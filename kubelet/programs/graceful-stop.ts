@@ -10,7 +10,7 @@ import { MIN_GRACE_MS } from "../../client/helpers/grace-period.js";
 import type { HeldTimers, RunningContainer, UnsavedData } from "../../simulation/container.js";
 import { NEVER } from "../pod-workers/step.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
-import { allContainers, type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
+import { allContainers, type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/records.js";
 import { reactsToStop } from "../runtime-manager/stopping.js";
 import { runHook, withoutHandler } from "./hooks.js";
 import type { HandlerTarget } from "./run-probe.js";

@@ -5,7 +5,7 @@ import { httpFallbackEvent, type PodEvent } from "../events.js";
 import { execID } from "../identity.js";
 import { networkErrorMessage, portNameError, probeHost, probePort, probeTarget } from "../ports.js";
 import { execErrorMessage } from "../prediction.js";
-import { formatPod, type PodRuntime } from "../runtime-manager/runtime.js";
+import { formatPod, type PodRuntime } from "../runtime-manager/records.js";
 import { dialFromNode, UnknownTargetError } from "./dial.js";
 import { execInContainer } from "./exec.js";
 import { NotTlsError, type ProbeRequest, sendHttpGet } from "./http.js";

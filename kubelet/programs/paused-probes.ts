@@ -1,7 +1,7 @@
 /** Keeps a pause for a copy of volumes, or the stop of the cluster, from failing probes. */
 import { createDeferred } from "../../client/helpers/deferred.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
-import type { ProbeType } from "../runtime-manager/runtime.js";
+import type { ProbeType } from "../runtime-manager/records.js";
 import { type ProbeResult, UNKNOWN } from "./run-probe.js";
 
 /** Frequent copies must not hide a probe that really fails. */

@@ -2,7 +2,7 @@ import type { WorkLength } from "../../api/machinery/budgets.js";
 import type { ActivityTracker } from "../../client/component/types.js";
 import type { RunningContainer } from "../../simulation/container.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
-import type { PodRuntime } from "../runtime-manager/runtime.js";
+import type { PodRuntime } from "../runtime-manager/records.js";
 
 /** Work can begin more work, as when a program starts and is then probed. Overlapping probes would never end. */
 const MAX_ROUNDS = 8;

@@ -32,7 +32,7 @@ import {
   START_ERROR,
   START_ERROR_EXIT_CODE,
   statusesOf,
-} from "../runtime-manager/runtime.js";
+} from "../runtime-manager/records.js";
 import { stopSignalOf } from "../stop-signal.js";
 import { listCompletedInits } from "./completed-inits.js";
 import { isForeignVolume } from "./foreign-volumes.js";

@@ -10,7 +10,7 @@ import type {
 } from "../../simulation/container.js";
 import { canonicalImage } from "../identity.js";
 import type { SkipSource } from "../logs/skipped.js";
-import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/records.js";
 import type { StartSnapshot } from "./launch-config/start.js";
 
 interface History {

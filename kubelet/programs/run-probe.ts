@@ -16,7 +16,7 @@ import {
 } from "../ports.js";
 import { execErrorMessage } from "../prediction.js";
 import type { ProbeFailure } from "../runtime-manager/evidence.js";
-import type { ContainerRuntime, ContainerSpec, PodRuntime, Probe } from "../runtime-manager/runtime.js";
+import type { ContainerRuntime, ContainerSpec, PodRuntime, Probe } from "../runtime-manager/records.js";
 import { DialError, dialFromNode, mayHideServer, UnknownTargetError } from "./dial.js";
 import { type ExecTarget, execInContainer } from "./exec.js";
 import { isForeignVolume } from "./foreign-volumes.js";

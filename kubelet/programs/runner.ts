@@ -22,7 +22,7 @@ import {
   type Probe,
   type ProbeType,
   START_ERROR,
-} from "../runtime-manager/runtime.js";
+} from "../runtime-manager/records.js";
 import { classifyContainer, ownsItsPorts } from "./classify.js";
 import { createContainerAccess } from "./container-access.js";
 import { secretsMountedAt } from "./foreign-volumes.js";

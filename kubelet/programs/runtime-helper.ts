@@ -18,7 +18,7 @@ import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resour
 import type { ConfigKind, ConfigObject } from "../config.js";
 import { type StoredService, serviceInformer } from "../endpoints.js";
 import type { RuntimeManagerOptions } from "../runtime-manager/index.js";
-import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
+import type { ContainerRuntime, PodRuntime } from "../runtime-manager/records.js";
 import { estimateLastSyncTime } from "./config-history.js";
 import { releaseNodeDisk } from "./deleted-nodes.js";
 import { isForeignVolume } from "./foreign-volumes.js";

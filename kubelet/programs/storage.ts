@@ -8,7 +8,7 @@ import type { Container, PodSpec, Volume } from "../../api/kinds/schema/api/core
 import { quote } from "../../api/machinery/field.js";
 import { canonicalQuantity, quantityValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
-import { allContainers, type PodRuntime } from "../runtime-manager/runtime.js";
+import { allContainers, type PodRuntime } from "../runtime-manager/records.js";
 import { emptyDirFolder } from "./launch-config/folders.js";
 import type { KubeletEnvironment, ProgramOptions } from "./types.js";
 

@@ -1,6 +1,6 @@
 /** Finds the commands that are meant to run once, but start over after a fork, a restore or a restart of the cluster. */
 import type { Pod } from "../../client/api.js";
-import { type ContainerRuntime, isBatchPod, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, isBatchPod, isRunning, type PodRuntime } from "../runtime-manager/records.js";
 
 /** A placeholder, or a program that has only waited, has done nothing that it could do twice. */
 export const isUnfinishedWork = (pod: Pod, container: ContainerRuntime): boolean =>

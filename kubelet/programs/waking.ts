@@ -2,7 +2,7 @@
 import type { Clock } from "../../client/component/types.js";
 import type { RunningContainer } from "../../simulation/container.js";
 import { takeUnsentProbes } from "../prober/worker.js";
-import { type ContainerRuntime, isAwaitingResume, type PodRuntime, type Probe } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, isAwaitingResume, type PodRuntime, type Probe } from "../runtime-manager/records.js";
 import type { PodWork } from "./pod-work.js";
 import type { ContainerProgram } from "./program.js";
 

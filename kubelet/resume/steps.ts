@@ -15,7 +15,7 @@ import {
   type ContainerRuntime,
   isRunning,
   type PodRuntime,
-} from "../runtime-manager/runtime.js";
+} from "../runtime-manager/records.js";
 import { type EndedRun, judgeEndedRun, retryDelayMs } from "./failures.js";
 
 const isSidecarStarting = (container: ContainerRuntime): boolean =>

@@ -8,7 +8,7 @@ import { isAddon } from "../../client/helpers/addons.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { PodEvent } from "../events.js";
 import type { Folders } from "../programs/folders.js";
-import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/runtime.js";
+import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/records.js";
 import { formatPods, wasPodReady } from "./condition.js";
 import type { EndedRun } from "./failures.js";
 import {

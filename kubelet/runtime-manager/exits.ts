@@ -17,7 +17,7 @@ import {
   isRunning,
   recordWakeUp,
   stopContainer,
-} from "./runtime.js";
+} from "./records.js";
 import { stopOutcome } from "./stopping.js";
 
 interface PendingExit {

@@ -29,7 +29,7 @@ import {
   isRunning,
   type PodRuntime,
   stopContainer,
-} from "./runtime.js";
+} from "./records.js";
 import { validateSandboxUser } from "./sandbox.js";
 import { validateSeccompProfile } from "./seccomp.js";
 

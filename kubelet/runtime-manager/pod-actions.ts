@@ -4,7 +4,7 @@
  */
 import type { Pod } from "../../client/api.js";
 import { needsPodRestart, podRestartPolicy, shouldContainerStart } from "./restart-policy.js";
-import { type ContainerRuntime, hasSucceeded, isRunning, type PodRuntime, PROBE_FIELDS } from "./runtime.js";
+import { type ContainerRuntime, hasSucceeded, isRunning, type PodRuntime, PROBE_FIELDS } from "./records.js";
 
 export interface ContainerKill {
   readonly container: ContainerRuntime;

@@ -3,7 +3,7 @@ import type { Pod } from "../../client/api.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { podRestartPolicy, shouldContainerStart } from "./restart-policy.js";
 import { clearBackOff } from "./restarts.js";
-import { allContainers, countInjectedEnd, isRunning, type PodRuntime, stopContainer } from "./runtime.js";
+import { allContainers, countInjectedEnd, isRunning, type PodRuntime, stopContainer } from "./records.js";
 
 /** How containerd reports a container whose process it does not find after a reboot. */
 const LOST_EXIT = { exitCode: 255, reason: "Unknown" };

@@ -14,7 +14,7 @@ import {
   newRuntime,
   type PodRuntime,
   statusesOf,
-} from "./runtime.js";
+} from "./records.js";
 
 /**
  * Limits a timestamp to the current time. If the clock was set back, a stored timestamp can lie in the future, which

@@ -7,7 +7,7 @@ import type { PodView } from "../pod-workers/view.js";
 import { SIGKILL_EXIT_CODE } from "../prediction.js";
 import { RESTARTING_ALL_REASON, restartsAll } from "./restart-policy.js";
 import { clearBackOff } from "./restarts.js";
-import type { PodRuntime } from "./runtime.js";
+import type { PodRuntime } from "./records.js";
 
 /** A restart of all containers has no back-off, so it takes at least one period of the PLEG at every pace. */
 const RESET_DELAY_MS: PacedDuration = { instant: 1000, brisk: 1000, real: 2500 };

@@ -4,7 +4,7 @@
  */
 import type { ContainerRestartRule } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { ContainerRuntime, PodRuntime } from "./runtime.js";
+import type { ContainerRuntime, PodRuntime } from "./records.js";
 
 /** The reason in the status of containers that were removed to restart the whole pod. Source: kubelet_pods.go. */
 export const RESTARTING_ALL_REASON = "RestartingAllContainers";

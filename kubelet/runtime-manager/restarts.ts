@@ -7,7 +7,7 @@ import { atPace, type PacedDuration } from "../pace.js";
 import { earliestStep, type PodStep } from "../pod-workers/step.js";
 import type { PodView } from "../pod-workers/view.js";
 import { shouldContainerStart } from "./restart-policy.js";
-import { allContainers, type ContainerRuntime, formatPod } from "./runtime.js";
+import { allContainers, type ContainerRuntime, formatPod } from "./records.js";
 
 /**
  * A container's back-off is reset if it runs this long without failing. Source: client-go flowcontrol.Backoff, twice

@@ -31,7 +31,7 @@ import {
   START_ERROR_EXIT_CODE,
   startContainer,
   stopContainer,
-} from "./runtime.js";
+} from "./records.js";
 import { gracePeriodMs, killContainer } from "./stopping.js";
 
 /** How long the kubelet waits before it retries a failed start. Source: pod_workers.go backOffPeriod. */

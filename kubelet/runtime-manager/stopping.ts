@@ -22,7 +22,7 @@ import {
   isAwaitingResume,
   isRunning,
   stopContainer,
-} from "./runtime.js";
+} from "./records.js";
 
 /** The time that the containers of a pod have to stop, in milliseconds. */
 export const gracePeriodMs = ({ spec }: Pod): number => secondsToMs(spec.terminationGracePeriodSeconds ?? 30);

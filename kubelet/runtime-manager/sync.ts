@@ -13,7 +13,7 @@ import { isHeldBack, nextResumeStep } from "../resume/steps.js";
 import { computePodActions, type PodActions } from "./pod-actions.js";
 import { resetContainers, resetDueAt } from "./restart-all.js";
 import { nextStartAt, scheduleRestart } from "./restarts.js";
-import { type ContainerRuntime, freezeStatus, isRunning, type PodRuntime, type PodSync } from "./runtime.js";
+import { type ContainerRuntime, freezeStatus, isRunning, type PodRuntime, type PodSync } from "./records.js";
 import { finishPostStart, resumePodContainer, startPodContainer } from "./starting.js";
 import { gracePeriodMs, killContainer } from "./stopping.js";
 import { requestTermination } from "./termination.js";

@@ -2,7 +2,7 @@
 import { quantityValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 import { isOnDisk } from "../programs/storage.js";
-import { statusesOf } from "../runtime-manager/runtime.js";
+import { statusesOf } from "../runtime-manager/records.js";
 import type { KubeletHost } from "./host.js";
 import type { Summary } from "./summary.js";
 

@@ -5,7 +5,7 @@ import type { Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { RESUMING_CONDITION, resumingState } from "../resume/condition.js";
 import { needsPodRestart } from "../runtime-manager/restart-policy.js";
-import type { PodRuntime } from "../runtime-manager/runtime.js";
+import type { PodRuntime } from "../runtime-manager/records.js";
 
 /** Go's zero time, which is null in JSON. The generated types do not allow null. */
 export const NO_TIME = null as unknown as string;

@@ -9,7 +9,7 @@ import {
   newContainer,
   type PodRuntime,
   statusesOf,
-} from "../runtime-manager/runtime.js";
+} from "../runtime-manager/records.js";
 
 /**
  * Shows a container that will be started again as waiting, with the reason why its last start failed. Source:

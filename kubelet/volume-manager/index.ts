@@ -26,7 +26,7 @@ import type { Pace } from "../pace.js";
 import { PerNode } from "../per-node.js";
 import { findTokenOverflows } from "../programs/launch-config/memory.js";
 import type { KubeletEnvironment, ProgramOptions } from "../programs/types.js";
-import type { PodRuntime } from "../runtime-manager/runtime.js";
+import type { PodRuntime } from "../runtime-manager/records.js";
 import { runAttachments } from "./attachments.js";
 import { NodeDisk } from "./disk.js";
 import { runExpansion } from "./expansion.js";

@@ -4,7 +4,7 @@ import type { PodStage } from "../pod-workers/stages.js";
 import type { PodStep } from "../pod-workers/step.js";
 import type { PodView } from "../pod-workers/view.js";
 import { isBackingOff } from "../runtime-manager/restarts.js";
-import type { PodRuntime } from "../runtime-manager/runtime.js";
+import type { PodRuntime } from "../runtime-manager/records.js";
 import { createFailedMountEvent } from "./volumes.js";
 
 // The backoff between attempts to mount a volume. Source: exponentialbackoff.go.

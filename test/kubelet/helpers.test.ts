@@ -5,7 +5,7 @@ import type { Pod } from "../../client/api.js";
 import { canonicalImage, imageID, pullsAlways } from "../../kubelet/identity.js";
 import { createAddressAllocator } from "../../kubelet/network.js";
 import { needsStatus, nodeStatus } from "../../kubelet/node/status.js";
-import { newRuntime, startContainer, stopContainer } from "../../kubelet/runtime-manager/runtime.js";
+import { newRuntime, startContainer, stopContainer } from "../../kubelet/runtime-manager/records.js";
 import { podPhase } from "../../kubelet/status-manager/status.js";
 import type { Fixture } from "../support/fixture.js";
 

@@ -3,7 +3,7 @@ import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Pod } from "../../client/api.js";
 import { createImageBehaviour, type ImagePullResult } from "../../kubelet/behaviour.js";
 import { createImageManager, type ImageRequest } from "../../kubelet/image-manager.js";
-import { newContainer } from "../../kubelet/runtime-manager/runtime.js";
+import { newContainer } from "../../kubelet/runtime-manager/records.js";
 
 const pod: Pod = {
   metadata: { namespace: "a" },

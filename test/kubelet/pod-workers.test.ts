@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Node, Pod } from "../../client/api.js";
 import { createImageBehaviour } from "../../kubelet/behaviour.js";
 import { createPodWorkers, type PodWorkersOptions } from "../../kubelet/pod-workers/index.js";
-import { newRuntime, type PodRuntime } from "../../kubelet/runtime-manager/runtime.js";
+import { newRuntime, type PodRuntime } from "../../kubelet/runtime-manager/records.js";
 import { FakeControlPlane } from "./fake-control-plane.js";
 
 const node: Node = { metadata: { name: "n" }, spec: {} };

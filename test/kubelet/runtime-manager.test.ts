@@ -12,7 +12,7 @@ import {
   newRuntime,
   startContainer,
   stopContainer,
-} from "../../kubelet/runtime-manager/runtime.js";
+} from "../../kubelet/runtime-manager/records.js";
 import { startPodContainer } from "../../kubelet/runtime-manager/starting.js";
 import { FakeControlPlane } from "./fake-control-plane.js";
 

@@ -8,7 +8,7 @@ import type { Pod } from "../../../client/api.js";
 import { LOWEST_PORT_SYSCTL } from "../../../simulation/container.js";
 import { containerGPUs } from "../../devices/claimed.js";
 import { canonicalImage } from "../../identity.js";
-import type { ContainerRuntime } from "../../runtime-manager/runtime.js";
+import type { ContainerRuntime } from "../../runtime-manager/records.js";
 import type { LaunchConfig, PodEnvironment } from "../types.js";
 import { buildEnvironment } from "./environment.js";
 import { expandReferences } from "./expand.js";

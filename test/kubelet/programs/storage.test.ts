@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import { describe, expect, it } from "vitest";
 import { findStorageExcess, hasStorageLimit } from "../../../kubelet/programs/storage.js";
 import type { KubeletEnvironment, ProgramOptions } from "../../../kubelet/programs/types.js";
-import { newRuntime } from "../../../kubelet/runtime-manager/runtime.js";
+import { newRuntime } from "../../../kubelet/runtime-manager/records.js";
 import type { Program } from "../../../simulation/program.js";
 import { statusOf } from "../one-pod.js";
 import { startKubeletHarness } from "./harness.js";

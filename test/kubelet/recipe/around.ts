@@ -9,7 +9,7 @@ import type { StoredService } from "../../../kubelet/endpoints.js";
 import { buildLaunchConfig } from "../../../kubelet/programs/launch-config/index.js";
 import { takeStartSnapshot } from "../../../kubelet/programs/launch-config/start.js";
 import type { LaunchConfig, PodEnvironment } from "../../../kubelet/programs/types.js";
-import type { ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
+import type { ContainerRuntime } from "../../../kubelet/runtime-manager/records.js";
 import type { Mount, VolumeFile } from "../../../simulation/container.js";
 
 const POD: Pod = {
