@@ -7,7 +7,7 @@ import type { ClusterOptions } from "./options/index.js";
 import type { Random } from "./random.js";
 import type { Replay, ReplayPoint } from "./replay.js";
 import { countRestart } from "./state/restart-count.js";
-import { isStoppedClock } from "./time/skipping/clock.js";
+import { isManualClock } from "./time/skipping/clock.js";
 
 export interface Seeds {
   /** The seed of names, UIDs and addresses. Users' tests have recorded its sequence, so new uses take a stream. */
@@ -32,7 +32,7 @@ interface SeededStart {
 
 export async function chooseSeeds(options: Pick<ClusterOptions, "seed" | "clock">, start: SeededStart): Promise<Seeds> {
   const { folder, store, clock, isFirstStart, isNew, replayed } = start;
-  const isReplayable = isNew && isStoppedClock(clock);
+  const isReplayable = isNew && isManualClock(clock);
   const givenSeed = options.seed ?? (isReplayable ? replayed?.seed : undefined);
   const seed = givenSeed ?? randomInt(2 ** 32);
   // On a restart, an unchanged seed would repeat the UIDs and names of objects that still exist.

@@ -3,7 +3,7 @@ import { pullsAlways } from "./identity.js";
 import { findImageProfile, findMissingPart, type ImageProfile } from "./images/index.js";
 import { fullName, type ImageReference, parseReference } from "./images/reference.js";
 import { type ContainerEnding, type ContainerPrediction, predictContainer } from "./prediction.js";
-import { type ContainerRuntime, type ContainerSpec, isBatchPod, type ProbeType } from "./runtime-manager/records.js";
+import { type ContainerRecord, type ContainerSpec, isBatchPod, type ProbeType } from "./runtime-manager/records.js";
 
 /** The result of an image pull. `message` is the runtime's error, as Events and the waiting state show it. */
 export type ImagePullResult =
@@ -30,9 +30,9 @@ export interface Behaviour {
   /** Predicts the result of an image pull. `isPresent` is true if the node already has the image. */
   predictPull(pod: Pod, container: ContainerSpec, isPresent: boolean): ImagePullResult;
   /** Predicts how the container will run. Called once, when it starts. */
-  predict(pod: Pod, container: ContainerSpec, role: ContainerRuntime["role"]): ContainerPrediction;
+  predict(pod: Pod, container: ContainerSpec, role: ContainerRecord["role"]): ContainerPrediction;
   /** Returns the exit that overrides the container's program, if any. */
-  annotatedExit?(pod: Pod, containerRuntime: ContainerRuntime): ContainerEnding | undefined;
+  annotatedExit?(pod: Pod, containerRecord: ContainerRecord): ContainerEnding | undefined;
   /**
    * Returns the seconds until a container without a readiness probe becomes ready, or Infinity for never. If this
    * method is absent, the container is ready immediately.

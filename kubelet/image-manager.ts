@@ -21,7 +21,7 @@ import { parseReference } from "./images/reference.js";
 import { PerNode } from "./per-node.js";
 import { isPulling, pullRealImages, type RealPull } from "./real-pulls.js";
 import type { RealRuntime } from "./real-runtime.js";
-import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/records.js";
+import type { ContainerRecord, ContainerSpec } from "./runtime-manager/records.js";
 
 interface ImageManagerOptions {
   readonly features: Features;
@@ -32,7 +32,7 @@ interface ImageManagerOptions {
    * is the fully qualified name.
    */
   isLoaded(node: string, image: string): boolean;
-  realImagesFor?(pod: Pod, container: ContainerRuntime["spec"]): RealRuntime | undefined;
+  realImagesFor?(pod: Pod, container: ContainerRecord["spec"]): RealRuntime | undefined;
   recordEvents?(pod: Pod, events: readonly PodEvent[]): void;
   /** Called when the pull of a real image has ended. */
   onPulled?(pod: Pod): void;
@@ -42,7 +42,7 @@ interface ImageManagerOptions {
 
 export interface ImageRequest {
   readonly pod: Pod;
-  readonly container: ContainerRuntime;
+  readonly container: ContainerRecord;
   readonly needed: NeededImage;
   readonly behaviour: Pick<Behaviour, "predictPull">;
   /** The cluster's time, in milliseconds. */
@@ -53,12 +53,12 @@ export interface ImageRequest {
 interface ImagePullFailure {
   /** The reason in the container's waiting state. */
   readonly reason: string;
-  readonly pullBackoff: NonNullable<ContainerRuntime["pullBackoff"]>;
+  readonly pullBackoff: NonNullable<ContainerRecord["pullBackoff"]>;
 }
 
 export interface ImageManager {
   /** Begins to fetch a container's real image, unless that is done. Returns whether its start must wait. */
-  awaitsRealImage(pod: Pod, container: ContainerRuntime, needed?: readonly NeededImage[]): boolean;
+  awaitsRealImage(pod: Pod, container: ContainerRecord, needed?: readonly NeededImage[]): boolean;
   /** Pulls an image if the pull policy requires it. Source: EnsureImageExists. */
   ensureImageExists(request: ImageRequest): { readonly events: PodEvent[]; readonly fault?: ImagePullFailure };
   /**

@@ -13,7 +13,7 @@ import { runPressure } from "./node/pressure.js";
 import type { KubeletEndpoint } from "./node/status.js";
 import type { Pace } from "./pace.js";
 import type { ContainerAccess, GracefulStopResult, GracefulStopTerms, SimulationOptions } from "./programs/types.js";
-import type { PodRuntime } from "./runtime-manager/records.js";
+import type { PodRecord } from "./runtime-manager/records.js";
 
 export type { Behaviour, ImageChoice as Images } from "./behaviour.js";
 export { defaultNodes, type NodePool, poolNodes } from "./node/pools.js";
@@ -57,9 +57,9 @@ export interface Kubelet extends Controller {
   /** The first part of a graceful stop. From this call on, no container is started, and no exit is recorded. */
   stopSimulatedContainers(terms: GracefulStopTerms): Promise<GracefulStopResult | undefined>;
   /** For faults, which act on a pod's containers directly. */
-  findRuntime(uid: string): PodRuntime | undefined;
+  findPodRecord(uid: string): PodRecord | undefined;
   /** The pods whose objects are gone, and whose containers still run on an offline node. */
-  listDeletedPodsOn(node: string): readonly PodRuntime[];
+  listDeletedPodsOn(node: string): readonly PodRecord[];
 }
 
 /** The annotation with which KWOK marks its fake nodes. As in KWOK, every image exists and runs on such a node. */
@@ -80,7 +80,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
   return {
     name: "kubelet",
     listDeletedPodsOn: (node) => running?.listDeletedPodsOn(node) ?? [],
-    findRuntime: (uid) => running?.findRuntime(uid),
+    findPodRecord: (uid) => running?.findPodRecord(uid),
     async stopSimulatedContainers(terms) {
       running?.stopWorkers();
       return running?.runner?.stopGracefully(terms);
@@ -136,7 +136,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       running = pods;
       networkFaults.locate = (address) => {
         const pod = network.podAt(address);
-        return { pod, node: pod ? pods.findRuntime(pod)?.node : network.nodeAt(address) };
+        return { pod, node: pod ? pods.findPodRecord(pod)?.node : network.nodeAt(address) };
       };
 
       return {

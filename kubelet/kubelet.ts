@@ -40,8 +40,8 @@ import { nodeFolder } from "./programs/launch-config/folders.js";
 import { nodeDiskFiles } from "./programs/launch-config/node-disk.js";
 import type { Runner } from "./programs/runner.js";
 import { createRuntimeManager, type RuntimeManagerOptions } from "./runtime-manager/index.js";
+import { allContainers, type PodRecord } from "./runtime-manager/records.js";
 import { returnToMounting } from "./runtime-manager/recover.js";
-import { allContainers, type PodRuntime } from "./runtime-manager/records.js";
 import { createStatusManager } from "./status-manager/index.js";
 import type { TerminationCounts } from "./status-manager/terminations.js";
 import { createVolumeManager } from "./volume-manager/index.js";
@@ -66,8 +66,8 @@ interface NodePods extends RunningController {
   readonly runner: Runner | undefined;
   /** Ends all syncs and probes. The programs keep running until `stop`. */
   stopWorkers(): void;
-  findRuntime(uid: string): PodRuntime | undefined;
-  listDeletedPodsOn(node: string): readonly PodRuntime[];
+  findPodRecord(uid: string): PodRecord | undefined;
+  listDeletedPodsOn(node: string): readonly PodRecord[];
 }
 
 /** Creates the informers and lookups that the kubelet's managers share. */
@@ -152,8 +152,8 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     realImagesFor: programRuntime?.realImagesFor,
     recordEvents,
     onPulled({ metadata: { uid = "" } }) {
-      const runtime = runtimes.find(uid);
-      if (runtime) workers.wake(runtime);
+      const podRecord = runtimeManager.find(uid);
+      if (podRecord) workers.wake(podRecord);
     },
     configLookup: lookup,
   });
@@ -163,7 +163,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     retryMounts: (namespace) => workers.retry("config", namespace),
   });
 
-  const runtimes = createRuntimeManager(ctx, {
+  const runtimeManager = createRuntimeManager(ctx, {
     certificates,
     network,
     ...(programRuntime ? { programRuntime } : {}),
@@ -174,15 +174,15 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
       const node = nodes.get("", name);
       return node !== undefined && !isOffline(node);
     },
-    onRecovered(pod, runtime) {
-      for (const container of allContainers(runtime)) {
-        if (container.id) images.markPresent(runtime.node, container.spec.image ?? "");
+    onRecovered(pod, podRecord) {
+      for (const container of allContainers(podRecord)) {
+        if (container.id) images.markPresent(podRecord.node, container.spec.image ?? "");
       }
-      if (runtime.areVolumesMounted && volumes.hasMissingFolder(pod)) returnToMounting(pod, runtime);
-      if (runtime.areVolumesMounted) volumes.recover(pod);
-      if (runtime.startTime) resizing.recover(pod, runtime);
+      if (podRecord.areVolumesMounted && volumes.hasMissingFolder(pod)) returnToMounting(pod, podRecord);
+      if (podRecord.areVolumesMounted) volumes.recover(pod);
+      if (podRecord.startTime) resizing.recover(pod, podRecord);
     },
-    onChange: (runtime) => workers.wake(runtime),
+    onChange: (podRecord) => workers.wake(podRecord),
     recordEvents({ namespace, name, uid }, events) {
       const pod = pods.get(namespace, name);
       if (pod?.metadata.uid === uid) recordEvents(pod, events);
@@ -200,8 +200,8 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     nodeIP: network.nodeIP,
     isRemote: options.isRemote,
     isPrepared: (pod) => programRuntime?.environment.isPrepared?.(pod, () => wake(keyOf(pod))) ?? true,
-    runtimeOf: runtimes.getOrCreate,
-    findRuntime: runtimes.find,
+    podRecordOf: runtimeManager.getOrCreate,
+    findPodRecord: runtimeManager.find,
     wake,
   });
 
@@ -252,19 +252,19 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     onEviction,
     images,
     volumes,
-    runtimes,
+    runtimeManager,
     statuses,
     allocations,
     resizing,
   });
-  const outages = new NodeOutages({ podsOn, now, runtimes, workers, volumes, network: options.networkFaults });
+  const outages = new NodeOutages({ podsOn, now, runtimeManager, workers, volumes, network: options.networkFaults });
   return {
     outages,
     certificates,
     clients,
     history,
     images,
-    runtimes,
+    runtimeManager,
     volumes,
     allocations,
     resizing,
@@ -277,22 +277,22 @@ type KubeletManagers = ReturnType<typeof createManagers>;
 
 function watchPods(
   { pods }: KubeletCaches,
-  { runtimes, volumes, allocations, resizing, workers, outages }: KubeletManagers,
+  { runtimeManager, volumes, allocations, resizing, workers, outages }: KubeletManagers,
   { network, networkFaults, isRemote }: NodePodsOptions,
 ): () => void {
   const forget = (pod: Pod): void =>
     outages.whenDeletionIsSeen(pod, () => {
       workers.remove(pod, () => {
-        if (!pod.spec?.hostNetwork) networkFaults.release(runtimes.find(pod.metadata.uid ?? "")?.ip);
-        runtimes.forget(pod);
+        if (!pod.spec?.hostNetwork) networkFaults.release(runtimeManager.find(pod.metadata.uid ?? "")?.ip);
+        runtimeManager.forget(pod);
       });
       volumes.onMountsChanged(pod);
       allocations.release(pod);
       resizing.forget(pod);
     });
   const rewriteStatus = (pod: Pod): void => {
-    const runtime = runtimes.find(pod.metadata.uid ?? "");
-    if (runtime) runtime.needsStatusWrite = true;
+    const podRecord = runtimeManager.find(pod.metadata.uid ?? "");
+    if (podRecord) podRecord.needsStatusWrite = true;
     workers.update(keyOf(pod));
   };
 
@@ -323,7 +323,7 @@ function watchPods(
 
 function watchNodes(
   { nodes, podsOn }: KubeletCaches,
-  { clients, images, runtimes, volumes, allocations, workers, outages, retryResizes }: KubeletManagers,
+  { clients, images, runtimeManager, volumes, allocations, workers, outages, retryResizes }: KubeletManagers,
 ): () => void {
   for (const node of nodes.list()) outages.update(node);
   return nodes.handle(
@@ -339,7 +339,7 @@ function watchNodes(
         if (!hasRecovered(node, old)) return;
         // While the kubelet did not report, other clients may have changed the status of its pods.
         for (const pod of podsOn(name)) {
-          if (!isPodTerminal(pod)) runtimes.getOrCreate(pod).needsStatusWrite = true;
+          if (!isPodTerminal(pod)) runtimeManager.getOrCreate(pod).needsStatusWrite = true;
           workers.update(keyOf(pod));
         }
       },
@@ -399,7 +399,7 @@ function watchConfig(caches: KubeletCaches, { history, workers, outages }: Kubel
 function registerExplanations(
   ctx: ControllerContext,
   caches: KubeletCaches,
-  { images, runtimes, volumes, workers, behaviourOn }: KubeletManagers,
+  { images, runtimeManager, volumes, workers, behaviourOn }: KubeletManagers,
 ): () => void {
   return ctx.journal.registerSource("kubelet", ({ kind, namespace = "", name }) => {
     const explainedNode = kind === "Node" ? caches.nodes.get("", name) : undefined;
@@ -408,10 +408,10 @@ function registerExplanations(
     const pod = kind === "Pod" ? caches.pods.get(namespace, name) : undefined;
     if (!pod?.spec?.nodeName) return [];
     const node = caches.nodes.get("", pod.spec.nodeName);
-    const runtime = runtimes.find(pod.metadata.uid ?? "");
+    const podRecord = runtimeManager.find(pod.metadata.uid ?? "");
     return explainPod({
       pod,
-      runtime,
+      podRecord,
       node,
       ...volumes.blockersOf(pod),
       missingPullSecrets: images.missingSecrets(pod),
@@ -425,7 +425,7 @@ function registerExplanations(
 export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodePods {
   const caches = createCaches(ctx);
   const managers = createManagers(ctx, caches, options);
-  const { runtimes, volumes, workers } = managers;
+  const { runtimeManager, volumes, workers } = managers;
   const cleanups = [
     registerExplanations(ctx, caches, managers),
     watchPods(caches, managers, options),
@@ -434,13 +434,13 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
     ...watchConfig(caches, managers),
   ];
   return {
-    runner: runtimes.runner,
+    runner: runtimeManager.runner,
     stopWorkers: workers.stop,
-    findRuntime: runtimes.find,
+    findPodRecord: runtimeManager.find,
     listDeletedPodsOn: (node) => managers.outages.listDeletedPodsOn(node),
     stop() {
       for (const stop of cleanups) stop();
-      for (const manager of [runtimes, workers, volumes, managers.certificates]) manager?.stop();
+      for (const manager of [runtimeManager, workers, volumes, managers.certificates]) manager?.stop();
     },
   };
 }

@@ -5,7 +5,7 @@
 import { analyzeCommand, isBareShell, isQuiet } from "./command.js";
 import type { ImageProfile } from "./images/index.js";
 import { hasDefaultConfig } from "./ports.js";
-import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/records.js";
+import type { ContainerRecord, ContainerSpec } from "./runtime-manager/records.js";
 
 /** How a container ends by itself. */
 export interface ContainerEnding {
@@ -148,7 +148,7 @@ function predictCommand(argv: readonly string[], isBatch: boolean): ContainerPre
 /** Predicts a container's behaviour. `profile` is its entry in the image table, if it has one. */
 export function predictContainer(
   container: ContainerSpec,
-  role: ContainerRuntime["role"],
+  role: ContainerRecord["role"],
   isBatch: boolean,
   profile: ImageProfile | undefined,
 ): ContainerPrediction {

@@ -4,7 +4,7 @@ import { type ImagePullResult, imageNeverPullError } from "./behaviour.js";
 import { alreadyPresentEvent, type NeededImage, type PodEvent, pullingEvent, pullSucceededEvent } from "./events.js";
 import { canonicalImage } from "./identity.js";
 import type { ImageStore, StoredImage } from "./real-runtime.js";
-import type { ContainerRuntime } from "./runtime-manager/records.js";
+import type { ContainerRecord } from "./runtime-manager/records.js";
 
 export interface RealPull {
   /** The image's name in the spec. */
@@ -19,7 +19,7 @@ export interface RealPull {
 /** A stored image is used whatever the pull policy, so that a cluster works offline. */
 async function pullRealImage(
   store: ImageStore,
-  container: ContainerRuntime,
+  container: ContainerRecord,
   needed: NeededImage,
   pull: RealPull,
   recordEvent: (event: PodEvent) => void,
@@ -50,7 +50,7 @@ async function pullRealImage(
 /** Returns the outcome for the first image that fails, or else for the last, which is the container's own. */
 export async function pullRealImages(
   store: ImageStore,
-  container: ContainerRuntime,
+  container: ContainerRecord,
   [needed, ...others]: readonly NeededImage[],
   pull: RealPull,
   recordEvent: (event: PodEvent) => void,
@@ -60,5 +60,5 @@ export async function pullRealImages(
 }
 
 /** Whether the container waits for its image. It does not wait for one that its spec no longer names. */
-export const isPulling = ({ pull, spec }: ContainerRuntime): boolean =>
+export const isPulling = ({ pull, spec }: ContainerRecord): boolean =>
   pull !== undefined && !pull.outcome && pull.name === spec.image;

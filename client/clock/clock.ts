@@ -189,4 +189,5 @@ export function manualClock(start: number): ManualClock {
   };
 }
 
-export const isManual = (clock: Clock): clock is ManualClock => "advance" in clock;
+/** True of a manual clock, and of a skipping clock. */
+export const canAdvance = (clock: Clock): clock is ManualClock => "advance" in clock;

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { isManual } from "../../client/clock/clock.js";
+import { canAdvance } from "../../client/clock/clock.js";
 import { steadyClock } from "../../client/clock/steady-clock.js";
 import { createActivity } from "../../client/component/activity.js";
 import { createControllerContext } from "../../client/component/context.js";
@@ -66,7 +66,7 @@ import { flushInVolume } from "../state/flush.js";
 import { trackVolumeUse } from "../state/missing-volumes.js";
 import { watchRelevantChanges } from "../time/changes.js";
 import { createManualTime } from "../time/settle.js";
-import { isSkipping, isStoppedClock } from "../time/skipping/clock.js";
+import { isManualClock, isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane, ControlPlaneOptions } from "../types.js";
 import { StartupGate } from "../waiting/startup-gate.js";
 import { servedResources } from "./controllers.js";
@@ -222,7 +222,7 @@ const createClusterActivity = ({ store, clock, ensureStarted }: ControlPlaneOpti
   createActivity({
     onWait: ensureStarted,
     hasQueuedWrites: () => store.hasQueuedWrites === true,
-    isRepeatable: isStoppedClock(clock),
+    isRepeatable: isManualClock(clock),
   });
 
 const createUserIssuer =
@@ -241,7 +241,7 @@ function createTimeControls(
   activity: ActivityTracker,
 ): Pick<ControlPlane, "manualTime" | "outsideClients"> {
   const outsideClients = new OutsideClients();
-  if (!isManual(clock)) return { manualTime: undefined, outsideClients };
+  if (!canAdvance(clock)) return { manualTime: undefined, outsideClients };
   const manualTime = createManualTime(clock, activity, {
     onMoved: onClockMoved,
     isClientReacting: () => outsideClients.isReacting(),
@@ -516,7 +516,7 @@ export function createControlPlane(
       whenReady: planeOptions.whenReady,
       hasWriteBacklog: () => store.hasWriteBacklog === true,
       isInitialSync: planeOptions.deferredStart?.initialSync.isInitialSync,
-      maxRetryDelayMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
+      maxRetryDelayMs: options.pace === "brisk" && !canAdvance(clock) ? BRISK_RETRY_MS : undefined,
     }),
     manualTime,
     outsideClients,

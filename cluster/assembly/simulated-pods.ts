@@ -5,7 +5,7 @@ import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { RandomStream } from "../../api/machinery/random-stream.js";
 import { NODES, PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
-import { isManual } from "../../client/clock/clock.js";
+import { canAdvance } from "../../client/clock/clock.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
 import { hasDiskRoom } from "../../client/helpers/disk-headroom.js";
@@ -301,7 +301,7 @@ export function createSimulatedPods({
   const containers = createContainers({
     workRegistry,
     clock,
-    hasSimulatedClock: isManual(clock),
+    hasSimulatedClock: canAdvance(clock),
     randomStreams: options.randomStreams,
     stateFolder: folder,
     wake: (address) => kubelet.containerAccess.wakeAddress(address),

@@ -1,4 +1,4 @@
-import { isManual } from "../../client/clock/clock.js";
+import { canAdvance } from "../../client/clock/clock.js";
 import type { Controller, RunningController } from "../../client/component/types.js";
 import { createShutdownStack, type ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { createPlaceholderSecretController } from "../../controllers/placeholder-secrets/index.js";
@@ -131,7 +131,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
     kubelet: pods?.kubelet,
     deleteAggregatedObjects: (namespace) => server.aggregator.deleteNamespaceContent(namespace),
     fetchAggregatedApi: (request) => server.aggregator.read(request),
-    minJobRetentionMs: isManual(controllerContext.clock) ? 0 : config.options.shortestStopMs,
+    minJobRetentionMs: canAdvance(controllerContext.clock) ? 0 : config.options.shortestStopMs,
     nodeMonitorGracePeriodMs: config.options.nodeMonitorGracePeriodMs,
     injectFaults: faults.wrapDrivers,
   });

@@ -1,13 +1,13 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { isManual } from "../../client/clock/clock.js";
+import { canAdvance } from "../../client/clock/clock.js";
 import { isInProcessSocket } from "../../server/http/tls-terminator.js";
 import type { ControlPlane } from "../types.js";
 import { isSkipping } from "./skipping/clock.js";
 
 /** Lets a manual or skipping clock see the clients of an API server. */
 export function observeClients({ clock, outsideClients }: ControlPlane, server: Server, isReady: () => boolean): void {
-  if (!isManual(clock)) return;
+  if (!canAdvance(clock)) return;
   if (isSkipping(clock)) clock.clientTracker.observeServer(server, isReady);
   const observe = (request: IncomingMessage, response: ServerResponse | Socket): void => {
     // The requests of simulated pods are counted work, and must not bring real time into a replay.

@@ -1,6 +1,6 @@
 /** Keeps a copy or a stop from silently cutting a first start. Each container decides how long it is worth awaiting. */
 import type { FirstStart, FirstStartSign, FirstStartWatch, WaitTerms } from "../../kubelet/first-start/types.js";
-import { isSkipping, isStoppedClock } from "../time/skipping/clock.js";
+import { isManualClock, isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";
 
 /** The end of one first start can begin another, as in a StatefulSet. A Job could keep that up forever. */
@@ -17,7 +17,7 @@ export const createWaitTerms = (
 ): WaitTerms => ({
   requestedAt: performance.now(),
   maxRealMs: maxMs,
-  maxSleepMs: isStoppedClock(clock) ? 0 : maxMs,
+  maxSleepMs: isManualClock(clock) ? 0 : maxMs,
   isInterrupted,
 });
 

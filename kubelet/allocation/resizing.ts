@@ -17,8 +17,8 @@ import { formatTimestamp } from "../../client/helpers/time.js";
 import type { PodEvent } from "../events.js";
 import { atPace, type Pace } from "../pace.js";
 import type { PodStep } from "../pod-workers/step.js";
+import { type ContainerRecord, type ContainerSpec, isRunning, type PodRecord } from "../runtime-manager/records.js";
 import { clearBackOff } from "../runtime-manager/restarts.js";
-import { type ContainerRuntime, type ContainerSpec, isRunning, type PodRuntime } from "../runtime-manager/records.js";
 import type { PodRejection } from "./admission.js";
 import {
   isSameAllocation,
@@ -59,23 +59,23 @@ interface ResizingOptions {
 
 export interface Resizing {
   /** Restores a resize that was in progress before a restart. */
-  recover(pod: Pod, runtime: PodRuntime): void;
+  recover(pod: Pod, podRecord: PodRecord): void;
   /** Whether `sync` is needed: the spec has changed, or a resize is deferred. */
-  needsSync(pod: Pod, runtime: PodRuntime): boolean;
+  needsSync(pod: Pod, podRecord: PodRecord): boolean;
   /** Allocates the pod's requested resources if they fit. Returns the pod with its actual resources, and any Events. */
-  sync(pod: Pod, runtime: PodRuntime): { readonly pod: Pod; readonly events: PodEvent[] };
+  sync(pod: Pod, podRecord: PodRecord): { readonly pod: Pod; readonly events: PodEvent[] };
   /**
    * Returns the step that applies the allocated resources to the containers, if a resize is in
    * progress.
    */
-  nextStep(pod: Pod, runtime: PodRuntime): PodStep | undefined;
+  nextStep(pod: Pod, podRecord: PodRecord): PodStep | undefined;
   /** The pods on a node whose resize is deferred, most urgent first. */
   deferredPodsOn(node: string): Pod[];
   forget(pod: Pod): void;
   /** The pod with its allocated resources and resize conditions, as input for its status. */
-  podForStatus(pod: Pod, runtime: PodRuntime): Pod;
+  podForStatus(pod: Pod, podRecord: PodRecord): Pod;
   /** During a resize, adds the containers' allocated requests and the pod's actual totals to the status. */
-  addResizeStatus(status: PodStatus, pod: Pod, runtime: PodRuntime): PodStatus;
+  addResizeStatus(status: PodStatus, pod: Pod, podRecord: PodRecord): PodStatus;
 }
 
 /**
@@ -99,7 +99,7 @@ function resizeCondition(
   };
 }
 
-const setResources = (container: ContainerRuntime, resources: ResourceRequirements | undefined): void => {
+const setResources = (container: ContainerRecord, resources: ResourceRequirements | undefined): void => {
   if (resources) (container as { spec: ContainerSpec }).spec = { ...container.spec, resources };
 };
 
@@ -137,8 +137,8 @@ function startResize(pod: Pod, resize: Resize, { now, pace }: ResizingOptions): 
 }
 
 /** Changes the cgroups of the real containers that keep running. Returns the first error. */
-function resizeRealContainers(pod: Pod, runtime: PodRuntime, { actual, allocated }: Resize): string | undefined {
-  for (const container of runtime.containers) {
+function resizeRealContainers(pod: Pod, podRecord: PodRecord, { actual, allocated }: Resize): string | undefined {
+  for (const container of podRecord.containers) {
     const { spec, program } = container;
     const resources = allocated.get(spec.name);
     if (!program?.realContainer || !resources || needsRestart(spec, actual.get(spec.name), resources)) continue;
@@ -163,10 +163,10 @@ function failResize(pod: Pod, resize: Resize, message: string, now: number): Pod
 }
 
 /** Applies the allocated resources to the containers, and restarts those whose resize policy requires it. */
-function applyResize(pod: Pod, runtime: PodRuntime, resize: Resize, now: number): PodEvent[] {
-  const error = resizeRealContainers(pod, runtime, resize);
+function applyResize(pod: Pod, podRecord: PodRecord, resize: Resize, now: number): PodEvent[] {
+  const error = resizeRealContainers(pod, podRecord, resize);
   if (error) return failResize(pod, resize, error, now);
-  for (const container of runtime.containers) {
+  for (const container of podRecord.containers) {
     const from = resize.actual.get(container.spec.name);
     const to = resize.allocated.get(container.spec.name);
     if (!to) continue;
@@ -195,50 +195,50 @@ function totalPodResources(pod: Pod): ResourceRequirements {
 }
 
 class PodResizeManager implements Resizing {
-  private readonly resizes = new WeakMap<PodRuntime, Resize>();
+  private readonly resizes = new WeakMap<PodRecord, Resize>();
   /** Deferred resizes, by pod UID. */
   private readonly deferredResizes = new Map<string, PendingResize>();
 
   constructor(private readonly options: ResizingOptions) {}
 
-  recover(pod: Pod, runtime: PodRuntime): void {
+  recover(pod: Pod, podRecord: PodRecord): void {
     const allocated = readAllocationFromStatus(pod);
     const pending = podCondition(pod, PENDING);
     const progress = podCondition(pod, IN_PROGRESS);
     if (!pending && !progress && isSameAllocation(allocated, readRequestedAllocation(pod))) return;
 
-    this.resizes.set(runtime, {
+    this.resizes.set(podRecord, {
       allocated,
       actual: allocated,
       ...(pending ? { pending } : {}),
       ...(progress ? { progress: { ...progress, due: this.options.now() } } : {}),
     });
-    for (const container of runtime.containers) setResources(container, allocated.get(container.spec.name));
+    for (const container of podRecord.containers) setResources(container, allocated.get(container.spec.name));
     // This makes `needsSync` true, so that the pod is synced.
-    delete runtime.generation;
+    delete podRecord.generation;
   }
 
-  needsSync(pod: Pod, runtime: PodRuntime): boolean {
-    return runtime.generation !== pod.metadata.generation || this.deferredResizes.has(runtime.uid);
+  needsSync(pod: Pod, podRecord: PodRecord): boolean {
+    return podRecord.generation !== pod.metadata.generation || this.deferredResizes.has(podRecord.uid);
   }
 
-  sync(pod: Pod, runtime: PodRuntime): { readonly pod: Pod; readonly events: PodEvent[] } {
-    const resize = this.resizes.get(runtime);
-    const allocated = resize?.allocated ?? readRunningAllocation(pod, runtime);
+  sync(pod: Pod, podRecord: PodRecord): { readonly pod: Pod; readonly events: PodEvent[] } {
+    const resize = this.resizes.get(podRecord);
+    const allocated = resize?.allocated ?? readRunningAllocation(pod, podRecord);
     if (isSameAllocation(readRequestedAllocation(pod), allocated)) {
       // The pod already has what its spec asks for, so cancel any deferred resize.
-      if (resize?.pending) runtime.needsStatusWrite = true;
+      if (resize?.pending) podRecord.needsStatusWrite = true;
       delete resize?.pending;
-      this.deferredResizes.delete(runtime.uid);
+      this.deferredResizes.delete(podRecord.uid);
       return { pod: resize ? withAllocation(pod, resize.actual) : pod, events: [] };
     }
-    if (runtime.terminated || pod.metadata.deletionTimestamp)
+    if (podRecord.terminated || pod.metadata.deletionTimestamp)
       return { pod: withAllocation(pod, allocated), events: [] };
 
     const activeResize = resize ?? { allocated, actual: allocated };
-    this.resizes.set(runtime, activeResize);
+    this.resizes.set(podRecord, activeResize);
     const events = this.allocateOrDefer(pod, activeResize);
-    if (events.length > 0) runtime.needsStatusWrite = true;
+    if (events.length > 0) podRecord.needsStatusWrite = true;
     return { pod: withAllocation(pod, activeResize.actual), events };
   }
 
@@ -276,13 +276,13 @@ class PodResizeManager implements Resizing {
     return [{ type: "Warning", reason: "ResizeDeferred", message }];
   }
 
-  nextStep(pod: Pod, runtime: PodRuntime): PodStep | undefined {
-    const resize = this.resizes.get(runtime);
+  nextStep(pod: Pod, podRecord: PodRecord): PodStep | undefined {
+    const resize = this.resizes.get(podRecord);
     return (
       resize?.progress && {
         dueAt: resize.progress.due,
         isRoutine: resize.progress.reason !== undefined,
-        apply: () => ({ events: applyResize(pod, runtime, resize, this.options.now()) }),
+        apply: () => ({ events: applyResize(pod, podRecord, resize, this.options.now()) }),
       }
     );
   }
@@ -298,23 +298,23 @@ class PodResizeManager implements Resizing {
     this.deferredResizes.delete(pod.metadata.uid ?? "");
   }
 
-  podForStatus(pod: Pod, runtime: PodRuntime): Pod {
-    const resize = this.resizes.get(runtime);
+  podForStatus(pod: Pod, podRecord: PodRecord): Pod {
+    const resize = this.resizes.get(podRecord);
     if (!resize) return pod;
 
     const endsEvaluation = this.options.features.InPlacePodVerticalScalingSchedulerPreemption && !resize.pending;
     const conditions = (pod.status?.conditions ?? [])
       .filter(({ type }) => type !== PENDING && type !== IN_PROGRESS)
       .filter((condition) => !(endsEvaluation && isEvaluation(condition)));
-    if (!runtime.terminated) {
+    if (!podRecord.terminated) {
       if (resize.pending) conditions.push(resize.pending);
       if (resize.progress) conditions.push(toCondition(resize.progress));
     }
     return { ...withAllocation(pod, resize.allocated), status: { ...pod.status, conditions } };
   }
 
-  addResizeStatus(status: PodStatus, pod: Pod, runtime: PodRuntime): PodStatus {
-    const resize = this.resizes.get(runtime);
+  addResizeStatus(status: PodStatus, pod: Pod, podRecord: PodRecord): PodStatus {
+    const resize = this.resizes.get(podRecord);
     if (!resize?.progress) return status;
 
     const withAllocated = (container: ContainerStatus): ContainerStatus => {

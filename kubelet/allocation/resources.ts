@@ -8,7 +8,7 @@ import {
 } from "../../api/kinds/resource-list.js";
 import type { Container, ResourceRequirements } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import { type PodRuntime, statusesOf } from "../runtime-manager/records.js";
+import { type PodRecord, statusesOf } from "../runtime-manager/records.js";
 
 /** Resources by container name. Pod-level resources are stored under the empty string. */
 export type PodAllocation = ReadonlyMap<string, ResourceRequirements>;
@@ -62,7 +62,7 @@ export function readAllocationFromStatus(pod: Pod): PodAllocation {
 }
 
 /** The resources that the running containers have. */
-export const readRunningAllocation = (pod: Pod, { containers }: PodRuntime): PodAllocation =>
+export const readRunningAllocation = (pod: Pod, { containers }: PodRecord): PodAllocation =>
   new Map([
     [POD_LEVEL, podLevelResources(pod)],
     ...containers.map(({ spec }): [string, ResourceRequirements] => [spec.name, spec.resources ?? {}]),

@@ -35,16 +35,16 @@ export function validateResourceClaims({ metadata, spec, status }: Pod, findClai
 /** The stage that reports unusable ResourceClaims before the pod's sandbox is created, and retries after a backoff. */
 export const PREPARE_DEVICES_STAGE: PodStage = {
   name: "devices fail",
-  match: ({ runtime, pod, devices }) =>
+  match: ({ podRecord, pod, devices }) =>
     pod.spec.resourceClaims !== undefined &&
-    runtime.areVolumesMounted &&
-    !runtime.sandbox &&
-    !runtime.terminated &&
+    podRecord.areVolumesMounted &&
+    !podRecord.sandbox &&
+    !podRecord.terminated &&
     devices.faultOf(pod) !== undefined,
   duration: () => NO_DELAY,
-  notBefore: ({ runtime }) => runtime.devicesRetryAt ?? 0,
-  apply: ({ runtime, now, pod, devices }) => {
-    runtime.devicesRetryAt = now + BACK_OFF_MS;
+  notBefore: ({ podRecord }) => podRecord.devicesRetryAt ?? 0,
+  apply: ({ podRecord, now, pod, devices }) => {
+    podRecord.devicesRetryAt = now + BACK_OFF_MS;
     const message = `Failed to prepare dynamic resources: prepare dynamic resources: ${devices.faultOf(pod)}`;
     return [{ type: "Warning", reason: "FailedPrepareDynamicResources", message }];
   },

@@ -1,10 +1,10 @@
 /** Faults of single containers. They do not go through the kubelet, so they also work while it is stopped. */
 import type { FaultCause } from "../runtime-manager/evidence.js";
-import { type ContainerRuntime, countInjectedEnd } from "../runtime-manager/records.js";
+import { type ContainerRecord, countInjectedEnd } from "../runtime-manager/records.js";
 
-export const isAlive = ({ program }: ContainerRuntime): boolean => program?.hasExited === false;
+export const isAlive = ({ program }: ContainerRecord): boolean => program?.hasExited === false;
 
-export function killByFault(container: ContainerRuntime, by: FaultCause): void {
+export function killByFault(container: ContainerRecord, by: FaultCause): void {
   if (!isAlive(container)) return;
   container.endCause = { containerID: container.id ?? "", by };
   countInjectedEnd(container);

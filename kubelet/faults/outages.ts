@@ -11,7 +11,7 @@ import { isOffline, isPoweredOff, isStopped } from "../node/status.js";
 import type { PodWorkers } from "../pod-workers/index.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
 import { recordPowerLoss } from "../runtime-manager/power-loss.js";
-import { allContainers, type PodRuntime } from "../runtime-manager/records.js";
+import { allContainers, type PodRecord } from "../runtime-manager/records.js";
 import type { VolumeManager } from "../volume-manager/index.js";
 import { isAlive, killByFault } from "./containers.js";
 import type { NetworkFaults } from "./network.js";
@@ -20,14 +20,14 @@ interface OutagesOptions {
   podsOn(node: string): readonly Pod[];
   now(): number;
   readonly network: NetworkFaults;
-  readonly runtimes: Pick<RuntimeManager, "find" | "getOrCreate" | "runner">;
+  readonly runtimeManager: Pick<RuntimeManager, "find" | "getOrCreate" | "runner">;
   readonly workers: Pick<PodWorkers, "wake" | "listRemoved">;
   readonly volumes: Pick<VolumeManager, "disksOf">;
 }
 
 interface StrandedPod {
   readonly pod: Pod;
-  readonly runtime: PodRuntime;
+  readonly podRecord: PodRecord;
   /** The attached disks that it has mounted. */
   readonly disks: readonly string[];
   hasLostDisk?: true;
@@ -81,9 +81,9 @@ export class NodeOutages {
     this.end(node);
   }
 
-  listDeletedPodsOn(node: string): PodRuntime[] {
+  listDeletedPodsOn(node: string): PodRecord[] {
     const pods = [...(this.byNode.get(node)?.pods.values() ?? [])];
-    return pods.flatMap(({ runtime, remove }) => (remove && runtime.containers.some(isAlive) ? runtime : []));
+    return pods.flatMap(({ podRecord, remove }) => (remove && podRecord.containers.some(isAlive) ? podRecord : []));
   }
 
   /** Lets the kubelet catch up with the API. */
@@ -91,8 +91,8 @@ export class NodeOutages {
     const outage = this.byNode.get(node);
     if (!outage) return;
     this.byNode.delete(node);
-    for (const { runtime, remove } of outage.pods.values()) {
-      runtime.held = undefined;
+    for (const { podRecord, remove } of outage.pods.values()) {
+      podRecord.held = undefined;
       remove?.();
     }
   }
@@ -122,43 +122,43 @@ export class NodeOutages {
   }
 
   private strandPods(node: Node, { pods }: Outage): void {
-    const { podsOn, runtimes, volumes } = this.options;
+    const { podsOn, runtimeManager, volumes } = this.options;
     for (const pod of podsOn(node.metadata.name ?? "")) {
       const { uid = "" } = pod.metadata;
       if (pods.has(uid) || isPodTerminal(pod)) continue;
       // After mockube has restarted, the status of a powered-off node's pods still shows running containers.
-      const runtime = isPoweredOff(node) ? runtimes.getOrCreate(pod) : runtimes.find(uid);
-      if (runtime)
-        pods.set(uid, { pod, runtime, disks: volumes.disksOf(pod).filter((disk) => isAttached(node, disk)) });
+      const podRecord = isPoweredOff(node) ? runtimeManager.getOrCreate(pod) : runtimeManager.find(uid);
+      if (podRecord)
+        pods.set(uid, { pod, podRecord, disks: volumes.disksOf(pod).filter((disk) => isAttached(node, disk)) });
     }
   }
 
   private powerOff(node: string, { pods, nodeIP }: Outage): void {
-    const { runtimes, workers, network, now } = this.options;
-    const terminating = workers.listRemoved().filter(({ runtime }) => runtime.node === node);
+    const { runtimeManager, workers, network, now } = this.options;
+    const terminating = workers.listRemoved().filter(({ podRecord }) => podRecord.node === node);
     const all = [...pods.values(), ...terminating];
     // This comes first, so that no peer learns of the exits.
     network.powerOff(
       node,
-      [nodeIP, ...all.map(({ runtime }) => runtime.ip)].filter((ip) => ip !== undefined),
+      [nodeIP, ...all.map(({ podRecord }) => podRecord.ip)].filter((ip) => ip !== undefined),
     );
-    for (const { pod, runtime } of all) {
-      runtimes.runner?.powerOff(runtime);
-      recordPowerLoss(pod, runtime, now());
-      workers.wake(runtime);
+    for (const { pod, podRecord } of all) {
+      runtimeManager.runner?.powerOff(podRecord);
+      recordPowerLoss(pod, podRecord, now());
+      workers.wake(podRecord);
     }
   }
 
   private hold(node: Node, stranded: StrandedPod): void {
-    const { pod, runtime, disks } = stranded;
+    const { pod, podRecord, disks } = stranded;
     // All nodes share the disk's folder, so its old user would otherwise write to the files of the next one.
     if (!stranded.hasLostDisk && disks.some((disk) => !isAttached(node, disk))) {
       stranded.hasLostDisk = true;
-      for (const container of allContainers(runtime)) killByFault(container, "detach");
+      for (const container of allContainers(podRecord)) killByFault(container, "detach");
     }
     // A kubelet keeps specs only in memory, so one that restarts without the API server knows no pods.
-    const knowsPod = runtime.held?.isSupervised ?? runtime.sandbox !== undefined;
-    runtime.held = { pod, isSupervised: knowsPod && !isStopped(node) && !stranded.hasLostDisk };
-    if (runtime.held.isSupervised) this.options.workers.wake(runtime);
+    const knowsPod = podRecord.held?.isSupervised ?? podRecord.sandbox !== undefined;
+    podRecord.held = { pod, isSupervised: knowsPod && !isStopped(node) && !stranded.hasLostDisk };
+    if (podRecord.held.isSupervised) this.options.workers.wake(podRecord);
   }
 }

@@ -1,26 +1,26 @@
 /** Applies changes of a pod's spec to its containers. */
 import type { Pod } from "../../client/api.js";
+import { type ContainerSpec, newContainer, type PodRecord } from "../runtime-manager/records.js";
 import { clearBackOff } from "../runtime-manager/restarts.js";
-import { type ContainerSpec, newContainer, type PodRuntime } from "../runtime-manager/records.js";
 
 /** Applies a changed spec. The next sync restarts containers with a new image, and starts new ephemeral containers. */
-export function applySpec(pod: Pod, runtime: PodRuntime): void {
-  if (runtime.generation === pod.metadata.generation) return;
+export function applySpec(pod: Pod, podRecord: PodRecord): void {
+  if (podRecord.generation === pod.metadata.generation) return;
   const { initContainers = [], containers = [], ephemeralContainers = [] } = pod.spec ?? {};
 
   const specs = new Map<string, ContainerSpec>();
   for (const container of [...initContainers, ...containers]) specs.set(container.name, container);
-  for (const container of runtime.containers) {
+  for (const container of podRecord.containers) {
     const spec = specs.get(container.spec.name);
     if (!spec || spec === container.spec) continue;
     if (spec.image !== container.spec.image) clearBackOff(container);
     (container as { spec: ContainerSpec }).spec = spec;
   }
 
-  const existingNames = new Set(runtime.ephemeralContainers.map((container) => container.spec.name));
+  const existingNames = new Set(podRecord.ephemeralContainers.map((container) => container.spec.name));
   for (const spec of ephemeralContainers)
-    if (!existingNames.has(spec.name)) runtime.ephemeralContainers.push(newContainer(pod, spec, "ephemeral"));
+    if (!existingNames.has(spec.name)) podRecord.ephemeralContainers.push(newContainer(pod, spec, "ephemeral"));
 
-  runtime.generation = pod.metadata.generation;
-  runtime.needsStatusWrite = true;
+  podRecord.generation = pod.metadata.generation;
+  podRecord.needsStatusWrite = true;
 }

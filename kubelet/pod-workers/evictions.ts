@@ -25,7 +25,7 @@ const DEADLINE = {
  * pod has not started.
  */
 const scheduleAfterStart = (
-  { runtime: { startTime } }: PodView,
+  { podRecord: { startTime } }: PodView,
   seconds: number | undefined,
   apply: () => StepEffects,
 ): PodStep | undefined =>
@@ -45,7 +45,7 @@ const AVAILABLE_MEMORY = "89364Ki";
  * pkg/kubelet/eviction/helpers.go evictionMessage.
  */
 function evictionMessage(view: PodView): string {
-  const usages = view.runtime.containers
+  const usages = view.podRecord.containers
     .filter((container) => container.role !== "init" && container.state.kind === "running")
     .map(
       (container) =>
@@ -57,7 +57,7 @@ function evictionMessage(view: PodView): string {
 const scheduleMemoryEviction = (view: PodView): PodStep | undefined =>
   scheduleAfterStart(view, view.behaviour.evictedAfterSeconds?.(view.pod), () => {
     const message = evictionMessage(view);
-    view.onEviction(view.runtime.node);
+    view.onEviction(view.podRecord.node);
     return evict(view, { reason: "Evicted", message, disruption: true });
   });
 
@@ -66,20 +66,20 @@ const MONITORING_PERIOD: PacedDuration = { instant: 1000, brisk: 1000, real: 10_
 
 /** Schedules the next ephemeral storage check. Only pods in which a program may have written files are checked. */
 function scheduleStorageCheck(view: PodView): PodStep | undefined {
-  const { runtime, pod, pace, now } = view;
-  const programs = allContainers(runtime).flatMap(({ program }) => (program?.needsUsageCheck ? program : []));
+  const { podRecord, pod, pace, now } = view;
+  const programs = allContainers(podRecord).flatMap(({ program }) => (program?.needsUsageCheck ? program : []));
   if (programs.length === 0 || !hasStorageLimit(pod)) {
-    delete runtime.usageCheckAt;
+    delete podRecord.usageCheckAt;
     return undefined;
   }
-  runtime.usageCheckAt ??= now + atPace(MONITORING_PERIOD, pace);
+  podRecord.usageCheckAt ??= now + atPace(MONITORING_PERIOD, pace);
   return {
-    dueAt: runtime.usageCheckAt,
+    dueAt: podRecord.usageCheckAt,
     isRoutine: true,
     apply() {
-      delete runtime.usageCheckAt;
+      delete podRecord.usageCheckAt;
       for (const program of programs) program.markUsageChecked();
-      const message = view.runtimes.checkDiskUsage(pod, runtime);
+      const message = view.runtimeManager.checkDiskUsage(pod, podRecord);
       return message === undefined ? NO_EFFECTS : evict(view, { reason: "Evicted", message });
     },
   };

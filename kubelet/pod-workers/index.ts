@@ -1,5 +1,5 @@
 /**
- * Drives each pod through its lifecycle. A pod's `runtime` is the kubelet's in-memory state for it, and a step (step.ts)
+ * Drives each pod through its lifecycle. A pod's record is the kubelet's in-memory state for it, and a step (step.ts)
  * changes that state at a known time. Source: pkg/kubelet/pod_workers.go, kubelet.go SyncPod.
  */
 
@@ -19,8 +19,8 @@ import { ignoreGone } from "../node-clients.js";
 import { Prober } from "../prober/index.js";
 import { nextExitStep } from "../runtime-manager/exits.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
+import { type ContainerRecord, isRunning, type PodRecord } from "../runtime-manager/records.js";
 import { nextBackOffStep } from "../runtime-manager/restarts.js";
-import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/records.js";
 import { nextSignalStep, reactsToStop } from "../runtime-manager/stopping.js";
 import { nextSyncStep } from "../runtime-manager/sync.js";
 import { nextTerminationStep, observeDeletion } from "../runtime-manager/termination.js";
@@ -46,7 +46,8 @@ export interface PodWorkersOptions
   maySkipProbes?(pod: Pod): boolean;
   recordEvents(pod: Pod, events: readonly PodEvent[]): void;
   readonly volumes: PodView["volumes"] & Pick<VolumeManager, "onMountsChanged">;
-  readonly runtimes: PodView["runtimes"] & Pick<RuntimeManager, "runner" | "resumes" | "getOrCreate" | "find">;
+  readonly runtimeManager: PodView["runtimeManager"] &
+    Pick<RuntimeManager, "runner" | "resumes" | "getOrCreate" | "find">;
   readonly statuses: StatusManager;
   readonly allocations: Pick<Allocations, "admit" | "release">;
   readonly resizing: Pick<Resizing, "needsSync" | "sync" | "nextStep">;
@@ -56,13 +57,13 @@ export interface PodWorkers extends RunningController {
   /** Enqueues a pod by its `namespace/name`. */
   update(key: string): void;
   /** Enqueues a pod, also if its node is offline. */
-  wake(runtime: PodRuntime): void;
+  wake(podRecord: PodRecord): void;
   /** Retries a namespace's pods that are waiting for a claim ("volumes"), or for a ConfigMap or Secret ("config"). */
   retry(dependency: "volumes" | "config", namespace: string | undefined): void;
   /** When the pod's containers next start or exit, or its current stage ends, in milliseconds; undefined if only a change in the API can end it. */
   stageEndsAt(pod: Pod): number | undefined;
   /** The pods whose objects are gone, and whose programs are being terminated. */
-  listRemoved(): readonly Pick<RemovedPod, "pod" | "runtime">[];
+  listRemoved(): readonly Pick<RemovedPod, "pod" | "podRecord">[];
   /** Stops tracking a pod whose object is gone. Its programs are terminated first, and then `cleanUp` is called. */
   remove(pod: Pod, cleanUp: () => void): void;
 }
@@ -74,13 +75,13 @@ const requeueFor = (step: PodStep, clock: ControllerContext["clock"]): Reconcile
 
 /** Returns the next step that prepares the pod, or starts or stops its containers. */
 function nextLifecycleStep(view: PodView): PodStep | undefined {
-  const { runtime } = view;
-  if (runtime.terminated) return undefined;
-  if (!runtime.sandbox) return runtime.termination ? nextTerminationStep(view) : nextStageStep(view);
+  const { podRecord } = view;
+  if (podRecord.terminated) return undefined;
+  if (!podRecord.sandbox) return podRecord.termination ? nextTerminationStep(view) : nextStageStep(view);
   return earliestStep([
     nextExitStep(view),
     nextSignalStep(view),
-    runtime.termination ? undefined : nextBackOffStep(view),
+    podRecord.termination ? undefined : nextBackOffStep(view),
     nextSyncStep(view),
     nextTerminationStep(view),
   ]);
@@ -89,7 +90,7 @@ function nextLifecycleStep(view: PodView): PodStep | undefined {
 /** A pod that a client has marked as finished stays as it is. */
 const isLeftAlone = (pod: Pod): boolean => isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
 
-const isRunningUnready = (container: ContainerRuntime): boolean =>
+const isRunningUnready = (container: ContainerRecord): boolean =>
   container.role !== "init" && isRunning(container) && !container.ready;
 
 /** Syncs a pod: admits it, runs its due steps and writes its status. */
@@ -102,58 +103,60 @@ class PodSyncer {
     private readonly clock: ControllerContext["clock"],
     private readonly options: PodWorkersOptions,
     private readonly waiting: WaitingPods,
-    wake: (runtime: PodRuntime) => void,
+    wake: (podRecord: PodRecord) => void,
   ) {
     this.prober = new Prober({
       clock,
       recordEvents: options.recordEvents,
       maySkipRounds: options.maySkipProbes,
       onChange: wake,
-      viewOf: (runtime) => {
-        if (runtime.held) return runtime.held.isSupervised ? this.createView(runtime.held.pod, runtime) : undefined;
-        const pod = options.podOf(runtime.namespace, runtime.name);
-        const isActive = pod?.metadata.uid === runtime.uid && options.nodeOf(pod) && !isLeftAlone(pod);
-        return isActive ? this.createView(pod, runtime) : undefined;
+      viewOf: (podRecord) => {
+        if (podRecord.held)
+          return podRecord.held.isSupervised ? this.createView(podRecord.held.pod, podRecord) : undefined;
+        const pod = options.podOf(podRecord.namespace, podRecord.name);
+        const isActive = pod?.metadata.uid === podRecord.uid && options.nodeOf(pod) && !isLeftAlone(pod);
+        return isActive ? this.createView(pod, podRecord) : undefined;
       },
     });
   }
 
   async sync(pod: Pod, node: Node): Promise<ReconcileResult> {
-    const { runtimes, allocations, resizing, statuses, recordEvents } = this.options;
-    const runtime = runtimes.getOrCreate(pod);
-    runtime.syncedAt = this.clock.now();
-    const needsAdmission = !runtime.startTime && !isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
+    const { runtimeManager, allocations, resizing, statuses, recordEvents } = this.options;
+    const podRecord = runtimeManager.getOrCreate(pod);
+    podRecord.syncedAt = this.clock.now();
+    const needsAdmission = !podRecord.startTime && !isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
     const rejection = needsAdmission ? allocations.admit(pod, node) : undefined;
-    if (rejection) return this.rejectPod(pod, runtime, rejection);
+    if (rejection) return this.rejectPod(pod, podRecord, rejection);
 
-    const resized = resizing.needsSync(pod, runtime) ? resizing.sync(pod, runtime) : { pod, events: [] };
+    const resized = resizing.needsSync(pod, podRecord) ? resizing.sync(pod, podRecord) : { pod, events: [] };
     recordEvents(pod, resized.events);
-    applySpec(resized.pod, runtime);
-    const next = await this.runDueSteps(pod, runtime);
+    applySpec(resized.pod, podRecord);
+    const next = await this.runDueSteps(pod, podRecord);
     // The node has gone offline in the meantime.
-    if (runtime.held) return undefined;
-    this.waiting.add(keyOf(pod), runtime);
-    if (runtime.containers.some(isRunningUnready)) runtime.wasUnready = true;
+    if (podRecord.held) return undefined;
+    this.waiting.add(keyOf(pod), podRecord);
+    if (podRecord.containers.some(isRunningUnready)) podRecord.wasUnready = true;
 
-    const isStatusFinal = !next && isPodTerminal(pod) && runtime.terminated;
-    if (!isStatusFinal) await statuses.sync(pod, runtime);
+    const isStatusFinal = !next && isPodTerminal(pod) && podRecord.terminated;
+    if (!isStatusFinal) await statuses.sync(pod, podRecord);
     if (next) return requeueFor(next, this.clock);
-    if (pod.metadata.deletionTimestamp && runtime.terminated) await this.deletePodObject(pod, runtime);
+    if (pod.metadata.deletionTimestamp && podRecord.terminated) await this.deletePodObject(pod, podRecord);
     return undefined;
   }
 
   /** Syncs a pod whose object is gone or out of reach, and writes no status. */
-  async syncLocally(pod: Pod, runtime: PodRuntime): Promise<ReconcileResult> {
-    const next = await this.runDueSteps(pod, runtime);
+  async syncLocally(pod: Pod, podRecord: PodRecord): Promise<ReconcileResult> {
+    const next = await this.runDueSteps(pod, podRecord);
     return next && requeueFor(next, this.clock);
   }
 
-  createView(pod: Pod, runtime: PodRuntime): PodView {
-    const { pace, shortestStopMs, shortestUnreadyMs, images, volumes, devices, runtimes, onEviction } = this.options;
-    const behaviour = this.options.behaviourOn(runtime.node);
+  createView(pod: Pod, podRecord: PodRecord): PodView {
+    const { pace, shortestStopMs, shortestUnreadyMs, images, volumes, devices, runtimeManager, onEviction } =
+      this.options;
+    const behaviour = this.options.behaviourOn(podRecord.node);
     return {
       pod,
-      runtime,
+      podRecord,
       now: this.clock.now(),
       behaviour,
       // The cluster only becomes ready once its add-on pods are. Run them instantly, so that a slow pace or a manual
@@ -164,27 +167,27 @@ class PodSyncer {
       images,
       volumes,
       devices,
-      runtimes,
-      runner: runtimes.runner,
-      resumes: runtimes.resumes,
+      runtimeManager,
+      runner: runtimeManager.runner,
+      resumes: runtimeManager.resumes,
       onEviction,
     };
   }
 
   /** Marks a pod that failed admission as Failed, without starting its containers. Source: kubelet.go rejectPod. */
-  private async rejectPod(pod: Pod, runtime: PodRuntime, rejection: PodRejection): Promise<void> {
+  private async rejectPod(pod: Pod, podRecord: PodRecord, rejection: PodRejection): Promise<void> {
     const { statuses, recordEvents } = this.options;
-    await statuses.reject(pod, runtime, rejection);
-    runtime.startTime = formatTimestamp(this.clock.now());
-    runtime.terminated = true;
+    await statuses.reject(pod, podRecord, rejection);
+    podRecord.startTime = formatTimestamp(this.clock.now());
+    podRecord.terminated = true;
     recordEvents(pod, [{ type: "Warning", ...rejection }]);
   }
 
   private nextStep(view: PodView): PodStep | undefined {
-    const { pod, runtime } = view;
+    const { pod, podRecord } = view;
     const lifecycleStep = nextLifecycleStep(view);
-    if (runtime.termination || runtime.terminated) return earliestStep([lifecycleStep]);
-    const resizeStep = this.options.resizing.nextStep(pod, runtime);
+    if (podRecord.termination || podRecord.terminated) return earliestStep([lifecycleStep]);
+    const resizeStep = this.options.resizing.nextStep(pod, podRecord);
     return earliestStep([lifecycleStep, nextEvictionStep(view), resizeStep, this.nextRepeatedEvents(view)]);
   }
 
@@ -192,18 +195,18 @@ class PodSyncer {
    * Takes all steps that are due, and returns the next one; undefined if only an outside event can change the pod.
    * Consecutive steps without a delay share one status write.
    */
-  private async runDueSteps(pod: Pod, runtime: PodRuntime): Promise<PodStep | undefined> {
-    const { runtimes } = this.options;
+  private async runDueSteps(pod: Pod, podRecord: PodRecord): Promise<PodStep | undefined> {
+    const { runtimeManager } = this.options;
     if (isLeftAlone(pod)) return undefined;
     for (;;) {
       // Let short commands finish, so that the status reports them as terminated instead of running.
-      const idle = runtimes.runner?.whenIdle(runtime);
+      const idle = runtimeManager.runner?.whenIdle(podRecord);
       if (idle) await idle;
       // The pod may have been removed, or the kubelet stopped, in the meantime.
-      if (this.isStopped || (idle && runtimes.find(runtime.uid) !== runtime)) return undefined;
-      if (runtime.held?.isSupervised === false) return undefined;
+      if (this.isStopped || (idle && runtimeManager.find(podRecord.uid) !== podRecord)) return undefined;
+      if (podRecord.held?.isSupervised === false) return undefined;
 
-      const view = this.createView(pod, runtime);
+      const view = this.createView(pod, podRecord);
       observeDeletion(view);
       const next = this.nextStep(view);
       if (next && next.dueAt <= view.now) this.applyStep(view, next);
@@ -211,14 +214,14 @@ class PodSyncer {
     }
   }
 
-  private applyStep({ pod, runtime, now }: PodView, step: PodStep): void {
+  private applyStep({ pod, podRecord, now }: PodView, step: PodStep): void {
     const { volumes, allocations, recordEvents } = this.options;
     const { events, keepsStatus } = step.apply();
     if (!keepsStatus) {
-      runtime.needsStatusWrite = true;
-      if (runtime.stageName === undefined) runtime.stageStartedAt = now;
+      podRecord.needsStatusWrite = true;
+      if (podRecord.stageName === undefined) podRecord.stageStartedAt = now;
     }
-    if (runtime.terminated) {
+    if (podRecord.terminated) {
       volumes.onMountsChanged(pod);
       allocations.release(pod);
     }
@@ -226,7 +229,7 @@ class PodSyncer {
   }
 
   /** Deletes the API object of a pod that has stopped. Source: status_manager.go syncPod. */
-  private async deletePodObject({ metadata }: Pod, { uid, node }: PodRuntime): Promise<void> {
+  private async deletePodObject({ metadata }: Pod, { uid, node }: PodRecord): Promise<void> {
     // A zero grace period means that the final deletion was already requested, so a pod with finalizers only waits for
     // them. A pod without finalizers is deleted again, because deletion takes two commits, and a restart, fork or
     // snapshot may have come between them.
@@ -239,7 +242,7 @@ class PodSyncer {
 
 interface RemovedPod {
   readonly pod: Pod;
-  readonly runtime: PodRuntime;
+  readonly podRecord: PodRecord;
   cleanUp(): void;
 }
 
@@ -248,12 +251,12 @@ interface RemovedPod {
  * once, and requeues it for its next step.
  */
 export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOptions): PodWorkers {
-  const { runtimes } = options;
+  const { runtimeManager } = options;
   const waiting = new WaitingPods();
   /** Pods that were removed without a grace period, and still have programs to stop. */
   const removed = new Map<string, RemovedPod>();
   // The key of a held pod is its UID, because a pod on another node may have taken its name.
-  const wake = ({ namespace, name, uid, held }: PodRuntime): void => queue.add(held ? uid : `${namespace}/${name}`);
+  const wake = ({ namespace, name, uid, held }: PodRecord): void => queue.add(held ? uid : `${namespace}/${name}`);
   const syncer = new PodSyncer(ctx.clock, options, waiting, wake);
 
   const release = (pod: Pod, cleanUp: () => void): void => {
@@ -267,15 +270,15 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     workers: 256,
     reconcile: async (key) => {
       if (!key.includes("/")) {
-        const runtime = runtimes.find(key);
-        return runtime?.held && syncer.syncLocally(runtime.held.pod, runtime);
+        const podRecord = runtimeManager.find(key);
+        return podRecord?.held && syncer.syncLocally(podRecord.held.pod, podRecord);
       }
 
       // A pod with the same name waits for the removed one. A real node needs longer to start it than to stop that.
       const old = removed.get(key);
       if (old) {
-        const result = await syncer.syncLocally(old.pod, old.runtime);
-        if (!old.runtime.terminated) return result;
+        const result = await syncer.syncLocally(old.pod, old.podRecord);
+        if (!old.podRecord.terminated) return result;
         removed.delete(key);
         release(old.pod, old.cleanUp);
       }
@@ -294,25 +297,26 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     retry(dependency, namespace = "") {
       for (const key of waiting.list(dependency, namespace)) {
         const pod = dependency === "config" ? options.podOf(namespace, splitKey(key).name) : undefined;
-        const runtime = pod && runtimes.find(pod.metadata.uid ?? "");
-        if (runtime) retryNow(runtime, ctx.clock.now());
+        const podRecord = pod && runtimeManager.find(pod.metadata.uid ?? "");
+        if (podRecord) retryNow(podRecord, ctx.clock.now());
         queue.add(key);
       }
     },
     stageEndsAt(pod) {
-      const runtime = runtimes.find(pod.metadata.uid ?? "");
-      return runtime && earliestStep([nextLifecycleStep(syncer.createView(pod, runtime))])?.dueAt;
+      const podRecord = runtimeManager.find(pod.metadata.uid ?? "");
+      return podRecord && earliestStep([nextLifecycleStep(syncer.createView(pod, podRecord))])?.dueAt;
     },
     listRemoved: () => [...removed.values()],
     remove(pod, cleanUp) {
       const key = keyOf(pod);
-      const runtime = runtimes.find(pod.metadata.uid ?? "");
+      const podRecord = runtimeManager.find(pod.metadata.uid ?? "");
       waiting.delete(key);
       // A pod without a deletion timestamp has only left this kubelet's view, with its node.
-      const mustStop = pod.metadata.deletionTimestamp && options.nodeOf(pod) && runtime?.containers.some(reactsToStop);
-      if (!runtime || !mustStop || removed.has(key)) return release(pod, cleanUp);
-      runtime.removedPod = pod;
-      removed.set(key, { pod, runtime, cleanUp });
+      const mustStop =
+        pod.metadata.deletionTimestamp && options.nodeOf(pod) && podRecord?.containers.some(reactsToStop);
+      if (!podRecord || !mustStop || removed.has(key)) return release(pod, cleanUp);
+      podRecord.removedPod = pod;
+      removed.set(key, { pod, podRecord, cleanUp });
       queue.add(key);
     },
     stop() {

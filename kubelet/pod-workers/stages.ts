@@ -8,7 +8,7 @@ import { MOUNTING_STAGES } from "../volume-manager/mounting.js";
 import type { PodStep } from "./step.js";
 import type { PodView } from "./view.js";
 
-/** A pod is in the first stage whose `match` is true. After `duration`, `apply` updates its runtime. */
+/** A pod is in the first stage whose `match` is true. After `duration`, `apply` updates its record. */
 export interface PodStage {
   readonly name: string;
   match(view: PodView): boolean;
@@ -28,10 +28,10 @@ export interface PodStage {
 const STAGES: readonly PodStage[] = [
   {
     name: "accepted",
-    match: ({ runtime }) => !runtime.startTime,
+    match: ({ podRecord }) => !podRecord.startTime,
     duration: () => NO_DELAY,
     apply: (view) => {
-      view.runtime.startTime = formatTimestamp(view.now);
+      view.podRecord.startTime = formatTimestamp(view.now);
       return [];
     },
   },
@@ -42,18 +42,18 @@ const STAGES: readonly PodStage[] = [
 
 /** Returns the step that completes the pod's current stage. Starts timing a stage that the pod has just entered. */
 export function nextStageStep(view: PodView): PodStep | undefined {
-  const { runtime, now, pace } = view;
+  const { podRecord, now, pace } = view;
   const stage = STAGES.find(({ match }) => match(view));
   if (!stage) return undefined;
-  if (runtime.stageName !== stage.name) {
-    runtime.stageName = stage.name;
-    runtime.stageStartedAt = now;
+  if (podRecord.stageName !== stage.name) {
+    podRecord.stageName = stage.name;
+    podRecord.stageStartedAt = now;
   }
   return {
-    dueAt: Math.max(runtime.stageStartedAt + atPace(stage.duration(view), pace), stage.notBefore?.(view) ?? 0),
+    dueAt: Math.max(podRecord.stageStartedAt + atPace(stage.duration(view), pace), stage.notBefore?.(view) ?? 0),
     isRoutine: stage.isRoutine?.(view),
     apply() {
-      runtime.stageName = undefined;
+      podRecord.stageName = undefined;
       return { events: stage.apply(view), keepsStatus: stage.keepsStatus };
     },
   };

@@ -7,7 +7,7 @@ export interface StepEffects {
   readonly keepsStatus?: true;
 }
 
-/** A change of a pod's runtime that is due at a known time. */
+/** A change of a pod's record that is due at a known time. */
 export interface PodStep {
   /** When the step is due, in milliseconds on the cluster's clock. */
   readonly dueAt: number;

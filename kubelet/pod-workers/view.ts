@@ -4,14 +4,14 @@ import type { ImageManager } from "../image-manager.js";
 import type { Pace } from "../pace.js";
 import type { Runner } from "../programs/runner.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
-import type { PodRuntime } from "../runtime-manager/records.js";
+import type { PodRecord } from "../runtime-manager/records.js";
 import type { VolumeManager } from "../volume-manager/index.js";
 
-/** The input of a lifecycle step: the pod, the services that the step may use, and the runtime that it updates. */
+/** The input of a lifecycle step: the pod, the services that the step may use, and the record that it updates. */
 export interface PodView {
   readonly pod: Pod;
   /** The kubelet's mutable state for the pod, from which the pod's status is derived. */
-  readonly runtime: PodRuntime;
+  readonly podRecord: PodRecord;
   /** The cluster's time, in milliseconds. */
   readonly now: number;
   readonly behaviour: Behaviour;
@@ -24,7 +24,7 @@ export interface PodView {
   readonly volumes: Pick<VolumeManager, "areReady" | "unprocessed" | "unattached" | "setUpFailures" | "setUp">;
   /** Reports why a pod's claimed devices are unavailable, if they are. */
   readonly devices: { faultOf(pod: Pod): string | undefined };
-  readonly runtimes: Pick<
+  readonly runtimeManager: Pick<
     RuntimeManager,
     "checkSandbox" | "checkEnvironment" | "checkCreation" | "prepareMounts" | "checkDiskUsage" | "allocateAddress"
   >;

@@ -1,7 +1,7 @@
-import type { PodRuntime } from "../runtime-manager/records.js";
+import type { PodRecord } from "../runtime-manager/records.js";
 
 /** Whether a missing ConfigMap or Secret may be blocking a volume mount or the creation of a container. */
-function lacksConfig({ areVolumesMounted, mountBackoff, containers }: PodRuntime): boolean {
+function lacksConfig({ areVolumesMounted, mountBackoff, containers }: PodRecord): boolean {
   const isRetryingMount = !areVolumesMounted && mountBackoff !== undefined;
   return isRetryingMount || containers.some((container) => container.configRetryAt !== undefined);
 }
@@ -11,9 +11,9 @@ export class WaitingPods {
   private readonly lists = { volumes: new Set<string>(), config: new Set<string>() };
 
   /** Tracks a pod if it is waiting for volumes or configuration. */
-  add(key: string, runtime: PodRuntime): void {
-    if (!runtime.areVolumesMounted && !runtime.terminated) this.lists.volumes.add(key);
-    if (lacksConfig(runtime)) this.lists.config.add(key);
+  add(key: string, podRecord: PodRecord): void {
+    if (!podRecord.areVolumesMounted && !podRecord.terminated) this.lists.volumes.add(key);
+    if (lacksConfig(podRecord)) this.lists.config.add(key);
   }
 
   delete(key: string): void {
@@ -31,7 +31,8 @@ export class WaitingPods {
 }
 
 /** Ends the back-off of steps that failed because an object was missing. */
-export function retryNow(runtime: PodRuntime, now: number): void {
-  if (runtime.mountBackoff) runtime.mountBackoff = { ...runtime.mountBackoff, retryAt: now };
-  for (const container of runtime.containers) if (container.configRetryAt !== undefined) container.configRetryAt = now;
+export function retryNow(podRecord: PodRecord, now: number): void {
+  if (podRecord.mountBackoff) podRecord.mountBackoff = { ...podRecord.mountBackoff, retryAt: now };
+  for (const container of podRecord.containers)
+    if (container.configRetryAt !== undefined) container.configRetryAt = now;
 }

@@ -12,9 +12,9 @@ import { formatPods } from "../resume/condition.js";
 import { isHeldBack } from "../resume/steps.js";
 import {
   type ContainerExit,
-  type ContainerRuntime,
+  type ContainerRecord,
   isAwaitingResume,
-  type PodRuntime,
+  type PodRecord,
 } from "../runtime-manager/records.js";
 import { withStartFailure } from "../status-manager/reported.js";
 import type { VolumeFailure } from "../volume-manager/volumes.js";
@@ -23,7 +23,7 @@ import { NEVER } from "./step.js";
 interface PodDiagnostics {
   readonly pod: Pod;
   /** Undefined until the kubelet has seen the pod. */
-  readonly runtime: PodRuntime | undefined;
+  readonly podRecord: PodRecord | undefined;
   /** The pod's node; undefined when it is deleted. */
   readonly node: Node | undefined;
   /** Claims of the pod that are not bound. */
@@ -53,9 +53,9 @@ const exitPhrase = (what: Phrase, { exitCode, reason }: ContainerExit): Phrase =
   say`${what} exited with code ${exitCode}${reason ? ` (${reason})` : ""}`;
 
 /** Names a container in a sentence: just "container" if the pod has only one. */
-function containerPhrase(container: ContainerRuntime, runtime: PodRuntime): Phrase {
+function containerPhrase(container: ContainerRecord, podRecord: PodRecord): Phrase {
   if (container.role === "init") return say`init container ${container.spec.name}`;
-  if (runtime.containers.length === 1) return say`container`;
+  if (podRecord.containers.length === 1) return say`container`;
   return container.role === "sidecar" ? say`sidecar ${container.spec.name}` : say`container ${container.spec.name}`;
 }
 
@@ -77,7 +77,7 @@ const nextTry = (at: number): DecisionStatement["next"] => ({ what: say`next try
  */
 function explainFailedPull(
   pod: Pod,
-  pull: NonNullable<ContainerRuntime["pullBackoff"]>,
+  pull: NonNullable<ContainerRecord["pullBackoff"]>,
   reason: string,
   because: Phrase,
   pullSecrets: readonly string[],
@@ -108,8 +108,8 @@ const describeStageEnd = (due: number | undefined): Pick<DecisionStatement, "nex
   due === undefined || due === NEVER ? {} : { next: { what: say`done`, at: due } };
 
 function explainWaiting(
-  container: ContainerRuntime,
-  state: Extract<ContainerRuntime["state"], { kind: "waiting" }>,
+  container: ContainerRecord,
+  state: Extract<ContainerRecord["state"], { kind: "waiting" }>,
   name: Phrase,
   { pod, stageEndsAt, missingPullSecrets = [] }: PodDiagnostics,
 ): ContainerExplanation {
@@ -134,8 +134,8 @@ function explainWaiting(
 
 /** Explains a container that runs according to its status, but has no process yet. */
 function explainResume(
-  container: ContainerRuntime,
-  runtime: PodRuntime,
+  container: ContainerRecord,
+  podRecord: PodRecord,
   name: Phrase,
   { pod }: PodDiagnostics,
 ): ContainerExplanation | undefined {
@@ -160,7 +160,7 @@ function explainResume(
     return { because: say`${name} waits for Podman to pull the image ${pull.current ?? pull.name}` };
   if (resume?.failure)
     return { because: say`${name} will be resumed again, after it ${resume.failure}`, needsTime: true };
-  return isHeldBack(runtime, container) ? { because: say`${name} resumes after the sidecars before it` } : undefined;
+  return isHeldBack(podRecord, container) ? { because: say`${name} resumes after the sidecars before it` } : undefined;
 }
 
 const explainAwaitedPods = (pod: Pod, awaited: readonly string[]): DecisionStatement =>
@@ -174,7 +174,7 @@ const explainAwaitedPods = (pod: Pod, awaited: readonly string[]): DecisionState
 
 /** Simulated containers skip this delay, so users do not expect it. */
 function describeInitialDelay(
-  { realRun, probes, spec }: ContainerRuntime,
+  { realRun, probes, spec }: ContainerRecord,
   field: "startupProbe" | "readinessProbe",
 ): Pick<ContainerExplanation, "facts"> {
   const worker = field === "startupProbe" ? probes?.startup : probes?.readiness;
@@ -185,13 +185,13 @@ function describeInitialDelay(
 
 /** Explains why a container is not ready. Returns undefined if it is ready. */
 function explainContainer(
-  actual: ContainerRuntime,
-  runtime: PodRuntime,
+  actual: ContainerRecord,
+  podRecord: PodRecord,
   diagnostics: PodDiagnostics,
 ): ContainerExplanation | undefined {
   const { pod, stageEndsAt } = diagnostics;
   const container = withStartFailure(pod, actual);
-  const name = containerPhrase(container, runtime);
+  const name = containerPhrase(container, podRecord);
   if (container.state.kind === "waiting") return explainWaiting(container, container.state, name, diagnostics);
 
   const stageEnd = describeStageEnd(stageEndsAt);
@@ -200,7 +200,7 @@ function explainContainer(
     const next = container.retryAt === undefined ? stageEnd : { next: nextTry(container.retryAt) };
     return { because: exitPhrase(name, container.state), rule: describeRestartPolicy(pod), ...next };
   }
-  const resuming = explainResume(container, runtime, name, diagnostics);
+  const resuming = explainResume(container, podRecord, name, diagnostics);
   if (resuming) return resuming;
   if (container.program?.realContainer?.isImageRemoved)
     return {
@@ -232,9 +232,9 @@ function explainContainer(
   return { ...explainProbe(say`readiness`, "readinessProbe"), ...describeStageEnd(readyAt) };
 }
 
-function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStatement[] {
+function whyTerminating({ pod, podRecord, node }: PodDiagnostics): DecisionStatement[] {
   const killAt = parseTime(pod.metadata.deletionTimestamp);
-  if (runtime?.terminated || pod.metadata.deletionGracePeriodSeconds === 0) return [];
+  if (podRecord?.terminated || pod.metadata.deletionGracePeriodSeconds === 0) return [];
   const graceSeconds = Number(pod.metadata.deletionGracePeriodSeconds ?? 0);
   if (node && isOffline(node)) return [explainUnreachableNode(pod, node, say`is not gone`)];
   return [
@@ -300,8 +300,8 @@ function explainPendingResize(pod: Pod): DecisionStatement[] {
 const notReady = (pod: Pod, details: Omit<DecisionStatement, "about" | "state">): DecisionStatement =>
   podStatement(pod, say`is not Ready`, details);
 
-function explainFailedPod({ pod, runtime }: PodDiagnostics): DecisionStatement {
-  const failed = runtime?.containers.find(
+function explainFailedPod({ pod, podRecord }: PodDiagnostics): DecisionStatement {
+  const failed = podRecord?.containers.find(
     (container) => container.state.kind === "terminated" && container.state.exitCode !== 0,
   );
   let because: Phrase;
@@ -324,7 +324,7 @@ function explainMissingNode(pod: Pod): DecisionStatement {
 }
 
 /** Explains why the pod's volumes are not mounted. Returns an empty list if nothing blocks them. */
-function explainVolumes(diagnostics: PodDiagnostics, runtime: PodRuntime, node: Node): DecisionStatement[] {
+function explainVolumes(diagnostics: PodDiagnostics, podRecord: PodRecord, node: Node): DecisionStatement[] {
   const { pod, unbound, unattached = [], faults = [] } = diagnostics;
   if (unbound.length > 0) {
     const waitsFor = unbound.map((name) => ({
@@ -344,7 +344,7 @@ function explainVolumes(diagnostics: PodDiagnostics, runtime: PodRuntime, node: 
   }
   return faults.map(({ volume, message, rule, missingFolder }) =>
     notReady(pod, {
-      since: runtime.stageStartedAt,
+      since: podRecord.stageStartedAt,
       because: say`its volume ${volume} cannot be mounted: ${message}`,
       volume,
       rule,
@@ -353,16 +353,16 @@ function explainVolumes(diagnostics: PodDiagnostics, runtime: PodRuntime, node: 
       fix: missingFolder
         ? advise`mount the disk or put the files back. To continue without the data, run ${mkdirCommand(missingFolder)}`
         : undefined,
-      ...(runtime.mountBackoff ? { next: nextTry(runtime.mountBackoff.retryAt) } : {}),
+      ...(podRecord.mountBackoff ? { next: nextTry(podRecord.mountBackoff.retryAt) } : {}),
     }),
   );
 }
 
-function explainMissingSandbox(pod: Pod, runtime: PodRuntime, retryAt: number): DecisionStatement {
+function explainMissingSandbox(pod: Pod, podRecord: PodRecord, retryAt: number): DecisionStatement {
   return notReady(pod, {
-    since: runtime.stageStartedAt,
-    because: runtime.sandboxFault
-      ? say`its sandbox cannot be created: ${runtime.sandboxFault}`
+    since: podRecord.stageStartedAt,
+    because: podRecord.sandboxFault
+      ? say`its sandbox cannot be created: ${podRecord.sandboxFault}`
       : say`its node has no free pod IP`,
     isFailure: true,
     next: nextTry(retryAt),
@@ -370,9 +370,9 @@ function explainMissingSandbox(pod: Pod, runtime: PodRuntime, retryAt: number): 
 }
 
 /** Explains the init container or sidecar that blocks the others, or else every container that is not ready. */
-function explainContainers(diagnostics: PodDiagnostics, runtime: PodRuntime): DecisionStatement[] {
-  const initContainers = runtime.containers.filter((container) => container.role !== "main");
-  const isInitialized = runtime.containers.some(({ role, id }) => role === "main" && id);
+function explainContainers(diagnostics: PodDiagnostics, podRecord: PodRecord): DecisionStatement[] {
+  const initContainers = podRecord.containers.filter((container) => container.role !== "main");
+  const isInitialized = podRecord.containers.some(({ role, id }) => role === "main" && id);
   const blockingInit = initContainers.find((container) => {
     // After a reboot, a container that had succeeded must start again.
     if (container.isFromEarlierBoot && container.startFailure) return true;
@@ -380,14 +380,14 @@ function explainContainers(diagnostics: PodDiagnostics, runtime: PodRuntime): De
   });
   const containersToExplain = blockingInit
     ? [blockingInit]
-    : runtime.containers.filter((container) => container.role !== "init");
+    : podRecord.containers.filter((container) => container.role !== "init");
   const causes = containersToExplain.flatMap((container) => {
-    const details = explainContainer(container, runtime, diagnostics);
+    const details = explainContainer(container, podRecord, diagnostics);
     return details ? [{ ...details, container: container.spec.name }] : [];
   });
   // `isAboutPart` marks a cause that describes a container rather than the whole pod.
   return causes.map((details) =>
-    notReady(diagnostics.pod, { isAboutPart: true, since: runtime.stageStartedAt, ...details }),
+    notReady(diagnostics.pod, { isAboutPart: true, since: podRecord.stageStartedAt, ...details }),
   );
 }
 
@@ -409,27 +409,27 @@ function explainConditions(pod: Pod): DecisionStatement[] {
 
 /** Explains why a scheduled pod is not Ready, or not deleted yet. */
 export function explainPod(diagnostics: PodDiagnostics): DecisionStatement[] {
-  const { pod, runtime, node } = diagnostics;
+  const { pod, podRecord, node } = diagnostics;
   if (pod.metadata.deletionTimestamp) return whyTerminating(diagnostics);
   if (pod.status?.phase === "Succeeded") return [];
   if (pod.status?.phase === "Failed") return [explainFailedPod(diagnostics)];
   if (!node) return [explainMissingNode(pod)];
   if (isOffline(node)) return [explainUnreachableNode(pod, node, say`is not Ready`)];
-  if (!runtime) return [];
-  if (runtime.termination && !runtime.terminated)
+  if (!podRecord) return [];
+  if (podRecord.termination && !podRecord.terminated)
     return [
       notReady(pod, {
         because: say`its containers have been told to stop`,
-        rule: runtime.failure?.reason,
+        rule: podRecord.failure?.reason,
         needsTime: true,
       }),
     ];
 
-  const volumeCauses = runtime.areVolumesMounted ? [] : explainVolumes(diagnostics, runtime, node);
+  const volumeCauses = podRecord.areVolumesMounted ? [] : explainVolumes(diagnostics, podRecord, node);
   if (volumeCauses.length > 0) return volumeCauses;
-  if (!runtime.sandbox && runtime.sandboxRetryAt !== undefined)
-    return [explainMissingSandbox(pod, runtime, runtime.sandboxRetryAt)];
-  if (runtime.awaitedPods?.length) return [explainAwaitedPods(pod, runtime.awaitedPods)];
-  const containerCauses = explainContainers(diagnostics, runtime);
+  if (!podRecord.sandbox && podRecord.sandboxRetryAt !== undefined)
+    return [explainMissingSandbox(pod, podRecord, podRecord.sandboxRetryAt)];
+  if (podRecord.awaitedPods?.length) return [explainAwaitedPods(pod, podRecord.awaitedPods)];
+  const containerCauses = explainContainers(diagnostics, podRecord);
   return containerCauses.length > 0 ? containerCauses : explainConditions(pod);
 }

@@ -11,9 +11,9 @@ import { earliestStep, NEVER, NO_EFFECTS, type PodStep, timerKindOf } from "../p
 import { ownProbePort } from "../ports.js";
 import type { ProbeResult } from "../programs/run-probe.js";
 import {
-  type ContainerRuntime,
+  type ContainerRecord,
   isRunning,
-  type PodRuntime,
+  type PodRecord,
   PROBE_FIELDS,
   type Probe,
   type ProbeType,
@@ -26,31 +26,31 @@ import { createWorker, endsBeforeProbe, hasPassedStartup, type ProbeWorker, skip
 interface ProberOptions {
   readonly clock: Clock;
   /** Returns undefined if the pod is gone, or its node is stopped. */
-  viewOf(runtime: PodRuntime): ProbedPod | undefined;
+  viewOf(podRecord: PodRecord): ProbedPod | undefined;
   /** Whether the clock is in a long advance, and no other pod can change the files of this pod. */
   maySkipRounds?(pod: Pod): boolean;
   recordEvents(pod: Pod, events: readonly PodEvent[]): void;
   /** Called when a probe has changed a container outside of a sync of its pod. */
-  onChange(runtime: PodRuntime): void;
+  onChange(podRecord: PodRecord): void;
 }
 
-const stateOf = ({ started, ready, failedProbe }: ContainerRuntime): string => `${started} ${ready} ${failedProbe}`;
+const stateOf = ({ started, ready, failedProbe }: ContainerRecord): string => `${started} ${ready} ${failedProbe}`;
 
 /** Whether the container's start is complete. Upstream's workers see a container only once it is in the status. */
-function canProbe({ reportedContainers }: PodRuntime, container: ContainerRuntime, index: number): boolean {
+function canProbe({ reportedContainers }: PodRecord, container: ContainerRecord, index: number): boolean {
   const isReported = !reportedContainers || reportedContainers[index].id === container.id;
   return isReported && !container.postStart && !container.isResuming && !container.program?.isLaunching;
 }
 
 /** The probes that are active. Only the readiness probe goes on while a container is being killed. */
-function activeProbes({ termination }: PodRuntime, container: ContainerRuntime): readonly ProbeType[] {
+function activeProbes({ termination }: PodRecord, container: ContainerRecord): readonly ProbeType[] {
   const isEnding = termination?.hasBegun || container.stop || container.failedProbe;
   if (!hasPassedStartup(container)) return isEnding ? [] : ["startup"];
   return isEnding ? ["readiness"] : ["readiness", "liveness"];
 }
 
 /** Whether the container's process has ended, or is estimated to end before the probe, unseen by the kubelet so far. */
-function isExiting(container: ContainerRuntime, probe: Probe): boolean {
+function isExiting(container: ContainerRecord, probe: Probe): boolean {
   const { program, prediction, stop } = container;
   if (program?.hasExited) return !prediction?.outlivesProgram;
   if (!program?.runsCommand) return endsBeforeProbe(container, probe);
@@ -74,37 +74,37 @@ function isRoutine(task: ProbeTask, worker: ProbeWorker, predicted: ProbeResult 
 }
 
 /** A step that changes the status directly, for a container without the probe in question. */
-const statusStep = (runtime: PodRuntime, dueAt: number, change: () => void): PodStep => ({
+const statusStep = (podRecord: PodRecord, dueAt: number, change: () => void): PodStep => ({
   dueAt,
   apply() {
     change();
-    runtime.needsStatusWrite = true;
+    podRecord.needsStatusWrite = true;
     return NO_EFFECTS;
   },
 });
 
 /** Without a startup probe, a container has started at once. Without a readiness probe, it is then ready. */
-function nextUnprobedStep(view: ProbedPod, container: ContainerRuntime): PodStep | undefined {
-  const { runtime } = view;
+function nextUnprobedStep(view: ProbedPod, container: ContainerRecord): PodStep | undefined {
+  const { podRecord } = view;
   const { spec, started, ready } = container;
   if (!started)
     return spec.startupProbe
       ? undefined
-      : statusStep(runtime, 0, () => {
+      : statusStep(podRecord, 0, () => {
           container.started = true;
         });
   if (ready || spec.readinessProbe || container.stop) return undefined;
-  return statusStep(runtime, readyWithoutProbeAt(view, container), () => {
+  return statusStep(podRecord, readyWithoutProbeAt(view, container), () => {
     container.ready = true;
   });
 }
 
 /** After mockube restarts, a container stays ready only if its readiness probe can confirm that right away. */
-function nextUnreadyStep(runtime: PodRuntime, container: ContainerRuntime): PodStep | undefined {
+function nextUnreadyStep(podRecord: PodRecord, container: ContainerRecord): PodStep | undefined {
   const { ready, spec, probes } = container;
   // A real process starts over, so nothing that its predecessor passed counts.
   if (container.program?.isLaunching && (ready || (container.started && spec.startupProbe)))
-    return statusStep(runtime, 0, () => {
+    return statusStep(podRecord, 0, () => {
       container.ready = false;
       if (spec.startupProbe) container.started = false;
     });
@@ -113,7 +113,7 @@ function nextUnreadyStep(runtime: PodRuntime, container: ContainerRuntime): PodS
   const firstProbe = probes?.readiness ?? probes?.startup;
   const isBusyStarting = firstProbe?.isInFlight && !firstProbe.hasRun && container.program?.isBusy;
   if (!isWaiting && !isBusyStarting) return undefined;
-  return statusStep(runtime, 0, () => {
+  return statusStep(podRecord, 0, () => {
     container.ready = false;
   });
 }
@@ -127,17 +127,17 @@ export class Prober {
 
   /** Runs the pod's probes that are due, and sets the timer for the next. Returns whether any was due. */
   sync(view: ProbedPod): boolean {
-    const { runtime, now } = view;
-    this.forget(runtime.uid);
-    const steps = runtime.containers.flatMap((container, index) => this.stepsOf(view, container, index));
+    const { podRecord, now } = view;
+    this.forget(podRecord.uid);
+    const steps = podRecord.containers.flatMap((container, index) => this.stepsOf(view, container, index));
     const due = steps.filter((step) => step !== undefined && step.dueAt <= now);
     for (const step of due) step?.apply();
     if (due.length > 0) return true;
 
     const next = earliestStep(steps);
     if (next && !this.isStopped) {
-      const timer = this.options.clock.setTimeout(() => this.run(runtime), next.dueAt - now, timerKindOf(next));
-      this.timers.set(runtime.uid, timer);
+      const timer = this.options.clock.setTimeout(() => this.run(podRecord), next.dueAt - now, timerKindOf(next));
+      this.timers.set(podRecord.uid, timer);
     }
     return false;
   }
@@ -154,32 +154,32 @@ export class Prober {
   }
 
   /** Runs a pod's probes outside of its sync, after a timer or a result. */
-  private run(runtime: PodRuntime): void {
-    const view = this.isStopped ? undefined : this.options.viewOf(runtime);
+  private run(podRecord: PodRecord): void {
+    const view = this.isStopped ? undefined : this.options.viewOf(podRecord);
     if (!view) return;
     while (this.sync(view));
-    if (runtime.needsStatusWrite) this.options.onChange(runtime);
+    if (podRecord.needsStatusWrite) this.options.onChange(podRecord);
   }
 
-  private stepsOf(view: ProbedPod, container: ContainerRuntime, index: number): (PodStep | undefined)[] {
-    const { runtime } = view;
+  private stepsOf(view: ProbedPod, container: ContainerRecord, index: number): (PodStep | undefined)[] {
+    const { podRecord } = view;
     if (container.role === "init" || !isRunning(container) || container.program?.isWaking) return [];
-    if (!canProbe(runtime, container, index)) return [nextUnreadyStep(runtime, container)];
+    if (!canProbe(podRecord, container, index)) return [nextUnreadyStep(podRecord, container)];
     // Whatever its probes say, a container without its files cannot be trusted to serve.
     if (container.program?.realContainer?.isImageRemoved)
-      return container.ready ? [statusStep(runtime, 0, () => (container.ready = false))] : [];
+      return container.ready ? [statusStep(podRecord, 0, () => (container.ready = false))] : [];
     const probesBeginAt = view.shortestUnreadyMs ? container.runningSince + view.shortestUnreadyMs : undefined;
     if (probesBeginAt && view.now < probesBeginAt && !container.ready)
       return [{ dueAt: probesBeginAt, apply: () => NO_EFFECTS }];
     return [
-      ...activeProbes(runtime, container).map((type) => this.nextAttempt(view, container, type)),
+      ...activeProbes(podRecord, container).map((type) => this.nextAttempt(view, container, type)),
       nextUnprobedStep(view, container),
-      nextUnreadyStep(runtime, container),
+      nextUnreadyStep(podRecord, container),
     ];
   }
 
-  private nextAttempt(view: ProbedPod, container: ContainerRuntime, type: ProbeType): PodStep | undefined {
-    const { pod, runtime, now, pace, behaviour } = view;
+  private nextAttempt(view: ProbedPod, container: ContainerRecord, type: ProbeType): PodStep | undefined {
+    const { pod, podRecord, now, pace, behaviour } = view;
     const probe = container.spec[PROBE_FIELDS[type]];
     if (!probe) return undefined;
     const task = { container, type, probe, annotated: behaviour.probeFailureWindow?.(pod, container.spec, type) };
@@ -196,7 +196,7 @@ export class Prober {
     if (worker.isParked || worker.isInFlight) return undefined;
 
     // A result can change at once if the pod has opened a port, or if a placeholder has taken over.
-    const hasNewListener = worker.refusedAt !== undefined && worker.refusedAt !== (runtime.listenCount ?? 0);
+    const hasNewListener = worker.refusedAt !== undefined && worker.refusedAt !== (podRecord.listenCount ?? 0);
     const hasBecomeUnknown = worker.hasRun && predicted?.result === "unknown";
     const earlyAt = hasNewListener || hasBecomeUnknown ? now : worker.earlyAt;
     const isEarly = worker.earlyAttemptsLeft > 0 && earlyAt <= worker.roundAt;
@@ -204,30 +204,30 @@ export class Prober {
       dueAt: isEarly ? earlyAt : worker.roundAt,
       isRoutine: isRoutine(task, worker, predicted),
       // A round may be skipped only if it would pass again, because the pod's programs do nothing until then.
-      isPunctual: worker.failures > 0 || runtime.containers.some(({ program }) => program?.wakesUpBy(worker.roundAt)),
+      isPunctual: worker.failures > 0 || podRecord.containers.some(({ program }) => program?.wakesUpBy(worker.roundAt)),
       apply: () => {
-        this.attempt(view, task, worker, { startedAt: now, isEarly, listenCount: runtime.listenCount ?? 0 });
+        this.attempt(view, task, worker, { startedAt: now, isEarly, listenCount: podRecord.listenCount ?? 0 });
         return NO_EFFECTS;
       },
     };
   }
 
   private attempt(view: ProbedPod, task: ProbeTask, worker: ProbeWorker, attempt: ProbeAttempt): void {
-    const { pod, runtime, runner } = view;
+    const { pod, podRecord, runner } = view;
     const { container, type, probe } = task;
     const finish = (result: ProbeResult): void => {
       const before = stateOf(container);
       const wasListening = container.program?.hasListened;
       const port = result.isRefused ? ownProbePort(container.spec, probe) : undefined;
       // The other probes kill the container, and its sockets go with it.
-      const open = port && type !== "readiness" ? runner?.findListeners(runtime.uid, port) : undefined;
+      const open = port && type !== "readiness" ? runner?.findListeners(podRecord.uid, port) : undefined;
       const recorded = port ? { ...result, closed: { port, open } } : result;
       this.options.recordEvents(pod, applyResult(task, worker, recorded, { ...attempt, wasListening }));
       // A successful early attempt stands in for a round that is due at the same time.
       if (worker.hasPassed) skipRoundsUntil(worker, probe, attempt.startedAt);
-      if (stateOf(container) !== before) runtime.needsStatusWrite = true;
+      if (stateOf(container) !== before) podRecord.needsStatusWrite = true;
       // A resumed sidecar is `started` already, but holds back the next container until it passes again.
-      else if (type === "startup" && worker.hasPassed && container.role === "sidecar") this.options.onChange(runtime);
+      else if (type === "startup" && worker.hasPassed && container.role === "sidecar") this.options.onChange(podRecord);
     };
 
     worker.earlyAt = NEVER;
@@ -242,18 +242,18 @@ export class Prober {
       return;
     }
 
-    const moment = currentMoment(runtime, attempt.startedAt);
+    const moment = currentMoment(podRecord, attempt.startedAt);
     const isRedundant =
       worker.lastPass && isRoutine(task, worker, undefined) && wouldPassAgain(worker.lastPass, moment);
     if (isRedundant && this.options.maySkipRounds?.(pod)) return;
 
     worker.isInFlight = true;
-    runner?.probe(runtime, container, { type, probe, waitsForIdle: attempt.isEarly || !worker.hasRun }, (result) => {
+    runner?.probe(podRecord, container, { type, probe, waitsForIdle: attempt.isEarly || !worker.hasRun }, (result) => {
       worker.isInFlight = false;
       worker.lastPass = result.result === "success" ? moment : undefined;
       // The container may have exited or restarted while the probe ran.
       if (container.probes?.[type] === worker && !container.program?.hasExited) finish(result);
-      this.run(runtime);
+      this.run(podRecord);
     });
   }
 }

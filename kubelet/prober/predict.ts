@@ -3,16 +3,16 @@ import type { ProbeFailureWindow } from "../behaviour.js";
 import type { PodView } from "../pod-workers/view.js";
 import { connectionRefusedMessage, isProbeRefused, networkErrorMessage, portNameError, probePort } from "../ports.js";
 import { describeNetworkError, type ProbeResult, refused, SUCCESS, UNKNOWN } from "../programs/run-probe.js";
-import type { ContainerRuntime, Probe, ProbeType } from "../runtime-manager/records.js";
+import type { ContainerRecord, Probe, ProbeType } from "../runtime-manager/records.js";
 
 export type ProbedPod = Pick<
   PodView,
-  "pod" | "runtime" | "now" | "behaviour" | "pace" | "shortestUnreadyMs" | "runner"
+  "pod" | "podRecord" | "now" | "behaviour" | "pace" | "shortestUnreadyMs" | "runner"
 >;
 
 /** One probe of a container. */
 export interface ProbeTask {
-  readonly container: ContainerRuntime;
+  readonly container: ContainerRecord;
   readonly type: ProbeType;
   readonly probe: Probe;
   /** When an annotation makes the probe fail. If set, the annotation alone decides the result. */
@@ -20,13 +20,13 @@ export interface ProbeTask {
 }
 
 /** The start time in the container's status, from which annotations count. */
-const reportedStart = ({ state }: ContainerRuntime): number =>
+const reportedStart = ({ state }: ContainerRecord): number =>
   state.kind === "running" ? Date.parse(state.startedAt) : 0;
 
 /** When a container without a readiness probe becomes ready, in milliseconds. Only an annotation can delay that. */
 export function readyWithoutProbeAt(
   { pod, behaviour }: Pick<ProbedPod, "pod" | "behaviour">,
-  container: ContainerRuntime,
+  container: ContainerRecord,
 ): number {
   const delaySeconds = behaviour.readyAfterSeconds?.(pod, container.spec) ?? 0;
   return delaySeconds > 0 ? reportedStart(container) + delaySeconds * 1000 : 0;
@@ -40,16 +40,16 @@ function annotatedOutput({ container, probe, type }: ProbeTask, ip = ""): string
 }
 
 /** Whether a simulated program runs in the container, or will when it is needed. */
-export const hasProgram = ({ program }: ContainerRuntime): boolean =>
+export const hasProgram = ({ program }: ContainerRecord): boolean =>
   program?.runsCommand === true && !program.hasExited;
 
 /** Returns the result that a probe has now, or undefined if it must be sent to find out. */
-export function predictResult({ pod, runtime, now, runner }: ProbedPod, task: ProbeTask): ProbeResult | undefined {
+export function predictResult({ pod, podRecord, now, runner }: ProbedPod, task: ProbeTask): ProbeResult | undefined {
   const { container, probe, annotated } = task;
   if (annotated) {
     const seconds = (now - reportedStart(container)) / 1000;
     const fails = seconds >= annotated.fromSeconds && seconds < annotated.untilSeconds;
-    return fails ? { result: "failure", output: annotatedOutput(task, runtime.ip) } : SUCCESS;
+    return fails ? { result: "failure", output: annotatedOutput(task, podRecord.ip) } : SUCCESS;
   }
   const error = portNameError(container.spec, probe);
   if (error) return { result: "error", output: error };
@@ -60,10 +60,10 @@ export function predictResult({ pod, runtime, now, runner }: ProbedPod, task: Pr
     const port = probePort(container.spec, probe) ?? 0;
     return {
       result: "failure",
-      output: networkErrorMessage(probe, runtime.ip ?? "", port, describeNetworkError(undefined, true)),
+      output: networkErrorMessage(probe, podRecord.ip ?? "", port, describeNetworkError(undefined, true)),
     };
   }
   // Without a program, only the ports of a well-known image are known.
   const isRefused = isProbeRefused(pod, container.spec, probe, container.prediction?.ports);
-  return isRefused ? refused(probe, runtime.ip ?? "", probePort(container.spec, probe) ?? 0) : UNKNOWN;
+  return isRefused ? refused(probe, podRecord.ip ?? "", probePort(container.spec, probe) ?? 0) : UNKNOWN;
 }

@@ -1,5 +1,5 @@
 /** Decides which rounds of a passing probe a long advance of the clock need not send, because they would pass again. */
-import type { PodRuntime } from "../runtime-manager/records.js";
+import type { PodRecord } from "../runtime-manager/records.js";
 
 /** A result can change with time alone, as when a key expires, so no pass is trusted for longer than this. */
 const MAX_PASS_AGE_MS = 60_000;
@@ -14,7 +14,7 @@ export interface ProbeMoment {
   readonly sleepEndedAt: number;
 }
 
-export function currentMoment({ containers }: PodRuntime, at: number): ProbeMoment {
+export function currentMoment({ containers }: PodRecord, at: number): ProbeMoment {
   const wakeUps = containers.flatMap(({ program }) => (program?.isRunning ? [program.wakeUps] : []));
   return {
     at,

@@ -7,7 +7,7 @@
 import { atPace, type Pace, type PacedDuration } from "../pace.js";
 import { NEVER } from "../pod-workers/step.js";
 import type { ProbeFailure, ProbeRelapses } from "../runtime-manager/evidence.js";
-import { type ContainerRuntime, PROBE_FIELDS, type Probe, type ProbeType } from "../runtime-manager/records.js";
+import { type ContainerRecord, PROBE_FIELDS, type Probe, type ProbeType } from "../runtime-manager/records.js";
 import type { ProbeMoment } from "./skipping.js";
 
 export interface ProbeWorker {
@@ -57,14 +57,14 @@ export const nextRetryDelayMs = ({ earlyAttemptsLeft }: ProbeWorker): number =>
   50 * 1.6 ** (MAX_EARLY_ATTEMPTS - earlyAttemptsLeft);
 
 /** Whether the container is estimated to exit within the probe's initial delay, so that it must never pass. */
-export const endsBeforeProbe = ({ prediction }: ContainerRuntime, probe: Probe): boolean =>
+export const endsBeforeProbe = ({ prediction }: ContainerRecord, probe: Probe): boolean =>
   (prediction?.run?.seconds ?? NEVER) <= (probe.initialDelaySeconds ?? 0);
 
 /** A real entry point may answer probes from a temporary server, which only the initial delay keeps from being ready. */
-const needsInitialDelay = ({ realRun }: ContainerRuntime): boolean => realRun !== undefined && !realRun.wasReady;
+const needsInitialDelay = ({ realRun }: ContainerRecord): boolean => realRun !== undefined && !realRun.wasReady;
 
 export function createWorker(
-  container: ContainerRuntime,
+  container: ContainerRecord,
   type: ProbeType,
   probe: Probe,
   { now, pace, isAnnotated }: { readonly now: number; readonly pace: Pace; readonly isAnnotated: boolean },
@@ -103,7 +103,7 @@ export function skipRoundsUntil(worker: ProbeWorker, probe: Probe, now: number):
 }
 
 /** Whether the container's startup probe, if it has one, has passed since its command started. */
-export const hasPassedStartup = ({ spec, probes }: ContainerRuntime): boolean =>
+export const hasPassedStartup = ({ spec, probes }: ContainerRecord): boolean =>
   !spec.startupProbe || probes?.startup?.hasPassed === true;
 
 export interface UnsentProbe {
@@ -128,7 +128,7 @@ function takeUnsentTimes(worker: ProbeWorker, probe: Probe, now: number): number
  * Returns the requests that a deferred server would have received by now, oldest first. Sending them when it starts
  * gives it the same log as a server that has run all along.
  */
-export function takeUnsentProbes({ spec, probes = {} }: ContainerRuntime, now: number): UnsentProbe[] {
+export function takeUnsentProbes({ spec, probes = {} }: ContainerRecord, now: number): UnsentProbe[] {
   const unsent = (["startup", "readiness", "liveness"] as const).flatMap((type) => {
     const [worker, probe] = [probes[type], spec[PROBE_FIELDS[type]]];
     if (!worker || !probe) return [];

@@ -1,11 +1,6 @@
 /** Finds the init containers whose work a new sandbox of real containers would lack. */
 import type { CompletedInit } from "../real-runtime.js";
-import {
-  type ContainerRuntime,
-  type ContainerSpec,
-  hasSucceeded,
-  type PodRuntime,
-} from "../runtime-manager/records.js";
+import { type ContainerRecord, type ContainerSpec, hasSucceeded, type PodRecord } from "../runtime-manager/records.js";
 
 /** Whether a real container gets NET_ADMIN. Being privileged does not give it that, and only cancels `drop`. */
 export function canChangeNetwork({ securityContext = {} }: ContainerSpec): boolean {
@@ -18,11 +13,11 @@ export function canChangeNetwork({ securityContext = {} }: ContainerSpec): boole
 }
 
 type CompletedInitContainer = Pick<CompletedInit, "spec" | "restartCount" | "mustRepeat"> & {
-  readonly container: ContainerRuntime;
+  readonly container: ContainerRecord;
 };
 
 /** Lists them in their order, as they concern the start of `next`. */
-export function listCompletedInits({ containers }: PodRuntime, next: ContainerRuntime): CompletedInitContainer[] {
+export function listCompletedInits({ containers }: PodRecord, next: ContainerRecord): CompletedInitContainer[] {
   const position = next.role === "ephemeral" ? containers.length : containers.indexOf(next);
   return containers.flatMap((container, index) => {
     const { spec, role, restartCount, isFromEarlierBoot } = container;

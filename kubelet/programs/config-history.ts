@@ -4,7 +4,7 @@
  */
 import type { Pod } from "../../client/api.js";
 import type { ConfigKind, ConfigObject } from "../config.js";
-import type { PodRuntime } from "../runtime-manager/records.js";
+import type { PodRecord } from "../runtime-manager/records.js";
 
 /**
  * The interval between a pod's periodic syncs. Jitter adds up to 50% to it. Source: workerResyncIntervalJitterFactor.
@@ -69,7 +69,7 @@ const latest = (times: readonly (string | undefined)[]): number =>
  */
 export function estimateLastSyncTime(
   { metadata }: Pod,
-  { uid, startTime, containers }: PodRuntime,
+  { uid, startTime, containers }: PodRecord,
   now: number,
 ): number {
   const startedAt = Date.parse(startTime ?? "") || now;

@@ -7,10 +7,10 @@ import type { Pod } from "../../client/api.js";
 import type { Containers, RunningContainer } from "../../simulation/container.js";
 import {
   allContainers,
-  type ContainerRuntime,
+  type ContainerRecord,
   evidenceOf,
   isRunning,
-  type PodRuntime,
+  type PodRecord,
 } from "../runtime-manager/records.js";
 import type { RefusalRecorder } from "./refusals.js";
 import type { ContainerAccess } from "./types.js";
@@ -18,22 +18,22 @@ import { nameUnfinishedWork } from "./unfinished-work.js";
 
 interface ContainerAccessDeps extends Pick<Containers, "findListeners"> {
   readonly recorder: RefusalRecorder;
-  pods(): Iterable<PodRuntime>;
-  find(uid: string): PodRuntime | undefined;
+  pods(): Iterable<PodRecord>;
+  find(uid: string): PodRecord | undefined;
   /** Whether a program, hook or probe of the pod has just started, and is not idle yet. */
-  hasWork(runtime: PodRuntime): boolean;
+  hasWork(podRecord: PodRecord): boolean;
   /** Starts a container's program, unless it is already running. */
-  wake(runtime: PodRuntime, container: ContainerRuntime): Promise<RunningContainer | undefined>;
-  podOf(runtime: PodRuntime): Pod;
+  wake(podRecord: PodRecord, container: ContainerRecord): Promise<RunningContainer | undefined>;
+  podOf(podRecord: PodRecord): Pod;
 }
 
-const isProbedReady = ({ ready, program, spec }: ContainerRuntime): boolean =>
+const isProbedReady = ({ ready, program, spec }: ContainerRecord): boolean =>
   ready &&
   (spec.readinessProbe !== undefined || program?.hasRealProcess === true) &&
   program?.placeholder === undefined;
 
 /** Whether anything in the container runs again when it is resumed. That also holds back later containers. */
-const worksOnResume = (container: ContainerRuntime): boolean => {
+const worksOnResume = (container: ContainerRecord): boolean => {
   const { program, spec } = container;
   if (!isRunning(container) || !program?.runsCommand) return false;
   return (
@@ -44,7 +44,7 @@ const worksOnResume = (container: ContainerRuntime): boolean => {
 };
 
 /** Whether the real container may listen on a port on which its simulated programs do not. */
-function mayListenOn({ program, prediction, isResuming }: ContainerRuntime, port: number): boolean {
+function mayListenOn({ program, prediction, isResuming }: ContainerRecord, port: number): boolean {
   if (!program || program.isExternal || program.hasSkippedProgram || program.isWaking || isResuming) return true;
   // A deferred server has not yet reported the ports of its image that it does not serve.
   if (program.isDeferred && prediction?.ports?.includes(port)) return true;
@@ -61,10 +61,10 @@ export function createContainerAccess({
   podOf,
 }: ContainerAccessDeps): Omit<ContainerAccess, "skippedCommands"> {
   // A connection does not start a program that waits for its turn after mockube has restarted.
-  const wakeAll = (runtime: PodRuntime) =>
-    runtime.containers
+  const wakeAll = (podRecord: PodRecord) =>
+    podRecord.containers
       .filter((container) => isRunning(container) && !(container.isResuming && container.program?.mustStartInOrder))
-      .map((container) => wake(runtime, container));
+      .map((container) => wake(podRecord, container));
   const listSockets: ContainerAccess["findListeners"] = (uid, port) => {
     const { ip, containers = [] } = find(uid) ?? {};
     const running = containers.filter(isRunning);
@@ -76,20 +76,22 @@ export function createContainerAccess({
   const podsAt = (address: string) => [...pods()].filter(({ ip, sandbox }) => ip === address && sandbox?.running);
   return {
     async container(uid, name) {
-      const runtime = find(uid);
+      const podRecord = find(uid);
       const container =
-        runtime && allContainers(runtime).find((candidate) => candidate.spec.name === name && isRunning(candidate));
+        podRecord && allContainers(podRecord).find((candidate) => candidate.spec.name === name && isRunning(candidate));
       if (!container) return undefined;
       // With a shared process namespace, the container can see the other containers' processes, so start those too.
-      if (podOf(runtime).spec.shareProcessNamespace) await Promise.allSettled(wakeAll(runtime));
-      return wake(runtime, container);
+      if (podOf(podRecord).spec.shareProcessNamespace) await Promise.allSettled(wakeAll(podRecord));
+      return wake(podRecord, container);
     },
     standInOf: (uid, name) => find(uid)?.containers.find(({ spec }) => spec.name === name)?.standIn,
     realRunOf: (uid, name) => find(uid)?.containers.find(({ spec }) => spec.name === name)?.realRun,
     hasSynced: (uid) => find(uid) !== undefined,
     hasResumed(uid) {
-      const runtime = find(uid);
-      return runtime !== undefined && !hasWork(runtime) && !runtime.containers.some(({ isResuming }) => isResuming);
+      const podRecord = find(uid);
+      return (
+        podRecord !== undefined && !hasWork(podRecord) && !podRecord.containers.some(({ isResuming }) => isResuming)
+      );
     },
     mayLoseReadiness() {
       for (const { wasUnready, containers } of pods())
@@ -97,7 +99,7 @@ export function createContainerAccess({
       return false;
     },
     listFirstStarts: () => [...pods()].flatMap(allContainers).flatMap(({ program }) => program?.findFirstStart() ?? []),
-    listUnfinishedWork: () => [...pods()].flatMap((runtime) => nameUnfinishedWork(podOf(runtime), runtime)),
+    listUnfinishedWork: () => [...pods()].flatMap((podRecord) => nameUnfinishedWork(podOf(podRecord), podRecord)),
     listDatabasesWithoutVolume: () =>
       [...pods()]
         .filter(({ containers }) => containers.some(({ program }) => program?.hasDataOutsideVolumes))
@@ -120,12 +122,12 @@ export function createContainerAccess({
       return matching.length > 0 && matching.every(({ uid }) => listSockets(uid, port));
     },
     writtenBytes(uid, name) {
-      const runtime = find(uid);
-      const container = runtime && allContainers(runtime).find(({ spec }) => spec.name === name);
+      const podRecord = find(uid);
+      const container = podRecord && allContainers(podRecord).find(({ spec }) => spec.name === name);
       return container?.program?.rootFsUsedBytes ?? 0;
     },
     podAt(address) {
-      for (const runtime of pods()) if (runtime.ip === address) return runtime;
+      for (const podRecord of pods()) if (podRecord.ip === address) return podRecord;
       return undefined;
     },
     async wakeAddress(address) {

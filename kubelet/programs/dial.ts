@@ -5,7 +5,7 @@
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { resolveImage } from "../identity.js";
-import { type ContainerRuntime, isBatchPod, isRunning } from "../runtime-manager/records.js";
+import { type ContainerRecord, isBatchPod, isRunning } from "../runtime-manager/records.js";
 import type { HandlerTarget } from "./run-probe.js";
 
 /** A failed connection. The message is that of Go's net package. */
@@ -37,12 +37,12 @@ const isPublicIPv4 = (host: string): boolean =>
   isIP(host) === 4 && !/^(?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168|169\.254)\./.test(host);
 
 /** Whether a running container may have a server that mockube has skipped. */
-export const mayHideServer = (container: ContainerRuntime): boolean =>
+export const mayHideServer = (container: ContainerRecord): boolean =>
   isRunning(container) && container.program?.hasSkippedProgram !== false;
 
 /** Whether a real server of the pod may listen on the port, by what the simulated servers have reported. */
-const mayServerListen = ({ runtime, containers }: HandlerTarget, port: number): boolean =>
-  !containers.isStrict && runtime.containers.some(({ program }) => program?.mayListenOn(port));
+const mayServerListen = ({ podRecord, containers }: HandlerTarget, port: number): boolean =>
+  !containers.isStrict && podRecord.containers.some(({ program }) => program?.mayListenOn(port));
 
 /** Whether no skipped program of another container can have the port, because the container's own server needs it. */
 function isOwnPort({ pod, container, containers }: HandlerTarget, port: number): boolean {
@@ -56,16 +56,16 @@ function isOwnPort({ pod, container, containers }: HandlerTarget, port: number):
 
 /** Whether the real pod may listen on a port on which its simulated programs do not. */
 function mayRealPodListen(target: HandlerTarget, port: number): boolean {
-  const { pod, runtime, container } = target;
-  if (container.prediction?.outlivesProgram && !runtime.listenCount) return true;
+  const { pod, podRecord, container } = target;
+  if (container.prediction?.outlivesProgram && !podRecord.listenCount) return true;
   if (mayServerListen(target, port)) return true;
   // In any other pod, a skipped program is replaced by a listener on all free ports, which would have answered.
   const lacksCatchAll = pod.spec.hostNetwork || isBatchPod(pod);
-  return lacksCatchAll && runtime.containers.some(mayHideServer) && !isOwnPort(target, port);
+  return lacksCatchAll && podRecord.containers.some(mayHideServer) && !isOwnPort(target, port);
 }
 
-function open({ pod, runtime, containers }: HandlerTarget, host: string, port: number) {
-  const { ip = "", node } = runtime;
+function open({ pod, podRecord, containers }: HandlerTarget, host: string, port: number) {
+  const { ip = "", node } = podRecord;
   const hostIP = pod.status?.hostIP ?? "";
   if (host === ip) return containers.connect(ip, port, gatewayOf(ip));
   if (isLoopback(host)) return containers.dial("127.0.0.1", port, hostIP);
@@ -77,7 +77,7 @@ function open({ pod, runtime, containers }: HandlerTarget, host: string, port: n
 
 /** Throws DialError or UnknownTargetError. */
 export async function dialFromNode(target: HandlerTarget, host: string, port: number): Promise<Duplex> {
-  const { ip } = target.runtime;
+  const { ip } = target.podRecord;
   const isOwnPod = host === ip || (isLoopback(host) && target.pod.spec.hostNetwork === true);
   let code = "ECONNREFUSED";
   try {

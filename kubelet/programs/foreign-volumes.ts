@@ -1,10 +1,10 @@
 import type { Pod } from "../../client/api.js";
 import { configReferences } from "../../client/helpers/config-references.js";
 import { affectsCommand, type SkippedCommands } from "../logs/skipped.js";
-import type { ContainerRuntime, PodRuntime } from "../runtime-manager/records.js";
+import type { ContainerRecord, PodRecord } from "../runtime-manager/records.js";
 import { normalizePath } from "./launch-config/folders.js";
 
-const volumeAt = (container: ContainerRuntime, path: string): string | undefined =>
+const volumeAt = (container: ContainerRecord, path: string): string | undefined =>
   container.spec.volumeMounts?.find(({ mountPath }) => normalizePath(mountPath) === path)?.name;
 
 /**
@@ -13,8 +13,8 @@ const volumeAt = (container: ContainerRuntime, path: string): string | undefined
  * volumes.
  */
 export function isForeignVolume(
-  { uid, containers }: PodRuntime,
-  container: ContainerRuntime,
+  { uid, containers }: PodRecord,
+  container: ContainerRecord,
   path: string,
   skipped: Pick<SkippedCommands, "list">,
 ): boolean {
@@ -29,7 +29,7 @@ export function isForeignVolume(
 }
 
 /** The names of the Secrets in the volume at a mount path. */
-export function secretsMountedAt({ spec }: Pod, container: ContainerRuntime, path: string): string[] {
+export function secretsMountedAt({ spec }: Pod, container: ContainerRecord, path: string): string[] {
   const mounted = volumeAt(container, path);
   if (mounted === undefined) return [];
   return configReferences(spec).flatMap(({ kind, name, volume }) =>

@@ -10,7 +10,7 @@ import { MIN_GRACE_MS } from "../../client/helpers/grace-period.js";
 import type { HeldTimers, RunningContainer, UnsavedData } from "../../simulation/container.js";
 import { NEVER } from "../pod-workers/step.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
-import { allContainers, type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/records.js";
+import { allContainers, type ContainerRecord, isRunning, type PodRecord } from "../runtime-manager/records.js";
 import { reactsToStop } from "../runtime-manager/stopping.js";
 import { runHook, withoutHandler } from "./hooks.js";
 import type { HandlerTarget } from "./run-probe.js";
@@ -23,21 +23,21 @@ const ROUND_MS = 1000;
 const MIN_ROUND_MS = 10;
 
 interface StopHost {
-  readonly pods: readonly PodRuntime[];
+  readonly pods: readonly PodRecord[];
   readonly activity: ActivityTracker;
   /** Whether a real process or a user's module may be about to answer a request. */
   readonly hasUncountedPrograms: boolean;
-  hasUserProgram(container: ContainerRuntime): boolean;
+  hasUserProgram(container: ContainerRecord): boolean;
   /** Resolves to undefined if the program has ended. */
-  wake(runtime: PodRuntime, container: ContainerRuntime): Promise<HandlerTarget | undefined>;
+  wake(podRecord: PodRecord, container: ContainerRecord): Promise<HandlerTarget | undefined>;
   checkpoint(): readonly UnsavedData[];
 }
 
-const holdTimers = (containers: readonly ContainerRuntime[]): HeldTimers[] =>
+const holdTimers = (containers: readonly ContainerRecord[]): HeldTimers[] =>
   containers.flatMap(({ program }) => program?.holdTimers() ?? []);
 
 /** A first start that the stop could not await is cut and reported. Its entry point would ignore the signal. */
-function needsGracefulStop(container: ContainerRuntime): boolean {
+function needsGracefulStop(container: ContainerRecord): boolean {
   const { program, isResuming } = container;
   if (!program || program.isExternal || isResuming || !isRunning(container)) return false;
   return reactsToStop(container) && program.hasWritableVolume && !program.findFirstStart();
@@ -66,8 +66,8 @@ class PodStop {
     this.groups = orders.map((order) => targets.filter((_, i) => shutdowns[i].order === order));
   }
 
-  private report({ runtime, container }: HandlerTarget, problem: string): void {
-    this.problems.push(`container ${container.spec.name} of pod ${runtime.namespace}/${runtime.name} ${problem}`);
+  private report({ podRecord, container }: HandlerTarget, problem: string): void {
+    this.problems.push(`container ${container.spec.name} of pod ${podRecord.namespace}/${podRecord.name} ${problem}`);
   }
 
   private get deadline(): string {
@@ -84,7 +84,7 @@ class PodStop {
     const listPending = (): HandlerTarget[] =>
       hooks.filter(({ target, isPending }) => isAlive(target) && isPending()).map(({ target }) => target);
     // A hook may wait for any program of its pod.
-    await this.runWhile(() => listPending().length > 0, allContainers(this.targets[0].runtime));
+    await this.runWhile(() => listPending().length > 0, allContainers(this.targets[0].podRecord));
     for (const target of listPending()) this.report(target, `did not finish its preStop hook ${this.deadline}`);
   }
 
@@ -98,7 +98,7 @@ class PodStop {
 
     let isPending = true;
     const onSkipped = (): void => this.report(target, "has a preStop hook that is not fully simulated");
-    const context = { runtime: target.runtime, name: spec.name, recordEvent() {} };
+    const context = { podRecord: target.podRecord, name: spec.name, recordEvent() {} };
     void runHook({ ...target, onSkipped }, handler, context).then((error) => {
       isPending = false;
       // A hook that shuts its server down is killed with the container. Its output is left out, as it may hold secrets.
@@ -123,7 +123,7 @@ class PodStop {
   }
 
   /** Lets the containers work and sleep while something is pending, and the grace period lasts. */
-  private async runWhile(isPending: () => boolean, containers: readonly ContainerRuntime[]): Promise<void> {
+  private async runWhile(isPending: () => boolean, containers: readonly ContainerRecord[]): Promise<void> {
     const { host, terms } = this;
     while (isPending() && !terms.cutShort.aborted) {
       await Promise.all(this.targets.map(({ running }) => awaitWork(running)));
@@ -152,9 +152,9 @@ class PodStop {
 const awaitWork = (running: RunningContainer): Promise<void> =>
   running.whenIdle().then(() => running.whenIdle("brief"));
 
-async function preparePod(host: StopHost, terms: GracefulStopTerms, runtime: PodRuntime): Promise<PodStop[]> {
-  const containers = allContainers(runtime).filter(needsGracefulStop);
-  const woken = await Promise.all(containers.map((container) => host.wake(runtime, container)));
+async function preparePod(host: StopHost, terms: GracefulStopTerms, podRecord: PodRecord): Promise<PodStop[]> {
+  const containers = allContainers(podRecord).filter(needsGracefulStop);
+  const woken = await Promise.all(containers.map((container) => host.wake(podRecord, container)));
   const targets = woken.filter((target) => target !== undefined);
   holdTimers(containers);
   // A frozen server must be able to run its hook and save its data.
@@ -165,7 +165,7 @@ async function preparePod(host: StopHost, terms: GracefulStopTerms, runtime: Pod
 /** The containers that still run afterwards are left to `Runner.stopAll`. */
 export async function stopGracefully(host: StopHost, terms: GracefulStopTerms): Promise<GracefulStopResult> {
   holdTimers(host.pods.flatMap(allContainers));
-  const pods = (await Promise.all(host.pods.map((runtime) => preparePod(host, terms, runtime)))).flat();
+  const pods = (await Promise.all(host.pods.map((podRecord) => preparePod(host, terms, podRecord)))).flat();
   // All hooks end before any signal is sent, because a hook may need a server in another pod.
   await Promise.all(pods.map((pod) => pod.runHooks()));
   const unsaved: UnsavedData[] = [];

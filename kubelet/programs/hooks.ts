@@ -5,14 +5,14 @@ import { httpFallbackEvent, type PodEvent } from "../events.js";
 import { execID } from "../identity.js";
 import { networkErrorMessage, portNameError, probeHost, probePort, probeTarget } from "../ports.js";
 import { execErrorMessage } from "../prediction.js";
-import { formatPod, type PodRuntime } from "../runtime-manager/records.js";
+import { formatPod, type PodRecord } from "../runtime-manager/records.js";
 import { dialFromNode, UnknownTargetError } from "./dial.js";
 import { execInContainer } from "./exec.js";
 import { NotTlsError, type ProbeRequest, sendHttpGet } from "./http.js";
 import { describeNetworkError, type HandlerTarget } from "./run-probe.js";
 
 interface HookContext {
-  readonly runtime: PodRuntime;
+  readonly podRecord: PodRecord;
   /** The container's name. */
   readonly name: string;
   recordEvent(event: PodEvent): void;
@@ -24,9 +24,9 @@ async function runHttpHook(
   handler: LifecycleHandler,
   { recordEvent }: HookContext,
 ): Promise<string | undefined> {
-  const { container, runtime, kubernetesVersion, onSkipped } = target;
+  const { container, podRecord, kubernetesVersion, onSkipped } = target;
   const { path, scheme, httpHeaders: headers = [] } = handler.httpGet ?? {};
-  const host = probeHost(handler) ?? runtime.ip ?? "";
+  const host = probeHost(handler) ?? podRecord.ip ?? "";
   const port = probePort(container.spec, handler);
   if (port === undefined) return portNameError(container.spec, handler);
 
@@ -75,7 +75,7 @@ export async function runHook(
   handler: LifecycleHandler,
   context: HookContext,
 ): Promise<string | undefined> {
-  const subject = `for Container "${context.name}" in Pod "${formatPod(context.runtime)}"`;
+  const subject = `for Container "${context.name}" in Pod "${formatPod(context.podRecord)}"`;
   if (handler.httpGet) {
     const error = target ? await runHttpHook(target, handler, context) : "EOF";
     return error && `HTTP lifecycle hook (${handler.httpGet.path ?? ""}) ${subject} failed - error: ${error}`;

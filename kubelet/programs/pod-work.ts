@@ -2,7 +2,7 @@ import type { WorkLength } from "../../api/machinery/budgets.js";
 import type { ActivityTracker } from "../../client/component/types.js";
 import type { RunningContainer } from "../../simulation/container.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
-import type { PodRuntime } from "../runtime-manager/records.js";
+import type { PodRecord } from "../runtime-manager/records.js";
 
 /** Work can begin more work, as when a program starts and is then probed. Overlapping probes would never end. */
 const MAX_ROUNDS = 8;
@@ -11,8 +11,8 @@ const ignore = (): void => {};
 
 /** Tracks work in pods' containers. The sync of the pod waits for it, and so do callers that wait for an idle cluster. */
 export class PodWork {
-  private readonly pending = new Map<PodRuntime, Set<Promise<void>>>();
-  private readonly awaited = new Set<PodRuntime>();
+  private readonly pending = new Map<PodRecord, Set<Promise<void>>>();
+  private readonly awaited = new Set<PodRecord>();
 
   /** Whether a real process or a user's module has run. Any program may then be waiting for its response. */
   hasUncountedPrograms = false;
@@ -34,36 +34,36 @@ export class PodWork {
   }
 
   /** Registers work, which must end without the help of the clock or the sync. */
-  track(runtime: PodRuntime, work: Promise<unknown>): void {
-    const promises = this.pending.get(runtime) ?? new Set();
-    this.pending.set(runtime, promises);
+  track(podRecord: PodRecord, work: Promise<unknown>): void {
+    const promises = this.pending.get(podRecord) ?? new Set();
+    this.pending.set(podRecord, promises);
     this.activity.begin();
     const finished: Promise<void> = work.catch(ignore).then(() => {
       promises.delete(finished);
-      if (promises.size === 0) this.pending.delete(runtime);
+      if (promises.size === 0) this.pending.delete(podRecord);
       this.activity.end();
     });
     promises.add(finished);
   }
 
-  has(runtime: PodRuntime): boolean {
-    return this.pending.has(runtime);
+  has(podRecord: PodRecord): boolean {
+    return this.pending.has(podRecord);
   }
 
   /** Whether the kubelet is already waiting for the pod's work, and will sync the pod afterwards. */
-  isAwaited(runtime: PodRuntime): boolean {
-    return this.awaited.has(runtime);
+  isAwaited(podRecord: PodRecord): boolean {
+    return this.awaited.has(podRecord);
   }
 
   /** Returns a promise that resolves when the pod's work has finished, or undefined if it has none. */
-  whenIdle(runtime: PodRuntime): Promise<void> | undefined {
-    return this.pending.has(runtime) ? this.waitForAll(runtime) : undefined;
+  whenIdle(podRecord: PodRecord): Promise<void> | undefined {
+    return this.pending.has(podRecord) ? this.waitForAll(podRecord) : undefined;
   }
 
-  private async waitForAll(runtime: PodRuntime): Promise<void> {
-    this.awaited.add(runtime);
-    for (let round = 0; round < MAX_ROUNDS && this.pending.has(runtime); round++)
-      await Promise.all(this.pending.get(runtime) ?? []);
-    this.awaited.delete(runtime);
+  private async waitForAll(podRecord: PodRecord): Promise<void> {
+    this.awaited.add(podRecord);
+    for (let round = 0; round < MAX_ROUNDS && this.pending.has(podRecord); round++)
+      await Promise.all(this.pending.get(podRecord) ?? []);
+    this.awaited.delete(podRecord);
   }
 }

@@ -26,8 +26,8 @@ import { realStartErrorMessage, SIGKILL_EXIT_CODE } from "../prediction.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
 import type { CompletedInit, RealContainer, RealRuntime, ShutdownTerms } from "../real-runtime.js";
 import {
-  type ContainerRuntime,
-  type PodRuntime,
+  type ContainerRecord,
+  type PodRecord,
   recordWakeUp,
   START_ERROR,
   START_ERROR_EXIT_CODE,
@@ -53,19 +53,19 @@ export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launch
   readonly activity: ActivityTracker;
   readonly refusals: RefusalRecorder;
   /** Called when the program exits, unless the kubelet has killed it. */
-  onExit(runtime: PodRuntime): void;
+  onExit(podRecord: PodRecord): void;
   /** Called when the process of a mapped or real image has started, or with the reason why it cannot. */
-  onLaunched(runtime: PodRuntime, containerRuntime: ContainerRuntime, error: string | undefined): void;
-  onImageRemoved(runtime: PodRuntime): void;
-  onFreezeChange(runtime: PodRuntime): void;
+  onLaunched(podRecord: PodRecord, containerRecord: ContainerRecord, error: string | undefined): void;
+  onImageRemoved(podRecord: PodRecord): void;
+  onFreezeChange(podRecord: PodRecord): void;
   /** Called when the program opens a port. */
-  onListen(runtime: PodRuntime): void;
+  onListen(podRecord: PodRecord): void;
   /** Called when the command turns out not to be simulated, and an idle process replaces it. */
-  onAbandoned(runtime: PodRuntime, containerRuntime: ContainerRuntime): void;
+  onAbandoned(podRecord: PodRecord, containerRecord: ContainerRecord): void;
   /** Records that a command, probe or hook was not simulated. */
-  recordSkip(runtime: PodRuntime, containerRuntime: ContainerRuntime, skip: SkippedCommand): void;
+  recordSkip(podRecord: PodRecord, containerRecord: ContainerRecord, skip: SkippedCommand): void;
   /** Whether the volume at `mountPath` has a Secret whose contents may differ on a real cluster. */
-  hasUnknownSecret(runtime: PodRuntime, containerRuntime: ContainerRuntime, mountPath: string): boolean;
+  hasUnknownSecret(podRecord: PodRecord, containerRecord: ContainerRecord, mountPath: string): boolean;
 }
 
 interface ProgramStart {
@@ -135,7 +135,7 @@ export class ContainerProgram {
   private log: LogWriter | undefined;
   private listening: Promise<void> | undefined;
   private onListening: (() => void) | undefined;
-  private readonly spec: ContainerRuntime["spec"];
+  private readonly spec: ContainerRecord["spec"];
   readonly snapshot: StartSnapshot;
   private readonly mustEnd: boolean;
   /** The keys of the skipped commands that have been recorded, so that repeated probes add no duplicates. */
@@ -150,8 +150,8 @@ export class ContainerProgram {
 
   constructor(
     private readonly host: ProgramHost,
-    private readonly runtime: PodRuntime,
-    private readonly containerRuntime: ContainerRuntime,
+    private readonly podRecord: PodRecord,
+    private readonly containerRecord: ContainerRecord,
     {
       snapshot,
       idle,
@@ -163,7 +163,7 @@ export class ContainerProgram {
       isExpectedToExit,
     }: ProgramStart,
   ) {
-    this.spec = containerRuntime.spec;
+    this.spec = containerRecord.spec;
     this.snapshot = snapshot;
     // What is known of an idle program's stop holds only for its image's signal.
     this.idle = idle && stopSignalOf(this.spec) ? { ...idle, stopCode: undefined, ignoresSigterm: undefined } : idle;
@@ -175,11 +175,11 @@ export class ContainerProgram {
     this.realRuntime = realRuntime;
     this.isLaunching = this.hasRealProcess;
     this.mustEnd = isExpectedToExit;
-    this.isResumed = containerRuntime.isResuming === true;
+    this.isResumed = containerRecord.isResuming === true;
   }
 
   private get attempt(): ContainerAttempt {
-    return { uid: this.runtime.uid, container: this.spec.name, restartCount: this.containerRuntime.restartCount };
+    return { uid: this.podRecord.uid, container: this.spec.name, restartCount: this.containerRecord.restartCount };
   }
 
   /** Whether the container's image is real, or mapped to a local program. */
@@ -208,7 +208,7 @@ export class ContainerProgram {
 
   /** When a deferred program has finished sleeping, in milliseconds. */
   get idleUntil(): number {
-    return this.containerRuntime.runningSince + (this.idle?.seconds ?? Number.POSITIVE_INFINITY) * 1000;
+    return this.containerRecord.runningSince + (this.idle?.seconds ?? Number.POSITIVE_INFINITY) * 1000;
   }
 
   get wakeUps(): RunningContainer["wakeUps"] {
@@ -266,23 +266,23 @@ export class ContainerProgram {
 
   /** Returns undefined unless a copy or a stop could leave the container's volumes partly initialised. */
   findFirstStart(): FirstStart | undefined {
-    const { container, runtime, mounts } = this;
+    const { container, podRecord, mounts } = this;
     const scripts = container?.initScripts;
     if (scripts) this.firstStart ??= new SimulatedFirstStart(this, scripts, this.host);
     const { firstStart: watch } = this;
     if (!container || !mounts || !watch) return undefined;
     const folders = listWritableFolders(mounts);
     const sign = (folders.length > 0 || this.realContainer?.hasData) && watch.findSign();
-    return sign ? { pod: `${runtime.namespace}/${runtime.name}`, container, sign, folders, watch } : undefined;
+    return sign ? { pod: `${podRecord.namespace}/${podRecord.name}`, container, sign, folders, watch } : undefined;
   }
 
   private watchRealStart(): RealFirstStart {
-    const { spec, host, runtime, containerRuntime } = this;
+    const { spec, host, podRecord, containerRecord } = this;
     return new RealFirstStart(this, {
       spec,
-      isRestart: containerRuntime.restartCount > 0,
-      isContinued: containerRuntime.realRun?.wasReady ?? this.isResumed,
-      isReady: () => statusesOf(host.podOf(runtime)).some(({ name, ready }) => ready && name === spec.name),
+      isRestart: containerRecord.restartCount > 0,
+      isContinued: containerRecord.realRun?.wasReady ?? this.isResumed,
+      isReady: () => statusesOf(host.podOf(podRecord)).some(({ name, ready }) => ready && name === spec.name),
     });
   }
 
@@ -308,8 +308,8 @@ export class ContainerProgram {
       if (!isWholeSourceSkipped && this.recordedSkips.size >= MAX_RECORDED_SKIPS) return;
       this.recordedSkips.add(key);
       this.host.recordSkip(
-        this.runtime,
-        this.containerRuntime,
+        this.podRecord,
+        this.containerRecord,
         isWholeSourceSkipped ? { source, ...(failure ? { failure } : {}) } : { source, missing },
       );
     };
@@ -344,11 +344,11 @@ export class ContainerProgram {
 
   /** Starts the program. Throws SystemError on failure. */
   start(): RunningContainer {
-    const { containerRuntime, host } = this;
+    const { containerRecord, host } = this;
     // Only a program that waits is backdated. Any other runs from the beginning, also after mockube has restarted.
-    if (this.mustStartInOrder) containerRuntime.runningSince = host.now();
+    if (this.mustStartInOrder) containerRecord.runningSince = host.now();
     this.wasNeverStarted = false;
-    const log = host.logs.openWriter(this.attempt, containerRuntime.runningSince);
+    const log = host.logs.openWriter(this.attempt, containerRecord.runningSince);
     try {
       this.container = this.launch(log);
     } catch (error) {
@@ -382,14 +382,14 @@ export class ContainerProgram {
     const { container } = this;
     if (!container || !this.hasSavedChanges) return undefined;
     return container.whenIdle().then(() => {
-      const { isResuming, postStart } = this.containerRuntime;
+      const { isResuming, postStart } = this.containerRecord;
       const isHookRunning = !hasHookEnded && postStart?.endsAt === NEVER;
       if (!isResuming && !isHookRunning) container.restoreChanges?.();
     });
   }
 
   launchConfig(): LaunchConfig {
-    return this.host.launchConfigOf(this.runtime, this.containerRuntime, this.spec, this.snapshot);
+    return this.host.launchConfigOf(this.podRecord, this.containerRecord, this.spec, this.snapshot);
   }
 
   /** Sets the time that the program and its log see, or returns them to the cluster's time. */
@@ -399,10 +399,10 @@ export class ContainerProgram {
   }
 
   private launch(log: LogWriter): RunningContainer {
-    const { host, runtime, containerRuntime, isBackgroundWork, standIn, mustEnd } = this;
+    const { host, podRecord, containerRecord, isBackgroundWork, standIn, mustEnd } = this;
     const launchConfig = this.launchConfig();
     // If the container must keep running, leave stdin open. A shell then waits for input instead of exiting.
-    const stdin = launchConfig.stdin || containerRuntime.prediction?.outlivesProgram;
+    const stdin = launchConfig.stdin || containerRecord.prediction?.outlivesProgram;
     const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
     const canRelease = isBackgroundWork && !mustEnd && !stdin && !launchConfig.pidNamespace?.hasPauseProcess;
     const realStart = this.isExternal ? this.watchRealStart() : undefined;
@@ -410,27 +410,27 @@ export class ContainerProgram {
     this.mounts = launchConfig.mounts;
     const config: ContainerConfig = {
       ...launchConfig,
-      pod: `${runtime.namespace}/${runtime.name}`,
-      name: containerRuntime.spec.name,
-      runId: `${runtime.uid}/${this.spec.name}/${containerRuntime.restartCount}${this.isReleased ? "/released" : ""}`,
+      pod: `${podRecord.namespace}/${podRecord.name}`,
+      name: containerRecord.spec.name,
+      runId: `${podRecord.uid}/${this.spec.name}/${containerRecord.restartCount}${this.isReleased ? "/released" : ""}`,
       isResumed: this.isResumed,
-      imageId: containerRuntime.image?.id,
+      imageId: containerRecord.image?.id,
       stdin,
-      sharedSysctls: launchConfig.isPrivileged ? host.realRuntime?.sysctlsOf(host.podOf(runtime)) : undefined,
+      sharedSysctls: launchConfig.isPrivileged ? host.realRuntime?.sysctlsOf(host.podOf(podRecord)) : undefined,
       changesFolder: host.changeFolders?.pathOf(this.attempt),
-      startedAt: containerRuntime.runningSince,
+      startedAt: containerRecord.runningSince,
       isBackgroundWork,
       standIn,
       stopSignal: stopSignalOf(this.spec),
       isExpectedToExit: mustEnd,
       placeholder: this.isReleased ? "resumed" : initialPlaceholderMode,
-      isForeign: (mountPath) => isForeignVolume(runtime, containerRuntime, mountPath, host.logs.skipped),
-      hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, containerRuntime, mountPath),
+      isForeign: (mountPath) => isForeignVolume(podRecord, containerRecord, mountPath, host.logs.skipped),
+      hasUnknownSecret: (mountPath) => host.hasUnknownSecret(podRecord, containerRecord, mountPath),
       onSkipped: this.createSkipRecorder("command"),
       onIgnored: this.createSkipRecorder("settings"),
-      onAttempt: (attempt) => host.refusals.record(containerRuntime, "command", attempt),
+      onAttempt: (attempt) => host.refusals.record(containerRecord, "command", attempt),
       onPlaceholderReached: mustEnd ? this.createSkipRecorder("placeholder") : undefined,
-      onWakeUp: (lateMs) => recordWakeUp(containerRuntime, lateMs),
+      onWakeUp: (lateMs) => recordWakeUp(containerRecord, lateMs),
       onAbandoned: () => this.onCommandAbandoned(canRelease),
       onLaunched: this.hasRealProcess ? (error) => this.onLaunched(error) : undefined,
       onProcess: (process) => {
@@ -441,36 +441,36 @@ export class ContainerProgram {
         this.hasListened = true;
         this.onListening?.();
         void this.restoreChanges();
-        host.onListen(runtime);
+        host.onListen(podRecord);
       },
       stdout: log.stdout,
       stderr: log.stderr,
     };
     this.realContainer = this.realRuntime?.start({
-      pod: host.podOf(runtime),
+      pod: host.podOf(podRecord),
       spec: this.spec,
-      restartCount: containerRuntime.restartCount,
+      restartCount: containerRecord.restartCount,
       config,
-      isInit: containerRuntime.role === "init",
+      isInit: containerRecord.role === "init",
       completedInits: this.describeCompletedInits(),
-      onImageRemoved: () => host.onImageRemoved(runtime),
+      onImageRemoved: () => host.onImageRemoved(podRecord),
       onLargeSharedMemory: () => {
-        if (containerRuntime.realRun) containerRuntime.realRun.hasLargeSharedMemory = true;
+        if (containerRecord.realRun) containerRecord.realRun.hasLargeSharedMemory = true;
       },
     });
     return this.realContainer ?? host.containers.start(config);
   }
 
   private describeCompletedInits(): CompletedInit[] {
-    const { host, runtime, containerRuntime } = this;
-    return listCompletedInits(runtime, containerRuntime).map(({ container, ...init }) => ({
+    const { host, podRecord, containerRecord } = this;
+    return listCompletedInits(podRecord, containerRecord).map(({ container, ...init }) => ({
       ...init,
       describe: () => ({
-        ...host.launchConfigOf(runtime, container, init.spec, host.takeSnapshot(host.podOf(runtime), container)),
-        pod: `${runtime.namespace}/${runtime.name}`,
+        ...host.launchConfigOf(podRecord, container, init.spec, host.takeSnapshot(host.podOf(podRecord), container)),
+        pod: `${podRecord.namespace}/${podRecord.name}`,
         name: init.spec.name,
         // After a failure, the image may have been pulled again.
-        imageId: containerRuntime.resume?.failures ? undefined : container.image?.id,
+        imageId: containerRecord.resume?.failures ? undefined : container.image?.id,
         startedAt: host.now(),
       }),
     }));
@@ -480,7 +480,7 @@ export class ContainerProgram {
   private onCommandAbandoned(canRelease: boolean): void {
     if (!this.runsCommand) return;
     this.runsCommand = false;
-    this.host.onAbandoned(this.runtime, this.containerRuntime);
+    this.host.onAbandoned(this.podRecord, this.containerRecord);
     if (canRelease) void this.whenIdle().then(() => this.release());
   }
 
@@ -490,16 +490,16 @@ export class ContainerProgram {
     if (message) this.reportExit({ exitCode: START_ERROR_EXIT_CODE, reason: START_ERROR, message });
     else this.isLaunching = false;
     // Initial delays count from the start of the process, not from that of its sandbox.
-    if (this.realRuntime) this.containerRuntime.runningSince = this.host.now();
-    const { realRun } = this.containerRuntime;
+    if (this.realRuntime) this.containerRecord.runningSince = this.host.now();
+    const { realRun } = this.containerRecord;
     if (realRun) realRun.user = this.realContainer?.user;
-    this.host.onLaunched(this.runtime, this.containerRuntime, message);
+    this.host.onLaunched(this.podRecord, this.containerRecord, message);
   }
 
   private reportExit(exit: Omit<ProgramExit, "at">): void {
     this.hasExited = true;
     this.exit = { ...exit, at: this.host.now() };
-    this.host.onExit(this.runtime);
+    this.host.onExit(this.podRecord);
   }
 
   /**
@@ -554,7 +554,7 @@ export class ContainerProgram {
     this.freezes += isFrozen ? 1 : -1;
     if (this.hasExited) return;
     await this.container?.setFrozen(this.isFrozen);
-    this.host.onFreezeChange(this.runtime);
+    this.host.onFreezeChange(this.podRecord);
   }
 
   /** Sends SIGKILL behind the kubelet's back, which sees the exit like any other. */
@@ -578,7 +578,7 @@ export class ContainerProgram {
   end(exitCode: number): string | undefined {
     this.hasExited = true;
     if (!this.container) return undefined;
-    const { terminationMessagePolicy } = this.containerRuntime.spec;
+    const { terminationMessagePolicy } = this.containerRecord.spec;
     this.container.kill();
     let message: string | undefined = this.exit?.message ?? this.container.readTerminationMessage();
     this.log?.end();

@@ -10,7 +10,7 @@ import type {
 } from "../../simulation/container.js";
 import { canonicalImage } from "../identity.js";
 import type { SkipSource } from "../logs/skipped.js";
-import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/records.js";
+import { type ContainerRecord, isRunning, type PodRecord } from "../runtime-manager/records.js";
 import type { StartSnapshot } from "./launch-config/start.js";
 
 interface History {
@@ -66,7 +66,7 @@ const repeat = (old: RefusalEntry, at: number): Partial<History> => ({
 });
 
 /** Returns the record after an attempt. A success clears the failures of every source with the same target. */
-function update(c: ContainerRuntime, source: SkipSource, attempt: Attempt, at: number): RefusalEntry[] {
+function update(c: ContainerRecord, source: SkipSource, attempt: Attempt, at: number): RefusalEntry[] {
   const hasFailed = isRefused(attempt);
   const record: RefusalEntry[] = [];
   let repeats: Partial<History> = { count: 1, intervalMs: 0 };
@@ -105,8 +105,8 @@ export class RefusalRecorder {
   private readonly entries = new WeakMap<Attempt, RefusalEntry>();
   /** The entries whose target has since accepted an attempt. A loop learns that only when its condition ends. */
   private readonly overcome = new WeakSet<RefusalEntry>();
-  private readonly runningCommands = new WeakMap<ContainerRuntime, CommandEvent & { readonly kind: "start" }>();
-  private readonly failedRuns = new WeakMap<ContainerRuntime, readonly FailedRun[]>();
+  private readonly runningCommands = new WeakMap<ContainerRecord, CommandEvent & { readonly kind: "start" }>();
+  private readonly failedRuns = new WeakMap<ContainerRecord, readonly FailedRun[]>();
   /** The API server's latest denials by audit ID, until the client reports the response. */
   private readonly denials = new Map<string, ApiAttempt>();
 
@@ -115,13 +115,13 @@ export class RefusalRecorder {
     private readonly now: () => number,
   ) {}
 
-  record(c: ContainerRuntime, source: SkipSource, report: Attempt | CommandEvent): void {
+  record(c: ContainerRecord, source: SkipSource, report: Attempt | CommandEvent): void {
     if (report.kind === "exit") this.recordExit(c, source, report.cause);
     else if (report.kind !== "start") this.recordAttempt(c, source, report);
     else if (source === "command") this.runningCommands.set(c, report);
   }
 
-  findCause(c: ContainerRuntime, run: ObservedRun): RefusalEntry | undefined {
+  findCause(c: ContainerRecord, run: ObservedRun): RefusalEntry | undefined {
     const isCurrentCommand = isSameRun(run, { source: "command", containerID: c.id });
     const awaited = isCurrentCommand && this.runningCommands.get(c)?.findAwaited();
     const entry = awaited && this.entries.get(awaited);
@@ -129,7 +129,7 @@ export class RefusalRecorder {
     return this.failedRuns.get(c)?.find((failed) => isSameRun(failed, run))?.cause;
   }
 
-  private recordExit(c: ContainerRuntime, source: SkipSource, attempt: Attempt | undefined): void {
+  private recordExit(c: ContainerRecord, source: SkipSource, attempt: Attempt | undefined): void {
     const cause = attempt && this.entries.get(attempt);
     if (!cause && !this.failedRuns.has(c)) return;
     const run = { source, containerID: c.id };
@@ -137,7 +137,7 @@ export class RefusalRecorder {
     this.failedRuns.set(c, cause ? [...others, { ...run, cause }].slice(-MAX_FAILED_RUNS) : others);
   }
 
-  private recordAttempt(c: ContainerRuntime, source: SkipSource, attempt: Attempt): void {
+  private recordAttempt(c: ContainerRecord, source: SkipSource, attempt: Attempt): void {
     if (!c.refusals && !isRefused(attempt)) return;
     // A probe's own output says which file it lacks.
     if (attempt.kind === "file" && source !== "command") return;
@@ -148,7 +148,7 @@ export class RefusalRecorder {
   }
 
   /** Adds what the program cannot know. */
-  private complete({ spec }: ContainerRuntime, attempt: Attempt): Attempt {
+  private complete({ spec }: ContainerRecord, attempt: Attempt): Attempt {
     if (attempt.kind === "file" && attempt.code === "ENOENT") {
       const lookUp = (path: string) => this.containers.lookUpFolder(canonicalImage(spec.image ?? ""), path);
       const isInImage = lookUp(posix.dirname(attempt.target)) === "folder" && lookUp(attempt.target) !== "missing";
@@ -161,13 +161,13 @@ export class RefusalRecorder {
   }
 
   /**
-   * Takes a decision of the API server's authorizer. `runtime` is the pod that the request's token is bound to. A
+   * Takes a decision of the API server's authorizer. `podRecord` is the pod that the request's token is bound to. A
    * simulated client reports the response itself, which tells the container and the source. A user's program does not.
    */
-  recordDecision(runtime: PodRuntime | undefined, request: ApiAttempt, isAllowed: boolean, auditId: string): void {
+  recordDecision(podRecord: PodRecord | undefined, request: ApiAttempt, isAllowed: boolean, auditId: string): void {
     if (!isAllowed) this.denials.set(auditId, request);
     if (this.denials.size > MAX_PENDING_DENIALS) this.denials.delete(this.denials.keys().next().value ?? "");
-    const running = runtime?.containers.filter(isRunning) ?? [];
+    const running = podRecord?.containers.filter(isRunning) ?? [];
     const c =
       running.find(({ program }) => program?.isExternal) ??
       running.find(({ spec }) => this.containers.hasUserProgram(canonicalImage(spec.image ?? "")));

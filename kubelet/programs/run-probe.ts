@@ -16,7 +16,7 @@ import {
 } from "../ports.js";
 import { execErrorMessage } from "../prediction.js";
 import type { ProbeFailure } from "../runtime-manager/evidence.js";
-import type { ContainerRuntime, ContainerSpec, PodRuntime, Probe } from "../runtime-manager/records.js";
+import type { ContainerRecord, ContainerSpec, PodRecord, Probe } from "../runtime-manager/records.js";
 import { DialError, dialFromNode, mayHideServer, UnknownTargetError } from "./dial.js";
 import { type ExecTarget, execInContainer } from "./exec.js";
 import { isForeignVolume } from "./foreign-volumes.js";
@@ -42,8 +42,8 @@ export interface HandlerTarget extends ExecTarget {
   readonly kubernetesVersion: string;
   readonly activity: Pick<ActivityTracker, "awaitHost">;
   readonly pod: Pod;
-  readonly runtime: PodRuntime;
-  readonly container: ContainerRuntime;
+  readonly podRecord: PodRecord;
+  readonly container: ContainerRecord;
   readonly containers: Containers;
   readonly skipped: Pick<SkippedCommands, "list">;
   /** Reports something that the probe or hook needed but that is not simulated. */
@@ -97,18 +97,18 @@ async function execProbe(target: HandlerTarget, argv: readonly string[], timeout
 const isRedirect = (status: number): boolean => status >= 300 && status < 400;
 
 /** Whether the container has a volume that a skipped program may have written. */
-const hasForeignVolume = ({ runtime, container, skipped }: HandlerTarget): boolean =>
+const hasForeignVolume = ({ podRecord, container, skipped }: HandlerTarget): boolean =>
   (container.spec.volumeMounts ?? []).some(({ mountPath }) =>
-    isForeignVolume(runtime, container, normalizePath(mountPath), skipped),
+    isForeignVolume(podRecord, container, normalizePath(mountPath), skipped),
   );
 
 /** Whether an HTTP error may be due to something that mockube has skipped. */
 function isErrorUncertain(target: HandlerTarget, status: number): boolean {
-  const { runtime, container, containers, running } = target;
+  const { podRecord, container, containers, running } = target;
   if (containers.isStrict || container.realRun) return false;
   // A skipped program may have written the page, or may be the backend of a proxy.
   if (running.servers?.mayRespondDifferently || mayHideServer(container) || hasForeignVolume(target)) return true;
-  return (status >= 500 || container.hasSkipped === true) && runtime.containers.some(mayHideServer);
+  return (status >= 500 || container.hasSkipped === true) && podRecord.containers.some(mayHideServer);
 }
 
 function httpResult(target: HandlerTarget, { status, body }: ProbeResponse): ProbeResult {
@@ -162,8 +162,8 @@ export function describeNetworkError(error: unknown, hasTimedOut = false): strin
 }
 
 /** Whether a real server of the pod may accept the HTTP/2 request that a simulated one has not. */
-const maySpeakH2c = ({ runtime, containers }: HandlerTarget): boolean =>
-  !containers.isStrict && runtime.containers.some(({ program }) => program?.maySpeakH2c);
+const maySpeakH2c = ({ podRecord, containers }: HandlerTarget): boolean =>
+  !containers.isStrict && podRecord.containers.some(({ program }) => program?.maySpeakH2c);
 
 /** Source: pkg/probe/grpc, and grpc's internal/transport/http2_client.go. */
 const grpcHandshakeFailure = (host: string, port: number): ProbeResult =>
@@ -191,7 +191,7 @@ async function grpcProbe(
 
 /** Runs an HTTP, gRPC or TCP probe. */
 async function networkProbe(target: HandlerTarget, probe: Probe, timeoutSeconds: number): Promise<ProbeResult> {
-  const host = probeHost(probe) ?? target.runtime.ip ?? "";
+  const host = probeHost(probe) ?? target.podRecord.ip ?? "";
   const port = probePort(target.container.spec, probe) ?? 0;
   const timeout = new AbortController();
   const timer = target.clock.setTimeout(() => timeout.abort(), timeoutSeconds * 1000, "periodic");
@@ -224,7 +224,7 @@ export async function runProbe(target: HandlerTarget, probe: Probe): Promise<Pro
 /** Returns the result of a probe against a deferred program, or undefined if the program must start to give it. */
 export function predictDeferredProbe(
   containers: Pick<Containers, "isNoOp">,
-  { program, spec }: ContainerRuntime,
+  { program, spec }: ContainerRecord,
   probe: Probe,
 ): ProbeResult | undefined {
   const idle = program?.isDeferred ? program.idle : undefined;

@@ -15,9 +15,9 @@ import { createErrorMessage, FOREVER, predictPlaceholder, startErrorMessage } fr
 import type { RealRuntime } from "../real-runtime.js";
 import {
   allContainers,
-  type ContainerRuntime,
+  type ContainerRecord,
   isBatchPod,
-  type PodRuntime,
+  type PodRecord,
   PROBE_FIELDS,
   type Probe,
   type ProbeType,
@@ -44,11 +44,11 @@ interface RunnerOptions extends ProgramOptions {
   readonly clock: Clock;
   readonly activity: ActivityTracker;
   readonly helper: Pick<RuntimeHelper, "takeSnapshot" | "podOf" | "launchConfigOf">;
-  pods(): Iterable<PodRuntime>;
-  find(uid: string): PodRuntime | undefined;
+  pods(): Iterable<PodRecord>;
+  find(uid: string): PodRecord | undefined;
   /** Called when a program changes something that requires a sync of the pod. */
-  onChange(runtime: PodRuntime): void;
-  recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
+  onChange(podRecord: PodRecord): void;
+  recordEvents(podRecord: PodRecord, events: readonly PodEvent[]): void;
 }
 
 interface ProbeRun {
@@ -60,38 +60,38 @@ interface ProbeRun {
 
 export interface Runner extends ContainerAccess {
   /** Starts a container's program, or prepares it to start on demand. Returns an error message if it cannot start. */
-  start(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): string | undefined;
+  start(pod: Pod, podRecord: PodRecord, c: ContainerRecord): string | undefined;
   /** Prepares the program of a container that was already running when mockube started. */
-  restore(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): void;
+  restore(pod: Pod, podRecord: PodRecord, c: ContainerRecord): void;
   /** Records that a container which has already exited had its real image, if its image is real. */
-  restoreExited(pod: Pod, c: ContainerRuntime): void;
+  restoreExited(pod: Pod, c: ContainerRecord): void;
   /** Starts a restored program, unless it can be deferred. */
-  resume(runtime: PodRuntime, c: ContainerRuntime): void;
+  resume(podRecord: PodRecord, c: ContainerRecord): void;
   /** Starts a deferred program. */
-  wake(runtime: PodRuntime, c: ContainerRuntime): void;
+  wake(podRecord: PodRecord, c: ContainerRecord): void;
   /** Makes the pod's sync wait until the program has finished its current work. */
-  awaitWork(runtime: PodRuntime, c: ContainerRuntime): void;
+  awaitWork(podRecord: PodRecord, c: ContainerRecord): void;
   /** Runs an `exec` or `httpGet` hook. `done` gets the error message if it fails, and the pod is then synced. */
   runHook(
-    runtime: PodRuntime,
-    c: ContainerRuntime,
+    podRecord: PodRecord,
+    c: ContainerRecord,
     type: "postStart" | "preStop",
     done: (error?: string) => void,
   ): void;
   /** Sends the stop signal. A deferred program gets it only if it starts later. */
-  signal(runtime: PodRuntime, c: ContainerRuntime): void;
+  signal(podRecord: PodRecord, c: ContainerRecord): void;
   /** Returns the result of a probe against a deferred program, if it is certain. */
-  predictProbe(c: ContainerRuntime, probe: Probe): ProbeResult | undefined;
-  probe(runtime: PodRuntime, c: ContainerRuntime, request: ProbeRun, done: (result: ProbeResult) => void): void;
+  predictProbe(c: ContainerRecord, probe: Probe): ProbeResult | undefined;
+  probe(podRecord: PodRecord, c: ContainerRecord, request: ProbeRun, done: (result: ProbeResult) => void): void;
   /**
    * Returns a promise that resolves when the programs, hooks and probes that have just started are idle or finished.
    * Returns undefined if there are none.
    */
-  whenIdle(runtime: PodRuntime): Promise<void> | undefined;
+  whenIdle(podRecord: PodRecord): Promise<void> | undefined;
   /** Prepares a pod's programs for the loss of their node's power. Call it just before they are ended. */
-  powerOff(runtime: PodRuntime): void;
+  powerOff(podRecord: PodRecord): void;
   /** Ends the programs of a deleted pod, and removes its logs. */
-  forget(runtime: PodRuntime): void;
+  forget(podRecord: PodRecord): void;
   /** Runs the preStop hooks of simulated containers with a volume, and signals them. No pod may be synced afterwards. */
   stopGracefully(terms: GracefulStopTerms): Promise<GracefulStopResult>;
   /**
@@ -101,11 +101,11 @@ export interface Runner extends ContainerAccess {
   stopAll(): void;
 }
 
-const restartsAlways = (pod: Pod, c: ContainerRuntime): boolean =>
+const restartsAlways = (pod: Pod, c: ContainerRecord): boolean =>
   (c.spec.restartPolicy ?? pod.spec?.restartPolicy ?? "Always") === "Always";
 
 /** Whether the container restarts or runs forever, so that no client waits for it to exit. */
-const isRoutine = (pod: Pod, c: ContainerRuntime): boolean =>
+const isRoutine = (pod: Pod, c: ContainerRecord): boolean =>
   c.role !== "init" && (restartsAlways(pod, c) || c.prediction?.run?.seconds === Number.POSITIVE_INFINITY);
 
 /**
@@ -118,7 +118,7 @@ const SKIPPED: Readonly<Record<"image" | "opaque" | "command", SkippedCommand>> 
   command: { source: "command" },
 };
 
-function placeholderSkip({ spec }: ContainerRuntime, opaque: boolean): SkippedCommand {
+function placeholderSkip({ spec }: ContainerRecord, opaque: boolean): SkippedCommand {
   if (opaque) return SKIPPED.opaque;
   return spec.command ? SKIPPED.command : SKIPPED.image;
 }
@@ -137,30 +137,30 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
     launchConfigOf: helper.launchConfigOf,
     podOf: helper.podOf,
     takeSnapshot: helper.takeSnapshot,
-    recordSkip(runtime, c, skip) {
+    recordSkip(podRecord, c, skip) {
       if (affectsCommand(skip)) c.hasSkipped = true;
-      logs.skipped.add(runtime.uid, c.spec.name, skip);
-      options.onSkip?.(helper.podOf(runtime), c.spec.name, skip);
+      logs.skipped.add(podRecord.uid, c.spec.name, skip);
+      options.onSkip?.(helper.podOf(podRecord), c.spec.name, skip);
     },
-    hasUnknownSecret(runtime, c, mountPath) {
-      const pod = helper.podOf(runtime);
+    hasUnknownSecret(podRecord, c, mountPath) {
+      const pod = helper.podOf(podRecord);
       return secretsMountedAt(pod, c, mountPath).some((name) =>
         options.isSecretUnknown?.(pod.metadata.namespace ?? "", name),
       );
     },
-    onAbandoned(runtime, c) {
+    onAbandoned(podRecord, c) {
       // An idle process has replaced the program, so nothing that was estimated for the command applies.
       c.prediction = { user: c.prediction?.user, run: FOREVER, stopCode: 0 };
-      onChange(runtime);
+      onChange(podRecord);
     },
-    onListen(runtime) {
-      runtime.listenCount = (runtime.listenCount ?? 0) + 1;
-      if (runtime.containers.some(({ probes, ready }) => probes && !ready)) onChange(runtime);
+    onListen(podRecord) {
+      podRecord.listenCount = (podRecord.listenCount ?? 0) + 1;
+      if (podRecord.containers.some(({ probes, ready }) => probes && !ready)) onChange(podRecord);
     },
-    onLaunched(runtime, c, error) {
-      if (c.realRun) runtime.needsStatusWrite = true;
-      if (error) options.recordEvents(runtime, [creationFailedEvent(c, error)]);
-      else onChange(runtime);
+    onLaunched(podRecord, c, error) {
+      if (c.realRun) podRecord.needsStatusWrite = true;
+      if (error) options.recordEvents(podRecord, [creationFailedEvent(c, error)]);
+      else onChange(podRecord);
     },
     onImageRemoved: onChange,
     onExit: onChange,
@@ -168,10 +168,10 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
   };
 }
 
-const hasUserProgram = ({ containers }: RunnerOptions, { spec }: ContainerRuntime): boolean =>
+const hasUserProgram = ({ containers }: RunnerOptions, { spec }: ContainerRecord): boolean =>
   containers.hasUserProgram(resolveImage(spec.image ?? "").canonicalName);
 
-const isOpaque = (options: RunnerOptions, pod: Pod, c: ContainerRuntime): boolean =>
+const isOpaque = (options: RunnerOptions, pod: Pod, c: ContainerRecord): boolean =>
   // Ephemeral containers are never opaque, because `kubectl debug` must work just as `kubectl exec` does.
   c.role !== "ephemeral" &&
   (readContainerMode(pod, c.spec) ?? options.containerMode) === "opaque" &&
@@ -191,7 +191,7 @@ async function probeStartingProcess(
   return { ...outcome, isRefused: outcome.result === "failure" };
 }
 
-const describeRealRun = (realRuntime: RealRuntime, pod: Pod, c: ContainerRuntime): RealRun => ({
+const describeRealRun = (realRuntime: RealRuntime, pod: Pod, c: ContainerRecord): RealRun => ({
   ignoredFields: realRuntime.listIgnoredFields(pod, c.spec),
   isPrivileged: c.spec.securityContext?.privileged === true,
   sysctls: realRuntime.sysctlsOf(pod),
@@ -199,7 +199,7 @@ const describeRealRun = (realRuntime: RealRuntime, pod: Pod, c: ContainerRuntime
 });
 
 /** Finds what runs in place of the simulated image, and records it in the container. */
-function chooseReplacement(options: RunnerOptions, pod: Pod, c: ContainerRuntime) {
+function chooseReplacement(options: RunnerOptions, pod: Pod, c: ContainerRecord) {
   const standIn = options.standInFor?.(pod, c.spec);
   if (standIn || c.standIn) c.standIn = standIn;
   const realRuntime = options.realImagesFor?.(pod, c.spec);
@@ -212,7 +212,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
   readonly host: ProgramHost;
   readonly wakeContainer: ReturnType<typeof createWaker>;
   /** The latest network probe of each container that has one in progress. */
-  private readonly networkProbes = new Map<ContainerRuntime, Promise<ProbeResult>>();
+  private readonly networkProbes = new Map<ContainerRecord, Promise<ProbeResult>>();
   private hasStartedAnyContainer = false;
 
   constructor(private readonly options: RunnerOptions) {
@@ -221,21 +221,22 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     this.wakeContainer = createWaker({
       clock: options.clock,
       work: this.work,
-      sendProbe: (runtime, c, running, probe) =>
+      sendProbe: (podRecord, c, running, probe) =>
         runProbe(
-          this.targetOf(runtime, c, running, () => {}),
+          this.targetOf(podRecord, c, running, () => {}),
           probe,
         ),
       onChange: this.onChange,
     });
   }
 
-  private readonly onChange = (runtime: PodRuntime): void => {
-    if (!this.work.isAwaited(runtime) && this.options.find(runtime.uid) === runtime) this.options.onChange(runtime);
+  private readonly onChange = (podRecord: PodRecord): void => {
+    if (!this.work.isAwaited(podRecord) && this.options.find(podRecord.uid) === podRecord)
+      this.options.onChange(podRecord);
   };
 
   /** Creates a container's program without starting it. */
-  private createProgram(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): ContainerProgram | undefined {
+  private createProgram(pod: Pod, podRecord: PodRecord, c: ContainerRecord): ContainerProgram | undefined {
     const { options } = this;
     this.hasStartedAnyContainer = true;
     const { standIn, realRuntime } = chooseReplacement(options, pod, c);
@@ -249,19 +250,19 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     if (c.prediction?.fault !== undefined) return undefined;
 
     const snapshot = options.helper.takeSnapshot(pod, c);
-    const launchConfig = () => options.helper.launchConfigOf(runtime, c, c.spec, snapshot);
+    const launchConfig = () => options.helper.launchConfigOf(podRecord, c, c.spec, snapshot);
     let activity: ProgramActivity = opaque ? "none" : "acts";
     if (!opaque && isSimulated) activity = classifyContainer(options.containers, c.spec, pod.spec, launchConfig);
     const idle = typeof activity === "object" ? activity : undefined;
     const placeholder = activity === "none" ? placeholderSkip(c, opaque) : undefined;
-    if (placeholder) this.reportPlaceholder(pod, runtime, c, placeholder);
+    if (placeholder) this.reportPlaceholder(pod, podRecord, c, placeholder);
 
     // A start error is likely to recur. If the program were deferred, its container would be reported as ready again.
     const hadStartError = c.lastExit?.reason === START_ERROR;
     const isDeferrable = idle
       ? c.role !== "ephemeral" && !hadStartError && ownsItsPorts(options.containers, c.spec, pod.spec, idle)
       : placeholder !== undefined;
-    c.program = new ContainerProgram(this.host, runtime, c, {
+    c.program = new ContainerProgram(this.host, podRecord, c, {
       snapshot,
       idle,
       isDeferrable,
@@ -275,22 +276,22 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     return c.program;
   }
 
-  private reportPlaceholder(pod: Pod, runtime: PodRuntime, c: ContainerRuntime, placeholder: SkippedCommand): void {
+  private reportPlaceholder(pod: Pod, podRecord: PodRecord, c: ContainerRecord, placeholder: SkippedCommand): void {
     const { seconds = Number.POSITIVE_INFINITY } = c.prediction?.run ?? {};
     const willExit = c.role === "init" || seconds === 0 || (Number.isFinite(seconds) && !restartsAlways(pod, c));
     // Write the record of an unsimulated command to disk only if the container will exit. Long-running containers
     // keep the record in memory, because there can be thousands of them.
-    if (willExit) this.host.recordSkip(runtime, c, placeholder);
+    if (willExit) this.host.recordSkip(podRecord, c, placeholder);
     else this.options.onSkip?.(pod, c.spec.name, placeholder);
   }
 
-  start(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): string | undefined {
+  start(pod: Pod, podRecord: PodRecord, c: ContainerRecord): string | undefined {
     const { logs } = this.options;
-    if (c.restartCount > 0) logs.skipped.clear(runtime.uid, c.spec.name);
-    this.options.changeFolders?.clear(runtime.uid, c.spec.name);
-    const program = this.createProgram(pod, runtime, c);
+    if (c.restartCount > 0) logs.skipped.clear(podRecord.uid, c.spec.name);
+    this.options.changeFolders?.clear(podRecord.uid, c.spec.name);
+    const program = this.createProgram(pod, podRecord, c);
     if (!program) return c.prediction?.fault;
-    if (c.role === "ephemeral") this.wakeForDebugging(runtime, c);
+    if (c.role === "ephemeral") this.wakeForDebugging(podRecord, c);
     if (program.isDeferrable) return undefined;
     let running: RunningContainer;
     try {
@@ -306,63 +307,63 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     // If stdin is open, delay the status update briefly in case the program exits at once. Otherwise, a client would
     // see a running container and try to attach to it.
     const started = c.spec.stdin ? this.work.awaitOutcome(running, running.exited) : program.whenIdle("brief");
-    this.work.track(runtime, started);
+    this.work.track(podRecord, started);
     return undefined;
   }
 
   /** An ephemeral container sees the ports of the pod's programs, and the processes of its target. */
-  private wakeForDebugging(runtime: PodRuntime, { spec }: ContainerRuntime): void {
-    for (const other of runtime.containers) {
-      if (other.program?.idle || other.spec.name === spec.targetContainerName) this.wake(runtime, other);
+  private wakeForDebugging(podRecord: PodRecord, { spec }: ContainerRecord): void {
+    for (const other of podRecord.containers) {
+      if (other.program?.idle || other.spec.name === spec.targetContainerName) this.wake(podRecord, other);
     }
   }
 
-  restore(pod: Pod, runtime: PodRuntime, c: ContainerRuntime): void {
-    this.createProgram(pod, runtime, c);
+  restore(pod: Pod, podRecord: PodRecord, c: ContainerRecord): void {
+    this.createProgram(pod, podRecord, c);
     if (isUnfinishedWork(pod, c)) c.wasInterrupted = true;
   }
 
-  restoreExited(pod: Pod, c: ContainerRuntime): void {
+  restoreExited(pod: Pod, c: ContainerRecord): void {
     const realRuntime = this.options.realImagesFor?.(pod, c.spec);
     if (realRuntime) c.realRun = describeRealRun(realRuntime, pod, c);
   }
 
-  resume(runtime: PodRuntime, c: ContainerRuntime): void {
+  resume(podRecord: PodRecord, c: ContainerRecord): void {
     // Another container may have woken the program before its turn.
     void c.program?.restoreChanges();
     // What is predicted of a deferred program holds only for its image's files.
-    if (c.program?.isDeferrable && c.program.hasSavedChanges) this.wake(runtime, c);
+    if (c.program?.isDeferrable && c.program.hasSavedChanges) this.wake(podRecord, c);
     const { program } = c;
     if (!program || program.isDeferrable) return;
     if (program.isDeferred) program.ensureStarted();
-    this.work.track(runtime, program.whenIdle("brief"));
+    this.work.track(podRecord, program.whenIdle("brief"));
   }
 
-  awaitWork(runtime: PodRuntime, { program }: ContainerRuntime): void {
-    if (program) this.work.track(runtime, program.whenIdle());
+  awaitWork(podRecord: PodRecord, { program }: ContainerRecord): void {
+    if (program) this.work.track(podRecord, program.whenIdle());
   }
 
-  wake(runtime: PodRuntime, c: ContainerRuntime): void {
-    void this.wakeContainer(runtime, c);
+  wake(podRecord: PodRecord, c: ContainerRecord): void {
+    void this.wakeContainer(podRecord, c);
   }
 
-  signal(runtime: PodRuntime, { program }: ContainerRuntime): void {
+  signal(podRecord: PodRecord, { program }: ContainerRecord): void {
     if (!program?.runsCommand || !program.isRunning) return;
     program.terminate();
-    this.work.track(runtime, program.whenIdle("brief"));
+    this.work.track(podRecord, program.whenIdle("brief"));
   }
 
   private targetOf(
-    runtime: PodRuntime,
-    container: ContainerRuntime,
+    podRecord: PodRecord,
+    container: ContainerRecord,
     running: RunningContainer,
     onSkipped: HandlerTarget["onSkipped"],
   ): HandlerTarget {
     const { containers, logs, clock, kubernetesVersion, helper, activity } = this.options;
-    const pod = helper.podOf(runtime);
+    const pod = helper.podOf(podRecord);
     return {
       pod,
-      runtime,
+      podRecord,
       container,
       running,
       containers,
@@ -379,8 +380,8 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
    * blocked. `run` gets undefined if the program has ended.
    */
   private runHandler(
-    runtime: PodRuntime,
-    c: ContainerRuntime,
+    podRecord: PodRecord,
+    c: ContainerRecord,
     {
       source,
       isCommand,
@@ -391,14 +392,14 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     const onSkipped = c.program?.createSkipRecorder(source) ?? (() => {});
     const onAttempt: OnAttempt = (attempt) => this.host.refusals.record(c, source, attempt);
     const send = (running: RunningContainer | undefined): void => {
-      const finished = run(running && { ...this.targetOf(runtime, c, running, onSkipped), onAttempt });
+      const finished = run(running && { ...this.targetOf(podRecord, c, running, onSkipped), onAttempt });
       // A real container's command reports its result whenever it ends.
       if (isCommand && running && c.realRun)
-        this.work.track(runtime, Promise.race([finished, new Promise(setImmediate)]));
-      else this.work.track(runtime, running ? this.work.awaitOutcome(running, finished) : finished);
+        this.work.track(podRecord, Promise.race([finished, new Promise(setImmediate)]));
+      else this.work.track(podRecord, running ? this.work.awaitOutcome(running, finished) : finished);
     };
     const begin = async (): Promise<void> => {
-      const running = await this.wakeContainer(runtime, c);
+      const running = await this.wakeContainer(podRecord, c);
       if (!running || !waitsForIdle) return send(running);
       // A probe sent too early would fail, and would not be repeated until its next period. The status cannot wait that long.
       await running.whenIdle("brief");
@@ -409,25 +410,25 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
         );
       else send(running);
     };
-    this.work.track(runtime, begin());
+    this.work.track(podRecord, begin());
   }
 
   runHook(
-    runtime: PodRuntime,
-    c: ContainerRuntime,
+    podRecord: PodRecord,
+    c: ContainerRecord,
     type: "postStart" | "preStop",
     done: (error?: string) => void,
   ): void {
     const { program, spec } = c;
     const handler = spec.lifecycle?.[type] ?? {};
-    const recordEvent = (event: PodEvent): void => this.options.recordEvents(runtime, [event]);
+    const recordEvent = (event: PodEvent): void => this.options.recordEvents(podRecord, [event]);
     const isCommand = handler.exec !== undefined;
     this.runHandler(
-      runtime,
+      podRecord,
       c,
       { source: type, isCommand, waitsForIdle: !isCommand && type === "postStart" },
       async (target) => {
-        let error = await runHook(target, handler, { runtime, name: spec.name, recordEvent });
+        let error = await runHook(target, handler, { podRecord, name: spec.name, recordEvent });
         // Before reporting a failure, let the main command run until it is idle. It may still reach an unsimulated
         // program that the hook depends on, and then the failure is ignored.
         if (error !== undefined && program && type === "postStart") await program.whenIdle("brief");
@@ -436,19 +437,19 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
           recordEvent({ ...hookFailedEvent(c, "PreStop"), detail: withoutHandler(error) });
         if (type === "postStart" && program?.hasSavedChanges) await program.restoreChanges(true);
         done(error);
-        this.onChange(runtime);
+        this.onChange(podRecord);
       },
     );
   }
 
-  predictProbe(c: ContainerRuntime, probe: Probe): ProbeResult | undefined {
+  predictProbe(c: ContainerRecord, probe: Probe): ProbeResult | undefined {
     return predictDeferredProbe(this.options.containers, c, probe);
   }
 
-  probe(runtime: PodRuntime, c: ContainerRuntime, request: ProbeRun, done: (result: ProbeResult) => void): void {
+  probe(podRecord: PodRecord, c: ContainerRecord, request: ProbeRun, done: (result: ProbeResult) => void): void {
     const { type, probe, waitsForIdle } = request;
     const handler = { source: PROBE_FIELDS[type], isCommand: probe.exec !== undefined, waitsForIdle };
-    this.runHandler(runtime, c, handler, async (target) => {
+    this.runHandler(podRecord, c, handler, async (target) => {
       if (!target) return done(UNKNOWN);
       done(await probeUnpaused(this.options, type, () => this.sendProbe(target, probe)));
     });
@@ -481,12 +482,12 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     }
   }
 
-  whenIdle(runtime: PodRuntime): Promise<void> | undefined {
-    return this.work.whenIdle(runtime);
+  whenIdle(podRecord: PodRecord): Promise<void> | undefined {
+    return this.work.whenIdle(podRecord);
   }
 
-  powerOff(runtime: PodRuntime): void {
-    for (const c of allContainers(runtime)) {
+  powerOff(podRecord: PodRecord): void {
+    for (const c of allContainers(podRecord)) {
       const { program } = c;
       program?.realContainer?.powerOff();
       if (!program?.isDeferrable || !program.isDeferred || c.isResuming) continue;
@@ -494,15 +495,15 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
       program.ensureStarted();
       c.program = undefined;
       this.work.track(
-        runtime,
+        podRecord,
         program.whenIdle().then(() => program.end(0)),
       );
     }
   }
 
-  forget(runtime: PodRuntime): void {
-    for (const c of allContainers(runtime)) c.program?.end(0);
-    this.options.logs.forget(runtime.uid);
+  forget(podRecord: PodRecord): void {
+    for (const c of allContainers(podRecord)) c.program?.end(0);
+    this.options.logs.forget(podRecord.uid);
   }
 
   stopGracefully(terms: GracefulStopTerms): Promise<GracefulStopResult> {
@@ -513,9 +514,9 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
         activity: options.activity,
         hasUncountedPrograms: work.hasUncountedPrograms,
         hasUserProgram: (c) => hasUserProgram(options, c),
-        wake: async (runtime, c) => {
-          const running = await this.wakeContainer(runtime, c);
-          return running && this.targetOf(runtime, c, running, () => {});
+        wake: async (podRecord, c) => {
+          const running = await this.wakeContainer(podRecord, c);
+          return running && this.targetOf(podRecord, c, running, () => {});
         },
         checkpoint: () => options.containers.checkpoint(),
       },
@@ -531,10 +532,10 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     // Avoid accessing `containers` if nothing has started, because the first access loads all programs.
     const unsaved = this.hasStartedAnyContainer ? containers.checkpoint() : [];
     this.options.onStopped?.(unsaved);
-    for (const runtime of pods()) {
-      for (const c of allContainers(runtime)) {
+    for (const podRecord of pods()) {
+      for (const c of allContainers(podRecord)) {
         const real = c.program?.realContainer;
-        if (real) c.program?.handOver(describeShutdown(this.targetOf(runtime, c, real, () => {})));
+        if (real) c.program?.handOver(describeShutdown(this.targetOf(podRecord, c, real, () => {})));
         else c.program?.end(0);
       }
     }
@@ -548,7 +549,7 @@ export function createRunner(options: RunnerOptions): Runner {
   return Object.assign(runner, {
     ...createContainerAccess({
       recorder: runner.host.refusals,
-      hasWork: (runtime) => runner.work.has(runtime),
+      hasWork: (podRecord) => runner.work.has(podRecord),
       pods,
       find,
       wake: runner.wakeContainer,
@@ -556,8 +557,8 @@ export function createRunner(options: RunnerOptions): Runner {
       podOf: helper.podOf,
     }),
     skippedCommands(uid: string, name: string) {
-      const runtime = find(uid);
-      const c = runtime && allContainers(runtime).find(({ spec }) => spec.name === name);
+      const podRecord = find(uid);
+      const c = podRecord && allContainers(podRecord).find(({ spec }) => spec.name === name);
       return c?.program?.placeholder ? [c.program.placeholder] : logs.skipped.list(uid, name);
     },
   });

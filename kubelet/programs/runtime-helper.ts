@@ -18,7 +18,7 @@ import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resour
 import type { ConfigKind, ConfigObject } from "../config.js";
 import { type StoredService, serviceInformer } from "../endpoints.js";
 import type { RuntimeManagerOptions } from "../runtime-manager/index.js";
-import type { ContainerRuntime, PodRuntime } from "../runtime-manager/records.js";
+import type { ContainerRecord, PodRecord } from "../runtime-manager/records.js";
 import { estimateLastSyncTime } from "./config-history.js";
 import { releaseNodeDisk } from "./deleted-nodes.js";
 import { isForeignVolume } from "./foreign-volumes.js";
@@ -32,28 +32,28 @@ import type { KubeletEnvironment, LaunchConfig, PodEnvironment, ProgramOptions }
 
 export interface RuntimeHelper {
   /** Returns the latest known state of a pod, with its IP addresses filled in. */
-  podOf(runtime: PodRuntime): Pod;
+  podOf(podRecord: PodRecord): Pod;
   /** Returns an error message if a `subPath` or `fileKeyRef` of the container is invalid. */
-  validateStart(pod: Pod, container: ContainerRuntime): string | undefined;
+  validateStart(pod: Pod, container: ContainerRecord): string | undefined;
   /**
    * Makes the changes to files that starting a container makes, whether or not its program is deferred. Call it once
    * for each start, but not for a resumed container. Returns an error message if a volume cannot be mounted.
    */
   prepareMounts(
     pod: Pod,
-    runtime: PodRuntime,
-    container: ContainerRuntime,
+    podRecord: PodRecord,
+    container: ContainerRecord,
     programs: ProgramOptions,
   ): string | undefined;
   /** Captures the API objects that a container reads only once, at its start. */
-  takeSnapshot(pod: Pod, container: ContainerRuntime): StartSnapshot;
+  takeSnapshot(pod: Pod, container: ContainerRecord): StartSnapshot;
   /**
    * Builds a container's launch config, possibly long after it started. `spec` is the container's spec at its start.
    */
   launchConfigOf(
-    runtime: PodRuntime,
-    container: ContainerRuntime,
-    spec: ContainerRuntime["spec"],
+    podRecord: PodRecord,
+    container: ContainerRecord,
+    spec: ContainerRecord["spec"],
     snapshot: StartSnapshot,
   ): LaunchConfig;
   /** Removes the folder and tokens of a deleted pod. Its programs must have ended. */
@@ -118,8 +118,8 @@ class InformerPodEnvironment implements PodEnvironment {
 
   constructor(
     private readonly sources: PodEnvironmentSources,
-    private readonly identity: Pick<PodRuntime, "namespace" | "name" | "uid" | "node">,
-    private readonly runtime?: PodRuntime,
+    private readonly identity: Pick<PodRecord, "namespace" | "name" | "uid" | "node">,
+    private readonly podRecord?: PodRecord,
   ) {
     this.dns = sources.environment.dns;
     this.folders = sources.environment.folders;
@@ -128,11 +128,11 @@ class InformerPodEnvironment implements PodEnvironment {
 
   pod(): Pod {
     const { namespace, name, uid, node: nodeName } = this.identity;
-    const pod = this.runtime?.held?.pod ?? this.sources.pods.get(namespace, name);
+    const pod = this.podRecord?.held?.pod ?? this.sources.pods.get(namespace, name);
     if (pod?.metadata.uid === uid) this.lastSeenPod = withAddresses(pod, this.sources.network);
     // Fall back to a stub if the pod is gone, and its programs are being killed.
     return (
-      this.runtime?.removedPod ??
+      this.podRecord?.removedPod ??
       this.lastSeenPod ?? { metadata: { namespace, name, uid }, spec: { nodeName, containers: [] } }
     );
   }
@@ -148,8 +148,8 @@ class InformerPodEnvironment implements PodEnvironment {
   mountedConfigObject(kind: ConfigKind, name: string): ConfigObject | undefined {
     const { history, clock } = this.sources;
     const currentObject = this.configObject(kind, name);
-    if (!history || !this.runtime) return currentObject;
-    const syncedAt = estimateLastSyncTime(this.pod(), this.runtime, clock.now());
+    if (!history || !this.podRecord) return currentObject;
+    const syncedAt = estimateLastSyncTime(this.pod(), this.podRecord, clock.now());
     return history.asOf(kind, this.identity.namespace, name, syncedAt, currentObject);
   }
 
@@ -250,9 +250,9 @@ export function createRuntimeHelper(
 
   return {
     validateStart: (pod, container) => validateContainerStart(pod, container.spec, createPodEnvironment(pod)),
-    prepareMounts: (pod, runtime, container, { containers, logs }) =>
+    prepareMounts: (pod, podRecord, container, { containers, logs }) =>
       prepareMounts(pod, container.spec, createPodEnvironment(pod), containers, (mountPath) =>
-        isForeignVolume(runtime, container, mountPath, logs.skipped),
+        isForeignVolume(podRecord, container, mountPath, logs.skipped),
       ),
     takeSnapshot(pod, container) {
       const snapshot = takeStartSnapshot(pod, container.spec, createPodEnvironment(pod));
@@ -260,9 +260,9 @@ export function createRuntimeHelper(
       sharedSnapshot ??= snapshot;
       return sharedSnapshot;
     },
-    podOf: (runtime) => new InformerPodEnvironment(sources, runtime, runtime).pod(),
-    launchConfigOf: (runtime, container, spec, snapshot) =>
-      buildLaunchConfig(container, spec, snapshot, new InformerPodEnvironment(sources, runtime, runtime)),
+    podOf: (podRecord) => new InformerPodEnvironment(sources, podRecord, podRecord).pod(),
+    launchConfigOf: (podRecord, container, spec, snapshot) =>
+      buildLaunchConfig(container, spec, snapshot, new InformerPodEnvironment(sources, podRecord, podRecord)),
     forget({ metadata: { uid = "" } }) {
       environment.folders.remove("pod", uid);
       tokens.forget(uid);

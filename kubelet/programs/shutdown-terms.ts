@@ -10,15 +10,15 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 const HOOK_POLL_MS = 50;
 
 export function describeShutdown(target: HandlerTarget): ShutdownTerms {
-  const { pod, runtime, container, clock } = target;
+  const { pod, podRecord, container, clock } = target;
   const { stop, spec, role } = container;
   const graceMs = stop
-    ? stop.requestedAt + Math.min(stop.graceMs, runtime.termination?.graceMs ?? stop.graceMs) - clock.now()
+    ? stop.requestedAt + Math.min(stop.graceMs, podRecord.termination?.graceMs ?? stop.graceMs) - clock.now()
     : secondsToMs(pod.spec.terminationGracePeriodSeconds ?? 30);
   const handler = graceMs > 0 && stop?.signalledAt === undefined ? spec.lifecycle?.preStop : undefined;
   return {
     graceMs: Math.max(0, Math.min(graceMs, MAX_TIMER_MS)),
-    order: role === "sidecar" ? runtime.containers.length - runtime.containers.indexOf(container) : 0,
+    order: role === "sidecar" ? podRecord.containers.length - podRecord.containers.indexOf(container) : 0,
     async preStop(signal) {
       if (!handler) return;
       if (stop) {
@@ -27,7 +27,7 @@ export function describeShutdown(target: HandlerTarget): ShutdownTerms {
       } else if (handler.sleep) {
         await sleep(Math.min(secondsToMs(handler.sleep.seconds ?? 0), MAX_TIMER_MS), undefined, { signal });
       } else {
-        const error = await runHook(target, handler, { runtime, name: spec.name, recordEvent() {} });
+        const error = await runHook(target, handler, { podRecord, name: spec.name, recordEvent() {} });
         if (error) throw new Error(error);
       }
     },

@@ -8,7 +8,7 @@ import type { Container, PodSpec, Volume } from "../../api/kinds/schema/api/core
 import { quote } from "../../api/machinery/field.js";
 import { canonicalQuantity, quantityValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
-import { allContainers, type PodRuntime } from "../runtime-manager/records.js";
+import { allContainers, type PodRecord } from "../runtime-manager/records.js";
 import { emptyDirFolder } from "./launch-config/folders.js";
 import type { KubeletEnvironment, ProgramOptions } from "./types.js";
 
@@ -36,7 +36,7 @@ export function hasStorageLimit({ spec }: Pod): boolean {
 /** Returns an eviction message if the pod exceeds its ephemeral storage limits. */
 export function findStorageExcess(
   pod: Pod,
-  runtime: PodRuntime,
+  podRecord: PodRecord,
   { containers, environment }: ProgramOptions & { readonly environment: KubeletEnvironment },
 ): string | undefined {
   const volumes = (pod.spec.volumes ?? []).filter(isOnDisk).map(({ name, emptyDir }) => {
@@ -48,7 +48,7 @@ export function findStorageExcess(
   }
 
   // A container that has exited reports 0 bytes for its writable layer.
-  const layers = allContainers(runtime).map(({ spec, program }) => ({ spec, used: program?.rootFsUsedBytes ?? 0 }));
+  const layers = allContainers(podRecord).map(({ spec, program }) => ({ spec, used: program?.rootFsUsedBytes ?? 0 }));
   const total = [...volumes, ...layers].reduce((sum, { used }) => sum + used, 0);
   const podLimit = podRequirements(pod, "limits")[STORAGE];
   if (exceeds(total, podLimit))

@@ -2,7 +2,7 @@
 import type { Clock } from "../../client/component/types.js";
 import type { RunningContainer } from "../../simulation/container.js";
 import { takeUnsentProbes } from "../prober/worker.js";
-import { type ContainerRuntime, isAwaitingResume, type PodRuntime, type Probe } from "../runtime-manager/records.js";
+import { type ContainerRecord, isAwaitingResume, type PodRecord, type Probe } from "../runtime-manager/records.js";
 import type { PodWork } from "./pod-work.js";
 import type { ContainerProgram } from "./program.js";
 
@@ -11,17 +11,17 @@ interface WakerOptions {
   readonly work: PodWork;
   /** Sends a probe to a program that has started. */
   sendProbe(
-    runtime: PodRuntime,
-    container: ContainerRuntime,
+    podRecord: PodRecord,
+    container: ContainerRecord,
     running: RunningContainer,
     probe: Probe,
   ): Promise<unknown>;
-  onChange(runtime: PodRuntime): void;
+  onChange(podRecord: PodRecord): void;
 }
 
 /** Creates the function that wakes a container. It resolves to undefined if the program has ended or cannot start. */
 export function createWaker({ clock, work, sendProbe, onChange }: WakerOptions) {
-  const catchUp = async (runtime: PodRuntime, container: ContainerRuntime, program: ContainerProgram) => {
+  const catchUp = async (podRecord: PodRecord, container: ContainerRecord, program: ContainerProgram) => {
     const unsent = takeUnsentProbes(container, clock.now());
     const running = program.ensureStarted();
     if (!running) return;
@@ -29,35 +29,35 @@ export function createWaker({ clock, work, sendProbe, onChange }: WakerOptions) 
     // The unsent probes of a placeholder were not predicted, but unknown.
     for (const { probe, at } of program.idle ? unsent : []) {
       program.backdate(at);
-      await work.awaitOutcome(running, sendProbe(runtime, container, running, probe));
+      await work.awaitOutcome(running, sendProbe(podRecord, container, running, probe));
       await running.whenIdle("brief");
     }
     program.backdate(undefined);
   };
 
-  const wakeOne = (runtime: PodRuntime, container: ContainerRuntime, after?: Promise<unknown>): void => {
+  const wakeOne = (podRecord: PodRecord, container: ContainerRecord, after?: Promise<unknown>): void => {
     const { program } = container;
     if (!program || program.isWaking || program.isRunning || program.hasExited) return;
-    const start = (): Promise<void> => catchUp(runtime, container, program);
+    const start = (): Promise<void> => catchUp(podRecord, container, program);
     program.waking = (after ? after.then(start) : start()).finally(() => {
       program.waking = undefined;
       // The container was told to stop while its program was deferred.
       if (container.stop?.signalledAt !== undefined) program.terminate();
-      onChange(runtime);
+      onChange(podRecord);
     });
-    work.track(runtime, program.waking);
+    work.track(podRecord, program.waking);
   };
 
-  return async (runtime: PodRuntime, container: ContainerRuntime): Promise<RunningContainer | undefined> => {
+  return async (podRecord: PodRecord, container: ContainerRecord): Promise<RunningContainer | undefined> => {
     const { program } = container;
     if (!program || isAwaitingResume(container)) return undefined;
     program.hasClients = true;
     // Once a program can act, it could take the port of a deferred server, so the pod's servers start first.
-    const servers = runtime.containers.filter((other) => other !== container && other.program?.idle?.ports.length);
+    const servers = podRecord.containers.filter((other) => other !== container && other.program?.idle?.ports.length);
     const isServer = (program.idle?.ports.length ?? 0) > 0;
-    for (const server of servers) wakeOne(runtime, server);
+    for (const server of servers) wakeOne(podRecord, server);
     const serversAwake = Promise.all(servers.map((server) => server.program?.waking));
-    wakeOne(runtime, container, isServer || servers.length === 0 ? undefined : serversAwake);
+    wakeOne(podRecord, container, isServer || servers.length === 0 ? undefined : serversAwake);
     await Promise.all([serversAwake, program.waking]);
     return program.ensureStarted();
   };

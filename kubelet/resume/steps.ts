@@ -8,47 +8,47 @@ import { NO_EFFECTS, type PodStep } from "../pod-workers/step.js";
 import type { PodView } from "../pod-workers/view.js";
 import { hasPassedStartup } from "../prober/worker.js";
 import { listCompletedInits } from "../programs/completed-inits.js";
-import { podRestartPolicy, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
 import {
   allContainers,
+  type ContainerRecord,
   type ContainerResume,
-  type ContainerRuntime,
   isRunning,
-  type PodRuntime,
+  type PodRecord,
 } from "../runtime-manager/records.js";
+import { podRestartPolicy, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
 import { type EndedRun, judgeEndedRun, retryDelayMs } from "./failures.js";
 
-const isSidecarStarting = (container: ContainerRuntime): boolean =>
+const isSidecarStarting = (container: ContainerRecord): boolean =>
   container.role === "sidecar" &&
   isRunning(container) &&
   (container.isResuming || container.program?.isLaunching || !(hasPassedStartup(container) || container.failedProbe));
 
 /** Whether the pod waits for other pods, or the container for a sidecar before it. */
-export function isHeldBack({ awaitedPods, containers }: PodRuntime, container: ContainerRuntime): boolean {
+export function isHeldBack({ awaitedPods, containers }: PodRecord, container: ContainerRecord): boolean {
   const earlier = container.role === "ephemeral" ? containers : containers.slice(0, containers.indexOf(container));
   return awaitedPods !== undefined || earlier.some(isSidecarStarting);
 }
 
 /** Returns the step that begins a sync for the containers whose turn it is. */
-export function nextResumeStep({ runtime, now }: PodView): PodStep | undefined {
-  const candidates = allContainers(runtime).filter(
-    (container) => container.isResuming && !container.resume?.isDelayed && !isHeldBack(runtime, container),
+export function nextResumeStep({ podRecord, now }: PodView): PodStep | undefined {
+  const candidates = allContainers(podRecord).filter(
+    (container) => container.isResuming && !container.resume?.isDelayed && !isHeldBack(podRecord, container),
   );
-  const dueAtOf = ({ pullBackoff }: ContainerRuntime): number => Math.max(now, pullBackoff?.retryAt ?? 0);
+  const dueAtOf = ({ pullBackoff }: ContainerRecord): number => Math.max(now, pullBackoff?.retryAt ?? 0);
   if (candidates.length === 0) return undefined;
   return {
     dueAt: Math.min(...candidates.map(dueAtOf)),
     apply() {
       const toStart = candidates.filter((container) => dueAtOf(container) <= now);
-      runtime.sync = { toKill: [], toStart, isResume: true, notBefore: 0 };
+      podRecord.sync = { toKill: [], toStart, isResume: true, notBefore: 0 };
       return NO_EFFECTS;
     },
   };
 }
 
 /** The images of a container, after those of the init containers that run again before it. */
-export const listResumeImages = ({ pod, runtime }: PodView, container: ContainerRuntime) =>
-  [...listCompletedInits(runtime, container).filter(({ mustRepeat }) => mustRepeat), container].flatMap(({ spec }) =>
+export const listResumeImages = ({ pod, podRecord }: PodView, container: ContainerRecord) =>
+  [...listCompletedInits(podRecord, container).filter(({ mustRepeat }) => mustRepeat), container].flatMap(({ spec }) =>
     neededImages(pod, spec),
   );
 
@@ -58,14 +58,14 @@ interface ObservedExit {
   readonly isAnnotated?: true;
 }
 
-function findEnder({ endCause, id, stop }: ContainerRuntime, exit: ObservedExit): EndedRun["endedBy"] {
+function findEnder({ endCause, id, stop }: ContainerRecord, exit: ObservedExit): EndedRun["endedBy"] {
   if (exit.isAnnotated || exit.reason === "OOMKilled") return "other";
   if (endCause?.containerID === id) return endCause?.by === "probe" ? "probe" : "other";
   return stop ? "other" : "program";
 }
 
-function repeatResume(view: PodView, container: ContainerRuntime, resume: ContainerResume, run: EndedRun): PodEvent {
-  const { pod, runtime, runner, resumes } = view;
+function repeatResume(view: PodView, container: ContainerRecord, resume: ContainerResume, run: EndedRun): PodEvent {
+  const { pod, podRecord, runner, resumes } = view;
   const hasStarted = run.ranMs !== undefined;
   const message = container.program?.end(run.exitCode);
   resume.failures++;
@@ -74,24 +74,20 @@ function repeatResume(view: PodView, container: ContainerRuntime, resume: Contai
   resume.hasFailedToStart = !hasStarted;
   resume.needsPull = !hasStarted;
   resume.isDelayed = true;
-  resumes?.retryLater(runtime, retryDelayMs(resume.failures), () => (resume.isDelayed = false));
+  resumes?.retryLater(podRecord, retryDelayMs(resume.failures), () => (resume.isDelayed = false));
 
   container.isResuming = true;
   container.ready = false;
   container.probes = undefined;
   container.failedProbe = undefined;
   container.postStart = undefined;
-  runner?.restore(pod, runtime, container);
+  runner?.restore(pod, podRecord, container);
   return resumeFailedEvent(container, resume.failure);
 }
 
 /** Call it before an exit is recorded. Returns an Event if it must not be, because the container is resumed again. */
-export function handleResumedExit(
-  view: PodView,
-  container: ContainerRuntime,
-  exit: ObservedExit,
-): PodEvent | undefined {
-  const { pod, runtime, resumes } = view;
+export function handleResumedExit(view: PodView, container: ContainerRecord, exit: ObservedExit): PodEvent | undefined {
+  const { pod, podRecord, resumes } = view;
   const { resume, program, spec, probes, realRun } = container;
   const real = program?.realContainer;
   if (!resume || !resumes) return undefined;
@@ -99,13 +95,13 @@ export function handleResumedExit(
   const now = performance.now();
   const run: EndedRun = {
     exitCode: exit.exitCode,
-    endedBy: runtime.termination || !real ? "other" : findEnder(container, exit),
+    endedBy: podRecord.termination || !real ? "other" : findEnder(container, exit),
     ranMs: real?.startedAt === undefined ? undefined : now - real.startedAt,
     hasPassedReadiness: spec.readinessProbe && probes?.readiness?.hasPassed === true,
     hasClients: realRun?.hasClients === true,
     hasFailedToStart: resume.hasFailedToStart === true,
     isRestart: container.restartCount > resume.restartCount,
-    ...resumes.describeSurroundings(runtime, resume.startedAt ?? now),
+    ...resumes.describeSurroundings(podRecord, resume.startedAt ?? now),
   };
   const verdict = judgeEndedRun(run);
   if (verdict === "repeat") return repeatResume(view, container, resume, run);

@@ -8,7 +8,7 @@ import { isAddon } from "../../client/helpers/addons.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { PodEvent } from "../events.js";
 import type { Folders } from "../programs/folders.js";
-import { type ContainerRuntime, isRunning, type PodRuntime } from "../runtime-manager/records.js";
+import { type ContainerRecord, isRunning, type PodRecord } from "../runtime-manager/records.js";
 import { formatPods, wasPodReady } from "./condition.js";
 import type { EndedRun } from "./failures.js";
 import {
@@ -34,9 +34,9 @@ interface TrackerOptions {
   readonly folders: Folders;
   hasRealContainer(pod: Pod): boolean;
   isNodeOnline(name: string): boolean;
-  find(uid: string): PodRuntime | undefined;
-  onChange(runtime: PodRuntime): void;
-  recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
+  find(uid: string): PodRecord | undefined;
+  onChange(podRecord: PodRecord): void;
+  recordEvents(podRecord: PodRecord, events: readonly PodEvent[]): void;
 }
 
 interface ExpectedPod {
@@ -49,27 +49,27 @@ interface ExpectedPod {
 
 const isOverdue = ({ startedAt }: ExpectedPod, now: number): boolean => now - startedAt >= RETURN_LIMIT_MS;
 
-const servers = ({ containers }: PodRuntime): ContainerRuntime[] => containers.filter(({ role }) => role !== "init");
+const servers = ({ containers }: PodRecord): ContainerRecord[] => containers.filter(({ role }) => role !== "init");
 
 /** A container that has stayed ready in the status counts only once its new process has confirmed that. */
-const isConfirmedReady = ({ ready, isResuming, postStart, program, spec, probes }: ContainerRuntime): boolean =>
+const isConfirmedReady = ({ ready, isResuming, postStart, program, spec, probes }: ContainerRecord): boolean =>
   ready &&
   !isResuming &&
   !postStart &&
   !program?.isLaunching &&
   (!spec.readinessProbe || !!probes?.readiness?.hasPassed);
 
-function isListening({ program }: ContainerRuntime): boolean {
+function isListening({ program }: ContainerRecord): boolean {
   if (program?.realRuntime) return !!program.realContainer?.listSockets()?.length;
   return !!program?.hasListened || !!program?.idle?.ports.length;
 }
 
 /** A deferred program answers at once, so no other pod can start too early for it. */
-const needsTime = (runtime: PodRuntime): boolean => servers(runtime).some(({ program }) => !program?.isDeferrable);
+const needsTime = (podRecord: PodRecord): boolean => servers(podRecord).some(({ program }) => !program?.isDeferrable);
 
 /** Returns whether the pod lacks an image. Once it has that, it gets the whole limit again. */
-function updatePulling(expected: ExpectedPod, runtime: PodRuntime | undefined, now: number): boolean {
-  const isPulling = runtime?.containers.some(({ resume }) => resume?.needsPull) === true;
+function updatePulling(expected: ExpectedPod, podRecord: PodRecord | undefined, now: number): boolean {
+  const isPulling = podRecord?.containers.some(({ resume }) => resume?.needsPull) === true;
   if (expected.isPulling && !isPulling) expected.startedAt = now;
   expected.isPulling = isPulling;
   return isPulling;
@@ -115,16 +115,16 @@ export class ResumeTracker {
     return prerequisites;
   }
 
-  /** Call it for each runtime that was recovered from a status. */
-  adopt(runtime: PodRuntime): void {
-    const { uid } = runtime;
-    if (this.expected.has(uid)) runtime.isReturning = true;
+  /** Call it for each record that was recovered from a status. */
+  adopt(podRecord: PodRecord): void {
+    const { uid } = podRecord;
+    if (this.expected.has(uid)) podRecord.isReturning = true;
     // If only its init containers were real, its simulated programs are resuming already.
-    if (this.waiting.has(uid) && !runtime.sync) runtime.awaitedPods = [];
+    if (this.waiting.has(uid) && !podRecord.sync) podRecord.awaitedPods = [];
   }
 
   /** Only the pod's first initialization counts. At a later one, pods that need it may be ready too. */
-  recordInitSuccess(pod: Pod, { containers }: PodRuntime): void {
+  recordInitSuccess(pod: Pod, { containers }: PodRecord): void {
     const hasRun = containers.some(({ role, id, lastExit }) => role === "main" && (id ?? lastExit));
     if (!hasRun && this.options.hasRealContainer(pod)) this.recordPrerequisites(pod);
   }
@@ -135,9 +135,9 @@ export class ResumeTracker {
     const { uid = "" } = pod.metadata;
     const ready = new Map<string, AwaitedState>(this.unrecorded.delete(uid) ? [] : this.orders.get(uid)?.prerequisites);
     for (const other of pods.list()) {
-      const runtime = find(other.metadata.uid ?? "");
-      if (!runtime || !servers(runtime).every((container) => container.ready)) continue;
-      const isUnprobedServer = servers(runtime).some((c) => !c.spec.readinessProbe && isListening(c));
+      const podRecord = find(other.metadata.uid ?? "");
+      if (!podRecord || !servers(podRecord).every((container) => container.ready)) continue;
+      const isUnprobedServer = servers(podRecord).some((c) => !c.spec.readinessProbe && isListening(c));
       ready.set(workloadOf(other), isUnprobedServer ? "listening" : "ready");
     }
     writePrerequisites(folders, uid, this.setOrder(pod, ready));
@@ -145,12 +145,12 @@ export class ResumeTracker {
 
   /** Says what else was missing during a run of one of the pod's containers. */
   describeSurroundings(
-    runtime: PodRuntime,
+    podRecord: PodRecord,
     runStartedAt: number,
   ): Pick<EndedRun, "isOtherReturning" | "undisturbedMs"> {
-    const others = [...this.absentAt].filter(([uid]) => uid !== runtime.uid);
+    const others = [...this.absentAt].filter(([uid]) => uid !== podRecord.uid);
     // The containers of one pod may need each other too.
-    const siblings = runtime.containers.filter(isRunning);
+    const siblings = podRecord.containers.filter(isRunning);
     const siblingTimes =
       siblings.length > 1 ? siblings.map(({ resume }) => resume?.firstStartedAt ?? this.startedAt) : [];
     const times = [...others.map(([, at]) => at), ...siblingTimes];
@@ -166,11 +166,11 @@ export class ResumeTracker {
   }
 
   /** Calls `retry` after a delay, and then syncs the pod. */
-  retryLater(runtime: PodRuntime, delayMs: number, retry: () => void): void {
+  retryLater(podRecord: PodRecord, delayMs: number, retry: () => void): void {
     const timer = setTimeout(() => {
       this.retries.delete(timer);
       retry();
-      if (this.options.find(runtime.uid) === runtime) this.options.onChange(runtime);
+      if (this.options.find(podRecord.uid) === podRecord) this.options.onChange(podRecord);
     }, delayMs);
     this.retries.add(timer.unref());
   }
@@ -180,27 +180,27 @@ export class ResumeTracker {
     return pod?.metadata.uid === uid ? pod : undefined;
   }
 
-  private isBack(pod: Pod, runtime: PodRuntime, workload: string): boolean {
+  private isBack(pod: Pod, podRecord: PodRecord, workload: string): boolean {
     // Services follow the status in the API.
-    if (!isPodReady(pod) || !servers(runtime).every(isConfirmedReady)) return false;
+    if (!isPodReady(pod) || !servers(podRecord).every(isConfirmedReady)) return false;
     const mustListen = [...this.waiting.keys()].some(
       (uid) => this.orders.get(uid)?.prerequisites.get(workload) === "listening",
     );
-    return !mustListen || servers(runtime).some(isListening);
+    return !mustListen || servers(podRecord).some(isListening);
   }
 
   /** Returns undefined if nothing waits for the pod any more. */
   private follow(uid: string, expected: ExpectedPod, now: number): ReturningPod["progress"] | undefined {
     const pod = this.currentOf(expected.pod);
-    const runtime = this.options.find(uid);
+    const podRecord = this.options.find(uid);
     const isGone = !pod || !isPodActive(pod) || !this.options.isNodeOnline(pod.spec.nodeName ?? "");
-    const isPulling = updatePulling(expected, runtime, now);
-    const isSlow = !isGone && !isAddon(pod) && (runtime ? needsTime(runtime) : this.options.hasRealContainer(pod));
+    const isPulling = updatePulling(expected, podRecord, now);
+    const isSlow = !isGone && !isAddon(pod) && (podRecord ? needsTime(podRecord) : this.options.hasRealContainer(pod));
     if (isSlow && (isPulling || !isOverdue(expected, now))) this.absentAt.set(uid, now);
-    if (isGone || (runtime && this.isBack(pod, runtime, expected.workload))) {
+    if (isGone || (podRecord && this.isBack(pod, podRecord, expected.workload))) {
       this.expected.delete(uid);
       this.lastReturnAt = now;
-      if (runtime) runtime.isReturning = undefined;
+      if (podRecord) podRecord.isReturning = undefined;
       return undefined;
     }
 
@@ -210,7 +210,7 @@ export class ResumeTracker {
     }
     if (isOverdue(expected, now)) return undefined;
     if (isPulling) return "waiting";
-    const isStuck = runtime?.containers.some(({ resume }) => (resume?.failedRunStartedAt ?? 0) > this.lastReturnAt);
+    const isStuck = podRecord?.containers.some(({ resume }) => (resume?.failedRunStartedAt ?? 0) > this.lastReturnAt);
     return isStuck ? "stuck" : "starting";
   }
 
@@ -229,26 +229,26 @@ export class ResumeTracker {
   private updateWait(uid: string, returning: readonly ReturningPod[]): void {
     const awaited = listAwaited(this.orders.get(uid)?.prerequisites ?? new Map(), returning);
     if (awaited.length === 0) this.waiting.delete(uid);
-    const runtime = this.options.find(uid);
-    if (!runtime?.awaitedPods) return;
-    if (awaited.length > 0) this.announceWait(runtime, awaited);
-    if (awaited.length > 0 && awaited.join() === runtime.awaitedPods.join()) return;
+    const podRecord = this.options.find(uid);
+    if (!podRecord?.awaitedPods) return;
+    if (awaited.length > 0) this.announceWait(podRecord, awaited);
+    if (awaited.length > 0 && awaited.join() === podRecord.awaitedPods.join()) return;
 
-    runtime.awaitedPods = awaited.length > 0 ? awaited : undefined;
-    runtime.needsStatusWrite = true;
+    podRecord.awaitedPods = awaited.length > 0 ? awaited : undefined;
+    podRecord.needsStatusWrite = true;
     if (awaited.length === 0) {
       // An estimate may name a pod that needs this one, and would then cost the whole limit at every resume.
-      const pod = this.unrecorded.has(uid) && this.options.pods.get(runtime.namespace, runtime.name);
+      const pod = this.unrecorded.has(uid) && this.options.pods.get(podRecord.namespace, podRecord.name);
       if (pod && pod.metadata.uid === uid) this.recordPrerequisites(pod);
     }
-    this.options.onChange(runtime);
+    this.options.onChange(podRecord);
   }
 
-  private announceWait(runtime: PodRuntime, awaited: readonly string[]): void {
+  private announceWait(podRecord: PodRecord, awaited: readonly string[]): void {
     const message = `Waiting for ${formatPods(awaited)} to be ready again`;
-    if (performance.now() - this.startedAt < QUIET_WAIT_MS || this.waiting.get(runtime.uid) === message) return;
-    this.waiting.set(runtime.uid, message);
-    this.options.recordEvents(runtime, [{ type: "Normal", reason: "WaitingForPods", message }]);
+    if (performance.now() - this.startedAt < QUIET_WAIT_MS || this.waiting.get(podRecord.uid) === message) return;
+    this.waiting.set(podRecord.uid, message);
+    this.options.recordEvents(podRecord, [{ type: "Normal", reason: "WaitingForPods", message }]);
   }
 
   forget(uid: string): void {

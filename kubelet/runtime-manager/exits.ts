@@ -9,15 +9,15 @@ import { NEVER, NO_EFFECTS, type PodStep, type StepEffects } from "../pod-worker
 import type { PodView } from "../pod-workers/view.js";
 import type { ContainerEnding } from "../prediction.js";
 import { handleResumedExit } from "../resume/steps.js";
-import { podRestartPolicy } from "./restart-policy.js";
 import {
   allContainers,
-  type ContainerRuntime,
+  type ContainerRecord,
   isAwaitingResume,
   isRunning,
   recordWakeUp,
   stopContainer,
 } from "./records.js";
+import { podRestartPolicy } from "./restart-policy.js";
 import { stopOutcome } from "./stopping.js";
 
 interface PendingExit {
@@ -35,7 +35,7 @@ const SHORTEST_RUN_MS: PacedDuration = { brisk: 1000, real: 2500 };
 /** How long a placeholder runs as an init container. */
 const PLACEHOLDER_INIT_MS: PacedDuration = { brisk: 300, real: 2000 };
 
-function timedExit({ pace }: PodView, container: ContainerRuntime, ending: ContainerEnding): PendingExit {
+function timedExit({ pace }: PodView, container: ContainerRecord, ending: ContainerEnding): PendingExit {
   const startedAt = container.state.kind === "running" ? Date.parse(container.state.startedAt) : 0;
   const earliest = container.runningSince + atPace(SHORTEST_RUN_MS, pace);
   const { exitCode, reason, seconds } = ending;
@@ -43,7 +43,7 @@ function timedExit({ pace }: PodView, container: ContainerRuntime, ending: Conta
 }
 
 /** Returns the exit that does not depend on the stop signal, if one is known. */
-function ownExit(view: PodView, container: ContainerRuntime): PendingExit | undefined {
+function ownExit(view: PodView, container: ContainerRecord): PendingExit | undefined {
   const { pod, behaviour, pace } = view;
   const { program, prediction, role, stop } = container;
   if (program?.isFrozen) return undefined;
@@ -60,7 +60,7 @@ function ownExit(view: PodView, container: ContainerRuntime): PendingExit | unde
   return role === "init" ? { exitCode: 0, at: container.runningSince + atPace(PLACEHOLDER_INIT_MS, pace) } : undefined;
 }
 
-function nextExit(view: PodView, container: ContainerRuntime): PendingExit | undefined {
+function nextExit(view: PodView, container: ContainerRecord): PendingExit | undefined {
   const own = ownExit(view, container);
   const stopped = stopOutcome(view, container);
   return stopped && (!own || stopped.at < own.at) ? stopped : own;
@@ -70,21 +70,21 @@ function nextExit(view: PodView, container: ContainerRuntime): PendingExit | und
  * Whether a deferred program can be stopped without starting it. Its log and its files must vanish with the pod, and its
  * exit code must be known.
  */
-function canStopUnseen({ pod: { metadata } }: PodView, { program, spec }: ContainerRuntime): boolean {
+function canStopUnseen({ pod: { metadata } }: PodView, { program, spec }: ContainerRecord): boolean {
   const vanishes = metadata.deletionTimestamp !== undefined && !metadata.finalizers?.length;
   const isExitKnown = !program?.runsCommand || program.idle?.stopCode !== undefined;
   return vanishes && isExitKnown && spec.terminationMessagePolicy !== "FallbackToLogsOnError";
 }
 
 /** When a deferred program must start, because its container is stopped, exits or has finished sleeping. */
-function wakeAt(view: PodView, container: ContainerRuntime): number {
+function wakeAt(view: PodView, container: ContainerRecord): number {
   if (!container.program?.isDeferred || isAwaitingResume(container)) return NEVER;
   if (container.stop && !canStopUnseen(view, container)) return 0;
   return Math.min(container.program.idleUntil, ownExit(view, container)?.at ?? NEVER);
 }
 
 /** Records what ended a run, unless a probe or hook is known to have. */
-function recordEndCause(container: ContainerRuntime, { exitCode, isAnnotated }: PendingExit): void {
+function recordEndCause(container: ContainerRecord, { exitCode, isAnnotated }: PendingExit): void {
   const { id: containerID = "", role, stop, endCause } = container;
   if (endCause?.containerID === containerID || (role === "init" && exitCode === 0)) return;
   const ownCause = stop ? "kubelet" : "program";
@@ -93,12 +93,12 @@ function recordEndCause(container: ContainerRuntime, { exitCode, isAnnotated }: 
 
 /** Starts the deferred programs that are due, or else records the exits that are due. */
 function observe(view: PodView): StepEffects {
-  const { runtime, runner, now } = view;
-  const running = allContainers(runtime).filter((container) => isRunning(container) && !container.program?.isWaking);
+  const { podRecord, runner, now } = view;
+  const running = allContainers(podRecord).filter((container) => isRunning(container) && !container.program?.isWaking);
   const toWake = running.filter((container) => wakeAt(view, container) <= now);
   for (const container of toWake) {
     recordWakeUp(container, now - (container.program?.idleUntil ?? NEVER));
-    runner?.wake(runtime, container);
+    runner?.wake(podRecord, container);
   }
   if (toWake.length > 0) return NO_EFFECTS;
 
@@ -108,7 +108,7 @@ function observe(view: PodView): StepEffects {
     if (!exit || exit.at > now) continue;
     // The exit kills the program, which must first do what it would have done by now, such as writing its log.
     if (exit.isAnnotated && container.program?.isBusy) {
-      runner?.awaitWork(runtime, container);
+      runner?.awaitWork(podRecord, container);
       continue;
     }
     const repetition = handleResumedExit(view, container, exit);
@@ -118,7 +118,7 @@ function observe(view: PodView): StepEffects {
     }
     recordEndCause(container, exit);
     stopContainer(container, exit.exitCode, formatTimestamp(now), exit.reason);
-    if (container.role === "init" && exit.exitCode === 0) view.resumes?.recordInitSuccess(view.pod, runtime);
+    if (container.role === "init" && exit.exitCode === 0) view.resumes?.recordInitSuccess(view.pod, podRecord);
   }
   return { events };
 }
@@ -127,7 +127,7 @@ function observe(view: PodView): StepEffects {
 export function nextExitStep(view: PodView): PodStep | undefined {
   let dueAt = NEVER;
   let isRoutine = true;
-  for (const container of allContainers(view.runtime)) {
+  for (const container of allContainers(view.podRecord)) {
     if (!isRunning(container) || container.program?.isWaking) continue;
     const exit = nextExit(view, container);
     const exitAt = exit?.at ?? NEVER;

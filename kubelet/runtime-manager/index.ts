@@ -20,16 +20,16 @@ import { findStorageExcess } from "../programs/storage.js";
 import type { KubeletEnvironment, ProgramOptions } from "../programs/types.js";
 import { wasPodReady } from "../resume/condition.js";
 import { ResumeTracker } from "../resume/tracker.js";
-import { recoverImageId, recoverRuntime } from "./recover.js";
 import {
   allContainers,
-  type ContainerRuntime,
+  type ContainerRecord,
   hasSucceeded,
   isAwaitingResume,
   isRunning,
-  type PodRuntime,
+  type PodRecord,
   stopContainer,
 } from "./records.js";
+import { recoverImageId, recoverPodRecord } from "./recover.js";
 import { validateSandboxUser } from "./sandbox.js";
 import { validateSeccompProfile } from "./seccomp.js";
 
@@ -51,10 +51,10 @@ export interface RuntimeManagerOptions {
   /** Default: every node is. */
   isNodeOnline?(name: string): boolean;
   /** Called for each pod that the kubelet sees for the first time, including after a restart. */
-  onRecovered(pod: Pod, runtime: PodRuntime): void;
+  onRecovered(pod: Pod, podRecord: PodRecord): void;
   /** Called when a program changes something that requires a sync of the pod. */
-  onChange(runtime: PodRuntime): void;
-  recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
+  onChange(podRecord: PodRecord): void;
+  recordEvents(podRecord: PodRecord, events: readonly PodEvent[]): void;
 }
 
 export interface RuntimeManager extends RunningController {
@@ -63,18 +63,18 @@ export interface RuntimeManager extends RunningController {
   /** Undefined unless the cluster has real images. */
   readonly resumes?: ResumeTracker | undefined;
   /** The runtime of a pod, which is created on the first call. */
-  getOrCreate(pod: Pod): PodRuntime;
-  find(uid: string): PodRuntime | undefined;
+  getOrCreate(pod: Pod): PodRecord;
+  find(uid: string): PodRecord | undefined;
   /** Returns an error message if the pod's sandbox cannot be created. */
   checkSandbox(pod: Pod): string | undefined;
   /** Returns an error message if the container's environment variables cannot be resolved. */
-  checkEnvironment(pod: Pod, container: ContainerRuntime): string | undefined;
+  checkEnvironment(pod: Pod, container: ContainerRecord): string | undefined;
   /** Returns an error message if the container's seccomp profile cannot be loaded, or its real image cannot run. */
-  checkCreation(pod: Pod, container: ContainerRuntime): string | undefined;
+  checkCreation(pod: Pod, container: ContainerRecord): string | undefined;
   /** Creates the mount points of a starting container. Returns an error message if a volume cannot be mounted. */
-  prepareMounts(pod: Pod, runtime: PodRuntime, container: ContainerRuntime): string | undefined;
+  prepareMounts(pod: Pod, podRecord: PodRecord, container: ContainerRecord): string | undefined;
   /** Returns an eviction message if the pod exceeds its ephemeral storage limits. */
-  checkDiskUsage(pod: Pod, runtime: PodRuntime): string | undefined;
+  checkDiskUsage(pod: Pod, podRecord: PodRecord): string | undefined;
   /** Allocates the pod's IP, or returns the node's IP for `hostNetwork`. Returns undefined if no address is free. */
   allocateAddress(pod: Pod): string | undefined;
   /** Releases everything that a deleted pod holds. */
@@ -84,13 +84,13 @@ export interface RuntimeManager extends RunningController {
 /** Prepares the running containers to run their commands again, after a restart of mockube. */
 function prepareResume(
   pod: Pod,
-  runtime: PodRuntime,
+  podRecord: PodRecord,
   behaviour: Behaviour,
   runner: Runner | undefined,
   now: number,
 ): void {
-  const toStart: ContainerRuntime[] = [];
-  for (const container of allContainers(runtime).filter(isRunning)) {
+  const toStart: ContainerRecord[] = [];
+  for (const container of allContainers(podRecord).filter(isRunning)) {
     const prediction = behaviour.predict(pod, container.spec, container.role);
     // A prediction is already set here only if an older mockube version started the container (see recover.ts). Such
     // a container must keep running, so do not start its program if that would exit at once.
@@ -98,7 +98,7 @@ function prepareResume(
     container.prediction = mustKeepRunning ? { ...prediction, run: FOREVER, outlivesProgram: true } : prediction;
     if (!runner || (mustKeepRunning && prediction.run?.seconds === 0)) continue;
     container.isResuming = true;
-    runner.restore(pod, runtime, container);
+    runner.restore(pod, podRecord, container);
     // Its process ended with the previous mockube. A real server must not start only to be stopped, and a force-deleted
     // pod has no grace period in which to run its hooks and handlers.
     const { deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata;
@@ -110,10 +110,10 @@ function prepareResume(
   }
   // Real containers resume by the steps of resume/steps.ts.
   if (toStart.length > 0 && !toStart.some(isAwaitingResume))
-    runtime.sync = { toKill: [], toStart, isResume: true, notBefore: 0 };
+    podRecord.sync = { toKill: [], toStart, isResume: true, notBefore: 0 };
 }
 
-function recoverRealContainer(pod: Pod, container: ContainerRuntime, runner: Runner | undefined): void {
+function recoverRealContainer(pod: Pod, container: ContainerRecord, runner: Runner | undefined): void {
   recoverImageId(pod, container);
   if (!container.id) return;
   if (container.role === "init" && hasSucceeded(container)) {
@@ -135,8 +135,8 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
   const helper = createRuntimeHelper(ctx, options, programs?.environment);
   if (programs) removeOrphanedLogs(ctx, programs);
   /** Pod runtimes, by pod UID. */
-  const runtimes = new Map<string, PodRuntime>();
-  const find = (uid: string): PodRuntime | undefined => runtimes.get(uid);
+  const podRecords = new Map<string, PodRecord>();
+  const find = (uid: string): PodRecord | undefined => podRecords.get(uid);
   const runner =
     programs &&
     createRunner({
@@ -145,7 +145,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       clock: ctx.clock,
       activity: ctx.activity,
       kubernetesVersion: ctx.release.version,
-      pods: () => runtimes.values(),
+      pods: () => podRecords.values(),
       find,
       onChange,
       recordEvents,
@@ -171,16 +171,17 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
     resumes,
     getOrCreate(pod) {
       const uid = pod.metadata.uid ?? "";
-      const existing = runtimes.get(uid);
+      const existing = podRecords.get(uid);
       if (existing) return existing;
-      const runtime = recoverRuntime(pod, ctx.clock.now());
-      options.onRecovered(pod, runtime);
-      for (const container of allContainers(runtime))
+      const podRecord = recoverPodRecord(pod, ctx.clock.now());
+      options.onRecovered(pod, podRecord);
+      for (const container of allContainers(podRecord))
         if (programs?.realImagesFor?.(pod, container.spec)) recoverRealContainer(pod, container, runner);
-      runtimes.set(uid, runtime);
-      if (runtime.sandbox) prepareResume(pod, runtime, options.behaviourOn(runtime.node), runner, ctx.clock.now());
-      resumes?.adopt(runtime);
-      return runtime;
+      podRecords.set(uid, podRecord);
+      if (podRecord.sandbox)
+        prepareResume(pod, podRecord, options.behaviourOn(podRecord.node), runner, ctx.clock.now());
+      resumes?.adopt(podRecord);
+      return podRecord;
     },
     find,
     checkSandbox: (pod) =>
@@ -195,25 +196,25 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       const unsupported = programs.realImagesFor?.(pod, container.spec)?.checkSupport(pod, container.spec);
       return unsupported ?? validateSeccompProfile(pod, container.spec, existsOnNode);
     },
-    prepareMounts: (pod, runtime, container) => programs && helper.prepareMounts(pod, runtime, container, programs),
-    checkDiskUsage: (pod, runtime) => programs && findStorageExcess(pod, runtime, programs),
+    prepareMounts: (pod, podRecord, container) => programs && helper.prepareMounts(pod, podRecord, container, programs),
+    checkDiskUsage: (pod, podRecord) => programs && findStorageExcess(pod, podRecord, programs),
     allocateAddress: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) =>
       hostNetwork ? network.nodeIP(nodeName) : network.allocate(nodeName, uid),
     forget(pod) {
       const { uid = "" } = pod.metadata;
-      const runtime = runtimes.get(uid);
-      if (runtime) runner?.forget(runtime);
+      const podRecord = podRecords.get(uid);
+      if (podRecord) runner?.forget(podRecord);
       // After a restart, a pod whose node is gone or stopped has logs, but no runtime.
       else if (pod.spec?.nodeName) programs?.logs.forget(uid);
       helper.forget(pod);
       resumes?.forget(uid);
-      runtimes.delete(uid);
+      podRecords.delete(uid);
       network.release(uid);
     },
     stop() {
       resumes?.stop();
       runner?.stopAll();
-      runtimes.clear();
+      podRecords.clear();
       helper.stop();
     },
   };

@@ -3,11 +3,11 @@
  * kuberuntime_manager.go computePodActions, kuberuntime_container.go computeInitContainerActions.
  */
 import type { Pod } from "../../client/api.js";
+import { type ContainerRecord, hasSucceeded, isRunning, type PodRecord, PROBE_FIELDS } from "./records.js";
 import { needsPodRestart, podRestartPolicy, shouldContainerStart } from "./restart-policy.js";
-import { type ContainerRuntime, hasSucceeded, isRunning, type PodRuntime, PROBE_FIELDS } from "./records.js";
 
 export interface ContainerKill {
-  readonly container: ContainerRuntime;
+  readonly container: ContainerRecord;
   /** The message of the Killing Event. */
   readonly message: string;
   /** Overrides the pod's grace period. */
@@ -21,21 +21,21 @@ export interface PodActions {
   readonly resetContainers?: true;
   readonly toKill: readonly ContainerKill[];
   /** The containers to start after the kills, in order. A container that is in both lists is restarted. */
-  readonly toStart: readonly ContainerRuntime[];
+  readonly toStart: readonly ContainerRecord[];
 }
 
 interface MutableActions {
   readonly toKill: ContainerKill[];
-  readonly toStart: ContainerRuntime[];
+  readonly toStart: ContainerRecord[];
 }
 
 const KILL_POD: PodActions = { killPod: true, toKill: [], toStart: [] };
 
 /** Source: containerChanged. The image is the only field of the container's hash that can change. */
-const hasChanged = ({ image, spec }: ContainerRuntime): boolean => image?.name !== spec.image;
+const hasChanged = ({ image, spec }: ContainerRecord): boolean => image?.name !== spec.image;
 
 /** Returns why a running sidecar or main container must be killed, and whether it is started again. */
-function findKill(pod: Pod, container: ContainerRuntime): (ContainerKill & { willRestart: boolean }) | undefined {
+function findKill(pod: Pod, container: ContainerRecord): (ContainerKill & { willRestart: boolean }) | undefined {
   const { spec, role, failedProbe } = container;
   const isSidecar = role === "sidecar";
   const kill = (cause: string, willRestart: boolean, graceSeconds?: number) => {
@@ -57,7 +57,7 @@ function findKill(pod: Pod, container: ContainerRuntime): (ContainerKill & { wil
 }
 
 /** Adds the actions for one container. Returns whether it keeps running or is started. */
-function addContainerActions(pod: Pod, container: ContainerRuntime, actions: MutableActions): boolean {
+function addContainerActions(pod: Pod, container: ContainerRecord, actions: MutableActions): boolean {
   if (!isRunning(container)) {
     const shouldStart = shouldContainerStart(pod, container);
     if (shouldStart) actions.toStart.push(container);
@@ -71,12 +71,12 @@ function addContainerActions(pod: Pod, container: ContainerRuntime, actions: Mut
 }
 
 /** Adds the actions for init containers and sidecars, and returns how far the pod's initialization has come. */
-function addInitActions(pod: Pod, runtime: PodRuntime, actions: MutableActions): "done" | "pending" | "failed" {
+function addInitActions(pod: Pod, podRecord: PodRecord, actions: MutableActions): "done" | "pending" | "failed" {
   // Only the last container that was created can hold back the next. An earlier sidecar is restarted on the side.
-  const lastCreated = runtime.containers.findLastIndex(
+  const lastCreated = podRecord.containers.findLastIndex(
     ({ id, isFromEarlierBoot }) => id !== undefined && !isFromEarlierBoot,
   );
-  for (const [index, container] of runtime.containers.entries()) {
+  for (const [index, container] of podRecord.containers.entries()) {
     if (container.role === "main") break;
     const isSidecar = container.role === "sidecar";
     const isDone =
@@ -89,7 +89,7 @@ function addInitActions(pod: Pod, runtime: PodRuntime, actions: MutableActions):
 }
 
 /** Source: getContainersToReset. There is no grace period, so no preStop hook runs. */
-function resetActions({ containers }: PodRuntime): PodActions {
+function resetActions({ containers }: PodRecord): PodActions {
   const running = containers.filter(isRunning);
   const inOrder = [...running.filter(({ role }) => role === "main"), ...running.filter(({ role }) => role !== "main")];
   const toKill = inOrder.map((container) => ({ container, message: "killing", graceSeconds: 0 }));
@@ -97,17 +97,17 @@ function resetActions({ containers }: PodRuntime): PodActions {
 }
 
 /** Computes the actions for a pod whose sandbox is running. */
-export function computePodActions(pod: Pod, runtime: PodRuntime): PodActions {
-  if (needsPodRestart(runtime)) return resetActions(runtime);
+export function computePodActions(pod: Pod, podRecord: PodRecord): PodActions {
+  if (needsPodRestart(podRecord)) return resetActions(podRecord);
 
   // Ephemeral containers start once, and do not wait for init containers.
-  const actions: MutableActions = { toKill: [], toStart: runtime.ephemeralContainers.filter(({ id }) => !id) };
-  const initialization = addInitActions(pod, runtime, actions);
+  const actions: MutableActions = { toKill: [], toStart: podRecord.ephemeralContainers.filter(({ id }) => !id) };
+  const initialization = addInitActions(pod, podRecord, actions);
   if (initialization === "failed") return KILL_POD;
   if (initialization === "pending") return actions;
 
   let isAnyAlive = false;
-  for (const container of runtime.containers) {
+  for (const container of podRecord.containers) {
     if (container.role === "main" && addContainerActions(pod, container, actions)) isAnyAlive = true;
   }
   return isAnyAlive ? actions : KILL_POD;

@@ -1,18 +1,18 @@
 /** What a pod's containers look like after their node has lost its power. */
 import type { Pod } from "../../client/api.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
+import { allContainers, countInjectedEnd, isRunning, type PodRecord, stopContainer } from "./records.js";
 import { podRestartPolicy, shouldContainerStart } from "./restart-policy.js";
 import { clearBackOff } from "./restarts.js";
-import { allContainers, countInjectedEnd, isRunning, type PodRuntime, stopContainer } from "./records.js";
 
 /** How containerd reports a container whose process it does not find after a reboot. */
 const LOST_EXIT = { exitCode: 255, reason: "Unknown" };
 
 /** Ends all containers, and forgets what the kubelet was doing with them. The next sync initializes the pod again. */
-export function recordPowerLoss(pod: Pod, runtime: PodRuntime, now: number): void {
-  runtime.sync = undefined;
-  runtime.reportedContainers = undefined;
-  for (const container of allContainers(runtime)) {
+export function recordPowerLoss(pod: Pod, podRecord: PodRecord, now: number): void {
+  podRecord.sync = undefined;
+  podRecord.reportedContainers = undefined;
+  for (const container of allContainers(podRecord)) {
     container.postStart = undefined;
     if (container.resume) container.resume = undefined;
     clearBackOff(container);
@@ -27,9 +27,9 @@ export function recordPowerLoss(pod: Pod, runtime: PodRuntime, now: number): voi
     stopContainer(container, exitCode, formatTimestamp(ownExit?.at ?? now), reason);
   }
 
-  const willRunAgain = runtime.containers.some(
+  const willRunAgain = podRecord.containers.some(
     (container) => container.role === "main" && shouldContainerStart(pod, container),
   );
   if (!willRunAgain || podRestartPolicy(pod) === "Never") return;
-  for (const container of runtime.containers) if (container.id) container.isFromEarlierBoot = true;
+  for (const container of podRecord.containers) if (container.id) container.isFromEarlierBoot = true;
 }

@@ -87,8 +87,8 @@ export interface ContainerResume {
   isDelayed?: boolean;
 }
 
-/** The state of one container in the simulated container runtime. */
-export interface ContainerRuntime {
+/** The kubelet's record of one container. */
+export interface ContainerRecord {
   readonly spec: ContainerSpec;
   /** The container's role. A sidecar is an init container with `restartPolicy: Always`. */
   readonly role: "init" | "sidecar" | "main" | "ephemeral";
@@ -173,7 +173,7 @@ export interface ContainerRuntime {
 /** The remaining work of a sync that kills and starts containers. */
 export interface PodSync {
   readonly toKill: ContainerKill[];
-  readonly toStart: ContainerRuntime[];
+  readonly toStart: ContainerRecord[];
   /** Whether all containers are removed at the end, for a `RestartAllContainers` rule. */
   readonly resetsContainers?: true;
   /** Whether the containers are already running, and only run their commands again after mockube has restarted. */
@@ -181,8 +181,8 @@ export interface PodSync {
   /** When the work may begin, in milliseconds. */
   readonly notBefore: number;
   /** The container that was killed or started last. */
-  current?: ContainerRuntime;
-  killed?: readonly ContainerRuntime[];
+  current?: ContainerRecord;
+  killed?: readonly ContainerRecord[];
 }
 
 export interface PodTermination {
@@ -212,7 +212,7 @@ export interface PodFailure {
  * A node's in-memory state for one pod. The kubelet builds the pod's status from this state, and does the reverse only
  * after a restart.
  */
-export interface PodRuntime {
+export interface PodRecord {
   readonly uid: string;
   readonly namespace: string;
   readonly name: string;
@@ -225,9 +225,9 @@ export interface PodRuntime {
   /** The pod's address, which stays in the status when the sandbox is gone. */
   ip?: string;
   /** The init containers and sidecars, followed by the main containers. */
-  readonly containers: ContainerRuntime[];
+  readonly containers: ContainerRecord[];
   /** Ephemeral containers start once, and do not affect the pod's phase. */
-  readonly ephemeralContainers: ContainerRuntime[];
+  readonly ephemeralContainers: ContainerRecord[];
   /** When the pod came into its current stage or last changed its status, in milliseconds. */
   stageStartedAt: number;
   /** The name of the pod's current stage, while it is being prepared for its containers. */
@@ -244,7 +244,7 @@ export interface PodRuntime {
   /** The pods (`namespace/name`) that must come back before it resumes. Empty while they are not known yet. */
   awaitedPods?: readonly string[] | undefined;
   /** The containers as the status shows them, while a sync or the termination is in progress (see `freezeStatus`). */
-  reportedContainers?: readonly ContainerRuntime[];
+  reportedContainers?: readonly ContainerRecord[];
   /** Set once the pod must end. */
   termination?: PodTermination;
   /** The pod's last state, if its object was removed before its containers had stopped. */
@@ -292,7 +292,7 @@ export const isBatchPod = (pod: Pod): boolean =>
  * Creates the state of a container that has not started yet. Its waiting reason is PodInitializing if the pod has init
  * containers. Source: kubelet_pods.go convertToAPIContainerStatuses.
  */
-export const newContainer = (pod: Pod, spec: ContainerSpec, role: ContainerRuntime["role"]): ContainerRuntime => ({
+export const newContainer = (pod: Pod, spec: ContainerSpec, role: ContainerRecord["role"]): ContainerRecord => ({
   spec,
   role,
   state: { kind: "waiting", reason: pod.spec.initContainers?.length ? "PodInitializing" : "ContainerCreating" },
@@ -303,8 +303,8 @@ export const newContainer = (pod: Pod, spec: ContainerSpec, role: ContainerRunti
 });
 
 /** The runtime of a pod that has not started yet. */
-export function newRuntime(pod: Pod, now: number): PodRuntime {
-  const createContainers = (role: ContainerRuntime["role"], specs: readonly ContainerSpec[] = []): ContainerRuntime[] =>
+export function newPodRecord(pod: Pod, now: number): PodRecord {
+  const createContainers = (role: ContainerRecord["role"], specs: readonly ContainerSpec[] = []): ContainerRecord[] =>
     specs.map((spec) => newContainer(pod, spec, role));
   const initContainers: ContainerSpec[] = pod.spec?.initContainers ?? [];
   return {
@@ -327,13 +327,13 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
 }
 
 /** All containers of the pod, with the ephemeral ones. */
-export const allContainers = ({ containers, ephemeralContainers }: PodRuntime): readonly ContainerRuntime[] =>
+export const allContainers = ({ containers, ephemeralContainers }: PodRecord): readonly ContainerRecord[] =>
   ephemeralContainers.length > 0 ? [...containers, ...ephemeralContainers] : containers;
 
-export const isRunning = ({ state }: ContainerRuntime): boolean => state.kind === "running";
+export const isRunning = ({ state }: ContainerRecord): boolean => state.kind === "running";
 
 /** Whether a real container has no process, because its turn to resume has not come. Nothing else may start it. */
-export const isAwaitingResume = ({ isResuming, realRun }: ContainerRuntime): boolean =>
+export const isAwaitingResume = ({ isResuming, realRun }: ContainerRecord): boolean =>
   isResuming === true && realRun !== undefined;
 
 export const evidenceOf = ({
@@ -344,7 +344,7 @@ export const evidenceOf = ({
   hasOverslept,
   probes = {},
   program,
-}: ContainerRuntime): ContainerEvidence => ({
+}: ContainerRecord): ContainerEvidence => ({
   endCause,
   injectedEnds,
   readinessLosses,
@@ -358,36 +358,36 @@ export const evidenceOf = ({
   probeRelapses: Object.values(probes).flatMap(({ relapses }) => relapses ?? []),
 });
 
-export function countInjectedEnd(container: ContainerRuntime): void {
+export function countInjectedEnd(container: ContainerRecord): void {
   container.injectedEnds = (container.injectedEnds ?? 0) + 1;
 }
 
 /** A timer that is less late than this was only delayed by other work. */
 const MIN_OVERSLEPT_MS = 1000;
 
-export function recordWakeUp(container: ContainerRuntime, lateMs: number): void {
+export function recordWakeUp(container: ContainerRecord, lateMs: number): void {
   if (lateMs >= MIN_OVERSLEPT_MS) container.hasOverslept = true;
 }
 
 /** Names a pod as the kubelet's messages do. Source: pkg/kubelet/util/format Pod. */
-export const formatPod = ({ name, namespace, uid }: PodRuntime): string => `${name}_${namespace}(${uid})`;
+export const formatPod = ({ name, namespace, uid }: PodRecord): string => `${name}_${namespace}(${uid})`;
 
 /**
  * Keeps later starts and exits out of the status until `reportedContainers` is cleared. A real kubelet reads the states
  * of containers only between syncs, and a sync blocks while it kills a container or runs a hook.
  */
-export function freezeStatus(runtime: PodRuntime): void {
-  runtime.reportedContainers ??= runtime.containers.map((container) => ({ ...container }));
+export function freezeStatus(podRecord: PodRecord): void {
+  podRecord.reportedContainers ??= podRecord.containers.map((container) => ({ ...container }));
 }
 
 /** Marks a container as running. `now` is in milliseconds. */
-export function startContainer(runtime: PodRuntime, container: ContainerRuntime, now: number): void {
+export function startContainer(podRecord: PodRecord, container: ContainerRecord, now: number): void {
   // If the container already has an ID, it has run before, so this is a restart. Source: kuberuntime_container.go
   // startContainer.
   if (container.id) container.restartCount++;
   if (container.state.kind === "terminated") container.lastExit = container.state;
   if (container.image?.name !== container.spec.image) container.image = resolveImage(container.spec.image ?? "");
-  container.id = containerID(runtime.uid, container.spec.name, container.restartCount);
+  container.id = containerID(podRecord.uid, container.spec.name, container.restartCount);
   container.state = { kind: "running", startedAt: formatTimestamp(now) };
   container.runningSince = now;
   // prober_manager.go: an init container has no startup probe, and counts as started while it runs.
@@ -397,7 +397,7 @@ export function startContainer(runtime: PodRuntime, container: ContainerRuntime,
 }
 
 /** Clears the fields that are set. Assigning the others would make every container larger. */
-function clearFields(container: ContainerRuntime, fields: readonly (keyof ContainerRuntime)[]): void {
+function clearFields(container: ContainerRecord, fields: readonly (keyof ContainerRecord)[]): void {
   for (const field of fields) if (container[field] !== undefined) Object.assign(container, { [field]: undefined });
 }
 
@@ -406,7 +406,7 @@ function clearFields(container: ContainerRuntime, fields: readonly (keyof Contai
  * default `message` is the program's termination message.
  */
 export function stopContainer(
-  container: ContainerRuntime,
+  container: ContainerRecord,
   exitCode: number,
   at: string,
   reason?: string,
@@ -430,5 +430,5 @@ export function stopContainer(
   container.started = false;
 }
 
-export const hasSucceeded = ({ state }: ContainerRuntime): boolean =>
+export const hasSucceeded = ({ state }: ContainerRecord): boolean =>
   state.kind === "terminated" && state.exitCode === 0;

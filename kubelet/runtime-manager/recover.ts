@@ -6,13 +6,13 @@ import { isLegacyContainerID, resolveImage } from "../identity.js";
 import {
   allContainers,
   type ContainerExit,
-  type ContainerRuntime,
+  type ContainerRecord,
   hasSucceeded,
   isJobPod,
   isRunning,
   newContainer,
-  newRuntime,
-  type PodRuntime,
+  newPodRecord,
+  type PodRecord,
   statusesOf,
 } from "./records.js";
 
@@ -32,7 +32,7 @@ const toContainerExit = (terminated: core.ContainerStateTerminated, now: number)
   containerID: terminated.containerID ?? "",
 });
 
-function recoverContainer(container: ContainerRuntime, containerStatus: core.ContainerStatus, now: number): void {
+function recoverContainer(container: ContainerRecord, containerStatus: core.ContainerStatus, now: number): void {
   container.restartCount = containerStatus.restartCount ?? 0;
   container.ready = containerStatus.ready ?? false;
   container.started = containerStatus.started ?? false;
@@ -58,21 +58,21 @@ function recoverContainer(container: ContainerRuntime, containerStatus: core.Con
 }
 
 /** Restores a pod's runtime from its status, after a restart of the process or from a snapshot of the cluster. */
-export function recoverRuntime(pod: Pod, now: number): PodRuntime {
-  const runtime = newRuntime(pod, now);
+export function recoverPodRecord(pod: Pod, now: number): PodRecord {
+  const podRecord = newPodRecord(pod, now);
   const { status } = pod;
-  if (!status?.startTime) return runtime;
-  runtime.startTime = status.startTime;
+  if (!status?.startTime) return podRecord;
+  podRecord.startTime = status.startTime;
   if (status.podIP) {
-    runtime.areVolumesMounted = true;
-    runtime.ip = status.podIP;
-    runtime.sandbox = { ip: status.podIP, running: true };
+    podRecord.areVolumesMounted = true;
+    podRecord.ip = status.podIP;
+    podRecord.sandbox = { ip: status.podIP, running: true };
   }
-  if (pod.metadata.deletionTimestamp && isPodTerminal(pod)) runtime.terminated = true;
+  if (pod.metadata.deletionTimestamp && isPodTerminal(pod)) podRecord.terminated = true;
 
   const statusByName = new Map<string, core.ContainerStatus>();
   for (const containerStatus of statusesOf(pod)) statusByName.set(containerStatus.name, containerStatus);
-  for (const container of allContainers(runtime)) {
+  for (const container of allContainers(podRecord)) {
     const containerStatus = statusByName.get(container.spec.name);
     if (!containerStatus) continue;
     recoverContainer(container, containerStatus, now);
@@ -81,29 +81,29 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
     if (
       container.id &&
       !isJobPod(pod) &&
-      isLegacyContainerID(container.id, runtime.uid, container.spec.name, container.restartCount)
+      isLegacyContainerID(container.id, podRecord.uid, container.spec.name, container.restartCount)
     )
       container.prediction = { stopCode: 0 };
   }
   // A container has run before an init container that precedes it only if the node has rebooted.
-  const pendingInit = runtime.containers.findIndex(
+  const pendingInit = podRecord.containers.findIndex(
     (container) => container.role === "init" && container.id && !hasSucceeded(container),
   );
-  for (const later of pendingInit < 0 ? [] : runtime.containers.slice(pendingInit + 1))
+  for (const later of pendingInit < 0 ? [] : podRecord.containers.slice(pendingInit + 1))
     if (later.state.kind === "terminated") later.isFromEarlierBoot = true;
-  return runtime;
+  return podRecord;
 }
 
 /**
  * Makes a recovered pod wait for its volumes. Its running containers have not failed, so they start again whatever the
  * restart policy is. Init containers that have succeeded do not.
  */
-export function returnToMounting(pod: Pod, runtime: PodRuntime): void {
+export function returnToMounting(pod: Pod, podRecord: PodRecord): void {
   if (isPodTerminal(pod)) return;
-  runtime.areVolumesMounted = false;
-  runtime.sandbox = undefined;
-  runtime.needsStatusWrite = true;
-  for (const container of allContainers(runtime).filter(isRunning)) {
+  podRecord.areVolumesMounted = false;
+  podRecord.sandbox = undefined;
+  podRecord.needsStatusWrite = true;
+  for (const container of allContainers(podRecord).filter(isRunning)) {
     container.state = newContainer(pod, container.spec, container.role).state;
     container.id = undefined;
     container.ready = false;
@@ -112,7 +112,7 @@ export function returnToMounting(pod: Pod, runtime: PodRuntime): void {
 }
 
 /** A real image's digest cannot be derived from its name, and its tag may have moved since the container started. */
-export function recoverImageId(pod: Pod, container: ContainerRuntime): void {
+export function recoverImageId(pod: Pod, container: ContainerRecord): void {
   const { image, imageID } = statusesOf(pod).find(({ name }) => name === container.spec.name) ?? {};
   if (imageID && container.image && container.image.canonicalName === image)
     container.image = { ...container.image, id: imageID };

@@ -5,16 +5,16 @@
 import { atPace, type PacedDuration } from "../pace.js";
 import type { PodView } from "../pod-workers/view.js";
 import { SIGKILL_EXIT_CODE } from "../prediction.js";
+import type { PodRecord } from "./records.js";
 import { RESTARTING_ALL_REASON, restartsAll } from "./restart-policy.js";
 import { clearBackOff } from "./restarts.js";
-import type { PodRuntime } from "./records.js";
 
 /** A restart of all containers has no back-off, so it takes at least one period of the PLEG at every pace. */
 const RESET_DELAY_MS: PacedDuration = { instant: 1000, brisk: 1000, real: 2500 };
 const MESSAGE = "The container is removed because RestartAllContainers in place";
 
-export function resetDueAt({ runtime, pace }: PodView): number {
-  const exitTimes = runtime.containers
+export function resetDueAt({ podRecord, pace }: PodView): number {
+  const exitTimes = podRecord.containers
     .filter(restartsAll)
     .map(({ state }) => (state.kind === "terminated" ? Date.parse(state.finishedAt ?? "") || 0 : 0));
   return Math.min(...exitTimes) + atPace(RESET_DELAY_MS, pace);
@@ -24,7 +24,7 @@ export function resetDueAt({ runtime, pace }: PodView): number {
  * Removes the containers, and gives them the status that they show until they start again. Source: kubelet_pods.go
  * convertToAPIContainerStatuses.
  */
-export function resetContainers({ containers }: PodRuntime): void {
+export function resetContainers({ containers }: PodRecord): void {
   for (const container of containers) {
     if (!container.id) continue;
     container.lastExit = {

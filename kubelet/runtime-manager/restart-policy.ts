@@ -4,7 +4,7 @@
  */
 import type { ContainerRestartRule } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { ContainerRuntime, PodRuntime } from "./records.js";
+import type { ContainerRecord, PodRecord } from "./records.js";
 
 /** The reason in the status of containers that were removed to restart the whole pod. Source: kubelet_pods.go. */
 export const RESTARTING_ALL_REASON = "RestartingAllContainers";
@@ -19,11 +19,11 @@ function matchesExitCode({ exitCodes = {} }: ContainerRestartRule, exitCode: num
  * The first of the container's rules that matches the exit code. Source: pkg/api/v1/pod/util.go
  * FindMatchingContainerRestartRule.
  */
-const findRestartRule = ({ spec }: ContainerRuntime, exitCode: number): ContainerRestartRule | undefined =>
+const findRestartRule = ({ spec }: ContainerRecord, exitCode: number): ContainerRestartRule | undefined =>
   spec.restartPolicyRules?.find((rule) => matchesExitCode(rule, exitCode));
 
 /** Whether a container that exited with this code must be restarted. Source: ContainerShouldRestart. */
-export const shouldRestartContainer = (container: ContainerRuntime, podPolicy: string, exitCode: number): boolean => {
+export const shouldRestartContainer = (container: ContainerRecord, podPolicy: string, exitCode: number): boolean => {
   // An init container that has succeeded does not run again, regardless of the restart policy.
   if (container.role === "init" && exitCode === 0) return false;
   if (findRestartRule(container, exitCode)) return true;
@@ -34,7 +34,7 @@ export const shouldRestartContainer = (container: ContainerRuntime, podPolicy: s
 export const podRestartPolicy = ({ spec }: Pod): string => spec.restartPolicy ?? "Always";
 
 /** Whether a container that is not running must be started. Source: helpers.go ShouldContainerBeRestarted. */
-export function shouldContainerStart(pod: Pod, container: ContainerRuntime): boolean {
+export function shouldContainerStart(pod: Pod, container: ContainerRecord): boolean {
   const { state, role } = container;
   if (pod.metadata.deletionTimestamp || state.kind === "running") return false;
   if (state.kind === "waiting" || (role === "init" && container.isFromEarlierBoot)) return true;
@@ -42,10 +42,10 @@ export function shouldContainerStart(pod: Pod, container: ContainerRuntime): boo
 }
 
 /** Whether a rule restarts the whole pod because this container has ended. */
-export const restartsAll = (container: ContainerRuntime): boolean =>
+export const restartsAll = (container: ContainerRecord): boolean =>
   container.state.kind === "terminated" &&
   findRestartRule(container, container.state.exitCode)?.action === "RestartAllContainers";
 
 /** Whether the whole pod must still be restarted. */
-export const needsPodRestart = ({ containers, terminated }: PodRuntime): boolean =>
+export const needsPodRestart = ({ containers, terminated }: PodRecord): boolean =>
   !terminated && containers.some(restartsAll);

@@ -6,8 +6,8 @@ import { type PodEvent, pullBackOffEvents, restartBackOffEvent } from "../events
 import { atPace, type PacedDuration } from "../pace.js";
 import { earliestStep, type PodStep } from "../pod-workers/step.js";
 import type { PodView } from "../pod-workers/view.js";
+import { allContainers, type ContainerRecord, formatPod } from "./records.js";
 import { shouldContainerStart } from "./restart-policy.js";
-import { allContainers, type ContainerRuntime, formatPod } from "./records.js";
 
 /**
  * A container's back-off is reset if it runs this long without failing. Source: client-go flowcontrol.Backoff, twice
@@ -26,16 +26,16 @@ const PLEG_DELAY: PacedDuration = { brisk: 400, real: 1000 };
 const PULL_ERROR_MS: PacedDuration = { brisk: 1000, real: 10_000 };
 
 /** The time before which the container may not be started, or 0 if no back-off applies. */
-export const nextStartAt = ({ retryAt = 0, configRetryAt = 0, pullBackoff }: ContainerRuntime): number =>
+export const nextStartAt = ({ retryAt = 0, configRetryAt = 0, pullBackoff }: ContainerRecord): number =>
   Math.max(retryAt, configRetryAt, pullBackoff?.retryAt ?? 0);
 
-export const isBackingOff = (container: ContainerRuntime): boolean => nextStartAt(container) > 0;
+export const isBackingOff = (container: ContainerRecord): boolean => nextStartAt(container) > 0;
 
 /**
  * Forgets a container's failures when its definition changes. Upstream gets the same effect by including the image and
  * the resources in its back-off keys.
  */
-export function clearBackOff(container: ContainerRuntime): void {
+export function clearBackOff(container: ContainerRecord): void {
   container.startFailure = undefined;
   container.pullBackoff = undefined;
   container.configRetryAt = undefined;
@@ -47,7 +47,7 @@ export function clearBackOff(container: ContainerRuntime): void {
  * Returns the restart backoff in milliseconds. The first restart is immediate. Later delays start at 10 s and double up
  * to 5 min.
  */
-function backOffMs({ consecutiveCrashes = 1 }: ContainerRuntime): number {
+function backOffMs({ consecutiveCrashes = 1 }: ContainerRecord): number {
   if (consecutiveCrashes === 1) return 0;
   const doublings = consecutiveCrashes - 2;
   return 1000 * Math.min(INITIAL_BACKOFF_SECONDS * 2 ** doublings, MAX_BACKOFF_SECONDS);
@@ -57,7 +57,7 @@ function backOffMs({ consecutiveCrashes = 1 }: ContainerRuntime): number {
  * Counts a container's exit as a crash and schedules its restart, unless that has been done. Returns a BackOff Event
  * from the second crash on. A container that the kubelet has just killed restarts without the delay of the PLEG.
  */
-export function scheduleRestart(view: PodView, container: ContainerRuntime, wasKilled: boolean): PodEvent[] {
+export function scheduleRestart(view: PodView, container: ContainerRecord, wasKilled: boolean): PodEvent[] {
   if (container.state.kind !== "terminated" || container.retryAt !== undefined) return [];
   const hasRecovered = view.now - container.runningSince > BACKOFF_RESET_MS;
   container.consecutiveCrashes = (hasRecovered ? 0 : (container.consecutiveCrashes ?? 0)) + 1;
@@ -67,7 +67,7 @@ export function scheduleRestart(view: PodView, container: ContainerRuntime, wasK
     return [];
   }
   container.retryAt = view.now + backOffMs(container);
-  return [restartBackOffEvent(container, formatPod(view.runtime))];
+  return [restartBackOffEvent(container, formatPod(view.podRecord))];
 }
 
 /**
@@ -76,25 +76,25 @@ export function scheduleRestart(view: PodView, container: ContainerRuntime, wasK
  * if that is sooner. Source: pod_workers.go completeWork.
  */
 export function crashLoopsAt(
-  { pace, runtime }: Pick<PodView, "pace" | "runtime">,
-  container: ContainerRuntime,
+  { pace, podRecord }: Pick<PodView, "pace" | "podRecord">,
+  container: ContainerRecord,
 ): number | undefined {
   const delayMs = backOffMs(container);
   if (container.retryAt === undefined || delayMs === 0) return undefined;
   const backOffStart = container.retryAt - delayMs;
-  if (runtime.syncedAt > backOffStart) return runtime.syncedAt;
+  if (podRecord.syncedAt > backOffStart) return podRecord.syncedAt;
   return backOffStart + atPace({ brisk: 1000, real: Math.min(delayMs - 1000, 60_000) }, pace);
 }
 
-function showCrashLoop({ runtime, now }: PodView, container: ContainerRuntime): PodEvent[] {
+function showCrashLoop({ podRecord, now }: PodView, container: ContainerRecord): PodEvent[] {
   const seconds = backOffMs(container) / 1000;
   const delayText = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
-  const message = `back-off ${delayText} restarting failed container=${container.spec.name} pod=${formatPod(runtime)}`;
+  const message = `back-off ${delayText} restarting failed container=${container.spec.name} pod=${formatPod(podRecord)}`;
   container.startFailure = { reason: "CrashLoopBackOff", message, at: now };
   return [];
 }
 
-function nextReasonChange(view: PodView, container: ContainerRuntime): PodStep | undefined {
+function nextReasonChange(view: PodView, container: ContainerRecord): PodStep | undefined {
   const { startFailure, pullBackoff } = container;
   if (pullBackoff && startFailure?.reason === "ErrImagePull")
     return {
@@ -114,7 +114,7 @@ function nextReasonChange(view: PodView, container: ContainerRuntime): PodStep |
 
 /** Returns the step that changes a container's waiting reason to CrashLoopBackOff or ImagePullBackOff. */
 export function nextBackOffStep(view: PodView): PodStep | undefined {
-  const waiting = allContainers(view.runtime).filter(
+  const waiting = allContainers(view.podRecord).filter(
     (container) => isBackingOff(container) && shouldContainerStart(view.pod, container),
   );
   return earliestStep(waiting.map((container) => nextReasonChange(view, container)));

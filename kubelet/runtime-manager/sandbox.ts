@@ -24,27 +24,27 @@ export function validateSandboxUser({ metadata, spec }: Pod): string | undefined
   return `rpc error: code = Unknown desc = failed to start sandbox "${sandboxID(metadata.uid ?? "")}": failed to generate sandbox container spec options: ${cause}`;
 }
 
-/** In each callback, `runtime` is the kubelet's mutable state for the pod. */
+/** In each callback, `podRecord` is the kubelet's mutable state for the pod. */
 export const SANDBOX_STAGE: PodStage = {
   name: "sandbox ready",
-  match: ({ runtime }) => runtime.areVolumesMounted && !runtime.sandbox && !runtime.terminated,
+  match: ({ podRecord }) => podRecord.areVolumesMounted && !podRecord.sandbox && !podRecord.terminated,
   duration: () => CREATION_TIME_MS,
-  notBefore: ({ runtime }) => runtime.sandboxRetryAt ?? 0,
+  notBefore: ({ podRecord }) => podRecord.sandboxRetryAt ?? 0,
   // After a failure, the retries may go on forever. Marking them as routine keeps `settle()` from waiting for them.
-  isRoutine: ({ runtime }) => runtime.sandboxRetryAt !== undefined,
-  apply: ({ pod, runtime, runtimes: runtimeManager, now }) => {
+  isRoutine: ({ podRecord }) => podRecord.sandboxRetryAt !== undefined,
+  apply: ({ pod, podRecord, runtimeManager, now }) => {
     const fault = runtimeManager.checkSandbox(pod);
     const ip = fault === undefined ? runtimeManager.allocateAddress(pod) : undefined;
     if (ip === undefined) {
-      runtime.sandboxRetryAt = now + BACK_OFF_MS;
-      runtime.sandboxFault = fault;
+      podRecord.sandboxRetryAt = now + BACK_OFF_MS;
+      podRecord.sandboxFault = fault;
       const cause =
         fault ??
-        `rpc error: code = Unknown desc = failed to setup network for sandbox "${sandboxID(runtime.uid)}": no IP addresses available for node ${runtime.node}`;
+        `rpc error: code = Unknown desc = failed to setup network for sandbox "${sandboxID(podRecord.uid)}": no IP addresses available for node ${podRecord.node}`;
       return [{ type: "Warning", reason: "FailedCreatePodSandBox", message: `Failed to create pod sandbox: ${cause}` }];
     }
-    runtime.ip = ip;
-    runtime.sandbox = { ip, running: true };
+    podRecord.ip = ip;
+    podRecord.sandbox = { ip, running: true };
     return [];
   },
 };

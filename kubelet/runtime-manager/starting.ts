@@ -22,9 +22,8 @@ import { type ContainerPrediction, runcErrorMessage } from "../prediction.js";
 import { isMemoryLimitTooLow } from "../programs/launch-config/memory.js";
 import { listResumeImages } from "../resume/steps.js";
 import { verifyRunAsNonRoot } from "../user.js";
-import { clearBackOff } from "./restarts.js";
 import {
-  type ContainerRuntime,
+  type ContainerRecord,
   type ContainerSpec,
   type PostStartHook,
   START_ERROR,
@@ -32,6 +31,7 @@ import {
   startContainer,
   stopContainer,
 } from "./records.js";
+import { clearBackOff } from "./restarts.js";
 import { gracePeriodMs, killContainer } from "./stopping.js";
 
 /** How long the kubelet waits before it retries a failed start. Source: pod_workers.go backOffPeriod. */
@@ -44,7 +44,7 @@ const ZERO_START_TIME = "1970-01-01T00:00:00Z";
  */
 function ensureImage(
   { pod, behaviour, now, images }: PodView,
-  container: ContainerRuntime,
+  container: ContainerRecord,
   needed: NeededImage,
   events: PodEvent[],
 ): boolean {
@@ -57,7 +57,7 @@ function ensureImage(
 }
 
 /** Starts the postStart hook, if the container has one. A placeholder runs no hooks. */
-function runPostStart({ runtime, runner, now }: PodView, container: ContainerRuntime, isRepeated: boolean): void {
+function runPostStart({ podRecord, runner, now }: PodView, container: ContainerRecord, isRepeated: boolean): void {
   const handler = container.spec.lifecycle?.postStart;
   if (!handler || !runner || !container.program?.runsCommand) return;
   if (handler.sleep) {
@@ -67,7 +67,7 @@ function runPostStart({ runtime, runner, now }: PodView, container: ContainerRun
   }
   const hook: PostStartHook = { endsAt: NEVER, isRepeated };
   container.postStart = hook;
-  runner.runHook(runtime, container, "postStart", (error) => {
+  runner.runHook(podRecord, container, "postStart", (error) => {
     hook.error = error;
     hook.endsAt = 0;
   });
@@ -77,7 +77,7 @@ function runPostStart({ runtime, runner, now }: PodView, container: ContainerRun
  * Handles the end of a postStart hook. A failure kills the container. A repeated hook's failure is only reported: the
  * hook may not expect its own earlier changes to a volume, and a real container would still be running.
  */
-export function finishPostStart(view: PodView, container: ContainerRuntime): StepEffects {
+export function finishPostStart(view: PodView, container: ContainerRecord): StepEffects {
   const { error, isRepeated } = container.postStart ?? {};
   container.postStart = undefined;
   if (error === undefined) return NO_EFFECTS;
@@ -91,7 +91,7 @@ export function finishPostStart(view: PodView, container: ContainerRuntime): Ste
 }
 
 /** Finds or pulls the images of a real container that has failed to resume. Returns whether they are all there. */
-function ensureResumeImages(view: PodView, container: ContainerRuntime, events: PodEvent[]): boolean {
+function ensureResumeImages(view: PodView, container: ContainerRecord, events: PodEvent[]): boolean {
   const needed = listResumeImages(view, container);
   if (view.images.awaitsRealImage(view.pod, container, needed)) return false;
   const arePresent = needed.every((image) => ensureImage(view, container, image, events));
@@ -104,7 +104,7 @@ function ensureResumeImages(view: PodView, container: ContainerRuntime, events: 
 }
 
 /** Runs the command and the postStart hook of a running container again, after mockube has restarted. */
-export function resumePodContainer(view: PodView, container: ContainerRuntime): PodEvent[] {
+export function resumePodContainer(view: PodView, container: ContainerRecord): PodEvent[] {
   const { isResuming, resume } = container;
   const events: PodEvent[] = [];
   if (!isResuming || (resume?.needsPull && !ensureResumeImages(view, container, events))) return events;
@@ -114,7 +114,7 @@ export function resumePodContainer(view: PodView, container: ContainerRuntime): 
     resume.firstStartedAt ??= resume.startedAt;
   }
   container.isResuming = undefined;
-  view.runner?.resume(view.runtime, container);
+  view.runner?.resume(view.podRecord, container);
   runPostStart(view, container, true);
   return events;
 }
@@ -126,8 +126,8 @@ function validateProcess(pod: Pod, spec: ContainerSpec): string | undefined {
   return runcErrorMessage("unable to start container process: container init was OOM-killed (memory limit too low?)");
 }
 
-export function startPodContainer(view: PodView, container: ContainerRuntime): PodEvent[] {
-  const { pod, runtime, behaviour, now } = view;
+export function startPodContainer(view: PodView, container: ContainerRecord): PodEvent[] {
+  const { pod, podRecord, behaviour, now } = view;
   const events: PodEvent[] = [];
   for (const needed of neededImages(pod, container.spec)) {
     const isPresent = ensureImage(view, container, needed, events);
@@ -140,8 +140,8 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
     ? { user: realImage.user, stopCode: 0 }
     : behaviour.predict(pod, container.spec, container.role);
   const configError =
-    view.runtimes.checkEnvironment(pod, container) ?? verifyRunAsNonRoot(pod, container.spec, prediction.user);
-  const fault = configError ?? view.runtimes.checkCreation(pod, container);
+    view.runtimeManager.checkEnvironment(pod, container) ?? verifyRunAsNonRoot(pod, container.spec, prediction.user);
+  const fault = configError ?? view.runtimeManager.checkCreation(pod, container);
   if (fault !== undefined) {
     container.configRetryAt = now + RETRY_MS;
     const reason = configError === undefined ? "CreateContainerError" : "CreateContainerConfigError";
@@ -150,12 +150,12 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
   }
 
   container.prediction = prediction;
-  startContainer(runtime, container, now);
+  startContainer(podRecord, container, now);
   if (realImage && container.image) container.image = { ...container.image, id: realImage.id };
   const startError =
     validateProcess(pod, container.spec) ??
-    (realImage ? undefined : view.runtimes.prepareMounts(pod, runtime, container)) ??
-    (view.runner ? view.runner.start(pod, runtime, container) : prediction.fault);
+    (realImage ? undefined : view.runtimeManager.prepareMounts(pod, podRecord, container)) ??
+    (view.runner ? view.runner.start(pod, podRecord, container) : prediction.fault);
   if (startError === undefined) {
     runPostStart(view, container, false);
     return [...events, ...startedEvents(container)];

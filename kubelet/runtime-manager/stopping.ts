@@ -14,15 +14,15 @@ import { NEVER, NO_EFFECTS, type PodStep } from "../pod-workers/step.js";
 import type { PodView } from "../pod-workers/view.js";
 import { SIGKILL_EXIT_CODE } from "../prediction.js";
 import { stopSignalOf } from "../stop-signal.js";
-import { clearBackOff } from "./restarts.js";
 import {
   allContainers,
-  type ContainerRuntime,
+  type ContainerRecord,
   type ContainerStop,
   isAwaitingResume,
   isRunning,
   stopContainer,
 } from "./records.js";
+import { clearBackOff } from "./restarts.js";
 
 /** The time that the containers of a pod have to stop, in milliseconds. */
 export const gracePeriodMs = ({ spec }: Pod): number => secondsToMs(spec.terminationGracePeriodSeconds ?? 30);
@@ -37,19 +37,19 @@ const SHUTDOWN_MS: PacedDuration = { brisk: 300, real: 1500 };
 const STOP_ALIGNMENT_MS = 100;
 
 /** Whether stopping the container can have an effect outside its pod, such as a request or a file in a volume. */
-export const reactsToStop = ({ program, spec }: ContainerRuntime): boolean =>
+export const reactsToStop = ({ program, spec }: ContainerRecord): boolean =>
   program?.runsCommand === true &&
   (program.isRunning || program.idle?.stopCode === undefined || spec.lifecycle?.preStop !== undefined);
 
 /** Runs the preStop hook, and returns when it ends. `NEVER` means that the hook sets the time when it returns. */
-function runPreStop({ runtime, runner, now }: PodView, container: ContainerRuntime, stop: ContainerStop): number {
+function runPreStop({ podRecord, runner, now }: PodView, container: ContainerRecord, stop: ContainerStop): number {
   const handler = stop.graceMs > 0 ? container.spec.lifecycle?.preStop : undefined;
   if (!handler) return now;
   if (handler.sleep) return now + secondsToMs(handler.sleep.seconds ?? 0);
   // A placeholder runs no hook, but waits as long as the hook would sleep.
   if (!runner || !container.program?.runsCommand)
     return now + 1000 * analyzeCommand(handler.exec?.command ?? []).seconds;
-  runner.runHook(runtime, container, "preStop", () => {
+  runner.runHook(podRecord, container, "preStop", () => {
     stop.hookEndsAt = 0;
   });
   return NEVER;
@@ -58,7 +58,7 @@ function runPreStop({ runtime, runner, now }: PodView, container: ContainerRunti
 /** Begins to kill a running container. The steps of this file and exits.ts do the rest. */
 export function killContainer(
   view: PodView,
-  container: ContainerRuntime,
+  container: ContainerRecord,
   graceMs: number,
   message?: string,
 ): PodEvent[] {
@@ -68,7 +68,7 @@ export function killContainer(
     container.resume = undefined;
     clearBackOff(container);
     stopContainer(container, SIGKILL_EXIT_CODE, formatTimestamp(view.now), "ContainerStatusUnknown");
-    view.runtime.needsStatusWrite = true;
+    view.podRecord.needsStatusWrite = true;
     return [killingEvent(container, message)];
   }
   const stop: ContainerStop = { requestedAt: view.now, graceMs, hookEndsAt: NEVER };
@@ -78,7 +78,7 @@ export function killContainer(
   return [killingEvent(container, message)];
 }
 
-function graceEndsAt({ runtime: { termination } }: PodView, { requestedAt, graceMs }: ContainerStop): number {
+function graceEndsAt({ podRecord: { termination } }: PodView, { requestedAt, graceMs }: ContainerStop): number {
   return requestedAt + (termination?.hasBegun ? Math.min(graceMs, termination.graceMs) : graceMs);
 }
 
@@ -96,7 +96,7 @@ export interface StopOutcome {
 type SignalReaction =
   "busy" | "ignored" | { readonly exitCode: number; readonly reason?: string; readonly at?: number };
 
-function reactionToSignal({ program, prediction, spec }: ContainerRuntime): SignalReaction {
+function reactionToSignal({ program, prediction, spec }: ContainerRecord): SignalReaction {
   if (program?.exit) return program.exit;
   if (stopSignalOf(spec) === "KILL") return { exitCode: SIGKILL_EXIT_CODE };
   if (program?.isFrozen) return "busy";
@@ -115,7 +115,7 @@ function earliestSeenAt({ pod, pace, shortestStopMs }: PodView, signalledAt: num
 }
 
 /** Returns how a container ends because of the stop signal, or undefined if it has not been signalled. */
-export function stopOutcome(view: PodView, container: ContainerRuntime): StopOutcome | undefined {
+export function stopOutcome(view: PodView, container: ContainerRecord): StopOutcome | undefined {
   const { stop } = container;
   if (stop?.signalledAt === undefined) return undefined;
   const killAt = Math.max(graceEndsAt(view, stop), stop.signalledAt + MIN_GRACE_MS);
@@ -139,15 +139,15 @@ export function stopOutcome(view: PodView, container: ContainerRuntime): StopOut
  * Returns when each container is due for its stop signal. When the whole pod is killed, a sidecar waits for the main
  * containers and for the sidecars that started after it, as long as its grace period lasts.
  */
-function signalTimes(view: PodView): [ContainerRuntime, number][] {
-  const { runtime } = view;
-  const times: [ContainerRuntime, number][] = [];
+function signalTimes(view: PodView): [ContainerRecord, number][] {
+  const { podRecord } = view;
+  const times: [ContainerRecord, number][] = [];
   let turnAt = 0;
-  for (const container of allContainers(runtime).toReversed()) {
+  for (const container of allContainers(podRecord).toReversed()) {
     const { stop, role, program } = container;
     if (!stop) continue;
     if (stop.signalledAt === undefined && !program?.isWaking) {
-      const readyAt = Math.max(stop.hookEndsAt, role === "sidecar" && runtime.termination?.hasBegun ? turnAt : 0);
+      const readyAt = Math.max(stop.hookEndsAt, role === "sidecar" && podRecord.termination?.hasBegun ? turnAt : 0);
       times.push([container, Math.max(view.now, Math.min(readyAt, graceEndsAt(view, stop)))]);
     }
     if (role === "main" || role === "sidecar") turnAt = Math.max(turnAt, stopOutcome(view, container)?.endsAt ?? NEVER);
@@ -157,8 +157,8 @@ function signalTimes(view: PodView): [ContainerRuntime, number][] {
 
 /** Returns the step that sends the stop signal to the containers that are next. */
 export function nextSignalStep(view: PodView): PodStep | undefined {
-  const { runtime, runner, now } = view;
-  if (!runtime.sync && !runtime.termination) return undefined;
+  const { podRecord, runner, now } = view;
+  if (!podRecord.sync && !podRecord.termination) return undefined;
   const times = signalTimes(view);
   return {
     dueAt: times.reduce((min, [, at]) => Math.min(min, at), NEVER),
@@ -166,7 +166,7 @@ export function nextSignalStep(view: PodView): PodStep | undefined {
       for (const [container, at] of times) {
         if (at > now || !container.stop) continue;
         container.stop.signalledAt = now;
-        runner?.signal(runtime, container);
+        runner?.signal(podRecord, container);
       }
       return NO_EFFECTS;
     },

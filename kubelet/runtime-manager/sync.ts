@@ -11,9 +11,9 @@ import { hasPassedStartup } from "../prober/worker.js";
 import { isPulling } from "../real-pulls.js";
 import { isHeldBack, nextResumeStep } from "../resume/steps.js";
 import { computePodActions, type PodActions } from "./pod-actions.js";
+import { type ContainerRecord, freezeStatus, isRunning, type PodRecord, type PodSync } from "./records.js";
 import { resetContainers, resetDueAt } from "./restart-all.js";
 import { nextStartAt, scheduleRestart } from "./restarts.js";
-import { type ContainerRuntime, freezeStatus, isRunning, type PodRuntime, type PodSync } from "./records.js";
 import { finishPostStart, resumePodContainer, startPodContainer } from "./starting.js";
 import { gracePeriodMs, killContainer } from "./stopping.js";
 import { requestTermination } from "./termination.js";
@@ -21,35 +21,34 @@ import { requestTermination } from "./termination.js";
 /** How long it takes to pull and create containers that are new to the node. */
 const FIRST_START_MS: PacedDuration = { brisk: 400, real: 1500 };
 
-const isNew = ({ id, startFailure }: ContainerRuntime): boolean => !id && !startFailure;
+const isNew = ({ id, startFailure }: ContainerRecord): boolean => !id && !startFailure;
 
-function beginSync({ runtime, now, pace }: PodView, actions: PodActions): StepEffects {
+function beginSync({ podRecord, now, pace }: PodView, actions: PodActions): StepEffects {
   const toStart = actions.toStart.filter((container) => nextStartAt(container) <= now);
-  runtime.sync = {
+  podRecord.sync = {
     toKill: [...actions.toKill],
     toStart,
     resetsContainers: actions.resetContainers,
     notBefore: now + (toStart.some(isNew) ? atPace(FIRST_START_MS, pace) : 0),
   };
-  if (actions.toKill.length > 0 || toStart.some(({ spec }) => spec.lifecycle?.postStart)) freezeStatus(runtime);
+  if (actions.toKill.length > 0 || toStart.some(({ spec }) => spec.lifecycle?.postStart)) freezeStatus(podRecord);
   return NO_EFFECTS;
 }
 
 /** No container starts while its pod waits for others, and none for the first time before the sidecars have resumed. */
-function withoutHeldStarts(runtime: PodRuntime, actions: PodActions): PodActions {
-  if (!runtime.awaitedPods && !runtime.containers.some(({ resume, role }) => resume && role === "sidecar"))
+function withoutHeldStarts(podRecord: PodRecord, actions: PodActions): PodActions {
+  if (!podRecord.awaitedPods && !podRecord.containers.some(({ resume, role }) => resume && role === "sidecar"))
     return actions;
-  const isKilled = (container: ContainerRuntime): boolean =>
-    actions.toKill.some((kill) => kill.container === container);
-  const isHeld = (container: ContainerRuntime): boolean =>
-    container.role !== "ephemeral" && (!!runtime.awaitedPods || !container.id) && isHeldBack(runtime, container);
+  const isKilled = (container: ContainerRecord): boolean => actions.toKill.some((kill) => kill.container === container);
+  const isHeld = (container: ContainerRecord): boolean =>
+    container.role !== "ephemeral" && (!!podRecord.awaitedPods || !container.id) && isHeldBack(podRecord, container);
   return { ...actions, toStart: actions.toStart.filter((container) => isKilled(container) || !isHeld(container)) };
 }
 
 /** Returns the step that begins the next sync, if the pod needs one. */
 function planSync(view: PodView): PodStep | undefined {
-  const { pod, runtime, now } = view;
-  const actions = withoutHeldStarts(runtime, computePodActions(pod, runtime));
+  const { pod, podRecord, now } = view;
+  const actions = withoutHeldStarts(podRecord, computePodActions(pod, podRecord));
   if (actions.killPod) return { dueAt: now, apply: () => requestTermination(view, gracePeriodMs(pod)) };
 
   let dueAt = now;
@@ -59,7 +58,7 @@ function planSync(view: PodView): PodStep | undefined {
   return { dueAt: Math.max(now, dueAt), apply: () => beginSync(view, actions) };
 }
 
-function startOrBackOff(view: PodView, container: ContainerRuntime, wasKilled: boolean): PodEvent[] {
+function startOrBackOff(view: PodView, container: ContainerRecord, wasKilled: boolean): PodEvent[] {
   // A container that has waited for its image has already had its back-off.
   const events = container.pull ? [] : scheduleRestart(view, container, wasKilled);
   if (nextStartAt(container) > view.now || view.images.awaitsRealImage(view.pod, container)) return events;
@@ -88,7 +87,7 @@ function startNext(view: PodView, sync: PodSync): StepEffects {
 }
 
 function continueSync(view: PodView, sync: PodSync): StepEffects {
-  const { pod, runtime } = view;
+  const { pod, podRecord } = view;
   const kill = sync.toKill.shift();
   if (kill) {
     const { container, message, graceSeconds } = kill;
@@ -99,22 +98,22 @@ function continueSync(view: PodView, sync: PodSync): StepEffects {
   }
   if (sync.toStart.length > 0) return startNext(view, sync);
 
-  if (sync.resetsContainers) resetContainers(runtime);
-  const keepsStatus = runtime.reportedContainers === undefined || undefined;
-  runtime.sync = undefined;
-  runtime.reportedContainers = undefined;
+  if (sync.resetsContainers) resetContainers(podRecord);
+  const keepsStatus = podRecord.reportedContainers === undefined || undefined;
+  podRecord.sync = undefined;
+  podRecord.reportedContainers = undefined;
   return { events: [], keepsStatus };
 }
 
 /** After mockube restarts, the containers behind a sidecar wait again for its startup probe. */
-const awaitsResumedStartup = (sidecar: ContainerRuntime, { isResume }: PodSync): boolean =>
+const awaitsResumedStartup = (sidecar: ContainerRecord, { isResume }: PodSync): boolean =>
   isResume === true && isRunning(sidecar) && !sidecar.failedProbe && !hasPassedStartup(sidecar);
 
-const isLaunching = ({ program }: ContainerRuntime): boolean =>
+const isLaunching = ({ program }: ContainerRecord): boolean =>
   program?.realRuntime !== undefined && program.isLaunching && !program.hasExited;
 
 /** A sidecar that has waited for its image is itself the next container. */
-function holdsBackNext(current: ContainerRuntime, sync: PodSync): boolean {
+function holdsBackNext(current: ContainerRecord, sync: PodSync): boolean {
   const [next] = sync.toStart;
   if (current.role !== "sidecar" || !next || next === current) return false;
   return isLaunching(current) || awaitsResumedStartup(current, sync);
@@ -122,7 +121,7 @@ function holdsBackNext(current: ContainerRuntime, sync: PodSync): boolean {
 
 /** Returns the next step of the sync that is in progress, or else the step that begins one. */
 export function nextSyncStep(view: PodView): PodStep | undefined {
-  const { sync, termination } = view.runtime;
+  const { sync, termination } = view.podRecord;
   if (!sync) return termination ? undefined : earliestStep([planSync(view), nextResumeStep(view)]);
 
   const { current } = sync;

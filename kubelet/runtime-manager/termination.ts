@@ -14,59 +14,59 @@ const MIN_POD_GRACE_MS = 1000;
 
 /** Marks the pod for termination. `failure` makes it fail whatever the exit codes of its containers. */
 export function requestTermination(
-  { runtime, now }: PodView,
+  { podRecord, now }: PodView,
   graceMs: number,
   failure?: PodFailure,
   events: readonly PodEvent[] = [],
 ): StepEffects {
-  const lastInit = runtime.containers.findLast(({ role }) => role !== "main");
+  const lastInit = podRecord.containers.findLast(({ role }) => role !== "main");
   const wasInitialized = !lastInit || (lastInit.role === "init" ? lastInit.ready : lastInit.started);
-  runtime.termination = {
+  podRecord.termination = {
     requestedAt: now,
     graceMs: Math.max(graceMs, MIN_POD_GRACE_MS),
     wasInitialized,
     hasBegun: false,
   };
   if (!failure) return { events, keepsStatus: true };
-  runtime.failure = failure;
+  podRecord.failure = failure;
   return { events };
 }
 
 /** Requests the termination of a deleted pod. Deleting it again can shorten the grace period, but not extend it. */
 export function observeDeletion(view: PodView): void {
-  const { pod, runtime } = view;
-  if (!pod.metadata.deletionTimestamp || runtime.terminated) return;
+  const { pod, podRecord } = view;
+  if (!pod.metadata.deletionTimestamp || podRecord.terminated) return;
   const graceMs = Math.max(secondsToMs(pod.metadata.deletionGracePeriodSeconds ?? 0), MIN_POD_GRACE_MS);
-  if (runtime.termination) runtime.termination.graceMs = Math.min(runtime.termination.graceMs, graceMs);
+  if (podRecord.termination) podRecord.termination.graceMs = Math.min(podRecord.termination.graceMs, graceMs);
   else requestTermination(view, graceMs);
 }
 
 /** Kills all containers at once. Only the signal of a sidecar waits for its turn (see stopping.ts). */
 function killPod(view: PodView, termination: PodTermination): StepEffects {
-  const { runtime } = view;
+  const { podRecord } = view;
   termination.hasBegun = true;
-  runtime.sync = undefined;
-  const running = allContainers(runtime).filter(isRunning);
-  if (running.length > 0) freezeStatus(runtime);
+  podRecord.sync = undefined;
+  const running = allContainers(podRecord).filter(isRunning);
+  if (running.length > 0) freezeStatus(podRecord);
   const sidecars = running.filter(({ role }) => role === "sidecar").reverse();
   const inStopOrder = [...running.filter(({ role }) => role !== "sidecar"), ...sidecars];
   const events = inStopOrder.flatMap((container) => killContainer(view, container, termination.graceMs));
   return { events, keepsStatus: true };
 }
 
-function finishTermination({ runtime }: PodView): StepEffects {
-  if (runtime.sandbox) runtime.sandbox.running = false;
-  runtime.reportedContainers = undefined;
-  runtime.terminated = true;
+function finishTermination({ podRecord }: PodView): StepEffects {
+  if (podRecord.sandbox) podRecord.sandbox.running = false;
+  podRecord.reportedContainers = undefined;
+  podRecord.terminated = true;
   return { events: [] };
 }
 
 export function nextTerminationStep(view: PodView): PodStep | undefined {
-  const { runtime, now, pace } = view;
-  const { termination, sync } = runtime;
+  const { podRecord, now, pace } = view;
+  const { termination, sync } = podRecord;
   if (!termination) return undefined;
   if (termination.hasBegun)
-    return allContainers(runtime).some(isRunning) ? undefined : { dueAt: now, apply: () => finishTermination(view) };
+    return allContainers(podRecord).some(isRunning) ? undefined : { dueAt: now, apply: () => finishTermination(view) };
 
   // A real kubelet first finishes its sync, even if a postStart hook never returns. At the `real` pace, mockube waits
   // for one grace period at most.

@@ -4,8 +4,8 @@ import type { PodCondition } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { RESUMING_CONDITION, resumingState } from "../resume/condition.js";
+import type { PodRecord } from "../runtime-manager/records.js";
 import { needsPodRestart } from "../runtime-manager/restart-policy.js";
-import type { PodRuntime } from "../runtime-manager/records.js";
 
 /** Go's zero time, which is null in JSON. The generated types do not allow null. */
 export const NO_TIME = null as unknown as string;
@@ -43,22 +43,22 @@ const falseBecause = (reason: string, message?: string): ConditionState => ({
 const formatNames = (list: readonly string[]): string => `[${list.join(" ")}]`;
 
 /** Source: GeneratePodReadyToStartContainersCondition, kuberuntime/util PodSandboxChanged. */
-function sandboxCondition({ sandbox }: PodRuntime, features: Features): ConditionState {
+function sandboxCondition({ sandbox }: PodRecord, features: Features): ConditionState {
   if (sandbox?.running) return TRUE;
   if (!features.PodSandboxNotReadyReason) return { status: "False" };
   return falseBecause("PodSandboxNotReady", sandbox ? "pod sandbox is not ready" : "no pod sandbox exists");
 }
 
 /** Computes the Initialized condition. Source: pkg/kubelet/status/generate.go GeneratePodInitializedCondition. */
-function initializedCondition(pod: Pod, runtime: PodRuntime, phase: string): ConditionState {
+function initializedCondition(pod: Pod, podRecord: PodRecord, phase: string): ConditionState {
   if (phase === "Succeeded") return { status: "True", reason: "PodCompleted" };
   // Initialization is complete once any main container has run, and stays so when all containers restart.
-  const hasMainContainerRun = runtime.containers.some(
+  const hasMainContainerRun = podRecord.containers.some(
     ({ role, state, lastExit }) => role === "main" && (state.kind !== "waiting" || lastExit),
   );
-  if (hasMainContainerRun || (runtime.sandbox && podCondition(pod, "Initialized")?.status === "True")) return TRUE;
+  if (hasMainContainerRun || (podRecord.sandbox && podCondition(pod, "Initialized")?.status === "True")) return TRUE;
 
-  const incomplete = runtime.containers
+  const incomplete = podRecord.containers
     .filter(({ role, ready, started }) => (role === "init" && !ready) || (role === "sidecar" && !started))
     .map((container) => container.spec.name);
   return incomplete.length > 0
@@ -67,10 +67,10 @@ function initializedCondition(pod: Pod, runtime: PodRuntime, phase: string): Con
 }
 
 /** Computes the ContainersReady condition. Source: GenerateContainersReadyCondition. */
-function containersReadyCondition(runtime: PodRuntime, phase: string): ConditionState {
+function containersReadyCondition(podRecord: PodRecord, phase: string): ConditionState {
   if (phase === "Succeeded") return falseBecause("PodCompleted");
   if (phase === "Failed") return falseBecause("PodFailed");
-  const unready = runtime.containers
+  const unready = podRecord.containers
     .filter((container) => container.role !== "init" && !container.ready)
     .map((container) => container.spec.name);
   return unready.length > 0
@@ -84,11 +84,11 @@ function containersReadyCondition(runtime: PodRuntime, phase: string): Condition
  */
 function readyConditionState(
   pod: Pod,
-  runtime: PodRuntime,
+  podRecord: PodRecord,
   phase: string,
   otherConditions: readonly PodCondition[],
 ): ConditionState {
-  const containers = containersReadyCondition(runtime, phase);
+  const containers = containersReadyCondition(podRecord, phase);
   if (containers.status !== "True") return containers;
   const gateProblems: string[] = [];
   for (const gate of pod.spec.readinessGates ?? []) {
@@ -104,10 +104,10 @@ function readyConditionState(
 }
 
 /** Computes the AllContainersRestarting condition. Source: GenerateAllContainersRestartingCondition. */
-function allRestartingCondition(runtime: PodRuntime, phase: string): ConditionState {
+function allRestartingCondition(podRecord: PodRecord, phase: string): ConditionState {
   if (phase === "Succeeded") return falseBecause("PodCompleted");
   if (phase === "Failed") return falseBecause("PodFailed");
-  if (!needsPodRestart(runtime)) return { status: "False" };
+  if (!needsPodRestart(podRecord)) return { status: "False" };
   return {
     status: "True",
     reason: "RestartAllContainersStarted",
@@ -137,12 +137,12 @@ function buildCondition(pod: Pod, type: string, state: ConditionState, now: stri
  */
 export function podConditions(
   pod: Pod,
-  runtime: PodRuntime,
+  podRecord: PodRecord,
   phase: string,
   { now, features }: StatusContext,
 ): PodCondition[] {
   const old: readonly PodCondition[] = pod.status?.conditions ?? [];
-  const disruption = runtime.terminated && runtime.failure?.disruption ? runtime.failure : undefined;
+  const disruption = podRecord.terminated && podRecord.failure?.disruption ? podRecord.failure : undefined;
   const isWrittenHere = (type: string): boolean =>
     (KUBELET_CONDITIONS as readonly string[]).includes(type) ||
     type === RESUMING_CONDITION ||
@@ -155,14 +155,14 @@ export function podConditions(
   };
   if (disruption)
     add(DISRUPTION_TARGET, { status: "True", reason: "TerminationByKubelet", message: disruption.message });
-  add("PodReadyToStartContainers", sandboxCondition(runtime, features));
-  add("Initialized", initializedCondition(pod, runtime, phase));
-  add("Ready", readyConditionState(pod, runtime, phase, otherConditions));
-  const containersReady = containersReadyCondition(runtime, phase);
+  add("PodReadyToStartContainers", sandboxCondition(podRecord, features));
+  add("Initialized", initializedCondition(pod, podRecord, phase));
+  add("Ready", readyConditionState(pod, podRecord, phase, otherConditions));
+  const containersReady = containersReadyCondition(podRecord, phase);
   add("ContainersReady", containersReady);
   add("PodScheduled", TRUE);
-  if (couldRestartAll(pod.spec)) add("AllContainersRestarting", allRestartingCondition(runtime, phase));
-  if (runtime.isReturning && containersReady.reason === "ContainersNotReady" && !runtime.termination)
-    add(RESUMING_CONDITION, resumingState(runtime.awaitedPods));
+  if (couldRestartAll(pod.spec)) add("AllContainersRestarting", allRestartingCondition(podRecord, phase));
+  if (podRecord.isReturning && containersReady.reason === "ContainersNotReady" && !podRecord.termination)
+    add(RESUMING_CONDITION, resumingState(podRecord.awaitedPods));
   return conditions;
 }

@@ -9,7 +9,7 @@ import { formatTimestamp } from "../../client/helpers/time.js";
 import type { PodRejection } from "../allocation/admission.js";
 import type { Resizing } from "../allocation/resizing.js";
 import { withClaimedDevices } from "../devices/claimed.js";
-import type { PodRuntime } from "../runtime-manager/records.js";
+import type { PodRecord } from "../runtime-manager/records.js";
 import { podStatus, rejectedStatus } from "./status.js";
 import type { TerminationCounts } from "./terminations.js";
 
@@ -27,9 +27,9 @@ interface StatusManagerOptions {
 
 export interface StatusManager {
   /** Writes the pod's status if it has changed since the last write. */
-  sync(pod: Pod, runtime: PodRuntime): Promise<void>;
+  sync(pod: Pod, podRecord: PodRecord): Promise<void>;
   /** Sets the pod's status to Failed, with the reason why its node rejected it. */
-  reject(pod: Pod, runtime: PodRuntime, rejection: PodRejection): Promise<void>;
+  reject(pod: Pod, podRecord: PodRecord, rejection: PodRejection): Promise<void>;
 }
 
 export function createStatusManager({
@@ -42,11 +42,7 @@ export function createStatusManager({
   terminations,
 }: StatusManagerOptions): StatusManager {
   /** Writes a pod's status, calling `buildStatus` again after a conflict. */
-  const write = async (
-    pod: Pod,
-    { uid, node }: PodRuntime,
-    buildStatus: (current: Pod) => PodStatus,
-  ): Promise<void> => {
+  const write = async (pod: Pod, { uid, node }: PodRecord, buildStatus: (current: Pod) => PodStatus): Promise<void> => {
     const { namespace = "", name = "" } = pod.metadata;
     // The pod may have been replaced by another with the same name.
     const change = (current: Pod): Pod | undefined =>
@@ -54,31 +50,31 @@ export function createStatusManager({
     await client(node).modify(namespace, name, change, { subresource: "status" });
   };
 
-  const computeStatus = (current: Pod, runtime: PodRuntime): PodStatus => {
-    const context = { hostIP: hostIP(runtime.node), now: formatTimestamp(now()), features };
-    const status = podStatus(resizing.podForStatus(current, runtime), runtime, context);
-    const claimOf = (name: string) => deviceClaim(runtime.namespace, name);
-    return withClaimedDevices(resizing.addResizeStatus(status, current, runtime), current, claimOf);
+  const computeStatus = (current: Pod, podRecord: PodRecord): PodStatus => {
+    const context = { hostIP: hostIP(podRecord.node), now: formatTimestamp(now()), features };
+    const status = podStatus(resizing.podForStatus(current, podRecord), podRecord, context);
+    const claimOf = (name: string) => deviceClaim(podRecord.namespace, name);
+    return withClaimedDevices(resizing.addResizeStatus(status, current, podRecord), current, claimOf);
   };
 
   return {
-    async sync(pod, runtime) {
-      if (!runtime.needsStatusWrite) return;
+    async sync(pod, podRecord) {
+      if (!podRecord.needsStatusWrite) return;
       // Clear the flag before writing, so that a change during the write triggers another write.
-      runtime.needsStatusWrite = false;
+      podRecord.needsStatusWrite = false;
       let statusChange: { readonly before: PodStatus | undefined; readonly after: PodStatus } | undefined;
       try {
-        await write(pod, runtime, (current) => {
-          statusChange = { before: current.status, after: computeStatus(current, runtime) };
+        await write(pod, podRecord, (current) => {
+          statusChange = { before: current.status, after: computeStatus(current, podRecord) };
           return statusChange.after;
         });
-        if (statusChange) terminations?.recordStatusChange(runtime.node, statusChange.before, statusChange.after);
+        if (statusChange) terminations?.recordStatusChange(podRecord.node, statusChange.before, statusChange.after);
       } catch (error) {
-        runtime.needsStatusWrite = true;
+        podRecord.needsStatusWrite = true;
         throw error;
       }
     },
-    reject: (pod, runtime, rejection) =>
-      write(pod, runtime, (current) => rejectedStatus(current, rejection, formatTimestamp(now()))),
+    reject: (pod, podRecord, rejection) =>
+      write(pod, podRecord, (current) => rejectedStatus(current, rejection, formatTimestamp(now()))),
   };
 }

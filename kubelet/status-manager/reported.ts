@@ -1,21 +1,21 @@
-/** How the status shows containers, where that differs from their state in the runtime. */
+/** How the status shows containers, where that differs from their records. */
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { Pod } from "../../client/api.js";
 import { SIGKILL_EXIT_CODE } from "../prediction.js";
-import { shouldContainerStart } from "../runtime-manager/restart-policy.js";
 import {
-  type ContainerRuntime,
+  type ContainerRecord,
   isRunning,
   newContainer,
-  type PodRuntime,
+  type PodRecord,
   statusesOf,
 } from "../runtime-manager/records.js";
+import { shouldContainerStart } from "../runtime-manager/restart-policy.js";
 
 /**
  * Shows a container that will be started again as waiting, with the reason why its last start failed. Source:
  * kubelet_pods.go convertToAPIContainerStatuses.
  */
-export function withStartFailure(pod: Pod, container: ContainerRuntime): ContainerRuntime {
+export function withStartFailure(pod: Pod, container: ContainerRecord): ContainerRecord {
   const { startFailure, state } = container;
   if (!startFailure || !shouldContainerStart(pod, container)) return container;
   const { reason, message } = startFailure;
@@ -24,7 +24,7 @@ export function withStartFailure(pod: Pod, container: ContainerRuntime): Contain
 }
 
 /** Combines a container from `freezeStatus` with the results of its probes, which reach the status at any time. */
-function withProbeResults(frozen: ContainerRuntime, actual: ContainerRuntime): ContainerRuntime {
+function withProbeResults(frozen: ContainerRecord, actual: ContainerRecord): ContainerRecord {
   if (frozen.id === actual.id && isRunning(actual)) return actual;
   return isRunning(frozen) && frozen.spec.readinessProbe ? { ...frozen, ready: false } : frozen;
 }
@@ -33,7 +33,7 @@ function withProbeResults(frozen: ContainerRuntime, actual: ContainerRuntime): C
  * A container that was shown as waiting has its latest exit as `lastState`, and keeps it when it is shown as terminated
  * again. The run before has been removed by then, so upstream copies `lastState` from the previous status.
  */
-function withRetainedExit(pod: Pod, container: ContainerRuntime): ContainerRuntime {
+function withRetainedExit(pod: Pod, container: ContainerRecord): ContainerRecord {
   const { state, startFailure } = container;
   if (state.kind !== "terminated" || !startFailure) return container;
   const wasShownWaiting = statusesOf(pod).some(
@@ -43,27 +43,27 @@ function withRetainedExit(pod: Pod, container: ContainerRuntime): ContainerRunti
 }
 
 /** A new real container is still being created until its process runs. Without probes, it is then ready at once, as upstream. */
-function withPendingLaunch(pod: Pod, container: ContainerRuntime): ContainerRuntime {
+function withPendingLaunch(pod: Pod, container: ContainerRecord): ContainerRecord {
   const { realRun, program, restartCount, id, spec, role } = container;
   if (!realRun || !program?.isLaunching || restartCount > 0 || !isRunning(container)) return container;
   const isResumed = statusesOf(pod).some(({ containerID }) => containerID === id);
   return isResumed ? container : newContainer(pod, spec, role);
 }
 
-/** Returns the runtime as the pod's status shows it. */
-export function reportedRuntime(pod: Pod, runtime: PodRuntime, features: Features): PodRuntime {
-  const { reportedContainers, ephemeralContainers, terminated } = runtime;
+/** Returns the record as the pod's status shows it. */
+export function reportedPodRecord(pod: Pod, podRecord: PodRecord, features: Features): PodRecord {
+  const { reportedContainers, ephemeralContainers, terminated } = podRecord;
   const known =
-    reportedContainers?.map((frozen, i) => withProbeResults(frozen, runtime.containers[i])) ?? runtime.containers;
+    reportedContainers?.map((frozen, i) => withProbeResults(frozen, podRecord.containers[i])) ?? podRecord.containers;
   // The sync that creates the sandbox also starts the first containers, so the IP appears only after their hooks.
   const hasSynced = terminated || known.some(({ id, startFailure, lastExit }) => id ?? startFailure ?? lastExit);
-  const report = (actual: ContainerRuntime): ContainerRuntime => {
+  const report = (actual: ContainerRecord): ContainerRecord => {
     const container = withStartFailure(pod, actual);
     return features.RestartAllContainersOnContainerExits ? withRetainedExit(pod, container) : container;
   };
   return {
-    ...runtime,
-    ip: hasSynced ? runtime.ip : undefined,
+    ...podRecord,
+    ip: hasSynced ? podRecord.ip : undefined,
     containers: known.map((container) => report(withPendingLaunch(pod, container))),
     ephemeralContainers: ephemeralContainers.map(report),
   };
@@ -79,13 +79,13 @@ const UNKNOWN_EXIT = {
   containerID: "",
 } as const;
 
-const hasRun = ({ state, lastExit }: ContainerRuntime): boolean => state.kind !== "waiting" || lastExit !== undefined;
+const hasRun = ({ state, lastExit }: ContainerRecord): boolean => state.kind !== "waiting" || lastExit !== undefined;
 
 /**
  * Marks the containers of a terminated pod that were due to run as terminated. Those that still waited for an init
  * container stay waiting. Source: status_manager.go TerminatePod.
  */
-export function withUnknownExits({ containers, termination }: PodRuntime): ContainerRuntime[] {
+export function withUnknownExits({ containers, termination }: PodRecord): ContainerRecord[] {
   const isInitialized =
     termination?.wasInitialized || containers.some((container) => container.role === "main" && hasRun(container));
   const lastDueInit = Math.max(

@@ -3,40 +3,40 @@ import type { ContainerStateTerminated, ContainerStatus, PodStatus } from "../..
 import { compareValues } from "../../api/machinery/compare.js";
 import type { Pod } from "../../client/api.js";
 import type { PodRejection } from "../allocation/admission.js";
-import { podRestartPolicy, RESTARTING_ALL_REASON, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
-import type { ContainerExit, ContainerRuntime, PodRuntime } from "../runtime-manager/records.js";
+import type { ContainerExit, ContainerRecord, PodRecord } from "../runtime-manager/records.js";
 import { hasSucceeded } from "../runtime-manager/records.js";
+import { podRestartPolicy, RESTARTING_ALL_REASON, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
 import { buildContainerUser } from "../user.js";
 import { KUBELET_CONDITIONS, NO_TIME, podConditions, type StatusContext } from "./conditions.js";
-import { reportedRuntime, withUnknownExits } from "./reported.js";
+import { reportedPodRecord, withUnknownExits } from "./reported.js";
 
 /** Returns how a container last exited, or undefined if it is running or has never run. */
-function lastExitOf({ state, lastExit }: ContainerRuntime): ContainerExit | undefined {
+function lastExitOf({ state, lastExit }: ContainerRecord): ContainerExit | undefined {
   if (state.kind === "terminated") return state;
   return state.kind === "waiting" ? lastExit : undefined;
 }
 
-function isStoppedPermanently(container: ContainerRuntime, policy: string): boolean {
+function isStoppedPermanently(container: ContainerRecord, policy: string): boolean {
   const exit = lastExitOf(container);
   if (!exit || exit.reason === RESTARTING_ALL_REASON) return false;
   return !shouldRestartContainer(container, policy, exit.exitCode);
 }
 
-const hasInitFailed = (container: ContainerRuntime, policy: string): boolean =>
+const hasInitFailed = (container: ContainerRecord, policy: string): boolean =>
   container.role === "init" && lastExitOf(container)?.exitCode !== 0 && isStoppedPermanently(container, policy);
 
 /** An init container is pending until it has exited. Any other container is pending until it first runs. */
-function isPending(container: ContainerRuntime): boolean {
+function isPending(container: ContainerRecord): boolean {
   if (container.role === "init") return !lastExitOf(container);
   return container.state.kind === "waiting" && !container.lastExit;
 }
 
-const isStartingSidecar = ({ role, state, started }: ContainerRuntime): boolean =>
+const isStartingSidecar = ({ role, state, started }: ContainerRecord): boolean =>
   role === "sidecar" && state.kind === "running" && !started;
 
 /** Computes a pod's phase from the reported states of its containers. Source: kubelet_pods.go getPhase. */
-export function podPhase(pod: Pod, runtime: PodRuntime): string {
-  const { containers, failure, terminated: isPodStopped } = runtime;
+export function podPhase(pod: Pod, podRecord: PodRecord): string {
+  const { containers, failure, terminated: isPodStopped } = podRecord;
   // The deadline fails the pod's conditions at once. Source: generateAPIPodStatus.
   if (failure && (isPodStopped || failure.reason === "DeadlineExceeded")) return "Failed";
   const policy = podRestartPolicy(pod);
@@ -55,7 +55,7 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
   return mainContainers.every(hasSucceeded) ? "Succeeded" : "Failed";
 }
 
-function volumeMounts(container: ContainerRuntime): Pick<ContainerStatus, "volumeMounts"> {
+function volumeMounts(container: ContainerRecord): Pick<ContainerStatus, "volumeMounts"> {
   const mounts = container.spec.volumeMounts ?? [];
   if (mounts.length === 0) return {};
   return {
@@ -67,14 +67,14 @@ function volumeMounts(container: ContainerRuntime): Pick<ContainerStatus, "volum
   };
 }
 
-function toApiState(state: ContainerRuntime["state"]): ContainerStatus["state"] {
+function toApiState(state: ContainerRecord["state"]): ContainerStatus["state"] {
   if (state.kind === "running") return { running: { startedAt: state.startedAt } };
   if (state.kind === "terminated") return { terminated: toTerminatedState(state) };
   const { reason, message } = state;
   return { waiting: { ...(reason ? { reason } : {}), ...(message ? { message } : {}) } };
 }
 
-function containerStatus(pod: Pod, container: ContainerRuntime): ContainerStatus {
+function containerStatus(pod: Pod, container: ContainerRecord): ContainerStatus {
   const exists = container.id !== undefined;
   const state = toApiState(container.state);
   const user = exists
@@ -111,7 +111,7 @@ const toTerminatedState = (exit: ContainerExit): ContainerStateTerminated => ({
   ...(exit.containerID ? { containerID: exit.containerID } : {}),
 });
 
-const byName = (a: ContainerRuntime, b: ContainerRuntime): number => compareValues(a.spec.name, b.spec.name);
+const byName = (a: ContainerRecord, b: ContainerRecord): number => compareValues(a.spec.name, b.spec.name);
 
 /**
  * Fields of a pod's status that other clients write, and that the kubelet keeps. Source: status_manager.go
@@ -131,7 +131,7 @@ const isTerminal = (phase: string | undefined): phase is string => phase === "Su
  * A pod gets a terminal phase exactly when it has terminated, and is Failed if it was still Pending. Its conditions keep
  * the computed phase. Source: status_manager.go mergePodStatus, TerminatePod.
  */
-function writtenPhase(computed: string, old: PodStatus, { terminated }: PodRuntime): string {
+function writtenPhase(computed: string, old: PodStatus, { terminated }: PodRecord): string {
   if (isTerminal(computed)) return terminated ? computed : (old.phase ?? "Pending");
   return terminated ? "Failed" : computed;
 }
@@ -140,41 +140,41 @@ function writtenPhase(computed: string, old: PodStatus, { terminated }: PodRunti
  * Builds a pod's status. Preserves other clients' conditions, a terminal phase, and transition times. Source:
  * kubelet_pods.go generateAPIPodStatus.
  */
-export function podStatus(pod: Pod, actual: PodRuntime, node: StatusContext): PodStatus {
+export function podStatus(pod: Pod, actual: PodRecord, node: StatusContext): PodStatus {
   const { hostIP } = node;
-  const runtime = reportedRuntime(pod, actual, node.features);
+  const podRecord = reportedPodRecord(pod, actual, node.features);
   const old = pod.status ?? {};
   // A pod never leaves a terminal phase, whichever client has set it.
-  const computedPhase = isTerminal(old.phase) ? old.phase : podPhase(pod, runtime);
-  const phase = writtenPhase(computedPhase, old, runtime);
+  const computedPhase = isTerminal(old.phase) ? old.phase : podPhase(pod, podRecord);
+  const phase = writtenPhase(computedPhase, old, podRecord);
 
-  const containers = runtime.terminated ? withUnknownExits(runtime) : runtime.containers;
+  const containers = podRecord.terminated ? withUnknownExits(podRecord) : podRecord.containers;
   const initContainers = containers.filter((container) => container.role !== "main");
   const mainContainers = containers.filter((container) => container.role === "main").sort(byName);
-  const ephemeralContainers = [...runtime.ephemeralContainers].sort(byName);
-  const statusesOf = (containers: readonly ContainerRuntime[]): ContainerStatus[] =>
+  const ephemeralContainers = [...podRecord.ephemeralContainers].sort(byName);
+  const statusesOf = (containers: readonly ContainerRecord[]): ContainerStatus[] =>
     containers.map((container) => containerStatus(pod, container));
-  const ip = runtime.ip ?? (pod.spec?.hostNetwork ? hostIP : undefined);
+  const ip = podRecord.ip ?? (pod.spec?.hostNetwork ? hostIP : undefined);
   /**
    * Returns the status's `message` or `reason`. A failure recorded by the kubelet takes precedence. Otherwise the old
    * value is kept if the phase is unchanged.
    */
   const failureField = (field: "message" | "reason"): object => {
     const text =
-      (runtime.terminated ? runtime.failure?.[field] : undefined) ?? (old.phase === phase ? old[field] : undefined);
+      (podRecord.terminated ? podRecord.failure?.[field] : undefined) ?? (old.phase === phase ? old[field] : undefined);
     return text ? { [field]: text } : {};
   };
 
   const status: PodStatus = {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     phase,
-    conditions: podConditions(pod, runtime, computedPhase, node),
+    conditions: podConditions(pod, podRecord, computedPhase, node),
     ...failureField("message"),
     ...failureField("reason"),
     hostIP,
     hostIPs: [{ ip: hostIP }],
     ...(ip ? { podIP: ip, podIPs: [{ ip }] } : {}),
-    ...(runtime.startTime ? { startTime: runtime.startTime } : {}),
+    ...(podRecord.startTime ? { startTime: podRecord.startTime } : {}),
     ...(initContainers.length > 0 ? { initContainerStatuses: statusesOf(initContainers) } : {}),
     containerStatuses: statusesOf(mainContainers),
     ...(ephemeralContainers.length > 0 ? { ephemeralContainerStatuses: statusesOf(ephemeralContainers) } : {}),

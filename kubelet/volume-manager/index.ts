@@ -26,7 +26,7 @@ import type { Pace } from "../pace.js";
 import { PerNode } from "../per-node.js";
 import { findTokenOverflows } from "../programs/launch-config/memory.js";
 import type { KubeletEnvironment, ProgramOptions } from "../programs/types.js";
-import type { PodRuntime } from "../runtime-manager/records.js";
+import type { PodRecord } from "../runtime-manager/records.js";
 import { runAttachments } from "./attachments.js";
 import { NodeDisk } from "./disk.js";
 import { runExpansion } from "./expansion.js";
@@ -54,9 +54,9 @@ interface VolumeManagerOptions {
   /** Whether the API server is remote, in which case `configLookup` covers only namespaces that have pods. */
   readonly isRemote?: boolean | undefined;
   /** Returns the kubelet's in-memory state for a pod, creating it if necessary. */
-  runtimeOf(pod: Pod): Pick<PodRuntime, "areVolumesMounted" | "terminated">;
+  podRecordOf(pod: Pod): Pick<PodRecord, "areVolumesMounted" | "terminated">;
   /** Returns the kubelet's in-memory state for a pod, if it exists. */
-  findRuntime(uid: string): Pick<PodRuntime, "areVolumesMounted" | "terminated"> | undefined;
+  findPodRecord(uid: string): Pick<PodRecord, "areVolumesMounted" | "terminated"> | undefined;
   /** Whether the pod's remote volume files have arrived. If not, the pod is requeued later. */
   isPrepared(pod: Pod): boolean;
   /** Requeues a pod, given as `namespace/name`, that was waiting for its volumes. */
@@ -205,8 +205,8 @@ class PodVolumeInspector {
   usersOf(namespace: string, claim: string): Pod[] {
     return this.pods.byIndex(BY_CLAIM, `${namespace}/${claim}`).filter((pod) => {
       if (!this.nodes.get("", pod.spec.nodeName ?? "") || isPodTerminal(pod)) return false;
-      const runtime = this.options.runtimeOf(pod);
-      return !runtime.terminated && (runtime.areVolumesMounted || this.unmountableVolumesOf(pod).length === 0);
+      const podRecord = this.options.podRecordOf(pod);
+      return !podRecord.terminated && (podRecord.areVolumesMounted || this.unmountableVolumesOf(pod).length === 0);
     });
   }
 
@@ -231,13 +231,13 @@ class PodVolumeInspector {
 
   private hasMounted(pod: Pod): boolean {
     if (isPodTerminal(pod)) return false;
-    const { areVolumesMounted, terminated } = this.options.runtimeOf(pod);
+    const { areVolumesMounted, terminated } = this.options.podRecordOf(pod);
     return Boolean(areVolumesMounted) && !terminated;
   }
 }
 
 export function createVolumeManager(ctx: ControllerContext, options: VolumeManagerOptions): VolumeManager {
-  const { client, recorder, pace, findRuntime, wake } = options;
+  const { client, recorder, pace, findPodRecord, wake } = options;
   const disks = new PerNode(
     (node) =>
       new NodeDisk(
@@ -258,7 +258,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     claimsOf,
     // A pod that another client has marked as finished may still have its volumes mounted.
     isUnmounted: (pod) =>
-      findRuntime(pod.metadata.uid ?? "")?.terminated ??
+      findPodRecord(pod.metadata.uid ?? "")?.terminated ??
       (isPodTerminal(pod) || pod.metadata.deletionGracePeriodSeconds === 0),
     wake,
   });
@@ -291,11 +291,11 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     recover: (pod) => void setUp(pod, inspector.storageOf(pod)),
     hasMissingFolder: (pod) => hasMissingFolder(pod, inspector.storageOf(pod)),
     blockersOf(pod) {
-      const runtime = findRuntime(pod.metadata.uid ?? "");
+      const podRecord = findPodRecord(pod.metadata.uid ?? "");
       const unbound = inspector.unboundClaimsOf(pod);
-      const unattached = runtime?.areVolumesMounted ? [] : attachments.requestAttachments(pod);
+      const unattached = podRecord?.areVolumesMounted ? [] : attachments.requestAttachments(pod);
       const configFailures = inspector.configFailuresOf(pod);
-      const setUpFailures = runtime?.areVolumesMounted === false ? inspector.setUpFailuresOf(pod) : [];
+      const setUpFailures = podRecord?.areVolumesMounted === false ? inspector.setUpFailuresOf(pod) : [];
       const faults = [
         ...configFailures,
         ...setUpFailures.map(({ event, ...failure }) => ({ ...failure, message: event.message })),

@@ -3,8 +3,8 @@ import { NO_DELAY } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodStep } from "../pod-workers/step.js";
 import type { PodView } from "../pod-workers/view.js";
+import type { PodRecord } from "../runtime-manager/records.js";
 import { isBackingOff } from "../runtime-manager/restarts.js";
-import type { PodRuntime } from "../runtime-manager/records.js";
 import { createFailedMountEvent } from "./volumes.js";
 
 // The backoff between attempts to mount a volume. Source: exponentialbackoff.go.
@@ -15,24 +15,25 @@ const MAX_MOUNT_BACKOFF_MS = 122_000;
 export const MOUNTING_STAGES: readonly PodStage[] = [
   {
     name: "volumes fail",
-    match: ({ runtime, volumes, pod }) =>
-      !runtime.areVolumesMounted && !runtime.terminated && volumes.setUpFailures(pod).length > 0,
+    match: ({ podRecord, volumes, pod }) =>
+      !podRecord.areVolumesMounted && !podRecord.terminated && volumes.setUpFailures(pod).length > 0,
     duration: () => NO_DELAY,
-    notBefore: ({ runtime }) => runtime.mountBackoff?.retryAt ?? 0,
-    apply: ({ runtime, now, volumes, pod }) => {
-      const failures = runtime.mountBackoff?.failures ?? 0;
+    notBefore: ({ podRecord }) => podRecord.mountBackoff?.retryAt ?? 0,
+    apply: ({ podRecord, now, volumes, pod }) => {
+      const failures = podRecord.mountBackoff?.failures ?? 0;
       const backoffMs = Math.min(INITIAL_MOUNT_BACKOFF_MS * 2 ** failures, MAX_MOUNT_BACKOFF_MS);
-      runtime.mountBackoff = { failures: failures + 1, retryAt: now + backoffMs };
+      podRecord.mountBackoff = { failures: failures + 1, retryAt: now + backoffMs };
       return volumes.setUpFailures(pod).map((fault) => fault.event);
     },
     keepsStatus: true,
   },
   {
     name: "volumes mounted",
-    match: ({ runtime, volumes, pod }) => !runtime.areVolumesMounted && !runtime.terminated && volumes.areReady(pod),
+    match: ({ podRecord, volumes, pod }) =>
+      !podRecord.areVolumesMounted && !podRecord.terminated && volumes.areReady(pod),
     duration: () => ({ brisk: 200, real: 1000 }),
     apply: (view) => {
-      view.runtime.areVolumesMounted = true;
+      view.podRecord.areVolumesMounted = true;
       return [...view.volumes.setUp(view.pod), ...view.images.syncWarnings(view.pod)];
     },
     keepsStatus: true,
@@ -51,26 +52,26 @@ const RESYNC_MS = 60_000;
  * and missing pull secrets repeat until the problem is fixed.
  */
 export function createEventRepeater(): (view: PodView) => PodStep | undefined {
-  const nextChecks = new WeakMap<PodRuntime, { readonly isMounted: boolean; readonly at: number }>();
+  const nextChecks = new WeakMap<PodRecord, { readonly isMounted: boolean; readonly at: number }>();
   return (view) => {
-    const { runtime, now, pod, volumes, images } = view;
-    if (!runtime.startTime) return undefined;
-    const isMounted = runtime.areVolumesMounted;
+    const { podRecord, now, pod, volumes, images } = view;
+    if (!podRecord.startTime) return undefined;
+    const isMounted = podRecord.areVolumesMounted;
     const problems = isMounted ? images.syncWarnings(pod) : volumes.unprocessed(pod);
     if (problems.length === 0) return undefined;
 
-    const period = isMounted && !runtime.containers.some(isBackingOff) ? RESYNC_MS : BACK_OFF_MS;
-    let check = nextChecks.get(runtime);
+    const period = isMounted && !podRecord.containers.some(isBackingOff) ? RESYNC_MS : BACK_OFF_MS;
+    let check = nextChecks.get(podRecord);
     // Start a new schedule at the first check, and again when the volumes become mounted.
     if (check?.isMounted !== isMounted) {
       check = { isMounted, at: now + (isMounted ? period : FIRST_CHECK_MS) };
-      nextChecks.set(runtime, check);
+      nextChecks.set(podRecord, check);
     }
 
     return {
       dueAt: check.at,
       apply() {
-        nextChecks.set(runtime, { isMounted, at: now + period });
+        nextChecks.set(podRecord, { isMounted, at: now + period });
         if (isMounted) return { events: images.syncWarnings(pod), keepsStatus: true };
         const failed = volumes.setUpFailures(pod).map((failure) => failure.volume);
         return {

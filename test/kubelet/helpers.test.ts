@@ -5,7 +5,7 @@ import type { Pod } from "../../client/api.js";
 import { canonicalImage, imageID, pullsAlways } from "../../kubelet/identity.js";
 import { createAddressAllocator } from "../../kubelet/network.js";
 import { needsStatus, nodeStatus } from "../../kubelet/node/status.js";
-import { newRuntime, startContainer, stopContainer } from "../../kubelet/runtime-manager/records.js";
+import { newPodRecord, startContainer, stopContainer } from "../../kubelet/runtime-manager/records.js";
 import { podPhase } from "../../kubelet/status-manager/status.js";
 import type { Fixture } from "../support/fixture.js";
 
@@ -122,14 +122,14 @@ describe("the pod phase", () => {
       metadata: { uid: "u" },
       spec: { restartPolicy: policy, containers: exits.map((_, i) => ({ name: `c${i}`, image: "i" })) },
     };
-    const runtime = newRuntime(pod, 0);
+    const podRecord = newPodRecord(pod, 0);
     exits.forEach((exit, i) => {
       if (exit === "waiting") return;
-      startContainer(runtime, runtime.containers[i], 0);
-      if (exit !== "running") stopContainer(runtime.containers[i], exit, "t");
+      startContainer(podRecord, podRecord.containers[i], 0);
+      if (exit !== "running") stopContainer(podRecord.containers[i], exit, "t");
     });
-    runtime.terminated = terminated;
-    return podPhase(pod, runtime);
+    podRecord.terminated = terminated;
+    return podPhase(pod, podRecord);
   };
   it.each<[string, string, (number | "running" | "waiting")[], boolean, string]>([
     ["Pending while its only container waits", "Always", ["waiting"], false, "Pending"],

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Node, Pod } from "../../client/api.js";
 import { createImageBehaviour } from "../../kubelet/behaviour.js";
 import { createPodWorkers, type PodWorkersOptions } from "../../kubelet/pod-workers/index.js";
-import { newRuntime, type PodRuntime } from "../../kubelet/runtime-manager/records.js";
+import { newPodRecord, type PodRecord } from "../../kubelet/runtime-manager/records.js";
 import { FakeControlPlane } from "./fake-control-plane.js";
 
 const node: Node = { metadata: { name: "n" }, spec: {} };
@@ -18,13 +18,13 @@ const deleted: Pod = {
 /** Pod workers whose dependencies record their calls. The API always returns `pod`. */
 function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
   const cluster = new FakeControlPlane();
-  const runtimes = new Map<string, PodRuntime>();
+  const podRecords = new Map<string, PodRecord>();
   const calls: string[] = [];
   const api = { pod: created };
-  const of = (pod: Pod): PodRuntime => {
-    const runtime = runtimes.get(pod.metadata.uid ?? "") ?? newRuntime(pod, cluster.clock.now());
-    runtimes.set(runtime.uid, runtime);
-    return runtime;
+  const of = (pod: Pod): PodRecord => {
+    const podRecord = podRecords.get(pod.metadata.uid ?? "") ?? newPodRecord(pod, cluster.clock.now());
+    podRecords.set(podRecord.uid, podRecord);
+    return podRecord;
   };
   const workers = createPodWorkers(cluster.ctx, {
     pace: "instant",
@@ -48,10 +48,10 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
       setUp: () => [],
       onMountsChanged: () => {},
     },
-    runtimes: {
+    runtimeManager: {
       runner: undefined,
       getOrCreate: of,
-      find: (uid) => runtimes.get(uid),
+      find: (uid) => podRecords.get(uid),
       checkSandbox: () => undefined,
       checkEnvironment: () => undefined,
       checkCreation: () => undefined,
@@ -60,10 +60,10 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
       allocateAddress: () => "10.0.0.1",
     },
     statuses: {
-      async sync(_, runtime) {
-        if (runtime.needsStatusWrite)
-          calls.push(`status: ${runtime.containers.map((c) => `${c.state.kind}${c.ready ? ", ready" : ""}`)}`);
-        runtime.needsStatusWrite = false;
+      async sync(_, podRecord) {
+        if (podRecord.needsStatusWrite)
+          calls.push(`status: ${podRecord.containers.map((c) => `${c.state.kind}${c.ready ? ", ready" : ""}`)}`);
+        podRecord.needsStatusWrite = false;
       },
       reject: async (_pod, _runtime, { reason }) => void calls.push(`rejected: ${reason}`),
     },

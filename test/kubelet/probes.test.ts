@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { applyResult } from "../../kubelet/prober/results.js";
 import { createWorker } from "../../kubelet/prober/worker.js";
-import type { ContainerRuntime } from "../../kubelet/runtime-manager/records.js";
+import type { ContainerRecord } from "../../kubelet/runtime-manager/records.js";
 import type { FakeControlPlane } from "./fake-control-plane.js";
 import { onePod, PODS, statusOf } from "./one-pod.js";
 
@@ -66,7 +66,7 @@ describe("thresholds of probes that were predicted to keep succeeding", () => {
 describe("probe periods and thresholds", () => {
   it("needs consecutive successes, even if only an early attempt fails between them", () => {
     const probe = { ...HTTP, successThreshold: 2 };
-    const container = { spec: { name: "c" }, runningSince: 0, ready: false } as ContainerRuntime;
+    const container = { spec: { name: "c" }, runningSince: 0, ready: false } as ContainerRecord;
     const worker = createWorker(container, "readiness", probe, { now: 0, pace: "instant", isAnnotated: false });
     const task = { container, type: "readiness", probe, annotated: undefined } as const;
     const readiness = (["success", "failure", "success", "success"] as const).map((result) => {

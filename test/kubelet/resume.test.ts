@@ -12,7 +12,7 @@ import {
   workloadOf,
 } from "../../kubelet/resume/order.js";
 import { ResumeTracker } from "../../kubelet/resume/tracker.js";
-import { recoverRuntime } from "../../kubelet/runtime-manager/recover.js";
+import { recoverPodRecord } from "../../kubelet/runtime-manager/recover.js";
 
 const needing = (...workloads: string[]): Prerequisites => new Map(workloads.map((name) => [name, "ready"]));
 const at = (second: number): string => `2026-01-01T00:00:0${second}Z`;
@@ -87,7 +87,7 @@ describe("the wait for a pod that does not come back", () => {
     onTestFinished(() => void vi.useRealTimers());
     const names = ["db", "api", "web"];
     const pods = names.map((name, index) => runningPod(name, index + 1, index > 0));
-    const runtimes = pods.map((pod) => recoverRuntime(pod, Date.parse(at(9))));
+    const podRecords = pods.map((pod) => recoverPodRecord(pod, Date.parse(at(9))));
     const folders: Partial<Folders> = {
       path: (_, uid) => uid,
       read: (uid) => JSON.stringify({ [`default/Pod/${names[names.indexOf(uid) - 1]}`]: "ready" }),
@@ -97,20 +97,20 @@ describe("the wait for a pod that does not come back", () => {
       folders: folders as Folders,
       hasRealContainer: () => true,
       isNodeOnline: () => true,
-      find: (uid) => runtimes[names.indexOf(uid)],
+      find: (uid) => podRecords[names.indexOf(uid)],
       onChange() {},
       recordEvents() {},
     });
     onTestFinished(() => tracker.stop());
-    for (const runtime of runtimes) {
-      for (const container of runtime.containers) container.ready = false;
-      tracker.adopt(runtime);
+    for (const podRecord of podRecords) {
+      for (const container of podRecord.containers) container.ready = false;
+      tracker.adopt(podRecord);
     }
     const awaitedAfter = (seconds: number) => {
       vi.advanceTimersByTime(seconds * 1000);
-      return runtimes.slice(1).map(({ awaitedPods }) => awaitedPods);
+      return podRecords.slice(1).map(({ awaitedPods }) => awaitedPods);
     };
-    return { tracker, runtimes, awaitedAfter };
+    return { tracker, podRecords, awaitedAfter };
   }
 
   it("ends after a minute for each link of a chain", () => {
@@ -121,8 +121,8 @@ describe("the wait for a pod that does not come back", () => {
   });
 
   it("ends although its image is missing, which excuses the exits of others until it has had time to start", () => {
-    const { tracker, runtimes, awaitedAfter } = resumeChain();
-    const [db, , web] = runtimes;
+    const { tracker, podRecords, awaitedAfter } = resumeChain();
+    const [db, , web] = podRecords;
     const resume = { wasReady: true, restartCount: 0, failures: 1, needsPull: true };
     db.containers[0].resume = resume;
     const undisturbedMs = () => tracker.describeSurroundings(web, performance.now()).undisturbedMs;

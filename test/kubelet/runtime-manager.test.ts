@@ -5,14 +5,14 @@ import { createAddressAllocator } from "../../kubelet/network.js";
 import type { PodView } from "../../kubelet/pod-workers/view.js";
 import type { Runner } from "../../kubelet/programs/runner.js";
 import { createRuntimeManager } from "../../kubelet/runtime-manager/index.js";
-import { recoverRuntime } from "../../kubelet/runtime-manager/recover.js";
-import { crashLoopsAt, scheduleRestart } from "../../kubelet/runtime-manager/restarts.js";
 import {
-  type ContainerRuntime,
-  newRuntime,
+  type ContainerRecord,
+  newPodRecord,
   startContainer,
   stopContainer,
 } from "../../kubelet/runtime-manager/records.js";
+import { recoverPodRecord } from "../../kubelet/runtime-manager/recover.js";
+import { crashLoopsAt, scheduleRestart } from "../../kubelet/runtime-manager/restarts.js";
 import { startPodContainer } from "../../kubelet/runtime-manager/starting.js";
 import { FakeControlPlane } from "./fake-control-plane.js";
 
@@ -23,11 +23,11 @@ const pod: Pod = {
 };
 
 /** A pod whose dependencies report no errors. */
-function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: ContainerRuntime } {
-  const runtime = newRuntime(pod, NOW);
+function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: ContainerRecord } {
+  const podRecord = newPodRecord(pod, NOW);
   const view: PodView = {
     pod,
-    runtime,
+    podRecord,
     now: NOW,
     behaviour: createImageBehaviour("any"),
     pace: "real",
@@ -41,7 +41,7 @@ function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: Containe
       setUpFailures: () => [],
       setUp: () => [],
     },
-    runtimes: {
+    runtimeManager: {
       checkSandbox: () => undefined,
       checkEnvironment: () => undefined,
       checkCreation: () => undefined,
@@ -52,10 +52,10 @@ function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: Containe
     onEviction: () => {},
     ...neighbours,
   };
-  return { view, c: runtime.containers[0] };
+  return { view, c: podRecord.containers[0] };
 }
-const faulty = (fault: Partial<PodView["runtimes"]>): Partial<PodView> => ({
-  runtimes: { ...viewOf().view.runtimes, ...fault },
+const faulty = (fault: Partial<PodView["runtimeManager"]>): Partial<PodView> => ({
+  runtimeManager: { ...viewOf().view.runtimeManager, ...fault },
 });
 const needed = { image: "i" };
 
@@ -122,7 +122,7 @@ describe("the runtime manager", () => {
   ])("backs off after %i failures for %i seconds", (crashes, seconds, shown) => {
     const { view, c } = viewOf();
     for (let i = 0; i < crashes; i++) {
-      startContainer(view.runtime, c, NOW);
+      startContainer(view.podRecord, c, NOW);
       stopContainer(c, 1, new Date(NOW).toISOString());
       scheduleRestart(view, c, false);
     }
@@ -173,7 +173,7 @@ describe("the runtime manager", () => {
     const [now, future] = ["2025-01-01T00:00:00Z", "2025-01-02T00:00:00Z"];
     const recover = (state: object) => {
       const containerStatuses = [{ name: "c", image: "i", imageID: "", ready: false, restartCount: 0, state }];
-      return recoverRuntime({ ...pod, status: { startTime: future, containerStatuses } }, NOW).containers[0].state;
+      return recoverPodRecord({ ...pod, status: { startTime: future, containerStatuses } }, NOW).containers[0].state;
     };
     expect(recover({ running: { startedAt: future } })).toEqual({ kind: "running", startedAt: now });
     expect(recover({ terminated: { exitCode: 1, startedAt: future, finishedAt: future } })).toMatchObject({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Pod } from "../../client/api.js";
-import { newRuntime, type PodRuntime, startContainer, stopContainer } from "../../kubelet/runtime-manager/records.js";
+import { newPodRecord, type PodRecord, startContainer, stopContainer } from "../../kubelet/runtime-manager/records.js";
 import { createStatusManager } from "../../kubelet/status-manager/index.js";
 import { TerminationCounts } from "../../kubelet/status-manager/terminations.js";
 
@@ -33,16 +33,16 @@ function managerOf(stored: Pod, meanwhile: () => void = () => {}, terminations?:
   });
   return { manager, writes };
 }
-const dirty = (move: (runtime: PodRuntime) => void = () => {}): PodRuntime => {
-  const runtime = newRuntime(pod, 0);
-  move(runtime);
-  runtime.needsStatusWrite = true;
-  return runtime;
+const dirty = (move: (podRecord: PodRecord) => void = () => {}): PodRecord => {
+  const podRecord = newPodRecord(pod, 0);
+  move(podRecord);
+  podRecord.needsStatusWrite = true;
+  return podRecord;
 };
-const started = (runtime: PodRuntime): void => startContainer(runtime, runtime.containers[0], Date.parse(NOW));
+const started = (podRecord: PodRecord): void => startContainer(podRecord, podRecord.containers[0], Date.parse(NOW));
 
 describe("the status manager", () => {
-  it.each<[string, (runtime: PodRuntime) => void, object]>([
+  it.each<[string, (podRecord: PodRecord) => void, object]>([
     [
       "waits",
       () => {},
@@ -55,16 +55,16 @@ describe("the status manager", () => {
     ],
     [
       "has failed",
-      (runtime) => {
-        started(runtime);
-        stopContainer(runtime.containers[0], 3, NOW);
-        runtime.terminated = true;
+      (podRecord) => {
+        started(podRecord);
+        stopContainer(podRecord.containers[0], 3, NOW);
+        podRecord.terminated = true;
       },
       { phase: "Failed", containerStatuses: [{ state: { terminated: { exitCode: 3, reason: "Error" } } }] },
     ],
     [
       "was evicted",
-      (runtime) => Object.assign(runtime, { failure: { reason: "Evicted", message: "full" }, terminated: true }),
+      (podRecord) => Object.assign(podRecord, { failure: { reason: "Evicted", message: "full" }, terminated: true }),
       { phase: "Failed", reason: "Evicted", message: "full" },
     ],
   ])("writes the status of a pod that %s", async (_, move, status) => {
@@ -74,26 +74,26 @@ describe("the status manager", () => {
   });
   it("writes each change only once", async () => {
     const { manager, writes } = managerOf(pod);
-    const runtime = dirty();
-    await manager.sync(pod, runtime);
-    await manager.sync(pod, runtime);
+    const podRecord = dirty();
+    await manager.sync(pod, podRecord);
+    await manager.sync(pod, podRecord);
     expect(writes).toHaveLength(1);
   });
   it("writes again if the state changed during a write", async () => {
-    const runtime = dirty();
+    const podRecord = dirty();
     const { manager, writes } = managerOf(pod, () => {
-      runtime.needsStatusWrite = writes.length === 1;
+      podRecord.needsStatusWrite = writes.length === 1;
     });
-    for (let i = 0; i < 3; i++) await manager.sync(pod, runtime);
+    for (let i = 0; i < 3; i++) await manager.sync(pod, podRecord);
     expect(writes).toHaveLength(2);
   });
   it("keeps the status dirty after a failed write", async () => {
     const { manager } = managerOf(pod, () => {
       throw new Error("unreachable");
     });
-    const runtime = dirty();
-    await expect(manager.sync(pod, runtime)).rejects.toThrow("unreachable");
-    expect(runtime.needsStatusWrite).toBe(true);
+    const podRecord = dirty();
+    await expect(manager.sync(pod, podRecord)).rejects.toThrow("unreachable");
+    expect(podRecord.needsStatusWrite).toBe(true);
   });
   it("leaves another pod of the same name alone", async () => {
     const { manager, writes } = managerOf({ ...pod, metadata: { ...pod.metadata, uid: "other" } });
@@ -102,9 +102,9 @@ describe("the status manager", () => {
   });
   it("counts each container that ends, once", async () => {
     const counts = new TerminationCounts();
-    const ended = (runtime: PodRuntime): void => {
-      started(runtime);
-      stopContainer(runtime.containers[0], 139, NOW);
+    const ended = (podRecord: PodRecord): void => {
+      started(podRecord);
+      stopContainer(podRecord.containers[0], 139, NOW);
     };
     const { manager, writes } = managerOf(pod, undefined, counts);
     await manager.sync(pod, dirty(started));
@@ -118,7 +118,7 @@ describe("the status manager", () => {
   });
   it("writes the reason for a rejected pod", async () => {
     const { manager, writes } = managerOf(pod);
-    await manager.reject(pod, newRuntime(pod, 0), { reason: "OutOfcpu", message: "too little" });
+    await manager.reject(pod, newPodRecord(pod, 0), { reason: "OutOfcpu", message: "too little" });
     expect(writes).toEqual([
       { phase: "Failed", reason: "OutOfcpu", message: "Pod was rejected: too little", startTime: NOW },
     ]);

@@ -41,8 +41,8 @@ async function managerOf(objects: readonly KubeObject[] = []) {
       namespace === "a" && name === "there" ? { metadata: { name }, data: { key: "1" } } : undefined,
     isPrepared: () => true,
     fileKindOnNode: (_, path) => (path === "/data/file" ? "file" : undefined),
-    runtimeOf: () => ({ areVolumesMounted: false, terminated: false }),
-    findRuntime: () => undefined,
+    podRecordOf: () => ({ areVolumesMounted: false, terminated: false }),
+    findPodRecord: () => undefined,
     wake: (key) => woken.push(key),
   });
   return { manager, cluster, woken };

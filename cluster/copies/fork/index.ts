@@ -25,7 +25,7 @@ import { LAUNCHER_SETTINGS, launcherSettings } from "../../launcher-settings.js"
 import { attachConfiguredMappings } from "../../real-processes/configured-mappings.js";
 import { withdrawStaleReadiness } from "../../real-processes/stale-readiness.js";
 import { forkSeeds } from "../../seeds.js";
-import { isSkipping, isStoppedClock, skippingClock } from "../../time/skipping/clock.js";
+import { isManualClock, isSkipping, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
 import { whenCopyable } from "../files/index.js";
 import { reportForkNotices } from "../notices.js";
@@ -37,7 +37,7 @@ import type { ForkOptions, InternalForkOptions } from "./options.js";
 import type { ForkLease } from "./types.js";
 
 function forkClock(clock: Clock): Clock {
-  if (isStoppedClock(clock)) return manualClock(clock.now());
+  if (isManualClock(clock)) return manualClock(clock.now());
   return isSkipping(clock) ? skippingClock(clock.now()) : clock;
 }
 
@@ -194,7 +194,7 @@ async function startFork(
     }
     return { ...listener, dnsPort: await openDnsPort(plane, shutdown) };
   });
-  const autoStartTimer = isStoppedClock(plane.clock) ? undefined : systemClock.setTimeout(ensureStarted, AUTO_START_MS);
+  const autoStartTimer = isManualClock(plane.clock) ? undefined : systemClock.setTimeout(ensureStarted, AUTO_START_MS);
 
   function cancelAutoStart(): void {
     firstWriteWatcher.stop();

@@ -3,7 +3,7 @@
 import { podRef } from "../../../client/component/journal.js";
 import type { FaultFacts } from "../../../diagnosis/faults.js";
 import { killByFault } from "../../../kubelet/faults/containers.js";
-import type { ContainerRuntime } from "../../../kubelet/runtime-manager/records.js";
+import type { ContainerRecord } from "../../../kubelet/runtime-manager/records.js";
 import { invalidFault } from "../../../server/faults/check.js";
 import { resolveContainer } from "../../../server/streams/location.js";
 import type { AppliedFault, MachineContext } from "./context.js";
@@ -15,7 +15,7 @@ async function selectContainers(
   type: "kill" | "freeze",
   target: string,
   { container, namespace }: Pick<KillFault, "container" | "namespace">,
-): Promise<{ containers: ContainerRuntime[]; describe(): FaultFacts }> {
+): Promise<{ containers: ContainerRecord[]; describe(): FaultFacts }> {
   const { kind, name } = parseTarget(type, target, "pod");
   if (kind !== "pod") throw invalidFault(`${type} applies to a pod; for a node, use powerOff`);
   const pod = requirePod(context, name, namespace);

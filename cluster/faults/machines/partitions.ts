@@ -53,7 +53,7 @@ export async function partition(context: MachineContext, options: PartitionFault
   const sides = { near, far };
   networkFaults.add(sides);
   const exists = (uid: string): boolean =>
-    kubelet.findRuntime(uid) !== undefined ||
+    kubelet.findPodRecord(uid) !== undefined ||
     context.informers
       .informer(PODS)
       .list(options.namespace ?? "default")

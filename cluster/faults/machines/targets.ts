@@ -2,7 +2,7 @@
 import { NODES, type Node, PODS, type Pod } from "../../../client/api.js";
 import { indexByNode } from "../../../client/helpers/pod-util.js";
 import { isAlive } from "../../../kubelet/faults/containers.js";
-import { allContainers, type ContainerRuntime } from "../../../kubelet/runtime-manager/records.js";
+import { allContainers, type ContainerRecord } from "../../../kubelet/runtime-manager/records.js";
 import { notFound } from "../../../server/errors.js";
 import { invalidFault } from "../../../server/faults/check.js";
 import type { MachineContext } from "./context.js";
@@ -41,13 +41,13 @@ export const listPodsOn = ({ informers }: MachineContext, node: string): readonl
 export const listDeletedPodsOn = ({ pods }: MachineContext, node: string): string[] =>
   pods?.kubelet.listDeletedPodsOn(node).map(({ name, ip }) => `pod/${name} (${ip})`) ?? [];
 
-export function listLiveContainers({ pods }: MachineContext, { metadata }: Pod): ContainerRuntime[] {
-  const runtime = pods?.kubelet.findRuntime(metadata.uid ?? "");
-  return runtime ? allContainers(runtime).filter(isAlive) : [];
+export function listLiveContainers({ pods }: MachineContext, { metadata }: Pod): ContainerRecord[] {
+  const podRecord = pods?.kubelet.findPodRecord(metadata.uid ?? "");
+  return podRecord ? allContainers(podRecord).filter(isAlive) : [];
 }
 
 /** A local program may serve several pods, use the host's network, and belong to another mockube process. */
-export function refuseLocalPrograms(type: string, { metadata }: Pod, containers: readonly ContainerRuntime[]): void {
+export function refuseLocalPrograms(type: string, { metadata }: Pod, containers: readonly ContainerRecord[]): void {
   const local = containers.find(({ standIn }) => standIn);
   if (local)
     throw invalidFault(

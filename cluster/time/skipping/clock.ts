@@ -1,4 +1,4 @@
-import { isManual, type ManualClock, manualClock } from "../../../client/clock/clock.js";
+import { canAdvance, type ManualClock, manualClock } from "../../../client/clock/clock.js";
 import { steadyClock } from "../../../client/clock/steady-clock.js";
 import type { Clock, Timer } from "../../../client/component/types.js";
 import { type ClientTracker, createClientTracker } from "./client-tracker.js";
@@ -15,7 +15,7 @@ export interface SkippingClock extends ManualClock {
 export const isSkipping = (clock: object): clock is SkippingClock => "clientTracker" in clock;
 
 /** Whether the clock advances only manually. */
-export const isStoppedClock = (clock: Clock): clock is ManualClock => isManual(clock) && !isSkipping(clock);
+export const isManualClock = (clock: Clock): clock is ManualClock => canAdvance(clock) && !isSkipping(clock);
 
 /** Creates a skipping clock that begins at `start`, in epoch milliseconds. */
 export function skippingClock(start: number): SkippingClock {

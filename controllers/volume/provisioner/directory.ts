@@ -1,7 +1,7 @@
 /** The directories that back disks. A provisioned disk's directory is named after its volume. */
 import { mkdirSync, utimesSync } from "node:fs";
 import { join, sep } from "node:path";
-import { isManual } from "../../../client/clock/clock.js";
+import { canAdvance } from "../../../client/clock/clock.js";
 import type { ControllerContext } from "../../../client/component/types.js";
 import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../client/helpers/disk-folders.js";
 import { removeFileSync, removeTree, removeTreeSync } from "../../../client/helpers/remove-tree.js";
@@ -43,7 +43,7 @@ export function createDirectories(
   };
   /** Pods see the modification time, so it must come from the cluster's clock. */
   const touch = (directory: string): void => {
-    if (clock && isManual(clock)) utimesSync(directory, clock.now() / 1000, clock.now() / 1000);
+    if (clock && canAdvance(clock)) utimesSync(directory, clock.now() / 1000, clock.now() / 1000);
   };
   const create = async (name: string): Promise<string> => {
     const directory = path(name);

@@ -8,7 +8,7 @@ import type { Pod } from "../../../client/api.js";
 import { LOWEST_PORT_SYSCTL } from "../../../simulation/container.js";
 import { containerGPUs } from "../../devices/claimed.js";
 import { canonicalImage } from "../../identity.js";
-import type { ContainerRuntime } from "../../runtime-manager/records.js";
+import type { ContainerRecord } from "../../runtime-manager/records.js";
 import type { LaunchConfig, PodEnvironment } from "../types.js";
 import { buildEnvironment } from "./environment.js";
 import { expandReferences } from "./expand.js";
@@ -85,7 +85,7 @@ export function buildBaseConfig(start: ContainerStart): LaunchConfig {
  */
 function resolvePidNamespace(
   { metadata, spec, status }: Pod,
-  { id = "", role, spec: container }: ContainerRuntime,
+  { id = "", role, spec: container }: ContainerRecord,
 ): LaunchConfig["pidNamespace"] {
   if (spec.shareProcessNamespace) return { name: metadata.uid ?? "", hasPauseProcess: true };
   const targetName = role === "ephemeral" ? container.targetContainerName : undefined;
@@ -98,15 +98,15 @@ function resolvePidNamespace(
  * reported as started. `container` and `snapshot` hold the spec and the inputs from that earlier time.
  */
 export function buildLaunchConfig(
-  containerRuntime: ContainerRuntime,
+  containerRecord: ContainerRecord,
   container: Container,
   snapshot: StartSnapshot,
   podEnv: PodEnvironment,
 ): LaunchConfig {
   return {
     ...buildBaseConfig({ ...snapshot, podEnv, container }),
-    pidNamespace: resolvePidNamespace(podEnv.pod(), containerRuntime),
+    pidNamespace: resolvePidNamespace(podEnv.pod(), containerRecord),
     // A resize can change the limits while the container runs.
-    limits: () => computeLimits(podEnv.pod(), containerRuntime.spec, podEnv.node()),
+    limits: () => computeLimits(podEnv.pod(), containerRecord.spec, podEnv.node()),
   };
 }

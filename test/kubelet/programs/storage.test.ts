@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import { describe, expect, it } from "vitest";
 import { findStorageExcess, hasStorageLimit } from "../../../kubelet/programs/storage.js";
 import type { KubeletEnvironment, ProgramOptions } from "../../../kubelet/programs/types.js";
-import { newRuntime } from "../../../kubelet/runtime-manager/records.js";
+import { newPodRecord } from "../../../kubelet/runtime-manager/records.js";
 import type { Program } from "../../../simulation/program.js";
 import { statusOf } from "../one-pod.js";
 import { startKubeletHarness } from "./harness.js";
@@ -55,8 +55,8 @@ describe("ephemeral storage eviction", () => {
       metadata: { name: "p", uid: "u" },
       spec: { containers: limits.map((fields, i) => ({ name: `c${i}`, ...fields })), ...spec },
     };
-    const runtime = newRuntime(pod, 0);
-    for (const [i, c] of runtime.containers.entries())
+    const podRecord = newPodRecord(pod, 0);
+    for (const [i, c] of podRecord.containers.entries())
       Object.assign(c, { program: { rootFsUsedBytes: inContainers[i] * MiB } });
     const inside = {
       containers: {
@@ -64,7 +64,7 @@ describe("ephemeral storage eviction", () => {
       },
       environment: { folders: { path: (of: string, name: string) => `/state/${of}s/${name}`, hostPath: posix.join } },
     } as unknown as ProgramOptions & { readonly environment: KubeletEnvironment };
-    expect(hasStorageLimit(pod) ? findStorageExcess(pod, runtime, inside) : undefined).toBe(expected);
+    expect(hasStorageLimit(pod) ? findStorageExcess(pod, podRecord, inside) : undefined).toBe(expected);
   });
 
   it.each([

@@ -9,7 +9,7 @@ import type { StoredService } from "../../../kubelet/endpoints.js";
 import { buildLaunchConfig } from "../../../kubelet/programs/launch-config/index.js";
 import { takeStartSnapshot } from "../../../kubelet/programs/launch-config/start.js";
 import type { LaunchConfig, PodEnvironment } from "../../../kubelet/programs/types.js";
-import type { ContainerRuntime } from "../../../kubelet/runtime-manager/records.js";
+import type { ContainerRecord } from "../../../kubelet/runtime-manager/records.js";
 import type { Mount, VolumeFile } from "../../../simulation/container.js";
 
 const POD: Pod = {
@@ -88,9 +88,9 @@ export const podWith = (container: object, spec: object = {}, metadata: object =
 export function start(
   pod: Pod,
   environment: PodEnvironment = podEnv(pod),
-  more: Partial<ContainerRuntime> = {},
+  more: Partial<ContainerRecord> = {},
 ): () => LaunchConfig {
-  const c = { spec: pod.spec.containers[0], ...more } as ContainerRuntime;
+  const c = { spec: pod.spec.containers[0], ...more } as ContainerRecord;
   const container = c.spec as Container;
   const kept = takeStartSnapshot(pod, container, environment);
   return () => buildLaunchConfig(c, container, kept, environment);
