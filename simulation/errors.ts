@@ -64,7 +64,9 @@ export class CapacityError extends SystemError {
 export interface FullFile {
   /** The absolute path. */
   readonly target: string;
-  /** Whether a volume on disk has reached its capacity. Otherwise, the limit may be mockube's or the host's. */
+  /** The size of its file system in bytes. Undefined if the write was within that, and the host or mockube lacked room. */
+  readonly capacity: number | undefined;
+  /** Whether a real node would have no room either. A file system in memory may have a size that mockube has set. */
   readonly isCertain: boolean;
 }
 

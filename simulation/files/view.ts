@@ -134,7 +134,12 @@ export class FileTreeView implements ProcessFiles {
       flags,
       (closed) => this.openFiles.delete(closed),
       (isAtCapacity) => {
-        const full = { target: place.path, isCertain: isAtCapacity && mount.config?.source.kind === "folder" };
+        const capacity = isAtCapacity ? mount.volume.space().size : undefined;
+        const full = {
+          target: place.path,
+          capacity,
+          isCertain: isAtCapacity && mount.config?.source.kind === "folder",
+        };
         this.observer?.onWriteRefused(full);
         return new WriteError(full, path);
       },

@@ -1,8 +1,9 @@
 /** Whether the data of a database outlives its container, and whether it has room. */
+import { posix } from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import type { SystemError } from "../errors.js";
+import { type SystemError, WriteError } from "../errors.js";
+import type { MountInfo, ProcessFiles } from "../files/files.js";
 import { runUnobserved } from "../files/observer.js";
-import { findFileSystem } from "../files/space.js";
 import type { Process } from "../program.js";
 import { tryCall } from "../shell/complain.js";
 
@@ -17,6 +18,16 @@ export function reportDataFolder(process: Process, folder: string, hasData: () =
   if (reports && !isOnVolume(process, folder)) reports.hasDataOutsideVolumes = hasData;
 }
 
+/** Returns the file system that holds a folder, which need not exist. */
+function findFileSystem(files: ProcessFiles, folder: string): MountInfo | undefined {
+  const real = runUnobserved(files, () => tryCall(() => files.real(folder))) ?? posix.resolve(files.folder, folder);
+  return files
+    .mounts()
+    .filter((mount) => mount.path === "/" || isWithin(real, mount.path))
+    .sort((a, b) => a.path.length - b.path.length)
+    .at(-1);
+}
+
 /** A file with any content takes a block of the file system. */
 const BLOCK_BYTES = 4096;
 
@@ -25,16 +36,17 @@ const BLOCK_BYTES = 4096;
  * files. The refusal becomes the cause of the exit once the server has logged it.
  */
 export function lacksRoomFor({ files, trace }: Process, target: string): boolean {
-  const fileSystem = findFileSystem(files, target);
+  const fileSystem = findFileSystem(files, posix.dirname(target));
   if (!fileSystem || fileSystem.readOnly || fileSystem.size - fileSystem.used >= BLOCK_BYTES) return false;
-  trace?.onWriteRefused({ target, isCertain: fileSystem.path !== "/" });
+  trace?.onWriteRefused({ target, capacity: fileSystem.size, isCertain: fileSystem.path !== "/" });
   return true;
 }
 
 /** Describes a running server's attempt to store its data, for the record of failed operations. */
 export function describeSave({ files }: Process, folder: string, failure: SystemError | undefined) {
   const { code, message: error } = failure ?? {};
-  const fileSystem = code === "ENOSPC" ? findFileSystem(files, folder) : undefined;
+  const isAtCapacity = failure instanceof WriteError && failure.file.capacity !== undefined;
+  const fileSystem = isAtCapacity ? findFileSystem(files, folder) : undefined;
   const room = fileSystem && { capacity: fileSystem.size, freeBytes: fileSystem.size - fileSystem.used };
   return { kind: "save", target: folder, error, code, ...room } as const;
 }

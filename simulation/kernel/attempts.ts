@@ -126,7 +126,7 @@ export type Operation = {
       readonly lacks?: MissingCapability | undefined;
       /** Set if the script expects that the file may be missing: it only reads it, and discards the error. */
       readonly isOptional?: boolean;
-      /** For ENOSPC, the size in bytes that the file system had. */
+      /** For ENOSPC, the size in bytes that the file system had, if that was the limit. */
       readonly capacity?: number | undefined;
       /** For ENOSPC in a server, the room that was left after it had undone the write. */
       readonly freeBytes?: number | undefined;

@@ -34,6 +34,7 @@ const GNU: Readonly<Record<string, WriteReport>> = {
   tail: { format: errorWriting },
   tar: { format: (path = "-", reason) => `${path}: Cannot write: ${reason}\n${TAR_FATAL_ERROR}`, exitCode: 2 },
   tee: { format: named("'standard output'") },
+  truncate: { format: named("standard output") },
   yes: { format: named("standard output") },
   zcat: { format: named("stdout") },
 };
@@ -48,6 +49,7 @@ const BUSYBOX: Readonly<Record<string, WriteReport>> = {
   sed: { format: unnamed, exitCode: 4 },
   sort: { format: named("standard output"), exitCode: 2 },
   tee: { format: named("standard output") },
+  truncate: { format: named("standard output") },
   wc: { format: named("standard output") },
 };
 

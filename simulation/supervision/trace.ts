@@ -8,7 +8,6 @@ import { posix } from "node:path";
 import type { Duplex } from "node:stream";
 import type { FullFile } from "../errors.js";
 import { type FileAccess, type FileObserver, type RefusedChange, runUnobserved } from "../files/observer.js";
-import { findFileSystem } from "../files/space.js";
 import type { FilePermissions } from "../kernel/attempts.js";
 import { DEV_NULL } from "../kernel/descriptor.js";
 import { type Connected, isLoopback, MAX_TCP_PORT } from "../kernel/network.js";
@@ -127,8 +126,8 @@ export class ProcessTrace implements FileObserver {
     this.fileFailures.add({ code: "EACCES", target, permissions });
   }
 
-  onWriteRefused({ target, isCertain }: FullFile): void {
-    this.fileFailures.add({ code: "ENOSPC", target, capacity: findFileSystem(this.process.files, target)?.size });
+  onWriteRefused({ target, capacity, isCertain }: FullFile): void {
+    this.fileFailures.add({ code: "ENOSPC", target, capacity });
     // After a branch, the real script may never have reached this command.
     if (isCertain && !this.supervisor.hasBranched) this.hasCertainError = true;
   }

@@ -196,10 +196,12 @@ export class SqlConnection {
     if (message.includes("SQLITE_INTERRUPT"))
       return new SqlError("limit", `a statement to ${CPU_LIMIT_MS} ms of CPU time`);
     if (/SQLITE_(?:TOOBIG|NOMEM)/.test(message)) return new SqlError("limit", "the memory of a statement");
-    if (message.includes("SQLITE_FULL"))
-      return this.file.takeRefusedWrite()
-        ? new SqlError("volumeFull")
+    if (message.includes("SQLITE_FULL")) {
+      const refusedWrite = this.file.takeRefusedWrite();
+      return refusedWrite
+        ? SqlError.ofFullVolume(refusedWrite)
         : new SqlError("databaseLimit", MAX_DATABASE_BYTES / MIB);
+    }
     if (message.includes("after drop column"))
       return new SqlError("notSimulated", "dropping a column with a constraint");
     return new SqlError("other", message.replace(/^.*result code \d+: /, ""));

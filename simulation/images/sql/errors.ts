@@ -1,5 +1,7 @@
 /** The errors of both SQL dialects. Sources: MySQL's error reference, and the messages of PostgreSQL 15. */
 
+import type { WriteError } from "../../errors.js";
+
 /** A real server names the file of the table. */
 const POSTGRES_VOLUME_FULL =
   'could not extend file "mockube.sqlite": No space left on device\nHINT:  Check free disk space.';
@@ -114,6 +116,8 @@ export class SqlError extends Error {
   readonly values: readonly (string | number)[];
   /** The position of the error in the statement. */
   at: number | undefined;
+  /** Set if the volume had no room. */
+  refusedWrite: WriteError | undefined;
 
   constructor(
     readonly kind: SqlErrorKind,
@@ -128,8 +132,11 @@ export class SqlError extends Error {
     return ["unknownSyntax", "notSimulated", "needsRealServer", "limit"].includes(this.kind);
   }
 
-  get isVolumeFull(): boolean {
-    return this.kind === "volumeFull" || this.kind === "tableFull";
+  /** MySQL names the table if the statement changes rows. */
+  static ofFullVolume(refusedWrite: WriteError, table?: string): SqlError {
+    const error = table === undefined ? new SqlError("volumeFull") : new SqlError("tableFull", table);
+    error.refusedWrite = refusedWrite;
+    return error;
   }
 
   /** Formats the error for a client of MySQL or PostgreSQL. Each inserted value is cut to 200 characters. */

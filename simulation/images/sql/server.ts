@@ -1,7 +1,7 @@
 /** The server code shared by MySQL and PostgreSQL. */
 
 import type { Duplex } from "node:stream";
-import { ProcessEnded, SystemError } from "../../errors.js";
+import { ProcessEnded, type WriteError } from "../../errors.js";
 import { markRefusedLogin } from "../../kernel/logins.js";
 import {
   ANY_ADDRESS,
@@ -183,20 +183,20 @@ export class SqlServer {
       const { commitCount } = this.store;
       try {
         const reply = await session.execute(sql);
-        if (this.isVolumeFull && this.store.commitCount > commitCount) this.reportVolume(false);
+        if (this.isVolumeFull && this.store.commitCount > commitCount) this.reportSave(undefined);
         return reply;
       } catch (cause) {
         const error = toSqlError(cause);
-        if (error.isVolumeFull) this.reportVolume(true);
+        if (error.refusedWrite) this.reportSave(error.refusedWrite);
         throw error;
       }
     };
     return this.initialization ? this.initialization.execute(session, sql, run) : run();
   }
 
-  private reportVolume(isFull: boolean): void {
-    this.isVolumeFull = isFull;
-    this.process.reportAttempt(describeSave(this.process, this.folder, isFull ? new SystemError("ENOSPC") : undefined));
+  private reportSave(failure: WriteError | undefined): void {
+    this.isVolumeFull = failure !== undefined;
+    this.process.reportAttempt(describeSave(this.process, this.folder, failure));
   }
 
   private errorReply(cause: unknown): SqlReply {

@@ -177,8 +177,8 @@ export class SqlSession {
       const wasRolledBack = this.hasWritten && !server.store.writer.isInTransaction;
       const abortsTransaction = isPostgres && !server.initialization?.shouldSkip(error);
       if (this.transactionState && (abortsTransaction || wasRolledBack)) this.finish("failed");
-      const isTableFull = error instanceof SqlError && error.isVolumeFull && this.changedTable !== undefined;
-      throw isTableFull ? new SqlError("tableFull", `${this.changedTable}`) : this.explainSqlMode(error);
+      const refusedWrite = error instanceof SqlError && error.refusedWrite;
+      throw refusedWrite ? SqlError.ofFullVolume(refusedWrite, this.changedTable) : this.explainSqlMode(error);
     } finally {
       if (this.transactionState === undefined) this.finish();
     }

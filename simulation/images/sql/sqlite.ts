@@ -11,15 +11,15 @@ export interface SqliteFile {
   readonly sqlite: Sqlite3Static;
   /** Opens another connection. SQLite's locks do nothing, so the caller must allow only one writer at a time. */
   connect(): Database;
-  /** Whether the volume has refused a write since the last call. SQLite has one code for that and its own limit. */
-  takeRefusedWrite(): boolean;
+  /** Returns the write that the volume has refused since the last call. SQLite has one code for that and its own limit. */
+  takeRefusedWrite(): WriteError | undefined;
   /** Cuts all connections off from the file, because another server may now own it. */
   detach(): void;
 }
 
 interface SqliteFileSystem {
   readonly files: ProcessFiles;
-  hasRefusedWrite: boolean;
+  refusedWrite?: WriteError | undefined;
 }
 
 interface OpenSqliteFile {
@@ -86,7 +86,7 @@ function createFileMethods({ capi, wasm }: Sqlite3Static, handles: Map<number, O
       try {
         seek(file, position).write(wasm.heap8u().slice(buffer, buffer + length));
       } catch (error) {
-        (handles.get(file) as OpenSqliteFile).fileSystem.hasRefusedWrite = error instanceof WriteError;
+        if (error instanceof WriteError) (handles.get(file) as OpenSqliteFile).fileSystem.refusedWrite = error;
         throw error;
       }
     },
@@ -175,14 +175,14 @@ export async function openSqlite(files: ProcessFiles, path: string): Promise<Sql
   });
   const sqlite = await loading;
   const fileSystemId = ++lastFileSystemId;
-  const fileSystem = { files, hasRefusedWrite: false };
+  const fileSystem: SqliteFileSystem = { files };
   fileSystems.set(fileSystemId, fileSystem);
   return {
     sqlite,
     takeRefusedWrite() {
-      const { hasRefusedWrite } = fileSystem;
-      fileSystem.hasRefusedWrite = false;
-      return hasRefusedWrite;
+      const { refusedWrite } = fileSystem;
+      fileSystem.refusedWrite = undefined;
+      return refusedWrite;
     },
     detach: () => void fileSystems.delete(fileSystemId),
     connect() {

@@ -82,7 +82,7 @@ describe("the store's headroom", () => {
     await cluster.delete("pvc/clone");
 
     freeBytes = 32 * MIB;
-    expect(await sh("echo more >> /data/small")).toContain("No space left on device");
+    expect(await sh("echo more | cat >> /data/small")).toContain("No space left on device");
     await sh("echo dropped > /proc/1/fd/1");
     expect(await cluster.logs("pod/cache")).toBe(log);
     expect(await sh("touch /data/empty && rm /data/old && ls /data")).toContain("empty");
