@@ -71,7 +71,7 @@ const FOREIGN_COMMANDS = new Map([
   ["create", "To create a cluster, run: mockube up --detach. For a named cluster, add --name NAME"],
   ["start", "To start or resume a cluster, run: mockube up --detach. For a named cluster, add --name NAME"],
   ["stop", "To stop a cluster and keep its data, run: mockube down. For a named cluster, add --name NAME"],
-  ["delete", "To delete a cluster, run: mockube down --delete. For a named cluster, add --name NAME"],
+  ["delete", "To delete a cluster and its data, run: mockube down --delete. For a named cluster, add --name NAME"],
   [
     "get",
     "To get objects, use kubectl. To list clusters, run: mockube list. To print a kubeconfig, run: mockube kubeconfig. For a named cluster, add --name NAME",

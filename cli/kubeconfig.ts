@@ -91,7 +91,7 @@ async function remove({ state, path: pathOnly, kubeconfig }: KubeconfigFlags, co
   const { cleanKubeconfig } = await import("../client/kubeconfig/index.js");
   if (kubeconfig !== undefined && isStateKubeconfig(kubeconfig))
     throw new UserError(
-      `${kubeconfig} belongs to the cluster itself; to remove both, run \`mockube down --delete ${formatStateFlag(path.dirname(kubeconfig))}\``,
+      `${kubeconfig} belongs to the cluster itself; to delete both, and the cluster's data, run \`mockube down --delete ${formatStateFlag(path.dirname(kubeconfig))}\``,
     );
 
   const files = kubeconfig === undefined ? userKubeconfigFiles() : [kubeconfig];

@@ -91,7 +91,7 @@ export async function ignoredByExistingCluster(
   if (warnings.length === 0 || ignored.length > 0) return [...warnings, ...ignored];
 
   const advice = flags.name
-    ? `to recreate the cluster, first run: ${advisedCommand("down --delete", { state: flags.state })}`
+    ? `to recreate the cluster, first delete it and its data: ${advisedCommand("down --delete", { state: flags.state })}`
     : `to start a separate cluster, run: ${separateClusterCommand(plan)}`;
   return [...warnings, advice];
 }

@@ -1,13 +1,25 @@
 /** Formats the commands that messages suggest, so that they can be pasted into the user's shell. */
 
+import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { singleQuote } from "../../api/machinery/single-quote.js";
 import { quoteForWindows } from "../helpers/windows-quote.js";
 import type { NamedObject } from "./journal.js";
 
 export const shellQuote = (word: string): string => (/^[\w./:=@%+-]+$/.test(word) ? word : singleQuote(word));
 
+const toOctalEscapes = (char: string): string =>
+  [...new TextEncoder().encode(char)].map((byte) => `\\${byte.toString(8).padStart(3, "0")}`).join("");
+
+/** Messages print a control character as an escape, which a shell reads back only between `$'` and `'`. */
+function quoteOnOneLine(word: string): string {
+  const isPrintable = (text: string): boolean => escapeControlCharacters(text) === text;
+  if (isPrintable(word)) return shellQuote(word);
+  const chars = [...word].map((char) => (isPrintable(char) ? char.replace(/['\\]/, "\\$&") : toOctalEscapes(char)));
+  return `$'${chars.join("")}'`;
+}
+
 export const commandLine = (...words: readonly string[]): string =>
-  words.map(process.platform === "win32" ? quoteForWindows : shellQuote).join(" ");
+  words.map(process.platform === "win32" ? quoteForWindows : quoteOnOneLine).join(" ");
 
 /** Formats a command in backticks, which show where it ends in a sentence. */
 export const command = (...words: readonly string[]): string => `\`${commandLine(...words)}\``;

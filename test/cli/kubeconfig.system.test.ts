@@ -89,7 +89,7 @@ describe("mockube up --kubeconfig ~/.kube/config", () => {
     const own = here(".mockube/kubeconfig");
     const text = readFileSync(own, "utf8");
     expect((await run(["kubeconfig", "--remove", "--kubeconfig", own])).stderr).toBe(
-      `mockube: ${own} belongs to the cluster itself; to remove both, run \`mockube down --delete --state '${here(".mockube")}'\`\n`,
+      `mockube: ${own} belongs to the cluster itself; to delete both, and the cluster's data, run \`mockube down --delete --state '${here(".mockube")}'\`\n`,
     );
     expect((await run(["kubeconfig", "--remove"], { env: { HOME: here("empty"), KUBECONFIG: own } })).stdout).toMatch(
       /^no mockube cluster in .*empty/,
