@@ -19,8 +19,12 @@ import { type DatabaseImage, findDatabaseImage } from "./database-images.js";
 const normalize = (path: string): string => posix.resolve("/", path);
 
 /** Whether the container runs the database server rather than a client, such as a backup Job. */
-function runsServer({ command = [], args = [] }: Container, { executablePattern }: DatabaseImage): boolean {
+function runsServer(
+  { command = [], args = [] }: Container,
+  { executablePattern, datalessMode }: DatabaseImage,
+): boolean {
   const argv = [...command, ...args];
+  if (datalessMode?.test(argv.join(" "))) return false;
   // Assume that the image's default server runs if there are no arguments, or they start with an option or a config
   // file.
   if (argv.length === 0 || argv[0].startsWith("-") || argv[0].endsWith(".conf")) return true;
@@ -37,17 +41,32 @@ function runsServer({ command = [], args = [] }: Container, { executablePattern 
 const readVariable = (container: Container, name: string, find: ConfigLookup): string | undefined =>
   environmentOf(container, "", find).get(name)?.text ?? (container.env?.some((v) => v.name === name) ? "" : undefined);
 
+const stripComments = (text: string): string => text.replace(/^[ \t]*#.*/gm, "");
+
 /** Finds the data directory in a command line or a configuration file. Comment lines are ignored. */
 function findDirectorySetting(image: DatabaseImage, text = ""): string | undefined {
   // Captures the value after the setting's name, as in `--datadir=/data` or `dir "/data"`.
   const setting = new RegExp(`(?:${image.dataDirSettingPattern})(?:[ =:"']+|(?<=-D))([^\\s"';]+)`, "m");
-  const withoutComments = text.replace(/^[ \t]*#.*/gm, "");
+  const withoutComments = stripComments(text);
   const { dataDirYamlPath: path } = image;
   if (!path || !withoutComments.includes(path[path.length - 1])) return setting.exec(withoutComments)?.[1];
   const document = parseDocument(text);
   const value = document.errors.length === 0 && (document.getIn(path) ?? document.get(path.join(".")));
   // A script or a template may write the file, and the directory is then unknown.
   return typeof value === "string" ? value : "";
+}
+
+/** Lists the texts of the configuration files that a server may read. */
+function listConfigFiles(spec: PodSpec, commandLine: string, image: DatabaseImage, find: ConfigLookup): string[] {
+  // Search all ConfigMap and Secret volumes of the pod, even those that this container does not mount, because an init
+  // container often copies the configuration.
+  const files = configReferences(spec)
+    .flatMap(({ kind, name, volume }) => (volume ? readEntries(find, kind, name) : []))
+    .filter(({ text, source }) => !source.key.endsWith(".conf") || !image.datalessMode?.test(text));
+  const words = commandLine.split(/[\s/="';]/);
+  const named = files.filter(({ source }) => source.key.endsWith(".conf") && words.includes(source.key));
+  const readsOthers = named.length === 0 || named.some(({ text }) => /^[ \t]*include/m.test(text));
+  return (readsOthers ? files : named).map(({ text }) => text);
 }
 
 /** Returns the database's data directory, or undefined if it is computed at run time. */
@@ -57,21 +76,19 @@ function findDataDirectory(
   image: DatabaseImage,
   find: ConfigLookup,
 ): string | undefined {
-  // Search all ConfigMap and Secret volumes of the pod, even those that this container does not mount, because an init
-  // container often copies the configuration.
-  const files = configReferences(spec).flatMap(({ kind, name, volume }) =>
-    volume ? readEntries(find, kind, name).map(({ text }) => text) : [],
-  );
   const commandLine = [...(container.command ?? []), ...(container.args ?? [])].join(" ");
-  const configured = [commandLine, ...files]
-    .map((text) => findDirectorySetting(image, text))
-    .find((found) => found !== undefined);
+  const files = listConfigFiles(spec, commandLine, image, find);
+  const inFiles = [...new Set(files.flatMap((text) => findDirectorySetting(image, text) ?? []))];
+  // If the files disagree, only the server knows which file counts.
+  const configured = findDirectorySetting(image, commandLine) ?? (inFiles.length > 1 ? "" : inFiles.at(0));
+  const hasRole = [commandLine, ...files].some((text) => image.role?.pattern.test(stripComments(text)));
 
   // In order of precedence: the command line, files, the environment, the working directory, the default.
   const directory =
     configured ??
     (image.dataDirEnvVar && readVariable(container, image.dataDirEnvVar, find)) ??
     (image.usesWorkingDir && container.workingDir) ??
+    (hasRole ? image.role?.dataDirectory : undefined) ??
     image.dataDirectory;
   return directory.startsWith("/") && !directory.includes("$") ? normalize(directory) : undefined;
 }
@@ -113,12 +130,15 @@ export function findServerDirectory(
   return directory ? { directory, mountPath: findInnermostMount(container, directory)?.path } : undefined;
 }
 
+const adviseMount = (volume: string, path: string, subPathField: string): Fix =>
+  advise`back up any data that you need, because a real node deletes it with the pod; then mount the volume ${volume} at ${path}, with ${subPathField}, or as before if an upgrade changed the mount`;
+
 function findMisplacedData(
   spec: PodSpec,
   container: Container,
   claimVolumeNames: readonly string[],
   find: ConfigLookup,
-): Pick<RawFinding, "message" | "facts" | "fix"> | undefined {
+): Pick<RawFinding, "message" | "facts" | "fix" | "isMismatch"> | undefined {
   const image = findDatabaseImage(container.image ?? "");
   if (!image || !runsServer(container, image)) return undefined;
   const claim = findIntendedClaim(spec, container, claimVolumeNames);
@@ -127,7 +147,7 @@ function findMisplacedData(
   if (!directory) return undefined;
 
   const mount = findInnermostMount(container, directory);
-  const isInImageVolume = isWithin(directory, image.volume);
+  const imageVolume = [image.volume, image.role?.dataDirectory].find((path) => path && isWithin(directory, path));
   const claimMount = container.volumeMounts?.find(({ name }) => name === claim);
   if (!mount || !claimVolumeNames.includes(mount.name))
     return {
@@ -137,20 +157,21 @@ function findMisplacedData(
           ? say`volume ${claim} is mounted at ${claimMount.mountPath}`
           : say`no container mounts volume ${claim}`,
       ],
+      // Either the mount or the data directory may be the mistake.
+      isMismatch: true,
+      fix: adviseMount(claim, imageVolume ?? directory, "subPath: data"),
     };
 
   // The data directory is below the claim's mount, but the image's VOLUME may lie in between. containerd mounts a
   // temporary folder at each VOLUME, unless the pod has a mount at exactly that path.
-  if (!isInImageVolume || isWithin(mount.path, image.volume)) return undefined;
+  if (!imageVolume || isWithin(mount.path, imageVolume)) return undefined;
   // The runtime has created that folder on the claim, and a database refuses a data directory that is not empty.
   const { subPath = "", subPathExpr } =
     container.volumeMounts?.find(({ mountPath }) => normalize(mountPath) === mount.path) ?? {};
-  const folder = posix.join(subPath, posix.relative(mount.path, image.volume));
+  const folder = posix.join(subPathExpr ?? subPath, posix.relative(mount.path, imageVolume));
   return {
-    message: say`the image's VOLUME ${image.volume} covers the claim at ${mount.path}, so a real node loses the data when container ${container.name} restarts`,
-    fix: subPathExpr
-      ? undefined
-      : advise`back up any data that you need, because a real node deletes it with the pod; then mount the volume ${mount.name} at ${image.volume}, with subPath: ${folder}, or as before if an upgrade changed the mount`,
+    message: say`the image's VOLUME ${imageVolume} covers the claim at ${mount.path}, so a real node loses the data when container ${container.name} restarts`,
+    fix: adviseMount(mount.name, imageVolume, `${subPathExpr ? "subPathExpr" : "subPath"}: ${folder}`),
   };
 }
 
@@ -177,8 +198,6 @@ export const checkDataDirectories: CheckRule = ({ informers }, subject) => {
     const problem = findMisplacedData(spec, container, claimVolumeNames, currentConfig(informers, ref.namespace));
     const field = podSpecField(ref, `containers[${container.name}].volumeMounts`);
     const fix = problem?.fix && changePodSpec(informers, subject, withoutOverlap(subject, problem.fix));
-    return problem
-      ? { severity: "warning", code: "DataNotOnClaim", object: ref, field, isMismatch: !fix, ...problem, fix }
-      : [];
+    return problem ? { severity: "warning", code: "DataNotOnClaim", object: ref, field, ...problem, fix } : [];
   });
 };

@@ -16,6 +16,10 @@ export interface DatabaseImage {
   readonly dataDirEnvVar?: string;
   /** Set if the container's `workingDir` replaces the default data directory. */
   readonly usesWorkingDir?: true;
+  /** A role, set by a flag or a file, that has its own default data directory. That directory is a `VOLUME` too. */
+  readonly role?: { readonly pattern: RegExp; readonly dataDirectory: string };
+  /** Matches the command line or the configuration file of a mode in which the executable stores no data. */
+  readonly datalessMode?: RegExp;
 }
 
 const storedAt = (path: string): Pick<DatabaseImage, "dataDirectory" | "volume"> => ({
@@ -46,6 +50,7 @@ const IMAGES: ReadonlyMap<string, DatabaseImage> = new Map([
       executablePattern: "mongod",
       dataDirSettingPattern: "dbpath",
       dataDirYamlPath: ["storage", "dbPath"],
+      role: { pattern: /--configsvr\b|\bclusterRole["']?: *["']?configsvr\b/, dataDirectory: "/data/configdb" },
       ...storedAt("/data/db"),
     },
   ],
@@ -57,6 +62,7 @@ const IMAGES: ReadonlyMap<string, DatabaseImage> = new Map([
       executablePattern: "redis-server",
       dataDirSettingPattern: "--dir|^[ \\t]*dir(?= )",
       usesWorkingDir: true,
+      datalessMode: /--sentinel(\s|$)|^[ \t]*sentinel (monitor|down-after-milliseconds|resolve-hostnames) /m,
       ...storedAt("/data"),
     },
   ],

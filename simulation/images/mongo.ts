@@ -75,11 +75,12 @@ function readMongodOptions(process: Process, version: string): MongodOptions {
   const option = (name: string, configKey: string): string | undefined =>
     findOptionValue(process.args, `-${name}`, name) ?? setting(configKey);
   const defaultBindIp = isAtLeast(version, "3.6") ? "localhost" : "*";
+  const isConfigServer = process.args.includes("--configsvr") || setting("clusterRole") === "configsvr";
   return {
     port: Number(option("port", "port") ?? DEFAULT_PORT),
     hosts: (readBindIp(process) ?? defaultBindIp).split(","),
     set: option("replSet", "replSetName"),
-    folder: option("dbpath", "dbPath") ?? "/data/db",
+    folder: option("dbpath", "dbPath") ?? (isConfigServer ? "/data/configdb" : "/data/db"),
   };
 }
 
@@ -268,7 +269,9 @@ const mongod =
 /** Source: github.com/docker-library/mongo. */
 const entrypoint = createEntrypoint(
   "mongod",
-  ({ files }) => assignDataOwner(files, "/data/db", "mongodb"),
+  ({ files }) => {
+    for (const path of ["/data/configdb", "/data/db"]) assignDataOwner(files, path, "mongodb");
+  },
   undefined,
   // If the configuration file cannot be read, mongod reports that.
   (process) => (tryCall(() => readBindIp(process)) === undefined ? ["--bind_ip_all"] : []),
@@ -300,7 +303,7 @@ export const MONGO: ImageCatalogue = {
       idleServer: {
         ports: [27017],
         reads: ["/data", "/tmp", INIT_SCRIPTS],
-        writes: ["/data/db", "/tmp"],
+        writes: ["/data/configdb", "/data/db", "/tmp"],
         variables: /^MONGO_INITDB_/,
       },
       // The real programs are in /usr/bin. Released versions of mockube had them in /usr/local/bin.

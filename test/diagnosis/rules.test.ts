@@ -273,6 +273,32 @@ describe("the data directory rule", () => {
     expect(findings.filter(({ code }) => code === "DataNotOnClaim")).toHaveLength(count);
   });
 
+  it.each<[string, Record<string, string>, string[], number]>([
+    ["a Sentinel's file", { "a.conf": "sentinel monitor m db 6379 2\ndir /tmp", "b.conf": "save 1 1" }, [], 0],
+    ["a file that is not named", { "a.conf": "dir /tmp", "b.conf": "save 1 1" }, ["/etc/b.conf"], 0],
+    ["files that disagree", { "a.conf": "dir /tmp", "b.conf": "dir /data" }, [], 0],
+    ["the named file", { "a.conf": "dir /data", "b.conf": "dir /tmp" }, ["/etc/b.conf"], 1],
+  ])("judges Redis's dir in %s", async (_, data, args, count) => {
+    const volumes = [{ name: "settings", configMap: { name: "settings" } }];
+    const set = statefulSet({ image: "redis:7", args }, { volumes, schedulingGates: [{ name: "example.com/hold" }] });
+    const cluster = await forkWith([manifest("v1", "ConfigMap", "settings", { data }), set]);
+    const { findings = [] } = await cluster.why("sts/shop");
+    expect(findings.filter(({ code }) => code === "DataNotOnClaim")).toHaveLength(count);
+  });
+
+  it.each([
+    ["/data/configdb", 0],
+    ["/data/db", 1],
+    ["/data", 1],
+  ])("knows where a MongoDB config server stores its data, with a claim at %s", async (mountPath, count) => {
+    const container = { image: "mongo:7", args: ["--configsvr"], volumeMounts: [{ name: "data", mountPath }] };
+    const cluster = await forkWith([statefulSet(container)]);
+    await cluster.time?.advance(30_000);
+    const { findings = [] } = await cluster.why("sts/shop");
+    expect(findings.filter(({ code }) => code === "DataNotOnClaim")).toHaveLength(count);
+    expect(await cluster.logs("pod/shop-0")).toContain('"dbPath":"/data/configdb"');
+  });
+
   it.each<[string, string, string, object, string | undefined]>([
     [
       "warns if the image's VOLUME covers the claim",
