@@ -131,7 +131,7 @@ export const FINDINGS = {
     "A [simulation annotation](annotations.md) has no effect, because of its key, its value or its place.",
   ),
   StaleSecret: finding(
-    ["warning"],
+    ["warning", "note"],
     "A password or other Secret value has changed, but a running container still has the old value in its environment, or [data was initialized with it](check.md#changed-passwords).",
   ),
   Refused: finding(

@@ -16,6 +16,12 @@ interface ReleaseObject {
   readonly events?: string;
 }
 
+interface Manifest {
+  readonly kind?: string;
+  readonly metadata?: { readonly name?: string; readonly namespace?: string };
+  readonly items?: Manifest[];
+}
+
 interface HelmRelease {
   readonly description: string;
   readonly objects: readonly ReleaseObject[];
@@ -44,11 +50,27 @@ export function latestRecords(records: readonly ConfigObject[]): ConfigObject[] 
   return [...new Map(oldestFirst.map((record) => [record.metadata.labels?.name, record])).values()];
 }
 
-/** Parses only the two fields that identify an object, because charts have megabytes of dashboards and schemas. */
-function identify(document: string): ReleaseObject {
-  const fields = document.split(/^(?=[a-z])/m).filter((field) => /^(kind|metadata):/.test(field));
-  const { kind, metadata } = parse(fields.join("\n"), { logLevel: "silent" }) ?? {};
-  return { kind, name: metadata?.name, namespace: metadata?.namespace };
+function parseManifest(text: string): Manifest | undefined {
+  try {
+    return parse(text, { logLevel: "silent", uniqueKeys: false });
+  } catch {
+    return undefined;
+  }
+}
+
+/** Helm unpacks lists. */
+function listObjects(manifest: Manifest | undefined): ReleaseObject[] {
+  if (Array.isArray(manifest?.items)) return manifest.items.flatMap(listObjects);
+  const { kind, metadata } = manifest ?? {};
+  return kind ? [{ kind, name: metadata?.name, namespace: metadata?.namespace }] : [];
+}
+
+/** Charts have megabytes of dashboards and schemas, so this first tries the fields that identify an object. */
+function identify(document: string): ReleaseObject[] {
+  const fields = document.split(/^(?=[a-z])/m).filter((field) => /^(kind|metadata|items):/.test(field));
+  const objects = listObjects(parseManifest(fields.join("\n")));
+  const isComplete = objects.length > 0 && objects.every(({ kind, name }) => name && !kind?.endsWith("List"));
+  return isComplete ? objects : listObjects(parseManifest(document));
 }
 
 /** A release is JSON, compressed and in base64. A Secret adds its own layer of base64. */
@@ -58,8 +80,10 @@ function decode(kind: string, { data }: ConfigObject): HelmRelease {
     const json = gunzipSync(Buffer.from(stored, "base64"), { maxOutputLength: MAX_RELEASE_BYTES });
     const { info, manifest = "", hooks = [] }: StoredRelease = JSON.parse(json.toString());
     const objects = [
-      ...manifest.split(/^---$/m).map(identify),
-      ...hooks.map((hook) => ({ ...identify(hook.manifest), events: hook.events.join(", ") })),
+      ...manifest.split(/^---(?=\s|$)/m).flatMap(identify),
+      ...hooks.flatMap((hook) =>
+        identify(hook.manifest).map((object) => ({ ...object, events: hook.events.join(", ") })),
+      ),
     ];
     return { description: info?.description?.trim() ?? "", objects };
   } catch {
@@ -127,13 +151,33 @@ export function installationOf(informers: Informers, object: ApiObject): HelmIns
   return release && { ...release, revision: latest && { number: latest.number, uid: latest.uid } };
 }
 
+/** Helm does not annotate a hook with its release, so this looks for the hook in the releases of its namespace. */
+export function installationOfHook(informers: Informers, hook: NamedObject): HelmInstallation | undefined {
+  const { namespace = "" } = hook;
+  for (const driver of ["Secret", "ConfigMap"]) {
+    const record = latestRecords(listRecords(informers, driver, namespace)).find((candidate) =>
+      readRelease(driver, candidate).objects.some(
+        ({ kind, name, events }) => events && kind === hook.kind && name === hook.name,
+      ),
+    );
+    if (!record) continue;
+    const { labels, uid } = record.metadata;
+    return { name: labels?.name ?? "", namespace, revision: { number: revisionOf(record), uid } };
+  }
+  return undefined;
+}
+
+/** After `uninstall --keep-history`, the next installation replaces the status, and writes this description. */
+const wasUninstalled = ({ status, read }: HelmRevision): boolean =>
+  status?.startsWith("uninstall") || (status === "superseded" && read().description === "superseded by new release");
+
 /** Whether the release has not been uninstalled since. `--history-max` removes the oldest records. */
 export function isSameInstallation(informers: Informers, installation: HelmInstallation): boolean {
   const { revision } = installation;
   if (!revision) return true;
   const since = listRevisions(informers, installation).filter(({ number }) => number >= revision.number);
   const isReplaced = since.some(({ number, uid }) => number === revision.number && uid !== revision.uid);
-  return since.length > 0 && !isReplaced && !since.some(({ status }) => status?.startsWith("uninstall"));
+  return since.length > 0 && !isReplaced && !since.some(wasUninstalled);
 }
 
 export const includesObject = (revision: HelmRevision, object: NamedObject): boolean =>

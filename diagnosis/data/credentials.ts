@@ -18,6 +18,12 @@ const STORED_NAME =
   /passw|passphrase|(^|[-_.])(pass|pwd?)$|(encryption|fernet|master|secret)[-_.]?key|(admin|root)[-_.]?token/i;
 /** Redis reads its password at each start, and the other names are logins at outside services. */
 const UNSTORED_NAME = /redis|valkey|smtp|aws|s3/i;
+/** The words for further outside services. An administrator's password is the program's own, even in a mail server. */
+const OUTSIDE_SERVICE =
+  /^(?!.*(admin|root))(.*[-_.])?(e?mail(er)?|imap|pop3|relay|proxy|oauth2?|oidc|(re|h)?captcha|mailgun|sendgrid|stripe)[-_.]?(host[-_.])?(pass|pw|secret)/i;
+const ENCRYPTION_KEY = /(encryption|fernet)[-_.]?key/i;
+/** Programs use such a key to encrypt their data, or only to sign sessions or to authorize requests. */
+const AMBIGUOUS_KEY = /(master|secret)[-_.]?key/i;
 const CERTIFICATE_KEY = /\.(crt|cert|pem|jks|p12|pfx)$|^(tls|ca)\.key$/;
 /** A PEM block, or a hash in the format of crypt(3), LDAP or PostgreSQL, possibly after a user name. */
 const CERTIFICATE_OR_HASH =
@@ -29,9 +35,16 @@ export const isCertificateOrHash = ({ text, source }: Pick<Setting, "text" | "so
 
 export const digestOf = (text: string): string => createHash("sha256").update(text).digest("base64url").slice(0, 16);
 
+export const isEncryptionKey = ({ key, variable }: DataCredential): boolean =>
+  ENCRYPTION_KEY.test(`${key} ${variable}`);
+
+/** Whether a credential may have encrypted data, and so also matters for data that another pod stores. */
+export const isKey = (credential: DataCredential): boolean =>
+  isEncryptionKey(credential) || AMBIGUOUS_KEY.test(`${credential.key} ${credential.variable}`);
+
 /** A directory server stores its administrator's password, while other programs only log in with such a password. */
 const isUnstored = (name: string, image: string): boolean =>
-  UNSTORED_NAME.test(name) || (/ldap/i.test(name) && !/(open|l)ldap[^/]*$/.test(image));
+  UNSTORED_NAME.test(name) || OUTSIDE_SERVICE.test(name) || (/ldap/i.test(name) && !/(open|l)ldap[^/]*$/.test(image));
 
 function toCredential(setting: Setting, image: string, variable?: string): DataCredential[] {
   const { text, source } = setting;

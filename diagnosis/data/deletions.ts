@@ -3,7 +3,7 @@ import { storedKind } from "../../api/kinds/kind.js";
 import type { OwnerReference, PersistentVolumeClaim } from "../../client/api.js";
 import { refOf } from "../../client/component/journal.js";
 import type { CheckContext } from "../context.js";
-import { includesObject, listRevisionsOf, releaseNameOf } from "../helm-records.js";
+import { includesObject, installationOf, installationOfHook, listRevisions } from "../helm-records.js";
 import { timeOf } from "../signs/sign.js";
 import { podsOf, templateOf } from "../workloads.js";
 import type { ClaimDeletion, MountRecord, VolumeRecord } from "./records.js";
@@ -19,6 +19,18 @@ function isGone({ kinds, informers }: CheckContext, namespace: string, owner: Ow
   return object?.metadata.uid !== owner.uid || object.metadata.deletionTimestamp !== undefined;
 }
 
+/** Helm deletes what a new revision has dropped, and by default the last copy of each hook that it is about to create. */
+function findHelmDeletion({ informers }: CheckContext, claim: PersistentVolumeClaim): ClaimDeletion | undefined {
+  const ref = refOf("PersistentVolumeClaim", claim);
+  const ofHook = installationOfHook(informers, ref);
+  const installation = ofHook ?? installationOf(informers, claim);
+  const [latest] = installation ? listRevisions(informers, installation) : [];
+  if (!installation || !latest?.status?.startsWith("pending-")) return undefined;
+  const deletion = { by: "helm", release: installation.name, revision: latest.number } as const;
+  if (ofHook) return { ...deletion, isHook: true };
+  return includesObject(latest, ref) ? undefined : deletion;
+}
+
 /** Call this when the deletion begins. It returns undefined for a scale-down, whose policy asks for the deletion. */
 export function explainDeletion(
   context: CheckContext,
@@ -28,9 +40,8 @@ export function explainDeletion(
 ): ClaimDeletion | undefined {
   const { informers } = context;
   const { namespace = "", ownerReferences: [owner] = [] } = claim.metadata;
-  const [latest] = listRevisionsOf(informers, claim);
-  if (latest?.status?.startsWith("pending-") && !includesObject(latest, refOf("PersistentVolumeClaim", claim)))
-    return { by: "helm", release: releaseNameOf(claim) ?? "", revision: latest.number };
+  const byHelm = findHelmDeletion(context, claim);
+  if (byHelm) return byHelm;
   if (!owner || !isGone(context, namespace, owner)) return { by: "client" };
   // A StatefulSet that is created again with too few replicas deletes claims without having been scaled down.
   const [set] = findWorkload(informers, user.ref.kind, namespace, user.ref.name);
@@ -38,18 +49,18 @@ export function explainDeletion(
   return isScaleDown ? undefined : { by: "owner", kind: owner.kind, name: owner.name };
 }
 
-/** Call this when a claim that a client has deleted is gone. It returns undefined for an uninstall or a fresh start. */
+/** Call this when a claim that a client has deleted is gone. */
 export function reviewClientDeletion(
   { informers, now }: CheckContext,
   { metadata: { namespace = "", name = "", deletionTimestamp } }: PersistentVolumeClaim,
   old: MountRecord,
-): ClaimDeletion | undefined {
+): ClaimDeletion {
   // No manifest contains the claims of a template, so no tool prunes them.
-  if (old.user.replica) return undefined;
+  if (old.user.replica) return { by: "hand" };
   const { workload, isUncertain } = findSuccessor(informers, old, listControllers(informers, namespace)) ?? {};
-  if (!workload || isUncertain) return undefined;
+  if (!workload || isUncertain) return { by: "hand" };
   if (templateOf(workload)?.spec?.volumes?.some((volume) => volume.persistentVolumeClaim?.claimName === name))
-    return undefined;
+    return { by: "hand" };
   const deletedAt = timeOf(deletionTimestamp) || now();
   const isLate = podsOf(informers, workload).some(
     ({ metadata }) =>

@@ -9,12 +9,16 @@ import {
   NAMESPACES,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
+  type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
   SECRETS,
 } from "../../client/api.js";
+import { refOf } from "../../client/component/journal.js";
 import type { Controller, Logger } from "../../client/component/types.js";
+import { configReferences, containersWithFields } from "../../client/helpers/config-references.js";
+import { hasUserPath } from "../../client/helpers/disk-identity.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { CHANGES_ONLY, type Informers } from "../../client/index.js";
@@ -24,22 +28,27 @@ import type { ConfigLookup } from "../../kubelet/config.js";
 import { isPodFolder } from "../../kubelet/programs/folders.js";
 import type { Store } from "../../storage/store.js";
 import type { CheckContext } from "../context.js";
-import { installationOf } from "../helm-records.js";
+import { keyOfObject } from "../finding.js";
+import { installationOf, installationOfHook } from "../helm-records.js";
 import { currentConfig } from "../settings.js";
-import { helmHooksOf, topWorkloadOf } from "../workloads.js";
+import { type CheckSubject, helmHooksOf, topWorkloadOf } from "../workloads.js";
+import { describeKeyReader, type KeyReader, withClientKeys } from "./client-keys.js";
 import { type DataCredential, listCredentials } from "./credentials.js";
 import { explainDeletion, reviewClientDeletion } from "./deletions.js";
-import { type ClaimMount, listClaimMounts } from "./mounts.js";
+import { diskIdOf, erasesWhenReleased, storageIdOf } from "./identity.js";
+import { listClaimMounts } from "./mounts.js";
 import { RecordFile } from "./record-file.js";
 import {
+  type ClaimDeletion,
   describeUser,
   findVolumeOf,
   type HookRecord,
   isLongRunning,
   type MountRecord,
-  storageIdOf,
+  programOf,
   type VolumeRecord,
 } from "./records.js";
+import { configOfPod } from "./scope.js";
 
 const MAX_MOUNTS_PER_VOLUME = 32;
 
@@ -93,49 +102,99 @@ function readCredentials({ informers, configAtStart }: CheckContext, pod: Pod): 
   });
 }
 
-const placeOf = ({ container, path, subPath, dataDirectory }: ClaimMount): string =>
-  JSON.stringify([container, path, subPath, dataDirectory]);
+/** Each workload has its own view of a volume. */
+const viewOf = ({ user: { ref }, container, path, subPath, dataDirectory, node }: MountRecord): string =>
+  JSON.stringify([ref.kind === "Pod" ? "" : keyOfObject(ref), container, path, subPath, dataDirectory, node]);
 
 function addMounts(known: readonly MountRecord[], added: readonly MountRecord[]): MountRecord[] {
-  const mounts = new Map(known.map((mount) => [placeOf(mount), mount]));
+  // mockube 1.9 left some subPaths unexpanded, and misjudged some data directories.
+  const isMisread = (old: MountRecord): boolean =>
+    old.program === undefined &&
+    added.some(
+      (mount) =>
+        mount.container === old.container &&
+        mount.path === old.path &&
+        viewOf(mount) !== viewOf(old) &&
+        (old.subPath.includes("$(") || mount.user.specDigest === old.user.specDigest),
+    );
+  const mounts = new Map(known.filter((old) => !isMisread(old)).map((mount) => [viewOf(mount), mount]));
   for (const mount of added) {
-    const earlier = mounts.get(placeOf(mount));
+    const earlier = mounts.get(viewOf(mount));
     // An orphaned pod, or a pod for debugging, does not take the data over from a workload.
     if (mount.user.ref.kind === "Pod" && known.some(({ user }) => user.ref.kind !== "Pod")) continue;
     // A replica keeps the first ordinal under which it got its data, for `wasScaledDown`.
     const user = { ...mount.user, replica: mount.user.replica && (earlier?.user.replica ?? mount.user.replica) };
-    mounts.set(placeOf(mount), { ...mount, user, since: earlier?.since ?? mount.since });
+    mounts.set(viewOf(mount), { ...mount, user, since: earlier?.since ?? mount.since });
   }
   return [...mounts.values()].slice(-MAX_MOUNTS_PER_VOLUME);
 }
 
-function recordMounts(context: CheckContext, pod: Pod): void {
+const hasClaims = ({ spec }: Pod): boolean => spec.volumes?.some((volume) => volume.persistentVolumeClaim) ?? false;
+
+/** Whether the pod has started, and other pods will need its data. A Job leaves its volumes as a matter of course. */
+function hasLastingData(pod: Pod, { ref, object }: CheckSubject): boolean {
+  const phase = pod.status?.phase;
+  if (ref.kind === "CronJob") return phase === "Running" || phase === "Succeeded";
+  // A new StatefulSet also adopts the pods that it is about to delete.
+  if (isKind(object, "StatefulSet", ref.kind) && !isOrdinalInRange(object, ordinalOf(pod))) return false;
+  return phase === "Running" && isLongRunning(pod);
+}
+
+/** A host path without node affinity is another folder on each node. */
+const findNodeOfFolder = (volume: PersistentVolume, pod: Pod): string | undefined =>
+  hasUserPath(volume) && !volume.spec.nodeAffinity ? pod.spec.nodeName : undefined;
+
+function recordMounts(context: CheckContext, pod: Pod, readers: ReadonlyMap<unknown, KeyReader>): void {
   const { informers, dataHistory } = context;
   const { namespace = "", deletionTimestamp, resourceVersion } = pod.metadata;
-  if (pod.status?.phase !== "Running" || deletionTimestamp || !isLongRunning(pod)) return;
-  if (!pod.spec.volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim)) return;
+  if (deletionTimestamp || !hasClaims(pod)) return;
   const workload = topWorkloadOf(informers, pod);
-  const { ref, object } = workload;
-  // A new StatefulSet also adopts the pods that it is about to delete.
-  if (isKind(object, "StatefulSet", ref.kind) && !isOrdinalInRange(object, ordinalOf(pod))) return;
+  const volumes = hasLastingData(pod, workload) && dataHistory.forNamespace(namespace)?.volumes;
+  if (!volumes) return;
 
-  const volumes = dataHistory.forNamespace(namespace)?.volumes;
-  const writable = listClaimMounts(pod, currentConfig(informers, namespace)).filter(({ isReadOnly }) => !isReadOnly);
+  const programs = new Map(containersWithFields(pod.spec).map(([container]) => [container.name, programOf(container)]));
+  const neighbours = [...readers.values()].filter((reader) => reader.namespace === namespace);
+  const writable = listClaimMounts(pod, configOfPod(context, pod)).filter(({ isReadOnly }) => !isReadOnly);
   for (const [claim, mounts] of groupBy(writable, (mount) => mount.claim)) {
     const volume = findVolumeOf(informers, namespace, claim);
     if (!volume || informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim)?.metadata.deletionTimestamp)
       continue;
-    const id = storageIdOf(volume);
-    const known = volumes?.entries.get(id);
+    const id = storageIdOf(volume, volumes.entries);
+    const known = volumes.entries.get(id);
     const user = describeUser(informers, workload, pod, claim);
-    const added = mounts.map((mount) => ({ ...mount, user, since: Number(resourceVersion) }));
-    volumes?.set(id, {
+    const node = findNodeOfFolder(volume, pod);
+    const since = Number(resourceVersion);
+    const added = mounts.map((mount) => ({ ...mount, user, since, program: programs.get(mount.container), node }));
+    const record: VolumeRecord = {
       name: volume.metadata.name ?? "",
+      disk: diskIdOf(volume),
       firstRevisionUid: known ? known.firstRevisionUid : user.installation?.revision?.uid,
       mounts: addMounts(known?.mounts ?? [], added),
       // A pod that never became ready may have had a wrong password.
-      credentials: known?.credentials ?? (isPodReady(pod) ? readCredentials(context, pod) : undefined),
-    });
+      credentials:
+        known?.credentials ?? (isPodReady(pod) && isLongRunning(pod) ? readCredentials(context, pod) : undefined),
+      clientKeys: known?.clientKeys,
+    };
+    volumes.set(
+      id,
+      neighbours.reduce((linked, reader) => withClientKeys(context, linked, reader), record),
+    );
+  }
+}
+
+/** `readers` has the ready pods with keys, by their UID, for the volumes whose servers start later. */
+function recordClientKeys(context: CheckContext, pod: Pod, readers: Map<unknown, KeyReader>): void {
+  const { namespace = "", uid, deletionTimestamp } = pod.metadata;
+  readers.delete(uid);
+  if (!isPodReady(pod) || deletionTimestamp || !isLongRunning(pod) || hasClaims(pod)) return;
+  if (!configReferences(pod.spec).some(({ kind }) => kind === "Secret")) return;
+  const reader = describeKeyReader(context, pod, readCredentials(context, pod));
+  const volumes = reader && context.dataHistory.forNamespace(namespace)?.volumes;
+  if (!reader || !volumes) return;
+  readers.set(uid, reader);
+  for (const [id, known] of [...volumes.entries]) {
+    const record = withClientKeys(context, known, reader);
+    if (record !== known) volumes.set(id, record);
   }
 }
 
@@ -148,7 +207,8 @@ function recordHook(context: CheckContext, pod: Pod): void {
   for (const credential of readCredentials(context, pod)) {
     const { secret: name, key } = credential;
     const secret = informers.informer(SECRETS).get(namespace, name);
-    const installation = secret && installationOf(informers, secret);
+    const installation =
+      secret && (installationOf(informers, secret) ?? installationOfHook(informers, refOf("Secret", secret)));
     if (installation)
       dataHistory.forNamespace(namespace)?.hooks.set(`${name}/${key}`, { ...credential, hook, installation });
   }
@@ -158,16 +218,30 @@ function recordDeletion(context: CheckContext, claim: PersistentVolumeClaim, sta
   const volume = context.informers.informer(PERSISTENT_VOLUMES).get("", claim.spec.volumeName ?? "");
   if (!volume || volume.spec?.claimRef?.uid !== claim.metadata.uid) return;
   const volumes = context.dataHistory.forNamespace(claim.metadata.namespace)?.volumes;
-  const id = storageIdOf(volume);
-  const known = volumes?.entries.get(id);
-  const mount = known?.mounts.at(-1);
-  if (!volumes || !known || !mount) return;
+  if (!volumes) return;
+  const id = storageIdOf(volume, volumes.entries);
+  const known = volumes.entries.get(id);
+  const mount = known?.mounts.findLast(({ user }) => user.ref.kind !== "CronJob") ?? known?.mounts.at(-1);
+  if (!known || !mount) return;
 
-  let cause = known.deletion ?? explainDeletion(context, claim, mount, volumes.entries);
-  if (cause?.by === "client" && stage === "finished") cause = reviewClientDeletion(context, claim, mount);
-  const erasesVolume = volume.spec?.persistentVolumeReclaimPolicy !== "Retain";
-  volumes?.set(id, cause && { ...known, deletion: { ...cause, erasesVolume } });
+  // The volume may have been bound again since an earlier deletion.
+  const begun = stage === "finished" ? known.deletion : undefined;
+  let deletion: ClaimDeletion | undefined = begun ?? explainDeletion(context, claim, mount, volumes.entries);
+  if (deletion?.by === "client" && stage === "finished") deletion = reviewClientDeletion(context, claim, mount);
+  volumes.set(id, deletion && { ...known, deletion });
 }
+
+/** Call this with the last state of a volume that was deleted or recycled. */
+function recordEndOfVolume({ dataHistory }: CheckContext, volume: PersistentVolume, isErased: boolean): void {
+  const volumes = dataHistory.forNamespace(volume.spec.claimRef?.namespace)?.volumes;
+  if (!volumes) return;
+  const id = storageIdOf(volume, volumes.entries);
+  const known = volumes.entries.get(id);
+  if (known) volumes.set(id, { ...known, isErased });
+}
+
+const isBeingErased = (volume: PersistentVolume): boolean =>
+  volume.status?.phase === "Released" && erasesWhenReleased(volume);
 
 export const recordDataHistory = (context: CheckContext): Controller => ({
   name: "data-history",
@@ -175,16 +249,37 @@ export const recordDataHistory = (context: CheckContext): Controller => ({
     const { informers, dataHistory } = context;
     // Restoring a snapshot may have replaced the files.
     dataHistory.cache.clear();
+    const readers = new Map<unknown, KeyReader>();
+    const recordPod = (pod: Pod): void => {
+      recordMounts(context, pod, readers);
+      recordClientKeys(context, pod, readers);
+    };
     const onPodUpdate = (pod: Pod, old: Pod): void => {
       const isNewPhase = pod.status?.phase !== old.status?.phase;
       if (isNewPhase && pod.status?.phase === "Succeeded") recordHook(context, pod);
       if (isNewPhase || isPodReady(pod) !== isPodReady(old) || controllerOf(pod)?.uid !== controllerOf(old)?.uid)
-        recordMounts(context, pod);
+        recordPod(pod);
     };
-    // The state of an earlier release has running pods, but no history.
-    const onPodAdd = (pod: Pod): void => recordMounts(context, pod);
+    const onVolumeUpdate = (volume: PersistentVolume, old: PersistentVolume): void => {
+      const isRecycled = old.spec.persistentVolumeReclaimPolicy === "Recycle" && isBeingErased(old);
+      if (isRecycled && !volume.spec.claimRef?.uid) recordEndOfVolume(context, old, true);
+    };
     return toRunningController(
-      informers.informer(PODS).handle({ add: onPodAdd, update: onPodUpdate }, ['"persistentVolumeClaim"']),
+      // The state of an earlier release has running pods, but no history.
+      informers
+        .informer(PODS)
+        .handle({ add: recordPod, update: onPodUpdate, delete: ({ metadata }) => void readers.delete(metadata.uid) }, [
+          '"persistentVolumeClaim"',
+          '"secretRef"',
+          '"secretKeyRef"',
+          '"secretName"',
+        ]),
+      informers
+        .informer(PERSISTENT_VOLUMES)
+        .handle(
+          { update: onVolumeUpdate, delete: (volume) => recordEndOfVolume(context, volume, isBeingErased(volume)) },
+          CHANGES_ONLY,
+        ),
       informers.informer(PERSISTENT_VOLUME_CLAIMS).handle(
         {
           update(claim, old) {

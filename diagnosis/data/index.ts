@@ -8,7 +8,7 @@ import { isSilenced } from "../inspect.js";
 import { reportLeftData } from "./findings.js";
 import { findLeftData } from "./left-behind.js";
 import { findChangedPasswords } from "./passwords.js";
-import { listControllers } from "./successors.js";
+import { createScope } from "./scope.js";
 
 function withSilencingHint(finding: RawFinding): RawFinding {
   if (finding.severity === "note") return finding;
@@ -21,15 +21,10 @@ function checkNamespace(context: CheckContext, object: ApiObject): RawFinding[] 
   const { name: namespace = "" } = object.metadata;
   const history = dataHistory.forNamespace(namespace);
   if (!history?.volumes.entries.size) return [];
-  const scope = {
-    informers,
-    namespace,
-    volumes: history.volumes.entries,
-    controllers: listControllers(informers, namespace),
-  };
+  const scope = createScope(context, namespace, history.volumes.entries);
   const findings = [
     ...reportLeftData(scope, findLeftData(scope)),
-    ...findChangedPasswords(context, scope, history.hooks.entries.values()),
+    ...findChangedPasswords(scope, history.hooks.entries.values()),
   ];
   // The workload may be gone, so its claims and its namespace can silence a finding too.
   const claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);

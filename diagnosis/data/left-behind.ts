@@ -1,55 +1,60 @@
 /** The rule for lost data: what a running pod has had mounted writable, the pod that replaces it must find again. */
 
 import { isKind } from "../../api/kinds/conventions.js";
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS, type Pod } from "../../client/api.js";
+import { PERSISTENT_VOLUME_CLAIMS, PODS, type Pod } from "../../client/api.js";
+import { isSameObject } from "../../client/component/journal.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
-import type { Informers } from "../../client/index.js";
 import { isOrdinalInRange, podName, replicasOf, startOrdinal } from "../../controllers/statefulset/identity.js";
-import { isSameInstallation } from "../helm-records.js";
-import { currentConfig } from "../settings.js";
+import { findRemoval, isSameInstallation } from "../helm-records.js";
+import { timeOf } from "../signs/sign.js";
 import { type CheckSubject, podsOf, topWorkloadOf } from "../workloads.js";
 import { type ClaimMount, compareMount, listClaimMounts, type MountComparison, showsSameFiles } from "./mounts.js";
-import { findStorageId, listPodsUsing, type MountRecord, specDigestOf, type VolumeRecord } from "./records.js";
+import { type MountRecord, specDigestOf, type VolumeRecord } from "./records.js";
+import { configOfPod, type DataScope, listVolumeUsers, readStorageState, type StorageState } from "./scope.js";
 import { findSuccessor, type Succession, wasScaledDown } from "./successors.js";
 
-/** The history and the workloads of one namespace. */
-export interface DataScope {
-  readonly informers: Informers;
-  readonly namespace: string;
-  readonly volumes: ReadonlyMap<string, VolumeRecord>;
-  readonly controllers: readonly CheckSubject[];
+/** One workload's former view of a volume. */
+interface FormerView {
+  readonly id: string;
+  readonly volume: VolumeRecord;
+  readonly storage: StorageState;
+  readonly old: MountRecord;
 }
 
-export interface LeftData extends Succession {
+export interface LeftData extends FormerView, Succession {
   /** `doomed` data is on a deleted claim that a pod still holds. */
   readonly fate: "erased" | "doomed" | "stranded" | "hidden" | "moved";
-  readonly volume: VolumeRecord;
-  readonly old: MountRecord;
   /** The pod that has taken the old pod's place. */
   readonly pod?: Pod | undefined;
   readonly replacement?: ClaimMount | undefined;
   /** Set if the workload has returned to older data, as after a rollback. */
   readonly isReturn?: boolean;
-}
-
-/** Lists the pods that use a volume now, under whichever claim it is bound to. */
-export function listVolumeUsers(
-  { informers, namespace }: DataScope,
-  id: string,
-  { name }: VolumeRecord,
-): { claim: string; pods: Pod[] } {
-  const claim = informers.informer(PERSISTENT_VOLUMES).get("", name)?.spec?.claimRef?.name ?? "";
-  const isBound = findStorageId(informers, namespace, claim) === id;
-  return { claim, pods: isBound ? listPodsUsing(informers, namespace, claim) : [] };
+  /** Set if the same evidence would be left by a fresh start, a cleanup or a handover. */
+  readonly mayBeDeliberate?: boolean;
 }
 
 const isRunning = (pod: Pod): boolean => isPodActive(pod) && pod.status?.phase === "Running";
 
-function listRecordsOf({ informers, namespace, volumes }: DataScope, mount: ClaimMount): MountRecord[] {
-  const records = volumes.get(findStorageId(informers, namespace, mount.claim) ?? "")?.mounts ?? [];
-  return records.filter((record) => record.path === mount.path && showsSameFiles(record, mount));
+function listRecordsOf({ volumes, storageIds }: DataScope, mount: ClaimMount, pod: Pod): MountRecord[] {
+  const records = volumes.get(storageIds.get(mount.claim) ?? "")?.mounts ?? [];
+  return records.filter(
+    (record) => record.path === mount.path && showsSameFiles(record, mount) && isOnNode(record, pod),
+  );
 }
+
+const isOnNode = ({ node }: MountRecord, { spec }: Pod): boolean => !node || node === (spec.nodeName ?? node);
+
+function compareView(scope: DataScope, { id, old }: FormerView, pod: Pod): MountComparison {
+  const isSameVolume = (claim: string): boolean => scope.storageIds.get(claim) === id && isOnNode(old, pod);
+  return compareMount(old, pod, configOfPod(scope.context, pod), isSameVolume);
+}
+
+const findLatestRun = (pods: readonly Pod[]): Pod | undefined =>
+  pods
+    .filter(({ status }) => status?.phase === "Running" || status?.phase === "Succeeded")
+    .sort((a, b) => timeOf(a.metadata.creationTimestamp) - timeOf(b.metadata.creationTimestamp))
+    .at(-1);
 
 /** Returns undefined after a scale-down, and while the new pod has not started. */
 function findSuccessorPod(
@@ -58,6 +63,7 @@ function findSuccessorPod(
   workload: CheckSubject,
 ): Pod | undefined {
   const { ref, object: set } = workload;
+  if (ref.kind === "CronJob") return findLatestRun(podsOf(informers, workload));
   if (!user.replica || !isKind(set, "StatefulSet", ref.kind)) return podsOf(informers, workload).find(isRunning);
   const { ordinal, firstOrdinal } = user.replica;
   const isSameSet = ref.kind === user.ref.kind && ref.name === user.ref.name;
@@ -67,78 +73,98 @@ function findSuccessorPod(
   return pod && isRunning(pod) ? pod : undefined;
 }
 
+const isUninstalled = ({ informers }: DataScope, { user: { installation } }: MountRecord): boolean =>
+  installation !== undefined && !isSameInstallation(informers, installation);
+
 /** Whether the user has asked for this: with a new installation, a scale-down, or a restored snapshot or clone. */
 function isDeliberate(scope: DataScope, { volume: { deletion }, old, workload, replacement }: LeftData): boolean {
   const { informers, namespace } = scope;
-  const { installation, specDigest } = old.user;
-  if (installation && !isSameInstallation(informers, installation)) return true;
-  if (!deletion && workload && wasScaledDown(old.user, workload, scope.volumes)) return true;
-  if (
-    deletion?.by === "owner" &&
-    deletion.kind !== "Pod" &&
-    workload?.ref.name === old.user.ref.name &&
-    specDigestOf(workload) === specDigest
-  )
-    return true;
+  if (isUninstalled(scope, old)) return true;
+  if ((deletion?.by ?? "hand") === "hand" && workload && wasScaledDown(old.user, workload, scope.volumes)) return true;
   const claim = replacement && informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, replacement.claim);
   return claim?.spec.dataSourceRef !== undefined;
 }
 
-function isErased({ informers }: DataScope, { name, deletion }: VolumeRecord): boolean {
-  // The deletion of a static volume fails, and leaves its files.
-  return (
-    deletion?.erasesVolume === true && informers.informer(PERSISTENT_VOLUMES).get("", name)?.status?.phase !== "Failed"
-  );
+/** Whether a user may have deleted the claim, its owner or its volume in order to be rid of the data. */
+function mayBeFreshStart({ informers }: DataScope, { volume, storage, old, workload }: LeftData): boolean {
+  const { deletion, name } = volume;
+  const { ref, specDigest, installation } = old.user;
+  if (storage.files === "present" && !storage.object)
+    return !installation || !findRemoval(informers, installation, { kind: "PersistentVolume", name });
+  if (deletion?.by === "owner")
+    return deletion.kind !== "Pod" && workload?.ref.name === ref.name && specDigestOf(workload) === specDigest;
+  return deletion ? deletion.by === "hand" || deletion.by === "cleanup" : storage.files === "erased";
 }
 
-/** Whether the old pod, a pending replacement or another workload has the same view of the volume. */
-function isStillMounted({ informers, namespace }: DataScope, old: MountRecord, claim: string, pod: Pod): boolean {
-  return compareMount(old, pod, currentConfig(informers, namespace), (name) => name === claim).outcome === "kept";
+/** Whether the successor has given the volume up to another container or workload, without getting a new volume. */
+function isHandedOver(scope: DataScope, found: LeftData, users: readonly Pod[]): boolean {
+  const { context, informers } = scope;
+  const { id, old, workload, pod, replacement } = found;
+  if (replacement) return false;
+  // A sidecar may give up a volume that its pod goes on using.
+  const isMain = pod?.spec.containers[0].name === old.container;
+  const isWrittenBy = (user: Pod): boolean =>
+    listClaimMounts(user, configOfPod(context, user)).some(
+      (mount) => scope.storageIds.get(mount.claim) === id && !mount.isReadOnly,
+    );
+  return users.some((user) => {
+    const heir = topWorkloadOf(informers, user);
+    if (heir.ref.kind === "Pod" || (isMain && heir.object === workload?.object)) return false;
+    return old.dataDirectory ? compareView(scope, found, user).outcome === "kept" : isWrittenBy(user);
+  });
 }
 
 /** Judges a volume that the successor's container does not have. */
-function judgeUnmounted(scope: DataScope, found: LeftData, claim: string, users: readonly Pod[]): LeftData | undefined {
-  const { informers, namespace } = scope;
-  const { volume, old, workload, pod, removal, replacement } = found;
-  if (isDeliberate(scope, found)) return undefined;
-  if (isErased(scope, volume)) {
+function judgeUnmounted(scope: DataScope, left: LeftData, users: readonly Pod[]): LeftData | undefined {
+  const { volume, storage, old, workload, pod, removal, replacement, isUncertain } = left;
+  if (isDeliberate(scope, left)) return undefined;
+  const found = { ...left, mayBeDeliberate: mayBeFreshStart(scope, left) };
+  if (volume.deletion?.by === "hand" && (!workload || isUncertain)) return undefined;
+  if (storage.files !== "present") {
     // Until a claim that a client has deleted is gone, the history cannot tell pruning from a fresh start.
     const isUndecided = volume.deletion?.by === "client" && (!pod || replacement?.claim === old.claim);
-    return isUndecided && claim ? undefined : { ...found, fate: "erased" };
+    return isUndecided && storage.claim ? undefined : { ...found, fate: storage.files };
   }
   if (workload ? !pod : removal?.status?.startsWith("pending-")) return undefined;
-  if (!informers.informer(PERSISTENT_VOLUMES).get("", volume.name)) return undefined;
-  // A sidecar may give up a volume that its pod goes on using, and a pod may hand a volume over to another workload.
-  const isMain = pod?.spec.containers[0].name === old.container;
-  const heirs = isMain ? users.filter((user) => topWorkloadOf(informers, user).object !== workload?.object) : users;
-  const isWrittenBy = (user: Pod): boolean =>
-    topWorkloadOf(informers, user).ref.kind !== "Pod" &&
-    listClaimMounts(user, currentConfig(informers, namespace)).some(
-      (mount) => mount.claim === claim && !mount.isReadOnly,
-    );
-  return !replacement && !old.dataDirectory && heirs.some(isWrittenBy) ? undefined : found;
+  if (!isHandedOver(scope, found, users)) return found;
+  const hasLostView = workload?.ref.name === old.user.ref.name && !users.some((user) => user === pod);
+  return hasLostView ? { ...found, mayBeDeliberate: true } : undefined;
 }
 
-function judgeMount(scope: DataScope, id: string, volume: VolumeRecord, old: MountRecord): LeftData | undefined {
-  const { informers, namespace } = scope;
-  const { claim, pods: users } = listVolumeUsers(scope, id, volume);
-  const holder = users.find((user) => isStillMounted(scope, old, claim, user));
-  const isDropped = volume.deletion?.by === "helm";
-  if (holder) {
-    const isDoomed = isDropped && isErased(scope, volume);
-    return isDoomed
-      ? { fate: "doomed", volume, old, pod: holder, workload: topWorkloadOf(informers, holder) }
-      : undefined;
-  }
+/** Whether a pod that still has the old view stands for the old workload. A neighbour's view does not help it. */
+function standsFor({ informers }: DataScope, { user }: MountRecord, holder: Pod, succession?: Succession): boolean {
+  const { workload, isUncertain } = succession ?? {};
+  const { ref, object } = topWorkloadOf(informers, holder);
+  if (!workload || isUncertain || isSameObject(ref, workload.ref)) return true;
+  const isOrphan = ref.kind === "Pod" || ref.kind === "ReplicaSet";
+  if (isOrphan) return Object.entries(user.podLabels).every(([key, value]) => holder.metadata.labels?.[key] === value);
+  // If several workloads were renamed together, the successor may be any of them.
+  const isAsNew = timeOf(object.metadata.creationTimestamp) > user.createdAt;
+  return workload.ref.name !== user.ref.name && isAsNew;
+}
+
+function judgeMount(scope: DataScope, view: FormerView): LeftData | undefined {
+  const { informers } = scope;
+  const { id, volume, storage, old } = view;
+  const users = listVolumeUsers(scope, id);
+  const holders = users.filter((user) => compareView(scope, view, user).outcome === "kept");
   const succession = findSuccessor(informers, old, scope.controllers);
+  const isDropped = volume.deletion?.by === "helm";
+  if (isDropped && storage.files === "doomed" && (holders.length > 0 || !isUninstalled(scope, old))) {
+    const [pod] = [...holders, ...users];
+    return { ...view, fate: "doomed", pod, workload: pod ? topWorkloadOf(informers, pod) : succession?.workload };
+  }
+  if (holders.some((holder) => standsFor(scope, old, holder, succession))) return undefined;
   if (!succession && !isDropped) return undefined;
 
   const pod = succession?.workload && findSuccessorPod(scope, old, succession.workload);
-  const isSameVolume = (name: string): boolean => findStorageId(informers, namespace, name) === id;
   const { outcome, replacement: nearest }: MountComparison = pod
-    ? compareMount(old, pod, currentConfig(informers, namespace), isSameVolume)
+    ? compareView(scope, view, pod)
     : { outcome: "unmounted" };
-  const records = nearest ? listRecordsOf(scope, nearest) : [];
+  const records = (pod && nearest ? listRecordsOf(scope, nearest, pod) : []).filter(
+    // What a neighbour has seen all along is nothing to return to.
+    ({ user }) => user.ref.name === old.user.ref.name || user.ref.name === succession?.workload?.ref.name,
+  );
   // Another subPath of the volume, which the old pod had too, has replaced nothing.
   const isSibling =
     outcome === "hidden" &&
@@ -148,8 +174,8 @@ function judgeMount(scope: DataScope, id: string, volume: VolumeRecord, old: Mou
   const isReturn =
     !isSibling &&
     records.some(({ since, user }) => since < old.since && user.replica?.ordinal === old.user.replica?.ordinal);
-  const found = { ...succession, volume, old, pod, replacement, isReturn };
-  if (outcome === "unmounted") return judgeUnmounted(scope, { ...found, fate: "stranded" }, claim, users);
+  const found = { ...view, ...succession, pod, replacement, isReturn };
+  if (outcome === "unmounted") return judgeUnmounted(scope, { ...found, fate: "stranded" }, users);
   return outcome === "kept" || (outcome === "moved" && isReturn) ? undefined : { ...found, fate: outcome };
 }
 
@@ -162,9 +188,14 @@ function wasRemovedSidecar({ old, pod, volume }: LeftData, lost: readonly LeftDa
   );
 }
 
+/** Whether the pod has the old volume object, which is another folder on its node. */
+export const isOnOtherNode = ({ old, pod, storage, replacement }: LeftData): boolean =>
+  pod !== undefined && !isOnNode(old, pod) && replacement !== undefined && replacement.claim === storage.claim;
+
 export function findLeftData(scope: DataScope): LeftData[] {
   return [...scope.volumes].flatMap(([id, volume]) => {
-    const lost = volume.mounts.flatMap((old) => judgeMount(scope, id, volume, old) ?? []);
+    const storage = readStorageState(scope, id, volume);
+    const lost = volume.mounts.flatMap((old) => judgeMount(scope, { id, volume, storage, old }) ?? []);
     return lost.filter((left) => !wasRemovedSidecar(left, lost));
   });
 }

@@ -7,6 +7,7 @@ import type { Pod } from "../../client/api.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import type { ConfigLookup } from "../../kubelet/config.js";
 import { expandReferences } from "../../kubelet/programs/launch-config/expand.js";
+import { metadataField } from "../../kubelet/programs/launch-config/fields.js";
 import { findServerDirectory } from "../rules/data-directories.js";
 import { environmentOf } from "../settings.js";
 
@@ -37,13 +38,22 @@ export interface MountComparison {
 
 export const toAbsolute = (path: string): string => posix.resolve("/", path);
 
+/** Whether the pod's replacement would have the same value in this field, unless its template changes. */
+const isFromTemplate = ({ metadata, spec }: Pod, fieldPath: string): boolean =>
+  /^metadata\.(labels|annotations)\[/.test(fieldPath) ||
+  (fieldPath === "metadata.name" && spec.hostname === metadata.name);
+
 /** A variable that differs for each new pod, or comes from a Secret, stays a `$(NAME)`. */
-function subPathOf({ metadata, spec }: Pod, container: Container, mount: VolumeMount, find: ConfigLookup): string {
+function subPathOf(pod: Pod, container: Container, mount: VolumeMount, find: ConfigLookup): string {
   if (!mount.subPathExpr) return mount.subPath ?? "";
-  const variables = environmentOf(container, metadata.namespace ?? "", find);
+  const env = container.env?.map((variable) => {
+    const fieldPath = variable.valueFrom?.fieldRef?.fieldPath ?? "";
+    return isFromTemplate(pod, fieldPath)
+      ? { name: variable.name, value: metadataField(pod.metadata, fieldPath) }
+      : variable;
+  });
+  const variables = environmentOf({ ...container, env }, pod.metadata.namespace ?? "", find);
   return expandReferences(mount.subPathExpr, (name) => {
-    const fieldPath = container.env?.find((variable) => variable.name === name)?.valueFrom?.fieldRef?.fieldPath;
-    if (fieldPath === "metadata.name" && spec.hostname === metadata.name) return metadata.name;
     const variable = variables.get(name);
     return variable?.source?.kind === "Secret" ? undefined : variable?.text;
   });

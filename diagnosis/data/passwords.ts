@@ -11,10 +11,12 @@ import { isSameInstallation } from "../helm-records.js";
 import { findDatabaseImage } from "../rules/database-images.js";
 import { listStaleKeys } from "../rules/stale-secrets.js";
 import { currentConfig, readEntries } from "../settings.js";
-import { type CheckSubject, topWorkloadOf } from "../workloads.js";
-import { type DataCredential, digestOf, listCredentials } from "./credentials.js";
-import { type DataScope, listVolumeUsers } from "./left-behind.js";
+import { type CheckSubject, podsOf, topWorkloadOf } from "../workloads.js";
+import { type DataCredential, digestOf, isEncryptionKey, listCredentials } from "./credentials.js";
+import { adviseOnChangedPassword } from "./fixes.js";
 import type { HookRecord, VolumeRecord } from "./records.js";
+import { type DataScope, listVolumeUsers } from "./scope.js";
+import { findWorkload } from "./successors.js";
 
 interface UsedVolume {
   readonly volume: VolumeRecord;
@@ -28,6 +30,8 @@ interface ChangedCredential extends DataCredential {
   readonly claim: string;
   readonly workload: CheckSubject;
   readonly hook?: NamedObject;
+  /** Set if the workload has no claim, and calls the server that has the volume. */
+  readonly isOfClient?: boolean;
 }
 
 const sourceOf = ({ secret, key }: Pick<DataCredential, "secret" | "key">): string => `${secret}/${key}`;
@@ -44,13 +48,32 @@ function comparesPasswords(context: CheckContext, { metadata: { uid = "" }, spec
 }
 
 /** An upgrade may rename the Secret or its key, or pass the value in a file instead of a variable. */
-function listChangedInPod({ volume, current }: UsedVolume): DataCredential[] {
-  return (volume.credentials ?? []).flatMap((first) => {
+function listChanged(firstValues: readonly DataCredential[], current: readonly DataCredential[]): DataCredential[] {
+  return firstValues.flatMap((first) => {
     const sameVariable = current.filter(({ variable }) => variable && variable === first.variable);
     const counterparts = sameVariable.length > 0 ? sameVariable : current.filter(({ key }) => key === first.key);
     if (counterparts.some(({ digest }) => digest === first.digest)) return [];
     return counterparts.find(({ secret }) => secret === first.secret) ?? counterparts.slice(0, 1);
   });
+}
+
+function listChangedForClients(
+  { informers, namespace }: DataScope,
+  { volume, claim }: UsedVolume,
+): ChangedCredential[] {
+  return (volume.clientKeys ?? []).flatMap((first) =>
+    findWorkload(informers, first.client.kind, namespace, first.client.name).flatMap((workload) =>
+      podsOf(informers, workload)
+        .filter(({ metadata, status }) => status?.phase === "Running" && !metadata.deletionTimestamp)
+        .flatMap((pod) =>
+          listChanged(
+            [first],
+            listCredentials(pod, () => currentConfig(informers, namespace)),
+          ),
+        )
+        .map((credential) => ({ ...credential, claim, workload, isOfClient: true })),
+    ),
+  );
 }
 
 function listChangedForHooks({ informers, namespace }: DataScope, hooks: Iterable<HookRecord>): HookRecord[] {
@@ -63,13 +86,13 @@ function listChangedForHooks({ informers, namespace }: DataScope, hooks: Iterabl
 }
 
 function report(context: CheckContext, changes: readonly ChangedCredential[]): RawFinding[] {
-  const [{ secret, workload, hook }] = changes;
+  const [{ secret, workload, hook, isOfClient }] = changes;
   // A pod that still has the old value gets a finding of its own.
   if (listStaleKeys(context, workload).some((stale) => stale.secret === secret)) return [];
   const claims = changes.map(({ claim }) => claim).sort();
   return [
     {
-      severity: "warning",
+      severity: isOfClient && !changes.some(isEncryptionKey) ? "note" : "warning",
       code: "StaleSecret",
       object: workload.ref,
       concerns: claims.map((claim) => objectRef("PersistentVolumeClaim", claim, workload.ref.namespace ?? "")),
@@ -79,21 +102,20 @@ function report(context: CheckContext, changes: readonly ChangedCredential[]): R
         ...(hook
           ? [say`the installation hook ${formatObject(hook)} read the old value, and upgrades do not run that hook`]
           : []),
-        say`a program that stores its password at its first start still expects the old value; mockube cannot see whether this program does`,
+        isOfClient
+          ? say`the workload names the Service of the server that has this claim, and cannot read what it has encrypted there with the old key, if anything`
+          : say`a program that stores its password at its first start still expects the old value; mockube cannot see whether this program does`,
       ],
+      fix: adviseOnChangedPassword(secret),
     },
   ];
 }
 
-export function findChangedPasswords(
-  context: CheckContext,
-  scope: DataScope,
-  hooks: Iterable<HookRecord>,
-): RawFinding[] {
-  const { informers, namespace } = scope;
+export function findChangedPasswords(scope: DataScope, hooks: Iterable<HookRecord>): RawFinding[] {
+  const { context, informers, namespace } = scope;
   const used = [...scope.volumes].flatMap(([id, volume]): UsedVolume[] => {
-    const { claim, pods } = listVolumeUsers(scope, id, volume);
-    const running = pods.filter(({ status }) => status?.phase === "Running");
+    const [claim] = scope.claimsOn(id);
+    const running = listVolumeUsers(scope, id).filter(({ status }) => status?.phase === "Running");
     return running.map((pod) => ({
       volume,
       claim,
@@ -112,10 +134,13 @@ export function findChangedPasswords(
     const ofInstallation = forHooks.filter(
       ({ installation }) => installation.revision?.uid === volume.firstRevisionUid,
     );
-    return [...listChangedInPod(use), ...ofInstallation]
+    return [...listChanged(volume.credentials ?? [], use.current), ...ofInstallation]
       .filter((credential) => !compared.has(sourceOf(credential)))
       .map((credential) => ({ ...credential, claim, workload: topWorkloadOf(informers, pod) }));
   });
-  const groups = groupBy(changes, ({ workload, secret }) => `${keyOfObject(workload.ref)}/${secret}`);
+  const groups = groupBy(
+    [...changes, ...used.flatMap((use) => listChangedForClients(scope, use))],
+    ({ workload, secret }) => `${keyOfObject(workload.ref)}/${secret}`,
+  );
   return [...groups.values()].flatMap((group) => report(context, group));
 }

@@ -1,7 +1,13 @@
 /** What the history keeps of a volume. It outlives the pods, the workload, the claim and the volume itself. */
 import { isKind } from "../../api/kinds/conventions.js";
-import type { PersistentVolume } from "../../api/kinds/schema/api/core.v1.js";
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS, type Pod } from "../../client/api.js";
+import type { Container } from "../../api/kinds/schema/api/core.v1.js";
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  PODS,
+  type Pod,
+} from "../../client/api.js";
 import type { NamedObject } from "../../client/component/journal.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
@@ -32,29 +38,45 @@ export interface MountRecord extends ClaimMount {
   readonly user: MountUser;
   /** The resourceVersion at which a pod first ran with this mount. It orders the records. */
   readonly since: number;
+  /** From `programOf`. Absent in a record from mockube 1.9. */
+  readonly program?: string | undefined;
+  /** Set if the volume is a folder of whichever node runs the pod. */
+  readonly node?: string | undefined;
 }
 
 /**
- * - `helm`: an upgrade or rollback has dropped the claim.
+ * - `helm`: an upgrade or rollback has dropped the claim, or has replaced it because it is a hook.
  * - `owner`: the garbage collector has deleted it with its owner.
  * - `client`: it was deleted together with a change of its workload, as by `kubectl apply --prune`.
  * - `cleanup`: it was deleted well after that change.
+ * - `hand`: it was deleted without such a change, which may be a fresh start or an accident.
  */
 export type ClaimDeletion =
-  | { readonly by: "helm"; readonly release: string; readonly revision: number }
+  | { readonly by: "helm"; readonly release: string; readonly revision: number; readonly isHook?: boolean }
   | { readonly by: "owner"; readonly kind: string; readonly name: string }
-  | { readonly by: "client" | "cleanup" };
+  | { readonly by: "client" | "cleanup" | "hand" };
 
 export interface VolumeRecord {
   /** The name of the PersistentVolume. */
   readonly name: string;
+  /** From `diskIdOf`. Absent in a record from mockube 1.9. */
+  readonly disk?: string | undefined;
+  /** Set once the PersistentVolume has been deleted or recycled. */
+  readonly isErased?: boolean;
   /** The Helm revision in which a pod first ran on the volume. */
   readonly firstRevisionUid: string | undefined;
   /** Each distinct writable mount that a running pod has had. */
   readonly mounts: readonly MountRecord[];
   /** What the first ready pod on the volume had read. */
   readonly credentials?: readonly DataCredential[] | undefined;
-  readonly deletion?: ClaimDeletion & { readonly erasesVolume: boolean };
+  /** What each app without a claim had read when it first ran beside the volume's server. */
+  readonly clientKeys?: readonly ClientKey[] | undefined;
+  /** Only a record from mockube 1.9 has `erasesVolume`. */
+  readonly deletion?: ClaimDeletion & { readonly erasesVolume?: boolean };
+}
+
+export interface ClientKey extends DataCredential {
+  readonly client: NamedObject;
 }
 
 /** A credential that a Helm hook has read, if upgrades do not run that hook again. */
@@ -63,22 +85,15 @@ export interface HookRecord extends DataCredential {
   readonly installation: HelmInstallation;
 }
 
-/** Identifies the storage itself, because a claim's name can be reused, and a static volume can be declared again. */
-export function storageIdOf({ metadata, spec }: PersistentVolume): string {
-  const source = spec?.csi?.volumeHandle ?? spec?.nfs ?? spec?.local?.path ?? spec?.hostPath?.path ?? metadata.uid;
-  const node = spec?.csi ? undefined : spec?.nodeAffinity;
-  return digestOf(JSON.stringify([source, node]));
-}
-
 export function findVolumeOf(informers: Informers, namespace: string, claim: string): PersistentVolume | undefined {
-  const name = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim)?.spec.volumeName;
-  return name ? informers.informer(PERSISTENT_VOLUMES).get("", name) : undefined;
+  const { metadata, spec } = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim) ?? {};
+  const volume = spec?.volumeName ? informers.informer(PERSISTENT_VOLUMES).get("", spec.volumeName) : undefined;
+  // A new claim may ask for a volume that is still released.
+  return volume?.spec.claimRef?.uid === metadata?.uid ? volume : undefined;
 }
 
-export function findStorageId(informers: Informers, namespace: string, claim: string): string | undefined {
-  const volume = findVolumeOf(informers, namespace, claim);
-  return volume && storageIdOf(volume);
-}
+/** The image without its registry, its folders and its tag, all of which change while the program stays the same. */
+export const programOf = ({ image = "" }: Container): string => image.split("@")[0].replace(/^.*\/|:[^/]*$/g, "");
 
 /** Jobs and other pods that are meant to end leave their volumes as a matter of course. */
 export const isLongRunning = ({ spec }: Pod): boolean => (spec.restartPolicy ?? "Always") === "Always";

@@ -8,7 +8,7 @@ import { findRemoval, type HelmRevision, includesObject, isSameInstallation, rel
 import { timeOf } from "../signs/sign.js";
 import { type CheckSubject, ownerOf, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
 import { toAbsolute } from "./mounts.js";
-import type { MountRecord, MountUser, VolumeRecord } from "./records.js";
+import { type MountRecord, type MountUser, programOf, type VolumeRecord } from "./records.js";
 
 export interface Succession {
   /** Absent if an upgrade has removed the workload, and added nothing like it. */
@@ -23,6 +23,7 @@ const CONTROLLER_KINDS = ["StatefulSet", "Deployment", "DaemonSet", "ReplicaSet"
 /** The labels with which charts and operators name an installation. */
 const INSTANCE_LABELS = ["app.kubernetes.io/instance", "release"];
 const APP_LABELS = ["app.kubernetes.io/name", "app"];
+const COMPONENT_LABELS = ["app.kubernetes.io/component", "component"];
 
 export function findWorkload(informers: Informers, kind: string, namespace: string, name: string): CheckSubject[] {
   const resource = WORKLOADS.get(kind);
@@ -44,6 +45,8 @@ export const listControllers = (informers: Informers, namespace: string): CheckS
 const containersOf = (workload: CheckSubject) => templateOf(workload)?.spec?.containers ?? [];
 const hasContainer = (workload: CheckSubject, old: MountRecord): boolean =>
   containersOf(workload).some(({ name }) => name === old.container);
+const hasProgram = (workload: CheckSubject, old: MountRecord): boolean =>
+  old.program ? containersOf(workload).map(programOf).includes(old.program) : hasContainer(workload, old);
 const hasMountPath = (workload: CheckSubject, old: MountRecord): boolean =>
   containersOf(workload).some(({ volumeMounts }) =>
     volumeMounts?.some(({ mountPath }) => toAbsolute(mountPath) === old.path),
@@ -61,17 +64,30 @@ function findRenamed(candidates: readonly CheckSubject[], old: MountRecord): Suc
   );
   if (twin) return { workload: twin };
   const newer = candidates.filter((other) => ageDifference(other) > 0);
-  const related = newer.find(
-    (other) =>
-      (ownerUid && controllerOf(other.object)?.uid === ownerUid) || INSTANCE_LABELS.some((key) => hasLabel(other, key)),
-  );
+  const isOtherIn = (workload: CheckSubject, keys: readonly string[]): boolean =>
+    keys.some((key) => key in podLabels && templateOf(workload)?.metadata?.labels?.[key] && !hasLabel(workload, key));
+  const isSameApp = (other: CheckSubject): boolean => APP_LABELS.some((key) => hasLabel(other, key));
+  const isSameInstance = (other: CheckSubject): boolean =>
+    (ownerUid && controllerOf(other.object)?.uid === ownerUid) || INSTANCE_LABELS.some((key) => hasLabel(other, key));
+
+  // The components of an installation share its labels, and often the path /data, so two further signs must agree.
+  const related = newer
+    .filter(isSameInstance)
+    .find((other) =>
+      hasProgram(other, old)
+        ? isSameApp(other) || !isOtherIn(other, APP_LABELS)
+        : isSameApp(other) && !isOtherIn(other, COMPONENT_LABELS),
+    );
   if (related) return { workload: related };
-  const similar = newer.find(
-    (other) =>
-      APP_LABELS.some((key) => hasLabel(other, key)) ||
-      other.ref.name.includes(ref.name) ||
-      ref.name.includes(other.ref.name),
-  );
+  const similar = newer
+    .filter((other) => hasProgram(other, old))
+    .find(
+      (other) =>
+        isSameInstance(other) ||
+        isSameApp(other) ||
+        other.ref.name.includes(ref.name) ||
+        ref.name.includes(other.ref.name),
+    );
   return similar && { workload: similar, isUncertain: true };
 }
 

@@ -36,8 +36,34 @@ export const KOREAN_DATA: Readonly<Record<string, string>> = {
   "if this is deliberate, the annotation {0} on {1} silences it":
     "의도한 것이라면 {1}에 어노테이션 {0}을(를) 달아 이 경고를 끌 수 있습니다",
   "volume: {0}": "볼륨: {0}",
-  "the pod has its earlier data again, so this concerns what was written in between":
-    "파드가 이전 데이터를 다시 사용하므로, 그 사이에 기록된 내용만 해당합니다",
+  "the pod has its earlier data again, and what it wrote to claim {0} in between was erased":
+    "파드가 이전 데이터를 다시 사용하며, 그 사이에 클레임 {0}에 기록한 내용은 지워졌습니다",
+  "the pod has its earlier data again, but no longer sees what it wrote to claim {0} in between":
+    "파드가 이전 데이터를 다시 사용하지만, 그 사이에 클레임 {0}에 기록한 내용은 더 이상 보이지 않습니다",
+  "the data on claim {0} will be erased when the deletion of the claim ends":
+    "클레임 {0}의 삭제가 끝나면 데이터가 지워집니다",
+  "a client deleted the claim, and mockube cannot know whether that was meant":
+    "클라이언트가 클레임을 삭제했으며, 의도한 것인지 mockube는 알 수 없습니다",
+  "the claim is a hook, so Helm deleted it in order to create it again for revision {0} of release {1}":
+    "이 클레임은 훅이므로, Helm이 릴리스 {1}의 리비전 {0}에서 다시 만들기 위해 삭제했습니다",
+  "the volume is a folder of each node, and the pod has moved from {0} to {1}":
+    "이 볼륨은 노드마다 따로 있는 폴더이며, 파드가 {0}에서 {1}(으)로 옮겨졌습니다",
+  "the PersistentVolume was deleted, which did not erase its storage":
+    "퍼시스턴트볼륨은 삭제되었지만, 그 때문에 스토리지가 지워지지는 않았습니다",
+  "{0}; then silence this finding with the annotation {1} on {2}":
+    "{0}. 그런 다음 {2}에 어노테이션 {1}을(를) 달아 이 보고를 끄세요",
+  "before that happens, set the reclaim policy to Retain: {0}": "그 전에 반환 정책을 Retain으로 설정하세요: {0}",
+  "give container {0} of {1} its former mount again: {2}": "{1}의 컨테이너 {0}에 이전 마운트를 다시 지정하세요: {2}",
+  "restore the files from a backup, if you have any": "백업이 있다면 파일을 복원하세요",
+  "copy over the files that the pod still needs": "파드에 아직 필요한 파일을 복사해 오세요",
+  "make sure that the program uses {0} instead of {1}; or {2}":
+    "프로그램이 {1} 대신 {0}을(를) 사용하는지 확인하세요. 또는 {2}",
+  "put the old value back into Secret {0}, and keep upgrades from generating it again; or, if the change is meant, change the value in the stored data too; either way, new pods must read the Secret":
+    "시크릿 {0}에 이전 값을 되돌리고, 업그레이드가 값을 다시 생성하지 않게 하세요. 의도한 변경이라면 저장된 데이터의 값도 바꾸세요. 어느 쪽이든 새 파드가 시크릿을 읽어야 합니다",
+  "give {0} its first value again; or log in with that value, and change the password of {1} with ALTER USER":
+    "{0}에 처음 값을 다시 지정하세요. 또는 그 값으로 로그인하여 ALTER USER로 {1}의 비밀번호를 바꾸세요",
+  "the workload names the Service of the server that has this claim, and cannot read what it has encrypted there with the old key, if anything":
+    "워크로드 설정에 이 클레임을 가진 서버의 서비스가 있으며, 이전 키로 암호화하여 그곳에 저장한 내용이 있다면 읽을 수 없습니다",
   "Secret {0} (keys: {1}) no longer has the value with which the data on claim {2} was initialized":
     "시크릿 {0}의 값(키: {1})이 클레임 {2}의 데이터를 초기화할 때의 값과 다릅니다",
   "the installation hook {0} read the old value, and upgrades do not run that hook":

@@ -1,9 +1,10 @@
-import { say } from "../../client/component/phrase.js";
+import { advise, say } from "../../client/component/phrase.js";
 import { activeContainersOf, type InspectedContainer } from "../causes/advice.js";
 import { evidenceOf } from "../causes/containers.js";
 import { adviseOnPassword, findRefusedPassword } from "../causes/passwords.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { isCertificateOrHash } from "../data/credentials.js";
+import { adviseOnChangedPassword } from "../data/fixes.js";
 import { formatList, type RawFinding } from "../finding.js";
 import { currentConfig, environmentOf } from "../settings.js";
 import { type CheckSubject, podSpecField } from "../workloads.js";
@@ -12,7 +13,6 @@ interface StaleKey {
   readonly secret: string;
   readonly key: string;
   readonly pod: string;
-  readonly field: string;
 }
 
 function findStaleKeys({ informers, configAtStart }: CheckContext, target: InspectedContainer): StaleKey[] {
@@ -20,11 +20,11 @@ function findStaleKeys({ informers, configAtStart }: CheckContext, target: Inspe
   const current = currentConfig(informers, namespace);
   const atStart = configAtStart(uid, target.container.name);
   if (!atStart) return [];
-  return [...environmentOf(target.container, namespace, atStart).values()].flatMap(({ text, source, field }) => {
+  return [...environmentOf(target.container, namespace, atStart).values()].flatMap(({ text, source }) => {
     if (source?.kind !== "Secret" || isCertificateOrHash({ text, source })) return [];
     const { name: secret, key } = source;
     const hasChanged = current("Secret", secret)?.data?.[key] !== atStart("Secret", secret)?.data?.[key];
-    return hasChanged ? [{ secret, key, pod, field: `${target.field}.${field}` }] : [];
+    return hasChanged ? [{ secret, key, pod }] : [];
   });
 }
 
@@ -39,12 +39,12 @@ export const checkStaleSecrets: CheckRule = (context, subject) => {
       severity: "warning",
       code: "StaleSecret",
       object: subject.ref,
-      field: podSpecField(subject.ref, uses[0].field),
-      isMismatch: true,
+      field: "",
       message: say`Secret ${secret} has changed (keys: ${formatList(uses.map(({ key }) => key))}), but pod ${uses[0].pod} still has the old value in its environment`,
       facts: [
         say`the pod gets the new value at its next start, but stored data, such as a database's account, may keep the old one`,
       ],
+      fix: adviseOnChangedPassword(secret),
     };
   });
 };
@@ -67,6 +67,7 @@ function findStalePasswords(context: CheckContext, { ref }: CheckSubject, target
         isMismatch: true,
         message,
         facts,
+        fix: advise`give ${password.variable} its first value again; or log in with that value, and change the password of ${password.user} with ALTER USER`,
       },
     ];
   });

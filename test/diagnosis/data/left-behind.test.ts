@@ -1,10 +1,23 @@
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { digestOf } from "../../../diagnosis/data/credentials.js";
 import { MAX_RECORDS, RecordFile } from "../../../diagnosis/data/record-file.js";
-import { claim, deployment, job, OPTIONS, script, start, statefulSet } from "../support.js";
+import type { Json } from "../../support/http.js";
+import {
+  claim,
+  deployment,
+  job,
+  jobSpec,
+  type Manifest,
+  manifest,
+  OPTIONS,
+  script,
+  start,
+  statefulSet,
+} from "../support.js";
 import { apply, dataFindings, edited, Release, remove, startWith, withMetadata } from "./support.js";
 
 const mounting = (mountPath = "/data", subPath?: string) => ({ volumeMounts: [{ name: "data", mountPath, subPath }] });
@@ -15,6 +28,25 @@ const setWith = (fields: object, container?: object) =>
 const OTHER_CLAIM = withMetadata(claim(), { name: "other" });
 const HIDING = statefulSet(mounting("/data", "db"));
 const DELETING = { persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete", whenDeleted: "Delete" } };
+
+const volumeOf = (name: string, spec: object) =>
+  manifest("v1", "PersistentVolume", name, {
+    spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], storageClassName: "manual", ...spec },
+  });
+const renamed = (workload: Manifest, name: string) =>
+  edited(workload, ({ metadata, spec }) => {
+    metadata.name = name;
+    spec.selector.matchLabels = { app: name };
+    spec.template.metadata.labels = { app: name };
+  });
+const byLabel = (version: string) =>
+  edited(
+    statefulSet({
+      env: [{ name: "FOLDER", valueFrom: { fieldRef: { fieldPath: "metadata.labels['version']" } } }],
+      volumeMounts: [{ name: "data", mountPath: "/data", subPathExpr: "$(FOLDER)" }],
+    }),
+    ({ spec }) => Object.assign(spec.template.metadata.labels, { version }),
+  );
 
 function temporaryFolder(): string {
   const folder = mkdtempSync(path.join(tmpdir(), "data-history-"));
@@ -80,7 +112,9 @@ describe("a changed mount", () => {
     await apply(cluster, setWith({ replicas: 0 }, mounting("/data", "db")));
     expect(await dataFindings(cluster)).toBe("");
     expect(await dataFindings(await apply(cluster, HIDING))).toMatch(/^warning HiddenData/);
-    expect(await dataFindings(await apply(cluster, statefulSet()))).toMatch(/^note HiddenData.*in between$/s);
+    expect(await dataFindings(await apply(cluster, statefulSet()))).toMatch(
+      /^note HiddenData: the pod has its earlier data again, .* in between\n/,
+    );
   });
 
   it.each(["sts/shop", "pvc/data-shop-0", "namespace/default"])("can be silenced on %s", async (object) => {
@@ -184,8 +218,6 @@ describe("ordinary operations", () => {
   it.each<[string, (cluster: Cluster) => Promise<unknown>]>([
     ["a scale-down", (cluster) => apply(cluster, setWith(DELETING))],
     ["a scale-down from below", (cluster) => apply(cluster, setWith({ ...DELETING, ordinals: { start: 1 } }))],
-    ["an uninstall", (cluster) => remove(cluster, "sts/shop")],
-    ["a fresh start", (cluster) => remove(cluster, "pvc/data-shop-0", "pod/shop-0")],
     [
       "a replacement that is pending",
       (cluster) =>
@@ -200,6 +232,192 @@ describe("ordinary operations", () => {
     await operate(cluster);
     expect(await dataFindings(cluster)).toBe("");
     expect(await dataFindings(await apply(cluster, SET))).toBe("");
+  });
+
+  it("gives no finding for an uninstall, and a note once the workload is back without its data", async () => {
+    const cluster = await startWith([SET]);
+    await remove(cluster, "sts/shop");
+    expect(await dataFindings(cluster)).toBe("");
+    expect(await dataFindings(await apply(cluster, SET))).toMatch(
+      /^note ErasedClaim: .* data-shop-0, data-shop-1 was erased/,
+    );
+  });
+
+  it("gives no finding for the deletion of a claim whose replica was scaled down", async () => {
+    const cluster = await apply(await startWith([setWith({ replicas: 2 })]), setWith({ replicas: 1 }));
+    await remove(cluster, "pvc/data-shop-1");
+    expect(await dataFindings(cluster)).toBe("");
+  });
+});
+
+describe.each(["local", "kind", "gke"] as const)("the identity of a volume in %s", (environment) => {
+  async function startRetained(...objects: Manifest[]) {
+    const cluster = await startWith(objects, { environment });
+    const [{ metadata }] = await cluster.list("persistentvolumes");
+    await cluster.patch(`pv/${metadata.name}`, { spec: { persistentVolumeReclaimPolicy: "Retain" } });
+    return { cluster, target: `pv/${metadata.name}` };
+  }
+
+  it("keeps an erasure reported after a rollback", async () => {
+    const cluster = await start({ environment });
+    const release = new Release(cluster);
+    await release.upgrade(claim(), app());
+    await release.upgrade(OTHER_CLAIM, app("other"));
+    await release.upgrade(claim(), app());
+    const found = await dataFindings(cluster);
+    expect(found).toMatch(/^warning ErasedClaim: the data on claim data was erased/m);
+    expect(found).not.toContain("earlier data");
+  });
+
+  it("gives a note for a claim that was deleted by hand, and has a new volume", async () => {
+    const erased = await startWith([statefulSet()], { environment });
+    await remove(erased, "pvc/data-shop-0", "pod/shop-0");
+    expect(await dataFindings(erased)).toMatch(/^note ErasedClaim: .* data-shop-0 was erased.* has another volume/s);
+    const { cluster } = await startRetained(statefulSet());
+    await remove(cluster, "pvc/data-shop-0", "pod/shop-0");
+    expect(await dataFindings(cluster)).toMatch(/^note StrandedClaim: .* data-shop-0 is stranded/);
+  });
+
+  it.each(["bound", "declared"])("survives if the retained volume is %s again", async (how) => {
+    const { cluster, target } = await startRetained(claim(), app());
+    await remove(cluster, "deployment/shop", "pvc/data");
+    const { spec }: Json = await cluster.get(target);
+    const claimRef = { namespace: "default", name: "other", uid: null, resourceVersion: null };
+    if (how === "bound") await cluster.patch(target, { spec: { claimRef, persistentVolumeReclaimPolicy: "Retain" } });
+    else {
+      await remove(cluster, target);
+      await apply(cluster, volumeOf("again", { ...spec, claimRef: { namespace: "default", name: "other" } }));
+    }
+    expect(await dataFindings(await apply(cluster, OTHER_CLAIM, app("other")))).toBe("");
+    await apply(cluster, deployment(mounting("/data", "db"), onClaim("other")));
+    expect(await dataFindings(cluster)).toMatch(/^warning HiddenData/);
+  });
+});
+
+describe("a static volume", () => {
+  const onFolder = (name: string, spec: object = {}) => [
+    volumeOf(name, { hostPath: { path: `/tmp/${name}`, type: "DirectoryOrCreate" }, ...spec }),
+    withMetadata(claim({ storageClassName: "manual", volumeName: name }), { name }),
+    app(name),
+  ];
+
+  it("is stranded if an upgrade renames it with its folder, and is found again by a rollback", async () => {
+    const cluster = await start();
+    const release = new Release(cluster);
+    await release.upgrade(...onFolder("a"));
+    await release.upgrade(...onFolder("b"));
+    expect(await dataFindings(cluster)).toMatch(/^warning StrandedClaim: .* claim a .*PersistentVolume was deleted/s);
+    await release.upgrade(...onFolder("a"));
+    expect((await dataFindings(cluster)).match(/^\w+ \w+Claim.*/gm)).toEqual([
+      expect.stringMatching(/^note .* claim b in between/),
+    ]);
+  });
+
+  it.each(["Delete", "Recycle"])("is a new volume under its old name after the policy %s", async (policy) => {
+    const objects = onFolder("a", { persistentVolumeReclaimPolicy: policy });
+    const cluster = await startWith(objects);
+    await remove(cluster, "deployment/shop", "pvc/a");
+    expect(await dataFindings(await apply(cluster, ...objects))).toMatch(/^note ErasedClaim: the data on claim a was/);
+  });
+
+  it("without node affinity is another folder on another node", async () => {
+    const cluster = await startWith(onFolder("a"), { nodes: 2 });
+    const [{ spec }] = await cluster.list("pods");
+    await remove(cluster, `node/${spec.nodeName}`);
+    await cluster.time.advance(120_000);
+    expect(await dataFindings(cluster)).toMatch(/^note StrandedClaim.* the pod has moved from node-\d to node-\d$/s);
+  });
+});
+
+describe("each workload's view", () => {
+  const worker = (container: object = mounting()) => renamed(deployment(container, onClaim("data")), "worker");
+
+  it.each<[string, Manifest, RegExp]>([
+    ["a subPath", deployment(mounting("/data", "web"), onClaim("data")), /^warning HiddenData/],
+    ["another claim", app("other"), /^warning StrandedClaim/],
+    ["no claim", deployment(), /^note StrandedClaim/],
+  ])("is judged although a neighbour keeps the claim, if it gets %s", async (_, changed, expected) => {
+    const cluster = await startWith([claim(), OTHER_CLAIM, app(), worker()]);
+    expect(await dataFindings(await apply(cluster, changed))).toMatch(expected);
+  });
+
+  it("is kept if workloads with different views are renamed together", async () => {
+    const cluster = await start();
+    const release = new Release(cluster);
+    const both = [worker(mounting("/data", "queue")), app()];
+    await release.upgrade(claim(), ...both);
+    await release.upgrade(claim(), ...both.map((object) => renamed(object, `new-${object.metadata.name}`)));
+    expect(await dataFindings(cluster)).toBe("");
+  });
+
+  it("follows a label into a subPathExpr", async () => {
+    expect(await dataFindings(await apply(await startWith([byLabel("one")]), byLabel("two")))).toMatch(
+      /^warning HiddenData.*subPath one\n.*subPath two\n/s,
+    );
+  });
+
+  it("changes with a ConfigMap only when a container reads it", async () => {
+    const settings = (folder: string) => manifest("v1", "ConfigMap", "pg", { data: { PGDATA: `/data/${folder}` } });
+    const set = statefulSet({ image: "postgres:16", envFrom: [{ configMapRef: { name: "pg" } }] });
+    const cluster = await startWith([settings("a"), set], { containers: "opaque" });
+    expect(await dataFindings(await apply(cluster, settings("b")))).toBe("");
+    await remove(cluster, "pod/shop-0");
+    expect(await dataFindings(cluster)).toMatch(/^warning HiddenData/);
+  });
+
+  it("includes a CronJob's", async () => {
+    const backups = (name: string) =>
+      manifest("batch/v1", "CronJob", "backup", {
+        spec: {
+          schedule: "* * * * *",
+          jobTemplate: { spec: jobSpec({ ...script("true"), ...mounting() }, onClaim(name)) },
+        },
+      });
+    const cluster = await start();
+    const release = new Release(cluster);
+    await release.upgrade(claim(), backups("data"));
+    await cluster.time.advance(60_000);
+    expect(await dataFindings(cluster)).toBe("");
+    await release.upgrade(OTHER_CLAIM, backups("other"));
+    expect(await dataFindings(cluster)).toMatch(/^warning ErasedClaim: the data on claim data will be erased/);
+    await cluster.time.advance(240_000);
+    expect(await dataFindings(cluster)).toMatch(/^warning ErasedClaim: the data on claim data was erased/);
+  });
+});
+
+describe("a removed workload", () => {
+  const component = (name: string, image: string, labels: object) =>
+    edited(renamed(statefulSet({ image }), name), ({ spec }) => Object.assign(spec.template.metadata.labels, labels));
+  const INSTANCE = { "app.kubernetes.io/instance": "shop" };
+
+  it.each<[string, Manifest, RegExp]>([
+    ["another program of its installation", component("files", "example.com/files:1", INSTANCE), /^$/],
+    ["another program with a similar name", component("cache-2", "example.com/files:1", {}), /^$/],
+    ["the same program under another app label", component("queue", "example.com/cache:1", INSTANCE), /^note Stranded/],
+    [
+      "the same program and app",
+      component("queue", "example.org/cache:2", { ...INSTANCE, "app.kubernetes.io/name": "cache" }),
+      /^warning Stranded/,
+    ],
+  ])("is compared with %s", async (_, other, expected) => {
+    const old = component("cache", "example.com/cache:1", { ...INSTANCE, "app.kubernetes.io/name": "cache" });
+    const cluster = await apply(await startWith([old]), other);
+    await remove(cluster, "sts/cache");
+    expect(await dataFindings(cluster)).toMatch(expected);
+  });
+
+  it("is reported on its claim, and can be silenced by the rest of its release", async () => {
+    const cluster = await start();
+    const release = new Release(cluster);
+    const web = renamed(deployment(), "web");
+    await release.upgrade(statefulSet(), web);
+    await release.upgrade(web);
+    const { findings } = await cluster.check({ timeoutMs: 0 });
+    expect(findings.find(({ code }) => code === "StrandedClaim")?.object).toMatchObject({ name: "data-shop-0" });
+    await cluster.patch("deployment/web", {
+      metadata: { annotations: { "mockube.dev/ignore-warnings": "StrandedClaim" } },
+    });
+    expect(await dataFindings(cluster)).toBe("");
   });
 });
 
@@ -221,6 +439,34 @@ describe("the history", () => {
     onTestFinished(() => resumed.stop());
     expect(await dataFindings(resumed)).toBe(found);
   });
+
+  it.each(["local", "gke"] as const)(
+    "continues a file of mockube 1.9 in %s, without a false alarm",
+    async (environment) => {
+      const options = { ...OPTIONS, environment, state: temporaryFolder() };
+      const cluster = await startCluster(options);
+      onTestFinished(() => cluster.stop());
+      await apply(cluster, byLabel("one"));
+      const [{ spec }] = await cluster.list("persistentvolumes");
+      await cluster.stop();
+      // That release had other keys, neither `disk` nor `program`, and did not expand labels.
+      const names = readdirSync(options.state, { recursive: true, encoding: "utf8" });
+      const file = path.join(options.state, names.find((name) => name.endsWith("volumes.jsonl")) ?? "");
+      const [, { disk: _, ...record }] = JSON.parse(readFileSync(file, "utf8").split("\n").at(-1) ?? "");
+      const key = digestOf(JSON.stringify([spec.csi?.volumeHandle ?? spec.hostPath?.path, undefined]));
+      const mounts = record.mounts.map((mount: Json) => ({ ...mount, program: undefined, subPath: "$(FOLDER)" }));
+      const erased = { ...record, name: "gone", mounts, deletion: { by: "cleanup", erasesVolume: true } };
+      writeFileSync(file, `\n${JSON.stringify([key, { ...record, mounts }])}\n${JSON.stringify(["other", erased])}`);
+
+      const resumed = await startCluster(options);
+      onTestFinished(() => resumed.stop());
+      await resumed.time.advance(60_000);
+      const listCodes = async () => (await dataFindings(resumed)).match(/^(note|warning) \w+/gm)?.sort();
+      expect(await listCodes()).toEqual(["note ErasedClaim"]);
+      await apply(resumed, byLabel("two"));
+      expect(await listCodes()).toEqual(["note ErasedClaim", "warning HiddenData"]);
+    },
+  );
 
   it("stays bounded, and survives a torn line and a failed write", () => {
     const file = path.join(temporaryFolder(), "records");

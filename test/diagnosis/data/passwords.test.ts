@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { job, manifest, script, secretVariable, start, statefulSet } from "../support.js";
-import { apply, dataFindings, Release, remove, startWith, withMetadata } from "./support.js";
+import { deployment, job, manifest, script, secretVariable, service, start, statefulSet } from "../support.js";
+import { apply, dataFindings, edited, Release, remove, startWith, withMetadata } from "./support.js";
 
 const secret = (password: string, name = "login") => manifest("v1", "Secret", name, { stringData: { password } });
 const FROM_VARIABLE = statefulSet(secretVariable("login", "password"));
@@ -24,7 +24,7 @@ describe("a regenerated password", () => {
     expect((await dataFindings(await apply(cluster, secret("second")))).match(/StaleSecret:/g)).toHaveLength(1);
     expect(await replacePod("second")).toMatch(CHANGED);
     expect(await replacePod("first")).toBe("");
-    expect(await replacePod("third", "pvc/data-shop-0")).toBe("");
+    expect(await replacePod("third", "pvc/data-shop-0")).not.toContain("StaleSecret");
   });
 
   it.each([
@@ -35,6 +35,46 @@ describe("a regenerated password", () => {
     const cluster = await startWith([secret("first"), statefulSet({ image, env })], { containers: "opaque" });
     await remove(await apply(cluster, secret("second")), "pod/shop-0");
     expect(await dataFindings(cluster)).toMatch(expected);
+  });
+
+  it.each([
+    ["MAIL_PASSWORD", /^$/],
+    ["EMAIL_HOST_PASSWORD", /^$/],
+    ["STRIPE_SECRET_KEY", /^$/],
+    ["MAIL_ADMIN_PASSWORD", CHANGED],
+    ["PROXYSQL_PASSWORD", CHANGED],
+  ])("does not count for an outside service: %s", async (name, expected) => {
+    const env = [{ name, valueFrom: { secretKeyRef: { name: "login", key: "password" } } }];
+    const cluster = await startWith([secret("first"), statefulSet({ env })]);
+    await remove(await apply(cluster, secret("second")), "pod/shop-0");
+    expect(await dataFindings(cluster)).toMatch(expected);
+  });
+
+  it.each([
+    ["ENCRYPTION_KEY", "shop:5432", true, CHANGED],
+    ["ENCRYPTION_KEY", "shop.default.svc", false, CHANGED],
+    ["SECRET_KEY", "shop", true, /^note StaleSecret/],
+    ["ENCRYPTION_KEY", "elsewhere", true, /^$/],
+    ["DB_PASSWORD", "shop", true, /^$/],
+  ])("is judged as %s of an app without a claim that calls %s", async (name, host, isServerFirst, expected) => {
+    const env = [
+      { name, valueFrom: { secretKeyRef: { name: "login", key: "password" } } },
+      { name: "DB_HOST", value: host },
+    ];
+    const app = (version: string) =>
+      edited(deployment({ env }), ({ spec }) => {
+        spec.selector.matchLabels = { app: "web" };
+        spec.template.metadata.labels = { app: "web", version };
+      });
+    const [first, second] = isServerFirst ? [statefulSet(), app("1")] : [app("1"), statefulSet()];
+    const cluster = await apply(await startWith([secret("first"), service(), first]), second);
+    expect(await dataFindings(await apply(cluster, secret("second"), app("2")))).toMatch(expected);
+    expect(await dataFindings(await apply(cluster, secret("first"), app("3")))).toBe("");
+  });
+
+  it("points to no variable while the pod still has the old value", async () => {
+    const cluster = await startWith([secret("first"), FROM_VARIABLE], { containers: "opaque" });
+    expect(await dataFindings(await apply(cluster, secret("second")))).toMatch(/may keep the old one$/);
   });
 
   it("is followed into a renamed Secret", async () => {

@@ -42,9 +42,18 @@ export class Release {
   #revision = 0;
   #targets: string[] = [];
 
-  constructor(private readonly cluster: Cluster) {}
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly namespace = "default",
+  ) {}
+
+  private async remove(targets: readonly string[]): Promise<void> {
+    for (const target of targets) await this.cluster.delete(target, { wait: false, namespace: this.namespace });
+    await this.cluster.time.advance(60_000);
+  }
 
   async upgrade(...objects: Manifest[]): Promise<void> {
+    const { namespace } = this;
     const version = `${++this.#revision}`;
     const text = objects
       .map(({ kind, metadata }) => `kind: ${kind}\nmetadata: {name: ${metadata.name}}\n`)
@@ -54,20 +63,20 @@ export class Release {
         metadata: { name: `shop.v${version}`, labels: { owner: "helm", name: "shop", version, status } },
         stringData: { release: gzipSync(JSON.stringify({ manifest: text })).toString("base64") },
       });
-    const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" };
-    await this.cluster.apply([
-      record("pending-upgrade"),
-      ...objects.map((object) => withMetadata(object, { annotations })),
-    ]);
+    const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": namespace };
+    await this.cluster.apply(
+      [record("pending-upgrade"), ...objects.map((object) => withMetadata(object, { annotations }))],
+      { namespace },
+    );
     const targets = objects.map(targetOf);
-    await remove(this.cluster, ...this.#targets.filter((target) => !targets.includes(target)));
+    await this.remove(this.#targets.filter((target) => !targets.includes(target)));
     this.#targets = targets;
-    await this.cluster.apply(record("deployed"));
+    await this.cluster.apply(record("deployed"), { namespace });
   }
 
   async uninstall(): Promise<void> {
     const records = Array.from({ length: this.#revision }, (_, i) => `secret/shop.v${i + 1}`);
-    await remove(this.cluster, ...this.#targets, ...records);
+    await this.remove([...this.#targets, ...records]);
     this.#revision = 0;
     this.#targets = [];
   }

@@ -1,0 +1,70 @@
+/** Relates the history of one namespace to the claims, volumes and pods that exist now. */
+import { groupBy } from "../../api/machinery/lists.js";
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type PersistentVolume, type Pod } from "../../client/api.js";
+import type { Informers } from "../../client/index.js";
+import type { ConfigLookup } from "../../kubelet/config.js";
+import type { CheckContext } from "../context.js";
+import { currentConfig } from "../settings.js";
+import type { CheckSubject } from "../workloads.js";
+import { erasesWhenReleased, storageIdOf } from "./identity.js";
+import { findVolumeOf, listPodsUsing, type VolumeRecord } from "./records.js";
+import { listControllers } from "./successors.js";
+
+export interface DataScope {
+  readonly context: CheckContext;
+  readonly informers: Informers;
+  readonly namespace: string;
+  readonly volumes: ReadonlyMap<string, VolumeRecord>;
+  readonly controllers: readonly CheckSubject[];
+  /** The key in `volumes` of each bound claim. */
+  readonly storageIds: ReadonlyMap<string, string>;
+  /** The reverse of `storageIds`. Static volumes may share their storage. */
+  claimsOn(id: string): readonly string[];
+}
+
+export function createScope(context: CheckContext, namespace: string, volumes: DataScope["volumes"]): DataScope {
+  const { informers } = context;
+  const storageIds = new Map<string, string>();
+  for (const { metadata } of informers.informer(PERSISTENT_VOLUME_CLAIMS).list(namespace)) {
+    const volume = findVolumeOf(informers, namespace, metadata.name ?? "");
+    if (volume) storageIds.set(metadata.name ?? "", storageIdOf(volume, volumes));
+  }
+  const claims = groupBy([...storageIds.keys()], (claim) => storageIds.get(claim));
+  const controllers = listControllers(informers, namespace);
+  return { context, informers, namespace, volumes, controllers, storageIds, claimsOn: (id) => claims.get(id) ?? [] };
+}
+
+/** Lists the pods that use a volume now, under whichever claim it is bound to. */
+export const listVolumeUsers = ({ informers, namespace, claimsOn }: DataScope, id: string): Pod[] =>
+  claimsOn(id).flatMap((claim) => listPodsUsing(informers, namespace, claim));
+
+/** Finds ConfigMaps and Secrets as a pod's running containers have read them, because later changes have no effect yet. */
+export function configOfPod({ informers, configAtStart }: CheckContext, { metadata, spec }: Pod): ConfigLookup {
+  const current = currentConfig(informers, metadata.namespace);
+  const atStart = spec.containers.map(({ name }) => configAtStart(metadata.uid ?? "", name));
+  return (kind, name) => atStart.map((find) => find?.(kind, name)).find(Boolean) ?? current(kind, name);
+}
+
+export interface StorageState {
+  /** `doomed` files are erased when the deletion of their claim ends. */
+  readonly files: "present" | "doomed" | "erased";
+  /** The PersistentVolume, unless it was deleted. */
+  readonly object?: PersistentVolume | undefined;
+  /** The claim that is bound to it. */
+  readonly claim?: string | undefined;
+}
+
+export function readStorageState(scope: DataScope, id: string, record: VolumeRecord): StorageState {
+  const { informers, namespace } = scope;
+  if (record.isErased) return { files: "erased" };
+  const claim = scope.claimsOn(id).at(0);
+  const object = claim
+    ? findVolumeOf(informers, namespace, claim)
+    : informers.informer(PERSISTENT_VOLUMES).get("", record.name);
+  if (!object || storageIdOf(object, scope.volumes) !== id)
+    return { files: record.isErased === undefined && record.deletion?.erasesVolume ? "erased" : "present" };
+  if (!erasesWhenReleased(object)) return { files: "present", object, claim };
+  if (!claim) return { files: object.status?.phase === "Released" ? "erased" : "present", object };
+  const isDeleted = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim)?.metadata.deletionTimestamp;
+  return { files: isDeleted ? "doomed" : "present", object, claim };
+}

@@ -1,0 +1,121 @@
+import { expect } from "vitest";
+import { Release } from "../../data/support.js";
+import { claim, deployment, manifest, secretVariable, statefulSet } from "../../support.js";
+import { advance, apply, type Failure, IN_NAMESPACE, patch, run, type Step, says, shell } from "../follow.js";
+
+const SET = "statefulset/shop";
+const setWith = (mount: object = {}) =>
+  statefulSet({ image: "nginx", volumeMounts: [{ name: "data", mountPath: "/data", ...mount }] });
+const APP = deployment(
+  { image: "nginx", volumeMounts: [{ name: "data", mountPath: "/data" }] },
+  { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] },
+);
+const inPod =
+  (text: string): Step =>
+  async (cluster) =>
+    expect(await cluster.exec("pod/shop-0", ["sh", "-c", text], IN_NAMESPACE)).toMatchObject({ code: 0 });
+const WITH_DATA = [apply(setWith()), advance(30), inPod("touch /data/row")];
+const DELETE_CLAIM = shell("kubectl delete pvc/data-shop-0 pod/shop-0 -n store");
+const ignore = (code: string): Step =>
+  patch(SET, { metadata: { annotations: { "mockube.dev/ignore-warnings": code } } });
+const silence = (code: string): Step[] => [says(`mockube.dev/ignore-warnings=${code} on ${SET}`), ignore(code)];
+
+const secret = (password: string) => manifest("v1", "Secret", "login", { stringData: { password } });
+const REPLACE_POD = shell("kubectl delete pod/shop-0 -n store");
+const POSTGRES = statefulSet({
+  image: "postgres:17",
+  env: [{ name: "POSTGRES_PASSWORD", valueFrom: { secretKeyRef: { name: "login", key: "password" } } }],
+  volumeMounts: [{ name: "data", mountPath: "/var/lib/postgresql/data" }],
+});
+const regenerating = (set: typeof POSTGRES) => ({
+  breakWith: [apply(secret("first"), set), advance(30), apply(secret("second")), REPLACE_POD],
+  object: SET,
+  code: "StaleSecret",
+});
+
+const dropClaim: Step = async (cluster) => {
+  const release = new Release(cluster, IN_NAMESPACE.namespace);
+  await release.upgrade(claim(), APP);
+  await release.upgrade(APP);
+};
+
+export const DATA: Failure[] = [
+  {
+    name: "a subPath that hides the data",
+    breakWith: [...WITH_DATA, apply(setWith({ subPath: "db" }))],
+    object: SET,
+    code: "HiddenData",
+    cause: /is hidden by another subPath/,
+    proves: ["its former mount again"],
+    follow: [
+      says("claim data-shop-0 at /data"),
+      apply(setWith()),
+      advance(60),
+      inPod("cat /data/row"),
+      // A note remains about what was written in between.
+      ignore("HiddenData"),
+    ],
+  },
+  {
+    name: "files that were written before a rollback",
+    breakWith: [
+      ...WITH_DATA,
+      apply(setWith({ subPath: "db" })),
+      advance(60),
+      inPod("touch /data/new"),
+      apply(setWith()),
+    ],
+    object: SET,
+    code: "HiddenData",
+    cause: /has its earlier data again/,
+    proves: ["copy over the files"],
+    follow: [inPod("cp /data/db/new /data"), ...silence("HiddenData")],
+  },
+  {
+    name: "a mount that has moved",
+    breakWith: [...WITH_DATA, apply(setWith({ mountPath: "/files" }))],
+    object: SET,
+    code: "MovedMount",
+    cause: /has moved from \/data to \/files/,
+    proves: ["make sure that the program uses"],
+    follow: [apply(setWith()), advance(60), inPod("cat /data/row")],
+  },
+  {
+    name: "an erased claim",
+    breakWith: [...WITH_DATA, DELETE_CLAIM],
+    object: SET,
+    code: "ErasedClaim",
+    cause: /was erased/,
+    proves: ["restore the files from a backup", "silence this finding"],
+    follow: silence("ErasedClaim"),
+  },
+  {
+    name: "a claim that an upgrade has dropped",
+    breakWith: [dropClaim],
+    object: "deployment/shop",
+    code: "ErasedClaim",
+    cause: /will be erased when pod/,
+    proves: ["before that happens"],
+    follow: [
+      run("kubectl patch"),
+      shell("kubectl delete pods --all -n store"),
+      advance(60),
+      shell(`kubectl patch $(kubectl get pv -o name) -p '{"spec":{"claimRef":{"uid":null}}}'`),
+      apply(claim()),
+    ],
+  },
+  {
+    name: "a regenerated password",
+    ...regenerating(statefulSet(secretVariable("login", "password"))),
+    cause: /no longer has the value/,
+    proves: ["put the old value back"],
+    follow: [apply(secret("first")), REPLACE_POD],
+  },
+  {
+    name: "a password that a database has kept",
+    ...regenerating(POSTGRES),
+    cause: /keeps the password from its first start/,
+    proves: ["its first value again"],
+    follow: [inPod(`psql -U postgres -c "ALTER USER postgres PASSWORD 'second'"`)],
+  },
+];
