@@ -80,7 +80,8 @@ export async function checkCluster(context: CheckContext, namespace?: string, mi
 
   // Remove duplicates. For example, workloads that share a Secret can each report the same problem with it.
   const unique = new Map<string, Finding>();
-  for (const raw of nameFaults(faults, rawFindings)) {
+  const ordered = rawFindings.toSorted((a, b) => Number(!a.isAboutFiles) - Number(!b.isAboutFiles));
+  for (const raw of nameFaults(faults, ordered)) {
     if (raw.code === "InjectedFault" && isSilenced(context, raw)) continue;
     const finding = completeFinding(context, raw, translate);
     unique.set(JSON.stringify(finding), finding);

@@ -84,6 +84,18 @@ export const FINDINGS = {
   ),
   InjectedFault: finding(["note"], "[A fault](faults.md) is active."),
   UnboundClaim: finding(["error"], "A claim cannot bind."),
+  FullClaim: finding(
+    ["warning"],
+    "A claim's volume [enforces its size](../volumes.md#full-volumes), and has no room left.",
+  ),
+  SharedVolume: finding(
+    ["warning"],
+    "Two hand-made volumes are one folder, although each is for a single node and both are in use, or although their CSI attributes differ.",
+  ),
+  UnreachableVolume: finding(
+    ["note"],
+    "No pod uses a claim, and its volume is on a node or in a zone that the cluster lacks.",
+  ),
   UnknownTargetPort: finding(
     ["error", "warning", "note"],
     "No pod of a Service has the port that `targetPort` names. For a headless Service with another working port, it is a warning or a note.",

@@ -3,7 +3,7 @@ import type { ConventionalObject } from "../api/kinds/conventions.js";
 import type { Gateway } from "../api/kinds/gateway-api.js";
 import type { Kind, KindHook } from "../api/kinds/kind.js";
 import type { Service, ServicePort } from "../api/kinds/schema/api/core.v1.js";
-import type { Event } from "../client/api.js";
+import type { Event, PersistentVolume } from "../client/api.js";
 import type { DecisionJournal } from "../client/component/journal.js";
 import type { Caller } from "../client/component/phrase.js";
 import type { Client, Informers } from "../client/index.js";
@@ -37,6 +37,13 @@ export type ContainerFacts = Pick<
   "configAtStart" | "evidence" | "findListeners" | "realRunOf" | "refusals" | "skippedCommands" | "standInOf"
 >;
 
+/** What is on the storage of a volume. The volume's object need not exist any more. */
+export interface VolumeFiles {
+  hasFiles(volume: PersistentVolume): boolean;
+  /** Undefined for a folder on a node's own disk, and for storage that is missing. */
+  usedBytes(volume: PersistentVolume): number | undefined;
+}
+
 /** All that the diagnosis knows of a cluster. */
 export interface CheckContext extends ContainerFacts {
   readonly kinds: KindCatalogue;
@@ -49,6 +56,7 @@ export interface CheckContext extends ContainerFacts {
   readonly proxyRecord: ProxyRecord;
   readonly skipHistory: SkipHistory;
   readonly dataHistory: DataHistory;
+  readonly volumeFiles: VolumeFiles;
   /** Why the last pod that a Job deleted had failed, by the Job's UID. */
   readonly deletedPods: Map<string, Advice>;
   /** The deleted pods that had these addresses last. */

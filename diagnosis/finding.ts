@@ -1,6 +1,6 @@
 import { escapeControlCharacters } from "../api/kinds/text.js";
 import type { NamedObject } from "../client/component/journal.js";
-import { type Fix, type Phrase, say } from "../client/component/phrase.js";
+import { advise, type Fix, type Phrase, say } from "../client/component/phrase.js";
 import type { Classification, Severity } from "./codes.js";
 import type { PhraseTranslator } from "./sentence.js";
 
@@ -74,6 +74,8 @@ export interface FindingContent extends Pick<Finding, "object" | "field" | "caus
   readonly danglingId?: string | undefined;
   /** Whether `mockube why` already prints this problem as a reason. The finding then adds only the field's name. */
   readonly repeatsReasons?: boolean;
+  /** Set if a deletion that has begun decides the fate of a volume's files. Such a finding precedes the others of its severity. */
+  readonly isAboutFiles?: true;
   /** Other objects that the map marks, such as the claim of a workload. */
   readonly concerns?: readonly NamedObject[];
   /** The container whose log is included in the report. */
@@ -117,3 +119,9 @@ export function formatList(values: readonly (string | number)[]): string {
   const unique = [...new Set(values)];
   return `${unique.slice(0, MAX_LISTED).join(", ")}${unique.length > MAX_LISTED ? ", …" : ""}`;
 }
+
+export const nameClaims = (names: readonly string[]): Phrase =>
+  new Set(names).size === 1 ? say`claim ${names[0]}` : say`claims ${formatList(names)}`;
+
+/** Joins the steps of a fix. There must be at least one. */
+export const inSteps = (steps: readonly Fix[]): Fix => steps.reduce((all, step) => advise`${all}; then ${step}`);

@@ -46,6 +46,7 @@ import { checkStatefulSetDrift } from "./rules/statefulset-drift.js";
 import { checkUnfinishedScripts } from "./rules/unfinished-scripts.js";
 import { checkUnmountedVolumes } from "./rules/unmounted-volumes.js";
 import { checkUnusedTemplate } from "./rules/unused-templates.js";
+import { checkBoundClaim } from "./storage/bound.js";
 import { type CheckSubject, ownerOf, subjectOf, WORKLOADS } from "./workloads.js";
 
 const WORKLOAD_RULES: readonly CheckRule[] = [
@@ -83,7 +84,7 @@ const admission = (resource: string): ResourceRef => ({
 
 const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: readonly CheckRule[] }>([
   ...[...WORKLOADS].map(([kind, resource]) => [kind, { resource, rules: WORKLOAD_RULES }] as const),
-  ["PersistentVolumeClaim", { resource: PERSISTENT_VOLUME_CLAIMS, rules: [checkClaim] }],
+  ["PersistentVolumeClaim", { resource: PERSISTENT_VOLUME_CLAIMS, rules: [checkClaim, checkBoundClaim] }],
   ["Service", { resource: SERVICES, rules: [checkAlias, checkTargetPorts] }],
   ["Ingress", { resource: INGRESSES, rules: [checkIngressNginx, checkRewriteTarget, checkProxyRefusals] }],
   ["PodDisruptionBudget", { resource: POD_DISRUPTION_BUDGETS, rules: [checkDisruptionBudget] }],

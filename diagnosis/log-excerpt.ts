@@ -5,11 +5,11 @@ import type { NamedObject } from "../client/component/journal.js";
 import { type Phrase, say } from "../client/component/phrase.js";
 import { causeIdOf } from "./cause-id.js";
 import type { CheckContext } from "./context.js";
-import { discloseLosses } from "./data/forecast.js";
 import type { FailedContainer, Finding, RawFinding } from "./finding.js";
 import { foldLines } from "./folding.js";
 import { maskSecrets } from "./secret-masking.js";
 import type { PhraseTranslator } from "./sentence.js";
+import { passGate } from "./storage/gate.js";
 import { containerStatusesOf } from "./workloads.js";
 
 const SEARCHED_LINES = 200;
@@ -140,9 +140,7 @@ export function completeFinding(
     object,
     field: isMismatch ? "" : field,
     message,
-    fix: escapeControlCharacters(
-      translate(raw.fix ? discloseLosses(context.informers, raw.fix) : say`no fix is known`),
-    ),
+    fix: escapeControlCharacters(translate(raw.fix ? passGate(context, object, raw.fix) : say`no fix is known`)),
     hasFix: raw.fix !== undefined,
     causeId: raw.causeId ?? causeIdOf([field, ...lines]),
     ...(skippedIn && { skippedIn }),

@@ -18,10 +18,10 @@ import { listCustom } from "./references/custom-kinds.js";
 import { resolveName } from "./references/names.js";
 import { referencesOf } from "./references/table.js";
 import type { PhraseTranslator } from "./sentence.js";
-import { claimNamesOf } from "./signs/concerned.js";
 import { findActiveFaults, noteFaults } from "./signs/faults.js";
 import { findSigns, reportSigns } from "./signs/index.js";
 import { withNameCache } from "./similar-names.js";
+import { claimNamesOf } from "./storage/lookup.js";
 import { findRefusedUpdates } from "./updates/index.js";
 import { type CheckSubject, podsOf } from "./workloads.js";
 

@@ -7,9 +7,9 @@ import { isKind } from "../api/kinds/conventions.js";
 import { apiVersionOf, type Kind } from "../api/kinds/kind.js";
 import { escapeControlCharacters } from "../api/kinds/text.js";
 import { isSameObject, type NamedObject } from "../client/component/journal.js";
-import { formatPhraseValue, inEnglish, type Phrase, say } from "../client/component/phrase.js";
+import { formatPhraseValue, inEnglish, type Phrase, say, verbatim } from "../client/component/phrase.js";
 import { addressedTo } from "../client/component/usage.js";
-import { isNotFound } from "../server/errors.js";
+import { ApiError, isNotFound } from "../server/errors.js";
 import { describeAssumedUsage } from "./assumed-usage.js";
 import { describeCause, describeEffects, findChains, findRootCauses, type RootCause } from "./causes/index.js";
 import { describeClockHint, qualifyWait } from "./causes/timers.js";
@@ -41,9 +41,12 @@ import {
 import { findActiveFaults, nameFaults, noteFault } from "./signs/faults.js";
 import { findSigns, reportSigns } from "./signs/index.js";
 import { isVerdict } from "./signs/statuses.js";
+import { passGate } from "./storage/gate.js";
+import { listDeletingClaims } from "./storage/stakes.js";
+import { describeLeftStorage, type StorageSummary, summarizeStorage } from "./storage/summary.js";
 import { findRefusedUpdates } from "./updates/index.js";
 import type { CheckSubject } from "./workloads.js";
-import { WORKLOADS } from "./workloads.js";
+import { subjectOf, WORKLOADS } from "./workloads.js";
 import { findWriteLoops } from "./write-loop-findings.js";
 
 /** One reason why an object has not reached its desired state. Times are in RFC 3339 format. */
@@ -104,6 +107,8 @@ export interface Explanation {
   readonly findings?: readonly Finding[];
   /** What `text` leaves out for ready pods with real images: mounts, variables, past probe failures and further logs. */
   readonly details?: readonly string[];
+  /** For a claim or volume: who uses it, where it is, how full it is, and what would erase it. */
+  readonly storage?: StorageSummary;
   /** The URLs at which this machine reaches a Service or an Ingress. Omitted if there is none. */
   readonly urls?: readonly string[];
   /** Why a Service or an Ingress has no `urls`, and what helps. */
@@ -120,8 +125,10 @@ const MAX_OTHER_FAULTS = 5;
 
 const formatTime = (ms: number): string => new Date(ms).toISOString();
 
-function toReason(chain: DecisionChain, now: number, translate: PhraseTranslator): Reason {
-  const { by, about, state, because, rule, waitsFor = [], fix, unblocks = fix, since, next } = chain;
+function toReason(context: CheckContext, chain: DecisionChain, now: number, translate: PhraseTranslator): Reason {
+  const { by, about, state, because, rule, waitsFor = [], fix, since, next } = chain;
+  const step = chain.unblocks?.effect ? chain.unblocks : fix;
+  const unblocks = step ? passGate(context, about, step) : chain.unblocks;
   return {
     by,
     about,
@@ -134,14 +141,15 @@ function toReason(chain: DecisionChain, now: number, translate: PhraseTranslator
     ...(next ? { next: { what: translate(next.what), at: formatTime(next.at) } } : {}),
     sentence: escapeControlCharacters(formatSentence(chain, now, translate)),
     ownSentence: escapeControlCharacters(formatReason({ ...chain, next: undefined }, now, translate)),
-    below: chain.below.map((child) => toReason(child, now, translate)),
+    below: chain.below.map((child) => toReason(context, child, now, translate)),
   };
 }
 
 /** A root cause, with its text and the lines of its container's log. */
-type LoggedCause = RootCause & Pick<Finding, "message" | "log">;
+type LoggedCause = Omit<RootCause, "fix"> &
+  Pick<Finding, "message" | "log"> & { readonly gatedFix: Phrase | undefined };
 
-const toCause = ({ message, isFailure, log, fix }: LoggedCause, translate: PhraseTranslator) => ({
+const toCause = ({ message, isFailure, log, gatedFix: fix }: LoggedCause, translate: PhraseTranslator) => ({
   message,
   ...(isFailure ? { isFailure } : {}),
   ...(log ? { log } : {}),
@@ -181,6 +189,12 @@ function findOwnChains(context: CheckContext, kind: Kind, object: NamedObject): 
   return findChains(context, object).filter(({ by }) => !isNamesake || by === "garbage-collector-controller");
 }
 
+/** A namespace that is being deleted waits for pods, and those pods are all that keeps its claims. */
+const listDeletingContents = ({ informers }: CheckContext, { ref, object }: CheckSubject): CheckSubject[] =>
+  ref.kind === "Namespace" && object.metadata.deletionTimestamp
+    ? listDeletingClaims(informers, ref.name).map((claim) => subjectOf("PersistentVolumeClaim", claim))
+    : [];
+
 /** Adds the signs of trouble and the faults that concern the object, or its Certificates, to the rules' findings. */
 function withSigns(
   context: CheckContext,
@@ -189,7 +203,9 @@ function withSigns(
   ruleFindings: readonly RawFinding[],
 ): { rawFindings: RawFinding[]; otherFaults: Phrase[] } {
   const faults = findActiveFaults(context);
-  const wanted = subject ? [subject, ...listOwnedCertificates(context, subject)] : [];
+  const wanted = subject
+    ? [subject, ...listOwnedCertificates(context, subject), ...listDeletingContents(context, subject)]
+    : [];
   const isWanted = (other: NamedObject): boolean => wanted.some(({ ref }) => isSameObject(ref, other));
   const acting = faults.filter(({ affected }) => affected.some(isWanted));
   const notes = wanted.slice(0, 1).flatMap(({ ref }) => acting.map((fault) => noteFault(fault, ref)));
@@ -262,7 +278,7 @@ export const loadTranslator = async (language: string | undefined): Promise<Phra
 function formatCause(cause: LoggedCause, now: number, translate: PhraseTranslator): string[] {
   const [first, ...facts] = cause.message.split("\n");
   const wait = cause.isFailure ? undefined : describeWait(cause.reason, now);
-  const remedy = cause.fix ? say`fix: ${cause.fix}` : wait && qualifyWait(cause, wait);
+  const remedy = cause.gatedFix ? say`fix: ${cause.gatedFix}` : wait && qualifyWait(cause, wait);
   const details = [
     ...facts,
     ...[cause.attempts ?? [], remedy ?? [], describeEffects(cause, now, translate)].flat().map(translate),
@@ -299,6 +315,21 @@ function describeRefusals(context: CheckContext, subject: CheckSubject | undefin
   ];
 }
 
+function describeOwnRemarks(
+  context: CheckContext,
+  subject: CheckSubject | undefined,
+  causes: readonly LoggedCause[],
+): Phrase[] {
+  if (!subject) return [];
+  // The folder of a running replica says nothing about a pod that has no node or volume yet.
+  const isUnplaced = causes.some(({ reason }) => reason.by === "default-scheduler" || reason.about.kind !== "Pod");
+  return [
+    ...describeRewrites(context, subject),
+    ...(isUnplaced ? [] : describeHostPaths(context, subject)),
+    ...describeRepeatedWork(context, subject),
+  ];
+}
+
 function findUpdateProblems(context: CheckContext, subject: CheckSubject | undefined): RawFinding[] {
   if (!subject) return [];
   const { ref, object } = subject;
@@ -310,6 +341,18 @@ function findUpdateProblems(context: CheckContext, subject: CheckSubject | undef
       [workload, ...concerns].some((other) => isSameObject(other, ref)),
     ),
   ];
+}
+
+/** Whoever asks about a deleted workload or claim also wants to know what has become of its files. */
+function withLeftStorage(
+  context: CheckContext,
+  object: NamedObject,
+  error: unknown,
+  translate: PhraseTranslator,
+): unknown {
+  const lines = describeLeftStorage(context, object).map((line) => escapeControlCharacters(translate(line)));
+  if (lines.length === 0 || !(error instanceof ApiError)) return error;
+  return new ApiError({ ...error.status, message: [error.message, ...lines].join("; ") });
 }
 
 const withoutEmpty = <Lists extends Record<string, readonly unknown[]>>(lists: Lists): Partial<Lists> =>
@@ -337,7 +380,7 @@ export async function explain(
     .get(namespace, name)
     .catch((error: unknown) => {
       if (isNotFound(error) && reasonChains.length > 0) return undefined;
-      throw error;
+      throw isNotFound(error) ? withLeftStorage(context, object, error, translate) : error;
     });
 
   const stored = storedObject && { ref: object, object: storedObject };
@@ -357,9 +400,11 @@ export async function explain(
   const isOwnFailure = ({ code, concerns, repeatsReasons }: RawFinding): boolean =>
     code === "ReportsFailure" && !repeatsReasons && concerns?.some((about) => isSameObject(about, object)) === true;
   const reported = findings.filter((_, i) => isOwnFailure(rawFindings[i]));
-  const problems = findings.filter(
+  const others = findings.filter(
     (finding, i) => !reported.includes(finding) && finding.code !== NOT_RUN && !rawFindings[i].repeatsReasons,
   );
+  const aboutFiles = others.filter((finding) => rawFindings[findings.indexOf(finding)].isAboutFiles);
+  const problems = others.filter((finding) => !aboutFiles.includes(finding));
 
   const routine = describeRefusals(context, own);
   const refusals = routine.map((lines) => addLog(context, object, lines, undefined, translate).message);
@@ -367,7 +412,8 @@ export async function explain(
   const causes = findRootCauses(context, reasonChains).map((cause): LoggedCause => {
     const lines = describeCause(cause, currentTime, translate);
     const failed = withLogs ? cause.failedContainer : undefined;
-    return { ...cause, ...addLog(context, cause.reason.about, lines, failed, translate) };
+    const gatedFix = cause.fix && passGate(context, namespace ? object : cause.reason.about, cause.fix);
+    return { ...cause, gatedFix, ...addLog(context, cause.reason.about, lines, failed, translate) };
   });
   const fold = (blocks: readonly string[][]): string[] => foldPods(blocks, () => name, translate).flat();
   const waiting = fold(causes.map((cause) => formatCause(cause, currentTime, translate)));
@@ -385,11 +431,11 @@ export async function explain(
   const formatRemark = (remark: Phrase): string => `  ${escapeControlCharacters(translate(remark))}`;
   const details = realRemarks.details.map((detail) => escapeControlCharacters(translate(detail)));
   const access = await findUrls(context, own);
+  const storage = summarizeStorage(context, object, translate);
   const remarks = [
+    ...(storage?.lines ?? []).map(verbatim),
     ...describeUrls(access, isIdle && isUnremarkable),
-    ...(own
-      ? [...describeRewrites(context, own), ...describeHostPaths(context, own), ...describeRepeatedWork(context, own)]
-      : []),
+    ...describeOwnRemarks(context, own, causes),
     ...describeAssumedUsage(context, object),
     ...otherFaults.slice(0, MAX_OTHER_FAULTS),
   ];
@@ -398,13 +444,14 @@ export async function explain(
     kind: "Explanation",
     object: { apiVersion: apiVersionOf(kind), ...object, exists: storedObject !== undefined },
     ...(causes.length > 0 ? { causes: causes.map((cause) => toCause(cause, translate)) } : {}),
-    reasons: reasonChains.map((chain) => toReason(chain, currentTime, translate)),
+    reasons: reasonChains.map((chain) => toReason(context, chain, currentTime, translate)),
     ...withoutEmpty({ skipped: skippedNotes, refusals, findings, details, urls: access.urls }),
+    ...(storage && { storage }),
     ...(access.unpublished ? { unpublished: translate(access.unpublished) } : {}),
     ...(hasManualClock ? { timeStandsStill: true } : {}),
     ...(clockHint ? { clockHint } : {}),
     text: [
-      ...reported.flatMap((finding) => formatFinding(finding, translate)),
+      ...[...aboutFiles, ...reported].flatMap((finding) => formatFinding(finding, translate)),
       ...formatText(waiting, hasFailure, problems, translate, fold),
       ...remarks.map(formatRemark),
       ...fold(refusals.map((text) => [`  ${text.replaceAll("\n", "\n    ")}`])),

@@ -4,6 +4,7 @@ import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { singleQuote } from "../../api/machinery/single-quote.js";
 import { quoteForWindows } from "../helpers/windows-quote.js";
 import type { NamedObject } from "./journal.js";
+import type { Phrase } from "./phrase.js";
 
 export const shellQuote = (word: string): string => (/^[\w./:=@%+-]+$/.test(word) ? word : singleQuote(word));
 
@@ -48,8 +49,42 @@ function toFlowYaml(value: unknown): string {
 export const kubectlPatch = (object: NamedObject, patch: object, ...args: readonly string[]): string =>
   kubectl("patch", object, ...args, "--type=merge", "-p", formatPatch(patch));
 
-export const kubectlCreate = (manifest: object): string =>
-  `\`echo ${singleQuote(JSON.stringify(manifest))} | kubectl create -f -\``;
+/**
+ * The `echo` of cmd.exe prints its quotes, so on Windows kubectl itself prints the manifest, as a template without any
+ * action.
+ */
+export function kubectlCreate(manifest: object): string {
+  const print =
+    process.platform === "win32"
+      ? commandLine(
+          "kubectl",
+          "create",
+          "namespace",
+          "x",
+          "--dry-run=client",
+          "-o",
+          `go-template=${formatPatch(manifest)}`,
+        )
+      : `echo ${singleQuote(JSON.stringify(manifest))}`;
+  return `\`${print} | kubectl create -f -\``;
+}
+
+const COMMAND_TEMPLATE = ["`", "`"];
+
+/** Formats a command line that deletes objects, so that the diagnosis can put the protection of their volumes before it. */
+export const deletingCommand = (objects: readonly NamedObject[], line: string): Phrase => ({
+  english: COMMAND_TEMPLATE,
+  values: [line],
+  effect: { deletes: objects, isCommand: true },
+});
+
+/** The objects must be in one namespace. */
+export function kubectlDelete(objects: readonly NamedObject[], ...args: readonly string[]): Phrase {
+  const [{ namespace }] = objects;
+  const targets = objects.map(({ kind, name }) => `${kind.toLowerCase()}/${name}`);
+  const line = commandLine("kubectl", "delete", ...targets, ...(namespace ? ["-n", namespace] : []), ...args);
+  return deletingCommand(objects, line);
+}
 
 /** The mkdir of PowerShell and cmd.exe creates the parents without a flag. */
 export const mkdirCommand = (folder: string): string =>

@@ -13,8 +13,21 @@ export interface Phrase {
   readonly isIncidental?: true;
   /** Set if the phrase is a call or an option from `usage.ts`, which each caller writes differently. */
   readonly spellings?: Readonly<Record<Caller, string>>;
-  /** See `deleting`. */
+  /** Set if the phrase is a step that can cost data. The gate in `diagnosis/storage` adds the protection. */
+  readonly effect?: FixEffect;
+}
+
+export interface FixEffect {
+  /** The objects that the step deletes, or creates again. */
   readonly deletes?: readonly NamedObject[];
+  /** The workloads whose pods the step replaces. */
+  readonly replacesPodsOf?: readonly NamedObject[];
+  /** The namespace in which the step applies a manifest or a chart again, or "" for all namespaces. */
+  readonly repeatsUpdateIn?: string;
+  /** The claim whose volume the step binds again. */
+  readonly rebinds?: NamedObject;
+  /** Set if the phrase's only value is the command line that has the effect. */
+  readonly isCommand?: true;
 }
 
 export type PhraseValue = string | number | undefined | Phrase;
@@ -30,11 +43,26 @@ export type Fix = Phrase & { readonly [IS_FIX]: true };
 /** The tag for a fix or one of its steps. Each template needs a case in `test/diagnosis/advice` that follows it. */
 export const advise = say as (...template: Parameters<typeof say>) => Fix;
 
-/** Marks a fix that deletes these pods, or the pods of these workloads. The diagnosis adds which data that would lose. */
-export const deleting = (objects: readonly NamedObject[], fix: Fix): Fix => ({ ...fix, deletes: objects });
-
 /** A template that consists of one value, with no text around it. */
 const VERBATIM_TEMPLATE = ["", ""];
+
+const withEffect = <T extends Phrase>(effect: FixEffect, step: T): T => ({
+  ...step,
+  english: VERBATIM_TEMPLATE,
+  values: [step],
+  effect,
+});
+
+/** Marks words that advise deleting or recreating objects. A command from `kubectlDelete` is marked already. */
+export const deleting = <T extends Phrase>(objects: readonly NamedObject[], step: T): T =>
+  withEffect({ deletes: objects }, step);
+
+export const replacingPods = (workload: NamedObject, step: Fix): Fix =>
+  withEffect({ replacesPodsOf: [workload] }, step);
+
+export const repeatingUpdate = (namespace: string, step: Fix): Fix => withEffect({ repeatsUpdateIn: namespace }, step);
+
+export const rebinding = (claim: NamedObject, step: Fix): Fix => withEffect({ rebinds: claim }, step);
 
 /** Wraps a string that is never translated, such as a name or an API server message. */
 export const verbatim = (text: string): Phrase => ({ english: VERBATIM_TEMPLATE, values: [text] });

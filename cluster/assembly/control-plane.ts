@@ -48,6 +48,7 @@ import { CallOrder } from "../calls/order.js";
 import { createWhy, type Why } from "../calls/why.js";
 import { createChildForks } from "../copies/fork/child-forks.js";
 import { lazyContainerEvidence } from "../evidence/container-evidence.js";
+import { lazyVolumeFiles } from "../evidence/volume-files.js";
 import { listWarningEvents } from "../evidence/warning-events.js";
 import { faultInjectingClient } from "../faults/fault-injecting-client.js";
 import { createFaults } from "../faults/index.js";
@@ -435,6 +436,7 @@ export function createControlPlane(
     ...updates,
     skipHistory,
     dataHistory: new DataHistory({ folder: logFolder, informers, log, store: planeOptions.store }),
+    volumeFiles: lazyVolumeFiles(() => pods?.volumeFiles),
     proxyRecord,
     deletedPods: new Map(),
     formerAddresses: new Map(),

@@ -11,6 +11,7 @@ import type { ActivityTracker, Clock } from "../../client/component/types.js";
 import { hasDiskRoom } from "../../client/helpers/disk-headroom.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { createLimiter, type Limiter } from "../../client/limiter.js";
+import type { VolumeFiles } from "../../diagnosis/context.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { RCODE } from "../../dns/wire/records.js";
 import { API_SERVER, NetworkFaults } from "../../kubelet/faults/network.js";
@@ -39,6 +40,7 @@ import type { ContainersOptions } from "../../simulation/runtime.js";
 import { createContainers } from "../../simulation/runtime.js";
 import { API_ADDRESS, dnsAddress } from "../built-in-objects/bootstrap.js";
 import { markLocalPrograms } from "../copies/files/mark.js";
+import { createVolumeFiles, measureMountedVolume } from "../evidence/volume-files.js";
 import { findKubeletError } from "../faults/kubelet-error.js";
 import { withSilentSessions } from "../faults/silent-sessions.js";
 import type { Gateways } from "../network/gateway/index.js";
@@ -147,6 +149,7 @@ export interface SimulatedPods {
   realImagesFor(pod: Pod, container: Container): OciRuntime | undefined;
   /** Whether a mapped or real image has a process, which works in real time. */
   hasProcesses(): boolean;
+  readonly volumeFiles: VolumeFiles;
   readonly reportedCopyNotices: Set<string>;
   /** Whether a mapped or real image, or a callback that is still registered, serves the pod with this UID. */
   hasStandIn(uid: string): boolean;
@@ -396,6 +399,7 @@ export function createSimulatedPods({
       findKubeletError(informers().informer(NODES).get("", node), networkFaults.isCutOff(node)),
   };
 
+  const { folders } = kubeletEnvironment;
   const nodeServers = createNodeServers(
     informers,
     { ...access, pods: streamingRuntime },
@@ -411,14 +415,11 @@ export function createSimulatedPods({
         writableLayer: kubelet.containerAccess.writtenBytes,
         log: logs.size,
       },
-      volumeUsedBytes(volume, node) {
-        if (kubeletEnvironment.folders.findMissing(volume)) return undefined;
-        const volumeFolder = kubeletEnvironment.folders.ofVolume(volume, node);
-        return volumeFolder && containers.usedBytes(volumeFolder.disk);
-      },
+      volumeUsedBytes: measureMountedVolume(folders, containers),
     },
   );
 
+  const hasProcesses = (): boolean => mappedImages.hasProcesses || realRuntime?.hasProcesses === true;
   return {
     kubelet,
     streamingRuntime,
@@ -444,7 +445,8 @@ export function createSimulatedPods({
     copyLock: createLimiter(),
     realRuntime,
     realImagesFor,
-    hasProcesses: () => mappedImages.hasProcesses || realRuntime?.hasProcesses === true,
+    hasProcesses,
+    volumeFiles: createVolumeFiles({ stateFolder: folder, folders, containers, informers, hasProcesses }),
     reportedCopyNotices: new Set(),
     forgetDisks: () => containers.forgetDisks(),
     flush() {

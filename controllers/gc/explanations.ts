@@ -46,7 +46,7 @@ export function explainDeletion(
   if (!object.metadata.deletionTimestamp) return [];
   // A pod's deletionTimestamp is the end of its grace period, so it does not show when the deletion began.
   const since = about.kind === "Pod" ? undefined : Date.parse(object.metadata.deletionTimestamp);
-  const state = say`is not gone`;
+  const state = say`is still being deleted`;
   return (object.metadata.finalizers ?? [])
     .filter((finalizer) => !EXPLAINED_FINALIZERS.has(finalizer))
     .map((finalizer) => ({ about, state, ...explainFinalizer(finalizer, dependents), since }));

@@ -15,7 +15,7 @@ export function explainTerminatingNamespace(
     return [
       {
         about,
-        state: say`is not gone`,
+        state: say`is still being deleted`,
         because: verbatim(errors.slice(0, MAX_NAMES_SHOWN).join(", ")),
         unblocks: say`they can be deleted; it is retried with backoff`,
       },

@@ -71,7 +71,7 @@ export function explainBlockedDeletion(
   const others = remaining.length > MAX_NAMES_SHOWN ? say` and others` : "";
   return {
     about,
-    state: say`is not gone`,
+    state: say`is still being deleted`,
     because: say`${names}${others} ${isOne ? singular : plural}`,
     rule,
     waitsFor,

@@ -4,7 +4,7 @@
  */
 
 import { type DecisionStatement, podRef } from "../../client/component/journal.js";
-import { advise, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { advise, deleting, type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { formatNameList } from "../runtime/explanations.js";
 import { quantityToNumber } from "../volume/amount.js";
 import {
@@ -70,13 +70,10 @@ function explainUnboundClaim(
       "selected-node",
     );
   if (!claimStorageClass?.provisioner || claimStorageClass.provisioner === NO_PROVISIONER)
-    return {
-      ...blocked(
-        say`class ${className} does not provision volumes, and no available volume matches`,
-        `provisioner ${NO_PROVISIONER}`,
-      ),
-      fix: advise`create a PersistentVolume of class ${className} with ${size} or more, on a node that the pod can use`,
-    };
+    return blocked(
+      say`class ${className} does not provision volumes, and no available volume matches`,
+      `provisioner ${NO_PROVISIONER}`,
+    );
   if (claimStorageClass.allowedTopologies?.length)
     return blocked(say`class ${className} provisions volumes for other nodes only`, "allowedTopologies");
 
@@ -154,7 +151,7 @@ export function explainUnscheduledClaim(
       because: say`it gets a volume when the scheduler places a pod that uses it, but ${names} ${pods.length === 1 ? say`bypasses the scheduler` : say`bypass the scheduler`}`,
       rule: "spec.nodeName",
       isFailure: true,
-      fix: advise`recreate the pod with a nodeSelector instead of nodeName`,
+      fix: deleting(pods.map(podRef), advise`recreate the pod with a nodeSelector instead of nodeName`),
     },
   ];
 }

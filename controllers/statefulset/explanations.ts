@@ -4,9 +4,9 @@
  * `next` is the next timed event.
  */
 import type { Pod, StatefulSet } from "../../client/api.js";
-import { kubectl } from "../../client/component/commands.js";
+import { kubectlDelete } from "../../client/component/commands.js";
 import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
-import { advise, deleting, joinPhrases, type Phrase, say } from "../../client/component/phrase.js";
+import { advise, deleting, joinPhrases, type Phrase, replacingPods, say } from "../../client/component/phrase.js";
 import { isAlreadyExists, isInvalid } from "../../client/errors.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
 import { explainRejectedWrite, explainUnavailablePods, formatNameList } from "../runtime/explanations.js";
@@ -115,10 +115,7 @@ function explainStuckRollout(set: StatefulSet, pod: Pod): DecisionStatement {
     rule: RULES.OrderedReady,
     waitsFor: [podRef(set, name)],
     isFailure: true,
-    fix: deleting(
-      [podRef(set, name)],
-      advise`delete the pod, so that it is recreated from the current template: ${kubectl("delete", podRef(set, name))}`,
-    ),
+    fix: advise`delete the pod, so that it is recreated from the current template: ${kubectlDelete([podRef(set, name)])}`,
   };
 }
 
@@ -157,7 +154,7 @@ function explainPartialUpdate(
 const onDeleteRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "isFailure" | "fix"> => ({
   rule: "OnDelete",
   isFailure: true,
-  fix: deleting([refOf("StatefulSet", set)], advise`delete the old pods, one at a time`),
+  fix: replacingPods(refOf("StatefulSet", set), advise`delete the old pods, one at a time`),
 });
 const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "isFailure"> => ({
   rule: `RollingUpdate with partition ${set.spec.updateStrategy?.rollingUpdate?.partition}`,
@@ -232,9 +229,12 @@ function adviceForImmutablePod(set: StatefulSet, pod: Pod): Pick<DecisionStateme
 const MAX_LABEL_LENGTH = 63;
 
 /** A pod's label controller-revision-hash is the set's name, a hyphen and a hash of up to 10 characters. */
-const adviceForLongName = ({ metadata }: StatefulSet): Pick<DecisionStatement, "cause" | "fix"> => ({
-  cause: say`the name of statefulset ${metadata.name} is too long for the label controller-revision-hash of its pods`,
-  fix: advise`delete the StatefulSet, and create it again with a name of at most 52 characters; it will not use any claims with the old name`,
+const adviceForLongName = (set: StatefulSet): Pick<DecisionStatement, "cause" | "fix"> => ({
+  cause: say`the name of statefulset ${set.metadata.name} is too long for the label controller-revision-hash of its pods`,
+  fix: deleting(
+    [refOf("StatefulSet", set)],
+    advise`delete the StatefulSet, and create it again with a name of at most 52 characters; it will not use any claims with the old name`,
+  ),
 });
 
 const podNameOf = (set: StatefulSet, step: StatefulSetStep): string =>

@@ -194,7 +194,7 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
           state: say`is not reclaimed`,
           because: verbatim(volume.status.message ?? ""),
           rule,
-          unblocks: say`the cause is fixed, or it is deleted by hand`,
+          isFailure: true,
         };
       if (policy === "Retain")
         return {
@@ -203,7 +203,6 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
           because,
           rule,
           isFailure: true,
-          unblocks: say`its claimRef is removed`,
         };
       return { about, state: say`is not reclaimed`, because, rule, unblocks: say`its driver has deleted its storage` };
     }
@@ -213,7 +212,7 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
 /** Explains that a deleted claim is still used by pods. */
 export const explainProtectedClaim = (claim: PersistentVolumeClaim, pods: readonly Pod[]): DecisionStatement => ({
   about: refOf("PersistentVolumeClaim", claim),
-  state: say`is not gone`,
+  state: say`is still being deleted`,
   because: say`it is used by ${pods.map((pod) => pod.metadata.name).join(", ")}`,
   rule: PVC_PROTECTION_FINALIZER,
   waitsFor: pods.map(podRef),
@@ -225,7 +224,7 @@ export function explainProtectedVolume(volume: PersistentVolume): DecisionStatem
   const { namespace, name } = volume.spec.claimRef ?? {};
   return {
     about: volumeRef(volume.metadata.name ?? ""),
-    state: say`is not gone`,
+    state: say`is still being deleted`,
     because: say`claim ${namespace}/${name} is bound to it`,
     rule: PV_PROTECTION_FINALIZER,
     waitsFor: [claimRef(`${namespace}/${name}`)],

@@ -11,7 +11,10 @@ import { type CheckSubject, containerStatusesOf, podsOf } from "../workloads.js"
 
 /** What the cluster's objects add to a component's reason for waiting. */
 export interface Advice
-  extends Pick<FindingContent, "facts" | "isMismatch" | "danglingId" | "failedContainer" | "causedBy"> {
+  extends Pick<
+    FindingContent,
+    "facts" | "isMismatch" | "danglingId" | "failedContainer" | "causedBy" | "isAboutFiles"
+  > {
   readonly code?: "SecretNotCreated";
   /** The root cause as a sentence. Omitted if the reason already states it. */
   readonly cause?: Phrase;

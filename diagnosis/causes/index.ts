@@ -3,29 +3,27 @@
  * The other files in this folder find those that depend on several objects, such as a pod, its volume and a node.
  */
 
-import { JOBS, PERSISTENT_VOLUME_CLAIMS, PODS, type Pod, SERVICES } from "../../client/api.js";
+import { JOBS, PODS, type Pod, SERVICES } from "../../client/api.js";
 import { type ControllerDecision, MAX_STATEMENTS, type NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { NAME_TAKEN } from "../../controllers/statefulset/explanations.js";
 import { causeIdOf } from "../cause-id.js";
 import { buildDecisionChains } from "../chains.js";
 import type { CheckContext } from "../context.js";
-import { discloseLosses } from "../data/forecast.js";
 import { explainService } from "../network/endpoints.js";
 import { explainBlockedConnections } from "../network/policies.js";
 import { maskSecretsInDecision } from "../secret-masking.js";
 import { type DecisionChain, formatReason, type PhraseTranslator } from "../sentence.js";
+import { adviseOnMount, adviseOnMultiAttach } from "../storage/attachments.js";
+import { adviseOnStorage, explainBoundClaim, precedesDeeperCauses, STORAGE } from "../storage/index.js";
 import { podsOf, subjectOf, WORKLOADS } from "../workloads.js";
 import { type Advice, containersOf, currentRunOf } from "./advice.js";
-import { adviseOnClaim } from "./claims.js";
 import { findLimitRangeDefaults } from "./injected.js";
-import { adviseOnUnusedVolume } from "./near-volumes.js";
 import { adviseOnFailedPod, adviseOnPod } from "./pods.js";
 import { adviseBeforeStart } from "./references.js";
 import { withRefusals } from "./refusals.js";
 import { adviseOnScheduling } from "./scheduling.js";
 import { adviseOnTakenName } from "./taken-names.js";
-import { adviseOnMount, adviseOnMultiAttach } from "./volumes.js";
 
 export interface RootCause extends Advice {
   /** Equal for replicas and claims that fail in the same way. */
@@ -36,7 +34,7 @@ export interface RootCause extends Advice {
   readonly path: readonly DecisionChain[];
 }
 
-/** Adds the reasons of the network, which the diagnosis words itself, to those in the journal. */
+/** Adds the reasons of the network and of bound claims, which the diagnosis words itself, to those in the journal. */
 function decisionsAbout(context: CheckContext, object: NamedObject): ControllerDecision[] {
   const { kind, namespace = "", name } = object;
   const pod = kind === "Pod" && context.informers.informer(PODS).get(namespace, name);
@@ -45,7 +43,7 @@ function decisionsAbout(context: CheckContext, object: NamedObject): ControllerD
     (pod && explainBlockedConnections(context, pod)) || (service && explainService(context, service)) || [];
   const source = { by: pod ? "network" : "endpoint-slice-controller", reconciledObject: object };
   const own = statements.slice(0, MAX_STATEMENTS).map((statement) => ({ ...statement, ...source }));
-  const decisions = [...context.journal.decisionsAbout(object), ...own];
+  const decisions = [...context.journal.decisionsAbout(object), ...own, ...explainBoundClaim(context, object)];
   return pod ? decisions.map((decision) => maskSecretsInDecision(context.informers, pod, decision)) : decisions;
 }
 
@@ -84,11 +82,7 @@ function adviseOn(context: CheckContext, reason: DecisionChain): Advice | undefi
   const blocked = adviseBeforeStart(context, reason);
   if (blocked) return blocked;
   if (kind === "Job") return adviseOnJob(context, reason);
-  if (kind === "PersistentVolume") return adviseOnUnusedVolume(context, name);
-  if (kind === "PersistentVolumeClaim") {
-    const claim = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, name);
-    return claim && adviseOnClaim(context, claim, reason);
-  }
+  if (kind === "PersistentVolume" || kind === "PersistentVolumeClaim") return adviseOnStorage(context, reason);
   const pod = kind === "Pod" ? informers.informer(PODS).get(namespace, name) : undefined;
   if (!pod || pod.metadata.deletionTimestamp) return undefined;
   if (reason.by === "default-scheduler") return adviseOnScheduling(context, pod, reason);
@@ -120,27 +114,29 @@ function causesOf(context: CheckContext, reason: DecisionChain, above: readonly 
   const path = [...above, reason];
   const deeper = reason.below.flatMap((child) => causesOf(context, child, path));
   const failures = deeper.filter(({ isFailure }) => isFailure);
-  if (failures.length > 0) return failures;
+  if (failures.length > 0 && !precedesDeeperCauses(context, reason)) return failures;
   const advice = adviseOn(context, reason);
   const facts = [...(reason.facts ?? []), ...(advice?.facts ?? []), ...injectedFacts(context, reason, advice)];
-  const { fix } = { fix: reason.fix, ...advice };
-  const own = {
-    ...advice,
-    fix: fix && discloseLosses(context.informers, fix),
-    facts,
-    cause: advice?.cause ?? reason.cause,
-  };
+  const own = { fix: reason.fix, ...advice, facts, cause: advice?.cause ?? reason.cause };
   const isFailure = Boolean(advice?.isFailure || reason.isFailure);
   return isFailure || deeper.length === 0
-    ? [{ ...own, isFailure, id: identify(context, reason, own), reason, path }]
+    ? [
+        { ...own, isFailure, id: identify(context, reason, own), reason, path },
+        ...(advice?.isAboutFiles ? failures : []),
+      ]
     : deeper;
 }
 
-/** Returns each distinct root cause, starting with the deepest. */
+/** Returns each distinct root cause, starting with those that decide the fate of files, and then with the deepest. */
 export function findRootCauses(context: CheckContext, chains: readonly DecisionChain[]): RootCause[] {
   const causes = chains
     .flatMap((chain) => causesOf(context, chain, []))
-    .sort((a, b) => b.path.length - a.path.length || Number(!a.isFailure) - Number(!b.isFailure));
+    .sort(
+      (a, b) =>
+        Number(!a.isAboutFiles) - Number(!b.isAboutFiles) ||
+        b.path.length - a.path.length ||
+        Number(!a.isFailure) - Number(!b.isFailure),
+    );
   const distinct = new Map<string, RootCause>();
   for (const cause of causes) if (!distinct.has(cause.id)) distinct.set(cause.id, cause);
   return [...distinct.values()];
@@ -163,5 +159,5 @@ const isOwnerWaiting = ({ about: { kind }, below, rule }: DecisionChain): boolea
 /** Describes the chain from the explained object to the cause, without the cause and the owners. */
 export const describeEffects = ({ cause, path }: RootCause, now: number, translate: PhraseTranslator): Phrase[] =>
   (cause ? path : path.slice(0, -1))
-    .filter((reason) => !isOwnerWaiting(reason))
+    .filter((reason) => !isOwnerWaiting(reason) && reason.by !== STORAGE)
     .map((reason) => say`effect: ${formatReason(reason, now, translate)}`);

@@ -1,7 +1,8 @@
 /** Suggests further nodes for a pod that a drain or anti-affinity keeps off all present nodes. */
+
 import { isDeepStrictEqual } from "node:util";
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
-import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type Pod, STORAGE_CLASSES } from "../../client/api.js";
+import { NODES, type Pod } from "../../client/api.js";
 import { command } from "../../client/component/commands.js";
 import { advise, type Fix } from "../../client/component/phrase.js";
 import type { Refusal } from "../../client/component/refusals.js";
@@ -12,7 +13,9 @@ import type { Informers } from "../../client/index.js";
 import { findProvisioningClass } from "../../controllers/volume/default-class.js";
 import { buildNode, ZONES } from "../../kubelet/node/pools.js";
 import { DEFAULT_CAPACITY } from "../../kubelet/node/status.js";
-import { claimNamesOf } from "../signs/concerned.js";
+import { rankSimilar } from "../similar-names.js";
+import { claimNamesOf, findClaim, findClass, findVolume } from "../storage/lookup.js";
+import { addNodeAt } from "../storage/place.js";
 import { podsOf, topWorkloadOf } from "../workloads.js";
 
 const NEW_NODE = "new-node";
@@ -21,13 +24,12 @@ const NEW_NODE = "new-node";
 function allowsNewNode(informers: Informers, pod: Pod, zone: string): boolean {
   const { labels = {} } = buildNode(NEW_NODE, zone).metadata;
   const canMount = (name: string): boolean => {
-    const { volumeName = "", storageClassName } =
-      informers.informer(PERSISTENT_VOLUME_CLAIMS).get(pod.metadata.namespace ?? "", name)?.spec ?? {};
+    const { volumeName = "", storageClassName } = findClaim(informers, pod.metadata.namespace, name)?.spec ?? {};
     if (!volumeName) {
-      const storageClass = informers.informer(STORAGE_CLASSES).get("", storageClassName ?? "");
+      const storageClass = findClass(informers, storageClassName);
       return !!storageClass && !storageClass.allowedTopologies && !!findProvisioningClass([storageClass]);
     }
-    const terms = informers.informer(PERSISTENT_VOLUMES).get("", volumeName)?.spec.nodeAffinity?.required;
+    const terms = findVolume(informers, volumeName)?.spec.nodeAffinity?.required;
     return !terms || nodeSelectorMatches(terms, { name: NEW_NODE, labels: withDriverZones(labels) });
   };
   return fitsNodeAffinity(pod.spec, { name: NEW_NODE, labels }) && [...claimNamesOf(pod).values()].every(canMount);
@@ -83,4 +85,17 @@ export function addNodes(
   if (allowed.length === 0 || (isOnePerZone && count > (needsZone ? 1 : allowed.length))) return undefined;
   const flags = [...(count > 1 ? ["--count", String(count)] : []), ...(needsZone ? ["--zone", allowed[0]] : [])];
   return advise`give the cluster more nodes: ${command("mockube", "node", "add", ...flags)}`;
+}
+
+/** A tutorial selects its author's node by name. A name that resembles an existing name is more likely a typo. */
+export function addSelectedNode(informers: Informers, pod: Pod, { mismatches }: Refusal): Fix | undefined {
+  const { nodeSelector = {} } = pod.spec;
+  const name = nodeSelector[HOSTNAME_LABEL];
+  const names = informers
+    .informer(NODES)
+    .list()
+    .map(({ metadata }) => metadata.name ?? "");
+  const isOnlyObstacle = mismatches.every(({ rule }) => rule === "nodeSelector") && !pod.spec.affinity;
+  if (!name || !isOnlyObstacle || names.includes(name) || rankSimilar(name, names).length > 0) return undefined;
+  return addNodeAt({ kind: "node", names: [name] }, nodeSelector);
 }

@@ -10,6 +10,8 @@ import type { CheckContext } from "../context.js";
 import { formatList, formatObject } from "../finding.js";
 import { locate, resolveName } from "../references/names.js";
 import { type NameReference, podReferences, usedKeys } from "../references/table.js";
+import { type ClaimStorage, storageOf } from "../storage/record.js";
+import { adviseOnMissingClaim } from "../storage/unbound.js";
 import { type CheckSubject, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
 import { type Advice, objectRef } from "./advice.js";
 import { withStuckRevision } from "./spec-change.js";
@@ -22,7 +24,7 @@ function create(subject: CheckSubject, reference: NameReference, key: string | u
     const patch = { [kind === "Secret" ? "stringData" : "data"]: { [key]: "VALUE" } };
     return advise`add the key ${key} to ${kind} ${name}: ${kubectlPatch(objectRef(kind, name, namespace), patch)}`;
   }
-  if (kind === "PersistentVolumeClaim") return advise`create claim ${name}`;
+  if (kind === "PersistentVolumeClaim") return advise`create claim ${name}, and expect it to be empty`;
   const keys = usedKeys(subject, reference);
   if (kind !== "ServiceAccount" && (keys.length === 0 || keys.some((path) => path.includes("/")))) return undefined;
   const type = kind === "Secret" ? ["secret", "generic"] : [kind.toLowerCase()];
@@ -34,6 +36,12 @@ const describeSecretRemedy = (context: CheckContext, subject: CheckSubject): Phr
   templateOf(subject)?.spec?.containers.some(({ image = "" }) => context.isMapped(image))
     ? say`a real program needs this Secret, and a placeholder has no data: map the image of its creator too, or create it yourself (see docs/what-runs.md)`
     : say`with ${USAGE.placeholderSecrets}, mockube creates a placeholder for such a Secret`;
+
+/** A claim that has existed is no typo, and what became of its volume matters more than who should create it. */
+function withClaimPast(context: CheckContext, storage: ClaimStorage, advice: Advice): Advice {
+  const past = adviseOnMissingClaim(context, storage);
+  return past ? { ...advice, ...past, facts: [...(past.facts ?? []), ...(advice.facts ?? [])] } : advice;
+}
 
 /** Finds the first required object or key that does not exist, among the fields of the pod spec that `blocks` accepts. */
 export function adviseOnReference(
@@ -56,6 +64,7 @@ export function adviseOnReference(
       fix,
       danglingId: causeIdOf([message]),
     };
+    if (kind === "PersistentVolumeClaim") return withClaimPast(context, storageOf(context, namespace, name), advice);
     if (kind !== "Secret" || key) return advice;
     const creators = context.skipHistory.forNamespace(namespace).secretCreators;
     if (creators.length === 0 || field.startsWith("imagePullSecrets")) return advice;

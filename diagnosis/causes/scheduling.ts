@@ -1,7 +1,7 @@
 /** Explains a pod that is not scheduled by what the scheduler found each node to lack. */
 
 import { isKind } from "../../api/kinds/conventions.js";
-import { NODES, PERSISTENT_VOLUME_CLAIMS, type Pod } from "../../client/api.js";
+import { NODES, type Pod } from "../../client/api.js";
 import { command, kubectlPatch } from "../../client/component/commands.js";
 import type { ControllerDecision } from "../../client/component/journal.js";
 import { advise, type Fix, joinPhrases, type Phrase, phraseValuesEqual, say } from "../../client/component/phrase.js";
@@ -11,12 +11,14 @@ import type { Informers } from "../../client/index.js";
 import { formatNameList } from "../../controllers/runtime/explanations.js";
 import { nameOf } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
+import { adviseOnSinglePodClaim } from "../storage/attachments.js";
+import { adviseOnPlacement } from "../storage/placement.js";
+import { storageOf } from "../storage/record.js";
 import { type CheckSubject, podsOf, topWorkloadOf } from "../workloads.js";
 import type { Advice } from "./advice.js";
-import { addNodes } from "./new-nodes.js";
+import { addNodes, addSelectedNode } from "./new-nodes.js";
 import { restoreNode } from "./nodes.js";
 import { withStuckRevision } from "./spec-change.js";
-import { adviseOnSinglePodClaim } from "./volumes.js";
 
 const MAX_LISTED = 3;
 
@@ -158,18 +160,19 @@ function adviseOnRefusals(context: CheckContext, pod: Pod, refusals: readonly Re
   const isLocated = !isRepelled && !missingRole && closest.mismatches.some(excludesAll);
   const failure = { isFailure: true, field: isLocated ? field : undefined, isMismatch: true, cause, facts, resources };
 
+  const placement = closest.mismatches.some(({ rule }) => rule === "volume") && adviseOnPlacement(context, pod);
+  if (placement) return { isFailure: true, ...placement };
   const lost = closest.mismatches.flatMap((mismatch) => (excludesAll(mismatch) && mismatch.claim) || []);
   if (lost.length > 0) {
-    const claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);
     const describeBinding = (name: string): Phrase =>
-      say`claim ${name} is bound to volume ${claims.get(pod.metadata.namespace ?? "", name)?.spec.volumeName}, whose nodeAffinity cannot be changed`;
+      say`claim ${name} is bound to volume ${storageOf(context, pod.metadata.namespace, name).claim?.spec.volumeName}, whose nodeAffinity cannot be changed`;
     return { ...failure, field: undefined, facts: [...facts, ...lost.map(describeBinding)] };
   }
   // Any other mismatch may be a mistake in the pod as well as in the node.
   const node =
     closest.mismatches.every(({ rule }) => rule === "nodeState") && informers.informer(NODES).get("", closest.name);
   const restore = node ? restoreNode(node) : undefined;
-  const add = addNodes(informers, pod, closest, refusals);
+  const add = addNodes(informers, pod, closest, refusals) ?? addSelectedNode(informers, pod, closest);
   const fix =
     unblockSurge(informers, pod, refusals) ?? (restore && add ? advise`${restore}, or else ${add}` : (restore ?? add));
   // A newer template does not help a pod that only waits for a node or a volume.
@@ -181,7 +184,12 @@ function adviseOnRefusals(context: CheckContext, pod: Pod, refusals: readonly Re
 export function adviseOnScheduling(context: CheckContext, pod: Pod, { rule }: ControllerDecision): Advice | undefined {
   const { informers, journal } = context;
   if (rule === "schedulingGates") return { field: "schedulingGates" };
-  if (rule === undefined && informers.informer(NODES).list().length === 0) return { isFailure: true };
+  if (rule === undefined && informers.informer(NODES).list().length === 0)
+    return {
+      isFailure: true,
+      fix: advise`give the cluster more nodes: ${command("mockube", "node", "add")}`,
+      ...adviseOnPlacement(context, pod),
+    };
   if (typeof rule !== "string") return undefined;
   // A pod with a nominated node has passed the filters, and waits for its volumes.
   const isRejected = rule !== "schedulerName" && !pod.status?.nominatedNodeName;

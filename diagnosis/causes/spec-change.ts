@@ -2,14 +2,22 @@
 import { isKind } from "../../api/kinds/conventions.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { CONTROLLER_REVISIONS, type CronJob, type Pod, type StatefulSet } from "../../client/api.js";
-import { command, kubectl } from "../../client/component/commands.js";
+import { kubectl, kubectlDelete } from "../../client/component/commands.js";
 import { type NamedObject, podRef, refOf } from "../../client/component/journal.js";
-import { advise, deleting, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import {
+  advise,
+  deleting,
+  type Fix,
+  type Phrase,
+  repeatingUpdate,
+  replacingPods,
+  say,
+} from "../../client/component/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { ordinalOf, revisionOf, startOrdinal } from "../../controllers/statefulset/identity.js";
 import { nameOf } from "../cause-id.js";
-import { rolloutLosesData } from "../data/forecast.js";
+import { rolloutLosesData } from "../storage/forecast.js";
 import {
   type CheckSubject,
   childrenOf,
@@ -42,10 +50,7 @@ function adviseOnOldJob(informers: Informers, cronJob: CronJob, pod: Pod): Stuck
     return undefined;
   return {
     cause: say`job ${job.ref.name} is stuck with an old template, although that of cronjob ${cronJob.metadata.name} has changed`,
-    fix: deleting(
-      [job.ref],
-      advise`delete the job, so that the next one has the current template: ${kubectl("delete", job.ref)}`,
-    ),
+    fix: advise`delete the job, so that the next one has the current template: ${kubectlDelete([job.ref])}`,
   };
 }
 
@@ -60,10 +65,7 @@ export function adviseOnStuckRevision(informers: Informers, pod: Pod): StuckAdvi
   if (!set.status?.updateRevision || revisionOf(pod) === set.status.updateRevision) return undefined;
   return {
     cause: say`${nameOf(pod)} is stuck at the old revision ${revisionOf(pod)}, although the template of statefulset ${ref.name} has changed`,
-    fix: deleting(
-      [podRef(pod)],
-      advise`delete the pod, so that it is recreated from the current template: ${kubectl("delete", podRef(pod))}`,
-    ),
+    fix: advise`delete the pod, so that it is recreated from the current template: ${kubectlDelete([podRef(pod)])}`,
   };
 }
 
@@ -78,12 +80,9 @@ export function withStuckRevision(informers: Informers, pod: Pod, advice: Advice
 function changeStatefulSet(informers: Informers, set: StatefulSet, pod: Pod, change: Fix, mayRollBack: boolean): Fix {
   const ref = refOf("StatefulSet", set);
   const { currentRevision = "", updateRevision } = set.status ?? {};
-  const deletePod = kubectl("delete", podRef(pod));
+  const deletePod = kubectlDelete([podRef(pod)]);
   if (isBelowPartition(set, pod))
-    return deleting(
-      [podRef(pod)],
-      advise`${change}; then lower the partition to include the pod, and delete it: ${deletePod}`,
-    );
+    return advise`${change}; then lower the partition to include the pod, and delete it: ${deletePod}`;
   if (isPodReady(pod)) return change;
 
   const previous =
@@ -93,7 +92,7 @@ function changeStatefulSet(informers: Informers, set: StatefulSet, pod: Pod, cha
   const choice = orRollBack(change, ref, previous?.revision);
   // Recreate deletes all outdated pods, whether or not they are ready.
   if (set.spec.updateStrategy?.type === "Recreate") return choice;
-  return deleting([podRef(pod)], advise`${choice}; then delete the pod, which may block its own update: ${deletePod}`);
+  return advise`${choice}; then delete the pod, which may block its own update: ${deletePod}`;
 }
 
 /** Whether the pod belongs to a StatefulSet that has ready pods from the same template. */
@@ -128,7 +127,7 @@ export function changePodSpec(
   const workload = "ref" in target ? target : topWorkloadOf(informers, target);
   const { ref, object } = workload;
   // Helm creates a hook again for each run.
-  if (helmHooksOf(object).length > 0) return instruction;
+  if (helmHooksOf(object).length > 0) return repeatingUpdate(ref.namespace ?? "", instruction);
   // The image is one of the few fields of a pod that can change.
   if (ref.kind === "Job" || (ref.kind === "Pod" && setCommand?.[0] !== "set image"))
     return deleting(
@@ -146,7 +145,7 @@ export function changePodSpec(
   const mayRollBack = !("ref" in target);
   const fix = replacePods(informers, workload, pods, change, mayRollBack);
   // A correct image lets a stuck rollout go on to the pods that still have their data.
-  return setCommand?.[0] === "set image" && rolloutLosesData(informers, workload) ? deleting([ref], fix) : fix;
+  return setCommand?.[0] === "set image" && rolloutLosesData(informers, workload) ? replacingPods(ref, fix) : fix;
 }
 
 /** Adds the steps that replace these pods, unless their controller does that by itself. */
@@ -169,9 +168,6 @@ function replacePods(
   // A CronJob's next Job gets the new template.
   const job = ref.kind === "CronJob" ? ownerOf(informers, subjectOf("Pod", pod)) : undefined;
   if (job && !isPodActive(pod)) return change;
-  const old = job ? [`job/${job.ref.name}`] : pods.map(({ metadata }) => `pod/${metadata.name}`);
-  return deleting(
-    job ? [job.ref] : pods.map(podRef),
-    advise`${change}; then delete what has the old template: ${command("kubectl", "delete", ...old, "-n", ref.namespace ?? "")}`,
-  );
+  const old = job ? [job.ref] : pods.map(podRef);
+  return advise`${change}; then delete what has the old template: ${kubectlDelete(old)}`;
 }

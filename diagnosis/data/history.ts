@@ -2,6 +2,7 @@
  * Records how running pods have used persistent volumes. Like the skip history, which removes the folder with its
  * namespace, it is kept in `logs/NAMESPACE_UID`, and so survives restarts, forks and snapshots.
  */
+
 import path from "node:path";
 import { isKind } from "../../api/kinds/conventions.js";
 import { groupBy } from "../../api/machinery/lists.js";
@@ -31,6 +32,7 @@ import type { CheckContext } from "../context.js";
 import { keyOfObject } from "../finding.js";
 import { installationOf, installationOfHook } from "../helm-records.js";
 import { currentConfig } from "../settings.js";
+import { type FormerVolumeRecord, recordFormerVolumes } from "../storage/former.js";
 import { type CheckSubject, helmHooksOf, topWorkloadOf } from "../workloads.js";
 import { describeKeyReader, type KeyReader, withClientKeys } from "./client-keys.js";
 import { type DataCredential, listCredentials } from "./credentials.js";
@@ -57,6 +59,8 @@ interface NamespaceDataHistory {
   readonly volumes: RecordFile<VolumeRecord>;
   /** By Secret and key. */
   readonly hooks: RecordFile<HookRecord>;
+  /** By the name of the PersistentVolume. */
+  readonly formerVolumes: RecordFile<FormerVolumeRecord>;
 }
 
 interface DataHistoryDeps {
@@ -78,7 +82,11 @@ export class DataHistory {
     // A client of the etcd API can store any string as a UID.
     if (!isPodFolder(uid) || deletionTimestamp) return undefined;
     const open = <T>(name: string) => new RecordFile<T>(path.join(this.deps.folder, uid, name), this.#guard);
-    const history = this.cache.get(uid) ?? { volumes: open("volumes.jsonl"), hooks: open("hooks.jsonl") };
+    const history = this.cache.get(uid) ?? {
+      volumes: open("volumes.jsonl"),
+      hooks: open("hooks.jsonl"),
+      formerVolumes: open("former-volumes.jsonl"),
+    };
     this.cache.set(uid, history);
     return history;
   }
@@ -265,6 +273,7 @@ export const recordDataHistory = (context: CheckContext): Controller => ({
       if (isRecycled && !volume.spec.claimRef?.uid) recordEndOfVolume(context, old, true);
     };
     return toRunningController(
+      recordFormerVolumes(context),
       // The state of an earlier release has running pods, but no history.
       informers
         .informer(PODS)

@@ -70,8 +70,6 @@ export const KOREAN_DATA: Readonly<Record<string, string>> = {
     "설치 훅 {0}이(가) 이전 값을 읽었으며, 업그레이드는 이 훅을 실행하지 않습니다",
   "a program that stores its password at its first start still expects the old value; mockube cannot see whether this program does":
     "처음 시작할 때 비밀번호를 저장하는 프로그램은 여전히 이전 값을 요구합니다. 이 프로그램이 그런지 mockube는 알 수 없습니다",
-  "claim {0} has been deleted, and only its pod keeps it":
-    "클레임 {0}은(는) 이미 삭제 요청을 받았고, 파드가 있는 동안만 유지됩니다",
   "a new pod would not find the data of {0}, because it would have {1}":
     "새 파드는 {0}의 데이터를 찾지 못합니다. 새 파드의 마운트: {1}",
   "a new pod would not find the data of {0}, because it would not mount that claim":
@@ -79,21 +77,11 @@ export const KOREAN_DATA: Readonly<Record<string, string>> = {
   "a new mount at {0} would cover that folder of claim {1}": "{0}의 새 마운트가 클레임 {1}의 해당 폴더를 가립니다",
   "a pod's temporary volumes are erased with it: {0}": "파드의 임시 볼륨은 파드와 함께 지워집니다: {0}",
   "no replica is left for claim {0}": "클레임 {0}을(를) 사용할 레플리카가 남아 있지 않습니다",
-  "no replica is left for claim {0}, so whenScaled: Delete erases the data":
-    "클레임 {0}을(를) 사용할 레플리카가 남아 있지 않으므로, whenScaled: Delete 때문에 데이터가 지워집니다",
   "copy any files that you need ({0}); then {1}": "필요한 파일을 복사해 두세요 ({0}). 그런 다음 {1}",
   "a new StatefulSet would have no replica for claim {0}":
     "새 스테이트풀셋에는 클레임 {0}을(를) 사용할 레플리카가 없습니다",
-  "a new StatefulSet would have no replica for claim {0}, and whenScaled: Delete would erase the data":
-    "새 스테이트풀셋에는 클레임 {0}을(를) 사용할 레플리카가 없으며, whenScaled: Delete 때문에 데이터가 지워집니다",
-  "the count of {0} replicas is not from the manifest; without it, a new StatefulSet starts with 1, and whenScaled: Delete erases claim {1}":
-    "레플리카 수 {0}은(는) 매니페스트의 값이 아닙니다. 이 값이 없으면 새 스테이트풀셋은 1개로 시작하고, whenScaled: Delete 때문에 클레임 {1}이(가) 지워집니다",
-  "{0} has changed {1}, and a StatefulSet from a manifest without that change may not find its data":
-    "{0}이(가) {1}을(를) 변경했습니다. 이 변경이 없는 매니페스트로 만든 스테이트풀셋은 데이터를 찾지 못할 수 있습니다",
   "the new chart does not contain claim {0}, so Helm would delete it":
     "새 차트에 클레임 {0}이(가) 없으므로 Helm이 삭제하게 됩니다",
   "claim {0} has {1}, but its template has {2}": "클레임 {0}은(는) {1}이지만 템플릿은 {2}입니다",
-  "claim {0} cannot grow, because its StorageClass ({1}) does not allow expansion":
-    "스토리지클래스({1})가 확장을 허용하지 않아 클레임 {0}을(를) 늘릴 수 없습니다",
   "expand the claims: {0}": "클레임을 확장하세요: {0}",
 };

@@ -10,6 +10,7 @@ import { KOREAN_REFUSALS } from "./refusals.js";
 import { KOREAN_SCHEDULING } from "./scheduling.js";
 import { KOREAN_SENTENCES } from "./sentences.js";
 import { KOREAN_SIGNS } from "./signs.js";
+import { KOREAN_STORAGE } from "./storage.js";
 import { KOREAN_UPDATES } from "./updates.js";
 import { KOREAN_VOLUMES } from "./volumes.js";
 import { KOREAN_WORKLOADS } from "./workloads.js";
@@ -32,6 +33,7 @@ export const KOREAN: Readonly<Record<string, string>> = {
   ...KOREAN_SCHEDULING,
   ...KOREAN_SENTENCES,
   ...KOREAN_SIGNS,
+  ...KOREAN_STORAGE,
   ...KOREAN_UPDATES,
   ...KOREAN_VOLUMES,
   ...KOREAN_WORKLOADS,

@@ -2,7 +2,7 @@
 export const KOREAN_PODS: Readonly<Record<string, string>> = {
   // reasons
   "is not Ready": "준비되지 않았습니다",
-  "is not gone": "아직 삭제되지 않았습니다",
+  "is still being deleted": "아직 삭제되지 않았습니다",
   "is not resized": "크기가 조정되지 않았습니다",
   "has terminated": "끝났습니다",
   it: "컨테이너",
@@ -30,8 +30,6 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "its containers have been told to stop": "컨테이너가 종료 신호를 받고 멈추는 중입니다",
   "they have stopped": "모두 멈추면",
   "its node {0} is not responding": "노드 {0}이(가) 응답하지 않습니다",
-  "the node is started again (mockube node start {0}), or the pod is deleted with --force":
-    "노드를 다시 시작하거나 (mockube node start {0}) 파드를 --force로 삭제하면",
   "the node is powered off": "노드의 전원이 꺼져 있습니다",
   "an injected fault killed it": "주입된 장애가 강제 종료했습니다",
   "its node was powered off": "노드의 전원이 꺼졌습니다",
@@ -147,4 +145,5 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "{0} is ready now, but had this Event {1}: {2}": "{0}은(는) 지금은 준비되었지만 {1} 다음 이벤트가 있었습니다: {2}",
   "the timeout ended when it had been ready for less than {0}, the minimum uptime":
     "준비된 뒤 최소 가동 시간인 {0}이(가) 지나기 전에 제한 시간이 끝났습니다",
+  "the node is started again (mockube node start {0})": "노드를 다시 시작하면 (mockube node start {0})",
 };

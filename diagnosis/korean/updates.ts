@@ -2,8 +2,6 @@
 export const KOREAN_UPDATES: Readonly<Record<string, string>> = {
   "the API server refused an update from {0} ({1}), with these changes":
     "API 서버가 다음 변경을 담은 {0}의 업데이트를 거부했습니다 ({1})",
-  "remove the existing class with {0}, which keeps its volumes, and then create yours":
-    "{0} 명령으로 기존 클래스를 삭제한 뒤 새 클래스를 만드세요. 기존 볼륨은 유지됩니다",
   "further changed fields: {0}": "그 밖에 변경된 필드: {0}개",
   "the error is about {0}": "오류가 가리키는 필드: {0}",
   "the API server dropped {0} from an update by {1} ({2})":
@@ -14,14 +12,9 @@ export const KOREAN_UPDATES: Readonly<Record<string, string>> = {
     "새 스테이트풀셋은 넘겨받은 파드의 볼륨을 바꿀 수 없습니다",
   "a claim template applies only to new claims, so the existing ones keep their size, class and labels":
     "클레임 템플릿은 새 클레임에만 적용되므로, 기존 클레임의 크기, 클래스, 레이블은 그대로입니다",
-  "do not delete the StatefulSet: restore the old values in the manifest, or stay with the previous chart":
-    "스테이트풀셋을 삭제하지 마세요. 매니페스트를 이전 값으로 되돌리거나 이전 차트를 계속 사용하세요",
   "restore the old value of {0}": "{0}을(를) 이전 값으로 되돌리세요",
   "{0}; or, to make this change, {1}": "{0}. 또는 이렇게 변경하려면 {1}",
   "{0}; then {1}": "{0}. 그런 다음 {1}",
-  "set spec.replicas to {0} in the manifest, because a new StatefulSet does not inherit the count":
-    "새 스테이트풀셋은 레플리카 수를 물려받지 않으므로 매니페스트의 spec.replicas를 {0}(으)로 설정하세요",
-  "delete the StatefulSet but keep its pods and claims: {0}": "파드와 클레임은 남기고 스테이트풀셋만 삭제하세요: {0}",
   "give the pods the labels of the new selector: {0}": "파드에 새 셀렉터의 레이블을 붙이세요: {0}",
   "apply the whole changed manifest, or repeat the upgrade":
     "변경한 매니페스트 전체를 적용하거나 업그레이드를 다시 실행하세요",
@@ -36,4 +29,23 @@ export const KOREAN_UPDATES: Readonly<Record<string, string>> = {
   "revision {0} of Helm release {1} has been {2} for {3}": "Helm 릴리스 {1}의 리비전 {0}이(가) {3}째 {2} 상태입니다",
   "if its helm command was killed, the release stays in this state, and Helm refuses further upgrades":
     "helm 명령이 강제 종료되었다면 릴리스는 이 상태로 남고, Helm은 이후의 업그레이드를 거부합니다",
+  "claims {0} have {1}, but their template has {2}": "클레임 {0}은(는) {1}이지만 템플릿은 {2}입니다",
+  "no driver can expand the volumes of StorageClass {0}":
+    "스토리지클래스 {0}의 볼륨을 확장할 수 있는 드라이버가 없습니다",
+  "delete the StatefulSet without its pods: {0}": "파드는 삭제하지 않고 스테이트풀셋만 삭제하세요: {0}",
+  "set the size in the claim template back to {0}": "클레임 템플릿의 크기를 {0}(으)로 되돌리세요",
+  "remove the existing class with {0}, and then create yours":
+    "{0} 명령으로 기존 클래스를 삭제한 뒤 새 클래스를 만드세요",
+  "put those objects back into the chart before you repeat the upgrade, or stay with the previous chart":
+    "업그레이드를 다시 실행하기 전에 그 오브젝트를 차트에 되돌려 놓거나, 이전 차트를 계속 사용하세요",
+  "a new StatefulSet would have no replica for claim {0}, and whenScaled: Delete would delete it":
+    "새 스테이트풀셋에는 클레임 {0}을(를) 사용할 레플리카가 없어 whenScaled: Delete에 따라 삭제됩니다",
+  "the new chart does not contain {0}, so Helm would delete it with claim {1}":
+    "새 차트에 {0}이(가) 없으므로 Helm이 클레임 {1}과(와) 함께 삭제합니다",
+  "make sure that the manifest has spec.replicas: {0}, because a new StatefulSet does not inherit the count":
+    "새 스테이트풀셋은 레플리카 수를 물려받지 않으므로 매니페스트에 spec.replicas: {0}이(가) 있는지 확인하세요",
+  "add to the manifest what {0} has changed in the pod spec, or the new pods may not find their data":
+    "{0}이(가) 파드 스펙에서 변경한 내용을 매니페스트에 추가하세요. 그러지 않으면 새 파드가 데이터를 찾지 못할 수 있습니다",
+  "do not delete the StatefulSet: restore all of these old values in the manifest, or stay with the previous chart":
+    "스테이트풀셋을 삭제하지 마세요. 매니페스트에서 이 값을 모두 되돌리거나 이전 차트를 계속 사용하세요",
 };

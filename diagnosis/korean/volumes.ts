@@ -1,7 +1,5 @@
 /** The Korean translations for claims and volumes. */
 export const KOREAN_VOLUMES: Readonly<Record<string, string>> = {
-  "unless your manifests create the class or its volumes, add the class: {0}":
-    "매니페스트가 이 클래스나 그 볼륨을 만들지 않는다면 클래스를 추가하세요: {0}",
   // reasons
   "is not bound": "바인딩되지 않았습니다",
   "is Lost": "볼륨을 잃었습니다",
@@ -22,7 +20,6 @@ export const KOREAN_VOLUMES: Readonly<Record<string, string>> = {
     "클레임 {0}에 예약되었는데, 그 클레임이 바인딩되지 않았습니다",
   "that claim exists and matches": "그 클레임이 있고 맞으면",
   "claim {0}, which it was bound to, is deleted": "바인딩되었던 클레임 {0}이(가) 삭제되었습니다",
-  "the cause is fixed, or it is deleted by hand": "원인을 해결하거나, 직접 삭제하면",
   "its driver has deleted its storage": "드라이버가 스토리지를 삭제하면",
   "it is used by {0}": "{0}이(가) 사용 중입니다",
   "claim {0}/{1} is bound to it": "클레임 {0}/{1}이(가) 바인딩되어 있습니다",
@@ -50,29 +47,17 @@ export const KOREAN_VOLUMES: Readonly<Record<string, string>> = {
   "volume {0} of claim {1} is still attached to node {2} (Multi-Attach)":
     "클레임 {1}의 볼륨 {0}이(가) 아직 노드 {2}에 연결되어 있습니다 (Multi-Attach)",
   "{0}, where {1} uses it": "{0}. 그 노드에서 {1}이(가) 사용 중입니다",
-  "volume {0} of claim {1} does not exist any more": "클레임 {1}의 볼륨 {0}이(가) 더 이상 없습니다",
-  "the claimRef of volume {0} names claim {1}, not {2}":
-    "볼륨 {0}의 claimRef가 {2}이(가) 아니라 클레임 {1}을(를) 가리킵니다",
-  "the claimRef of volume {0} has the UID of a deleted claim, not that of claim {1}":
-    "볼륨 {0}의 claimRef에 클레임 {1}이(가) 아니라 삭제된 클레임의 UID가 있습니다",
   "claim {0} is bound to volume {1}, whose nodeAffinity cannot be changed":
     "클레임 {0}은(는) 볼륨 {1}에 바인딩되어 있으며, 그 nodeAffinity는 변경할 수 없습니다",
-  "create claim {0}": "클레임 {0}을(를) 만드세요",
   "these volumes of its class are taken: {0}": "같은 클래스의 다음 볼륨은 이미 사용 중입니다: {0}",
 
   // fixes
-  "create the folder {0} on node {1}: {2}": "노드 {1}에 폴더 {0}을(를) 만드세요: {2}",
-  "create a PersistentVolume of class {0} with {1} or more, on a node that the pod can use":
-    "파드가 사용할 수 있는 노드에 클래스가 {0}이고 용량이 {1} 이상인 퍼시스턴트볼륨을 만드세요",
   "recreate the pod with a nodeSelector instead of nodeName":
     "nodeName 대신 nodeSelector를 사용해 파드를 다시 만드세요",
   "set a default StorageClass: {0}": "기본 스토리지클래스를 지정하세요: {0}",
-  "create PersistentVolume {0} again, for the same storage":
-    "같은 스토리지를 가리키는 퍼시스턴트볼륨 {0}을(를) 다시 만드세요",
   "the StorageClasses are: {0}": "존재하는 스토리지클래스: {0}",
   "statefulset {0} creates this claim when it creates pod {1}":
     "이 클레임은 스테이트풀셋 {0}이(가) 파드 {1}을(를) 생성할 때 함께 생성합니다",
-  "its claimRef is removed": "claimRef가 제거됩니다",
   "its accessModes are: {0}": "클레임의 accessModes: {0}",
   "the claim is older than statefulset {0}, whose template applies only to new claims":
     "이 클레임은 스테이트풀셋 {0}보다 먼저 생성되었으며, 템플릿은 새 클레임에만 적용됩니다",

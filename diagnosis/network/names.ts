@@ -6,9 +6,9 @@
 import { matchesLabelSet } from "../../api/kinds/labels.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { NAMESPACES, PODS, type Pod, SERVICES, STATEFUL_SETS, type StatefulSet } from "../../client/api.js";
-import { kubectl } from "../../client/component/commands.js";
+import { kubectlDelete } from "../../client/component/commands.js";
 import { refOf } from "../../client/component/journal.js";
-import { advise, deleting, type Phrase, say } from "../../client/component/phrase.js";
+import { advise, type Phrase, say } from "../../client/component/phrase.js";
 import { isOrdinalInRange, ordinalOf, parentAndOrdinal, replicasOf } from "../../controllers/statefulset/identity.js";
 import { objectRef } from "../causes/advice.js";
 import { formatList } from "../finding.js";
@@ -92,14 +92,8 @@ function explainPodName(inquiry: Inquiry, service: Service, host: string, suffix
   if (pod?.spec.hostname !== host || pod.spec.subdomain !== name) {
     const because = say`no pod has this hostname and the subdomain ${name}`;
     if (!set) return { because, facts: describeOtherHosts(inquiry, service, host, suffix) };
-    const deletion = kubectl("delete", objectRef("Pod", host, namespace));
-    return {
-      because,
-      fix: deleting(
-        [objectRef("Pod", host, namespace)],
-        advise`delete the pod, so that it is recreated from the current template: ${deletion}`,
-      ),
-    };
+    const deletion = kubectlDelete([objectRef("Pod", host, namespace)]);
+    return { because, fix: advise`delete the pod, so that it is recreated from the current template: ${deletion}` };
   }
   if (!matchesLabelSet(selector, pod.metadata.labels)) return explainSelector(inquiry, service, selector, pod);
   if (!selectorOf(service)) return explainEndpoints(inquiry, service) ?? OVER;

@@ -1,7 +1,6 @@
 /** Relates a path that a container could not use to its mounts. */
 
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "../../client/api.js";
 import { incidental, type Phrase, say } from "../../client/component/phrase.js";
 import { TOKEN_MOUNT } from "../../kubelet/ports.js";
 import type { FilePermissions, MissingCapability, Operation } from "../../simulation/container.js";
@@ -12,6 +11,7 @@ import { formatList } from "../finding.js";
 import { readLog } from "../log-excerpt.js";
 import { findInnermostMount } from "../rules/data-directories.js";
 import { findConfig } from "../settings.js";
+import { findNamedVolume } from "../storage/lookup.js";
 
 export function describeVolumes({ pod, container }: InspectedContainer, home?: string): Phrase[] {
   const own = container.volumeMounts?.filter(({ mountPath }) => mountPath !== TOKEN_MOUNT) ?? [];
@@ -90,8 +90,7 @@ function explainReadOnly(target: InspectedContainer, path: string): Denial {
 
 function isHostPath({ informers }: CheckContext, { pod }: InspectedContainer, volume: Volume): boolean {
   const { claimName = "" } = volume.persistentVolumeClaim ?? {};
-  const claim = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(pod.metadata.namespace ?? "", claimName);
-  const bound = informers.informer(PERSISTENT_VOLUMES).get("", claim?.spec.volumeName ?? "");
+  const bound = findNamedVolume(informers, pod.metadata.namespace, claimName);
   return (bound?.spec ?? volume).hostPath !== undefined;
 }
 

@@ -1,8 +1,9 @@
 /** Notes what a running pod needs from a real node or image, and mockube has assumed because it cannot know. */
+
 import { posix } from "node:path";
 import type { Container, Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { quantityValue } from "../../api/machinery/quantity.js";
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type Pod, SERVICES } from "../../client/api.js";
+import { type Pod, SERVICES } from "../../client/api.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { findImageProfile } from "../../kubelet/images/index.js";
@@ -14,15 +15,13 @@ import { claimOf, usedVolumes } from "../../kubelet/volume-manager/volumes.js";
 import { computeCapabilities, includesCapability } from "../../simulation/files/capabilities.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
+import { findNamedVolume } from "../storage/lookup.js";
 import { containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
 
 type VolumeSources = Pick<Volume, "hostPath" | "nfs"> & { readonly local?: { readonly path: string } | undefined };
 
 function sourcesOf({ informers }: CheckContext, pod: Pod, volume: Volume): VolumeSources {
-  const claim = informers
-    .informer(PERSISTENT_VOLUME_CLAIMS)
-    .get(pod.metadata.namespace ?? "", claimOf(pod, volume) ?? "");
-  return informers.informer(PERSISTENT_VOLUMES).get("", claim?.spec.volumeName ?? "")?.spec ?? volume;
+  return findNamedVolume(informers, pod.metadata.namespace, claimOf(pod, volume))?.spec ?? volume;
 }
 
 function isServiceName({ informers, clusterDomain }: CheckContext, pod: Pod, server: string): boolean {

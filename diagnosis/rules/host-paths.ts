@@ -1,20 +1,19 @@
 /** Manifests for a cluster with one node often keep their data in a hostPath volume, which does not follow a pod. */
+
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
-import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type Pod } from "../../client/api.js";
+import { NODES, type Pod } from "../../client/api.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { hasUserPath } from "../../client/helpers/disk-identity.js";
 import { claimOf } from "../../kubelet/volume-manager/volumes.js";
 import type { CheckContext } from "../context.js";
+import { findNamedVolume } from "../storage/lookup.js";
 import { type CheckSubject, podsOf, topWorkloadOf } from "../workloads.js";
 
 /** Returns the path of a folder on the node that the pod can write to, and that does not tie the pod to the node. */
 function findLoosePath({ informers }: CheckContext, pod: Pod, volume: Volume): string | undefined {
   const mounts = pod.spec.containers.flatMap(({ volumeMounts = [] }) => volumeMounts);
   if (!mounts.some(({ name, readOnly }) => name === volume.name && !readOnly)) return undefined;
-  const claim = informers
-    .informer(PERSISTENT_VOLUME_CLAIMS)
-    .get(pod.metadata.namespace ?? "", claimOf(pod, volume) ?? "");
-  const persistent = informers.informer(PERSISTENT_VOLUMES).get("", claim?.spec.volumeName ?? "");
+  const persistent = findNamedVolume(informers, pod.metadata.namespace, claimOf(pod, volume));
   // A provisioned volume has one folder, whichever node mounts it.
   if (persistent && !hasUserPath(persistent)) return undefined;
   const bound = persistent?.spec;

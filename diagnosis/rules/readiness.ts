@@ -6,7 +6,7 @@
 
 import { isKind } from "../../api/kinds/conventions.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
-import { NODES, PERSISTENT_VOLUME_CLAIMS } from "../../client/api.js";
+import { NODES } from "../../client/api.js";
 import { podRef } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
@@ -14,6 +14,7 @@ import { describeCause, describeEffects, findChains, findRootCauses, type RootCa
 import { qualifyWait } from "../causes/timers.js";
 import type { CheckContext, CheckRule, WaitVerdict } from "../context.js";
 import type { DecisionChain, PhraseTranslator } from "../sentence.js";
+import { findClaim } from "../storage/lookup.js";
 import { type CheckSubject, childrenOf, determinedField, podsOf, WORKLOADS } from "../workloads.js";
 
 /** Explains a pod of the workload whose Node was deleted. Its status stays Ready until the pod is collected. */
@@ -104,7 +105,7 @@ function claimTemplateField(
 ): string {
   const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
   const template = templates.find(({ metadata }) => claimName.startsWith(`${metadata.name}-${ref.name}-`));
-  const claim = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(ref.namespace ?? "", claimName);
+  const claim = findClaim(informers, ref.namespace, claimName);
   if (!field || !template || !semanticEqual(template.spec?.[field], claim?.spec[field])) return "";
   return `spec.volumeClaimTemplates[${template.metadata.name}].spec.${field}`;
 }

@@ -2,24 +2,16 @@
 
 import { isKind } from "../../api/kinds/conventions.js";
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
-import { PERSISTENT_VOLUME_CLAIMS, STATEFUL_SETS, type StatefulSet } from "../../client/api.js";
+import type { StatefulSet } from "../../client/api.js";
 import { say } from "../../client/component/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { isOrdinalInRange, startOrdinal } from "../../controllers/statefulset/identity.js";
 import type { CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
+import { findClaim, findSetsByClaimPrefix } from "../storage/lookup.js";
 
 const templateNamesOf = ({ spec }: StatefulSet): string[] =>
   (spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name ?? "");
-
-/** Lists the sets whose claims are named `prefix`, a hyphen and an ordinal. */
-export function findSetsByClaimPrefix(informers: Informers, namespace: string, prefix: string): readonly StatefulSet[] {
-  const sets = informers.informer(STATEFUL_SETS);
-  sets.addIndex("claim-prefix", (set) =>
-    [...new Set(templateNamesOf(set))].map((name) => `${set.metadata.namespace}/${name}-${set.metadata.name}`),
-  );
-  return sets.byIndex("claim-prefix", `${namespace}/${prefix}`);
-}
 
 /** Returns the lowest ordinal that both sets have. */
 function findSharedOrdinal(a: StatefulSet, b: StatefulSet): number | undefined {
@@ -34,9 +26,7 @@ function findTakenClaim(
   other: StatefulSet,
   prefix: string,
 ): string | undefined {
-  const claim = informers
-    .informer(PERSISTENT_VOLUME_CLAIMS)
-    .get(set.metadata.namespace ?? "", `${prefix}-${startOrdinal(set)}`);
+  const claim = findClaim(informers, set.metadata.namespace, `${prefix}-${startOrdinal(set)}`);
   const isFrom = ({ spec }: StatefulSet): boolean => matchesLabelSelector(spec.selector, claim?.metadata.labels);
   return set.spec.replicas !== 0 && isFrom(other) && !isFrom(set) ? claim?.metadata.name : undefined;
 }

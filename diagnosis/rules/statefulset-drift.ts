@@ -1,60 +1,50 @@
 /** Reports pods and claims that differ from their StatefulSet in a way that its controller never corrects. */
+
 import { isKind } from "../../api/kinds/conventions.js";
 import { storageClassOf } from "../../api/kinds/core/storage.js";
 import { groupBy } from "../../api/machinery/lists.js";
 import { compareQuantity } from "../../api/machinery/quantity.js";
+import type { ApiObject, PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
+import { kubectl, kubectlDelete } from "../../client/component/commands.js";
+import { type NamedObject, podRef, refOf } from "../../client/component/journal.js";
 import {
-  type ApiObject,
-  PERSISTENT_VOLUME_CLAIMS,
-  type PersistentVolumeClaim,
-  type Pod,
-  STORAGE_CLASSES,
-  type StatefulSet,
-} from "../../client/api.js";
-import { command, formatPatch, kubectl } from "../../client/component/commands.js";
-import { podRef, refOf } from "../../client/component/journal.js";
-import { advise, deleting, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+  advise,
+  type Fix,
+  joinPhrases,
+  type Phrase,
+  repeatingUpdate,
+  replacingPods,
+  say,
+} from "../../client/component/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
-import { parentAndOrdinal, revisionOf } from "../../controllers/statefulset/identity.js";
+import { revisionOf } from "../../controllers/statefulset/identity.js";
 import type { CheckRule } from "../context.js";
-import { formatList, type RawFinding } from "../finding.js";
+import { formatList, inSteps, type RawFinding } from "../finding.js";
+import { expandClaims } from "../storage/full.js";
+import { listTemplateClaims, type TemplateClaim } from "../storage/lookup.js";
 import { podsOf, subjectOf } from "../workloads.js";
-
-interface TemplateClaim {
-  readonly template: PersistentVolumeClaim;
-  readonly claim: PersistentVolumeClaim;
-  readonly ordinal: number;
-}
 
 interface SmallClaims {
   readonly message: Phrase;
   readonly facts: readonly Phrase[];
-  /** Absent if the claims cannot be expanded. */
-  readonly fix?: Fix;
+  /** What the claims have. */
+  readonly size: string;
+  /** Undefined if the claims cannot be expanded. */
+  readonly expansion: Fix | undefined;
 }
 
 const nameOf = ({ metadata }: ApiObject): string => metadata.name ?? "";
 const requestOf = ({ spec }: PersistentVolumeClaim): string => spec?.resources?.requests?.storage ?? "0";
 const sizeOf = (claim: PersistentVolumeClaim): string => claim.status?.capacity?.storage ?? requestOf(claim);
 
-/** Lists the bound claims that are named after the set's templates, including those that a scale-down has retained. */
-export function listTemplateClaims(informers: Informers, set: StatefulSet): TemplateClaim[] {
-  const claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);
-  claims.addIndex("name-prefix", (claim) => [`${claim.metadata.namespace}/${parentAndOrdinal(nameOf(claim)).parent}`]);
-  // Of templates with the same name, the last counts.
-  const templates = new Map(set.spec.volumeClaimTemplates?.map((template) => [nameOf(template), template]));
-  return [...templates].flatMap(([name, template]) =>
-    claims
-      .byIndex("name-prefix", `${set.metadata.namespace}/${name}-${nameOf(set)}`)
-      .filter(({ metadata, status }) => status?.phase === "Bound" && !metadata.deletionTimestamp)
-      .map((claim) => ({ template, claim, ordinal: parentAndOrdinal(nameOf(claim)).ordinal }))
-      .sort((a, b) => a.ordinal - b.ordinal),
+const listBoundClaims = (informers: Informers, set: StatefulSet): TemplateClaim[] =>
+  listTemplateClaims(informers, set).filter(
+    ({ claim: { metadata, status } }) => status?.phase === "Bound" && !metadata.deletionTimestamp,
   );
-}
 
 export function adviseOnSmallClaims(informers: Informers, set: StatefulSet): SmallClaims[] {
-  const small = listTemplateClaims(informers, set).filter(({ template, claim }) =>
+  const small = listBoundClaims(informers, set).filter(({ template, claim }) =>
     [requestOf(claim), sizeOf(claim)].every((size) => compareQuantity(size, requestOf(template)) < 0),
   );
   const groups = groupBy(small, ({ template, claim }) =>
@@ -62,29 +52,17 @@ export function adviseOnSmallClaims(informers: Informers, set: StatefulSet): Sma
   );
   return [...groups.values()].map((group) => {
     const [{ template, claim }] = group;
-    const names = group.map((member) => nameOf(member.claim));
-    const message = say`claim ${formatList(names)} has ${sizeOf(claim)}, but its template has ${requestOf(template)}`;
-    const className = storageClassOf(claim) ?? "";
-    if (!informers.informer(STORAGE_CLASSES).get("", className)?.allowVolumeExpansion)
-      return {
-        message,
-        facts: [
-          say`claim ${formatList(names)} cannot grow, because its StorageClass (${className || "<none>"}) does not allow expansion`,
-        ],
-      };
-    const patch = formatPatch({ spec: { resources: { requests: { storage: requestOf(template) } } } });
-    const expand = command(
-      "kubectl",
-      "patch",
-      "pvc",
-      ...names,
-      "-n",
-      set.metadata.namespace ?? "",
-      "--type=merge",
-      "-p",
-      patch,
-    );
-    return { message, facts: [], fix: advise`expand the claims: ${expand}` };
+    const claims = group.map((member) => member.claim);
+    const names = formatList(claims.map(nameOf));
+    const message =
+      claims.length === 1
+        ? say`claim ${names} has ${sizeOf(claim)}, but its template has ${requestOf(template)}`
+        : say`claims ${names} have ${sizeOf(claim)}, but their template has ${requestOf(template)}`;
+    const expansion = expandClaims(informers, claims, requestOf(template));
+    const facts = expansion
+      ? []
+      : [say`no driver can expand the volumes of StorageClass ${storageClassOf(claim) || "<none>"}`];
+    return { message, facts, size: sizeOf(claim), expansion };
   });
 }
 
@@ -102,7 +80,10 @@ function describeOtherSettings(claims: readonly TemplateClaim[]): Phrase[] {
       (group) => {
         const [{ template, claim }] = group;
         const names = formatList(group.map((member) => nameOf(member.claim)));
-        return say`claim ${names} has ${`${setting} ${read(claim) || "<none>"}`}, but its template has ${read(template)}`;
+        const value = `${setting} ${read(claim) || "<none>"}`;
+        return group.length === 1
+          ? say`claim ${names} has ${value}, but its template has ${read(template)}`
+          : say`claims ${names} have ${value}, but their template has ${read(template)}`;
       },
     );
   });
@@ -115,8 +96,22 @@ export const replacesAllPods = ({ spec: { updateStrategy } }: StatefulSet): bool
 /** A rolling restart would wait for a pod that is not ready. */
 export const adviseReplacingPods = (set: StatefulSet, pods: readonly Pod[]): Fix =>
   replacesAllPods(set) && pods.every(isPodReady)
-    ? advise`restart the pods: ${kubectl("rollout restart", refOf("StatefulSet", set))}`
-    : advise`replace the pods, one at a time: ${pods.map((pod) => kubectl("delete", podRef(pod))).join(", ")}`;
+    ? replacingPods(
+        refOf("StatefulSet", set),
+        advise`restart the pods: ${kubectl("rollout restart", refOf("StatefulSet", set))}`,
+      )
+    : advise`replace the pods, one at a time: ${joinPhrases(pods.map((pod) => kubectlDelete([podRef(pod)])))}`;
+
+/** The steps that change an immutable field of a StatefulSet, after its manifest has been changed. */
+export const recreateSet = (set: NamedObject, ...between: readonly Fix[]): Fix =>
+  repeatingUpdate(
+    set.namespace ?? "",
+    inSteps([
+      advise`delete the StatefulSet without its pods: ${kubectlDelete([set], "--cascade=orphan")}`,
+      ...between,
+      advise`apply the whole changed manifest, or repeat the upgrade`,
+    ]),
+  );
 
 /** The controller sets a pod's subdomain only when it creates the pod. Source: initIdentity in stateful_set_utils.go. */
 function checkSubdomains(informers: Informers, set: StatefulSet): RawFinding[] {
@@ -134,7 +129,7 @@ function checkSubdomains(informers: Informers, set: StatefulSet): RawFinding[] {
       object: subject.ref,
       field: "",
       message: say`pod ${formatList(outdated.map(nameOf))} has the subdomain ${outdated[0].spec.subdomain || "<none>"}, and so has no DNS name below its serviceName ${serviceName}`,
-      fix: deleting([subject.ref], adviseReplacingPods(set, outdated)),
+      fix: adviseReplacingPods(set, outdated),
     },
   ];
 }
@@ -144,10 +139,11 @@ export const checkStatefulSetDrift: CheckRule = ({ informers }, { ref, object })
   const common = { code: "OutdatedClaim", object: ref, field: "" } as const;
   return [
     ...checkSubdomains(informers, object),
-    ...adviseOnSmallClaims(informers, object).map(
-      (small): RawFinding => ({ ...common, severity: "warning", ...small }),
-    ),
-    ...describeOtherSettings(listTemplateClaims(informers, object)).map(
+    ...adviseOnSmallClaims(informers, object).map(({ message, facts, size, expansion }): RawFinding => {
+      const restore = advise`set the size in the claim template back to ${size}`;
+      return { ...common, severity: "warning", message, facts, fix: expansion ?? inSteps([restore, recreateSet(ref)]) };
+    }),
+    ...describeOtherSettings(listBoundClaims(informers, object)).map(
       (message): RawFinding => ({ ...common, severity: "note", message }),
     ),
   ];

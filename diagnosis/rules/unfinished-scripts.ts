@@ -1,9 +1,14 @@
 /** Reports a simulated database whose first start ended before its init scripts did. */
-import { say } from "../../client/component/phrase.js";
+
+import { podRef } from "../../client/component/journal.js";
+import { advise, deleting, say } from "../../client/component/phrase.js";
 import { activeContainersOf } from "../causes/advice.js";
 import { evidenceOf } from "../causes/containers.js";
 import type { CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
+import { inSteps } from "../finding.js";
+import { replaceClaim } from "../storage/rebinding.js";
+import { storageOf } from "../storage/record.js";
 import { findInnermostMount } from "./data-directories.js";
 
 export const checkUnfinishedScripts: CheckRule = (context, subject) =>
@@ -21,10 +26,13 @@ export const checkUnfinishedScripts: CheckRule = (context, subject) =>
         object: subject.ref,
         field: "",
         message: say`the database in pod ${pod.metadata.name} may lack data, because its first start ended before its init scripts had finished`,
-        facts: [
-          say`init scripts run only in an empty data directory, and ${place} already has a database`,
-          say`to run the scripts again, delete the pod together with its data`,
-        ],
+        facts: [say`init scripts run only in an empty data directory, and ${place} already has a database`],
+        fix: claim
+          ? inSteps([
+              advise`to run the scripts again, give the database an empty volume`,
+              ...replaceClaim(context, storageOf(context, pod.metadata.namespace, claim)),
+            ])
+          : deleting([podRef(pod)], advise`to run the scripts again, delete the pod together with its data`),
       },
     ];
   });

@@ -1,10 +1,11 @@
 /** Reports volumes that no container uses. Such a claim binds and stays empty, while the data is lost with the pod. */
+
 import { isKind } from "../../api/kinds/conventions.js";
-import { PERSISTENT_VOLUME_CLAIMS } from "../../client/api.js";
 import { say } from "../../client/component/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import type { CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";
+import { findClaim } from "../storage/lookup.js";
 import { podSpecField, templateOf } from "../workloads.js";
 
 export const checkUnmountedVolumes: CheckRule = ({ informers }, subject) => {
@@ -42,7 +43,7 @@ export const checkUnmountedVolumes: CheckRule = ({ informers }, subject) => {
     const name = metadata?.name ?? "";
     const claim = spec.volumes?.find((volume) => volume.name === name)?.persistentVolumeClaim?.claimName;
     // Many manifests have such a volume only as a placeholder, with a claim that does not exist.
-    if (claim && informers.informer(PERSISTENT_VOLUME_CLAIMS).get(ref.namespace ?? "", claim))
+    if (claim && findClaim(informers, ref.namespace, claim))
       replaced.push({
         ...unmountedClaim(name, podSpecField(ref, `volumes[${name}]`)),
         message: say`the claim template ${name} replaces the volume of that name, so nothing is stored on claim ${claim}`,

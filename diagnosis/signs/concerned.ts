@@ -1,7 +1,9 @@
 /** Finds the workload that an object concerns, even if the object is gone. */
-import { type ApiObject, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS, type Pod } from "../../client/api.js";
+
+import { type ApiObject, PODS, type Pod } from "../../client/api.js";
 import type { NamedObject } from "../../client/component/journal.js";
 import type { Informers } from "../../client/index.js";
+import { claimNamesOf, findClaim, findVolume } from "../storage/lookup.js";
 import { type CheckSubject, ownerOf, subjectOf, WORKLOADS } from "../workloads.js";
 import { type Sign, textOf } from "./sign.js";
 
@@ -17,14 +19,6 @@ const NAMING: readonly (readonly [string, RegExp, readonly string[]])[] = [
 ];
 /** A generated name keeps this much of its prefix. Source: apiserver's names.MaxGeneratedNameLength. */
 const MAX_PREFIX_LENGTH = 58;
-
-export const claimNamesOf = ({ metadata, spec }: Pod): Map<string, string> =>
-  new Map(
-    (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
-      const claim = ephemeral ? `${metadata.name}-${name}` : persistentVolumeClaim?.claimName;
-      return claim ? [[name, claim]] : [];
-    }),
-  );
 
 /** Create a finder for each pass over the cluster, because it caches which pods use the claims of each namespace. */
 export class ConcernFinder {
@@ -63,19 +57,21 @@ export class ConcernFinder {
   /** Takes one step from an object of the storage system towards the pod that depends on it. */
   private findUser({ ref, object }: CheckSubject): CheckSubject | undefined {
     const found = (kind: string, user: ApiObject | undefined) => user && subjectOf(kind, user);
-    const claims = this.informers.informer(PERSISTENT_VOLUME_CLAIMS);
     const { namespace = "", name } = ref;
     if (ref.kind === "PersistentVolumeClaim") return found("Pod", this.usersIn(namespace).get(name));
     if (ref.kind === "PersistentVolume") {
       const { namespace: home = "", name: claimName = "", uid } = Object(object.spec).claimRef ?? {};
-      const claim = claims.get(home, claimName);
+      const claim = findClaim(this.informers, home, claimName);
       return claim?.metadata.uid === uid ? found("PersistentVolumeClaim", claim) : undefined;
     }
     const source = Object(Object(object.spec).source);
     if (ref.kind === "VolumeSnapshot")
-      return found("PersistentVolumeClaim", claims.get(namespace, textOf(source.persistentVolumeClaimName)));
+      return found(
+        "PersistentVolumeClaim",
+        findClaim(this.informers, namespace, textOf(source.persistentVolumeClaimName)),
+      );
     if (ref.kind !== "VolumeAttachment") return undefined;
-    const volume = this.informers.informer(PERSISTENT_VOLUMES).get("", textOf(source.persistentVolumeName));
+    const volume = findVolume(this.informers, textOf(source.persistentVolumeName));
     return found("PersistentVolume", volume);
   }
 

@@ -1,22 +1,25 @@
 /** Finds deletions that are held up, in objects of any kind. */
-import { PERSISTENT_VOLUME_CLAIMS, PODS } from "../../client/api.js";
-import { isSameObject } from "../../client/component/journal.js";
+
+import { type ApiObject, PODS } from "../../client/api.js";
+import { isSameObject, type NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
-import type { ResourceRef } from "../../client/index.js";
+import type { Informers } from "../../client/index.js";
 import { findChains } from "../causes/index.js";
 import type { CheckContext } from "../context.js";
 import { flattenChain } from "../sentence.js";
+import { findClaim } from "../storage/lookup.js";
 import type { CheckSubject } from "../workloads.js";
 import { type Sign, timeOf } from "./sign.js";
 
 /** How long controllers get to remove their finalizers, and kubelets to remove a pod whose grace period is over. */
 const PATIENCE_MS = 30_000;
 const MAX_FACTS = 2;
-/** Claims and volumes are protected while objects of these kinds use them. */
-const USERS = new Map<string, ResourceRef>([
-  ["Pod", PODS],
-  ["PersistentVolumeClaim", PERSISTENT_VOLUME_CLAIMS],
-]);
+
+/** Claims and volumes are protected while pods and claims use them. */
+function findUser(informers: Informers, { kind, namespace = "", name }: NamedObject): ApiObject | undefined {
+  if (kind === "PersistentVolumeClaim") return findClaim(informers, namespace, name);
+  return kind === "Pod" ? informers.informer(PODS).get(namespace, name) : undefined;
+}
 
 export function readDeletion(context: CheckContext, { ref, object }: CheckSubject): Sign[] {
   const { informers } = context;
@@ -28,10 +31,7 @@ export function readDeletion(context: CheckContext, { ref, object }: CheckSubjec
   const awaited = chains
     .flatMap(flattenChain)
     .flatMap(({ waitsFor = [] }) => waitsFor)
-    .flatMap(({ kind, namespace = "", name }) => {
-      const resource = USERS.get(kind);
-      return (resource && informers.informer(resource).get(namespace, name)) ?? [];
-    });
+    .flatMap((user) => findUser(informers, user) ?? []);
   const contents = ref.kind === "Namespace" ? informers.informer(PODS).list(ref.name) : [];
   const deadlines = [...awaited, ...contents].map(({ metadata }) => timeOf(metadata.deletionTimestamp));
   const isInUse = ref.kind.startsWith("PersistentVolume") && deadlines.includes(0);

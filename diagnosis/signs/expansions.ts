@@ -2,9 +2,10 @@
  * Finds claims whose capacity stays below their request. If no controller tries to expand such a claim, no error
  * reveals the problem.
  */
+
 import { compareQuantity } from "../../api/machinery/quantity.js";
-import { PERSISTENT_VOLUME_CLAIMS } from "../../client/api.js";
 import type { CheckContext } from "../context.js";
+import { findClaim } from "../storage/lookup.js";
 import type { CheckSubject } from "../workloads.js";
 import { type Sign, timeOf } from "./sign.js";
 import { readStatus } from "./statuses.js";
@@ -15,8 +16,7 @@ const PATIENCE_MS = 180_000;
 export function readExpansion(context: CheckContext, subject: CheckSubject): Sign[] {
   const { ref, object } = subject;
   if (ref.kind !== "PersistentVolumeClaim") return [];
-  const { spec, status } =
-    context.informers.informer(PERSISTENT_VOLUME_CLAIMS).get(ref.namespace ?? "", ref.name) ?? {};
+  const { spec, status } = findClaim(context.informers, ref.namespace, ref.name) ?? {};
   if (status?.phase !== "Bound") return [];
   const [requested, actual] = [spec?.resources?.requests?.storage, status.capacity?.storage];
   if (!requested || !actual || compareQuantity(requested, actual) <= 0 || readStatus(subject).length > 0) return [];

@@ -1,12 +1,14 @@
 /** Names the active faults in the findings of the workloads that they affect. */
+
 import { groupBy } from "../../api/machinery/lists.js";
-import { PERSISTENT_VOLUME_CLAIMS, PODS } from "../../client/api.js";
+import { PODS } from "../../client/api.js";
 import type { NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import type { FindingCode } from "../codes.js";
 import type { CheckContext } from "../context.js";
 import { describeFault, type InjectedFault, type ListedFault } from "../faults.js";
 import { keyOfObject, type RawFinding } from "../finding.js";
+import { listClaims } from "../storage/lookup.js";
 import { type CheckSubject, subjectOf, WORKLOADS } from "../workloads.js";
 import { ConcernFinder } from "./concerned.js";
 
@@ -54,8 +56,8 @@ const matches = (patterns: unknown, name = ""): boolean =>
     .map(String)
     .some((pattern) => (pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name === pattern));
 
-function listClaims({ informers }: CheckContext, options: Readonly<Record<string, unknown>>): CheckSubject[] {
-  const claims = options.claim === undefined ? [] : informers.informer(PERSISTENT_VOLUME_CLAIMS).list();
+function listFaultedClaims({ informers }: CheckContext, options: Readonly<Record<string, unknown>>): CheckSubject[] {
+  const claims = options.claim === undefined ? [] : listClaims(informers);
   return claims
     .filter(({ metadata }) => matches(options.claim, metadata.name) && matches(options.namespace, metadata.namespace))
     .map((claim) => subjectOf("PersistentVolumeClaim", claim));
@@ -75,7 +77,7 @@ export function findActiveFaults(context: CheckContext): ActiveFault[] {
     const options: Readonly<Record<string, unknown>> = { ...listed.options };
     if (hits === options.times) return [];
     const fault = machineFaults.get(id);
-    const subjects = fault ? listTargets(context, fault) : listClaims(context, options);
+    const subjects = fault ? listTargets(context, fault) : listFaultedClaims(context, options);
     const paths = subjects.map(({ ref, object }) => finder.pathOf({ about: ref, object }).map((step) => step.ref));
     const nodes = fault?.targets.filter(({ kind }) => kind === "Node") ?? [];
     const workloads = new Map(paths.flatMap((path) => path.slice(-1)).map((ref) => [keyOfObject(ref), ref]));

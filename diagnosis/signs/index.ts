@@ -153,7 +153,7 @@ export function reportSigns(
     );
     if (source === "condition") return describeConditions(context, group);
     if (source === "status") return describeStatus(context, group, events);
-    return source === "event" ? describeEvents(context, group) : describeDeletion(group);
+    return source === "event" ? describeEvents(context, group) : describeDeletion(context, group);
   };
   const groups = groupBy(
     open.filter((sign) => !isQuotedWithStatus(sign)),

@@ -6,7 +6,6 @@
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import { type ApiObject, CONTROLLER_REVISIONS, type Pod, type PodDisruptionBudget } from "../../client/api.js";
 import { addControllerIndex, listControlledBy } from "../../controllers/runtime/adoption.js";
-import { findChains } from "../causes/index.js";
 import type { FindingCode } from "../codes.js";
 import type { CheckContext } from "../context.js";
 import { listOwnedCertificates } from "../references/creators.js";
@@ -102,7 +101,7 @@ function hasCreatedJob({ informers }: CheckContext, cronJob: CheckSubject, { las
  * Whether nothing blocks a claim or volume. That proves success, because their controllers record every reason to wait.
  */
 const waitsForNothing = (context: CheckContext, { ref }: CheckSubject): boolean =>
-  findChains(context, ref).length === 0;
+  context.journal.decisionsAbout(ref).length === 0;
 
 /**
  * Whether an autoscaler can scale its target. Its condition can be 15 seconds old, so a missing target is left to the

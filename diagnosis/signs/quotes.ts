@@ -11,6 +11,8 @@ import { formatList, formatObject, type RawFinding } from "../finding.js";
 import { describeHistory, isRepeating } from "../refusals/history.js";
 import { listAppSecrets, maskSecrets, maskValuesOf } from "../secret-masking.js";
 import { formatTimeSpan } from "../sentence.js";
+import { adviseOnBoundClaim } from "../storage/bound.js";
+import { storageAbout } from "../storage/record.js";
 import { type CheckSubject, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
 import { readEvents } from "./events.js";
 import { findKnownSign, hasLaterSuccess } from "./known.js";
@@ -175,17 +177,21 @@ export function describeConditions(context: CheckContext, conditions: readonly P
   };
 }
 
-export function describeDeletion(deletions: readonly PlacedSign[]): RawFinding {
-  const [{ target, facts: [cause, ...facts] = [] }] = deletions;
-  const heldUp = cause ? say`its deletion is held up: ${cause}` : say`its deletion is held up`;
-  return {
+export function describeDeletion(context: CheckContext, deletions: readonly PlacedSign[]): RawFinding {
+  const [{ about, target, facts: [cause, ...facts] = [] }] = deletions;
+  const heldUp = withSubjects(deletions, cause ? say`its deletion is held up: ${cause}` : say`its deletion is held up`);
+  const common = {
     severity: deletions.every(({ isNote }) => isNote) ? "note" : "warning",
     code: "DeletionHeldUp",
     object: target,
     field: "",
-    message: withSubjects(deletions, heldUp),
-    facts,
-  };
+  } as const;
+  // What holds up the deletion also protects the files, so their fate comes before its name.
+  const storage = storageAbout(context, about);
+  const warning = storage && adviseOnBoundClaim(context, storage);
+  return warning
+    ? { ...common, message: warning.cause, facts: [heldUp, ...facts], fix: warning.fix, isAboutFiles: true }
+    : { ...common, message: heldUp, facts };
 }
 
 /**

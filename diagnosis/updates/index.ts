@@ -3,10 +3,18 @@ import { isKind } from "../../api/kinds/conventions.js";
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import { storedKind } from "../../api/kinds/kind.js";
 import { stringifyLossless } from "../../api/machinery/exact.js";
-import type { StatefulSet } from "../../client/api.js";
-import { kubectl } from "../../client/component/commands.js";
+import type { ApiObject, StatefulSet } from "../../client/api.js";
+import { kubectlDelete } from "../../client/component/commands.js";
 import type { NamedObject } from "../../client/component/journal.js";
-import { advise, type Fix, incidental, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import {
+  advise,
+  type Fix,
+  incidental,
+  type Phrase,
+  repeatingUpdate,
+  say,
+  verbatim,
+} from "../../client/component/phrase.js";
 import { canonicalize } from "../../server/pipeline/normalize.js";
 import type { CheckContext } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
@@ -19,7 +27,8 @@ import { isBuiltInComponent } from "../write-loops.js";
 import { type FieldChange, listChanges, selectRefused } from "./changes.js";
 import { findPrunedFields } from "./pruned-fields.js";
 import { type RefusedUpdate, UPDATE_LIFETIME_MS } from "./record.js";
-import { adviseOnRefusedSet } from "./statefulsets.js";
+import { forecastDroppedClaims } from "./recreation.js";
+import { adviseOnRefusedSet, placesData, type RefusalAdvice } from "./statefulsets.js";
 
 const MAX_CHANGES = 5;
 const MAX_VALUE_LENGTH = 80;
@@ -74,7 +83,24 @@ function adviseOnRefusedClass(ref: NamedObject, refused: readonly FieldChange[])
   const isImmutable = ({ field }: FieldChange): boolean =>
     /^(provisioner|parameters|reclaimPolicy|volumeBindingMode)\b/.test(field);
   if (ref.kind !== "StorageClass" || !refused.some(isImmutable)) return undefined;
-  return advise`remove the existing class with ${kubectl("delete", ref)}, which keeps its volumes, and then create yours`;
+  return repeatingUpdate("", advise`remove the existing class with ${kubectlDelete([ref])}, and then create yours`);
+}
+
+function adviseOnRefusal(
+  context: CheckContext,
+  { ref, object }: CheckSubject,
+  wanted: ApiObject,
+  { update }: RefusedUpdate,
+  refused: readonly FieldChange[],
+): RefusalAdvice {
+  const ofSet = isKind(object, "StatefulSet", ref.kind)
+    ? adviseOnRefusedSet(context, { set: object, wanted: wanted as StatefulSet, manager: update.manager }, refused)
+    : {};
+  if (ofSet.fix) return ofSet;
+  const facts = forecastDroppedClaims(context, object);
+  if (facts.length === 0) return { fix: adviseOnRefusedClass(ref, refused) };
+  const fix = advise`put those objects back into the chart before you repeat the upgrade, or stay with the previous chart`;
+  return { facts, fix: repeatingUpdate(ref.namespace ?? "", fix) };
 }
 
 function report(
@@ -104,10 +130,13 @@ function report(
   if (shown.length === 0) return [];
 
   const isBuiltIn = isBuiltInComponent(update);
-  const { facts = [], fix } =
-    kind.schema.builtIn && isKind(object, "StatefulSet", update.kind)
-      ? adviseOnRefusedSet(context, { set: object, wanted: wanted as StatefulSet, manager: update.manager }, refused)
-      : {};
+  const {
+    facts = [],
+    fix,
+    losesData,
+  } = kind.schema.builtIn ? adviseOnRefusal(context, subject, wanted, entry, refused) : {};
+  // A user who restores only the listed fields must not be left with the change that hides the data.
+  if (losesData) shown.push(...all.filter((other) => placesData(other) && isOpen(other) && !shown.includes(other)));
   const elsewhere =
     refused.length === 0 && change.fields.length > 0 ? [say`the error is about ${formatList(change.fields)}`] : [];
   const finding: RawFinding = {
@@ -118,7 +147,7 @@ function report(
     field: "",
     message: say`the API server refused an update from ${update.manager || update.user} (${incidental(describeHistory(context, entry))}), with these changes`,
     facts: [...describeChanges(context, subject.ref, shown), ...elsewhere, ...facts],
-    fix: fix ?? (kind.schema.builtIn ? adviseOnRefusedClass(subject.ref, refused) : undefined),
+    fix,
   };
   return path.some((own) => isIgnored(finding, ignoredCodesOf(own.object))) ? [] : [finding];
 }

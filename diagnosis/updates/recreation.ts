@@ -1,21 +1,20 @@
-/** Predicts which data a StatefulSet would lose if it were deleted with `--cascade=orphan`, and created from a manifest. */
+/**
+ * Foresees data that a StatefulSet would not find if it were deleted with `--cascade=orphan`, and created from a manifest.
+ * mockube has seen only one refused request, so the absence of a warning proves nothing.
+ */
 import type { ManagedFieldsEntry } from "../../api/kinds/schema/api/meta.v1.js";
-import { PERSISTENT_VOLUME_CLAIMS, type Pod, type StatefulSet } from "../../client/api.js";
-import { refOf } from "../../client/component/journal.js";
+import type { ApiObject, Pod, StatefulSet } from "../../client/api.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
-import type { Informers } from "../../client/index.js";
-import {
-  claimNames,
-  isOrdinalInRange,
-  ordinalOf,
-  replicasOf,
-  startOrdinal,
-} from "../../controllers/statefulset/identity.js";
+import { claimNames, isOrdinalInRange, ordinalOf, startOrdinal } from "../../controllers/statefulset/identity.js";
 import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";
-import { forecastClaims, podFor } from "../data/forecast.js";
-import { formatList } from "../finding.js";
+import type { CheckContext } from "../context.js";
+import { listControllers } from "../data/successors.js";
+import { formatList, formatObject } from "../finding.js";
 import { includesObject, listRevisionsOf, releaseNameOf } from "../helm-records.js";
-import { listTemplateClaims } from "../rules/statefulset-drift.js";
+import { forecastClaims, podFor } from "../storage/forecast.js";
+import { listClaims, listTemplateClaims } from "../storage/lookup.js";
+import { listOwnedClaims } from "../storage/stakes.js";
+import { type CheckSubject, subjectOf } from "../workloads.js";
 
 export interface Recreation {
   readonly set: StatefulSet;
@@ -25,9 +24,6 @@ export interface Recreation {
   /** The field manager of the refused update. */
   readonly manager: string;
 }
-
-const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
-const FIELDS_THAT_PLACE_DATA = /"f:(volumeMounts|volumeDevices|persistentVolumeClaim|ordinals)"|(PGDATA)/;
 
 const ownsSpecField = ({ fieldsV1 }: ManagedFieldsEntry, name: string): boolean =>
   `f:${name}` in Object(Object(fieldsV1)["f:spec"]);
@@ -42,88 +38,71 @@ function isFromManifest({ set, manager }: Recreation, entry: ManagedFieldsEntry)
   );
 }
 
-function readAppliedReplicas({ metadata }: StatefulSet): unknown {
-  try {
-    return JSON.parse(metadata.annotations?.[LAST_APPLIED] ?? "").spec.replicas;
-  } catch {
-    return undefined;
-  }
-}
+/** Lists the clients that have changed the pod spec since. An update keeps their changes, but a new StatefulSet does not. */
+export const listOtherManagers = (recreation: Recreation): string[] =>
+  (recreation.wanted.metadata.managedFields ?? [])
+    .filter(
+      (entry) =>
+        "f:spec" in Object(Object(Object(entry.fieldsV1)["f:spec"])["f:template"]) || ownsSpecField(entry, "ordinals"),
+    )
+    .flatMap((entry) => (isFromManifest(recreation, entry) ? [] : (entry.manager ?? [])));
 
-/** An update keeps the count that an autoscaler or `kubectl scale` has set, but a new StatefulSet does not. */
-export function mayLackReplicas(recreation: Recreation): boolean {
-  const { wanted } = recreation;
-  if (replicasOf(wanted) <= 1 || readAppliedReplicas(wanted) === replicasOf(wanted)) return false;
-  return !wanted.metadata.managedFields?.some(
-    (entry) => isFromManifest(recreation, entry) && ownsSpecField(entry, "replicas"),
-  );
+function forecastReplicas({ set, pods, wanted }: Recreation): Phrase[] {
+  const dropped = pods.map(ordinalOf).filter((ordinal) => !isOrdinalInRange(wanted, ordinal));
+  const claims = formatList(dropped.flatMap((ordinal) => claimNames(set, ordinal)));
+  if (!claims) return [];
+  return deletesWhenScaled(wanted)
+    ? [say`a new StatefulSet would have no replica for claim ${claims}, and whenScaled: Delete would delete it`]
+    : [say`a new StatefulSet would have no replica for claim ${claims}`];
 }
-
-function forecastReplicas(recreation: Recreation): Phrase[] {
-  const { set, pods, wanted } = recreation;
-  const claimsOf = (isDropped: (ordinal: number) => boolean): string =>
-    formatList(
-      pods
-        .map(ordinalOf)
-        .filter(isDropped)
-        .flatMap((ordinal) => claimNames(set, ordinal)),
-    );
-  const dropped = claimsOf((ordinal) => !isOrdinalInRange(wanted, ordinal));
-  if (!deletesWhenScaled(wanted))
-    return dropped ? [say`a new StatefulSet would have no replica for claim ${dropped}`] : [];
-  if (dropped)
-    return [
-      say`a new StatefulSet would have no replica for claim ${dropped}, and whenScaled: Delete would erase the data`,
-    ];
-  const atRisk = mayLackReplicas(recreation) && claimsOf((ordinal) => ordinal > startOrdinal(wanted));
-  return atRisk
-    ? [
-        say`the count of ${replicasOf(wanted)} replicas is not from the manifest; without it, a new StatefulSet starts with 1, and whenScaled: Delete erases claim ${atRisk}`,
-      ]
-    : [];
-}
-
-const forecastPatchedFields = (recreation: Recreation): Phrase[] =>
-  (recreation.wanted.metadata.managedFields ?? []).flatMap((entry) => {
-    const match = !isFromManifest(recreation, entry) && FIELDS_THAT_PLACE_DATA.exec(JSON.stringify(entry.fieldsV1));
-    return match
-      ? say`${entry.manager} has changed ${match[1] ?? match[2]}, and a StatefulSet from a manifest without that change may not find its data`
-      : [];
-  });
 
 /** Helm deletes the objects that a chart has dropped only after all updates have succeeded. */
-function forecastDroppedClaims(informers: Informers, { set }: Recreation): Phrase[] {
-  const failed = listRevisionsOf(informers, set)
+export function forecastDroppedClaims(context: CheckContext, refused: ApiObject): Phrase[] {
+  const { informers } = context;
+  const { namespace } = refused.metadata;
+  const failed = listRevisionsOf(informers, refused)
     .slice(0, 2)
     .find(({ status }) => status === "failed");
-  if (!failed) return [];
-  return informers
-    .informer(PERSISTENT_VOLUME_CLAIMS)
-    .list(set.metadata.namespace)
-    .filter(
-      (claim) =>
-        releaseNameOf(claim) === releaseNameOf(set) &&
-        claim.metadata.annotations?.["helm.sh/resource-policy"] !== "keep",
-    )
-    .filter((claim) => !includesObject(failed, refOf("PersistentVolumeClaim", claim)))
-    .map(({ metadata }) => say`the new chart does not contain claim ${metadata.name}, so Helm would delete it`);
+  if (!failed || !namespace) return [];
+  const isDropped = ({ ref, object }: CheckSubject): boolean =>
+    releaseNameOf(object) === releaseNameOf(refused) &&
+    object.metadata.annotations?.["helm.sh/resource-policy"] !== "keep" &&
+    !includesObject(failed, ref);
+
+  const claims = listClaims(informers, namespace).map((claim) => subjectOf("PersistentVolumeClaim", claim));
+  const ofOwners = listControllers(informers, namespace)
+    .filter(isDropped)
+    .flatMap((owner) => {
+      const owned = formatList(listOwnedClaims(context, owner).map(({ metadata }) => metadata.name ?? ""));
+      return owned
+        ? say`the new chart does not contain ${formatObject(owner.ref)}, so Helm would delete it with claim ${owned}`
+        : [];
+    });
+  return [
+    ...claims
+      .filter(isDropped)
+      .map(({ ref }) => say`the new chart does not contain claim ${ref.name}, so Helm would delete it`),
+    ...ofOwners,
+  ];
 }
 
 /** Replicas are alike, so the mounts of one replica are described. */
-export function forecastRecreation(informers: Informers, recreation: Recreation): Phrase[] {
+export function forecastRecreation(context: CheckContext, recreation: Recreation): Phrase[] {
   const { set, pods, wanted } = recreation;
   // A replica that is scaled down, or is being replaced, has data but no pod.
-  const ordinals = new Set([startOrdinal(set), ...listTemplateClaims(informers, set).map(({ ordinal }) => ordinal)]);
+  const ordinals = new Set([
+    startOrdinal(set),
+    ...listTemplateClaims(context.informers, set).map(({ ordinal }) => ordinal),
+  ]);
   for (const pod of pods) ordinals.delete(ordinalOf(pod));
   const replicas = [...pods, ...[...ordinals].map((ordinal) => podFor(set, ordinal))];
-  const ofMounts = replicas.map((pod) => forecastClaims(informers, pod, podFor(wanted, ordinalOf(pod))));
+  const ofMounts = replicas.map((pod) => forecastClaims(context, pod, podFor(wanted, ordinalOf(pod))));
   return [
     ...(ofMounts.find((losses) => losses.length > 0) ?? []),
     ...forecastReplicas({
       ...recreation,
       pods: replicas.filter((pod, i) => i < pods.length || isOrdinalInRange(set, ordinalOf(pod))),
     }),
-    ...forecastPatchedFields(recreation),
-    ...forecastDroppedClaims(informers, recreation),
+    ...forecastDroppedClaims(context, set),
   ];
 }

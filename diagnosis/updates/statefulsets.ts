@@ -4,20 +4,21 @@ import { validateStatefulSet } from "../../api/kinds/apps/statefulset/validate.j
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { Pod, StatefulSet } from "../../client/api.js";
-import { command, kubectl } from "../../client/component/commands.js";
+import { command } from "../../client/component/commands.js";
 import { refOf } from "../../client/component/journal.js";
-import { advise, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import { advise, type Fix, type Phrase, repeatingUpdate, say } from "../../client/component/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { replicasOf } from "../../controllers/statefulset/identity.js";
 import type { CheckContext } from "../context.js";
-import { forecastTemporaryVolumes } from "../data/forecast.js";
 import type { FindingContent } from "../finding.js";
-import { adviseOnSmallClaims, adviseReplacingPods, replacesAllPods } from "../rules/statefulset-drift.js";
+import { formatList, inSteps } from "../finding.js";
+import { adviseOnSmallClaims, adviseReplacingPods, recreateSet, replacesAllPods } from "../rules/statefulset-drift.js";
+import { forecastTemporaryVolumes } from "../storage/forecast.js";
 import { podsOf, subjectOf } from "../workloads.js";
 import type { FieldChange } from "./changes.js";
-import { forecastRecreation, mayLackReplicas, type Recreation } from "./recreation.js";
+import { forecastRecreation, listOtherManagers, type Recreation } from "./recreation.js";
 
-type SetAdvice = Pick<FindingContent, "facts" | "fix">;
+export type RefusalAdvice = Pick<FindingContent, "facts" | "fix"> & { readonly losesData?: true };
 
 const IMMUTABLE_FIELD = /^spec\.(selector|volumeClaimTemplates|serviceName|podManagementPolicy)\b/;
 
@@ -54,17 +55,21 @@ function adviseRecreation(informers: Informers, recreation: Recreation): { facts
   const needsRestart =
     pods.length > 0 && !rollsOut && (awaitsDeletion || set.spec.serviceName !== wanted.spec.serviceName);
   const expansions = adviseOnSmallClaims(informers, wanted);
+  const managers = formatList(listOtherManagers(recreation));
 
   const steps = [
-    ...(mayLackReplicas(recreation)
+    ...(replicasOf(wanted) > 1
       ? [
-          advise`set spec.replicas to ${replicasOf(wanted)} in the manifest, because a new StatefulSet does not inherit the count`,
+          advise`make sure that the manifest has spec.replicas: ${replicasOf(wanted)}, because a new StatefulSet does not inherit the count`,
         ]
       : []),
-    advise`delete the StatefulSet but keep its pods and claims: ${kubectl("delete", refOf("StatefulSet", set), "--cascade=orphan")}`,
-    ...adviseRelabelling(recreation),
-    advise`apply the whole changed manifest, or repeat the upgrade`,
-    ...expansions.flatMap(({ fix }) => fix ?? []),
+    ...(managers
+      ? [
+          advise`add to the manifest what ${managers} has changed in the pod spec, or the new pods may not find their data`,
+        ]
+      : []),
+    recreateSet(refOf("StatefulSet", set), ...adviseRelabelling(recreation)),
+    ...expansions.flatMap(({ expansion }) => expansion ?? []),
     ...(needsRestart ? [adviseReplacingPods(wanted, pods)] : []),
   ];
   const facts = [
@@ -74,31 +79,40 @@ function adviseRecreation(informers: Informers, recreation: Recreation): { facts
     ...expansions.flatMap((expansion) => expansion.facts),
     ...(hasNewTemplate || needsRestart ? forecastTemporaryVolumes(pods) : []),
   ];
-  return { facts, steps: steps.reduce((all, step) => advise`${all}; then ${step}`) };
+  return { facts, steps: inSteps(steps) };
 }
 
+/** These fields may change, but they decide where a pod finds its data. */
+export const placesData = ({ field }: FieldChange): boolean =>
+  /^spec\.(replicas|ordinals)|\.(volumeMounts|volumeDevices|volumes|env\[PGDATA\])/.test(field);
+
 export function adviseOnRefusedSet(
-  { informers, kinds }: CheckContext,
+  context: CheckContext,
   update: Omit<Recreation, "pods">,
   refused: readonly FieldChange[],
-): SetAdvice {
+): RefusalAdvice {
+  const { informers, kinds } = context;
   const { set, wanted } = update;
   const changed = refused.map(({ field }) => IMMUTABLE_FIELD.exec(field)?.[0] ?? "");
   // Never advise deleting a StatefulSet whose replacement would be refused too.
   if (changed.length === 0 || changed.includes("") || validateStatefulSet(wanted, kinds.release).length > 0) return {};
 
   const recreation = { ...update, pods: podsOf(informers, subjectOf("StatefulSet", set)) };
-  const losses = forecastRecreation(informers, recreation);
+  const inUpdate = (fix: Fix): Fix => repeatingUpdate(set.metadata.namespace ?? "", fix);
+  const losses = forecastRecreation(context, recreation);
   // With only the refused fields restored, the rest of the update could cause the same loss.
-  const undo = advise`do not delete the StatefulSet: restore the old values in the manifest, or stay with the previous chart`;
-  if (losses.length > 0) return { facts: losses, fix: undo };
+  const undo = inUpdate(
+    advise`do not delete the StatefulSet: restore all of these old values in the manifest, or stay with the previous chart`,
+  );
+  if (losses.length > 0) return { facts: losses, fix: undo, losesData: true };
   if (!sameJson(templateNamesOf(set), templateNamesOf(wanted)))
     return { facts: [say`a new StatefulSet could not change the volumes of the pods that it adopts`], fix: undo };
 
   // The pod template's labels must match the selector.
   const fields = new Set(changed.includes("spec.selector") ? [...changed, "spec.template.metadata.labels"] : changed);
   const restore = advise`restore the old value of ${[...fields].join(", ")}`;
-  if (listUnselected(recreation).length > 0 && wanted.spec.selector?.matchExpressions?.length) return { fix: restore };
+  if (listUnselected(recreation).length > 0 && wanted.spec.selector?.matchExpressions?.length)
+    return { fix: inUpdate(restore) };
   const { facts, steps } = adviseRecreation(informers, recreation);
   return { facts, fix: advise`${restore}; or, to make this change, ${steps}` };
 }

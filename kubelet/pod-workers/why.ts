@@ -2,7 +2,7 @@
 import { type Node, type Pod, splitKey } from "../../client/api.js";
 import { command, mkdirCommand } from "../../client/component/commands.js";
 import { type DecisionStatement, podRef } from "../../client/component/journal.js";
-import { advise, incidental, type Phrase, say, verbatim, withError } from "../../client/component/phrase.js";
+import { advise, deleting, incidental, type Phrase, say, verbatim, withError } from "../../client/component/phrase.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import type { Behaviour } from "../behaviour.js";
@@ -236,9 +236,9 @@ function whyTerminating({ pod, podRecord, node }: PodDiagnostics): DecisionState
   const killAt = parseTime(pod.metadata.deletionTimestamp);
   if (podRecord?.terminated || pod.metadata.deletionGracePeriodSeconds === 0) return [];
   const graceSeconds = Number(pod.metadata.deletionGracePeriodSeconds ?? 0);
-  if (node && isOffline(node)) return [explainUnreachableNode(pod, node, say`is not gone`)];
+  if (node && isOffline(node)) return [explainUnreachableNode(pod, node, say`is still being deleted`)];
   return [
-    podStatement(pod, say`is not gone`, {
+    podStatement(pod, say`is still being deleted`, {
       because: say`its containers have been told to stop`,
       rule: `terminationGracePeriodSeconds ${graceSeconds}`,
       unblocks: say`they have stopped`,
@@ -249,7 +249,7 @@ function whyTerminating({ pod, podRecord, node }: PodDiagnostics): DecisionState
 
 function explainUnreachableNode(pod: Pod, node: Node, state: Phrase): DecisionStatement {
   const name = node.metadata.name ?? "";
-  const unblocks = say`the node is started again (mockube node start ${name}), or the pod is deleted with --force`;
+  const unblocks = say`the node is started again (mockube node start ${name})`;
   return podStatement(pod, state, {
     because: say`its node ${name} is not responding`,
     waitsFor: [{ kind: "Node", name }],
@@ -310,7 +310,7 @@ function explainFailedPod({ pod, podRecord }: PodDiagnostics): DecisionStatement
   else because = say`it has Failed`;
   const unblocks = pod.metadata.ownerReferences?.length
     ? say`its controller creates another`
-    : say`it is deleted and created again`;
+    : deleting([podRef(pod)], say`it is deleted and created again`);
   return podStatement(pod, say`has terminated`, { because, rule: describeRestartPolicy(pod), unblocks });
 }
 

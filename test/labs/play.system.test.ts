@@ -146,7 +146,10 @@ const NODE_OFF = { "InjectedFault Node/node-0": /node-0 is powered off/ };
 const KUBELET_STOPPED = { "InjectedFault Node/node-0": /is stopped; deleted but still running: pod\/redis-0/ };
 const lostNodeOf = (name: string) => ({
   ...NODE_OFF,
-  [`NotReady StatefulSet/${name}`]: new RegExp(`node-0 is not Ready: .*powered off.*${name}-0 is not gone`, "s"),
+  [`NotReady StatefulSet/${name}`]: new RegExp(
+    `node-0 is not Ready: .*powered off.*${name}-0 is still being deleted`,
+    "s",
+  ),
   [`DeletionHeldUp StatefulSet/${name}`]: /node-0 is not responding/,
   [`InjectedFault StatefulSet/${name}`]: /node-0 is powered off/,
 });

@@ -21,13 +21,17 @@ describe("CRD explanations", () => {
     [
       "one namespaced custom resource",
       [car("a", "shop")],
-      ["cars.example.com is not gone: car a in namespace shop still exists"],
+      ["cars.example.com is still being deleted: car a in namespace shop still exists"],
     ],
-    ["two custom resources", [car("a"), car("b")], ["cars.example.com is not gone: car a, car b still exist"]],
+    [
+      "two custom resources",
+      [car("a"), car("b")],
+      ["cars.example.com is still being deleted: car a, car b still exist"],
+    ],
     [
       "more custom resources than it lists",
       [car("a"), car("b"), car("c"), car("d")],
-      ["cars.example.com is not gone: car a, car b, car c and others still exist"],
+      ["cars.example.com is still being deleted: car a, car b, car c and others still exist"],
     ],
   ])("explains a terminating CRD with %s", (_title, left, expected) =>
     expect(says(explainTerminatingDefinition(definition(), left))).toEqual(expected),

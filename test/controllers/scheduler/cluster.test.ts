@@ -106,7 +106,7 @@ describe("scheduler: preemption", () => {
     expect(text).toContain(
       `urgent is not scheduled: it preempts ${victim.metadata.name} on node-0, which is not gone yet`,
     );
-    expect(text).toContain(`${victim.metadata.name} is not gone: its containers have been told to stop`);
+    expect(text).toContain(`${victim.metadata.name} is still being deleted: its containers have been told to stop`);
     await cluster.time?.advance(31_000);
     const placed = await get("Pod", "urgent");
     expect([placed.spec.nodeName, placed.status.nominatedNodeName, placed.status.phase]).toEqual([

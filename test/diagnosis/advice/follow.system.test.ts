@@ -5,6 +5,7 @@ import { NETWORK } from "./cases/network.js";
 import { OTHERS } from "./cases/others.js";
 import { PLACEMENT } from "./cases/placement.js";
 import { REFERENCES } from "./cases/references.js";
+import { STORAGE } from "./cases/storage.js";
 import { UPDATES } from "./cases/updates.js";
 import { VOLUMES } from "./cases/volumes.js";
 import { WORKLOADS } from "./cases/workloads.js";
@@ -16,6 +17,7 @@ const CASES = {
   others: OTHERS,
   placement: PLACEMENT,
   references: REFERENCES,
+  storage: STORAGE,
   updates: UPDATES,
   volumes: VOLUMES,
   workloads: WORKLOADS,

@@ -58,21 +58,36 @@ export const shell =
   (cluster) => {
     const PATH = command.includes("mockube ") ? `${buildOnce()}${path.delimiter}${process.env.PATH}` : process.env.PATH;
     // The clock stands still while a command runs, so kubectl must not wait for a grace period.
-    const line = command.startsWith("kubectl delete") ? `${command} --wait=false` : command;
+    const line = /(^|&& )kubectl delete [^&|]*$/.test(command) ? `${command} --wait=false` : command;
     const HOME = path.dirname(cluster.kubeconfigFile);
     return promisify(execFile)("sh", ["-c", line], {
+      cwd: HOME,
       env: { ...process.env, PATH, HOME, KUBECONFIG: cluster.kubeconfigFile },
     });
   };
 
-/** Runs the command of the fix that starts with `prefix`. `value` replaces its placeholder. */
+export const commandsOf = (fix: string): string[] => fix.split("`").filter((_, i) => i % 2 === 1);
+
+/** Runs the command of the fix that starts with `prefix`, after any guard. `value` replaces its placeholder. */
 export const run =
   (prefix: string, value = ""): Step =>
   (cluster, fix) => {
-    const command = fix.split("`").find((part, i) => i % 2 === 1 && part.startsWith(prefix));
+    const command = commandsOf(fix).find((line) => line.split(" && ").some((part) => part.startsWith(prefix)));
     if (!command) throw new Error(`no "${prefix}" in: ${fix}`);
     return shell(command.replace(/\b(IMAGE|VALUE|SIZE|NODE|PASSWORD)\b/g, value))(cluster, fix);
   };
+
+/** Pastes each command of the fix in turn. The test itself runs the final check. */
+export const runAll: Step = async (cluster, fix) => {
+  for (const command of commandsOf(fix).filter((line) => !line.startsWith("mockube check")))
+    await shell(command)(cluster, fix);
+};
+
+/** Runs a script in a pod, or in a pod of a workload, and expects it to succeed. */
+export const inPod =
+  (text: string, target = "pod/shop-0"): Step =>
+  async (cluster) =>
+    expect(await cluster.exec(target, ["sh", "-c", text], IN_NAMESPACE)).toMatchObject({ code: 0 });
 
 /** Quotes the words of the fix that the next steps carry out. */
 export const says =
@@ -129,7 +144,8 @@ export async function followAdvice(failure: Failure): Promise<void> {
   const markers = /delete|replace|recreate|restart|again|roll back/.test(fix ?? "")
     ? await plantMarkers(cluster, namespace)
     : [];
-  await play([...follow, advance(130)], fix);
+  const protection = fix?.startsWith("first set the reclaim policy") ? [run("kubectl patch pv $(")] : [];
+  await play([...protection, ...follow, advance(130)], fix);
   const lost = await findLostMarkers(cluster, namespace, markers);
   expect(
     lost.filter((marker) => !namesVolume(text, marker) && !fix?.includes("back up any data")),

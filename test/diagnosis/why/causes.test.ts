@@ -210,7 +210,7 @@ describe("mockube why: root causes", () => {
     await stage.remove("Namespace", stage.namespace);
     await stage.advanceSeconds(2);
     expect(await explain(`ns/${stage.namespace}`)).toContain(
-      "held is not gone: it has the finalizer example.com/x (metadata.finalizers)",
+      "held is still being deleted: it has the finalizer example.com/x (metadata.finalizers)",
     );
   });
 

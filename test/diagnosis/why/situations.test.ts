@@ -233,9 +233,9 @@ const VOLUMES: readonly Situation[] = [
       await stage.remove("PersistentVolume", "used");
     },
     says: {
-      "pvc/data": ["claim data is not gone: it is used by user (kubernetes.io/pvc-protection)"],
+      "pvc/data": ["claim data is still being deleted: it is used by user (kubernetes.io/pvc-protection)"],
       "pv/used": [
-        "volume used is not gone: claim NAMESPACE/data is bound to it (kubernetes.io/pv-protection). claim data is not gone: it is used by user (kubernetes.io/pvc-protection)",
+        "volume used is still being deleted: claim NAMESPACE/data is bound to it (kubernetes.io/pv-protection). claim data is still being deleted: it is used by user (kubernetes.io/pvc-protection)",
       ],
     },
   },
@@ -302,7 +302,7 @@ const OTHERS: readonly Situation[] = [
       ],
       "pod/gate": ["gate is not Ready: its readiness gate example.com/up is not True (readinessGates)"],
       "pod/over": ["over has terminated: its container nginx exited with code 3 (Error) (restartPolicy Never)"],
-      "pod/held": ["held is not gone: it has the finalizer example.com/x (metadata.finalizers)"],
+      "pod/held": ["held is still being deleted: it has the finalizer example.com/x (metadata.finalizers)"],
     },
   },
   {
@@ -387,10 +387,10 @@ const OTHERS: readonly Situation[] = [
     },
     says: {
       "sts/web": [
-        "statefulset web is not gone: pod web-0 depends on it and still exists (foregroundDeletion with blockOwnerDeletion). web-0 is not gone: it has the finalizer example.com/x (metadata.finalizers)",
+        "statefulset web is still being deleted: pod web-0 depends on it and still exists (foregroundDeletion with blockOwnerDeletion). web-0 is still being deleted: it has the finalizer example.com/x (metadata.finalizers)",
       ],
       "ns/NAMESPACE": [
-        "namespace NAMESPACE is not gone: pod web-0 is still in it (a namespace's contents are deleted first). web-0 is not gone: it has the finalizer example.com/x (metadata.finalizers)",
+        "namespace NAMESPACE is still being deleted: pod web-0 is still in it (a namespace's contents are deleted first). web-0 is still being deleted: it has the finalizer example.com/x (metadata.finalizers)",
       ],
     },
   },

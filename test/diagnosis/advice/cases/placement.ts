@@ -1,5 +1,5 @@
 import { claim, deployment, manifest, pod, statefulSet } from "../../support.js";
-import { apply, type Failure, patch, remove, run, shell } from "../follow.js";
+import { apply, type Failure, patch, remove, run, runAll, shell } from "../follow.js";
 
 export const HOSTNAME = "kubernetes.io/hostname";
 const ZONE = "topology.kubernetes.io/zone";
@@ -74,7 +74,8 @@ const CLAIMS: Failure[] = [
     ...CLAIM,
     name: "a Released volume that the claim does not name",
     breakWith: [apply(volume(), manual()), remove("pvc/data"), apply(manual())],
-    cause: /volume disk has a claimRef to store\/data \(Released\)$/,
+    cause: /^claim data is not bound, and its former volume disk is Released, without any file$/,
+    follow: [runAll],
   },
   {
     ...CLAIM,
@@ -100,6 +101,7 @@ const CLAIMS: Failure[] = [
     breakWith: [apply(DELAYED, volume(on("laptop")), manual(), USER)],
     object: DEPLOYMENT,
     cause: /volume disk needs kubernetes.io\/hostname=laptop, which no node has \(node-0: /,
+    follow: [runAll],
   },
   {
     ...CLAIM,
@@ -130,7 +132,7 @@ const CLAIMS: Failure[] = [
     breakWith: [apply(volume(spec), manual(), USER)],
     object: DEPLOYMENT,
     cause: /cannot be mounted: .*\/srv\/db/,
-    proves: ["create the folder"],
+    proves: ["create the empty folder"],
     follow: [run("kubectl debug")],
   })),
   {
@@ -144,15 +146,16 @@ const CLAIMS: Failure[] = [
     breakWith: [apply(DELAYED, manual(), USER)],
     object: DEPLOYMENT,
     cause: /class manual does not provision volumes/,
-    proves: ["create a PersistentVolume of class"],
+    proves: ["create an empty PersistentVolume of class"],
     follow: [apply(volume(on("node-0")))],
   },
   {
     ...CLAIM,
     name: "too few hand-made volumes",
     breakWith: [apply(volume(), { ...manual(), metadata: { name: "first" } }), apply(manual())],
-    cause: /"manual" not found/,
+    cause: /^no volume is left for claim data: /,
     facts: /these volumes of its class are taken: disk/,
+    follow: [runAll],
   },
 ];
 
@@ -261,14 +264,26 @@ const PODS: Omit<Failure, "object">[] = [
       }),
       apply(deployment(MOUNT, { volumes: [mounting("data"), mounting("old")] })),
     ],
-    cause: /claim old, whose volume needs \S+=node-1, excludes node-0/,
-    facts: /claim data, whose volume needs \S+=node-0, excludes node-1/,
+    cause: /^no node can mount all claims of \S+: claim data is on node node-0, claim old is on node node-1$/,
   },
   {
     name: "a hand-made volume that misspells its node",
     breakWith: [apply(volume(on("node0")), manual(), USER)],
-    cause: /whose volume needs \S+=node0, excludes node-0/,
-    facts: /bound to volume disk/,
+    cause: /^claim data cannot be mounted: its volume disk is on node node0, which does not exist$/,
+    facts: /the nodes are: node-0\n.*a new node has none of its files/,
+    follow: [runAll],
+  },
+  {
+    name: "the name of a tutorial's node",
+    breakWith: [apply(deployment({}, { nodeSelector: { [HOSTNAME]: "minikube", disk: "ssd" } }))],
+    cause: /nodeSelector .* excludes node-0/,
+    follow: [runAll],
+  },
+  {
+    name: "a cluster without nodes",
+    breakWith: [remove("node/node-0"), apply(deployment())],
+    cause: /is not scheduled/,
+    follow: [runAll],
   },
 ];
 

@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import type { Json } from "../../../support/http.js";
 import { manifest, statefulSet } from "../../support.js";
-import { advance, apply, type Failure, IN_NAMESPACE, run, type Step, says, shell } from "../follow.js";
+import { advance, apply, type Failure, IN_NAMESPACE, inPod, run, runAll, type Step, says, shell } from "../follow.js";
 
 /** With this policy, an ordinary deletion would take the claims with it. */
 function setWith(edit: (spec: Json) => unknown = () => {}) {
@@ -10,10 +10,6 @@ function setWith(edit: (spec: Json) => unknown = () => {}) {
   edit(set.spec);
   return set;
 }
-const inPod =
-  (text: string): Step =>
-  async (cluster) =>
-    expect(await cluster.exec("pod/shop-0", ["sh", "-c", text], IN_NAMESPACE)).toMatchObject({ code: 0 });
 
 const refusing = (changed: Json) => ({
   breakWith: [
@@ -50,13 +46,11 @@ const recreating = (changed: Json) => ({
   ],
   object: "statefulset/shop",
 });
-const runAll: Step = async (cluster, fix) => {
-  for (const [, command] of fix.matchAll(/`(.*?)`/g)) await shell(command)(cluster, fix);
-};
 
 /** The manifest has no replica count, as with an autoscaler. */
 const unscaled = (whenScaled: string) =>
   setWith((spec) => Object.assign(spec, { replicas: undefined, persistentVolumeClaimRetentionPolicy: { whenScaled } }));
+const withReplicas = (set: Json, replicas: number) => ({ ...set, spec: { ...set.spec, replicas } });
 function refusingAfter(set: Json, command: string) {
   const failure = refusing(parallel(set));
   return { ...failure, breakWith: [apply(set), shell(`${command} sts/shop -n store`), ...failure.breakWith.slice(1)] };
@@ -80,7 +74,14 @@ export const UPDATES: Failure[] = [
     name: "a changed claim template",
     ...refusing(LABELLED),
     facts: /^spec.volumeClaimTemplates\[data\].metadata.labels.chart: <none> → "shop-2"\n.*only to new claims/,
-    proves: ["but keep its pods and claims", "or repeat the upgrade", "to make this change", "{0}; then {1}"],
+    proves: [
+      "without its pods",
+      "first set the reclaim policy",
+      "see what has happened",
+      "or repeat the upgrade",
+      "to make this change",
+      "{0}; then {1}",
+    ],
     follow: [run("kubectl delete"), apply(LABELLED), advance(60), inPod("cat /data/row /tmp/same-pod")],
   },
   {
@@ -99,7 +100,7 @@ export const UPDATES: Failure[] = [
   {
     name: "an immutable field together with a subPath",
     ...refusing(parallel(setWith(hide))),
-    facts: /would not find the data of claim data-shop-0 at \/data, because .* subPath db/,
+    facts: /subPath: <none> → "db"\n.*would not find the data of claim data-shop-0 at \/data, because .* subPath db/,
     proves: ["do not delete the StatefulSet"],
     follow: [apply(setWith())],
   },
@@ -107,13 +108,12 @@ export const UPDATES: Failure[] = [
     name: "a replica count that only the cluster has",
     ...refusingAfter(unscaled("Retain"), "kubectl scale --replicas=2"),
     proves: ["does not inherit the count"],
-    follow: [says("spec.replicas to 2"), run("kubectl delete"), apply(parallel(setWith()))],
+    follow: [says("spec.replicas: 2"), run("kubectl delete"), apply(parallel(setWith()))],
   },
   {
     name: "such a count with whenScaled: Delete",
     ...refusingAfter(unscaled("Delete"), "kubectl scale --replicas=2"),
-    facts: /erases claim data-shop-1/,
-    follow: [says("do not delete"), apply(unscaled("Delete"))],
+    follow: [says("spec.replicas: 2"), run("kubectl delete"), apply(parallel(withReplicas(unscaled("Delete"), 2)))],
   },
   {
     name: "a subPath that only the cluster has",
@@ -121,15 +121,15 @@ export const UPDATES: Failure[] = [
       setWith(),
       `kubectl patch --type=json -p '[{"op":"add","path":"/spec/template/spec/containers/0/volumeMounts/0/subPath","value":"db"}]'`,
     ),
-    facts: /kubectl-patch has changed volumeMounts/,
-    follow: [says("do not delete"), apply(setWith())],
+    proves: ["add to the manifest what"],
+    follow: [says("kubectl-patch has changed"), run("kubectl delete"), apply(parallel(setWith(hide)))],
   },
   {
     name: "claims that are smaller than their template",
     ...recreating(LARGER),
     options: { environment: "gke" },
     code: "OutdatedClaim",
-    cause: /data-shop-0, data-shop-1 has 1Gi, but its template has 5Gi/,
+    cause: /data-shop-0, data-shop-1 have 1Gi, but their template has 5Gi/,
     proves: ["expand the claims"],
     follow: [runAll],
   },
@@ -137,8 +137,10 @@ export const UPDATES: Failure[] = [
     name: "small claims that cannot grow",
     ...recreating(LARGER),
     code: "OutdatedClaim",
-    cause: /has 1Gi/,
-    facts: /does not allow expansion/,
+    cause: /have 1Gi/,
+    facts: /no driver can expand/,
+    proves: ["in the claim template back to"],
+    follow: [run("kubectl delete"), apply(setWith())],
   },
   {
     name: "adopted pods with an old subdomain",
@@ -166,7 +168,7 @@ export const UPDATES: Failure[] = [
     object: "statefulset/shop",
     code: null,
     cause: /only partly updated/,
-    proves: ["copy any files"],
+    proves: ["(beware: "],
     follow: [shell("kubectl delete pods --all -n store")],
   },
 ];

@@ -24,15 +24,6 @@ const forceDeletion = [
   shell("kubectl delete pod shop-0 -n store --force"),
 ];
 
-const DISK = manifest("v1", "PersistentVolume", "disk", {
-  spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], hostPath: { path: "/disk" } },
-});
-const DISK_CLAIM = claim({ storageClassName: "", volumeName: "disk" });
-const RESTORED_CLAIM = {
-  ...DISK_CLAIM,
-  metadata: { name: "data", annotations: { "pv.kubernetes.io/bind-completed": "yes" } },
-};
-
 function setOfClass(storageClassName: string) {
   const set = statefulSet(MOUNT);
   return { ...set, spec: { ...Reflect.get(set, "spec"), volumeClaimTemplates: [claim({ storageClassName })] } };
@@ -60,20 +51,6 @@ export const VOLUMES: Failure[] = [
     object: "deployment/shop",
     cause: /NodePath only supports ReadWriteOnce/,
   },
-  {
-    name: "a volume on a lost node",
-    options: { nodes: 2 },
-    breakWith: [apply(statefulSet(MOUNT)), removeNode, advance(90)],
-    object: SET,
-    cause: /^shop-0 fits no node: claim data-shop-0, whose volume needs \S+hostname=node-\d, excludes node-/,
-  },
-  ...(["gke", "eks", "aks"] as const).map((environment) => ({
-    name: `a volume in a lost zone of ${environment}`,
-    options: { environment, nodes: 3 },
-    breakWith: [apply(environment === "eks" ? setOfClass("gp2") : statefulSet(MOUNT)), removeNode, advance(90)],
-    object: SET,
-    cause: /claim data-shop-0, whose volume needs \S+zone=\S+ excludes all nodes/,
-  })),
   {
     name: "a volume on a cordoned node",
     options: { nodes: 2 },
@@ -121,28 +98,6 @@ export const VOLUMES: Failure[] = [
     cause: /grows only while a pod mounts it/,
   },
   {
-    name: "a restored claim that is Lost",
-    breakWith: [apply(DISK, DISK_CLAIM), remove("pvc/data"), apply(RESTORED_CLAIM)],
-    object: "pvc/data",
-    code: "UnboundClaim",
-    cause: /^the claimRef of volume disk has the UID of a deleted claim/,
-  },
-  {
-    name: "a Lost claim, by restoring its volume",
-    breakWith: [apply(RESTORED_CLAIM), apply(pod("shop", MOUNT, USES_CLAIM))],
-    object: "pod/shop",
-    cause: /^volume disk of claim data does not exist/,
-    proves: ["for the same storage"],
-    follow: [says("create PersistentVolume disk again"), apply(DISK)],
-  },
-  {
-    name: "a Released volume",
-    breakWith: [apply(DISK, DISK_CLAIM), remove("pvc/data"), apply(DISK_CLAIM)],
-    object: "pvc/data",
-    code: "UnboundClaim",
-    cause: /^volume disk is not available again/,
-  },
-  {
     name: "no default StorageClass",
     options: { environment: "eks" },
     breakWith: [apply(statefulSet(MOUNT))],
@@ -179,7 +134,7 @@ export const VOLUMES: Failure[] = [
     breakWith: [apply(pod("shop", MOUNT, USES_CLAIM))],
     object: "pod/shop",
     cause: /^PersistentVolumeClaim data does not exist$/,
-    proves: ["create claim {0}"],
+    proves: ["and expect it to be empty"],
     follow: [apply(claim())],
   },
   {

@@ -1,17 +1,27 @@
-/** Says beforehand what the replacement of a pod would do to its data, so that no fix loses any without saying so. */
+/** Foresees the data that a pod's replacement would not find. No warning proves that a replacement loses nothing. */
 import { isKind } from "../../api/kinds/conventions.js";
 import { isWithin } from "../../api/machinery/paths.js";
-import { PERSISTENT_VOLUME_CLAIMS, type Pod, type StatefulSet } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import { advise, deleting, type Fix, type Phrase, type PhraseValue, say } from "../../client/component/phrase.js";
+import type { Pod, StatefulSet } from "../../client/api.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { claimNames, isOrdinalInRange, newPod, ordinalOf } from "../../controllers/statefulset/identity.js";
 import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";
+import type { ConfigLookup } from "../../kubelet/config.js";
+import type { CheckContext } from "../context.js";
+import {
+  type ClaimMount,
+  compareMount,
+  describeMount,
+  listClaimMounts,
+  showsSameFiles,
+  toAbsolute,
+} from "../data/mounts.js";
 import { formatList } from "../finding.js";
 import { currentConfig } from "../settings.js";
 import { type CheckSubject, podsOf, templateOf, topWorkloadOf } from "../workloads.js";
-import { type ClaimMount, compareMount, describeMount, listClaimMounts, showsSameFiles, toAbsolute } from "./mounts.js";
-import { findWorkload } from "./successors.js";
+import { findClaim } from "./lookup.js";
+
+type ForecastContext = Pick<CheckContext, "informers" | "configAtStart">;
 
 export const podFor = (set: StatefulSet, ordinal: number): Pod =>
   newPod(set, ordinal, { name: "", template: set.spec.template });
@@ -29,9 +39,7 @@ function listStoragePaths({ spec }: Pod, container: string): string[] {
 
 function forecastMount(informers: Informers, old: ClaimMount, pod: Pod, next: Pod): Phrase | undefined {
   const { namespace = "" } = pod.metadata;
-  const claim = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, old.claim);
-  if (claim?.status?.phase !== "Bound") return undefined;
-  if (claim.metadata.deletionTimestamp) return say`claim ${old.claim} has been deleted, and only its pod keeps it`;
+  if (findClaim(informers, namespace, old.claim)?.status?.phase !== "Bound") return undefined;
 
   const find = currentConfig(informers, namespace);
   const { outcome, replacement } = compareMount(old, next, find, (name) => name === old.claim);
@@ -53,11 +61,18 @@ function forecastMount(informers: Informers, old: ClaimMount, pod: Pod, next: Po
   return cover ? say`a new mount at ${cover} would cover that folder of claim ${old.claim}` : undefined;
 }
 
+/** A ConfigMap may have changed since the pod's containers read it. */
+function configOfRunning({ informers, configAtStart }: ForecastContext, { metadata, spec }: Pod): ConfigLookup {
+  const current = currentConfig(informers, metadata.namespace);
+  const lookups = spec.containers.map(({ name }) => configAtStart(metadata.uid ?? "", name));
+  return (kind, name) => lookups.map((find) => find?.(kind, name)).find(Boolean) ?? current(kind, name);
+}
+
 /** Describes each writable claim of `pod` whose data `next` would not find in its place. */
-export const forecastClaims = (informers: Informers, pod: Pod, next: Pod): Phrase[] =>
-  listClaimMounts(pod, currentConfig(informers, pod.metadata.namespace))
+export const forecastClaims = (context: ForecastContext, pod: Pod, next: Pod): Phrase[] =>
+  listClaimMounts(pod, configOfRunning(context, pod))
     .filter(({ isReadOnly }) => !isReadOnly)
-    .flatMap((old) => forecastMount(informers, old, pod, next) ?? []);
+    .flatMap((old) => forecastMount(context.informers, old, pod, next) ?? []);
 
 export function forecastTemporaryVolumes(pods: readonly Pod[]): Phrase[] {
   const names = pods
@@ -75,33 +90,20 @@ function predictReplacement(informers: Informers, pod: Pod): Pod {
     : { ...pod, spec: templateOf(workload)?.spec ?? pod.spec };
 }
 
-function forecastReplacement(informers: Informers, pod: Pod): Phrase[] {
+export function forecastReplacement(context: ForecastContext, pod: Pod): Phrase[] {
+  const { informers } = context;
   const { ref, object } = topWorkloadOf(informers, pod);
   if (!isKind(object, "StatefulSet", ref.kind) || isOrdinalInRange(object, ordinalOf(pod)))
-    return forecastClaims(informers, pod, predictReplacement(informers, pod));
+    return forecastClaims(context, pod, predictReplacement(informers, pod));
   const claims = formatList(claimNames(object, ordinalOf(pod)));
   if (!claims) return [];
   return deletesWhenScaled(object)
-    ? [say`no replica is left for claim ${claims}, so whenScaled: Delete erases the data`]
+    ? [say`no replica is left for claim ${claims}, so whenScaled: Delete deletes it`]
     : [say`no replica is left for claim ${claims}`];
 }
 
 /** Whether a pod that the workload's rollout has yet to replace has data that its replacement would not find. */
 export const rolloutLosesData = (informers: Informers, workload: CheckSubject): boolean =>
-  podsOf(informers, workload).some((pod) => forecastReplacement(informers, pod).length > 0);
-
-const listDeleted = (value: PhraseValue): readonly NamedObject[] =>
-  typeof value === "object" ? (value.deletes ?? value.values.flatMap(listDeleted)) : [];
-
-/** Puts a warning before a fix whose deletions would lose data. Replicas are alike, so the claims of one pod are named. */
-export function discloseLosses(informers: Informers, fix: Fix): Fix {
-  const pods = listDeleted(fix)
-    .flatMap(({ kind, namespace = "", name }) => findWorkload(informers, kind, namespace, name))
-    .flatMap((subject) => podsOf(informers, subject));
-  const ofClaims = pods.map((pod) => forecastReplacement(informers, pod));
-  const losses = [...(ofClaims.find((found) => found.length > 0) ?? []), ...forecastTemporaryVolumes(pods)];
-  if (losses.length === 0) return fix;
-  const reasons = losses.reduce((all, loss) => say`${all}; ${loss}`);
-  // The empty list keeps a second call from repeating the warning.
-  return deleting([], advise`copy any files that you need (${reasons}); then ${fix}`);
-}
+  podsOf(informers, workload).some(
+    (pod) => forecastReplacement({ informers, configAtStart: () => undefined }, pod).length > 0,
+  );

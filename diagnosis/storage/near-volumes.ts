@@ -1,23 +1,19 @@
 /** Explains a pending claim by the volumes that nearly match it, and an unused volume by such claims. */
 
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
-import {
-  keyOf,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  type PersistentVolumeClaim,
-  STORAGE_CLASSES,
-} from "../../client/api.js";
+import { keyOf, type PersistentVolumeClaim } from "../../client/api.js";
 import type { ControllerDecision } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import type { Refusal, Shortfall } from "../../client/component/refusals.js";
 import { claimClass, NO_PROVISIONER } from "../../controllers/volume/api.js";
 import { findMismatches } from "../../controllers/volume/match.js";
 import { nameOf } from "../cause-id.js";
+import type { Advice } from "../causes/advice.js";
 import type { CheckContext } from "../context.js";
-import type { Advice } from "./advice.js";
+import { findClass, findVolume, listClaims } from "./lookup.js";
+import { addNodeAt, placeOf, requiredLabelsOf } from "./place.js";
 
-function describeMismatch({ rule, needed, found }: Shortfall): Phrase {
+export function describeMismatch({ rule, needed, found }: Shortfall): Phrase {
   if (rule === "nodeAffinity") return say`needs ${needed}, which no node has (${found})`;
   if (rule === "claimRef") return say`has a claimRef to ${found}`;
   const field = { selector: "labels", "resources.requests.storage": "capacity" }[rule] ?? rule;
@@ -27,20 +23,31 @@ function describeMismatch({ rule, needed, found }: Shortfall): Phrase {
 const describeVolume = ({ name, mismatches }: Refusal): Phrase =>
   say`volume ${name} ${mismatches.map(describeMismatch).reduce((a, b) => say`${a}, and ${b}`)}`;
 
-/** Gives no field and no fix, not even that of `reason`: either the claim or the volume may be the one that is wrong. */
+/**
+ * Gives no field, and drops the fix of `reason`, because either the claim or the volume may be wrong. It never names a
+ * volume that has the files of another claim.
+ */
 export function adviseOnNearVolumes(
-  { informers, journal }: CheckContext,
+  { informers, journal, volumeFiles }: CheckContext,
   claim: PersistentVolumeClaim,
   reason: ControllerDecision,
 ): Advice | undefined {
   // These claims wait for something other than a volume.
   if (reason.rule === "spec.nodeName" || reason.rule === "selected-node") return undefined;
   const { volumeName } = claim.spec;
-  const storageClass = informers.informer(STORAGE_CLASSES).get("", claimClass(claim));
+  const storageClass = findClass(informers, claimClass(claim));
   const isStatic = !storageClass || storageClass.provisioner === NO_PROVISIONER || !!volumeName;
   // If the class provisions volumes, an existing one matters only if nothing but its class keeps it from matching.
+  const isNear = ({ mismatches }: Refusal): boolean =>
+    isStatic || mismatches.every(({ rule }) => rule === "storageClassName");
+  const hasForeignFiles = ({ name, mismatches }: Refusal): boolean => {
+    const volume = findVolume(informers, name);
+    if (!volume || volumeName) return false;
+    const isForOthers = mismatches.some(({ rule }) => rule === "claimRef" || rule === "storageClassName");
+    return isForOthers && (volume.status?.phase === "Released" || volumeFiles.hasFiles(volume));
+  };
   const near = (journal.refusals.volumes?.(claim) ?? []).filter(
-    ({ mismatches }) => isStatic || mismatches.every(({ rule }) => rule === "storageClassName"),
+    (refusal) => isNear(refusal) && !hasForeignFiles(refusal),
   );
   if (near.length === 0) return undefined;
 
@@ -50,33 +57,33 @@ export function adviseOnNearVolumes(
   if (isOtherClass && storageClass && isDefaultClass(storageClass))
     facts.push(say`a claim without storageClassName gets the default class, ${claimClass(claim)}`);
   const cause = say`no volume matches claim ${nameOf(claim)}: ${closest}`;
-  return { cause, facts, fix: undefined };
+  // A node in the volume's place helps whichever side is wrong.
+  const volume = findVolume(informers, near[0].name);
+  const place = volume && mismatches.every(({ rule }) => rule === "nodeAffinity") && placeOf(volume);
+  return { cause, facts, fix: place ? addNodeAt(place, requiredLabelsOf(volume)) : undefined };
 }
 
 const MAX_CLAIMS = 3;
 
 /** Finds the claims that have looked for a volume while this one existed, and that only their class kept from it. */
 export function adviseOnUnusedVolume({ informers }: CheckContext, name: string): Advice | undefined {
-  const volumes = informers.informer(PERSISTENT_VOLUMES);
-  const volume = volumes.get("", name);
+  const volume = findVolume(informers, name);
   if (volume?.status?.phase !== "Available" || volume.spec.claimRef) return undefined;
   const hasLooked = ({ spec: { volumeName } }: PersistentVolumeClaim): boolean => {
     if (!volumeName || volumeName === name) return true;
-    const { annotations = {}, creationTimestamp } = volumes.get("", volumeName)?.metadata ?? {};
+    const { annotations = {}, creationTimestamp } = findVolume(informers, volumeName)?.metadata ?? {};
     return (
       "pv.kubernetes.io/provisioned-by" in annotations &&
       (creationTimestamp ?? "") >= (volume.metadata.creationTimestamp ?? "")
     );
   };
-  const near = informers
-    .informer(PERSISTENT_VOLUME_CLAIMS)
-    .list()
+  const near = listClaims(informers)
     .filter(hasLooked)
     .map((claim) => ({ claim, mismatches: findMismatches(claim, volume) }))
     .filter(({ mismatches }) => mismatches.length === 1 && mismatches[0].rule === "storageClassName");
   const facts = near.slice(0, MAX_CLAIMS).flatMap(({ claim, mismatches: [{ needed, found }] }) => {
     const mismatch = say`claim ${keyOf(claim)} would fit, but its storageClassName is ${needed}, and the volume's is ${found}`;
-    const storageClass = informers.informer(STORAGE_CLASSES).get("", needed);
+    const storageClass = findClass(informers, needed);
     if (!storageClass || !isDefaultClass(storageClass)) return mismatch;
     return [mismatch, say`a claim without storageClassName gets the default class, ${needed}`];
   });

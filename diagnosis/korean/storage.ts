@@ -1,0 +1,146 @@
+/** The phrases of `diagnosis/storage`. */
+export const KOREAN_STORAGE: Readonly<Record<string, string>> = {
+  // the gate
+  "{0}; then see what has happened: {1}": "{0}. 그런 다음 결과를 확인하세요: {1}",
+  "{0} (beware: {1})": "{0} (주의: {1})",
+  "no replica is left for claim {0}, so whenScaled: Delete deletes it":
+    "클레임 {0}을(를) 사용할 레플리카가 없으므로 whenScaled: Delete에 따라 삭제됩니다",
+
+  // deletions
+  "volume {0} is being deleted, and {1}": "볼륨 {0}이(가) 삭제 중이며, {1}",
+  "claim {0} is being deleted, and {1}": "클레임 {0}이(가) 삭제 중이며, {1}",
+  "that does not erase its files (reclaim policy Retain)": "파일은 지워지지 않습니다 (반환 정책 Retain)",
+  "its files will be erased {0} (reclaim policy {1})": "{0} 파일이 지워집니다 (반환 정책 {1})",
+  "its files may be erased {0} (reclaim policy {1})": "{0} 파일이 지워질 수 있습니다 (반환 정책 {1})",
+  "when claim {0} is deleted": "클레임 {0}이(가) 삭제되면",
+  "when pod {0} ends": "파드 {0}이(가) 종료되면",
+  "when that deletion ends": "삭제가 끝나면",
+  "once the claim is gone, ask how to use the volume: {0}":
+    "클레임이 삭제된 뒤 볼륨을 다시 사용하는 방법을 확인하세요: {0}",
+  "replace the object of volume {0} with a copy that is not being deleted: {1}":
+    "볼륨 {0}의 오브젝트를 삭제 중이 아닌 복사본으로 교체하세요: {1}",
+
+  // former volumes
+  "claim {0} is not bound, and {1}": "클레임 {0}이(가) 바인딩되지 않았으며, {1}",
+  "claim {0} does not exist, and {1}": "클레임 {0}이(가) 없으며, {1}",
+  "its former volume {0} was deleted, but the storage still has the files":
+    "이전 볼륨 {0}은(는) 삭제되었지만 스토리지에 파일이 남아 있습니다",
+  "its former volume {0} is {1}, with the files": "이전 볼륨 {0}은(는) {1} 상태이고 파일이 남아 있습니다",
+  "its former volume {0} is {1}, without any file": "이전 볼륨 {0}은(는) {1} 상태이고 파일이 없습니다",
+  "its former volume {0} was erased (reclaim policy {1})": "이전 볼륨 {0}은(는) 지워졌습니다 (반환 정책 {1})",
+  "{0}, so its next volume is empty": "{0}. 따라서 다음 볼륨은 비어 있습니다",
+  "the claimRef of that volume has the UID of a deleted claim, so no new claim gets it":
+    "그 볼륨의 claimRef에 삭제된 클레임의 UID가 있어 새 클레임에 바인딩되지 않습니다",
+  "those files are from {0}, which may be another app": "그 파일은 {0}이(가) 기록했으며, 다른 앱일 수 있습니다",
+  "only a backup or a snapshot can bring its files back": "파일은 백업이나 스냅샷으로만 복구할 수 있습니다",
+  "volume {0} is {1}, and still has the files of claim {2}":
+    "볼륨 {0}은(는) {1} 상태이며, 클레임 {2}의 파일이 남아 있습니다",
+  "volume {0} is {1}, and has no files of claim {2}": "볼륨 {0}은(는) {1} 상태이며, 클레임 {2}의 파일이 없습니다",
+  "claim {0} has another volume now, {1}": "클레임 {0}은(는) 지금 다른 볼륨 {1}을(를) 사용합니다",
+  "namespace {0} does not exist": "네임스페이스 {0}이(가) 없습니다",
+  "declare the storage of volume {0} once more, for claim {1}: {2}":
+    "볼륨 {0}의 스토리지를 클레임 {1}용으로 다시 선언하세요: {2}",
+  "reserve volume {0} for claim {1}: {2}": "볼륨 {0}을(를) 클레임 {1}에 예약하세요: {2}",
+  "make the claim's manifest or template match volume {0}, which {1}":
+    "클레임의 매니페스트나 템플릿을 볼륨 {0}에 맞추세요 ({1})",
+  "create pod {0} from your manifest": "매니페스트로 파드 {0}을(를) 만드세요",
+  "create {0} from the same manifest": "같은 매니페스트로 {0}을(를) 만드세요",
+
+  // new volumes
+  "create claim {0}, and expect it to be empty": "클레임 {0}을(를) 만드세요. 새 클레임은 비어 있습니다",
+  "volume {0} of claim {1} does not exist": "클레임 {1}의 볼륨 {0}이(가) 없습니다",
+  "create PersistentVolume {0}; mockube knows no files of that volume, so expect it to be empty":
+    "퍼시스턴트볼륨 {0}을(를) 만드세요. mockube가 아는 파일이 없으므로 비어 있을 것입니다",
+  "claim {0} is a copy of claim {1}, and names that claim's volume {2}":
+    "클레임 {0}은(는) 클레임 {1}의 복사본이어서 그 클레임의 볼륨 {2}을(를) 가리킵니다",
+  "claim {0} has no volume, but has the annotation {1} of a bound claim, as after an export":
+    "클레임 {0}에는 볼륨이 없는데, 내보낸 매니페스트처럼 바인딩된 클레임의 어노테이션 {1}이(가) 있습니다",
+  "let it bind to a new, empty volume: {0}": "비어 있는 새 볼륨에 바인딩되게 하세요: {0}",
+  "to go on with an empty volume, remove volumeName and the pv.kubernetes.io annotations from the claim's manifest":
+    "빈 볼륨으로 계속하려면 클레임의 매니페스트에서 volumeName과 pv.kubernetes.io 어노테이션을 제거하세요",
+  "no volume is left for claim {0}: class {1} provisions none, and all of its volumes are taken":
+    "클레임 {0}에 줄 볼륨이 남지 않았습니다: 클래스 {1}은(는) 프로비저닝하지 않으며, 그 볼륨은 모두 사용 중입니다",
+  "unless your manifests create the class or its volumes, add the class, which gives the claim an empty volume: {0}":
+    "매니페스트가 이 클래스나 그 볼륨을 만들지 않는다면 클래스를 추가하세요. 클레임은 빈 볼륨을 받습니다: {0}",
+  "create the empty folder {0} on node {1}: {2}": "노드 {1}에 빈 폴더 {0}을(를) 만드세요: {2}",
+  "create an empty volume for claim {0}: {1}": "클레임 {0}에 쓸 빈 볼륨을 만드세요: {1}",
+  "create an empty PersistentVolume of class {0} with {1} or more, on a node that the pod can use":
+    "파드가 사용할 수 있는 노드에 클래스가 {0}이고 용량이 {1} 이상인 빈 퍼시스턴트볼륨을 만드세요",
+  "to run the scripts again, give the database an empty volume":
+    "스크립트를 다시 실행하려면 데이터베이스에 빈 볼륨을 주세요",
+
+  // places
+  "on node {0}": "노드 {0}에 있음",
+  "in zone {0}": "영역 {0}에 있음",
+  "on node {0}, which does not exist": "존재하지 않는 노드 {0}에",
+  "in zone {0}, where the cluster has no node": "노드가 없는 영역 {0}에",
+  "claim {0} cannot be mounted: its volume {1} is {2}":
+    "클레임 {0}을(를) 마운트할 수 없습니다: 볼륨 {1}이(가) {2} 있습니다",
+  "class {0} provisions volumes only {1}": "클래스 {0}은(는) {1}만 볼륨을 프로비저닝합니다",
+  "the nodes are: {0}": "존재하는 노드: {0}",
+  "the volume is a folder on that node's own disk, so a new node has none of its files":
+    "이 볼륨은 그 노드의 디스크에 있는 폴더이므로 새 노드에는 파일이 없습니다",
+  "add a node in zone {0}: {1}": "영역 {0}에 노드를 추가하세요: {1}",
+  "add node {0}: {1}": "노드 {0}을(를) 추가하세요: {1}",
+  "no node can mount all claims of {0}: {1}": "{0}의 클레임을 모두 마운트할 수 있는 노드가 없습니다: {1}",
+  "claim {0} is {1}": "클레임 {0}은(는) {1}",
+  "class {0} has volumeBindingMode: Immediate, so it places a volume before the pod has a node":
+    "클래스 {0}은(는) volumeBindingMode: Immediate이므로 파드의 노드가 정해지기 전에 볼륨을 배치합니다",
+  "several of those volumes have files, and a volume cannot move":
+    "그중 여러 볼륨에 파일이 있으며, 볼륨은 옮길 수 없습니다",
+  "make class {0} wait for the pod before it places a volume: {1}":
+    "클래스 {0}이(가) 파드를 기다린 뒤 볼륨을 배치하게 하세요: {1}",
+  "start again with an empty volume beside claim {0}": "클레임 {0}과(와) 같은 위치의 빈 볼륨으로 다시 시작하세요",
+
+  // full and shared volumes
+  "is not healthy": "정상이 아닙니다",
+  "claim {0} is full": "클레임 {0}이(가) 가득 찼습니다",
+  "claim {0} is full: {1}": "클레임 {0}이(가) 가득 찼습니다: {1}",
+  "{0} of {1} used ({2} %)": "{1} 중 {0} 사용 ({2} %)",
+  "it already requests {0}, but its volume has not grown yet":
+    "이미 {0}을(를) 요청했지만 볼륨이 아직 커지지 않았습니다",
+  "no driver can expand its volume": "이 볼륨을 확장할 수 있는 드라이버가 없습니다",
+  "allow the class to expand volumes: {0}": "클래스의 볼륨 확장을 허용하세요: {0}",
+  "free some space on claim {0}": "클레임 {0}의 공간을 확보하세요",
+  "volumes {0} are one folder, because they have the same {1}": "볼륨 {0}은(는) {1}이(가) 같아서 하나의 폴더입니다",
+  "claims {0} therefore see each other's files": "따라서 클레임 {0}은(는) 서로의 파일을 봅니다",
+  "delete claim {0} with its pods and its volume {1}, and create them again with a source of their own, which starts empty":
+    "클레임 {0}을(를) 파드 및 볼륨 {1}과(와) 함께 삭제하고, 별도의 소스로 다시 만드세요. 새 볼륨은 비어 있습니다",
+
+  // the summary
+  "used by {0} at {1}": "{0}이(가) {1}에서 사용 중",
+  "named by {0}, but not mounted": "{0}이(가) 참조하지만 마운트하지 않음",
+  "no running pod uses it": "사용 중인 파드 없음",
+  "no running pod uses it; {0} did": "사용 중인 파드 없음. 이전에는 {0}이(가) 사용함",
+  "no running pod uses it; {0} did, and was deleted: to use the claim, create that workload again":
+    "사용 중인 파드 없음. 사용하던 {0}이(가) 삭제되었으므로, 클레임을 사용하려면 그 워크로드를 다시 만드세요",
+  "volume {0} of claim {1}": "클레임 {1}의 볼륨 {0}",
+  "volume {0}": "볼륨 {0}",
+  "class {0}": "클래스 {0}",
+  "folder {0}": "폴더 {0}",
+  "on whichever node runs the pod{0}": "파드를 실행하는 노드에 있음{0}",
+  "{0}; the size is not enforced": "{0}. 크기 제한은 적용되지 않음",
+  "erased by {0} (reclaim policy {1})": "파일이 지워지는 경우: {0} (반환 정책 {1})",
+  "may be erased by {0} (reclaim policy {1})": "파일이 지워질 수 있는 경우: {0} (반환 정책 {1})",
+  "deleting the claim or its namespace": "클레임이나 네임스페이스 삭제",
+  "deleting {0}": "{0} 삭제",
+  "scaling down statefulset/{0}": "statefulset/{0} 스케일 다운",
+  "uninstalling Helm release {0}": "Helm 릴리스 {0} 제거",
+  "deleting the claim does not erase the files (reclaim policy Retain)":
+    "클레임을 삭제해도 파일은 지워지지 않음 (반환 정책 Retain)",
+  "the files are on the node's own disk, so removing the node erases them":
+    "파일이 노드의 디스크에 있으므로 노드를 제거하면 지워짐",
+  "claims {0}": "클레임 {0}",
+  "first set the reclaim policy Retain for {0}: {1} (to undo this, set it back to {2}, but only on a Bound volume); only if that succeeds, {3}":
+    "먼저 {0}의 반환 정책을 Retain으로 설정하세요: {1} (되돌리려면 Bound 상태의 볼륨에서만 {2}(으)로 다시 설정하세요). 이 명령이 성공한 경우에만 {3}",
+  "a new pod gets none of the files of {0}, whose deletion has begun":
+    "{0}이(가) 삭제 중이므로 새 파드는 그 파일을 받지 못합니다",
+  "delete the present {0}, with any pods: {1}": "현재 {0}을(를) 파드와 함께 삭제하세요: {1}",
+  "delete the pods that hold {0}: {1}": "{0}을(를) 붙잡고 있는 파드를 삭제하세요: {1}",
+  "apply the manifest that creates {0}": "{0}을(를) 만드는 매니페스트를 적용하세요",
+  "it has left {0} behind": "{0}은(는) 남아 있습니다",
+  "the files of its deleted {0} are still on a volume": "삭제된 {0}의 파일은 볼륨에 남아 있습니다",
+  "the files of its deleted {0} were erased": "삭제된 {0}의 파일은 지워졌습니다",
+  "it shares its folder with {0}": "{0}과(와) 같은 폴더를 사용함",
+  "further former volumes with files: {0}": "파일이 남아 있는 그 밖의 이전 볼륨: {0}",
+};

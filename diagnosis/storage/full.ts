@@ -1,0 +1,75 @@
+/** Explains a claim that has no room left, and says how claims can grow. */
+
+import { addQuantity, formatQuantity, quantityValue } from "../../api/machinery/quantity.js";
+import type { PersistentVolumeClaim } from "../../client/api.js";
+import { command, formatPatch, kubectlPatch } from "../../client/component/commands.js";
+import { refOf } from "../../client/component/journal.js";
+import { advise, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import type { Informers } from "../../client/index.js";
+import { claimClass, migratedDriver } from "../../controllers/volume/api.js";
+import { findDriverModel } from "../../controllers/volume/driver/models.js";
+import type { CheckContext } from "../context.js";
+import { inSteps } from "../finding.js";
+import { findClass } from "./lookup.js";
+import type { ClaimStorage, VolumeUsage } from "./record.js";
+
+const UNITS = ["Ki", "Mi", "Gi", "Ti", "Pi"];
+
+/** Formats a size with at most one decimal place, such as `3.5Mi`. */
+function formatSize(bytes: number): string {
+  const exponent = Math.min(UNITS.length, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return exponent === 0 ? `${bytes} B` : `${Number((bytes / 1024 ** exponent).toFixed(1))}${UNITS[exponent - 1]}`;
+}
+
+export const describeUsage = ({ usedBytes, capacityBytes }: VolumeUsage): Phrase =>
+  say`${formatSize(usedBytes)} of ${formatSize(capacityBytes)} used (${Math.round((100 * usedBytes) / Math.max(1, capacityBytes))} %)`;
+
+/** Returns undefined if the driver of the claims' class cannot expand volumes. The claims must have the same class. */
+export function expandClaims(
+  informers: Informers,
+  claims: readonly PersistentVolumeClaim[],
+  size: string,
+): Fix | undefined {
+  const [{ metadata }] = claims;
+  const storageClass = findClass(informers, claimClass(claims[0]));
+  if (!storageClass) return undefined;
+  const { provisioner, allowVolumeExpansion } = storageClass;
+  if (!findDriverModel(migratedDriver(provisioner) ?? provisioner)?.expand) return undefined;
+
+  const names = claims.map((claim) => claim.metadata.name ?? "");
+  const patch = formatPatch({ spec: { resources: { requests: { storage: size } } } });
+  const expand = command(
+    "kubectl",
+    "patch",
+    "pvc",
+    ...names,
+    "-n",
+    metadata.namespace ?? "",
+    "--type=merge",
+    "-p",
+    patch,
+  );
+  const allow = kubectlPatch(refOf("StorageClass", storageClass), { allowVolumeExpansion: true });
+  return inSteps([
+    ...(allowVolumeExpansion ? [] : [advise`allow the class to expand volumes: ${allow}`]),
+    advise`expand the claims: ${expand}`,
+  ]);
+}
+
+/** Also for a claim that a write has found full, whatever its usage is now. */
+export function adviseOnFullClaim(
+  { informers }: CheckContext,
+  { ref, claim, volume, usage }: ClaimStorage,
+): { readonly cause: Phrase; readonly facts: readonly Phrase[]; readonly fix: Fix | undefined } {
+  const cause = usage ? say`claim ${ref.name} is full: ${describeUsage(usage)}` : say`claim ${ref.name} is full`;
+  const capacity = volume?.spec.capacity?.storage ?? "0";
+  const request = claim?.spec.resources?.requests?.storage ?? "0";
+  if (quantityValue(request) > quantityValue(capacity))
+    return { cause, facts: [say`it already requests ${request}, but its volume has not grown yet`], fix: undefined };
+
+  const doubled = formatQuantity(addQuantity(capacity, capacity));
+  const expand = claim && expandClaims(informers, [claim], doubled);
+  return expand
+    ? { cause, facts: [], fix: expand }
+    : { cause, facts: [say`no driver can expand its volume`], fix: advise`free some space on claim ${ref.name}` };
+}

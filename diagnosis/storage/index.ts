@@ -1,0 +1,43 @@
+/** Connects the record of a claim's storage to the chains of reasons. */
+import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
+import { say } from "../../client/component/phrase.js";
+import type { Advice } from "../causes/advice.js";
+import type { CheckContext } from "../context.js";
+import { adviseOnBoundClaim } from "./bound.js";
+import { findVolume } from "./lookup.js";
+import { adviseOnUnusedVolume } from "./near-volumes.js";
+import { storageAbout } from "./record.js";
+import { adviseOnClaim, adviseOnLeftVolume } from "./unbound.js";
+
+/** The name in `by` of the reasons that no controller records. */
+export const STORAGE = "storage";
+
+/** Words the reason of a bound claim, or of its volume, that is full, unreachable or shared. */
+export function explainBoundClaim(context: CheckContext, about: NamedObject): ControllerDecision[] {
+  const storage = storageAbout(context, about);
+  const advice = storage?.volume && storage.condition !== "deleting" && adviseOnBoundClaim(context, storage);
+  if (!advice) return [];
+  const { cause, facts, fix } = advice;
+  const state = say`is not healthy`;
+  return [{ by: STORAGE, about, reconciledObject: about, state, because: cause, cause, facts, fix, isFailure: true }];
+}
+
+/**
+ * Whether a reason is a cause although something that it waits for has failed. A pod or claim that holds up a deletion
+ * also protects the files, and a claim that names a Released volume needs a fix for both.
+ */
+export function precedesDeeperCauses(context: CheckContext, { about }: ControllerDecision): boolean {
+  const condition = storageAbout(context, about)?.condition;
+  return condition === "deleting" || condition === "former";
+}
+
+export function adviseOnStorage(context: CheckContext, reason: ControllerDecision): Advice | undefined {
+  if (reason.by === STORAGE) return undefined;
+  const { kind, name } = reason.about;
+  const storage = storageAbout(context, reason.about);
+  if (storage?.condition === "deleting")
+    return { isFailure: true, isAboutFiles: true, ...adviseOnBoundClaim(context, storage) };
+  if (storage && kind === "PersistentVolumeClaim") return adviseOnClaim(context, storage, reason);
+  const volume = findVolume(context.informers, name);
+  return volume && (adviseOnLeftVolume(context, volume) ?? adviseOnUnusedVolume(context, name));
+}

@@ -1,0 +1,136 @@
+/** Finds claims, volumes and the pods that use them. The rest of the diagnosis reads their informers only through this. */
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  PODS,
+  type Pod,
+  STATEFUL_SETS,
+  STORAGE_CLASSES,
+  type StatefulSet,
+} from "../../client/api.js";
+import type { NamedObject } from "../../client/component/journal.js";
+import type { Informers } from "../../client/index.js";
+import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
+import { claimKeysOf, PODS_BY_CLAIM, type StorageClass, volumeClass } from "../../controllers/volume/api.js";
+import { diskKeys, VOLUMES_BY_DISK } from "../../controllers/volume/provisioner/deletion.js";
+
+export const claimRefOf = (namespace = "", name = ""): NamedObject => ({
+  kind: "PersistentVolumeClaim",
+  namespace,
+  name,
+});
+
+export const findClaim = (informers: Informers, namespace = "", name = ""): PersistentVolumeClaim | undefined =>
+  informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, name);
+
+export const findVolume = (informers: Informers, name = ""): PersistentVolume | undefined =>
+  informers.informer(PERSISTENT_VOLUMES).get("", name);
+
+export const findClass = (informers: Informers, name = ""): StorageClass | undefined =>
+  informers.informer(STORAGE_CLASSES).get("", name);
+
+/** Lists the claims of a namespace, or of all. */
+export const listClaims = (informers: Informers, namespace?: string): readonly PersistentVolumeClaim[] =>
+  informers.informer(PERSISTENT_VOLUME_CLAIMS).list(namespace);
+
+export function listClaimsByIndex(
+  informers: Informers,
+  index: string,
+  keysOf: (claim: PersistentVolumeClaim) => string[],
+  key: string,
+): readonly PersistentVolumeClaim[] {
+  const claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);
+  claims.addIndex(index, keysOf);
+  return claims.byIndex(index, key);
+}
+
+function listVolumesByIndex(
+  informers: Informers,
+  index: string,
+  keysOf: (volume: PersistentVolume) => string[],
+  key: string,
+): readonly PersistentVolume[] {
+  const volumes = informers.informer(PERSISTENT_VOLUMES);
+  volumes.addIndex(index, keysOf);
+  return volumes.byIndex(index, key);
+}
+
+/** Returns the volume that a claim names, whether or not that volume is bound to it. */
+export const findNamedVolume = (informers: Informers, namespace?: string, claim?: string) =>
+  findVolume(informers, findClaim(informers, namespace, claim)?.spec.volumeName);
+
+/** Returns the volume that is bound to a claim. Each of the two must name the other. */
+export function findBoundVolume(informers: Informers, claim: PersistentVolumeClaim): PersistentVolume | undefined {
+  const volume = findVolume(informers, claim.spec.volumeName);
+  return volume?.spec.claimRef?.uid === claim.metadata.uid ? volume : undefined;
+}
+
+export function findBoundClaim(informers: Informers, { spec }: PersistentVolume): PersistentVolumeClaim | undefined {
+  const claim = findClaim(informers, spec.claimRef?.namespace, spec.claimRef?.name);
+  return claim?.metadata.uid === spec.claimRef?.uid ? claim : undefined;
+}
+
+const claimRefKeys = ({ spec: { claimRef } }: PersistentVolume): string[] =>
+  claimRef ? [`${claimRef.namespace}/${claimRef.name}`] : [];
+
+/** Lists the volumes whose claimRef has a claim's name, in any phase. */
+export const listVolumesNaming = (informers: Informers, { namespace, name }: NamedObject) =>
+  listVolumesByIndex(informers, "claim-name", claimRefKeys, `${namespace}/${name}`);
+
+export const listVolumesOfClass = (informers: Informers, name: string) =>
+  listVolumesByIndex(informers, "class", (volume) => [volumeClass(volume)], name);
+
+/** Lists the volumes whose source names the same disk as this volume's source. */
+export const listVolumesOnDisk = (informers: Informers, volume: PersistentVolume): PersistentVolume[] =>
+  diskKeys(volume).flatMap((key) => listVolumesByIndex(informers, VOLUMES_BY_DISK, diskKeys, key));
+
+export function podsUsingClaim(informers: Informers, namespace = "", name = ""): readonly Pod[] {
+  const pods = informers.informer(PODS);
+  pods.addIndex(PODS_BY_CLAIM, claimKeysOf);
+  return pods.byIndex(PODS_BY_CLAIM, `${namespace}/${name}`);
+}
+
+/** Maps the names of a pod's volumes to the names of their claims. */
+export const claimNamesOf = ({ metadata, spec }: Pick<Pod, "metadata" | "spec">): Map<string, string> =>
+  new Map(
+    (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) => {
+      const claim = ephemeral ? `${metadata.name}-${name}` : persistentVolumeClaim?.claimName;
+      return claim ? [[name, claim]] : [];
+    }),
+  );
+
+export interface TemplateClaim {
+  readonly template: PersistentVolumeClaim;
+  readonly claim: PersistentVolumeClaim;
+  readonly ordinal: number;
+}
+
+const prefixKeys = ({ metadata }: PersistentVolumeClaim): string[] => [
+  `${metadata.namespace}/${parentAndOrdinal(metadata.name ?? "").parent}`,
+];
+
+/** Lists the claims that are named after the set's templates, including those that a scale-down has retained. */
+export function listTemplateClaims(informers: Informers, { metadata, spec }: StatefulSet): TemplateClaim[] {
+  // Of templates with the same name, the last counts.
+  const templates = new Map(spec.volumeClaimTemplates?.map((template) => [template.metadata.name, template]));
+  return [...templates].flatMap(([name, template]) =>
+    listClaimsByIndex(informers, "name-prefix", prefixKeys, `${metadata.namespace}/${name}-${metadata.name}`)
+      .map((claim) => ({ template, claim, ordinal: parentAndOrdinal(claim.metadata.name ?? "").ordinal }))
+      .sort((a, b) => a.ordinal - b.ordinal),
+  );
+}
+
+const templateKeys = ({ metadata, spec }: StatefulSet): string[] => [
+  ...new Set(
+    spec.volumeClaimTemplates?.map((template) => `${metadata.namespace}/${template.metadata?.name}-${metadata.name}`),
+  ),
+];
+
+/** Lists the sets whose claims are named `prefix`, a hyphen and an ordinal. */
+export function findSetsByClaimPrefix(informers: Informers, namespace: string, prefix: string): readonly StatefulSet[] {
+  const sets = informers.informer(STATEFUL_SETS);
+  sets.addIndex("claim-prefix", templateKeys);
+  return sets.byIndex("claim-prefix", `${namespace}/${prefix}`);
+}

@@ -1,0 +1,86 @@
+/** Explains a pod that fits no node because of where its volumes are. */
+
+import type { Pod } from "../../client/api.js";
+import { commandLine, deletingCommand, formatPatch } from "../../client/component/commands.js";
+import { refOf } from "../../client/component/journal.js";
+import { advise, type Fix, joinPhrases, say } from "../../client/component/phrase.js";
+import type { StorageClass } from "../../controllers/volume/api.js";
+import { findProvisioningClass } from "../../controllers/volume/default-class.js";
+import { nameOf } from "../cause-id.js";
+import type { CheckContext } from "../context.js";
+import { inSteps } from "../finding.js";
+import { adviseOnBoundClaim, type StorageAdvice } from "./bound.js";
+import { claimNamesOf } from "./lookup.js";
+import { describePlace, type Place, placeOf } from "./place.js";
+import { replaceClaim } from "./rebinding.js";
+import { type ClaimStorage, storageOf } from "./record.js";
+
+interface PlacedClaim {
+  readonly storage: ClaimStorage;
+  readonly place: Place;
+}
+
+const areApart = ({ place: a }: PlacedClaim, { place: b }: PlacedClaim): boolean =>
+  a.kind === b.kind && !a.names.some((name) => b.names.includes(name));
+
+/** The binding mode of a class is immutable. */
+function delayBinding(storageClass: StorageClass): Fix {
+  const ref = refOf("StorageClass", storageClass);
+  const patch = formatPatch({ volumeBindingMode: "WaitForFirstConsumer" });
+  const print = commandLine(
+    "kubectl",
+    "patch",
+    `storageclass/${ref.name}`,
+    "--dry-run=client",
+    "-o",
+    "yaml",
+    "-p",
+    patch,
+  );
+  const replace = deletingCommand([ref], `${print} | kubectl replace --force -f -`);
+  return advise`make class ${ref.name} wait for the pod before it places a volume: ${replace}`;
+}
+
+/** Keeps the volume that has files, and provisions the volumes that are elsewhere again. */
+function adviseOnScattered(context: CheckContext, pod: Pod, claims: readonly PlacedClaim[]): StorageAdvice {
+  const hasFiles = ({ storage: { volume } }: PlacedClaim) =>
+    volume !== undefined && context.volumeFiles.hasFiles(volume);
+  const kept = claims.find(hasFiles) ?? claims[0];
+  const moved = claims.filter((other) => areApart(kept, other));
+  const classes = [...new Set(moved.flatMap(({ storage }) => storage.storageClass ?? []))];
+  const immediate = classes.filter(({ volumeBindingMode }) => volumeBindingMode !== "WaitForFirstConsumer");
+  const isProvisioned = moved.every(
+    ({ storage: { storageClass } }) => storageClass && findProvisioningClass([storageClass]),
+  );
+  const places = joinPhrases(
+    claims.map(({ storage, place }) => say`claim ${storage.ref.name} is ${describePlace(place)}`),
+  );
+  const steps = [
+    ...immediate.map(delayBinding),
+    advise`start again with an empty volume beside claim ${kept.storage.ref.name}`,
+    ...replaceClaim(context, ...moved.map(({ storage }) => storage)),
+  ];
+  return {
+    cause: say`no node can mount all claims of ${nameOf(pod)}: ${places}`,
+    facts: [
+      ...immediate.map(
+        ({ metadata }) =>
+          say`class ${metadata.name} has volumeBindingMode: Immediate, so it places a volume before the pod has a node`,
+      ),
+      ...(moved.some(hasFiles) ? [say`several of those volumes have files, and a volume cannot move`] : []),
+    ],
+    fix: isProvisioned && !moved.some(hasFiles) ? inSteps(steps) : undefined,
+  };
+}
+
+export function adviseOnPlacement(context: CheckContext, pod: Pod): StorageAdvice | undefined {
+  const all = [...claimNamesOf(pod).values()].map((name) => storageOf(context, pod.metadata.namespace, name));
+  const unreachable = all.find(({ condition }) => condition === "unreachable");
+  if (unreachable) return adviseOnBoundClaim(context, unreachable);
+  const placed = all.flatMap((storage) => {
+    const place = storage.volume && placeOf(storage.volume);
+    return place ? { storage, place } : [];
+  });
+  const isScattered = placed.some((a) => placed.some((b) => areApart(a, b)));
+  return isScattered ? adviseOnScattered(context, pod, placed) : undefined;
+}

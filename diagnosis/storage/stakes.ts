@@ -1,0 +1,127 @@
+/** Decides from the stored objects which claims a fix could delete, or leave to a garbage collector or to Helm. */
+import { isKind } from "../../api/kinds/conventions.js";
+import { storedKind } from "../../api/kinds/kind.js";
+import {
+  type ApiObject,
+  type PersistentVolumeClaim,
+  type Pod,
+  STATEFUL_SETS,
+  type StatefulSet,
+} from "../../client/api.js";
+import type { NamedObject } from "../../client/component/journal.js";
+import type { FixEffect } from "../../client/component/phrase.js";
+import type { Informers } from "../../client/index.js";
+import { isOrdinalInRange, ordinalOf } from "../../controllers/statefulset/identity.js";
+import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";
+import type { CheckContext } from "../context.js";
+import { type CheckSubject, childrenOf, podsOf, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
+import { claimNamesOf, findClaim, listClaims, listClaimsByIndex, listTemplateClaims } from "./lookup.js";
+import { storageAbout } from "./record.js";
+
+const MAX_OWNER_DEPTH = 8;
+
+/** Unlike `findWorkload`, this also finds a workload that is being deleted. */
+export function findSubject(informers: Informers, { kind, namespace = "", name }: NamedObject): CheckSubject[] {
+  const resource = WORKLOADS.get(kind);
+  const object = resource && informers.informer(resource).get(namespace, name);
+  return object ? [subjectOf(kind, object)] : [];
+}
+
+const listMounted = (informers: Informers, pod: Pick<Pod, "metadata" | "spec">): PersistentVolumeClaim[] =>
+  [...claimNamesOf(pod).values()].flatMap((name) => findClaim(informers, pod.metadata.namespace, name) ?? []);
+
+/** A claim is indexed by the UIDs of its owners, and by its namespace if an owner is no workload. */
+const ownerKeys = ({ metadata }: PersistentVolumeClaim): string[] =>
+  (metadata.ownerReferences ?? []).flatMap(({ kind, uid }) => (WORKLOADS.has(kind) ? uid : (metadata.namespace ?? "")));
+
+function hasAncestor(context: CheckContext, { metadata }: ApiObject, uids: readonly string[], depth = 0): boolean {
+  return (metadata.ownerReferences ?? []).some(({ apiVersion, kind: kindName, name, uid }) => {
+    if (uids.includes(uid)) return true;
+    const [version, group = ""] = apiVersion.split("/").reverse();
+    const kind = depth < MAX_OWNER_DEPTH ? context.kinds.findKind(group, version, kindName) : undefined;
+    const namespace = kind?.namespaced ? (metadata.namespace ?? "") : "";
+    const owner = kind && context.informers.informer(storedKind(kind)).get(namespace, name);
+    return owner !== undefined && hasAncestor(context, owner, uids, depth + 1);
+  });
+}
+
+const withDescendants = (informers: Informers, subject: CheckSubject): CheckSubject[] => [
+  subject,
+  ...childrenOf(informers, subject).flatMap((child) => withDescendants(informers, child)),
+];
+
+/** Lists the claims that the garbage collector would delete with a workload or pod. */
+export function listOwnedClaims(context: CheckContext, subject: CheckSubject): PersistentVolumeClaim[] {
+  const { informers } = context;
+  const uids = withDescendants(informers, subject).map(({ object }) => object.metadata.uid ?? "");
+  const byOwner = (key: string) => listClaimsByIndex(informers, "owner", ownerKeys, key);
+  const indirect = byOwner(subject.ref.namespace ?? "").filter((claim) => hasAncestor(context, claim, uids));
+  return [...uids.flatMap(byOwner), ...indirect];
+}
+
+function listClaimsOfWorkload(context: CheckContext, subject: CheckSubject): PersistentVolumeClaim[] {
+  const { informers } = context;
+  const { ref, object } = subject;
+  const spec = templateOf(subject)?.spec;
+  const pods = [...podsOf(informers, subject), ...(spec ? [{ metadata: object.metadata, spec }] : [])];
+  return [
+    ...pods.flatMap((pod) => listMounted(informers, pod)),
+    ...(isKind(object, "StatefulSet", ref.kind) ? listTemplateClaims(informers, object).map(({ claim }) => claim) : []),
+    ...listOwnedClaims(context, subject),
+  ];
+}
+
+const deletingKeys = ({ metadata }: PersistentVolumeClaim): string[] =>
+  metadata.deletionTimestamp ? ["", metadata.namespace ?? ""] : [];
+const scalingKeys = (set: StatefulSet): string[] => (deletesWhenScaled(set) ? ["", set.metadata.namespace ?? ""] : []);
+
+/** Lists the claims that are being deleted in a namespace, or in all if it is "". */
+export const listDeletingClaims = (informers: Informers, namespace: string) =>
+  listClaimsByIndex(informers, "deleting", deletingKeys, namespace);
+
+/**
+ * Lists the claims that only a pod still keeps: those that are being deleted, and those of a scale-down with
+ * `whenScaled: Delete`. Any fix can end that pod, because any fix can unblock a rollout.
+ */
+export function listDoomedClaims(informers: Informers, namespace: string): PersistentVolumeClaim[] {
+  const sets = informers.informer(STATEFUL_SETS);
+  sets.addIndex("deletes-when-scaled", scalingKeys);
+  const scaledAway = sets.byIndex("deletes-when-scaled", namespace).flatMap((set) => {
+    const surplus = podsOf(informers, subjectOf("StatefulSet", set))
+      .map(ordinalOf)
+      .filter((ordinal) => !isOrdinalInRange(set, ordinal));
+    if (surplus.length === 0) return [];
+    return listTemplateClaims(informers, set).flatMap(({ claim, ordinal }) => (surplus.includes(ordinal) ? claim : []));
+  });
+  return [...listDeletingClaims(informers, namespace), ...scaledAway];
+}
+
+function listClaimsEndingWith(context: CheckContext, pod: Pod): PersistentVolumeClaim[] {
+  const doomed = listDoomedClaims(context.informers, pod.metadata.namespace ?? "");
+  const mounted = listMounted(context.informers, pod).filter((claim) => doomed.includes(claim));
+  return [...mounted, ...listOwnedClaims(context, subjectOf("Pod", pod))];
+}
+
+function listClaimsOfDeleted(context: CheckContext, ref: NamedObject): PersistentVolumeClaim[] {
+  const claim = storageAbout(context, ref)?.claim;
+  if (claim) return [claim];
+  return findSubject(context.informers, ref).flatMap((subject) =>
+    isKind(subject.object, "Pod", ref.kind)
+      ? listClaimsEndingWith(context, subject.object)
+      : listClaimsOfWorkload(context, subject),
+  );
+}
+
+export function listClaimsAtStake(context: CheckContext, effect: FixEffect): PersistentVolumeClaim[] {
+  const { informers } = context;
+  const { deletes = [], replacesPodsOf = [], repeatsUpdateIn } = effect;
+  const replaced = replacesPodsOf
+    .flatMap((ref) => findSubject(informers, ref))
+    .flatMap((subject) => podsOf(informers, subject));
+  return [
+    // mockube has seen one refused request, and not the rest of the manifests.
+    ...(repeatsUpdateIn === undefined ? [] : listClaims(informers, repeatsUpdateIn || undefined)),
+    ...deletes.flatMap((ref) => listClaimsOfDeleted(context, ref)),
+    ...replaced.flatMap((pod) => listClaimsEndingWith(context, pod)),
+  ];
+}

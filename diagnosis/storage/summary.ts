@@ -1,0 +1,165 @@
+import { escapeControlCharacters } from "../../api/kinds/text.js";
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
+import type { NamedObject } from "../../client/component/journal.js";
+import { advise, joinPhrases, type Phrase, rebinding, say } from "../../client/component/phrase.js";
+import { containersWithFields } from "../../client/helpers/config-references.js";
+import { hasUserPath } from "../../client/helpers/disk-identity.js";
+import { isPodActive } from "../../client/helpers/pod-util.js";
+import type { Informers } from "../../client/index.js";
+import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
+import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";
+import { volumeClass } from "../../controllers/volume/api.js";
+import { nameFrom } from "../cause-id.js";
+import type { CheckContext } from "../context.js";
+import { erasesWhenReleased } from "../data/identity.js";
+import { formatList, formatObject, inSteps, nameClaims } from "../finding.js";
+import { releaseNameOf } from "../helm-records.js";
+import type { PhraseTranslator } from "../sentence.js";
+import { topWorkloadOf, WORKLOADS } from "../workloads.js";
+import { describeUsage } from "./full.js";
+import { passGate } from "./gate.js";
+import { claimNamesOf, findSetsByClaimPrefix, findVolume } from "./lookup.js";
+import { describePlace, placeOf } from "./place.js";
+import { reserveVolume } from "./rebinding.js";
+import { type ClaimStorage, isRetained, storageAbout, storageOf, usageOf } from "./record.js";
+import { findSubject } from "./stakes.js";
+import { adviseOnMissingClaim } from "./unbound.js";
+import { findLastMount, listClaimsUsedBy } from "./users.js";
+
+/** What `why` says about the storage of a claim or volume. */
+export interface StorageSummary {
+  /** Who uses it, where it is, how full it is, and what would erase it. */
+  readonly lines: readonly string[];
+  /** The size of its files. Omitted for a folder on a node's own disk. */
+  readonly usedBytes?: number;
+  /** The capacity of its volume. Omitted if `usedBytes` is. */
+  readonly capacityBytes?: number;
+}
+
+function listPaths(pod: Pod, claim: string): string[] {
+  const claims = claimNamesOf(pod);
+  return containersWithFields(pod.spec).flatMap(([{ volumeMounts = [], volumeDevices = [] }]) => [
+    ...volumeMounts.flatMap(({ name, mountPath }) => (claims.get(name) === claim ? mountPath : [])),
+    ...volumeDevices.flatMap(({ name, devicePath }) => (claims.get(name) === claim ? devicePath : [])),
+  ]);
+}
+
+function describeUsers(context: CheckContext, { ref, pods, volume }: ClaimStorage): Phrase {
+  const active = pods.filter(isPodActive);
+  if (active.length > 0) {
+    const names = formatList(active.map(({ metadata }) => metadata.name ?? "").sort());
+    const workloads = active
+      .map((pod) => topWorkloadOf(context.informers, pod).ref)
+      .filter(({ kind }) => kind !== "Pod");
+    const users = workloads.length > 0 ? `${names} (${formatList(workloads.map(formatObject))})` : names;
+    const paths = formatList(active.flatMap((pod) => listPaths(pod, ref.name)));
+    return paths ? say`used by ${users} at ${paths}` : say`named by ${users}, but not mounted`;
+  }
+  const user = findLastMount(context, ref.namespace, volume?.metadata.name)?.user.ref;
+  if (!user) return say`no running pod uses it`;
+  return findSubject(context.informers, user).length > 0
+    ? say`no running pod uses it; ${formatObject(user)} did`
+    : say`no running pod uses it; ${formatObject(user)} did, and was deleted: to use the claim, create that workload again`;
+}
+
+function describeLocation(volume: PersistentVolume, storage: ClaimStorage | undefined): Phrase {
+  const { hostPath, local, nfs } = volume.spec;
+  const place = placeOf(volume);
+  const className = volumeClass(volume);
+  const path = hasUserPath(volume) ? (hostPath ?? local)?.path : nfs && `${nfs.server}:${nfs.path}`;
+  const nodes = formatList(storage?.pods.filter(isPodActive).flatMap(({ spec }) => spec.nodeName ?? []) ?? []);
+  const isLoose = !place && hasUserPath(volume);
+  return joinPhrases([
+    storage ? say`volume ${volume.metadata.name} of claim ${storage.ref.name}` : say`volume ${volume.metadata.name}`,
+    ...(className ? [say`class ${className}`] : []),
+    ...(path ? [say`folder ${path}`] : []),
+    ...(place ? [describePlace(place)] : []),
+    ...(isLoose ? [say`on whichever node runs the pod${nodes ? ` (${nodes})` : ""}`] : []),
+  ]);
+}
+
+/** Lists what deletes a claim, besides a request for that. */
+function listCauses(informers: Informers, claim: PersistentVolumeClaim): Phrase[] {
+  const { namespace = "", name = "", ownerReferences = [], annotations } = claim.metadata;
+  const scaled = findSetsByClaimPrefix(informers, namespace, parentAndOrdinal(name).parent).find(deletesWhenScaled);
+  const release = annotations?.["helm.sh/resource-policy"] !== "keep" && releaseNameOf(claim);
+  return [
+    ...ownerReferences.map((owner) => say`deleting ${formatObject(owner)}`),
+    ...(scaled ? [say`scaling down statefulset/${scaled.metadata.name}`] : []),
+    ...(release ? [say`uninstalling Helm release ${release}`] : []),
+  ];
+}
+
+function describeRisks(informers: Informers, volume: PersistentVolume, claim: PersistentVolumeClaim): Phrase[] {
+  const policy = volume.spec.persistentVolumeReclaimPolicy;
+  const ofNode = hasUserPath(volume)
+    ? [say`the files are on the node's own disk, so removing the node erases them`]
+    : [];
+  if (isRetained(volume)) return [say`deleting the claim does not erase the files (reclaim policy Retain)`, ...ofNode];
+  const causes = joinPhrases([say`deleting the claim or its namespace`, ...listCauses(informers, claim)]);
+  const risk = erasesWhenReleased(volume)
+    ? say`erased by ${causes} (reclaim policy ${policy})`
+    : say`may be erased by ${causes} (reclaim policy ${policy})`;
+  return [risk, ...ofNode];
+}
+
+/** Returns undefined unless the object is a volume, or a bound claim. */
+export function summarizeStorage(
+  context: CheckContext,
+  about: NamedObject,
+  translate: PhraseTranslator,
+): StorageSummary | undefined {
+  const { informers } = context;
+  const storage = storageAbout(context, about);
+  const volume = about.kind === "PersistentVolume" ? findVolume(informers, about.name) : storage?.volume;
+  if (!volume) return undefined;
+  const usage = usageOf(context, volume);
+  const size =
+    usage && (usage.isEnforced ? describeUsage(usage) : say`${describeUsage(usage)}; the size is not enforced`);
+  const sharers = storage?.sharers.map(({ ref }) => nameFrom(storage.ref.namespace, ref)) ?? [];
+  const lines = [
+    ...(storage ? [describeUsers(context, storage)] : []),
+    describeLocation(volume, storage),
+    ...(sharers.length > 0 ? [say`it shares its folder with ${nameClaims(sharers)}`] : []),
+    ...(size ? [size] : []),
+    ...(storage?.claim ? describeRisks(informers, volume, storage.claim) : []),
+  ];
+  return {
+    lines: lines.map((line) => escapeControlCharacters(translate(line))),
+    ...(usage && { usedBytes: usage.usedBytes, capacityBytes: usage.capacityBytes }),
+  };
+}
+
+function describeLeftByWorkload(context: CheckContext, workload: NamedObject): Phrase[] {
+  const all = listClaimsUsedBy(context, workload).map((name) => storageOf(context, workload.namespace, name));
+  const namesOf = (list: readonly ClaimStorage[]): Phrase => nameClaims(list.map(({ ref }) => ref.name));
+  const bound = all.filter(({ claim, volume }) => volume && !claim?.metadata.deletionTimestamp);
+  const retained = all.filter(({ claim, former }) => !claim && former?.hasFiles);
+  const erased = all.filter(({ claim, former }) => !claim && former?.state === "erased");
+  const facts = [
+    ...(bound.length > 0 ? [say`it has left ${namesOf(bound)} behind`] : []),
+    ...(retained.length > 0 ? [say`the files of its deleted ${namesOf(retained)} are still on a volume`] : []),
+    ...(erased.length > 0 ? [say`the files of its deleted ${namesOf(erased)} were erased`] : []),
+  ];
+  if (bound.length + retained.length === 0) return facts;
+  const reservations = retained.flatMap(({ ref, former }) =>
+    former ? reserveVolume(context.informers, former.volume, ref).map((step) => rebinding(ref, step)) : [],
+  );
+  const create = rebinding(
+    (bound[0] ?? retained[0]).ref,
+    advise`create ${formatObject(workload)} from the same manifest`,
+  );
+  return [...facts, say`fix: ${passGate(context, workload, inSteps([...reservations, create]))}`];
+}
+
+/** Says what has become of the files of a workload or claim that does not exist. */
+export function describeLeftStorage(context: CheckContext, about: NamedObject): Phrase[] {
+  if (WORKLOADS.has(about.kind)) return describeLeftByWorkload(context, about);
+  if (about.kind !== "PersistentVolumeClaim") return [];
+  const {
+    cause,
+    facts = [],
+    fix,
+  } = adviseOnMissingClaim(context, storageOf(context, about.namespace, about.name)) ?? {};
+  return cause ? [cause, ...facts, ...(fix ? [say`fix: ${passGate(context, about, fix)}`] : [])] : [];
+}

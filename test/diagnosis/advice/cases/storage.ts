@@ -1,0 +1,427 @@
+/** Incidents of a claim's storage. Wherever a volume still has the file `row`, the fix must bring it back. */
+import { expect } from "vitest";
+import type { Cluster } from "../../../../cluster/index.js";
+import type { Json } from "../../../support/http.js";
+import { edited } from "../../data/support.js";
+import { claim, deployment, manifest, pod, statefulSet } from "../../support.js";
+import {
+  advance,
+  apply,
+  type Failure,
+  IN_NAMESPACE,
+  inPod,
+  remove,
+  runAll,
+  type Step,
+  says,
+  shell,
+} from "../follow.js";
+import { HOSTNAME, manual, setWith, volume } from "./placement.js";
+
+const SET = "statefulset/shop";
+const APP = "deployment/shop";
+const MOUNT = { image: "nginx", volumeMounts: [{ name: "data", mountPath: "/data" }] };
+const USES_CLAIM = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
+const USER = deployment(MOUNT, USES_CLAIM);
+const RETAIN = { spec: { persistentVolumeReclaimPolicy: "Retain" } };
+
+const kubectl = (args: string): Step => shell(`kubectl ${args} -n store`);
+const writeRow = (target?: string): Step[] => [advance(30), inPod("echo 1 > /data/row", target)];
+const readRow = (target?: string): Step[] => [advance(90), inPod("cat /data/row", target)];
+const volumeNameOf = async (cluster: Cluster): Promise<string> => `pv/${(await cluster.list("pv"))[0].metadata.name}`;
+const retain: Step = async (cluster) => cluster.patch(await volumeNameOf(cluster), RETAIN);
+const removeNode: Step = async (cluster) =>
+  cluster.delete(`node/${(await cluster.list("pods", IN_NAMESPACE))[0].spec.nodeName}`);
+const withSet = [apply(setWith({ storageClassName: "gp2" })), ...writeRow()];
+const withApp = [apply(claim(), USER), ...writeRow(APP)];
+const loseClaim = [kubectl("delete pvc,pods --all"), advance(60)];
+const LOCAL = { options: { environment: "local" } } as const;
+const HELD_UP = { code: "DeletionHeldUp" };
+
+/** Applies the claim as `kubectl get -o yaml` has shown it. */
+function exportClaim(): { save: Step; restore: (edit?: (copy: Json) => unknown) => Step } {
+  let saved: Json;
+  return {
+    async save(cluster) {
+      const { metadata, spec }: Json = await cluster.get("pvc/data", IN_NAMESPACE);
+      saved = { ...claim(spec), metadata: { name: "data", annotations: metadata.annotations } };
+    },
+    restore:
+      (edit = () => {}) =>
+      (cluster) =>
+        cluster.apply(edited(saved, edit), IN_NAMESPACE),
+  };
+}
+const [ofErased, ofRetained, ofBound] = [exportClaim(), exportClaim(), exportClaim()];
+
+const DELETIONS: Failure[] = [
+  {
+    name: "a deleted volume that is still bound",
+    ...LOCAL,
+    ...HELD_UP,
+    breakWith: [...withSet, shell("kubectl delete pv --all")],
+    object: SET,
+    cause: /^volume \S+ is being deleted, and its files will be erased when claim data-shop-0 is deleted/,
+    proves: ["replace the object of volume"],
+    follow: [runAll, kubectl("delete pod shop-0"), ...readRow()],
+  },
+  ...(["local", "kind", "gke"] as const).map((environment) => ({
+    name: `a deleted claim that a pod still holds, in ${environment}`,
+    options: { environment },
+    ...HELD_UP,
+    breakWith: [apply(statefulSet(MOUNT)), ...writeRow(), kubectl("delete pvc --all")],
+    object: SET,
+    cause: /^claim data-shop-0 is being deleted, and its files will be erased when pod shop-0 ends/,
+    proves: ["reserve volume", "delete the pods that hold"],
+    follow: [runAll, ...readRow()],
+  })),
+  {
+    name: "a deleted claim whose volume is deleted too",
+    ...LOCAL,
+    ...HELD_UP,
+    breakWith: [...withSet, kubectl("delete pv,pvc --all")],
+    object: SET,
+    cause: /^claim data-shop-0 is being deleted/,
+    follow: [runAll, ...readRow()],
+  },
+  {
+    name: "a deleted claim of a standalone pod",
+    ...HELD_UP,
+    breakWith: [apply(claim(), pod("shop", MOUNT, USES_CLAIM)), ...writeRow("pod/shop"), kubectl("delete pvc --all")],
+    object: "pod/shop",
+    cause: /^claim data is being deleted/,
+    proves: ["apply the manifest that creates", "create pod {0} from"],
+    follow: [runAll, advance(60), apply(claim(), pod("shop", MOUNT, USES_CLAIM)), ...readRow("pod/shop")],
+  },
+  {
+    name: "a deleted ephemeral claim",
+    ...HELD_UP,
+    breakWith: [
+      apply(
+        deployment(MOUNT, {
+          volumes: [{ name: "data", ephemeral: { volumeClaimTemplate: { spec: Reflect.get(claim(), "spec") } } }],
+        }),
+      ),
+      ...writeRow(APP),
+      kubectl("delete pvc --all"),
+    ],
+    object: APP,
+    cause: /is being deleted, and its files will be erased/,
+    proves: ["ask how to use the volume"],
+    follow: [
+      kubectl("delete pods --all"),
+      advance(60),
+      async (cluster, fix) =>
+        expect((await cluster.why(/pv\/[\w-]+/.exec(fix)?.[0] ?? "")).text).toMatch(
+          /is Released, and still has the files/,
+        ),
+    ],
+  },
+];
+
+const FORMER_VOLUMES: Failure[] = [
+  {
+    name: "a missing claim whose volume is retained",
+    breakWith: [...withApp, retain, ...loseClaim],
+    object: APP,
+    cause: /^claim data does not exist, and its former volume \S+ is Released, with the files$/,
+    follow: [runAll, apply(claim()), ...readRow(APP)],
+  },
+  ...(["local", "kind", "gke"] as const).map((environment) => ({
+    name: `a missing claim whose retained volume was deleted, in ${environment}`,
+    options: { environment },
+    breakWith: [...withApp, retain, ...loseClaim, shell("kubectl delete pv --all")],
+    object: APP,
+    cause: /its former volume \S+ was deleted, but the storage still has the files$/,
+    proves: ["declare the storage of"],
+    follow: [runAll, apply(claim()), ...readRow(APP)],
+  })),
+  {
+    name: "a missing claim whose volume was erased",
+    breakWith: [...withApp, ...loseClaim],
+    object: APP,
+    cause: /^claim data does not exist, and its former volume \S+ was erased \(reclaim policy Delete\)$/,
+    follow: [says("expect it to be empty"), apply(claim())],
+  },
+  {
+    name: "a Failed volume",
+    breakWith: [
+      apply(volume({ persistentVolumeReclaimPolicy: "Delete" }), manual(), USER),
+      ...writeRow(APP),
+      ...loseClaim,
+      apply(manual()),
+    ],
+    object: APP,
+    cause: /^claim data is not bound, and its former volume disk is Failed, with the files$/,
+    follow: [runAll, ...readRow(APP)],
+  },
+  {
+    name: "a new claim that is larger than its former volume",
+    breakWith: [
+      apply(volume(), manual(), USER),
+      ...writeRow(APP),
+      ...loseClaim,
+      apply(manual({ resources: { requests: { storage: "2Gi" } } })),
+    ],
+    object: APP,
+    cause: /its former volume disk is Released/,
+    proves: ["match volume", "delete the present"],
+    follow: [says("has capacity 1Gi, not 2Gi"), runAll, apply(manual()), ...readRow(APP)],
+  },
+  {
+    name: "a Released volume whose claim has a new volume",
+    ...LOCAL,
+    breakWith: [
+      apply(volume({}, "disk"), setWith({ storageClassName: "manual" })),
+      ...writeRow(),
+      ...loseClaim,
+      apply(volume({ hostPath: { path: "/spare" } }, "spare")),
+    ],
+    object: "pv/disk",
+    code: null,
+    workload: SET,
+    cause: /^volume disk is Released, and still has the files of claim store\/data-shop-0$/,
+    facts: /claim data-shop-0 has another volume now, spare/,
+    follow: [runAll, ...readRow()],
+  },
+  {
+    name: "the Released volume of another app with the same claim name",
+    breakWith: [
+      apply(volume(), manual(), USER),
+      ...writeRow(APP),
+      remove(APP),
+      ...loseClaim,
+      apply(manual(), pod("wiki", MOUNT, USES_CLAIM)),
+    ],
+    object: "pod/wiki",
+    cause: /its former volume disk is Released/,
+    facts: /from deployment\/shop, which may be another app/,
+  },
+];
+
+const EXPORTS: Failure[] = [
+  {
+    name: "an exported claim whose volume is retained",
+    breakWith: [...withApp, retain, ofRetained.save, ...loseClaim, ofRetained.restore()],
+    object: APP,
+    cause: /^claim data is not bound, and its former volume \S+ is Released, with the files$/,
+    facts: /has the UID of a deleted claim/,
+    follow: [runAll, ...readRow(APP)],
+  },
+  {
+    name: "an exported claim whose volume was erased",
+    breakWith: [...withApp, ofErased.save, ...loseClaim, ofErased.restore()],
+    object: APP,
+    cause: /^claim data is not bound, and its former volume \S+ was erased/,
+    proves: ["to go on with an empty volume"],
+    follow: [runAll, apply(claim())],
+  },
+  {
+    name: "a copy of a bound claim",
+    breakWith: [...withApp, ofBound.save, ofBound.restore((copy) => Object.assign(copy.metadata, { name: "copy" }))],
+    object: "pvc/copy",
+    code: "UnboundClaim",
+    workload: APP,
+    cause: /^claim copy is a copy of claim data, and names that claim's volume/,
+    follow: [runAll, apply({ ...claim(), metadata: { name: "copy" } }), ...readRow(APP)],
+  },
+  {
+    name: "a copy without a volume, but with the binder's annotation",
+    breakWith: [
+      apply(
+        { ...claim(), metadata: { name: "data", annotations: { "pv.kubernetes.io/bind-completed": "yes" } } as Json },
+        USER,
+      ),
+    ],
+    object: APP,
+    cause: /^claim data has no volume, but has the annotation pv.kubernetes.io\/bind-completed/,
+    proves: ["let it bind to a new"],
+    follow: [runAll],
+  },
+  {
+    name: "a claim from another cluster",
+    breakWith: [
+      apply(
+        {
+          ...manual({ volumeName: "disk" }),
+          metadata: { name: "data", annotations: { "pv.kubernetes.io/bind-completed": "yes" } } as Json,
+        },
+        USER,
+      ),
+    ],
+    object: APP,
+    cause: /^volume disk of claim data does not exist$/,
+    proves: ["mockube knows no files"],
+    follow: [apply(volume())],
+  },
+];
+
+const ebsClass = (name: string, rest: object) =>
+  manifest("storage.k8s.io/v1", "StorageClass", name, { provisioner: "ebs.csi.aws.com", ...rest });
+const withTwoClaims = edited(setWith({ storageClassName: "early" }), ({ spec }) => {
+  spec.volumeClaimTemplates.push({ ...spec.volumeClaimTemplates[0], metadata: { name: "logs" } });
+  spec.template.spec.containers[0].volumeMounts.push({ name: "logs", mountPath: "/logs" });
+});
+const onZone = (zone: string) => ({
+  allowedTopologies: [{ matchLabelExpressions: [{ key: "topology.kubernetes.io/zone", values: [zone] }] }],
+});
+const inZone = (name: string, zone: string): Step[] => [
+  apply(ebsClass("early", onZone(zone)), { ...claim({ storageClassName: "early" }), metadata: { name } }),
+  remove("storageclass/early"),
+];
+
+const PLACES: Failure[] = [
+  {
+    name: "a volume on a lost node",
+    options: { nodes: 2 },
+    breakWith: [apply(statefulSet(MOUNT)), ...writeRow(), removeNode, advance(90)],
+    object: SET,
+    cause: /^claim data-shop-0 cannot be mounted: its volume \S+ is on node node-\d, which does not exist$/,
+    proves: ["add node {0}: {1}"],
+    follow: [runAll, ...readRow()],
+  },
+  ...(["gke", "eks", "aks"] as const).map((environment) => ({
+    name: `a volume in a lost zone of ${environment}`,
+    options: { environment, nodes: 3 },
+    breakWith: [
+      ...(environment === "eks" ? withSet : [apply(statefulSet(MOUNT)), ...writeRow()]),
+      removeNode,
+      advance(90),
+    ],
+    object: SET,
+    cause: /^claim data-shop-0 cannot be mounted: its volume \S+ is in zone \S+, where the cluster has no node$/,
+    proves: ["add a node in zone"],
+    follow: [runAll, advance(400), ...readRow()],
+  })),
+  {
+    name: "a class for the zone of a tutorial",
+    ...LOCAL,
+    breakWith: [
+      apply(ebsClass("far", { ...onZone("eu-west-1c"), volumeBindingMode: "WaitForFirstConsumer" })),
+      apply(setWith({ storageClassName: "far" })),
+    ],
+    object: SET,
+    cause: /^class far provisions volumes only in zone eu-west-1c, where the cluster has no node$/,
+    follow: [runAll],
+  },
+  {
+    name: "claims in different zones",
+    options: { environment: "eks", nodes: 3 },
+    breakWith: [
+      ...inZone("data-shop-0", "local-a"),
+      ...inZone("logs-shop-0", "local-b"),
+      apply(ebsClass("early", {}), withTwoClaims),
+    ],
+    object: SET,
+    cause:
+      /^no node can mount all claims of shop-0: claim data-shop-0 is in zone local-a, claim logs-shop-0 is in zone local-b$/,
+    facts: /class early has volumeBindingMode: Immediate/,
+    proves: ["wait for the pod before", "start again with an empty volume"],
+    follow: [runAll],
+  },
+];
+
+const replicas = (count: number) =>
+  edited(setWith({ storageClassName: "manual" }), ({ spec }) => Object.assign(spec, { replicas: count }));
+const localVolume = volume({
+  hostPath: { path: "/srv/a", type: "DirectoryOrCreate" },
+  nodeAffinity: {
+    required: { nodeSelectorTerms: [{ matchExpressions: [{ key: HOSTNAME, operator: "In", values: ["node-0"] }] }] },
+  },
+});
+const share = (name: string) => [
+  volume(
+    {
+      hostPath: null,
+      accessModes: ["ReadWriteMany"],
+      csi: { driver: "smb.csi.k8s.io", volumeHandle: "nas", volumeAttributes: { source: name } },
+    },
+    name,
+  ),
+  { ...manual({ volumeName: name, accessModes: ["ReadWriteMany"] }), metadata: { name } },
+];
+
+const HAND_MADE: Failure[] = [
+  {
+    name: "more replicas than volumes, beside a volume of another class",
+    breakWith: [
+      apply(localVolume, volume({ storageClassName: "archive", hostPath: { path: "/tape" } }, "tape"), replicas(2)),
+    ],
+    object: SET,
+    cause: /^no volume is left for claim data-shop-1: class manual provisions none/,
+    proves: ["create an empty volume for claim"],
+    follow: [runAll],
+  },
+  {
+    name: "replicas whose volumes have one path",
+    breakWith: [apply(volume({}, "a"), volume({}, "b"), replicas(2)), ...writeRow()],
+    object: "pvc/data-shop-0",
+    code: "SharedVolume",
+    workload: SET,
+    cause: /^volumes \w, \w are one folder, because they have the same path \/disk$/,
+    follow: [runAll, ...readRow(), inPod("test ! -e /data/row", "pod/shop-1")],
+  },
+  {
+    name: "shares with one handle",
+    breakWith: [apply(...share("shop"), ...share("wiki"))],
+    object: "pvc/shop",
+    code: "SharedVolume",
+    cause: /^volumes shop, wiki are one folder, because they have the same volumeHandle nas$/,
+    proves: ["with a source of their own"],
+    follow: [
+      kubectl("delete pvc/wiki pv/wiki"),
+      apply(
+        ...share("wiki").map((object) =>
+          edited(object, ({ spec }) => Object.assign(spec.csi ?? {}, { volumeHandle: "wiki" })),
+        ),
+      ),
+    ],
+  },
+];
+
+const SMALL = { resources: { requests: { storage: "1Mi" } } };
+const FILL = [advance(30), inPod("! head -c 2000000 /dev/zero > /data/log")];
+const FULL = {
+  object: "pvc/data-shop-0",
+  code: "FullClaim",
+  cause: /^claim data-shop-0 is full: 1Mi of 1Mi used \(100 %\)$/,
+};
+const FULL_VOLUMES: Failure[] = [
+  {
+    name: "a full volume whose class does not allow expansion",
+    ...FULL,
+    breakWith: [
+      apply(manifest("storage.k8s.io/v1", "StorageClass", "small", { provisioner: "hostpath.csi.k8s.io" })),
+      apply(setWith({ storageClassName: "small", ...SMALL })),
+      ...FILL,
+    ],
+    proves: ["allow the class to expand"],
+    follow: [runAll, advance(130), inPod("head -c 500000 /dev/zero > /data/more")],
+  },
+  {
+    name: "a full volume that no driver can expand",
+    ...FULL,
+    breakWith: [
+      apply(
+        volume({
+          hostPath: null,
+          capacity: { storage: "1Mi" },
+          iscsi: { targetPortal: "10.0.0.1", iqn: "iqn.2001-04.com.example:disk", lun: 0, fsType: "ext4" },
+        }),
+      ),
+      apply(setWith({ storageClassName: "manual", ...SMALL })),
+      ...FILL,
+    ],
+    proves: ["free some space"],
+    follow: [inPod("rm /data/log")],
+  },
+];
+
+export const STORAGE: Failure[] = [
+  ...DELETIONS,
+  ...FORMER_VOLUMES,
+  ...EXPORTS,
+  ...PLACES,
+  ...HAND_MADE,
+  ...FULL_VOLUMES,
+];
