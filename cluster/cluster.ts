@@ -12,18 +12,25 @@ import { type App, createRequestHandler } from "./calls/app.js";
 import { type ClusterMethods, createClusterMethods } from "./calls/index.js";
 import type { PublicInformers } from "./calls/public-client.js";
 import { type ClusterClient, createPublicClient } from "./calls/public-client.js";
-import { abortedByStop, assertRunning, guardCall, guardMethods } from "./calls/stopped.js";
+import {
+  abortedByStop,
+  assertRunning,
+  type Callable,
+  guardCall,
+  guardMethods,
+  type Stoppable,
+} from "./calls/stopped.js";
 import type { Why } from "./calls/why.js";
-import { clusterStoppedError } from "./copies/fork/child-forks.js";
 import { type ForkOptions, readForkOptions } from "./copies/fork/options.js";
 import { restore } from "./copies/snapshots/restore.js";
 import { snapshotCluster } from "./copies/snapshots/take.js";
 import type { Snapshot } from "./copies/snapshots/types.js";
-import type { AddFault, Fault, FaultOptions } from "./faults/index.js";
+import type { AddFault, ClusterFaults, Fault, FaultOptions } from "./faults/index.js";
 import { isMachineFault, type MachineFault } from "./faults/machines/options.js";
 import { urlHost } from "./identity/certificate-names.js";
 import { kubeconfigFileGetter, lazyKubeconfigFile } from "./identity/kubeconfig-file.js";
 import { type UserCredential, type UserOptions, validateUserOptions } from "./identity/users.js";
+import { clusterStoppedError } from "./lifecycle.js";
 import { HELD_PORTS } from "./network/held-ports.js";
 import { createHostAccess, type DialCluster } from "./network/host-access/index.js";
 import type { IngressPorts } from "./network/ingress/types.js";
@@ -31,7 +38,7 @@ import { registerNodeNetwork } from "./network/node-network.js";
 import type { SharedClusterConfig } from "./shared-config.js";
 import type { ManualTime } from "./time/settle.js";
 import { trackCalls } from "./time/skipping/track-calls.js";
-import type { ControlPlane, EtcdPort } from "./types.js";
+import type { ClusterTime, ControlPlane, EtcdPort, PlaneWith } from "./types.js";
 
 /** A user created by `cluster.user`, with a client certificate and a kubeconfig. */
 export interface User extends UserCredential {
@@ -275,14 +282,15 @@ interface ClusterHandleOptions extends Pick<Cluster, "port" | "isNew" | "context
  * Injects a machine fault. Its `end` does nothing once the cluster has stopped, because a test's cleanup may stop the
  * cluster first.
  */
-function addMachineFault(plane: ControlPlane, options: MachineFault): Promise<Fault> {
-  if (plane.childForks.isClosed) return Promise.reject(clusterStoppedError());
+function addMachineFault(callable: Callable, faults: ClusterFaults, options: MachineFault): Promise<Fault> {
+  const { lifecycle, callOrder } = callable;
+  if (lifecycle.isStopping) return Promise.reject(clusterStoppedError());
   // Call this outside `guardCall`, so that invalid options throw synchronously, as they do for other faults.
-  const adding = plane.faults.add(options);
-  return guardCall(plane, async () => {
+  const adding = faults.add(options);
+  return guardCall(callable, async () => {
     const fault = await adding;
     const end = async (): Promise<void> => {
-      if (!plane.childForks.isClosed) await guardCall(plane, () => plane.callOrder.run(fault.end));
+      if (!lifecycle.isStopping) await guardCall(callable, () => callOrder.run(fault.end));
     };
     return { ...fault, end, [Symbol.asyncDispose]: end };
   });
@@ -290,30 +298,29 @@ function addMachineFault(plane: ControlPlane, options: MachineFault): Promise<Fa
 
 /** Wraps a synchronous method so that it throws once the cluster has stopped. */
 function guardSync<Args extends unknown[], Result>(
-  plane: ControlPlane,
+  cluster: Stoppable,
   method: (...args: Args) => Result,
 ): (...args: Args) => Result {
   return (...args) => {
-    assertRunning(plane);
+    assertRunning(cluster);
     return method(...args);
   };
 }
 
 /** Returns undefined if the cluster's clock cannot be advanced. */
-function createTimeHandle(plane: ControlPlane): ManualTime | undefined {
-  const { manualTime } = plane;
-  if (!manualTime) return undefined;
+function createTimeHandle(callable: Callable, { controls }: ClusterTime): ManualTime | undefined {
+  if (!controls) return undefined;
   return {
-    now: guardSync(plane, manualTime.now),
-    ...abortedByStop(plane, { advance: manualTime.advance, settle: manualTime.settle }),
+    now: guardSync(callable, controls.now),
+    ...abortedByStop(callable, { advance: controls.advance, settle: controls.settle }),
   };
 }
 
 /** Creates `cluster.requests`, which is a function with properties. */
-const createRequestsHandle = (plane: ControlPlane): RecordedRequests =>
-  Object.defineProperties(guardSync(plane, plane.requestRecorder) as RecordedRequests, {
-    clear: { value: guardSync(plane, plane.requestRecorder.clear) },
-    dropped: { get: () => plane.requestRecorder.dropped },
+const createRequestsHandle = (plane: PlaneWith<"api" | "lifecycle">): RecordedRequests =>
+  Object.defineProperties(guardSync(plane, plane.api.requestRecorder) as RecordedRequests, {
+    clear: { value: guardSync(plane, plane.api.requestRecorder.clear) },
+    dropped: { get: () => plane.api.requestRecorder.dropped },
   });
 
 /**
@@ -327,7 +334,12 @@ export function createClusterHandle(
   plane: ControlPlane,
   { port, dnsPort, kubeconfigPath, forkCluster, ...rest }: ClusterHandleOptions,
 ): Cluster {
-  const { config, volumesDir, client, informers, clock, why, controllerContext } = plane;
+  const { config } = plane;
+  const { volumesDir } = plane.storage;
+  const { client, informers } = plane.api;
+  const { clock, activity } = plane.time;
+  const { why } = plane.evidence;
+  const callable: Callable = { lifecycle: plane.lifecycle, callOrder: plane.time.callOrder };
   const connection = adminConnection(config, port);
   const kubeconfig = renderKubeconfig(connection);
   const getKubeconfigFile = kubeconfigFileGetter(
@@ -344,20 +356,20 @@ export function createClusterHandle(
     app: createRequestHandler(connection),
     url: connection.server,
     port,
-    clusterDomain: plane.clusterDomain,
+    clusterDomain: plane.config.clusterDomain,
     get dnsPort() {
-      return dnsPort ?? plane.dns?.port;
+      return dnsPort ?? plane.listeners.dns?.port;
     },
     get dnsExtra() {
-      return plane.dns?.extraPorts ?? {};
+      return plane.listeners.dns?.extraPorts ?? {};
     },
     get grpcPort() {
-      return plane.dns?.grpcPort;
+      return plane.listeners.dns?.grpcPort;
     },
-    controlPort: plane.controlPort,
-    etcd: plane.etcd,
-    ingress: plane.ingress,
-    ...(plane.servicePorts && { [HELD_PORTS]: plane.servicePorts }),
+    controlPort: plane.listeners.controlPort,
+    etcd: plane.listeners.etcd,
+    ingress: plane.listeners.ingress,
+    ...(plane.listeners.servicePorts && { [HELD_PORTS]: plane.listeners.servicePorts }),
     token: connection.token,
     ca: connection.ca,
     kubeconfig,
@@ -365,33 +377,33 @@ export function createClusterHandle(
       return getKubeconfigFile();
     },
     volumesDir,
-    client: trackCalls(clock, createPublicClient(client, plane)),
+    client: trackCalls(clock, createPublicClient(client, callable)),
     informers,
     clock,
-    time: createTimeHandle(plane) as ManualTime,
+    time: createTimeHandle(callable, plane.time) as ManualTime,
     user(userOptions) {
       assertRunning(plane);
-      const credential = plane.issueUserCredential(validateUserOptions(userOptions));
+      const credential = plane.api.issueUserCredential(validateUserOptions(userOptions));
       return createUserHandle(credential, renderUserKubeconfig(connection, credential));
     },
     ...trackCalls(clock, createClusterMethods(plane, hostAccess)),
     fault: ((options: FaultOptions | MachineFault) => {
-      if (isMachineFault(options)) return addMachineFault(plane, options);
+      if (isMachineFault(options)) return addMachineFault(callable, plane.api.faults, options);
       assertRunning(plane);
-      return plane.faults.add(options);
+      return plane.api.faults.add(options);
     }) as AddFault,
     interceptWrites: guardSync(plane, (interceptor: WriteInterceptor) => {
       if (typeof interceptor !== "function") throw new TypeError("interceptWrites: the argument must be a function");
-      const { writeInterceptors } = plane.server.services;
+      const { writeInterceptors } = plane.api.server.services;
       writeInterceptors?.add(interceptor);
       return () => void writeInterceptors?.delete(interceptor);
     }),
     requests: createRequestsHandle(plane),
     fork: (options) => forkCluster(plane, readForkOptions(options)),
-    ...abortedByStop(plane, { settle: () => controllerContext.activity.whenIdle() }),
-    ...guardMethods(plane, {
+    ...abortedByStop(callable, { settle: () => activity.whenIdle() }),
+    ...guardMethods(callable, {
       why,
-      snapshot: () => snapshotCluster(plane).finally(() => plane.callOrder.catchUp()),
+      snapshot: () => snapshotCluster(plane).finally(() => plane.time.callOrder.catchUp()),
       restore: (snapshot: Snapshot) => restore(plane, snapshot),
     }),
   };

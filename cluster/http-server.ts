@@ -21,39 +21,43 @@ import { createRemoteKubeletRuntime } from "./network/remote-kubelets/index.js";
 import { BACKLOG } from "./network/tcp-listener.js";
 import { apiServerFlags, FRONT_PROXY_FLAGS } from "./options/apiserver-flags.js";
 import { observeClients } from "./time/observe-clients.js";
-import type { ControlPlane } from "./types.js";
+import type { ControlPlane, PlaneWith } from "./types.js";
 
 /** Builds the HTTP server's options. `isReady` provides the state for /readyz. */
-export function httpServerOptions(plane: ControlPlane, port: () => number, isReady: () => boolean): HttpOptions {
-  const { config, tokens, pods } = plane;
+export function httpServerOptions(
+  plane: PlaneWith<"config" | "api" | "components" | "listeners" | "lifecycle">,
+  port: () => number,
+  isReady: () => boolean,
+): HttpOptions {
+  const { config } = plane;
+  const { tokens } = plane.api;
+  const { pods } = plane.components;
   const { options, host, log, serviceRanges } = config;
   const listenAddress = (): string => `${host.includes(":") ? `[${host}]` : host}:${port()}`;
   return {
-    audit: plane.externalAudit,
-    faults: plane.faults.requests,
+    audit: plane.api.externalAudit,
+    faults: plane.api.faults.requests,
     streamingRuntime: pods
-      ? { ...pods.apiServerRuntime, onPortForwardSession: (pod) => plane.servicePorts?.lendToPortForward(pod) }
+      ? {
+          ...pods.apiServerRuntime,
+          onPortForwardSession: (pod) => plane.listeners.servicePorts?.lendToPortForward(pod),
+        }
       : remoteKubeletRuntime(plane),
     clock: systemClock,
     // The address to advertise to a client. `urlHost` replaces 0.0.0.0 and ::, to which a client cannot connect.
     address: (socket) => `${isInProcessSocket(socket) ? API_ADDRESS : urlHost(host)}:${port()}`,
-    isReady: () => isReady() && !plane.haltError,
+    isReady: () => isReady() && !plane.lifecycle.haltError,
     flags: () => ({
-      ...apiServerFlags(
-        listenAddress(),
-        options.authorization ?? "RBAC",
-        serviceRanges,
-        tokens.issuers,
-        options.clientCaFile,
-      ),
-      "anonymous-auth": String(options.anonymousAuth ?? true),
+      ...apiServerFlags(listenAddress(), options.authorization, serviceRanges, tokens.issuers, options.clientCaFile),
+      "anonymous-auth": String(options.anonymousAuth),
       ...(config.hasOwnCa ? FRONT_PROXY_FLAGS : {}),
       ...options.flags,
     }),
-    extraMetrics: () => plane.controllerContext.queueMetrics.text() + (plane.dns?.metrics.text() ?? ""),
-    control: plane.controlRoutes(),
+    extraMetrics: () =>
+      plane.components.controllerContext.queueMetrics.text() + (plane.listeners.dns?.metrics.text() ?? ""),
+    control: plane.listeners.controlRoutes(),
     maxManifestBytes: maxManifestBytes(options),
-    isStopping: () => plane.childForks.isClosed,
+    isStopping: () => plane.lifecycle.isStopping,
     onInternalError: (error, request) =>
       log.error({ error: (error as Error).stack ?? String(error), url: request.url }, "internal error"),
   };
@@ -63,7 +67,10 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, isRea
  * Creates the client for external kubelets. Returns undefined if outbound connections are disabled, or the cluster has
  * no CA to issue a kubelet client certificate.
  */
-function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions["streamingRuntime"] {
+function remoteKubeletRuntime({
+  config,
+  api: { informers },
+}: PlaneWith<"config" | "api">): HttpOptions["streamingRuntime"] {
   if (config.options.outside === false || !config.hasOwnCa) return undefined;
   let identity: KeyAndCert | undefined;
   // Source: cmd/kubeadm/app/phases/certs/certlist.go KubeadmCertKubeletClient.
@@ -94,12 +101,12 @@ export async function listen(
   // Advertise no client CAs until the cluster is ready. Setting them makes Node parse all of its own CAs, which would
   // take a tenth of the startup time.
   const clientCas = (): ClientCaBundle => (isReady() ? tls.clientCas() : NO_CLIENT_CAS);
-  const httpServer = plane.server.createHttpServer({
+  const httpServer = plane.api.server.createHttpServer({
     ...httpServerOptions(plane, () => port, isReady),
     tls: { ...tls, clientCas },
   });
-  observeClients(plane, httpServer.server, isReady);
-  routeForkRequests(httpServer.server, plane);
+  observeClients(plane.time, httpServer.server, isReady);
+  routeForkRequests(httpServer.server, plane.copies);
   warnFirstClient(httpServer.server, launcherSettings(plane.config.options).warnings ?? []);
 
   await httpServer.listen({ host: plane.config.host, port, backlog: BACKLOG });
@@ -107,7 +114,7 @@ export async function listen(
   shutdown.add(() => httpServer.closeStreams());
 
   port = (httpServer.server.address() as AddressInfo).port;
-  plane.apiListener = {
+  plane.listeners.apiServer = {
     port,
     accept: (connection) => plane.config.tlsTerminator().acceptInProcess(connection, httpServer.server),
   };

@@ -1,4 +1,5 @@
 /** In the environment `local`, tells a client where its workload, autoscaler or Service will not behave as a tutorial expects. */
+
 import type { Kind } from "../api/kinds/kind.js";
 import type { ApiObject } from "../api/kinds/object.js";
 import type { Service } from "../api/kinds/schema/api/core.v1.js";
@@ -13,20 +14,25 @@ import { classifyContainer } from "../kubelet/programs/classify.js";
 import { findProgram } from "../runtimes/host/tools.js";
 import type { Services } from "../server/pipeline/types.js";
 import { adviseOnRunning } from "../simulation/images/simulated.js";
-import type { ControlPlane } from "./types.js";
+import type { SharedClusterConfig } from "./shared-config.js";
+import type { ClusterEvidence, ClusterListeners, ControlPlane, PlaneWith } from "./types.js";
 
-function canPull({ config }: ControlPlane, image: string): boolean {
+function canPull(config: SharedClusterConfig, image: string): boolean {
   const reference = parseReference(image);
   return typeof reference !== "string" && (config.options.images === "any" || !findMissingPart(reference));
 }
 
-function predictPlaceholderImages(plane: ControlPlane, kind: Kind, object: ApiObject | undefined): string[] {
+function predictPlaceholderImages(
+  plane: PlaneWith<"config" | "components" | "evidence">,
+  kind: Kind,
+  object: ApiObject | undefined,
+): string[] {
   const spec = object && templateOf(subjectOf(kind.kind, object))?.spec;
-  const programs = plane.pods?.programs;
+  const programs = plane.components.pods?.programs;
   if (!spec || !programs) return [];
   return [...(spec.initContainers ?? []), ...spec.containers].flatMap((container) => {
     const { image = "" } = container;
-    if (!canPull(plane, image) || plane.checkContext.isMapped(image)) return [];
+    if (!canPull(plane.config, image) || plane.evidence.checkContext.isMapped(image)) return [];
     if (programs.hasUserProgram(resolveImage(image).canonicalName)) return [];
     // A mount could hold a command, but hardly the entry point of an image.
     const volumeMounts = container.command || container.args ? container.volumeMounts : [];
@@ -38,7 +44,7 @@ const hasPodman = (): boolean =>
   process.platform === "linux" && findProgram("podman", process.env.PATH ?? "") !== undefined;
 
 /** The text depends only on the image, because kubectl prints identical warnings once. */
-function describePlaceholder({ config }: ControlPlane, image: string): string {
+function describePlaceholder(config: SharedClusterConfig, image: string): string {
   if (isControllerImage(image))
     return `mockube does not run ${image}. Its own Ingress proxy routes the requests to that container.`;
   const reference = parseReference(image);
@@ -53,17 +59,26 @@ function describePlaceholder({ config }: ControlPlane, image: string): string {
   ].join(" ");
 }
 
-function warnOfPlaceholders(plane: ControlPlane, kind: Kind, object: ApiObject, old: ApiObject | undefined): string[] {
+function warnOfPlaceholders(
+  plane: PlaneWith<"config" | "components" | "evidence">,
+  kind: Kind,
+  object: ApiObject,
+  old: ApiObject | undefined,
+): string[] {
   // In strict mode, such a container fails instead.
   if (plane.config.options.strict) return [];
   const known = predictPlaceholderImages(plane, kind, old);
   return predictPlaceholderImages(plane, kind, object)
     .filter((image) => !known.includes(image))
-    .map((image) => describePlaceholder(plane, image));
+    .map((image) => describePlaceholder(plane.config, image));
 }
 
 /** A load balancer either takes a port from the user, or is not at the port that kubectl shows. */
-async function warnOfBalancedPorts({ servicePorts }: ControlPlane, service: Service, old?: Service): Promise<string[]> {
+async function warnOfBalancedPorts(
+  { servicePorts }: ClusterListeners,
+  service: Service,
+  old?: Service,
+): Promise<string[]> {
   const balancedPortsOf = (object?: Service) =>
     (object?.spec?.type === "LoadBalancer" && !object.spec.loadBalancerClass && object.spec.ports) || [];
   const warnings: string[] = [];
@@ -83,7 +98,7 @@ async function warnOfBalancedPorts({ servicePorts }: ControlPlane, service: Serv
 }
 
 async function warnOfClosedNodePorts(
-  { servicePorts }: ControlPlane,
+  { servicePorts }: ClusterListeners,
   service: Service,
   old?: Service,
 ): Promise<string[]> {
@@ -97,9 +112,9 @@ async function warnOfClosedNodePorts(
     );
 }
 
-async function warnOfAssumedUsage(plane: ControlPlane, autoscaler: NamedObject): Promise<string[]> {
+async function warnOfAssumedUsage(evidence: ClusterEvidence, autoscaler: NamedObject): Promise<string[]> {
   const { describeAssumedUsage } = await import("../diagnosis/assumed-usage.js");
-  return describeAssumedUsage(plane.checkContext, autoscaler).map(inEnglish);
+  return describeAssumedUsage(evidence.checkContext, autoscaler).map(inEnglish);
 }
 
 export const createLocalWarnings =
@@ -107,11 +122,12 @@ export const createLocalWarnings =
   async (kind, object, old) => {
     if (!kind.schema.builtIn) return [];
     const plane = getPlane();
-    if (kind.kind === "HorizontalPodAutoscaler") return old ? [] : warnOfAssumedUsage(plane, refOf(kind.kind, object));
+    if (kind.kind === "HorizontalPodAutoscaler")
+      return old ? [] : warnOfAssumedUsage(plane.evidence, refOf(kind.kind, object));
     if (kind.kind !== "Service") return warnOfPlaceholders(plane, kind, object, old);
     const [service, oldService] = [object as Service, old as Service | undefined];
     return [
-      ...(await warnOfBalancedPorts(plane, service, oldService)),
-      ...(await warnOfClosedNodePorts(plane, service, oldService)),
+      ...(await warnOfBalancedPorts(plane.listeners, service, oldService)),
+      ...(await warnOfClosedNodePorts(plane.listeners, service, oldService)),
     ];
   };

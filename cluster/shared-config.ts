@@ -22,6 +22,7 @@ import { launcherSettings } from "./launcher-settings.js";
 import { parseServiceOverrides } from "./network/service-overrides.js";
 import { notify } from "./notify.js";
 import { type ControllerFilter, createControllerFilter } from "./options/controller-names.js";
+import { type ResolvedOptions, withDefaults } from "./options/defaults.js";
 import { type ClusterOptions, platformOf } from "./options/index.js";
 import { type Credentials, credentialsFromCertificate, loadCredentials } from "./state/credentials.js";
 import { isLocalCluster, resolveEnvironment } from "./state/environment-file.js";
@@ -29,7 +30,9 @@ import { resolveRelease } from "./state/version-file.js";
 
 /** The settings derived from `ClusterOptions`. */
 export interface ClusterSettings {
-  readonly options: ClusterOptions;
+  readonly options: ResolvedOptions;
+  /** Whether the pace is the user's choice, and not the default. */
+  readonly isPaceChosen: boolean;
   readonly log: Logger;
   readonly release: Release;
   readonly environment: Environment;
@@ -52,6 +55,7 @@ export interface ClusterSettings {
 
 /** The settings together with the cluster's domain and credentials, which can come from its state folder. */
 export interface SharedClusterConfig extends ClusterSettings {
+  /** The DNS domain of Services and pods, such as `cluster.local`. */
   readonly clusterDomain: string;
   readonly credentials: Credentials;
   /** The client certificate for the administrator's kubeconfig. Undefined if the kubeconfig uses a token. */
@@ -84,7 +88,8 @@ const withCaChain = ({ ca, server }: Certificates): KeyAndCert => ({
 });
 
 /** Resolves options to settings, applying defaults. Throws for an invalid option. */
-export function resolveSettings(options: ClusterOptions): ClusterSettings {
+export function resolveSettings(givenOptions: ClusterOptions): ClusterSettings {
+  const options = withDefaults(givenOptions);
   for (const name of ["gatewayClasses", "publishGateway"] as const)
     if (Object.keys(options[name] ?? {}).length > 0 && !options.gatewayApi)
       throw new TypeError(`${name} requires gatewayApi: true`);
@@ -101,6 +106,7 @@ export function resolveSettings(options: ClusterOptions): ClusterSettings {
     );
   return {
     options,
+    isPaceChosen: Boolean(givenOptions.pace),
     log: options.log ?? silentLog,
     release: resolveRelease(options.state, options),
     environment: platformOf(environment),
@@ -169,9 +175,9 @@ export async function withCredentials(
  * because generating a CA takes half of the startup time.
  */
 const canRunWithoutCa = (
-  options: ClusterOptions,
+  options: ResolvedOptions,
   runs: ControllerFilter,
-): options is ClusterOptions & { readonly certificate: KeyAndCert } =>
+): options is ResolvedOptions & { readonly certificate: KeyAndCert } =>
   options.certificate !== undefined &&
   options.clientCaFile !== undefined &&
   options.serviceAccountSigningKeyFile !== undefined &&

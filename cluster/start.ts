@@ -19,7 +19,7 @@ import { createTemporaryFolder, removeTemporaryFolder } from "../runtimes/host/t
 import type { OpenedStore, Store } from "../storage/index.js";
 import { startClusterCompaction } from "./assembly/compaction.js";
 import { createControlPlane } from "./assembly/control-plane.js";
-import { createDeferredStart, isLargeCluster } from "./assembly/deferred-start.js";
+import { createDeferredStart, type DeferredStarter, isLargeCluster } from "./assembly/deferred-start.js";
 import { startComponentsAndDns } from "./assembly/start-components.js";
 import { describeDataLoss, describeShutdownWait, stopPods } from "./assembly/stop-components.js";
 import { openAudit } from "./audit/log.js";
@@ -37,6 +37,7 @@ import { launcherSettings } from "./launcher-settings.js";
 import { loaderHooks } from "./loader-hooks.js";
 import { publishPorts } from "./network/publish.js";
 import { notify } from "./notify.js";
+import type { ResolvedOptions } from "./options/defaults.js";
 import type { ClusterOptions } from "./options/index.js";
 import { defaultNodeCount } from "./options/index.js";
 import { validateClusterOptions } from "./options/validate.js";
@@ -45,6 +46,7 @@ import { withdrawStaleReadiness } from "./real-processes/stale-readiness.js";
 import { readReplayVariable } from "./replay.js";
 import { chooseSeeds, type Seeds } from "./seeds.js";
 import { type ClusterSettings, resolveSettings, withCredentials } from "./shared-config.js";
+import type { StartMode } from "./start-mode.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
 import { readClusterDomain, writeClusterDomain } from "./state/domain-file.js";
@@ -60,7 +62,7 @@ import { hasCluster } from "./state/up-options.js";
 import { beginUpgrade, type Upgrade, upgradeObjects } from "./state/upgrade.js";
 import { refuseDowngrade, resolveRelease, writeVersionFile } from "./state/version-file.js";
 import { skippingClock } from "./time/skipping/clock.js";
-import type { ControlPlane, DeferredStart } from "./types.js";
+import type { ClusterStorage, ControlPlane } from "./types.js";
 import { waitForIdleAtStart } from "./waiting/idle.js";
 
 /**
@@ -94,7 +96,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
 async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<Cluster> {
   const settings = resolveSettings(options);
   const startObjects = await readStartObjects(options.from);
-  const cluster = await new ClusterStartup(options, settings, startObjects, shutdown).run();
+  const cluster = await new ClusterStartup(settings, startObjects, shutdown).run();
   shutdown.add(() => loaderHooks.onMilestone("stopping"));
   loaderHooks.onMilestone("started");
   return cluster;
@@ -105,13 +107,8 @@ const RESTART_MAX_WRITES = 1000;
 
 /** The store, folders and clock of a cluster that is starting. */
 interface OpenedClusterState {
-  /** The state folder. Undefined for a cluster in memory. */
-  readonly folder: string | undefined;
-  /** The state folder, or else a temporary folder. */
-  readonly dataFolder: string;
-  readonly store: OpenedStore;
+  readonly storage: ClusterStorage;
   readonly clock: Clock;
-  readonly savedClock: ClockFile | undefined;
   readonly clusterDomain: string;
   readonly isFirstStart: boolean;
   readonly seeds: Seeds;
@@ -121,13 +118,14 @@ interface OpenedClusterState {
 interface StartingApiServer {
   readonly plane: ControlPlane;
   readonly port: number;
-  /** Set if the controllers start only after the cluster is ready. */
-  readonly deferredStart: DeferredStart | undefined;
+  /** Set if the plane's start is deferred. */
+  readonly deferredStart: DeferredStarter | undefined;
   readonly credentialsSaved: Promise<void>;
 }
 
 /** One attempt to start a cluster. */
 class ClusterStartup {
+  private readonly options: ResolvedOptions;
   private readonly onProgress: (step: string) => void;
   private readonly onNotice: (notice: string) => void;
   private readonly hasObjectsToImport: boolean;
@@ -143,11 +141,12 @@ class ClusterStartup {
   private removeNewFiles: (() => void) | undefined;
 
   constructor(
-    private readonly options: ClusterOptions,
     private readonly settings: ClusterSettings,
     private readonly startObjects: StartObjects,
     private readonly shutdown: ShutdownStack,
   ) {
+    const { options } = settings;
+    this.options = options;
     this.onProgress = (step) => options.onProgress?.(step);
     this.onNotice = (notice) => notify(options, notice);
     this.hasObjectsToImport = startObjects.manifests.length > 0;
@@ -211,7 +210,7 @@ class ClusterStartup {
     const savedClock = folder === undefined ? undefined : clockFile(folder);
     const isNew = folder === undefined || !hasCluster(folder);
     // The time of an existing cluster must not go backwards.
-    const clock = await createClock(options.clock ?? "real", savedClock, isNew ? replayed?.startTime : undefined);
+    const clock = await createClock(options.clock, savedClock, isNew ? replayed?.startTime : undefined);
 
     // Mark the folder before it has a store, which would make it look like an existing cluster.
     if (folder && !hasCluster(folder)) {
@@ -241,10 +240,14 @@ class ClusterStartup {
     await this.restoreSnapshot(folder, store);
     await this.realImages?.prepare();
     const dataFolder = folder ?? (await this.createDataFolder());
+    const files = { store, folder: dataFolder, volumesDir: path.join(dataFolder, "volumes") };
+    const saveTime = async (now: number): Promise<void> => (store.findLoss() ? undefined : savedClock?.write(now));
+    const storage: ClusterStorage =
+      folder === undefined ? { kind: "memory", ...files } : { kind: "state-folder", ...files, saveTime };
 
     const isFirstStart = store.count("/registry/namespaces/default") === 0;
     const seeds = await chooseSeeds(options, { folder, store, clock, isFirstStart, isNew, replayed });
-    return { folder, dataFolder, store, clock, savedClock, clusterDomain, isFirstStart, seeds };
+    return { storage, clock, clusterDomain, isFirstStart, seeds };
   }
 
   /** Restores the requested etcd snapshot, unless a first start that was killed has already done so. */
@@ -290,51 +293,41 @@ class ClusterStartup {
 
   private async startApiServer(state: OpenedClusterState): Promise<StartingApiServer> {
     const { options, settings, shutdown } = this;
-    const { folder, dataFolder, store, clock, savedClock, seeds, isFirstStart } = state;
+    const { storage, clock, seeds, isFirstStart } = state;
+    const { store } = storage;
+    const folder = stateFolderOf(storage);
     this.onProgress("Starting the API server");
     const { config, whenSaved: credentialsSaved } = await withCredentials(settings, folder, state.clusterDomain);
     shutdown.add(() => credentialsSaved.catch(() => {}));
 
-    const audit = options.audit && (await openAudit(options.audit, () => clock.now(), settings.log));
+    const auditLog = options.audit && (await openAudit(options.audit, () => clock.now(), settings.log));
     const whenReady = this.ready.promise;
     // A large cluster serves requests before its controllers start. The exception is a start that imports objects,
     // because the controllers must then establish CRDs and create the ServiceAccounts of new namespaces.
     const deferredStart =
       isLargeCluster(store) && !this.hasObjectsToImport ? createDeferredStart(store, whenReady, shutdown) : undefined;
+    const start: StartMode = deferredStart ?? { kind: "at-once", whenReady };
     const plane = createControlPlane(
-      { ...config, realImages: this.realImages },
-      {
-        whenReady,
-        ensureStarted: deferredStart?.whenStarted,
-        deferredStart,
-        store,
-        clock,
-        onClockMoved: savedClock && (async (now) => (store.findLoss() ? undefined : savedClock.write(now))),
-        folder: dataFolder,
-        audit,
-        snapshots: folder === undefined ? undefined : { folder: path.join(folder, "snapshots"), store },
-        seeds,
-        createControlRoutes,
-      },
-      shutdown,
+      { config: { ...config, realImages: this.realImages }, start, storage, seeds },
+      { clock, auditLog, shutdown, createControlRoutes },
     );
-    if (folder) {
-      recordFilledVolumes(plane);
-      shutdown.add(() => recordFilledVolumes(plane));
+    if (storage.kind === "state-folder") {
+      recordFilledVolumes(plane.storage);
+      shutdown.add(() => recordFilledVolumes(plane.storage));
     }
     // This step runs after the pods have stopped, also if the start fails.
     shutdown.add(() => this.reportDataLoss(plane));
-    plane.keepsData = folder !== undefined && !isFirstStart;
+    plane.lifecycle.keepsData = storage.kind === "state-folder" && !isFirstStart;
     // A client that knows the port can send requests before the cluster is ready.
-    if (!isFirstStart && !deferredStart) plane.startupGate.closeUntil(this.componentsStarted.promise);
+    if (!isFirstStart && start.kind === "at-once") plane.time.startupGate.closeUntil(this.componentsStarted.promise);
 
-    attachConfiguredMappings(plane, { isFork: false, server: () => adminConnection(config, port).server });
+    attachConfiguredMappings(plane, () => adminConnection(config, port).server);
     if (!isFirstStart) await withdrawStaleReadiness(plane);
     const port = await this.openListeners(plane);
     // An existing cluster must start on a full disk, so that the user can delete objects.
     const write = isFirstStart ? undefined : createFullDiskRetry(shutdown, settings.log, this.onNotice);
     const createSystemObjects = (): Promise<void> => this.createSystemObjects(plane, port, state);
-    await Promise.all([plane.server.start({ write }), write ? write(createSystemObjects) : createSystemObjects()]);
+    await Promise.all([plane.api.server.start({ write }), write ? write(createSystemObjects) : createSystemObjects()]);
     return { plane, port, deferredStart, credentialsSaved };
   }
 
@@ -342,19 +335,19 @@ class ClusterStartup {
   private async openListeners(plane: ControlPlane): Promise<number> {
     const { options, shutdown } = this;
     const isReady = (): boolean => this.isReady;
-    const port = await listen(plane, options.port ?? 0, isReady, shutdown);
+    const port = await listen(plane, options.port, isReady, shutdown);
     if (options.control) await listenControlGrpc(plane, options.control.port, isReady, shutdown);
     if (options.etcd) {
       const { openEtcd } = await import("./control/etcd/listener.js");
-      plane.etcd = await openEtcd(plane, options.etcd.port, shutdown);
+      plane.listeners.etcd = await openEtcd(plane, options.etcd.port, shutdown);
       // etcd clients read the store directly, so node Leases must be renewed eagerly.
-      shutdown.add(plane.controllerContext.heartbeats.registerWatch());
+      shutdown.add(plane.components.controllerContext.heartbeats.registerWatch());
     }
     return port;
   }
 
   private async createSystemObjects(
-    { config, server }: ControlPlane,
+    { config, api: { server } }: ControlPlane,
     port: number,
     { clock, isFirstStart }: OpenedClusterState,
   ): Promise<void> {
@@ -390,9 +383,9 @@ class ClusterStartup {
   /** Starts the controllers, kubelets and DNS, and publishes node ports, Gateways and Ingresses if requested. */
   private async startComponents({ plane, port, deferredStart }: StartingApiServer): Promise<void> {
     const { options, shutdown, onProgress: progress } = this;
-    await startComponentsAndDns(plane, options.dnsPort ?? 0, shutdown, {
+    await startComponentsAndDns(plane, options.dnsPort, shutdown, {
       onProgress: progress,
-      start: deferredStart?.start,
+      start: deferredStart?.startComponents,
     });
     this.componentsStarted.fulfill();
     await publishPorts(plane, this.onNotice);
@@ -411,23 +404,25 @@ class ClusterStartup {
       insecure: this.options.certificate !== undefined,
       proxy: false,
     } as const;
-    await importStartObjects(this.startObjects, access, plane.callOrder);
+    await importStartObjects(this.startObjects, access, plane.time.callOrder);
     const { gatewayModule } = plane.config;
     if (!gatewayModule || !this.isImported("CustomResourceDefinition", "gatewayclasses.gateway.networking.k8s.io"))
       return;
     // The class had to wait for the user's own CRD.
     await waitForIdleAtStart(plane, RESTART_MAX_WRITES);
-    await gatewayModule.installClass(plane.server.services);
+    await gatewayModule.installClass(plane.api.server.services);
   }
 
   /** Waits for the controllers, marks the cluster as ready, writes its kubeconfigs and commits an upgrade. */
   private async finish(state: OpenedClusterState, server: StartingApiServer): Promise<Cluster> {
-    const { folder, store, isFirstStart } = state;
-    const { plane, port, deferredStart, credentialsSaved } = server;
+    const { storage, isFirstStart } = state;
+    const { store } = storage;
+    const folder = stateFolderOf(storage);
+    const { plane, port, credentialsSaved } = server;
     const maxWrites = isFirstStart || this.hasObjectsToImport ? Number.POSITIVE_INFINITY : RESTART_MAX_WRITES;
     let busy: string | undefined;
     const waitForControllers = async (): Promise<void> => {
-      if (!deferredStart) busy ??= await waitForIdleAtStart(plane, maxWrites);
+      if (plane.start.kind === "at-once") busy ??= await waitForIdleAtStart(plane, maxWrites);
     };
 
     // Wait for the controllers, so that a ready cluster has its default ServiceAccount and schedulable nodes.
@@ -449,9 +444,9 @@ class ClusterStartup {
     await this.commitUpgrade();
     // This comes last, so that an overdue compaction does not delay the start.
     startClusterCompaction(plane);
-    if (folder && !store.findLoss()) setPendingSnapshot(folder, undefined);
+    if (storage.kind === "state-folder" && !storage.store.findLoss()) setPendingSnapshot(storage.folder, undefined);
 
-    plane.keepsData = folder !== undefined;
+    plane.lifecycle.keepsData = storage.kind === "state-folder";
     const stop = (options?: StopOptions): Promise<void> => this.stop(plane, options ?? {});
     const { log } = this.settings;
     this.folderLost.promise
@@ -468,20 +463,20 @@ class ClusterStartup {
   }
 
   private async stop(plane: ControlPlane, { graceful, discardsData }: StopOptions): Promise<void> {
-    if (discardsData) plane.keepsData = false;
-    const unmatched = !plane.childForks.isClosed && this.realImages?.usage.describeUnmatched(plane.informers);
+    if (discardsData) plane.lifecycle.keepsData = false;
+    const unmatched = !plane.lifecycle.isStopping && this.realImages?.usage.describeUnmatched(plane.api.informers);
     if (unmatched) this.onNotice(unmatched);
-    const wait = graceful && !plane.components?.stopping && describeShutdownWait(plane);
+    const wait = graceful && !plane.components.running?.stopping && describeShutdownWait(plane);
     if (wait) this.onNotice(wait);
     // The pods do not wait for the forks, because the kubelets would record the exits that a signal to all processes causes.
-    await Promise.all([plane.childForks.stopAll(), stopPods(plane, { graceful }).catch(() => {})]);
+    await Promise.all([plane.lifecycle.beginStop(), stopPods(plane, { graceful }).catch(() => {})]);
     // This reports a failure of `stopPods`.
     await this.shutdown.unwind();
   }
 
   private async reportDataLoss(plane: ControlPlane): Promise<void> {
     const loss = describeDataLoss(await stopPods(plane));
-    if (!loss || !plane.keepsData || plane.store.findLoss?.()) return;
+    if (!loss || !plane.lifecycle.keepsData || plane.storage.store.findLoss?.()) return;
     const { onDataLost = this.onNotice } = this.options.lifecycle ?? {};
     if (loss.isFailure) onDataLost(loss.message);
     else this.onNotice(loss.message);
@@ -491,8 +486,9 @@ class ClusterStartup {
   private async writeConnectionFiles(
     kubeconfigFiles: readonly string[],
     connection: AdminConnection,
-    { folder, isFirstStart }: OpenedClusterState,
+    { storage, isFirstStart }: OpenedClusterState,
   ): Promise<ContextChange[]> {
+    const folder = stateFolderOf(storage);
     const { onNotice, shutdown } = this;
     if (folder) {
       writeProcessFile(folder, connection.server);
@@ -528,6 +524,9 @@ class ClusterStartup {
   }
 }
 
+const stateFolderOf = ({ kind, folder }: ClusterStorage): string | undefined =>
+  kind === "state-folder" ? folder : undefined;
+
 /** Whether the store has no keys. The empty prefix matches all keys. */
 const isStoreEmpty = (store: Store): boolean => store.count("") === 0;
 
@@ -544,12 +543,12 @@ async function cleanUpInterruptedRestore(
 }
 
 async function stopAfterLoss(
-  { store, config, childForks }: ControlPlane,
+  { config, lifecycle, storage: { store } }: ControlPlane,
   stop: () => Promise<void>,
   onNotice: (notice: string) => void,
 ): Promise<void> {
-  childForks.stopCause = store.findLoss?.();
-  const error = new UserError(`the cluster has stopped, because ${childForks.stopCause?.message}`);
+  lifecycle.stopCause = store.findLoss?.();
+  const error = new UserError(`the cluster has stopped, because ${lifecycle.stopCause?.message}`);
   const { onStateLost = () => onNotice(error.message) } = config.options;
   // Call `onStateLost` outside the promise chain, so that an error in the user's callback is not swallowed.
   await stop().finally(() => queueMicrotask(() => onStateLost(error)));
@@ -560,7 +559,7 @@ async function stopAfterLoss(
  * future, because time must not go backwards.
  */
 async function createClock(
-  option: NonNullable<ClusterOptions["clock"]>,
+  option: ResolvedOptions["clock"],
   savedClock: ClockFile | undefined,
   replayedStart: number | undefined,
 ): Promise<Clock> {

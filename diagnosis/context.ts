@@ -91,7 +91,7 @@ export interface CheckContext extends ContainerFacts {
   warningEvents(namespace?: string): readonly Event[];
   /** The ports of this machine that lead into the cluster. */
   published(): {
-    readonly ingress: { readonly port: number; readonly tlsPort?: number } | undefined;
+    readonly ingress?: { readonly port: number; readonly tlsPort?: number } | undefined;
     readonly servicePorts?: {
       findHostPort(service: Service, port: ServicePort): Promise<number | undefined>;
       list(): readonly { readonly port: number }[];

@@ -1,8 +1,8 @@
 import { startCompaction } from "../../storage/index.js";
-import type { ControlPlane } from "../types.js";
+import type { PlaneWith } from "../types.js";
 
 /** Compacts the store until the cluster stops. */
-export function startClusterCompaction({ store, clock, config, shutdown }: ControlPlane): void {
-  const onError = (error: unknown): void => config.log.error({ error: String(error) }, "compaction failed");
-  shutdown.add(startCompaction(store, { clock, onError }).stop);
+export function startClusterCompaction(plane: PlaneWith<"config" | "storage" | "time" | "lifecycle">): void {
+  const onError = (error: unknown): void => plane.config.log.error({ error: String(error) }, "compaction failed");
+  plane.lifecycle.shutdown.add(startCompaction(plane.storage.store, { clock: plane.time.clock, onError }).stop);
 }

@@ -64,8 +64,7 @@ export interface ControllerDeps {
   readonly copier?: VolumeCopier;
   readonly cluster?: Pick<ControllerContext, "clock" | "activity">;
   readonly environment: Environment;
-  /** Default: `instant`. */
-  readonly pace?: Pace;
+  readonly pace: Pace;
   /** Absent if nodes are not simulated. */
   readonly kubelet?: Controller;
   /** Deletes a namespace's objects on aggregated API servers. */
@@ -152,7 +151,7 @@ export function createControllers({
   copier,
   cluster,
   environment,
-  pace = "instant",
+  pace,
   kubelet,
   deleteAggregatedObjects,
   fetchAggregatedApi,

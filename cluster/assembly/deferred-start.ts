@@ -12,7 +12,8 @@ import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { forEachYielding, scheduleTask } from "../../server/cooperative-tasks.js";
 import { decodeEntry } from "../../server/pipeline/objects.js";
 import type { Store } from "../../storage/index.js";
-import type { ControlPlane, DeferredStart } from "../types.js";
+import type { DeferredStart } from "../start-mode.js";
+import type { ControlPlane, PlaneWith } from "../types.js";
 import { componentStartSteps } from "./start-components.js";
 
 /**
@@ -35,18 +36,26 @@ export const isLargeCluster = (store: Pick<Store, "count">): boolean =>
   store.count("/registry/pods/") > LARGE_CLUSTER_PODS;
 
 /** Decodes the stored objects of these resources, one for each step of the iterator. */
-function* preloadObjects({ store, server }: ControlPlane, resources: readonly string[]): Iterable<unknown> {
+function* preloadObjects(
+  { storage: { store }, api: { server } }: PlaneWith<"storage" | "api">,
+  resources: readonly string[],
+): Iterable<unknown> {
   const shouldPreload = (kind: Kind): boolean => kind.schema.builtIn && resources.includes(kind.resource);
   for (const kind of server.services.kinds.stored.filter(shouldPreload)) {
     for (const entry of store.list(storagePrefix(kind)).entries) yield decodeEntry(entry, kind);
   }
 }
 
+export interface DeferredStarter extends DeferredStart {
+  /** Starts the components, one after the other, in later turns of the event loop. */
+  startComponents(plane: ControlPlane): void;
+}
+
 /**
  * Creates the deferred start of a large cluster. It begins once `ready` resolves, when the cluster has reported
  * readiness.
  */
-export function createDeferredStart(store: Store, ready: Promise<void>, shutdown: ShutdownStack): DeferredStart {
+export function createDeferredStart(store: Store, ready: Promise<void>, shutdown: ShutdownStack): DeferredStarter {
   const initialSync = new DeferredInitialSync(store);
   const acceptingWork = createDeferred();
   const finished = createDeferred();
@@ -74,7 +83,7 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
   }
 
   async function run(plane: ControlPlane): Promise<void> {
-    const { activity } = plane.controllerContext;
+    const { activity } = plane.time;
     const runInTimeSlices = (steps: Iterable<unknown>): Promise<void> =>
       forEachYielding(untilStopped(steps), () => activity.recordProgress(0));
     await runInTimeSlices(preloadObjects(plane, REQUIRED_RESOURCES));
@@ -93,22 +102,24 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
   }
 
   return {
+    kind: "deferred",
+    whenReady: ready,
     initialSync,
     whenAcceptingWork: () => acceptingWork.promise,
-    whenStarted: () => finished.promise,
-    start(plane) {
+    ensureStarted: () => finished.promise,
+    startComponents(plane) {
       initialSync.markRevision();
       shutdown.add(() => {
         isStopped = true;
         finish();
       });
-      const { activity } = plane.controllerContext;
+      const { activity } = plane.time;
       // Count the deferred start as activity, so that callers who wait for an idle cluster also wait for it.
       activity.begin();
       void ready
         .then(() => run(plane))
         .catch((error: Error) => {
-          plane.haltError = error;
+          plane.lifecycle.haltError = error;
           plane.config.log.error({ error: String(error) }, "not all controllers have started");
         })
         .finally(() => {

@@ -25,9 +25,6 @@ const DNS_SEED = 0x646e73;
 /** `external-addresses` is enabled whenever any other controller is. */
 const runsAnyController = (config: ControlPlane["config"]): boolean => config.isComponentEnabled("external-addresses");
 
-/** Only forks and large clusters start their components late, and only large clusters have `deferredStart`. */
-export const isFork = ({ ensureStarted, deferredStart }: ControlPlane): boolean => !!ensureStarted && !deferredStart;
-
 interface StartComponentsOptions {
   /** Called before each step. */
   readonly onProgress?: (step: string) => void;
@@ -43,21 +40,22 @@ export async function startComponentsAndDns(
   options: StartComponentsOptions = {},
 ): Promise<void> {
   const { onProgress = () => {}, start = startComponents } = options;
-  const { config, clock, store, controllerContext, onClockMoved } = plane;
+  const { config, storage } = plane;
+  const { clock, activity } = plane.time;
   // Containers that resume look up names at once.
   if (dnsPort !== false) {
     onProgress("Starting DNS");
-    await controllerContext.activity.awaitHost(startClusterDns(plane, dnsPort, shutdown));
+    await activity.awaitHost(startClusterDns(plane, dnsPort, shutdown));
   }
 
   if (isSkipping(clock)) {
     const skipping = startSkipping({
       clock,
-      activity: controllerContext.activity,
-      store,
-      outsideClients: plane.outsideClients,
-      isHeld: () => plane.pods?.hasProcesses() === true,
-      persistTime: onClockMoved,
+      activity,
+      store: storage.store,
+      outsideClients: plane.time.outsideClients,
+      isHeld: () => plane.components.pods?.hasProcesses() === true,
+      persistTime: storage.kind === "state-folder" ? storage.saveTime : undefined,
       onError: (error) => config.log.error({ error: String(error) }, "failed to save the cluster's time"),
     });
     shutdown.add(() => skipping.stop());
@@ -79,13 +77,16 @@ interface ComponentStartStep extends Pick<Controller, "readsAllKinds"> {
 
 /** Yields one start step for each component. */
 export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentStartStep> {
-  const { config, server, tokens, volumesDir, pods, controllerContext, faults } = plane;
+  const { config } = plane;
+  const { server, tokens, faults } = plane.api;
+  const { volumesDir } = plane.storage;
+  const { pods, controllerContext } = plane.components;
   const { serviceRanges, isComponentEnabled, environment, credentials } = config;
   const { ca } = credentials.certificates;
   const credentialTime = certificateClock(controllerContext.clock, plane.seeds);
 
   const running: RunningComponents = { shutdown: createShutdownStack(), cutShort: new AbortController() };
-  plane.components = running;
+  plane.components.running = running;
   const controllers: RunningController[] = [];
   running.shutdown.add(() => controllers.reverse().map((controller) => controller.stop()));
   const { wrapComponent = (component) => component } = launcherSettings(config.options);
@@ -100,25 +101,25 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
   yield* apiServerControllers(serviceRanges, server.aggregator).map(toStartStep);
   if (!runsAnyController(config)) return;
 
-  const { skipHistory } = plane.checkContext;
+  const { skipHistory } = plane.evidence.checkContext;
   if (pods)
     yield* [
       skipHistory,
-      recordDataHistory(plane.checkContext),
-      rememberDeletedPods(plane.checkContext),
-      rememberFormerAddresses(plane.checkContext),
+      recordDataHistory(plane.evidence.checkContext),
+      rememberDeletedPods(plane.evidence.checkContext),
+      rememberFormerAddresses(plane.evidence.checkContext),
     ].map(toStartStep);
   if (pods && config.options.placeholderSecrets) yield toStartStep(createPlaceholderSecretController(skipHistory));
   const { kind, controlPlaneNodes = kind?.controlPlaneNodes } = launcherSettings(config.options);
   if (pods && controlPlaneNodes) yield toStartStep(createStaticPodController(controlPlaneNodes));
-  if (plane.gateways) yield toStartStep(plane.gateways.controller);
+  if (plane.components.gateways) yield toStartStep(plane.components.gateways.controller);
   const certManager = config.certManagerModule?.createController({
     served: servedResources(server.services.kinds),
     caCert: ca.cert,
     runsLocalProcess: (uid) => pods?.hasStandIn(uid) ?? false,
   });
   if (certManager) yield toStartStep(certManager);
-  const components = createControllers({
+  const builtIn = createControllers({
     kinds: server.services.kinds,
     caCert: ca.cert,
     sign: (request, terms) => signRequest(ca, request, { ...terms, now: credentialTime.fromClusterTime(terms.now) }),
@@ -135,25 +136,26 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
     nodeMonitorGracePeriodMs: config.options.nodeMonitorGracePeriodMs,
     injectFaults: faults.wrapDrivers,
   });
-  yield* components.filter(({ name }) => isComponentEnabled(name)).map(toStartStep);
+  yield* builtIn.filter(({ name }) => isComponentEnabled(name)).map(toStartStep);
 }
 
 /** Starts DNS at this port (0: any free port). */
 async function startClusterDns(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<void> {
   const { host, log, options, credentials } = plane.config;
-  const { grpc, ...settings } = options.dns ?? {};
+  const { grpc, ...settings } = options.dns;
   // The ports in the options belong to the origin.
-  const ownPort = (requested: number): number => (isFork(plane) ? 0 : requested);
+  const ownPort = (requested: number): number => (plane.start.kind === "fork" ? 0 : requested);
   const extra = Object.fromEntries(Object.entries(settings.extra ?? {}).map(([mode, at]) => [mode, ownPort(at)]));
   const grpcOptions = grpc && {
     port: ownPort(grpc.port),
     tls: grpc.plaintext ? undefined : credentials.certificates.server,
   };
-  const { informers, clock } = plane;
+  const { informers } = plane.api;
+  const { clock } = plane.time;
   const dns = await startDns({
     ...settings,
     extra,
-    domain: plane.clusterDomain,
+    domain: plane.config.clusterDomain,
     allowsHostAccess: options.outside,
     grpc: grpcOptions,
     informers,
@@ -162,10 +164,10 @@ async function startClusterDns(plane: ControlPlane, port: number, shutdown: Shut
     port,
     log,
     random: seededRandom(plane.seeds.names ^ DNS_SEED),
-    faults: plane.faults.dns,
+    faults: plane.api.faults.dns,
     onCorefileError: createCorefileReporter(plane),
-    deferSyncUntil: plane.deferredStart && plane.ensureStarted?.(),
+    deferSyncUntil: plane.start.kind === "deferred" ? plane.start.ensureStarted() : undefined,
   });
   shutdown.add(() => dns.stop());
-  plane.dns = dns;
+  plane.listeners.dns = dns;
 }

@@ -5,49 +5,54 @@ import type { GracefulStopResult } from "../../kubelet/programs/types.js";
 import type { KilledContainer } from "../../runtimes/oci/shutdown.js";
 import { describeUnsavedData } from "../copies/unsaved-data.js";
 import { describeInterruptedWork, formatNames } from "../evidence/interrupted-work.js";
-import type { ControlPlane, RunningComponents, StoppedPods } from "../types.js";
+import type { ClusterComponents, PlaneWith, RunningComponents, StoppedPods } from "../types.js";
 import { awaitFirstStarts, createWaitTerms, describeCutStarts, listFirstStarts } from "../waiting/first-starts.js";
 
-const DEFAULT_SHUTDOWN_SECONDS = 90;
 const NOTHING_STOPPED: StoppedPods = { unsaved: [], killed: [], uninitialised: [], notices: [] };
-
-const limitSeconds = ({ config }: ControlPlane): number => config.options.shutdownSeconds ?? DEFAULT_SHUTDOWN_SECONDS;
 
 /**
  * The only way to stop pods: for the end of a cluster or fork, for `mockube down`, and for a restore. Later calls have the
  * same result. A later call that is not `graceful` cuts the waiting short.
  */
-export function stopPods(plane: ControlPlane, { graceful = false } = {}): Promise<StoppedPods> {
-  const { components } = plane;
-  if (!components) return Promise.resolve(NOTHING_STOPPED);
-  if (!graceful) components.cutShort.abort();
-  components.stopping ??= stopComponents(plane, components);
-  return components.stopping;
+export function stopPods(
+  plane: PlaneWith<"config" | "time" | "components" | "lifecycle">,
+  { graceful = false } = {},
+): Promise<StoppedPods> {
+  const { running } = plane.components;
+  if (!running) return Promise.resolve(NOTHING_STOPPED);
+  if (!graceful) running.cutShort.abort();
+  running.stopping ??= stopComponents(plane, running);
+  return running.stopping;
 }
 
-const listFirstRuns = (plane: ControlPlane): FirstStart[] =>
-  listFirstStarts(plane).filter(({ watch }) => watch.isFirstRun);
+const listFirstRuns = (components: ClusterComponents): FirstStart[] =>
+  listFirstStarts(components).filter(({ watch }) => watch.isFirstRun);
 
-async function stopComponents(plane: ControlPlane, { shutdown, cutShort }: RunningComponents): Promise<StoppedPods> {
-  const { pods } = plane;
+async function stopComponents(
+  plane: PlaneWith<"config" | "time" | "components" | "lifecycle">,
+  { shutdown, cutShort }: RunningComponents,
+): Promise<StoppedPods> {
+  const { pods } = plane.components;
   let localExits: Promise<KilledContainer[]> | undefined;
   let uninitialised: FirstStart[] = [];
   let interrupted: string[] = [];
   let simulated: GracefulStopResult | undefined;
-  const isSaving = (): boolean => plane.keepsData === true && !cutShort.signal.aborted;
+  const isSaving = (): boolean => plane.lifecycle.keepsData === true && !cutShort.signal.aborted;
   // SIGKILL may follow while the stop waits, as with `docker stop`. Later saves report what still fails.
   if (isSaving()) pods?.flush();
-  const limitMs = limitSeconds(plane) * 1000;
+  const limitMs = plane.config.options.shutdownSeconds * 1000;
   const heldExits = pods?.launchers.holdExits();
   if (pods) pods.probePauses.isClusterStopping = true;
   const haveAllExited = (): boolean =>
-    !!heldExits?.pods.size && listFirstRuns(plane).every(({ pod }) => heldExits.pods.has(pod));
+    !!heldExits?.pods.size && listFirstRuns(plane.components).every(({ pod }) => heldExits.pods.has(pod));
   const awaitFirstRuns = async (mustStopNow = () => false): Promise<Map<object, number>> => {
     const isInterrupted = (): boolean => cutShort.signal.aborted || mustStopNow() || haveAllExited();
     // The other half of the limit leaves the servers time to stop.
-    const terms = createWaitTerms(plane, isInterrupted, limitMs / 2);
+    const terms = createWaitTerms(plane.time, isInterrupted, limitMs / 2);
     await awaitFirstStarts(plane, terms, listFirstRuns);
-    return new Map(listFirstRuns(plane).map(({ container, watch }) => [container, watch.remainingMs?.(terms) ?? 0]));
+    return new Map(
+      listFirstRuns(plane.components).map(({ container, watch }) => [container, watch.remainingMs?.(terms) ?? 0]),
+    );
   };
   // The kubelets save the data of simulated programs, signal local programs, and hand real containers over.
   const unwind = (): Promise<void> => {
@@ -61,7 +66,7 @@ async function stopComponents(plane: ControlPlane, { shutdown, cutShort }: Runni
   };
   const stopKubelets = async (): Promise<void> => {
     try {
-      uninitialised = listFirstRuns(plane);
+      uninitialised = listFirstRuns(plane.components);
       interrupted = describeInterruptedWork(plane, "when the cluster resumes");
       if (isSaving()) simulated = await pods?.kubelet.stopSimulatedContainers({ limitMs, cutShort: cutShort.signal });
     } finally {
@@ -85,12 +90,12 @@ async function stopComponents(plane: ControlPlane, { shutdown, cutShort }: Runni
 }
 
 /** Names the pods for which a graceful stop would wait. */
-export function describeShutdownWait(plane: ControlPlane): string | undefined {
-  const pods = plane.pods?.realRuntime?.listRunningPods() ?? [];
-  const starting = new Set(listFirstRuns(plane).flatMap(({ pod }) => (pods.includes(pod) ? [] : pod)));
+export function describeShutdownWait(plane: PlaneWith<"config" | "components">): string | undefined {
+  const pods = plane.components.pods?.realRuntime?.listRunningPods() ?? [];
+  const starting = new Set(listFirstRuns(plane.components).flatMap(({ pod }) => (pods.includes(pod) ? [] : pod)));
   const waits = [
     starting.size > 0 && `for the first start of these pods: ${[...starting].sort().join(", ")}`,
-    pods.length > 0 && `up to ${limitSeconds(plane)} s for these pods to stop: ${pods.join(", ")}`,
+    pods.length > 0 && `up to ${plane.config.options.shutdownSeconds} s for these pods to stop: ${pods.join(", ")}`,
   ].filter(Boolean);
   return waits.length > 0 ? `waiting ${waits.join("; and ")}` : undefined;
 }

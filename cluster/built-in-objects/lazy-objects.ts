@@ -3,15 +3,17 @@
 import type { Kind } from "../../api/kinds/kind.js";
 import type { Heartbeats } from "../../client/component/heartbeats.js";
 import type { LazyObjects } from "../../server/pipeline/types.js";
-import type { ControlPlaneOptions } from "../types.js";
+import type { StartMode } from "../start-mode.js";
 import { isEndpointsKind } from "./bootstrap.js";
 
 const isNodeLeaseRequest = ({ group, resource }: Kind, namespace: string): boolean =>
   resource === "leases" && group === "coordination.k8s.io" && (namespace === "" || namespace === "kube-node-lease");
 
-export function lazyObjects(heartbeats: Heartbeats, { updateApiEndpoints }: ControlPlaneOptions): LazyObjects {
+export function lazyObjects(heartbeats: Heartbeats, start: StartMode): LazyObjects {
   const refreshEndpoints: LazyObjects["refreshForRead"] = (kind, namespace) =>
-    isEndpointsKind(kind) && (namespace === "" || namespace === "default") ? updateApiEndpoints?.() : undefined;
+    start.kind === "fork" && isEndpointsKind(kind) && (namespace === "" || namespace === "default")
+      ? start.updateApiEndpoints()
+      : undefined;
   return {
     refreshForRead: (kind, namespace) =>
       isNodeLeaseRequest(kind, namespace) ? heartbeats.renewLeases() : refreshEndpoints(kind, namespace),

@@ -9,7 +9,7 @@ import { canWaitingHelp, isSettled } from "../../diagnosis/settle.js";
 import { withNameCache } from "../../diagnosis/similar-names.js";
 import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import { isSkipping } from "../time/skipping/clock.js";
-import type { ControlPlane } from "../types.js";
+import type { PlaneWith } from "../types.js";
 import type { CallContext } from "./context.js";
 import { NAMESPACE_RULES, TIMEOUT_RULE } from "./options.js";
 import { assertRunning } from "./stopped.js";
@@ -24,18 +24,18 @@ const MANUAL_CLOCK_STEP_MS = 1000;
  * the timeout on that clock. Returns whether the timeout has ended the wait.
  */
 async function awaitRollouts(
-  plane: ControlPlane,
+  plane: PlaneWith<"time" | "evidence" | "lifecycle">,
   { namespace, timeoutMs = 0, minUptimeMs = 0 }: CheckOptions,
 ): Promise<boolean> {
-  const { clock, controllerContext, outsideClients } = plane;
-  const manualTime = isSkipping(clock) ? undefined : plane.manualTime;
+  const { clock, activity, outsideClients } = plane.time;
+  const manualTime = isSkipping(clock) ? undefined : plane.time.controls;
   const now = (): number => (manualTime ? manualTime.now() : performance.now());
   const deadline = now() + Number(timeoutMs);
   const hurriesUntil = clock.now() + MAX_ADVANCE_MS;
-  await plane.startupGate.wait();
+  await plane.time.startupGate.wait();
   outsideClients.renewChances();
   for (;;) {
-    await controllerContext.activity.whenIdleWithin();
+    await activity.whenIdleWithin();
     assertRunning(plane);
     // A controller may be about to create the workloads.
     if (timeoutMs > 0 && outsideClients.isReacting() && now() < deadline) {
@@ -43,7 +43,7 @@ async function awaitRollouts(
       continue;
     }
     const started = performance.now();
-    if (timeoutMs === 0 || isSettled(plane.checkContext, namespace, Number(minUptimeMs))) return false;
+    if (timeoutMs === 0 || isSettled(plane.evidence.checkContext, namespace, Number(minUptimeMs))) return false;
     if (now() >= deadline) return true;
     // Skips slow down in a cluster that nobody uses.
     if (isSkipping(clock) && clock.now() < hurriesUntil) clock.clientTracker.noteRequest();
@@ -81,12 +81,15 @@ const OPTIONS: Readonly<Record<keyof CheckOptions, OptionRule>> = {
 const MANUAL_CLOCK_TIMEOUT_MS = 60_000;
 
 export const createCheckCall =
-  (plane: ControlPlane, { checkContext, caller, defaultTimeoutMs }: CallContext): Check =>
+  (
+    plane: PlaneWith<"api" | "time" | "evidence" | "lifecycle">,
+    { checkContext, caller, defaultTimeoutMs }: CallContext,
+  ): Check =>
   async (options = {}) => {
     validateCallOptions("check", options, OPTIONS);
     const { namespace } = options;
     // Throw if the namespace does not exist. Otherwise, a misspelt namespace would have no findings, and pass the check.
-    if (namespace) await plane.client.resource(NAMESPACES).get("", namespace);
+    if (namespace) await plane.api.client.resource(NAMESPACES).get("", namespace);
     const timeoutMs = options.timeoutMs ?? (checkContext.hasManualClock ? MANUAL_CLOCK_TIMEOUT_MS : defaultTimeoutMs());
     const hasTimedOut = await awaitRollouts(plane, { ...options, timeoutMs });
     const timeoutHint = `the wait for pending objects timed out; ${describeTimeoutOption(caller, timeoutMs, "--timeout")}`;

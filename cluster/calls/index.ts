@@ -171,8 +171,10 @@ export interface ClusterMethods {
 const LIBRARY: CallerSettings = { caller: "javascript", defaultTimeoutMs: () => defaultWaitTimeoutMs(process.env) };
 
 export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess, settings = LIBRARY): ClusterMethods {
-  const { libraryClient, informers, clock, manualTime, pods, server } = plane;
-  const checkContext = { ...plane.checkContext, caller: settings.caller };
+  const { libraryClient, informers, server } = plane.api;
+  const { clock } = plane.time;
+  const { pods } = plane.components;
+  const checkContext = { ...plane.evidence.checkContext, caller: settings.caller };
   const callContext: CallContext = {
     ...settings,
     kinds: server.services.kinds,
@@ -180,26 +182,26 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
     informers,
     clock,
     // A skipping clock advances by itself, so calls such as `wait` do not need to advance it.
-    manualTime: isSkipping(clock) ? undefined : manualTime,
-    explain: (target, options) => plane.startupGate.wait().then(() => explain(checkContext, target, options)),
+    manualTime: isSkipping(clock) ? undefined : plane.time.controls,
+    explain: (target, options) => plane.time.startupGate.wait().then(() => explain(checkContext, target, options)),
     checkContext,
     streamingRuntime: pods?.streamingRuntime,
     runsLocalProcess: (uid) => pods?.hasStandIn(uid) ?? false,
     hasMappedProcesses: () => pods?.hasProcesses() ?? false,
     hasUncountedWork: () => pods?.workRegistry.hasEndlessWork === true || plane.config.options.programs !== undefined,
-    pendingWaits: plane.pendingWaits,
-    failedConnections: plane.failedConnections,
-    recordedRequests: () => (plane.requestRecorder.isRecording ? plane.requestRecorder() : []),
-    childForks: plane.childForks,
-    activity: plane.controllerContext.activity,
-    outsideClients: plane.outsideClients,
-    callOrder: plane.callOrder,
-    startupGate: plane.startupGate,
+    pendingWaits: plane.evidence.pendingWaits,
+    failedConnections: plane.evidence.failedConnections,
+    recordedRequests: () => (plane.api.requestRecorder.isRecording ? plane.api.requestRecorder() : []),
+    lifecycle: plane.lifecycle,
+    activity: plane.time.activity,
+    outsideClients: plane.time.outsideClients,
+    callOrder: plane.time.callOrder,
+    startupGate: plane.time.startupGate,
     settle: (withinMs) => waitForIdle(plane, withinMs),
   };
   return {
     // Both wrappers fail calls to a stopped cluster. `abortedByStop` also rejects as soon as shutdown begins.
-    ...guardMethods(plane, {
+    ...guardMethods(callContext, {
       apply: createApplyCall(callContext),
       wait: createWaitCall(callContext),
       get: createGetCall(callContext),
@@ -209,10 +211,10 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
       delete: createDeleteCall(callContext),
       events: createEventsCall(callContext),
       diagnose: (options?: DiagnoseOptions) =>
-        plane.startupGate.wait().then(() => createDiagnoseCall(callContext, plane.seeds.replay)(options)),
+        plane.time.startupGate.wait().then(() => createDiagnoseCall(callContext, plane.seeds.replay)(options)),
       check: createCheckCall(plane, callContext),
     }),
-    ...abortedByStop(plane, {
+    ...abortedByStop(callContext, {
       exec: createExecCall(callContext),
       fetch: createFetchCall(hostAccess.dial, plane.config.credentials.certificates.ca.cert),
       portForward: createPortForwardCall(callContext, hostAccess),

@@ -64,8 +64,7 @@ async function readLogText(log: LogStream): Promise<string> {
 
 async function* readLogLines(cluster: Callable, open: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
   const log = await guardCall(cluster, open);
-  // `childForks` closes when the cluster begins to stop.
-  const unsubscribe = cluster.childForks.onClose(() => log.end());
+  const unsubscribe = cluster.lifecycle.onStop(() => log.end());
   const decoder = new TextDecoder();
   let partialLine = "";
   try {

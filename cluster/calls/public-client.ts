@@ -94,19 +94,19 @@ function convertBodyArgument(methodName: string, args: unknown[]): void {
 }
 
 /** Creates `cluster.client`. Its methods can be destructured, as in `const { get } = client.resource(pods)`. */
-export function createPublicClient(client: Client, plane: Callable): ClusterClient {
+export function createPublicClient(client: Client, cluster: Callable): ClusterClient {
   const resource = (ref: ResourceRef): object => {
     const methods = Object.entries(bindResource(client.resource(ref))).map(([name, method]) => [
       name,
       async (...args: unknown[]) => {
         convertBodyArgument(name, args);
-        return await guardCall(plane, () => method(...args));
+        return await guardCall(cluster, () => method(...args));
       },
     ]);
     return Object.fromEntries(methods);
   };
   return {
-    as: (user, fieldManager) => createPublicClient(client.as(user, fieldManager), plane),
+    as: (user, fieldManager) => createPublicClient(client.as(user, fieldManager), cluster),
     resource: resource as ClusterClient["resource"],
   };
 }

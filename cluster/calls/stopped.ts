@@ -1,10 +1,9 @@
 /** Makes calls on a stopped cluster fail with a clear error, instead of returning stale data or an internal error. */
-import { type ChildForks, clusterStoppedError } from "../copies/fork/child-forks.js";
+import { type ClusterLifecycle, clusterStoppedError } from "../lifecycle.js";
 import type { CallOrder } from "./order.js";
 
 export interface Stoppable {
-  /** The cluster's forks. A shutdown closes them first, so their state tells whether the cluster is stopping. */
-  readonly childForks: Pick<ChildForks, "isClosed" | "onClose" | "stopCause">;
+  readonly lifecycle: Pick<ClusterLifecycle, "isStopping" | "onStop" | "stopCause">;
 }
 
 export interface Callable extends Stoppable {
@@ -17,9 +16,9 @@ export interface Callable extends Stoppable {
  */
 const GRACE_MS = 1000;
 
-/** Throws if the cluster is stopping. Closing `childForks` is the first step of a shutdown. */
-export function assertRunning({ childForks }: Stoppable): void {
-  if (childForks.isClosed) throw clusterStoppedError(childForks.stopCause);
+/** Throws if the cluster is stopping. */
+export function assertRunning({ lifecycle }: Stoppable): void {
+  if (lifecycle.isStopping) throw clusterStoppedError(lifecycle.stopCause);
 }
 
 /**
@@ -31,7 +30,7 @@ export async function guardCall<T>(cluster: Callable, call: () => Promise<T>, gr
   let timer: NodeJS.Timeout | undefined;
   let unsubscribe = (): void => {};
   const stopped = new Promise<never>((_, reject) => {
-    unsubscribe = cluster.childForks.onClose(() => {
+    unsubscribe = cluster.lifecycle.onStop(() => {
       if (graceMs === 0) reject();
       else timer = setTimeout(reject, graceMs);
     });

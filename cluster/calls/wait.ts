@@ -221,7 +221,7 @@ function watchUntil(
       settlePromise();
     };
     // The wait fails if the cluster stops.
-    const unsubscribe = context.childForks.onClose(() => finish(() => resolve("failed")));
+    const unsubscribe = context.lifecycle.onStop(() => finish(() => resolve("failed")));
     const fail = (error: unknown): void => finish(() => reject(error));
     const finishIfDecided = (): void => {
       const { outcome } = progress;

@@ -4,20 +4,21 @@ import { badRequest } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
 import type { ManualTime } from "../time/settle.js";
 import { isSkipping } from "../time/skipping/clock.js";
-import type { ControlPlane } from "../types.js";
+import type { ClusterTime } from "../types.js";
 import { readCallerSettings } from "./caller.js";
 import { durationParameter, parseDurationMs } from "./parameters.js";
 
-function clockKind({ clock, manualTime }: Pick<ControlPlane, "clock" | "manualTime">): "skipping" | "manual" | "real" {
+function clockKind({ clock, controls }: ClusterTime): "skipping" | "manual" | "real" {
   if (isSkipping(clock)) return "skipping";
-  return manualTime ? "manual" : "real";
+  return controls ? "manual" : "real";
 }
 
 /** Reads and moves the cluster's clock. */
-export function clockRoutes({ clock, manualTime }: Pick<ControlPlane, "clock" | "manualTime">): ControlEndpoints {
-  const kind = clockKind({ clock, manualTime });
+export function clockRoutes(time: ClusterTime): ControlEndpoints {
+  const { clock, controls } = time;
+  const kind = clockKind(time);
   const requireManualTime = (query: URLSearchParams): ManualTime => {
-    if (manualTime) return manualTime;
+    if (controls) return controls;
     const option = addressedTo(readCallerSettings(query).caller, inEnglish)(USAGE.manualClock);
     throw badRequest(`this cluster uses the real clock: start it with ${option} to advance time`);
   };

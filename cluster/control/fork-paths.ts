@@ -5,7 +5,7 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { FROM_PAGE_HEADER } from "../../server/http/control.js";
-import type { ControlPlane } from "../types.js";
+import type { ClusterCopies } from "../types.js";
 
 export const FORK_PATH_PREFIX = "/mockube/forks/";
 
@@ -18,7 +18,7 @@ function parseForkUrl(url: string): { readonly id: string; readonly urlInFork: s
 }
 
 /** Intercepts the server's requests, and forwards those under FORK_PATH_PREFIX to the fork's server. */
-export function routeForkRequests(server: Server, { leasedForks }: Pick<ControlPlane, "leasedForks">): void {
+export function routeForkRequests(server: Server, { leasedForks }: ClusterCopies): void {
   for (const event of ["request", "upgrade"]) {
     const listeners = server.listeners(event);
     server.removeAllListeners(event);

@@ -4,9 +4,11 @@ import { createShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { renderKubeconfig } from "../../client/kubeconfig/index.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
-import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import { createFork, type Fork } from "../copies/fork/index.js";
 import type { ForkInfo } from "../copies/fork/types.js";
+import { clusterStoppedError } from "../lifecycle.js";
+import type { SharedClusterConfig } from "../shared-config.js";
+import { forkLeaseOf } from "../start-mode.js";
 import type { ControlPlane } from "../types.js";
 import { formatHostPort } from "./address.js";
 import { FORK_PATH_PREFIX } from "./fork-paths.js";
@@ -32,11 +34,11 @@ function parseViaParameter(query: URLSearchParams): string | undefined {
 }
 
 /** Collects what a client needs to connect to a fork. With `via`, the fork is reached through its origin's URL. */
-function describeFork(plane: ControlPlane, fork: Fork, id: string, via: string | undefined): ForkInfo {
+function describeFork(config: SharedClusterConfig, fork: Fork, id: string, via: string | undefined): ForkInfo {
   const { token, ca, controlPort, dnsPort, ingress } = fork.cluster;
   const url = via === undefined ? fork.cluster.url : `${via}${FORK_PATH_PREFIX}${id}`;
-  const kubeconfig = renderKubeconfig({ server: url, ca, token, certificate: plane.config.adminCertificate });
-  const { host } = plane.config;
+  const kubeconfig = renderKubeconfig({ server: url, ca, token, certificate: config.adminCertificate });
+  const { host } = config;
   const { notices } = fork;
   return {
     ...{ id, url, token, ca, kubeconfig },
@@ -49,11 +51,12 @@ function describeFork(plane: ControlPlane, fork: Fork, id: string, via: string |
 }
 
 export function forkRoutes(plane: ControlPlane): ControlEndpoints {
-  const { forkLease, leasedForks } = plane;
+  const { leasedForks } = plane.copies;
+  const forkLease = forkLeaseOf(plane.start);
   // A cluster shares this counter with all its nested forks, so that MAX_FORKS limits their total.
   const forkCounter = forkLease?.forkCounter ?? { size: 0 };
   let lastId = 0;
-  plane.shutdown.add(() => Promise.all([...leasedForks.values()].map(({ end: stopFork }) => stopFork())));
+  plane.lifecycle.shutdown.add(() => Promise.all([...leasedForks.values()].map(({ end: stopFork }) => stopFork())));
 
   /**
    * Creates a fork that expires when idle. `via` is this cluster's URL, for clients that cannot reach the fork's own
@@ -81,8 +84,8 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
 
       lastId++;
       const id = `fork-${lastId}`;
-      const info = describeFork(plane, fork, id, via);
-      if (plane.childForks.isClosed) throw clusterStoppedError();
+      const info = describeFork(plane.config, fork, id, via);
+      if (plane.lifecycle.isStopping) throw clusterStoppedError();
       leasedForks.set(id, { info, end: stopFork, server: fork.server, hold: lease.hold });
       shutdown.add(() => leasedForks.delete(id));
       return info;

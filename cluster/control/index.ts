@@ -1,6 +1,5 @@
 /** Assembles the control API, which offers mockube's extra features to clients in any language. */
 import type { ControlEndpoints } from "../../server/http/control.js";
-import { isFork } from "../assembly/start-components.js";
 import { type ClusterMethods, createClusterMethods } from "../calls/index.js";
 import { createSnapshots } from "../copies/snapshots/index.js";
 import { launcherSettings } from "../launcher-settings.js";
@@ -8,7 +7,7 @@ import { createHostAccess } from "../network/host-access/index.js";
 import type { ClusterOptions } from "../options/index.js";
 import { runRoutes } from "../real-processes/run-routes.js";
 import { trackCalls } from "../time/skipping/track-calls.js";
-import type { ControlPlane } from "../types.js";
+import type { ClusterTime, ControlPlane, PlaneWith } from "../types.js";
 import { loadRoutes } from "./apply.js";
 import { readCallerSettings } from "./caller.js";
 import { checkRoutes } from "./check.js";
@@ -29,7 +28,10 @@ import { userRoutes } from "./users.js";
 import { waitRoutes } from "./wait.js";
 import { whyRoutes } from "./why.js";
 
-function callRoutes({ clock, config }: ControlPlane, calls: ClusterMethods): ControlEndpoints {
+function callRoutes(
+  { config, time: { clock } }: PlaneWith<"config" | "time">,
+  calls: ClusterMethods,
+): ControlEndpoints {
   const tracked = trackCalls(clock, calls);
   return {
     ...loadRoutes(tracked.apply),
@@ -41,7 +43,7 @@ function callRoutes({ clock, config }: ControlPlane, calls: ClusterMethods): Con
 }
 
 /** For routes that change the cluster without going through the library's methods. */
-const inCallOrder = ({ callOrder }: ControlPlane, routes: ControlEndpoints): ControlEndpoints =>
+const inCallOrder = ({ callOrder }: ClusterTime, routes: ControlEndpoints): ControlEndpoints =>
   Object.fromEntries(
     Object.entries(routes).map(([key, route]): [string, ControlEndpoints[string]] => [
       key,
@@ -50,11 +52,13 @@ const inCallOrder = ({ callOrder }: ControlPlane, routes: ControlEndpoints): Con
   );
 
 export function createControlRoutes(plane: ControlPlane): ControlEndpoints {
-  const { clock, auditBroadcaster, config } = plane;
+  const { config } = plane;
+  const { clock } = plane.time;
+  const { auditBroadcaster } = plane.api;
   const hostAccess = createHostAccess(plane);
   const calls = createClusterMethods(plane, hostAccess);
   // Forks do not inherit the web UI or the lifecycle routes.
-  const { page, lifecycle }: ClusterOptions = isFork(plane) ? {} : config.options;
+  const { page, lifecycle }: ClusterOptions = plane.start.kind === "fork" ? {} : config.options;
   // These routes have no state, so each request gets its own, with the library's methods for its caller.
   const routesFor = (query: URLSearchParams): ControlEndpoints =>
     callRoutes(plane, createClusterMethods(plane, hostAccess, readCallerSettings(query)));
@@ -64,16 +68,16 @@ export function createControlRoutes(plane: ControlPlane): ControlEndpoints {
   ]);
   const routes = {
     ...forkRoutes(plane),
-    ...inCallOrder(plane, snapshotRoutes(createSnapshots(plane))),
-    ...clockRoutes(plane),
+    ...inCallOrder(plane.time, snapshotRoutes(createSnapshots(plane))),
+    ...clockRoutes(plane.time),
     ...Object.fromEntries(perCaller),
     ...settleRoutes(plane),
     ...renumberRoutes(plane),
-    ...whyRoutes(plane),
+    ...whyRoutes(plane.evidence),
     ...problemRoutes(plane),
-    ...inCallOrder(plane, faultRoutes(plane.faults)),
-    ...recordedRequestRoutes(plane.requestRecorder),
-    ...requestRoutes(auditBroadcaster, () => clock.now(), plane.server.services.kinds),
+    ...inCallOrder(plane.time, faultRoutes(plane.api.faults)),
+    ...recordedRequestRoutes(plane.api.requestRecorder),
+    ...requestRoutes(auditBroadcaster, () => clock.now(), plane.api.server.services.kinds),
     ...userRoutes(plane),
     ...dnsRoutes(plane),
     ...runRoutes(plane, calls.get),

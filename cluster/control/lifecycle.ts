@@ -4,7 +4,7 @@ import type { ControlEndpoints } from "../../server/http/control.js";
 import { describeDataLoss, describeShutdownWait, stopPods } from "../assembly/stop-components.js";
 import { describeUnsavedData } from "../copies/unsaved-data.js";
 import type { ClusterOptions } from "../options/index.js";
-import type { ControlPlane } from "../types.js";
+import type { ControlPlane, PlaneWith } from "../types.js";
 
 interface StopResponse {
   readonly warning?: string | undefined;
@@ -15,13 +15,16 @@ interface StopResponse {
  * Throws at once if a simulated program cannot save its data, unless the stop is forced. Otherwise resolves when all pods
  * have stopped.
  */
-function saveAndStopPods(plane: ControlPlane, query: URLSearchParams): Promise<StopResponse> {
+function saveAndStopPods(
+  plane: PlaneWith<"config" | "storage" | "time" | "components" | "lifecycle">,
+  query: URLSearchParams,
+): Promise<StopResponse> {
   // The data of a cluster in memory ends with it.
-  if (plane.config.options.state === undefined) return Promise.resolve({});
+  if (plane.storage.kind === "memory") return Promise.resolve({});
   const graceful = query.get("force") !== "true";
-  const unsaved = graceful && describeUnsavedData(plane.pods?.flush());
+  const unsaved = graceful && describeUnsavedData(plane.components.pods?.flush());
   if (unsaved) throw new UserError(`${unsaved}. Fix that and try again, or add --force to stop without this data`);
-  if (query.get("delete") === "true") plane.keepsData = false;
+  if (query.get("delete") === "true") plane.lifecycle.keepsData = false;
   return stopPods(plane, { graceful }).then((stopped) => {
     const loss = describeDataLoss(stopped);
     return { warning: loss?.message, hasLostData: graceful ? loss?.isFailure : undefined };
@@ -35,25 +38,27 @@ export const lifecycleRoutes = (plane: ControlPlane, lifecycle: ClusterOptions["
         "GET status": {
           namesCauses: "never",
           async handle() {
-            const mappings = plane.pods?.mappedImages.list() ?? [];
-            const throttled = plane.pods?.workRegistry.listThrottled() ?? [];
+            const mappings = plane.components.pods?.mappedImages.list() ?? [];
+            const throttled = plane.components.pods?.workRegistry.listThrottled() ?? [];
             return {
               ...(await lifecycle.status()),
               ...(mappings.length > 0 && { mappings }),
               ...(throttled.length > 0 && { throttled }),
-              servicePorts: plane.servicePorts?.list(),
+              servicePorts: plane.listeners.servicePorts?.list(),
               realImages: plane.config.options.realImages,
             };
           },
         },
         "GET stop": {
           namesCauses: "never",
-          handle: async () => ({ message: plane.config.options.state && describeShutdownWait(plane) }),
+          handle: async () => ({
+            message: plane.storage.kind === "state-folder" ? describeShutdownWait(plane) : undefined,
+          }),
         },
         "POST stop": {
           namesCauses: "never",
           async handle(query) {
-            const notice = plane.config.realImages?.usage.describeUnmatched(plane.informers);
+            const notice = plane.config.realImages?.usage.describeUnmatched(plane.api.informers);
             let response: Promise<StopResponse> | undefined;
             const stop = (): Promise<void> => {
               response = saveAndStopPods(plane, query);

@@ -9,7 +9,7 @@ import { listProblems } from "../../diagnosis/problems.js";
 import { loadTranslator } from "../../diagnosis/why.js";
 import { affectsCommand } from "../../kubelet/logs/skipped.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
-import type { ControlPlane } from "../types.js";
+import type { PlaneWith } from "../types.js";
 
 /** A skip that names what is `missing` is only a part of a command, whose other parts have run. */
 function listPlaceholderImages({ skippedCommands }: CheckContext, { metadata, spec }: Pod): string[] {
@@ -20,7 +20,10 @@ function listPlaceholderImages({ skippedCommands }: CheckContext, { metadata, sp
     .map(({ image = "" }) => image);
 }
 
-export const problemRoutes = ({ checkContext, startupGate }: ControlPlane): ControlEndpoints => ({
+export const problemRoutes = ({
+  evidence: { checkContext },
+  time: { startupGate },
+}: PlaneWith<"time" | "evidence">): ControlEndpoints => ({
   "GET problems": {
     namesCauses: "always",
     isOpenToPage: true,

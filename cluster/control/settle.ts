@@ -1,11 +1,11 @@
 import type { ControlEndpoints } from "../../server/http/control.js";
-import type { ControlPlane } from "../types.js";
+import type { PlaneWith } from "../types.js";
 import { durationParameter } from "./parameters.js";
 
 const MAX_WAIT_MS = 60_000;
 
 /** Waits until no controller has queued or running work. */
-export const settleRoutes = (plane: ControlPlane): ControlEndpoints => ({
+export const settleRoutes = (plane: PlaneWith<"storage" | "time">): ControlEndpoints => ({
   "POST settle": {
     namesCauses: "inErrors",
     async handle(query) {
@@ -13,12 +13,12 @@ export const settleRoutes = (plane: ControlPlane): ControlEndpoints => ({
       // The client has chosen this limit in real time, and the response says whether it was reached.
       const deadline = performance.now() + withinMs;
       const until = (): boolean => performance.now() >= deadline;
-      const idle = await plane.controllerContext.activity.whenIdleWithin({
+      const idle = await plane.time.activity.whenIdleWithin({
         maxTasks: Number.POSITIVE_INFINITY,
         outsideMs: withinMs,
         until,
       });
-      return { idle, revision: plane.store.revision };
+      return { idle, revision: plane.storage.store.revision };
     },
   },
 });

@@ -2,24 +2,24 @@
 
 import { describeDatabasesWithoutVolume, describeInterruptedWork } from "../evidence/interrupted-work.js";
 import { notify } from "../notify.js";
-import type { ControlPlane } from "../types.js";
+import type { PlaneWith } from "../types.js";
 import { describeCutStarts, listFirstStarts } from "../waiting/first-starts.js";
 
 /** Names the images whose containers are simulated in a fork, and the pods whose copy may be incomplete. */
-function listForkNotices(origin: ControlPlane): string[] {
+function listForkNotices(origin: PlaneWith<"config" | "components">): string[] {
   const reason = "which start processes only for entries of the run option with network: pod";
-  const images = origin.pods?.mappedImages.listUnforked() ?? [];
+  const images = origin.components.pods?.mappedImages.listUnforked() ?? [];
   const simulated = images.map((image) => `image ${image} is simulated in forks, ${reason}`);
   return [
     ...simulated,
-    ...describeCutStarts(listFirstStarts(origin), "forked"),
+    ...describeCutStarts(listFirstStarts(origin.components), "forked"),
     ...describeInterruptedWork(origin, "in the fork"),
     ...describeDatabasesWithoutVolume(origin),
   ];
 }
 
 /** Returns all notices, including those that an earlier copy has given. */
-function notifyOnce({ pods, config }: ControlPlane, notices: string[]): string[] {
+function notifyOnce({ config, components: { pods } }: PlaneWith<"config" | "components">, notices: string[]): string[] {
   for (const notice of notices) {
     if (!pods?.reportedCopyNotices.has(notice)) notify(config.options, notice);
     pods?.reportedCopyNotices.add(notice);
@@ -27,9 +27,9 @@ function notifyOnce({ pods, config }: ControlPlane, notices: string[]): string[]
   return notices;
 }
 
-export function reportSnapshotNotices(plane: ControlPlane): string[] {
+export function reportSnapshotNotices(plane: PlaneWith<"config" | "components">): string[] {
   const notices = [
-    ...describeCutStarts(listFirstStarts(plane), "saved in a snapshot"),
+    ...describeCutStarts(listFirstStarts(plane.components), "saved in a snapshot"),
     ...describeInterruptedWork(plane, "when the snapshot is restored"),
   ];
   for (const notice of notices) notify(plane.config.options, notice);
@@ -37,4 +37,5 @@ export function reportSnapshotNotices(plane: ControlPlane): string[] {
 }
 
 /** Says how the forks of a cluster differ from it, once for each difference. Returns all that apply now. */
-export const reportForkNotices = (origin: ControlPlane): string[] => notifyOnce(origin, listForkNotices(origin));
+export const reportForkNotices = (origin: PlaneWith<"config" | "components">): string[] =>
+  notifyOnce(origin, listForkNotices(origin));

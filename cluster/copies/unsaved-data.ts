@@ -3,7 +3,7 @@
 import { bareInternalError } from "../../server/errors.js";
 import type { UnsavedData } from "../../simulation/container.js";
 import { notify } from "../notify.js";
-import type { ControlPlane } from "../types.js";
+import type { PlaneWith } from "../types.js";
 
 const MAX_NAMED_PODS = 10;
 
@@ -20,7 +20,7 @@ export function describeUnsavedData(unsaved: readonly UnsavedData[] = []): strin
  * Saves the data of pods before the library forks or snapshots a cluster. Throws if a disk is full. A pod that may not
  * write to its volume only causes a warning: tests fork clusters with such pods on purpose.
  */
-export function savePodDataForCopy({ pods, config }: ControlPlane): void {
+export function savePodDataForCopy({ config, components: { pods } }: PlaneWith<"config" | "components">): void {
   const unsaved = pods?.flush() ?? [];
   const message = describeUnsavedData(unsaved);
   if (message === undefined) return;

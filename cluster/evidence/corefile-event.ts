@@ -2,14 +2,18 @@
 import { CONFIG_MAPS, EVENTS, type Event } from "../../client/api.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createLimiter } from "../../client/limiter.js";
-import type { ControlPlane } from "../types.js";
+import type { PlaneWith } from "../types.js";
 
 const NAMESPACE = "kube-system";
 /** There is only one Event, so that it can be deleted once the Corefile is corrected, also after a restart. */
 const NAME = "coredns.invalid-corefile";
 
 /** Returns a function that replaces the Event about the ConfigMap, or deletes it if there is no error. */
-export function createCorefileReporter({ client, clock, informers, config }: ControlPlane) {
+export function createCorefileReporter({
+  config,
+  api: { client, informers },
+  time: { clock },
+}: PlaneWith<"config" | "api" | "time">) {
   const schedule = createLimiter();
   const events = client.resource<Event>(EVENTS);
   async function report(error: string | undefined): Promise<void> {

@@ -1,6 +1,6 @@
 /** Names what a copy or a stop cannot keep: the progress of running commands, and data outside volumes. */
 import { launcherSettings } from "../launcher-settings.js";
-import type { ControlPlane } from "../types.js";
+import type { PlaneWith } from "../types.js";
 
 const MAX_NAMES = 10;
 
@@ -10,16 +10,16 @@ export function formatNames(names: readonly string[], separator = ", "): string 
   return sorted.slice(0, MAX_NAMES).join(separator) + more;
 }
 
-const accessOf = ({ pods, config }: ControlPlane) =>
+const accessOf = ({ config, components: { pods } }: PlaneWith<"config" | "components">) =>
   launcherSettings(config.options).omitsInterruptedWork ? undefined : pods?.kubelet.containerAccess;
 
 /** `when` completes the sentence, as "in the fork" does. Returns one notice or none. */
-export function describeInterruptedWork(plane: ControlPlane, when: string): string[] {
+export function describeInterruptedWork(plane: PlaneWith<"config" | "components">, when: string): string[] {
   const names = accessOf(plane)?.listUnfinishedWork() ?? [];
   return names.length > 0 ? [`unfinished work will run again from its beginning ${when}: ${formatNames(names)}`] : [];
 }
 
-export const describeDatabasesWithoutVolume = (plane: ControlPlane): string[] =>
+export const describeDatabasesWithoutVolume = (plane: PlaneWith<"config" | "components">): string[] =>
   (accessOf(plane)?.listDatabasesWithoutVolume() ?? []).map(
     (pod) =>
       `the database in pod ${pod} has data but no volume, so it will start empty in a fork or after a restore. To keep the data, mount a claim or an emptyDir at its data directory`,

@@ -130,7 +130,7 @@ export function createFaults(
   const activeFaults = new Map<string, RegisteredFault>();
   let lastId = 0;
   // A component whose response is held could not stop.
-  cluster.childForks.onClose(() => {
+  cluster.lifecycle.onStop(() => {
     for (const [id, { options }] of activeFaults) if (options.hold) requests.remove(id);
   });
 

@@ -13,7 +13,7 @@ import { API_ADDRESS } from "../built-in-objects/bootstrap.js";
 import { openIngress, startIngressStatus } from "../network/ingress/index.js";
 import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";
 import { listenUdp } from "../network/udp-listener.js";
-import type { ControlPlane } from "../types.js";
+import type { ClusterComponents, ControlPlane } from "../types.js";
 import type { KindSettings, NodePortMapping } from "./settings.js";
 
 const HTTP_PORT = 80;
@@ -38,11 +38,11 @@ class PortMapper {
 
   constructor(
     private readonly plane: ControlPlane,
-    private readonly pods: NonNullable<ControlPlane["pods"]>,
+    private readonly pods: NonNullable<ClusterComponents["pods"]>,
     private readonly settings: KindSettings,
     private readonly apiPort: number,
   ) {
-    plane.informers.informer(SERVICES).addIndex(BY_INGRESS_NODE_PORT, ({ metadata, spec }) => {
+    plane.api.informers.informer(SERVICES).addIndex(BY_INGRESS_NODE_PORT, ({ metadata, spec }) => {
       if (metadata.labels?.["app.kubernetes.io/name"] !== "ingress-nginx") return [];
       return (spec?.ports ?? []).map(({ nodePort }) => String(nodePort));
     });
@@ -51,7 +51,7 @@ class PortMapper {
   /** Returns the port of this machine. */
   async open(mapping: NodePortMapping): Promise<number> {
     const listener = await this.listen(mapping);
-    this.plane.shutdown.add(() => listener.close());
+    this.plane.lifecycle.shutdown.add(() => listener.close());
     this.openPorts.set(mapping, listener.port);
     return listener.port;
   }
@@ -69,7 +69,7 @@ class PortMapper {
   }
 
   private nodeAddress({ node: name }: NodePortMapping): string {
-    const node = this.plane.informers.informer(NODES).get("", name);
+    const node = this.plane.api.informers.informer(NODES).get("", name);
     return (node && internalAddress(node)) ?? "";
   }
 
@@ -96,7 +96,7 @@ class PortMapper {
     const direct = await network.connect(this.nodeAddress(mapping), containerPort).catch(() => undefined);
     if (direct && !direct.isSimulated) return direct;
 
-    const gateways = this.plane.gateways?.addressesWithPort(containerPort) ?? [];
+    const gateways = this.plane.components.gateways?.addressesWithPort(containerPort) ?? [];
     const ingressPort = this.ingressPortOf(mapping);
     if (gateways.length === 0 && !isWebPort(ingressPort)) return direct;
     direct?.destroy();
@@ -109,7 +109,7 @@ class PortMapper {
 
   /** A node port of ingress-nginx's Service stands for the Service's port. */
   private ingressPortOf({ containerPort }: NodePortMapping): number {
-    const [service] = this.plane.informers.informer(SERVICES).byIndex(BY_INGRESS_NODE_PORT, String(containerPort));
+    const [service] = this.plane.api.informers.informer(SERVICES).byIndex(BY_INGRESS_NODE_PORT, String(containerPort));
     return service?.spec?.ports?.find(({ nodePort }) => nodePort === containerPort)?.port ?? containerPort;
   }
 
@@ -123,7 +123,7 @@ class PortMapper {
   private async createIngressServers(): Promise<ReadonlyMap<number, Server>> {
     const servers = new Map<number, Server>();
     const ports = { port: HTTP_PORT, tlsPort: HTTPS_PORT };
-    await openIngress(this.plane, ports, this.plane.shutdown, async (server, port) => {
+    await openIngress(this.plane, ports, this.plane.lifecycle.shutdown, async (server, port) => {
       servers.set(port, server);
       return this.findHostPort(port);
     });
@@ -138,12 +138,12 @@ export async function openPortMappings(
   apiPort: number,
   onNotice: (notice: string) => void,
 ): Promise<void> {
-  if (!plane.pods) return onNotice("extraPortMappings have no effect without the kubelet");
+  if (!plane.components.pods) return onNotice("extraPortMappings have no effect without the kubelet");
   // No IngressClass is created, because Helm would then refuse to install the project's ingress-nginx.
-  if (!plane.ingress && settings.portMappings.some(({ containerPort }) => isWebPort(containerPort)))
-    startIngressStatus(plane, plane.shutdown);
+  if (!plane.listeners.ingress && settings.portMappings.some(({ containerPort }) => isWebPort(containerPort)))
+    startIngressStatus(plane, plane.lifecycle.shutdown);
 
-  const mapper = new PortMapper(plane, plane.pods, settings, apiPort);
+  const mapper = new PortMapper(plane, plane.components.pods, settings, apiPort);
   for (const mapping of settings.portMappings) {
     const { node, containerPort, protocol, listenAddress, hostPort } = mapping;
     const subject = `port ${containerPort}/${protocol} of ${node}`;

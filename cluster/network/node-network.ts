@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import { NODES, type Node } from "../../client/api.js";
 import { internalAddress } from "../../kubelet/addresses.js";
 import type { SimulatedPods } from "../assembly/simulated-pods.js";
-import type { ControlPlane } from "../types.js";
+import type { PlaneWith } from "../types.js";
 
 export interface NodeNetwork extends Pick<SimulatedPods, "bindUdp"> {
   /** Returns the address of each node, by its name. */
@@ -14,7 +14,10 @@ export interface NodeNetwork extends Pick<SimulatedPods, "bindUdp"> {
 /** The network of each `Cluster` that has simulated nodes. It is not part of the library's API. */
 export const nodeNetworks = new WeakMap<object, NodeNetwork>();
 
-export function registerNodeNetwork(cluster: object, { pods, informers }: ControlPlane): void {
+export function registerNodeNetwork(
+  cluster: object,
+  { components: { pods }, api: { informers } }: PlaneWith<"api" | "components">,
+): void {
   if (!pods) return;
   nodeNetworks.set(cluster, {
     connect: pods.streamingRuntime.connect,

@@ -9,13 +9,7 @@ import { resolveProgram } from "../../runtimes/local/resolve-program.js";
 import { findImageName } from "../../simulation/own/names.js";
 import type { Programs } from "../../simulation/own/types.js";
 import { notify } from "../notify.js";
-import type { ControlPlane } from "../types.js";
-
-interface MappingTarget {
-  readonly isFork: boolean;
-  /** Returns the API server's URL, which is known before any container starts. */
-  server(): string;
-}
+import type { PlaneWith } from "../types.js";
 
 /** These are only warnings, because the program may be built before a pod needs it. */
 function* checkMapping({ image, command }: ImageMapping, cwd: string, programs: Programs = {}): Iterable<string> {
@@ -30,11 +24,16 @@ function* checkMapping({ image, command }: ImageMapping, cwd: string, programs: 
   }
 }
 
-export function attachConfiguredMappings(plane: ControlPlane, { isFork, server }: MappingTarget): void {
-  if (!plane.pods) return;
-  const images = plane.pods.mappedImages;
+/** `server` returns the API server's URL, which is known before any container starts. */
+export function attachConfiguredMappings(
+  plane: PlaneWith<"config" | "start" | "components">,
+  server: () => string,
+): void {
+  if (!plane.components.pods) return;
+  const isFork = plane.start.kind === "fork";
+  const images = plane.components.pods.mappedImages;
   const warn = (notice: string): void => notify(plane.config.options, notice);
-  for (const mapping of plane.config.options.run ?? []) {
+  for (const mapping of plane.config.options.run) {
     // On the host's network, a fork's process would need the ports of its origin's.
     const isForked = mapping.network === "pod";
     if (isFork && !isForked) continue;

@@ -20,7 +20,7 @@ import { ConnectionHijack, type ControlEndpoints, requiredParameter } from "../.
 import type { SimulatedPods } from "../assembly/simulated-pods.js";
 import type { ClusterMethods } from "../calls/index.js";
 import { isImageName } from "../options/mappings.js";
-import type { ControlPlane } from "../types.js";
+import type { PlaneWith } from "../types.js";
 
 const WORKLOAD_KINDS = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
 const DEFAULT_CONTAINER_ANNOTATION = "kubectl.kubernetes.io/default-container";
@@ -73,7 +73,7 @@ async function findReplacedContainer(
 }
 
 export function runRoutes(
-  { pods, informers, client, config }: ControlPlane,
+  { config, components: { pods }, api: { informers, client } }: PlaneWith<"config" | "api" | "components">,
   get: ClusterMethods["get"],
 ): ControlEndpoints {
   const sessions = new Map<string, LauncherLink>();

@@ -9,7 +9,7 @@ import { isPodReady, withPodCondition } from "../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createClient } from "../../client/index.js";
 import { RESUMING_CONDITION, resumingState } from "../../kubelet/resume/condition.js";
-import type { ControlPlane } from "../types.js";
+import type { PlaneWith } from "../types.js";
 
 /** Returns the pod with these containers unready, if they run. Undefined if that changes nothing. */
 function withoutReadiness(pod: Pod, names: readonly string[], now: number): Pod | undefined {
@@ -45,7 +45,12 @@ function withResumingCondition(pod: Pod, now: number): Pod {
   return conditions ? { ...pod, status: { ...pod.status, conditions } } : pod;
 }
 
-export async function withdrawStaleReadiness({ pods, server, clock, config }: ControlPlane): Promise<void> {
+export async function withdrawStaleReadiness({
+  config,
+  components: { pods },
+  api: { server },
+  time: { clock },
+}: PlaneWith<"config" | "api" | "time" | "components">): Promise<void> {
   if (!pods?.mappedImages.hasLaunchers && !pods?.realRuntime) return;
   const client = createClient(server.services, "system:apiserver", "kubelet", { isBootstrap: true }).resource<Pod>(
     PODS,

@@ -14,7 +14,7 @@ import {
 } from "../../client/helpers/used-volumes.js";
 import { asNamelessVolume } from "../../kubelet/volume-manager/volumes.js";
 import type { VolumeUse } from "../../simulation/files/disks.js";
-import type { ControlPlane } from "../types.js";
+import type { ClusterStorage, PlaneWith } from "../types.js";
 
 const MAX_NAMED_VOLUMES = 5;
 
@@ -42,7 +42,7 @@ export const trackVolumeUse = (volumesDir: string): VolumeUse => ({
  * Records the volumes that got their files from a clone, the user or an earlier release. Forgets those without a file, whose
  * folders Git and other tools do not copy. Call it only while no container runs.
  */
-export function recordFilledVolumes({ volumesDir, store }: ControlPlane): void {
+export function recordFilledVolumes({ volumesDir, store }: ClusterStorage): void {
   if (store.findLoss?.()) return;
   for (const name of listNames(volumesDir).filter(isDiskFolderName)) {
     const folder = path.join(volumesDir, name);
@@ -52,7 +52,10 @@ export function recordFilledVolumes({ volumesDir, store }: ControlPlane): void {
 }
 
 /** Names the missing folders of bound and inline volumes. Returns undefined if there are none. */
-export function describeMissingVolumes({ volumesDir, informers }: ControlPlane): string | undefined {
+export function describeMissingVolumes({
+  storage: { volumesDir },
+  api: { informers },
+}: PlaneWith<"storage" | "api">): string | undefined {
   const used = listNames(usedVolumesFolder(volumesDir)).filter(isDiskFolderName);
   if (!used.some((name) => isVolumeMissing(volumesDir, name))) return undefined;
 
@@ -75,7 +78,7 @@ export function describeMissingVolumes({ volumesDir, informers }: ControlPlane):
 }
 
 /** Adds the consequence and the advice. */
-export function adviseOnMissingVolumes(plane: ControlPlane, consequence: string): string | undefined {
+export function adviseOnMissingVolumes(plane: PlaneWith<"storage" | "api">, consequence: string): string | undefined {
   const missing = describeMissingVolumes(plane);
   return missing && `${missing}. ${consequence}. ${MISSING_VOLUME_ADVICE}`;
 }

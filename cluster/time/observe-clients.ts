@@ -2,11 +2,11 @@ import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { canAdvance } from "../../client/clock/clock.js";
 import { isInProcessSocket } from "../../server/http/tls-terminator.js";
-import type { ControlPlane } from "../types.js";
+import type { ClusterTime } from "../types.js";
 import { isSkipping } from "./skipping/clock.js";
 
 /** Lets a manual or skipping clock see the clients of an API server. */
-export function observeClients({ clock, outsideClients }: ControlPlane, server: Server, isReady: () => boolean): void {
+export function observeClients({ clock, outsideClients }: ClusterTime, server: Server, isReady: () => boolean): void {
   if (!canAdvance(clock)) return;
   if (isSkipping(clock)) clock.clientTracker.observeServer(server, isReady);
   const observe = (request: IncomingMessage, response: ServerResponse | Socket): void => {

@@ -1,17 +1,17 @@
 /** Keeps a copy or a stop from silently cutting a first start. Each container decides how long it is worth awaiting. */
 import type { FirstStart, FirstStartSign, FirstStartWatch, WaitTerms } from "../../kubelet/first-start/types.js";
 import { isManualClock, isSkipping } from "../time/skipping/clock.js";
-import type { ControlPlane } from "../types.js";
+import type { ClusterComponents, ClusterTime, PlaneWith } from "../types.js";
 
 /** The end of one first start can begin another, as in a StatefulSet. A Job could keep that up forever. */
 const MAX_ROUNDS = 20;
 
-export const listFirstStarts = ({ pods }: ControlPlane): FirstStart[] =>
+export const listFirstStarts = ({ pods }: ClusterComponents): FirstStart[] =>
   pods?.kubelet.containerAccess.listFirstStarts() ?? [];
 
 /** `maxMs` does not limit the work of simulated programs. */
 export const createWaitTerms = (
-  { clock }: ControlPlane,
+  { clock }: ClusterTime,
   isInterrupted: () => boolean,
   maxMs = Number.POSITIVE_INFINITY,
 ): WaitTerms => ({
@@ -21,20 +21,24 @@ export const createWaitTerms = (
   isInterrupted,
 });
 
-export async function awaitFirstStarts(plane: ControlPlane, terms: WaitTerms, list = listFirstStarts): Promise<void> {
+export async function awaitFirstStarts(
+  plane: PlaneWith<"time" | "components">,
+  terms: WaitTerms,
+  list = listFirstStarts,
+): Promise<void> {
   const abandoned = new Set<FirstStartWatch>();
   const awaitEnd = async ({ watch }: FirstStart): Promise<void> => {
     while (!abandoned.has(watch) && !terms.isInterrupted() && watch.findSign()) {
       // A skipping clock slows down unless a client is waiting for something.
-      if (isSkipping(plane.clock)) plane.clock.clientTracker.noteRequest();
+      if (isSkipping(plane.time.clock)) plane.time.clock.clientTracker.noteRequest();
       if (!(await watch.waitBriefly(terms))) abandoned.add(watch);
     }
   };
   for (let round = 0; round < MAX_ROUNDS && !terms.isInterrupted(); round++) {
-    const starts = list(plane).filter(({ watch }) => !abandoned.has(watch));
+    const starts = list(plane.components).filter(({ watch }) => !abandoned.has(watch));
     if (starts.length === 0) return;
     await Promise.all(starts.map(awaitEnd));
-    if (!terms.isInterrupted()) await plane.callOrder.catchUp();
+    if (!terms.isInterrupted()) await plane.time.callOrder.catchUp();
   }
 }
 

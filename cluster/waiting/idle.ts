@@ -4,9 +4,7 @@ import { BUDGETS, TASKS_PER_MS } from "../../api/machinery/budgets.js";
 import { OUTSIDE_CLIENT_WAIT_MS } from "../../client/component/outside-clients.js";
 import { inEnglish } from "../../client/component/phrase.js";
 import { formatNameList } from "../../controllers/runtime/explanations.js";
-import type { ControlPlane } from "../types.js";
-
-type Plane = Pick<ControlPlane, "store" | "controllerContext">;
+import type { PlaneWith } from "../types.js";
 
 export interface IdleResult {
   /** False if the wait has reached its limit. */
@@ -16,8 +14,11 @@ export interface IdleResult {
 }
 
 /** Waits until no controller has queued or running work, but only for about as much work as fits into `withinMs`. */
-export async function waitForIdle({ store, controllerContext }: Plane, withinMs: number): Promise<IdleResult> {
-  const idle = await controllerContext.activity.whenIdleWithin({
+export async function waitForIdle(
+  { storage: { store }, time: { activity } }: PlaneWith<"storage" | "time">,
+  withinMs: number,
+): Promise<IdleResult> {
+  const idle = await activity.whenIdleWithin({
     maxTasks: withinMs * TASKS_PER_MS,
     outsideMs: withinMs,
     ignoresLongWork: true,
@@ -29,9 +30,13 @@ export async function waitForIdle({ store, controllerContext }: Plane, withinMs:
 const SAMPLE_MS = 100;
 
 /** Gives a starting cluster a limited number of tasks and writes to become idle. Otherwise returns what is busy. */
-export async function waitForIdleAtStart(plane: Plane, maxWrites: number): Promise<string | undefined> {
-  const { store, controllerContext } = plane;
-  const { activity } = controllerContext;
+export async function waitForIdleAtStart(
+  plane: PlaneWith<"storage" | "time" | "components">,
+  maxWrites: number,
+): Promise<string | undefined> {
+  const { store } = plane.storage;
+  const { activity } = plane.time;
+  const { controllerContext } = plane.components;
   const { revision } = store;
   const { tasksDone } = activity;
   const { base, perObject, max } = BUDGETS.start;

@@ -9,6 +9,7 @@
  */
 import { BUDGETS } from "../../api/machinery/budgets.js";
 import type { ActivityTracker } from "../../client/component/types.js";
+import type { DeferredStart } from "../start-mode.js";
 
 /** Starts a wait at the first call, and shares it with all later ones. */
 function shared(wait: () => Promise<void>): () => Promise<void> {
@@ -19,12 +20,11 @@ function shared(wait: () => Promise<void>): () => Promise<void> {
   };
 }
 
-interface LateComponents {
-  /** Starts the components if necessary, and resolves when they run. */
-  ensureStarted?(): Promise<void>;
-  /** Only for a large cluster, whose components accept new work long before they have seen all objects. */
-  readonly deferredStart?: { whenAcceptingWork(): Promise<void> } | undefined;
-}
+/** What the gate uses of each `StartMode`. */
+export type GatedStart =
+  | { readonly kind: "at-once" }
+  | { readonly kind: "fork"; ensureStarted(): Promise<void> }
+  | Pick<DeferredStart, "kind" | "ensureStarted" | "whenAcceptingWork">;
 
 interface KubeletProgress {
   hasSyncedPod(uid: string): boolean;
@@ -44,11 +44,11 @@ export class StartupGate {
   private waits: StartupWaits | undefined;
 
   constructor(
-    private readonly components: LateComponents,
+    private readonly start: GatedStart,
     private readonly activity: ActivityTracker,
     private readonly kubelet: KubeletProgress,
   ) {
-    this.waits = components.ensureStarted && this.createWaits(components.ensureStarted);
+    this.waits = start.kind === "at-once" ? undefined : this.createWaits(start.ensureStarted);
   }
 
   /** Closes the gate until the components have caught up. `started` resolves when they run. */
@@ -69,7 +69,7 @@ export class StartupGate {
 
   private createWaits(whenStarted: () => Promise<void>): StartupWaits {
     const { activity, kubelet } = this;
-    const { deferredStart } = this.components;
+    const deferredStart = this.start.kind === "deferred" ? this.start : undefined;
     let isOpen = false;
 
     const forComponents = shared(async () => {

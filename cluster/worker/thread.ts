@@ -6,7 +6,7 @@
 import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../runtimes/host/temporary/index.js";
-import { clusterStoppedError } from "../copies/fork/child-forks.js";
+import { clusterStoppedError } from "../lifecycle.js";
 import {
   type CallbackHandle,
   type CallbackRequest,

@@ -11,7 +11,7 @@ import { listenTcp } from "../../network/tcp-listener.js";
 import { writeFileAtomic } from "../../state/atomic-write.js";
 import { ETCD_FILES } from "../../state/entries.js";
 import { removeEmptyFolders } from "../../state/make-folder.js";
-import type { ControlPlane, EtcdPort } from "../../types.js";
+import type { EtcdPort, PlaneWith } from "../../types.js";
 import { createValueCodec } from "./value-codec.js";
 
 /** Builds the `env` shell script for etcdctl. The folder name is quoted because it may contain any character. */
@@ -31,13 +31,18 @@ function etcdctlEnvFile(url: string, folder: string): string {
  * Starts serving etcd's API. That API has no RBAC, so any client that it accepts has full access. As in kubeadm,
  * clients therefore need a certificate from a separate CA. The CA is regenerated at each start.
  */
-export async function openEtcd(plane: ControlPlane, port: number, shutdown: ShutdownStack): Promise<EtcdPort> {
-  const { config, store } = plane;
+export async function openEtcd(
+  plane: PlaneWith<"config" | "storage" | "api">,
+  port: number,
+  shutdown: ShutdownStack,
+): Promise<EtcdPort> {
+  const { config } = plane;
+  const { store } = plane.storage;
   const { dnsNames, addresses } = withClusterDomain(serverNames(config.host, config.options.san), config.clusterDomain);
   const { ca, server } = generateCertificates(dnsNames, addresses, Date.now());
   const client = issueClientCertificate(ca, { name: "etcd-client" }, Date.now());
 
-  const folder = path.join(plane.folder, "etcd");
+  const folder = path.join(plane.storage.folder, "etcd");
   await mkdir(folder, { recursive: true });
   shutdown.add(async () => {
     // If the store has lost its files, the folder may belong to another cluster by now.
@@ -51,10 +56,10 @@ export async function openEtcd(plane: ControlPlane, port: number, shutdown: Shut
   let url = "";
   const etcd = createEtcd({
     store,
-    codec: createValueCodec(() => plane.server.services.kinds.stored),
+    codec: createValueCodec(() => plane.api.server.services.kinds.stored),
     url: () => url,
     // An in-memory store has no file, so its size is reported as 0.
-    dbSizeBytes: () => statSync(path.join(plane.folder, "store.db"), { throwIfNoEntry: false })?.size ?? 0,
+    dbSizeBytes: () => statSync(path.join(plane.storage.folder, "store.db"), { throwIfNoEntry: false })?.size ?? 0,
     tls: { ...server, clientCa: ca.cert },
   });
   shutdown.add(() => etcd.stop());

@@ -8,7 +8,7 @@ import { CONTROL_COMMENTS } from "../../../api/grpc/generated/control-comments.j
 import { Control } from "../../../api/grpc/generated/mockube/v1/control_pb.js";
 import { type GrpcFields, type GrpcJson, type JsonMethod, jsonService } from "../../../api/grpc/json.js";
 import { createGrpcInjector } from "../../../api/grpc/server.js";
-import type { ControlPlane } from "../../types.js";
+import type { PlaneWith } from "../../types.js";
 import { maxManifestBytes } from "../apply.js";
 import { runAuthorized } from "./authorize.js";
 import { toGrpcError } from "./errors.js";
@@ -45,7 +45,7 @@ async function* streamRequestMessages(lines: Readable): AsyncGenerator<GrpcJson>
 }
 
 const createMethodHandler =
-  (plane: ControlPlane, method: ControlMethod): JsonMethod =>
+  (plane: PlaneWith<"api" | "listeners">, method: ControlMethod): JsonMethod =>
   async (fields, { headers, address, deadline, cancelSignal }) => {
     const { route, bodyField = "", toGrpcResponse: toResponse = (result) => result } = method;
     const query = toQueryParameters(method, fields);
@@ -54,8 +54,8 @@ const createMethodHandler =
       query.set("within", `${Math.max(deadline - Date.now() - BEFORE_DEADLINE_MS, 0)}ms`);
 
     const request = { route, query, headers: headers as IncomingHttpHeaders, address };
-    const result = await runAuthorized(plane, request, () =>
-      plane.controlRoutes()[route].handle(query, Buffer.from(String(fields[bodyField] ?? ""))),
+    const result = await runAuthorized(plane.api, request, () =>
+      plane.listeners.controlRoutes()[route].handle(query, Buffer.from(String(fields[bodyField] ?? ""))),
     );
     return result instanceof Readable
       ? streamRequestMessages(addAbortSignal(cancelSignal, result))
@@ -64,7 +64,7 @@ const createMethodHandler =
 
 /** Creates the gRPC server of the control API. `isServing` reports whether the cluster is ready. */
 export function createControlGrpcServer(
-  plane: ControlPlane,
+  plane: PlaneWith<"config" | "api" | "listeners">,
   isServing: () => boolean,
 ): { accept(socket: Socket): void; stop(): void } {
   const methods = Object.fromEntries(

@@ -14,18 +14,18 @@ import { copyAtOnce, type VolumeCopier } from "../../../controllers/volume/provi
 import { isInFolder, pauseTogether } from "../../../runtimes/host/copy-pauses.js";
 import { removeTemporaryFolder, reserveTempPath } from "../../../runtimes/host/temporary/index.js";
 import { ApiError, bareInternalError } from "../../../server/errors.js";
+import { clusterStoppedError } from "../../lifecycle.js";
 import { notify } from "../../notify.js";
 import { flushCopy, flushCopyInBackground } from "../../state/flush.js";
 import { adviseOnMissingVolumes } from "../../state/missing-volumes.js";
-import type { ControlPlane } from "../../types.js";
+import type { ControlPlane, PlaneWith } from "../../types.js";
 import { awaitFirstStarts, createWaitTerms, describeCutStarts, listFirstStarts } from "../../waiting/first-starts.js";
-import { clusterStoppedError } from "../fork/child-forks.js";
 import { VOLUME_FOLDERS } from "../fork/folder.js";
 import { Copier } from "./copier.js";
 import { hasLocalProgramsMark } from "./mark.js";
 
 /** Whether the volumes in a state folder or snapshot may hold what only real processes can create. */
-const hasRealFiles = ({ config, pods }: ControlPlane, folder: string): boolean =>
+const hasRealFiles = ({ config, components: { pods } }: PlaneWith<"config" | "components">, folder: string): boolean =>
   config.realImages !== undefined || pods?.launchers.hasUsedVolumes === true || hasLocalProgramsMark(folder);
 
 const listVolumeFolders = (folder: string): string[] =>
@@ -34,19 +34,22 @@ const listVolumeFolders = (folder: string): string[] =>
 const toApiError = (error: Error): Promise<never> =>
   Promise.reject(error instanceof ApiError ? error : bareInternalError(error.message));
 
-function notifyOnce({ pods, config }: ControlPlane, notice: string): void {
+function notifyOnce({ config, components: { pods } }: PlaneWith<"config" | "components">, notice: string): void {
   if (!pods?.reportedCopyNotices.has(notice)) notify(config.options, notice);
   pods?.reportedCopyNotices.add(notice);
 }
 
 /** Pauses the processes that use a volume, or else any volume. Returns the function that continues them. */
-async function pauseWriters(plane: ControlPlane, volume: string | undefined): Promise<() => void> {
-  if (!plane.pods) return () => {};
-  const { probePauses, launchers, realRuntime } = plane.pods;
+async function pauseWriters(
+  plane: PlaneWith<"config" | "storage" | "components">,
+  volume: string | undefined,
+): Promise<() => void> {
+  if (!plane.components.pods) return () => {};
+  const { probePauses, launchers, realRuntime } = plane.components.pods;
   const probes = probePauses.begin();
   await probes;
   return pauseTogether([
-    launchers.pause(volume ?? plane.folder, volume === undefined, (notice) => notifyOnce(plane, notice)),
+    launchers.pause(volume ?? plane.storage.folder, volume === undefined, (notice) => notifyOnce(plane, notice)),
     realRuntime?.pause(volume),
     probes,
   ]);
@@ -65,17 +68,20 @@ interface CopySteps<T> {
 }
 
 /** Resolves once the files are copied, so that locks are released before `copy` ends. A stop of the cluster aborts it. */
-async function copyRealFiles<T>(plane: ControlPlane, steps: CopySteps<T>): Promise<{ readonly result: Promise<T> }> {
-  const { childForks, config } = plane;
-  if (childForks.isClosed) throw clusterStoppedError(childForks.stopCause);
+async function copyRealFiles<T>(
+  plane: PlaneWith<"config" | "components" | "lifecycle">,
+  steps: CopySteps<T>,
+): Promise<{ readonly result: Promise<T> }> {
+  const { lifecycle, config } = plane;
+  if (lifecycle.isStopping) throw clusterStoppedError(lifecycle.stopCause);
   const scratch = steps.createScratch();
   const stopped = new AbortController();
   const ended = createDeferred();
   const stop = (): Promise<void> => {
-    stopped.abort(clusterStoppedError(childForks.stopCause));
+    stopped.abort(clusterStoppedError(lifecycle.stopCause));
     return ended.promise;
   };
-  childForks.add(stop);
+  lifecycle.dependents.add(stop);
   let resume: (() => void) | undefined;
   try {
     const copier = await Copier.create({ scratch, log: config.log, notify: (notice) => notifyOnce(plane, notice) });
@@ -93,7 +99,7 @@ async function copyRealFiles<T>(plane: ControlPlane, steps: CopySteps<T>): Promi
     await removeTemporaryFolder(scratch).catch((error) =>
       config.log.warn({ error: String(error) }, "failed to remove the leftover files of a copy"),
     );
-    childForks.delete(stop);
+    lifecycle.dependents.delete(stop);
     ended.fulfill();
   }
 }
@@ -103,7 +109,7 @@ async function copyRealFiles<T>(plane: ControlPlane, steps: CopySteps<T>): Promi
  * pauses never overlap, and none copies another's scratch folder.
  */
 function copyPaused<T>(
-  plane: ControlPlane,
+  plane: PlaneWith<"config" | "storage" | "components" | "lifecycle">,
   volume: string | undefined,
   steps: Pick<CopySteps<T>, "createScratch" | "whenReady" | "copy">,
 ): Promise<{ readonly result: Promise<T> }> {
@@ -111,9 +117,9 @@ function copyPaused<T>(
     copyRealFiles(plane, {
       ...steps,
       pause: () => pauseWriters(plane, volume).catch(toApiError),
-      listFolders: () => (volume ? [volume] : listVolumeFolders(plane.folder)),
+      listFolders: () => (volume ? [volume] : listVolumeFolders(plane.storage.folder)),
     });
-  return plane.pods ? plane.pods.copyLock(copy) : copy();
+  return plane.components.pods ? plane.components.pods.copyLock(copy) : copy();
 }
 
 /**
@@ -126,22 +132,24 @@ export async function whenCopyable<T>(
   copy: (copyTree?: CopyTree) => T | Promise<T>,
   createScratch = () => plane.config.realImages?.reservePath() ?? reserveTempPath(),
 ): Promise<T> {
-  const { childForks } = plane;
-  const isClosed = (): boolean => childForks.isClosed;
-  while (plane.pendingRestore) await plane.pendingRestore;
-  if (listFirstStarts(plane).length > 0) {
-    await awaitFirstStarts(plane, createWaitTerms(plane, isClosed));
-    while (plane.pendingRestore) await plane.pendingRestore;
-    if (isClosed()) throw clusterStoppedError(childForks.stopCause);
+  const { lifecycle } = plane;
+  const isClosed = (): boolean => lifecycle.isStopping;
+  while (plane.copies.pendingRestore) await plane.copies.pendingRestore;
+  if (listFirstStarts(plane.components).length > 0) {
+    await awaitFirstStarts(plane, createWaitTerms(plane.time, isClosed));
+    while (plane.copies.pendingRestore) await plane.copies.pendingRestore;
+    if (isClosed()) throw clusterStoppedError(lifecycle.stopCause);
   }
   // Restoring such a snapshot would delete the volumes, once they are back.
   const missingVolumes = adviseOnMissingVolumes(plane, "A fork or snapshot would be incomplete");
   if (missingVolumes) throw bareInternalError(missingVolumes);
-  if (!hasRealFiles(plane, plane.folder)) return copy();
+  if (!hasRealFiles(plane, plane.storage.folder)) return copy();
 
   // A simulated database can begin its first start during the precopy. Real processes are paused, so no sleep is awaited.
-  const whenReady = (): Promise<void> => awaitFirstStarts(plane, createWaitTerms(plane, isClosed, 0));
-  const { result } = await plane.restoreLock(() => copyPaused(plane, undefined, { createScratch, whenReady, copy }));
+  const whenReady = (): Promise<void> => awaitFirstStarts(plane, createWaitTerms(plane.time, isClosed, 0));
+  const { result } = await plane.copies.restoreLock(() =>
+    copyPaused(plane, undefined, { createScratch, whenReady, copy }),
+  );
   return result;
 }
 
@@ -150,12 +158,12 @@ export async function whenCopyable<T>(
  * writes to those, so nothing pauses.
  */
 export async function whenRestorable(
-  plane: ControlPlane,
+  plane: PlaneWith<"config" | "time" | "components" | "lifecycle">,
   snapshotFolder: string,
   copy: (copyTree?: CopyTree) => Promise<void>,
   createScratch: () => string,
 ): Promise<void> {
-  const whenReady = (): Promise<void> => plane.controllerContext.activity.whenIdle();
+  const whenReady = (): Promise<void> => plane.time.activity.whenIdle();
   if (!hasRealFiles(plane, snapshotFolder)) return whenReady().then(() => copy());
   const listFolders = (): string[] => listVolumeFolders(snapshotFolder);
   return (await copyRealFiles(plane, { createScratch, listFolders, whenReady, copy })).result;
@@ -165,8 +173,9 @@ export async function whenRestorable(
  * Copies for the volume drivers. A restore holds `restoreLock` while it waits for the controllers to be idle, so these
  * copies must not ask for that lock, and need not.
  */
-export function createVolumeCopier(plane: ControlPlane): VolumeCopier {
-  const { folder, volumesDir, store, childForks } = plane;
+export function createVolumeCopier(plane: PlaneWith<"config" | "storage" | "components" | "lifecycle">): VolumeCopier {
+  const { lifecycle } = plane;
+  const { folder, volumesDir, store } = plane.storage;
   // After a crash, the next start removes a folder with such a name.
   const createScratch = (): string => path.join(volumesDir, `.${randomUUID()}.gone`);
   const flush = async (copy: string): Promise<void> => {
@@ -174,14 +183,14 @@ export function createVolumeCopier(plane: ControlPlane): VolumeCopier {
     // The driver renames the copy next, and after a stop another cluster may own the state folder.
     const flushing = flushCopyInBackground(folder, copy);
     const whenFlushed = (): Promise<void> => flushing.catch(() => {});
-    childForks.add(whenFlushed);
-    await flushing.finally(() => childForks.delete(whenFlushed));
+    lifecycle.dependents.add(whenFlushed);
+    await flushing.finally(() => lifecycle.dependents.delete(whenFlushed));
   };
   return {
     async whenCopyable(source, copyFiles) {
       // A real storage driver does not wait for a first start either.
       const copy = (copyTree: CopyTree) => {
-        const writers = listFirstStarts(plane).filter(
+        const writers = listFirstStarts(plane.components).filter(
           ({ watch, folders }) => watch.isFirstRun && folders.some((volume) => isInFolder(volume, source)),
         );
         for (const notice of describeCutStarts(writers, "copied for a VolumeSnapshot or clone"))

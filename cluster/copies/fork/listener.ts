@@ -4,8 +4,9 @@ import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { routeForkRequests } from "../../control/fork-paths.js";
 import { httpServerOptions } from "../../http-server.js";
 import { listenTcp } from "../../network/tcp-listener.js";
+import { forkLeaseOf } from "../../start-mode.js";
 import { observeClients } from "../../time/observe-clients.js";
-import type { ControlPlane } from "../../types.js";
+import type { ControlPlane, PlaneWith } from "../../types.js";
 
 interface ForkPort {
   readonly port: number;
@@ -17,15 +18,17 @@ interface ForkPort {
  * from within the process. Rejects with the system error if it cannot listen.
  */
 export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack): Promise<ForkPort> {
-  const { config, server, forkLease } = plane;
+  const { config } = plane;
+  const { server } = plane.api;
+  const forkLease = forkLeaseOf(plane.start);
   let port = 0;
   let lazyHttpServer: ReturnType<typeof server.createAttachedHttpServer> | undefined;
 
   const createHttpServer = async (): ReturnType<typeof server.createAttachedHttpServer> => {
     const ready = (): boolean => true;
     const httpServer = await server.createAttachedHttpServer(httpServerOptions(plane, () => port, ready));
-    observeClients(plane, httpServer.server, ready);
-    routeForkRequests(httpServer.server, plane);
+    observeClients(plane.time, httpServer.server, ready);
+    routeForkRequests(httpServer.server, plane.copies);
     // Disable the idle timeout, because an open connection holds the lease that keeps the fork alive.
     if (forkLease) httpServer.server.keepAliveTimeout = 0;
     return httpServer;
@@ -44,10 +47,10 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
 
   const listener = await config.portHistory.listenOnUnusedPort(() => listenTcp(config.host, 0, onConnection));
   port = listener.port;
-  plane.apiListener = {
+  plane.listeners.apiServer = {
     port,
     accept: async (connection) =>
-      config.tlsTerminator().acceptInProcess(connection, await plane.controllerContext.activity.awaitHost(getServer())),
+      config.tlsTerminator().acceptInProcess(connection, await plane.time.activity.awaitHost(getServer())),
   };
   shutdown.add(() => listener.close());
   shutdown.add(async () => (await lazyHttpServer)?.closeStreams());
@@ -58,13 +61,16 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
  * Opens a fork's DNS port, and returns its number, or undefined if DNS is disabled. If the fork's DNS server is not
  * running yet, the first query starts it.
  */
-export async function openDnsPort(plane: ControlPlane, shutdown: ShutdownStack): Promise<number | undefined> {
+export async function openDnsPort(
+  plane: PlaneWith<"config" | "time" | "listeners">,
+  shutdown: ShutdownStack,
+): Promise<number | undefined> {
   const { host, options } = plane.config;
   if (options.dnsPort === false) return undefined;
   const { listen } = await import("../../../dns/responder.js");
   const sockets = await listen(host, 0, async (...query) => {
-    await plane.startupGate.wait();
-    return plane.dns?.exchange(...query);
+    await plane.time.startupGate.wait();
+    return plane.listeners.dns?.exchange(...query);
   });
   shutdown.add(() => sockets.stop());
   return sockets.port;

@@ -13,13 +13,14 @@ import { syncFile } from "../../../client/helpers/replace-file.js";
 import { syncCatalogueWithCrds } from "../../../server/definitions.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { hasStorageCode, isDiskFullError, openStore, type Store } from "../../../storage/index.js";
+import type { SharedClusterConfig } from "../../shared-config.js";
 import { syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
 import { flushCopy, flushCopyInBackground } from "../../state/flush.js";
 import { assertRealImagesFit, recordRealImages } from "../../state/real-images-file.js";
 import { assertFolderOwned } from "../../state/store.js";
-import type { ControlPlane } from "../../types.js";
+import type { StateFolderStorage } from "../../types.js";
 import { copyPodData } from "../fork/folder.js";
-import type { SnapshotRepository, SnapshotSummary, SnapshotsFolder } from "./types.js";
+import type { SnapshotRepository, SnapshotSummary } from "./types.js";
 
 /** The name prefix of incomplete snapshot folders. A valid snapshot name cannot start with it. */
 const PARTIAL_PREFIX = ".partial-";
@@ -96,7 +97,9 @@ async function flushToDisk(file: string): Promise<void> {
  * is written and deleted under a temporary name, so an incomplete snapshot is never visible. Earlier versions of
  * mockube ignore these folders.
  */
-export function createDiskSnapshots(plane: ControlPlane, { folder, store }: SnapshotsFolder): SnapshotRepository {
+export function createDiskSnapshots(config: SharedClusterConfig, storage: StateFolderStorage): SnapshotRepository {
+  const { store } = storage;
+  const folder = path.join(storage.folder, "snapshots");
   assertFolderOwned(store);
   const snapshotFolder = ({ name }: Pick<SnapshotSummary, "name">): string => path.join(folder, name);
   const createPartialFolder = (): string => {
@@ -105,7 +108,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     return mkdtempSync(path.join(folder, PARTIAL_PREFIX));
   };
   const cleanup = removePartialFolders(folder).catch((error) =>
-    plane.config.log.warn({ error: String(error) }, "failed to remove a snapshot's leftover files"),
+    config.log.warn({ error: String(error) }, "failed to remove a snapshot's leftover files"),
   );
 
   return {
@@ -123,10 +126,10 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
         // Copy the store and the files synchronously, so that they are consistent.
         store.copyTo(path.join(partialFolder, "store.db"));
         assertDiskRoom(partialFolder, 1);
-        copyPodData(plane.folder, partialFolder, copyVolumes);
-        recordRealImages(partialFolder, plane.config.options.realImages);
-        if (store.fsync && copyVolumes) await flushCopyInBackground(plane.folder, partialFolder);
-        else if (store.fsync) flushCopy(plane.folder, partialFolder);
+        copyPodData(storage.folder, partialFolder, copyVolumes);
+        recordRealImages(partialFolder, config.options.realImages);
+        if (store.fsync && copyVolumes) await flushCopyInBackground(storage.folder, partialFolder);
+        else if (store.fsync) flushCopy(storage.folder, partialFolder);
 
         const { revision, created } = summary;
         const volumes = await listFilledVolumes(partialFolder);
@@ -145,7 +148,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     },
     async open(summary) {
       try {
-        assertRealImagesFit("snapshot", snapshotFolder(summary), plane.config.options.realImages);
+        assertRealImagesFit("snapshot", snapshotFolder(summary), config.options.realImages);
       } catch (error) {
         throw bareInternalError((error as Error).message);
       }

@@ -30,7 +30,7 @@ const notSaved = (reason: string): Error => bareInternalError(`the snapshot was 
 /** Creates the snapshot manager. Snapshots are persistent if the cluster has a state folder. */
 export function createSnapshots(plane: ControlPlane): Snapshots {
   const repository =
-    plane.snapshots === undefined ? createMemorySnapshots(plane) : createDiskSnapshots(plane, plane.snapshots);
+    plane.storage.kind === "memory" ? createMemorySnapshots(plane) : createDiskSnapshots(plane.config, plane.storage);
   const oneAtATime = createLimiter();
   const find = async (name: string): Promise<SnapshotSummary | undefined> =>
     (await repository.list()).find((summary) => summary.name === name);
@@ -51,10 +51,10 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
         if (nameError !== undefined) throw badRequest(`invalid snapshot name ${JSON.stringify(name)}: ${nameError}`);
         if (await find(name)) throw alreadyExists(SNAPSHOTS, name);
         const save = async (copyVolumes?: CopyTree): Promise<SnapshotSummary> => {
-          const unsaved = describeUnsavedData(plane.pods?.flush());
+          const unsaved = describeUnsavedData(plane.components.pods?.flush());
           if (unsaved) throw notSaved(unsaved);
           const notices = reportSnapshotNotices(plane);
-          const summary = { name, revision: plane.store.revision, created: new Date().toISOString() };
+          const summary = { name, revision: plane.storage.store.revision, created: new Date().toISOString() };
           await repository.put(summary, copyVolumes).catch((error: unknown) => {
             throw isDiskFullError(error) ? notSaved("no space left on the device") : error;
           });

@@ -1,12 +1,14 @@
 import { assertRunning } from "../../calls/stopped.js";
-import type { ControlPlane } from "../../types.js";
+import type { PlaneWith } from "../../types.js";
 import { takeSnapshot } from "./take.js";
 import type { SnapshotContent, SnapshotRepository, SnapshotSummary } from "./types.js";
 
 /** Creates snapshots that live as long as their cluster, and share its data. */
-export function createMemorySnapshots(plane: ControlPlane): SnapshotRepository {
+export function createMemorySnapshots(
+  plane: PlaneWith<"config" | "storage" | "api" | "lifecycle">,
+): SnapshotRepository {
   const snapshots = new Map<SnapshotSummary, SnapshotContent>();
-  plane.shutdown.add(async () => {
+  plane.lifecycle.shutdown.add(async () => {
     for (const snapshot of snapshots.values()) await snapshot.release();
   });
   return {

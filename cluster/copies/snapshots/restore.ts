@@ -5,11 +5,11 @@ import { bareInternalError } from "../../../server/errors.js";
 import { startComponents } from "../../assembly/start-components.js";
 import { describeDataLoss, stopPods } from "../../assembly/stop-components.js";
 import { isEndpointsKind } from "../../built-in-objects/bootstrap.js";
+import { clusterStoppedError } from "../../lifecycle.js";
 import { notify } from "../../notify.js";
 import { describeMissingVolumes } from "../../state/missing-volumes.js";
 import type { ControlPlane } from "../../types.js";
 import { whenRestorable } from "../files/index.js";
-import { clusterStoppedError } from "../fork/child-forks.js";
 import { diffObjects } from "./objects.js";
 import { removeStaging, reserveScratch, rollBackFiles, type StagedFiles, stageFiles } from "./staging.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
@@ -20,31 +20,33 @@ import type { Snapshot, SnapshotContent } from "./types.js";
  * and kubelets are restarted.
  */
 export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> =>
-  plane.restoreLock(async () => {
+  plane.copies.restoreLock(async () => {
     const content = snapshot as SnapshotContent;
     if (!content?.store) throw new TypeError("restore expects a snapshot taken from the same cluster");
     await whenRestorable(
       plane,
       content.folder,
       (copyVolumes) => restoreNow(plane, content, copyVolumes),
-      () => reserveScratch(plane),
+      () => reserveScratch(plane.storage),
     );
   });
 
 async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent, copyVolumes?: CopyTree): Promise<void> {
-  const { folder, store, controllerContext, config, childForks } = plane;
-  if (childForks.isClosed) throw clusterStoppedError();
-  if (plane.haltError) throw plane.haltError;
+  const { config, lifecycle } = plane;
+  const { folder, store } = plane.storage;
+  const { activity } = plane.time;
+  if (lifecycle.isStopping) throw clusterStoppedError();
+  if (plane.lifecycle.haltError) throw plane.lifecycle.haltError;
 
-  const { components } = plane;
+  const { running } = plane.components;
   const missingVolumes = describeMissingVolumes(plane);
   try {
-    const stagedFiles = stageFiles(plane, snapshot, copyVolumes);
+    const stagedFiles = stageFiles(plane.storage, snapshot, copyVolumes);
     await replaceState(plane, snapshot, stagedFiles);
   } catch (error) {
-    if (plane.haltError) throw plane.haltError;
+    if (plane.lifecycle.haltError) throw plane.lifecycle.haltError;
     // The kubelets may have been restarted, which loses what programs could not save.
-    const stopped = await components?.stopping?.catch(() => undefined);
+    const stopped = await running?.stopping?.catch(() => undefined);
     const loss = stopped && describeDataLoss(stopped)?.message;
     const failure = bareInternalError(
       `the snapshot was not restored, and ${loss ?? "nothing has changed"}: ${(error as Error).message}`,
@@ -53,8 +55,8 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent, copyVo
   } finally {
     // Keep the staging folder if the cluster is halted, because it may hold the only copy of some files. Also keep it
     // after a stop, because another process may own the state folder by now.
-    if (!plane.haltError && !childForks.isClosed)
-      await removeStaging(folder, store, controllerContext.activity).catch((error) =>
+    if (!plane.lifecycle.haltError && !lifecycle.isStopping)
+      await removeStaging(folder, store, activity).catch((error) =>
         config.log.warn({ error: String(error) }, "the staging folder of a restore was not removed"),
       );
   }
@@ -64,21 +66,23 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent, copyVo
       config.options,
       `a snapshot was restored although ${missingVolumes}. If you mount their disk later, restore it again`,
     );
-  await controllerContext.activity.whenIdle();
+  await activity.whenIdle();
 }
 
 /** Stops the controllers and the kubelets, replaces files and objects, and starts them again. */
 async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, files: StagedFiles): Promise<void> {
-  const { store, server, childForks } = plane;
+  const { lifecycle } = plane;
+  const { store } = plane.storage;
+  const { server } = plane.api;
   const done = createDeferred();
-  plane.pendingRestore = done.promise;
+  plane.copies.pendingRestore = done.promise;
   try {
     await stopPods(plane);
-    plane.startupGate.closeUntil(done.promise);
-    await plane.pods?.launchers.ensureNoWriters();
-    plane.controllerContext.journal.clearNotes();
-    plane.checkContext.refusedUpdates.clear();
-    if (childForks.isClosed) throw clusterStoppedError();
+    plane.time.startupGate.closeUntil(done.promise);
+    await plane.components.pods?.launchers.ensureNoWriters();
+    plane.components.controllerContext.journal.clearNotes();
+    plane.evidence.checkContext.refusedUpdates.clear();
+    if (lifecycle.isStopping) throw clusterStoppedError();
 
     files.swap();
     // Commit all objects together with an empty marker. The marker records that the swapped files must not be rolled
@@ -92,7 +96,7 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
       return { action: "put", encode: () => ({ bytes: "" }) };
     });
   } finally {
-    plane.pendingRestore = undefined;
+    plane.copies.pendingRestore = undefined;
     done.fulfill();
     resume(plane);
   }
@@ -104,13 +108,13 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
  */
 function resume(plane: ControlPlane): void {
   try {
-    rollBackFiles(plane.folder, plane.store);
-    plane.pods?.forgetDisks();
-    if (!plane.childForks.isClosed) startComponents(plane);
+    rollBackFiles(plane.storage.folder, plane.storage.store);
+    plane.components.pods?.forgetDisks();
+    if (!plane.lifecycle.isStopping) startComponents(plane);
   } catch (error) {
-    plane.haltError = bareInternalError(
+    plane.lifecycle.haltError = bareInternalError(
       `the controllers are stopped after a failed restore, until the cluster is restarted: ${(error as Error).message}`,
     );
-    throw plane.haltError;
+    throw plane.lifecycle.haltError;
   }
 }

@@ -2,7 +2,7 @@
 
 import type { CopyTree } from "../../../client/helpers/copy-tree.js";
 import { removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
-import type { ControlPlane } from "../../types.js";
+import type { ControlPlane, PlaneWith } from "../../types.js";
 import { whenCopyable } from "../files/index.js";
 import { copyPodDataToTemp } from "../fork/folder.js";
 import { reportSnapshotNotices } from "../notices.js";
@@ -11,7 +11,7 @@ import type { Snapshot, SnapshotContent } from "./types.js";
 
 /** Takes a snapshot synchronously. Save the data of pods first. Call `release` to release it. */
 export function takeSnapshot(
-  { store: origin, folder: from, server, config }: ControlPlane,
+  { storage: { store: origin, folder: from }, config, api: { server } }: PlaneWith<"config" | "storage" | "api">,
   copyVolumes?: CopyTree,
 ): SnapshotContent {
   const folder = copyPodDataToTemp(from, copyVolumes, config.realImages?.reservePath());
@@ -28,6 +28,6 @@ export const snapshotCluster = (plane: ControlPlane): Promise<Snapshot> =>
     savePodDataForCopy(plane);
     reportSnapshotNotices(plane);
     const snapshot = takeSnapshot(plane, copyVolumes);
-    plane.shutdown.add(snapshot.release);
+    plane.lifecycle.shutdown.add(snapshot.release);
     return snapshot;
   });

@@ -1,6 +1,6 @@
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { CopyTree } from "../../../client/helpers/copy-tree.js";
-import type { OpenedStore, Store } from "../../../storage/index.js";
+import type { Store } from "../../../storage/index.js";
 
 /**
  * A saved cluster state, returned by `cluster.snapshot`. It uses almost no memory, and is valid until the cluster
@@ -41,10 +41,4 @@ export interface SnapshotRepository {
   /** Opens a snapshot for `restore`. Ending it does not delete the snapshot. */
   open(summary: SnapshotSummary): Promise<SnapshotContent>;
   remove(summary: SnapshotSummary): Promise<void>;
-}
-
-/** The snapshots of a cluster on disk. */
-export interface SnapshotsFolder {
-  readonly folder: string;
-  readonly store: OpenedStore;
 }

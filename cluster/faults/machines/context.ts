@@ -13,7 +13,7 @@ export interface MachineContext {
   readonly pods: SimulatedPods | undefined;
   readonly callOrder: CallOrder;
   readonly startupGate: Pick<StartupGate, "wait">;
-  readonly controllerContext: { readonly activity: ActivityTracker };
+  readonly activity: ActivityTracker;
 }
 
 export interface AppliedFault {

@@ -29,10 +29,10 @@ function apply(context: MachineContext, options: MachineFault): Promise<AppliedF
 }
 
 /** Lets the kubelet report a change, so that a `wait` which follows does not see the status from before it. */
-async function awaitReaction({ controllerContext, pods }: MachineContext, options: MachineFault): Promise<void> {
+async function awaitReaction({ activity, pods }: MachineContext, options: MachineFault): Promise<void> {
   if (options.node !== undefined) return;
   await pods?.realRuntime?.applyNetworkFaults();
-  await controllerContext.activity.whenIdleWithin({ ignoresLongWork: true });
+  await activity.whenIdleWithin({ ignoresLongWork: true });
 }
 
 export async function applyMachineFault(context: MachineContext, options: MachineFault): Promise<AppliedFault> {

@@ -5,10 +5,11 @@ import { parsePublishedListener } from "./published-ports.js";
 
 /** Opens the ports of the `publishGateway` option. Each connection looks up its Gateway, which need not exist yet. */
 export async function publishGateways(plane: ControlPlane): Promise<void> {
-  const { gateways, config } = plane;
+  const { config } = plane;
+  const { gateways } = plane.components;
   const { listen } = createHostAccess(plane);
-  // A start that fails never closes `childForks`, with which the ports are closed.
-  plane.shutdown.add(() => plane.childForks.stopAll());
+  // A start that fails does not call `beginStop`, which closes the ports.
+  plane.lifecycle.shutdown.add(() => plane.lifecycle.beginStop());
   for (const [text, localPort] of Object.entries(config.options.publishGateway ?? {})) {
     const listener = parsePublishedListener(text);
     if (!gateways || !listener) continue;

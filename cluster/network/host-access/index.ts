@@ -6,7 +6,7 @@ import { pipeBothWays } from "../../../runtimes/host/pipe.js";
 import { badRequest } from "../../../server/errors.js";
 import { assertRunning } from "../../calls/stopped.js";
 import { isSkipping } from "../../time/skipping/clock.js";
-import type { ControlPlane } from "../../types.js";
+import type { ClusterTime, ControlPlane } from "../../types.js";
 import { type ListeningPort, listenTcp } from "../tcp-listener.js";
 import { explainConnectError, explainLookupError, recordOutcome } from "./failures.js";
 import { resolveHost } from "./resolve.js";
@@ -26,30 +26,32 @@ export interface HostAccess {
 const MAX_PORTS = 500;
 
 /** Waits for pending work, so that a pod that has just become ready is also in DNS and in its Services. */
-async function waitForControllers({ controllerContext: { activity }, startupGate }: ControlPlane): Promise<void> {
+async function waitForControllers({ activity, startupGate }: ClusterTime): Promise<void> {
   await startupGate.wait();
   await activity.whenIdleWithin({ ignoresLongWork: true });
 }
 
 export function createHostAccess(plane: ControlPlane): HostAccess {
-  const { clock, childForks, pods } = plane;
-  const { activity } = plane.controllerContext;
+  const { lifecycle } = plane;
+  const { clock } = plane.time;
+  const { pods } = plane.components;
+  const { activity } = plane.time;
   const ports = new Map<string, Promise<number>>();
 
   /** Opens a connection once the controllers have caught up. The connection is closed when the cluster stops. */
   const open = async (connect: () => Promise<Duplex>): Promise<Duplex> => {
-    await waitForControllers(plane);
+    await waitForControllers(plane.time);
     const connection = await connect().catch(async (error: unknown) => {
       if (!activity.isBusy) throw error;
       // A busy container may be about to open the port.
       await activity.whenIdleWithin();
       return connect();
     });
-    // `childForks` closes when the cluster begins to stop, which may have happened while connecting.
-    if (childForks.isClosed) connection.destroy();
+    // `lifecycle` closes when the cluster begins to stop, which may have happened while connecting.
+    if (lifecycle.isStopping) connection.destroy();
     assertRunning(plane);
 
-    const unsubscribe = childForks.onClose(() => connection.destroy());
+    const unsubscribe = lifecycle.onStop(() => connection.destroy());
     connection.once("close", unsubscribe);
     if (isSkipping(clock)) clock.clientTracker.observeStream(connection);
     return connection;
@@ -67,35 +69,39 @@ export function createHostAccess(plane: ControlPlane): HostAccess {
     );
 
   const closeWithCluster = ({ port, close }: ListeningPort): number => {
-    if (childForks.isClosed) close();
-    else childForks.onClose(close);
+    if (lifecycle.isStopping) close();
+    else lifecycle.onStop(close);
     return port;
   };
 
   const connectTo: DialCluster = async (host, port, namespace) => {
     if (!pods) throw new Error("no kubelet runs in this cluster");
     const address = await resolveHost(plane, host, namespace).catch((error: NodeJS.ErrnoException) => {
-      const gatewayAddress = error.code === "ENOTFOUND" && plane.gateways?.resolveHostname(host, port);
+      const gatewayAddress = error.code === "ENOTFOUND" && plane.components.gateways?.resolveHostname(host, port);
       if (gatewayAddress) return gatewayAddress;
-      throw plane.dns ? explainLookupError(plane.checkContext, error, host, namespace) : error;
+      throw plane.listeners.dns ? explainLookupError(plane.evidence.checkContext, error, host, namespace) : error;
     });
     return pods.streamingRuntime.connect(address, port).catch((error: Error) => {
-      throw explainConnectError(plane.checkContext, error, { host, address, port });
+      throw explainConnectError(plane.evidence.checkContext, error, { host, address, port });
     });
   };
 
   const access: HostAccess = {
     async forwardGateway(...listener) {
-      const { gateways } = plane;
+      const { gateways } = plane.components;
       if (!gateways) throw badRequest("unable to forward port because this cluster does not serve the Gateway API");
-      await waitForControllers(plane);
+      await waitForControllers(plane.time);
       // Fail now, rather than at the first connection.
       gateways.locateListener(...listener);
       return access.listen(`Gateway ${listener.join(" ")}`, () => gateways.dialListener(...listener));
     },
     dial: (host, port, namespace) =>
       open(() =>
-        recordOutcome(plane.failedConnections, `${namespace} ${host} ${port}`, connectTo(host, port, namespace)),
+        recordOutcome(
+          plane.evidence.failedConnections,
+          `${namespace} ${host} ${port}`,
+          connectTo(host, port, namespace),
+        ),
       ),
     listen(key, connect, port = 0) {
       const existing = ports.get(key);

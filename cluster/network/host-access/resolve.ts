@@ -3,7 +3,7 @@ import { expandSearchPath, podResolverConfig } from "../../../dns/explain/search
 import { type DnsReply, readMessage } from "../../../dns/wire/read.js";
 import { CLASS_IN, RCODE, splitLabels, TYPE } from "../../../dns/wire/records.js";
 import { encodeMessage } from "../../../dns/wire/write.js";
-import type { ControlPlane } from "../../types.js";
+import type { PlaneWith } from "../../types.js";
 
 const RECURSION_DESIRED = 0x0100;
 const RCODE_MASK = 15;
@@ -25,7 +25,7 @@ function firstIPv4Address({ answers }: DnsReply): string | undefined {
  * with Node's codes ENOTFOUND and EAI_AGAIN.
  */
 export async function resolveHost(
-  { dns, clusterDomain }: Pick<ControlPlane, "dns" | "clusterDomain">,
+  { listeners: { dns }, config: { clusterDomain } }: PlaneWith<"config" | "listeners">,
   host: string,
   namespace: string,
 ): Promise<string> {

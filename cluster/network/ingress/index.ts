@@ -14,7 +14,7 @@ import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { INGRESS_CONTROLLER } from "../../../kubelet/policies/index.js";
 import { routeUpgrades } from "../../../server/http/upgrade.js";
 import { randomStream } from "../../seeds.js";
-import type { ControlPlane } from "../../types.js";
+import type { ControlPlane, PlaneWith } from "../../types.js";
 import { asSocket } from "../kubelet-server.js";
 import { createEndpointResolver } from "../reverse-proxy/endpoints.js";
 import { sendFailure } from "../reverse-proxy/relay.js";
@@ -68,25 +68,27 @@ function findCertificate(informers: Informers, table: IngressRoutingTable, host:
   return cert?.length && key?.length ? createSecureContext({ cert, key }) : undefined;
 }
 
-export function startIngressStatus(plane: ControlPlane, shutdown: ShutdownStack): void {
-  shutdown.add(startIngressStatusUpdater(plane.controllerContext, watchIngresses(plane)));
+export function startIngressStatus(plane: PlaneWith<"config" | "api" | "components">, shutdown: ShutdownStack): void {
+  shutdown.add(startIngressStatusUpdater(plane.components.controllerContext, watchIngresses(plane)));
 }
 
 /** Starts serving Ingresses. Rejects with the system error if it cannot listen. */
 export async function openIngress(
-  plane: ControlPlane,
+  plane: PlaneWith<"config" | "seeds" | "api" | "components" | "evidence">,
   { port, tlsPort }: IngressSettings,
   shutdown: ShutdownStack,
   listen = listenOnHost,
 ): Promise<IngressPorts> {
-  const { informers, pods, config } = plane;
+  const { config } = plane;
+  const { informers } = plane.api;
+  const { pods } = plane.components;
   const watched = watchIngresses(plane);
   const getRoutingTable = cacheRoutingTable(watched, shutdown);
 
   let securePort: number | undefined;
   const proxy = createIngressProxy({
     getRoutingTable,
-    record: plane.checkContext.proxyRecord,
+    record: plane.evidence.checkContext.proxyRecord,
     endpoints: createEndpointResolver(informers, { matchesTargetPort: true }),
     connect: (address, portNumber) =>
       pods?.streamingRuntime.connect(address, portNumber, INGRESS_CONTROLLER) ??
@@ -140,7 +142,7 @@ const LOCAL_PORTS: IngressSettings = { port: 8880, tlsPort: 8843 };
 
 /** Serves Ingresses on the ports of the environment `local`, or on free ports if those cannot be opened. */
 export const openLocalIngress = (plane: ControlPlane, onNotice: (notice: string) => void): Promise<IngressPorts> =>
-  openIngress(plane, LOCAL_PORTS, plane.shutdown, (server, port) =>
+  openIngress(plane, LOCAL_PORTS, plane.lifecycle.shutdown, (server, port) =>
     listenOnHost(server, port).catch(async () => {
       const freePort = await listenOnHost(server, 0);
       onNotice(`port ${port} is not available, so Ingresses are served on port ${freePort}`);
@@ -153,7 +155,7 @@ type InClusterHandlers = ReadonlyMap<number, (connection: Duplex) => void>;
 /** Returns the handlers of ports 80 and 443 for connections inside the cluster. No port of this machine is opened. */
 export async function openInClusterIngress(plane: ControlPlane): Promise<InClusterHandlers> {
   const handlers = new Map<number, (connection: Duplex) => void>();
-  await openIngress(plane, { port: 80, tlsPort: 443 }, plane.shutdown, async (server, port) => {
+  await openIngress(plane, { port: 80, tlsPort: 443 }, plane.lifecycle.shutdown, async (server, port) => {
     // Destroying an in-process connection would discard what the client has not read yet.
     const adapt = (socket: Duplex): Duplex =>
       Object.defineProperties(socket, { localPort: { value: port }, destroySoon: { value: () => socket.end() } });
@@ -169,5 +171,5 @@ export async function openInClusterIngress(plane: ControlPlane): Promise<InClust
 
 /** Serves Ingresses as a controller with `hostNetwork` on every node would. */
 export async function serveIngressOnNodes(plane: ControlPlane): Promise<void> {
-  for (const [port, accept] of await openInClusterIngress(plane)) plane.pods?.listenOnNodes(port, accept);
+  for (const [port, accept] of await openInClusterIngress(plane)) plane.components.pods?.listenOnNodes(port, accept);
 }

@@ -5,7 +5,7 @@ import { isControllerImage } from "../../../client/helpers/ingress-nginx.js";
 import { affectsCommand } from "../../../kubelet/logs/skipped.js";
 import { INGRESS_CONTROLLER } from "../../../kubelet/policies/index.js";
 import { gatewayOf } from "../../../kubelet/programs/dial.js";
-import type { ControlPlane } from "../../types.js";
+import type { ControlPlane, PlaneWith } from "../../types.js";
 
 const BY_ADDRESS = "ingress/controller-address";
 const PROXY_PORTS = { http: 80, https: 443 };
@@ -15,7 +15,11 @@ const controllerAddressOf = (pod: Pod): string[] =>
   pod.status?.podIP && findController(pod) ? [pod.status.podIP] : [];
 
 /** Returns the port of the proxy for which a pod's port stands, if that pod has the controller's placeholder. */
-function findProxyPort({ informers, checkContext }: ControlPlane, address: string, port: number): number | undefined {
+function findProxyPort(
+  { api: { informers }, evidence: { checkContext } }: PlaneWith<"api" | "evidence">,
+  address: string,
+  port: number,
+): number | undefined {
   const pods = informers.informer(PODS);
   pods.addIndex(BY_ADDRESS, controllerAddressOf);
   for (const pod of pods.byIndex(BY_ADDRESS, address)) {
@@ -38,7 +42,7 @@ export function createInstalledIngress(getPlane: () => ControlPlane) {
     const proxyPort = isClient && findProxyPort(getPlane(), address, port);
     if (!proxyPort) return undefined;
     return (connection) => {
-      opening ??= getPlane().controllerContext.activity.awaitHost(open());
+      opening ??= getPlane().components.controllerContext.activity.awaitHost(open());
       opening.then((handlers) => handlers.get(proxyPort)?.(connection)).catch(() => connection.destroy());
     };
   };

@@ -9,7 +9,7 @@ import type { Client, ResourceRef } from "../../../client/client.js";
 import type { ControllerContext } from "../../../client/component/types.js";
 import { CLASS_NAME, CONTROLLER, ingressClassOf, PROXY_HOSTNAME } from "../../../client/helpers/ingress-nginx.js";
 import { createWorkQueue } from "../../../client/workqueue/work-queue.js";
-import type { ControlPlane } from "../../types.js";
+import type { PlaneWith } from "../../types.js";
 
 const ref = (resource: string): ResourceRef => ({ group: "networking.k8s.io", version: "v1", resource });
 const INGRESSES = ref("ingresses");
@@ -29,7 +29,7 @@ export async function ensureIngressClass(client: Client): Promise<void> {
 }
 
 /** Watches the Ingresses that have mockube's class or no class. In `local`, the class needs no IngressClass object. */
-export function watchIngresses({ informers, config }: ControlPlane) {
+export function watchIngresses({ config, api: { informers } }: PlaneWith<"config" | "api">) {
   const ingresses = informers.informer<Ingress>(INGRESSES);
   const classes = informers.informer<IngressClass>(CLASSES);
   const isOurs = (ingress: Ingress): boolean => {

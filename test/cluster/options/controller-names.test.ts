@@ -11,6 +11,7 @@ const parts = createControllers({
   issueToken: () => "",
   volumesDir: "",
   environment: "none",
+  pace: "instant",
   kubelet,
   fetchAggregatedApi: async () => "",
 }).map(({ name }) => name);

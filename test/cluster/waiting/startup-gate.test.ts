@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { createActivity } from "../../../client/component/activity.js";
 import { createDeferred } from "../../../client/helpers/deferred.js";
-import { StartupGate } from "../../../cluster/waiting/startup-gate.js";
+import { type GatedStart, StartupGate } from "../../../cluster/waiting/startup-gate.js";
 
 /** The gate takes a few turns of the event loop to see that the components are idle. */
 const outcome = (waiting: Promise<void>): Promise<string> =>
@@ -15,16 +15,16 @@ function busy(kind: "new" | "fork" | "large") {
   const activity = createActivity();
   activity.begin();
   const known = new Set(["seen"]);
-  const components = {
-    new: {},
-    fork: { ensureStarted: async () => {} },
-    large: { ensureStarted: () => createDeferred().promise, deferredStart: { whenAcceptingWork: async () => {} } },
+  const starts: Record<typeof kind, GatedStart> = {
+    new: { kind: "at-once" },
+    fork: { kind: "fork", ensureStarted: async () => {} },
+    large: { kind: "deferred", ensureStarted: () => createDeferred().promise, whenAcceptingWork: async () => {} },
   };
   const kubelet = {
     hasSyncedPod: (uid: string) => known.has(uid),
     hasResumedPods: () => known.has("unseen"),
   };
-  return { activity, known, gate: new StartupGate(components[kind], activity, kubelet) };
+  return { activity, known, gate: new StartupGate(starts[kind], activity, kubelet) };
 }
 
 describe("the startup gate of a busy cluster", () => {

@@ -1,0 +1,39 @@
+/** Creates the controls of a cluster's clock, and the ways to wait for its work. */
+
+import { canAdvance } from "../../client/clock/clock.js";
+import { createActivity } from "../../client/component/activity.js";
+import { OutsideClients } from "../../client/component/outside-clients.js";
+import type { Clock } from "../../client/component/types.js";
+import { CallOrder } from "../calls/order.js";
+import { watchRelevantChanges } from "../time/changes.js";
+import { createManualTime } from "../time/settle.js";
+import { isManualClock } from "../time/skipping/clock.js";
+import type { ClusterTime, PlaneBasis } from "../types.js";
+import { StartupGate } from "../waiting/startup-gate.js";
+import type { SimulatedPods } from "./simulated-pods.js";
+
+export function createClusterTime(
+  { start, storage }: PlaneBasis,
+  clock: Clock,
+  getPods: () => SimulatedPods | undefined,
+): ClusterTime {
+  const { store } = storage;
+  const activity = createActivity({
+    onWait: start.kind === "at-once" ? undefined : start.ensureStarted,
+    hasQueuedWrites: () => store.hasQueuedWrites === true,
+    isRepeatable: isManualClock(clock),
+  });
+  const startupGate = new StartupGate(start, activity, {
+    hasSyncedPod: (uid) => getPods()?.kubelet.containerAccess.hasSynced(uid) !== false,
+    hasResumedPods: () => getPods()?.hasResumed() !== false,
+  });
+  const outsideClients = new OutsideClients();
+  const controls = canAdvance(clock)
+    ? createManualTime(clock, activity, {
+        onMoved: storage.kind === "state-folder" ? storage.saveTime : undefined,
+        isClientReacting: () => outsideClients.isReacting(),
+        subscribeToChanges: (onChange) => watchRelevantChanges(store, onChange),
+      })
+    : undefined;
+  return { clock, controls, activity, outsideClients, callOrder: new CallOrder(activity), startupGate };
+}

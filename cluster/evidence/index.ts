@@ -1,0 +1,80 @@
+/** Collects what the diagnosis knows of a cluster, for `mockube why` and `mockube check`. */
+
+import path from "node:path";
+import { createJournal } from "../../client/component/journal.js";
+import type { CheckContext } from "../../diagnosis/context.js";
+import { DataHistory } from "../../diagnosis/data/history.js";
+import { SkipHistory } from "../../diagnosis/skip-history.js";
+import { matchesImage } from "../../runtimes/host/image-names.js";
+import type { SimulatedPods } from "../assembly/simulated-pods.js";
+import { createReadyCheck } from "../calls/conditions.js";
+import { createWhy, type Why } from "../calls/why.js";
+import { isManualClock } from "../time/skipping/clock.js";
+import type { ClusterEvidence, PlaneBasis, PlaneWith } from "../types.js";
+import { lazyContainerEvidence } from "./container-evidence.js";
+import { lazyVolumeFiles } from "./volume-files.js";
+import { listWarningEvents } from "./warning-events.js";
+
+/** The records to which the API server reports each update. They exist before the rest of the evidence. */
+export type UpdateRecords = Pick<CheckContext, "writeLoops" | "refusedUpdates">;
+
+/** The parts of the control plane from which the evidence comes. */
+interface EvidenceParts
+  extends PlaneWith<"api" | "time" | "listeners">,
+    Pick<CheckContext, "gateways" | "proxyRecord"> {
+  readonly updateRecords: UpdateRecords;
+  /** The pods are created after the evidence, to which they report. */
+  getPods(): SimulatedPods | undefined;
+}
+
+export function createClusterEvidence({ config, storage }: PlaneBasis, parts: EvidenceParts): ClusterEvidence {
+  const { log } = config;
+  const { listeners, getPods } = parts;
+  const { server, client, informers, faults } = parts.api;
+  const { clock, startupGate } = parts.time;
+  const { services } = server;
+
+  const journal = createJournal(clock);
+  const logFolder = path.join(storage.folder, "logs");
+  const skipHistory = new SkipHistory({ folder: logFolder, informers, authorizer: services.authorizer, log });
+  const checkContext: CheckContext = {
+    kinds: services.kinds,
+    client,
+    informers,
+    journal,
+    ...parts.updateRecords,
+    skipHistory,
+    dataHistory: new DataHistory({ folder: logFolder, informers, log, store: storage.store }),
+    volumeFiles: lazyVolumeFiles(() => getPods()?.volumeFiles),
+    proxyRecord: parts.proxyRecord,
+    deletedPods: new Map(),
+    formerAddresses: new Map(),
+    caller: "javascript",
+    gateways: parts.gateways,
+    clusterDomain: config.clusterDomain,
+    now: () => clock.now(),
+    hasManualClock: isManualClock(clock),
+    readyVerdict: (kind, object) => createReadyCheck(kind, informers)(object),
+    logTail: (attempt, lines) => getPods()?.logTail(attempt, lines, Number.POSITIVE_INFINITY) ?? "",
+    ...lazyContainerEvidence(() => getPods()?.kubelet.containerAccess),
+    faults,
+    warningEvents: (namespace) => listWarningEvents(services, namespace),
+    published: () => listeners,
+    corefileError: () => listeners.dns?.corefileError(),
+    isMapped: (image) =>
+      getPods()?.mappedImages.isMapped(image) || matchesImage(config.options.realImages ?? [], image),
+    unusedMappings: () => getPods()?.mappedImages.listUnused() ?? [],
+    unmatchedRealImages: () => config.realImages?.usage.findUnmatched(informers),
+  };
+  const createGatedWhy = (withLogs: boolean): Why => {
+    const explain = createWhy(checkContext, withLogs);
+    return (...args) => startupGate.wait().then(() => explain(...args));
+  };
+  return {
+    checkContext,
+    why: createGatedWhy(true),
+    whyWithoutLogs: createGatedWhy(false),
+    pendingWaits: new Set(),
+    failedConnections: new Map(),
+  };
+}

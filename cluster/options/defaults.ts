@@ -1,0 +1,33 @@
+/** Gives the options their defaults, once. Those that depend on the state folder are resolved in `shared-config.ts`. */
+
+import { DEFAULT_PROGRAM_MEMORY } from "./heap-limits.js";
+import type { ClusterOptions } from "./index.js";
+
+const DEFAULTS = {
+  port: 0,
+  dnsPort: 0,
+  dns: {},
+  clock: "real",
+  pace: "instant",
+  images: "known",
+  run: [],
+  // A third more than the 150,000 pods that Kubernetes supports.
+  maxPods: 200_000,
+  programMemory: DEFAULT_PROGRAM_MEMORY,
+  shortestStopMs: 0,
+  shutdownSeconds: 90,
+  authorization: "RBAC",
+  anonymousAuth: true,
+  gatewayClasses: [],
+} as const satisfies ClusterOptions;
+
+type DefaultedOption = keyof typeof DEFAULTS;
+
+/** The options that a running cluster sees. An option that is still optional turns something on. */
+export type ResolvedOptions = ClusterOptions & Required<Pick<ClusterOptions, DefaultedOption>>;
+
+export function withDefaults(options: ClusterOptions): ResolvedOptions {
+  const names = Object.keys(DEFAULTS) as DefaultedOption[];
+  const values = Object.fromEntries(names.map((name) => [name, options[name] ?? DEFAULTS[name]]));
+  return { ...options, ...values } as ResolvedOptions;
+}
