@@ -40,6 +40,8 @@ export interface Advice
   readonly claimField?: keyof PersistentVolumeClaim["spec"] | undefined;
   /** The field to look at in the pod's Deployment, outside the template. */
   readonly deploymentField?: string;
+  /** The same for the pod's StatefulSet. */
+  readonly statefulSetField?: string;
 }
 
 export interface InspectedContainer {

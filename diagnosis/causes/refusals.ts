@@ -1,6 +1,6 @@
 /** Adds a container's refusals to the advice about it. ../network and ../refusals explain each kind. */
 
-import { advise, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import { advise, deleting, type Fix, type Phrase, say } from "../../client/component/phrase.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { isSameTarget, type RefusalEntry } from "../../kubelet/programs/refusals.js";
 import { nameOf } from "../cause-id.js";
@@ -8,6 +8,7 @@ import type { CheckContext } from "../context.js";
 import { isRealContainer } from "../real-containers.js";
 import { describeAttempts } from "../refusals/history.js";
 import { type ExplainedRefusal, explainRefusal, isUnreachable } from "../refusals/index.js";
+import { helmHooksOf, topWorkloadOf } from "../workloads.js";
 import type { Advice, InspectedContainer } from "./advice.js";
 import { adviseOnStuckRevision, changePodSpec } from "./spec-change.js";
 
@@ -21,10 +22,12 @@ function findCause(context: CheckContext, target: InspectedContainer, { run }: A
   if (!run || !evidence) return undefined;
   if (!run.source.endsWith("Probe")) return evidence.findCause(run);
 
-  // A probe cannot pass while the command waits to start its server. One that has opened a port is past that.
+  // A probe cannot pass while the command waits to start its server. One that has opened a port is past that, unless
+  // it waits for something that cannot come before the pod is Ready.
   const isServing = run.containerID === status.containerID && context.findListeners(uid, 0)?.length;
-  const awaited = isServing ? undefined : evidence.findCause({ ...run, source: "command" });
-  return awaited ?? evidence.findCause(run);
+  const awaited = evidence.findCause({ ...run, source: "command" });
+  const isBlocked = awaited && (!isServing || explainRefusal(context, target, awaited).isBlocking);
+  return isBlocked ? awaited : evidence.findCause(run);
 }
 
 /** Lists the latest refusals besides the cause, since the start of the last run that has ended. */
@@ -55,8 +58,11 @@ function fixFor({ informers }: CheckContext, { pod }: InspectedContainer, refusa
   if (refusal.isUncertain) return undefined;
   if (pod.status?.phase !== "Failed") return refusal.isOver ? undefined : refusal.fix;
   // A pod that has failed for good does not try again by itself.
-  const step = refusal.isOver ? advise`the cause has gone` : refusal.fix;
-  return step && changePodSpec(informers, pod, step);
+  if (!refusal.isOver) return refusal.fix && changePodSpec(informers, pod, refusal.fix);
+  const { ref, object } = topWorkloadOf(informers, pod);
+  // Helm creates a hook again for each run, and other workloads replace their pods.
+  if (helmHooksOf(object).length > 0 || (ref.kind !== "Job" && ref.kind !== "Pod")) return undefined;
+  return deleting([ref], advise`to run it once more, delete ${ref.kind.toLowerCase()} ${ref.name} and recreate it`);
 }
 
 /** Makes the refusal that a container's program has failed on the cause, and lists the others without a verdict. */
@@ -75,20 +81,22 @@ export function withRefusals<T extends Advice>(context: CheckContext, target: In
   }
 
   const explained = explainRefusal(context, target, cause);
-  const recovery = explained.isOver && pod.status?.phase !== "Failed" ? [say`the cause has gone since`] : [];
+  const recovery = explained.isOver ? [say`the cause has gone since`] : [];
   return {
     ...advice,
     cause: explained.cause,
     facts: [...explained.facts, ...recovery, symptom, ...facts, ...others.map(describeOther)],
     field: explained.field,
+    deploymentField: explained.deploymentField,
+    statefulSetField: explained.statefulSetField,
     attempts: cause.count > 1 ? describeAttempts(context, cause) : undefined,
     isFailure: true,
     isRefusal: true,
-    needsTime: recovery.length > 0,
+    needsTime: recovery.length > 0 && pod.status?.phase !== "Failed",
     causedBy: explained.causedBy,
     // The log is no longer the only evidence.
     failedContainer: failedContainer && { ...failedContainer, isOnlyEvidence: false },
     // A probe that fails while the command waits may have a cause of its own too.
-    fix: cause.source === run?.source ? fixFor(context, target, explained) : undefined,
+    fix: cause.source === run?.source || explained.isBlocking ? fixFor(context, target, explained) : undefined,
   };
 }

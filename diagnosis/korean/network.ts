@@ -79,6 +79,12 @@ export const KOREAN_NETWORK: Readonly<Record<string, string>> = {
   "any address": "모든 주소",
   "at that time, NetworkPolicy {0} dropped it ({1})": "그때는 네트워크폴리시 {0}이(가) 차단했습니다 ({1})",
   "with dnsPolicy {0}, it would": "dnsPolicy가 {0}이면 검색합니다",
+  "the wait is circular, because service {0} does not set publishNotReadyAddresses":
+    "서비스 {0}에 publishNotReadyAddresses가 설정되어 있지 않아 순환 대기입니다",
+  "the wait is circular, because the StatefulSet's podManagementPolicy is OrderedReady":
+    "스테이트풀셋의 podManagementPolicy가 OrderedReady이므로 순환 대기입니다",
+  "recreate the StatefulSet with podManagementPolicy: Parallel, which your manifest needs too: {0}":
+    "podManagementPolicy: Parallel로 스테이트풀셋을 다시 생성하고, 매니페스트에도 같은 값을 설정하세요: {0}",
   "statefulset {0} creates no further pod until this one is Ready (OrderedReady)":
     "스테이트풀셋 {0}은(는) 이 파드가 Ready가 될 때까지 다음 파드를 생성하지 않습니다 (OrderedReady)",
   "{0} replaces the whole path of each request that matches {1} with {2}":

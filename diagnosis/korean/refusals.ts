@@ -3,7 +3,7 @@ export const KOREAN_REFUSALS: Readonly<Record<string, string>> = {
   "{0} failed: {1}": "{0}에 실패했습니다: {1}",
   "also seen: {0}": "그 밖에 관찰된 것: {0}",
   "the pod has hostNetwork: true": "파드에 hostNetwork: true가 설정되어 있습니다",
-  "the cause has gone": "그 원인은 사라졌습니다",
+  "to run it once more, delete {0} {1} and recreate it": "다시 실행하려면 {0} {1}을(를) 삭제하고 다시 생성하세요",
   "the cause has gone since": "그 원인은 이후에 사라졌습니다",
   "container {0} of {1} is ready, but every recent attempt has failed":
     "{1}의 컨테이너 {0}은(는) 준비되었지만 최근 시도가 모두 실패했습니다",
@@ -36,7 +36,7 @@ export const KOREAN_REFUSALS: Readonly<Record<string, string>> = {
 
   // servers
   "the server": "서버",
-  "{0} refused {1} from container {2}: {3}": "{0}이(가) 컨테이너 {2}의 {1} 명령을 거부했습니다: {3}",
+  "{0} refused {1} from container {2}": "{0}이(가) 컨테이너 {2}의 {1} 명령을 거부했습니다",
   "another server has accepted the same command from {0}": "다른 서버는 {0}의 같은 명령을 받아들였습니다",
   "{0} answered {1} with {2}": "{0}이(가) {1} 요청에 다음과 같이 응답했습니다: {2}",
   "container {0} of {1} has volumes only at {2}": "{1}의 컨테이너 {0}에는 볼륨이 {2}에만 있습니다",
@@ -63,12 +63,22 @@ export const KOREAN_REFUSALS: Readonly<Record<string, string>> = {
   "{0} cannot replicate from {1}: {2}": "{0}이(가) {1}에서 복제하지 못합니다: {2}",
   "the replica has no password for its source (masterauth in Redis, SOURCE_PASSWORD in MySQL)":
     "레플리카에 소스의 비밀번호(Redis의 masterauth, MySQL의 SOURCE_PASSWORD)가 없습니다",
+  "{0}, so {1}": "{0}. 그래서 {1}",
+  "claim {0} had too little room, so {1}": "클레임 {0}의 공간이 부족했습니다. 그래서 {1}",
+  "the claim now has {0}": "클레임의 현재 상태: {0}",
+  "{0} cannot write to {1}": "{0}이(가) {1}에 쓰지 못합니다",
+  "{0} cannot use {1}": "{0}이(가) {1}을(를) 사용하지 못합니다",
+  "the wait is circular, because the RollingUpdate strategy of deployment {0} keeps the old pod until a new pod is Ready":
+    "디플로이먼트 {0}의 RollingUpdate 전략은 새 파드가 Ready가 될 때까지 이전 파드를 유지하므로 순환 대기입니다",
+  "with any strategy, only one of its {0} replicas can hold this lock":
+    "어떤 전략을 쓰든 레플리카 {0}개 중 하나만 이 잠금을 가질 수 있습니다",
+  "set the strategy to Recreate, which stops the old pod first: {0}":
+    "이전 파드를 먼저 중지하도록 전략을 Recreate로 설정하세요: {0}",
   "{0} cannot lock {1}, because {2} holds the lock": "{2}이(가) 잠금을 가지고 있어 {0}이(가) {1}을(를) 잠그지 못합니다",
   "another process": "다른 프로세스",
-  "{0} cannot save its data in {1}: {2}": "{0}이(가) {1}에 데이터를 저장하지 못합니다: {2}",
+  "{0} cannot save its data in {1}": "{0}이(가) {1}에 데이터를 저장하지 못합니다",
 
   // files
-  "container {0} of {1} cannot use {2}: {3}": "{1}의 컨테이너 {0}이(가) {2}을(를) 사용하지 못합니다: {3}",
   "the path is on volume {0}, which is mounted at {1}": "이 경로는 {1}에 마운트된 볼륨 {0}에 있습니다",
   "{0} from claim {1}": "{0} (클레임 {1})",
   "{0} from {1} {2} (files: {3})": "{0} ({1} {2}, 파일: {3})",

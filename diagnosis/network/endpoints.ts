@@ -40,6 +40,11 @@ export interface NetworkCause {
   /** Set if the objects have changed, so that the next attempt should work. */
   readonly isOver?: boolean;
   readonly causedBy?: NamedObject;
+  /** Set for a circular wait or a full claim. A program that waits for it explains a failing probe, and needs the fix. */
+  readonly isBlocking?: boolean;
+  /** The field of the client's workload, outside the template, that breaks a circular wait. */
+  readonly deploymentField?: string | undefined;
+  readonly statefulSetField?: string | undefined;
 }
 
 /** Without a pod, the Service itself or the attempt of a proxy is being explained. */
@@ -74,6 +79,9 @@ export function blame(
 export const isPublished = ({ spec }: Service, pod: Pod): boolean =>
   spec.publishNotReadyAddresses ? pod.status?.podIP !== undefined : isPodReady(pod);
 
+export const publishUnready = (service: Service): Fix =>
+  advise`publish the names of unready pods: ${kubectlPatch(refOf("Service", service), { spec: { publishNotReadyAddresses: true } })}`;
+
 /** A pod that waits for its own workload through a Service never becomes Ready. */
 export function explainUnready(inquiry: ServiceInquiry, service: Service, server: Pod): NetworkCause {
   const { uid = "" } = server.metadata;
@@ -83,8 +91,10 @@ export function explainUnready(inquiry: ServiceInquiry, service: Service, server
     inquiry.refusals(uid, status.name).some(({ kind }) => !kind),
   );
   const isDeadlock = !cause.causedBy && isWaiting && !service.spec.publishNotReadyAddresses;
-  const publish = kubectlPatch(refOf("Service", service), { spec: { publishNotReadyAddresses: true } });
-  return isDeadlock ? { because, fix: advise`publish the names of unready pods: ${publish}` } : cause;
+  if (!isDeadlock) return cause;
+  const isBlocking = inquiry.pod !== undefined && !isPodReady(inquiry.pod);
+  const circle = say`the wait is circular, because service ${nameFor(inquiry, service)} does not set publishNotReadyAddresses`;
+  return { because, facts: isBlocking ? [circle] : [], fix: publishUnready(service), isBlocking };
 }
 
 function findNearestPod(

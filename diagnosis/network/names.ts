@@ -9,6 +9,7 @@ import { NAMESPACES, PODS, type Pod, SERVICES, STATEFUL_SETS, type StatefulSet }
 import { kubectlDelete } from "../../client/component/commands.js";
 import { refOf } from "../../client/component/journal.js";
 import { advise, type Phrase, say } from "../../client/component/phrase.js";
+import { isPodReady } from "../../client/helpers/pod-util.js";
 import { isOrdinalInRange, ordinalOf, parentAndOrdinal, replicasOf } from "../../controllers/statefulset/identity.js";
 import { objectRef } from "../causes/advice.js";
 import { formatList } from "../finding.js";
@@ -28,6 +29,7 @@ import {
   nameFor,
   OVER,
 } from "./endpoints.js";
+import { explainOrderedCreation } from "./ordered-creation.js";
 import { describeNamedPorts, lacksSrvPort, parseSrvLabels, type SrvQuery } from "./srv.js";
 
 function describeSimilar({ secretLabel }: Inquiry, name: string): Phrase {
@@ -61,16 +63,15 @@ function describeOtherHosts(inquiry: Inquiry, service: Service, host: string, su
   return facts;
 }
 
-function explainMissingReplica(inquiry: Inquiry, set: StatefulSet, ordinal: number): NetworkCause {
+function explainMissingReplica(inquiry: Inquiry, service: Service, set: StatefulSet, ordinal: number): NetworkCause {
   const ref = refOf("StatefulSet", set);
   if (!isOrdinalInRange(set, ordinal))
     return { because: say`statefulset ${nameFor(inquiry, set)} has no such pod (replicas: ${replicasOf(set)})` };
   const because = say`statefulset ${nameFor(inquiry, set)} has not created this pod`;
   const cause = blame(inquiry, { ref, object: set }, because);
   if (cause.causedBy || set.spec.podManagementPolicy === "Parallel" || ordinal < ordinalOf(inquiry.pod)) return cause;
-  return {
-    because: say`statefulset ${nameFor(inquiry, set)} creates no further pod until this one is Ready (OrderedReady)`,
-  };
+  // A pod that is Ready does not hold the others up.
+  return isPodReady(inquiry.pod) ? cause : explainOrderedCreation(inquiry, service, set);
 }
 
 /** Explains `host.service`. `suffix` is what the client must append to that. */
@@ -88,7 +89,7 @@ function explainPodName(inquiry: Inquiry, service: Service, host: string, suffix
     const exists = informers.informer(SERVICES).get(namespace, serviceName);
     return exists ? withSimilar(inquiry, because, `${host}.${serviceName}${suffix}`) : { because };
   }
-  if (set && !pod) return explainMissingReplica(inquiry, set, ordinal);
+  if (set && !pod) return explainMissingReplica(inquiry, service, set, ordinal);
   if (pod?.spec.hostname !== host || pod.spec.subdomain !== name) {
     const because = say`no pod has this hostname and the subdomain ${name}`;
     if (!set) return { because, facts: describeOtherHosts(inquiry, service, host, suffix) };

@@ -74,7 +74,7 @@ export function explainCapability({ field }: InspectedContainer, { capability, u
   };
 }
 
-function volumeAt({ pod, container }: InspectedContainer, path: string): Volume | undefined {
+export function volumeAt({ pod, container }: InspectedContainer, path: string): Volume | undefined {
   const mount = findInnermostMount(container, path);
   return pod.spec.volumes?.find(({ name }) => name === mount?.name);
 }

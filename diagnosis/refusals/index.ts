@@ -1,6 +1,6 @@
 /** Words one entry of a container's record of refusals. These are facts: only ../network knows fixes. */
 import { PODS, splitKey } from "../../client/api.js";
-import { incidental, type Phrase, say } from "../../client/component/phrase.js";
+import { incidental, type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import type { OperationFailure, RefusalEntry } from "../../kubelet/programs/refusals.js";
 import { servicesAt } from "../../kubelet/proxy.js";
 import type { ContainerName } from "../../simulation/container.js";
@@ -12,6 +12,8 @@ import { explainFailure } from "../network/index.js";
 import { maskSecrets, maskWords } from "../secret-masking.js";
 import { explainApiDenial, type RequestMasks } from "./api.js";
 import { describeMissingPage, describeMount, explainCapability, explainFile } from "./files.js";
+import { explainFullClaim, explainFullServer } from "./full-claims.js";
+import { withLockHolder } from "./locks.js";
 import { describeCredentials, describeSharedService } from "./logins.js";
 
 export interface ExplainedRefusal extends Omit<NetworkCause, "because" | "facts"> {
@@ -29,6 +31,27 @@ function findContainer({ informers }: CheckContext, by: ContainerName | undefine
 function maskRequest(request: string, { mask, maskAll }: RequestMasks): string {
   const [start] = request.split("://", 1);
   return maskAll(request).replace(/^.*?(?=:\/\/)/, () => start.replace(/.*(?= )/, mask));
+}
+
+function explainFileFailure(
+  context: CheckContext,
+  client: InspectedContainer,
+  failure: Extract<OperationFailure, { kind: "file" | "save" }>,
+  mask: (text: string) => string,
+  error: string,
+): ExplainedRefusal {
+  const { pod, container } = client;
+  const path = mask(failure.target);
+  const subject = say`container ${container.name} of ${nameOf(pod)}`;
+  const access =
+    failure.code === "ENOSPC" ? say`${subject} cannot write to ${path}` : say`${subject} cannot use ${path}`;
+  const effect = failure.kind === "save" ? say`${nameOf(pod)} cannot save its data in ${path}` : access;
+  return (
+    explainFullClaim(context, client, failure, effect) ?? {
+      cause: say`${effect}: ${error}`,
+      ...explainFile(context, client, failure, mask),
+    }
+  );
 }
 
 function explainOperation(
@@ -65,33 +88,31 @@ function explainOperation(
       ];
       return { cause: say`${peer} refused the login of container ${container.name}: ${error}`, facts };
     }
-    case "command":
-      return { cause: say`${peer} refused ${failure.verb} from container ${container.name}: ${error}`, facts: [] };
+    case "command": {
+      const refused = say`${peer} refused ${failure.verb} from container ${container.name}`;
+      const full = server && explainFullServer(context, server, failure.error, refused);
+      return full
+        ? { ...full, facts: [verbatim(error), ...full.facts] }
+        : { cause: say`${refused}: ${error}`, facts: [] };
+    }
     case "replication":
       return {
         cause: say`${nameOf(pod)} cannot replicate from ${peer}: ${error}`,
         facts: describeCredentials(context, client, failure, server),
       };
     case "lock":
-      return {
+      return withLockHolder(informers, pod, server?.pod, {
         cause: say`${nameOf(pod)} cannot lock ${mask(failure.target)}, because ${by ?? say`another process`} holds the lock`,
         facts: describeMount(context, client, failure.target),
-      };
+      });
     case "capability":
       return {
         cause: say`container ${container.name} of ${nameOf(pod)} was denied an operation: ${failure.target}`,
         ...explainCapability(client, failure.lacks),
       };
     case "save":
-      return {
-        cause: say`${nameOf(pod)} cannot save its data in ${mask(failure.target)}: ${error}`,
-        ...explainFile(context, client, failure, mask),
-      };
     case "file":
-      return {
-        cause: say`container ${container.name} of ${nameOf(pod)} cannot use ${mask(failure.target)}: ${error}`,
-        ...explainFile(context, client, failure, mask),
-      };
+      return explainFileFailure(context, client, failure, mask, error);
   }
 }
 

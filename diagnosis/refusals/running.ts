@@ -3,7 +3,7 @@
 import type { Job, Pod } from "../../client/api.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
-import { isPodActive } from "../../client/helpers/pod-util.js";
+import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { createAddressIndex } from "../../kubelet/addresses.js";
 import type { NetworkFailure, RefusalEntry } from "../../kubelet/programs/refusals.js";
@@ -112,9 +112,11 @@ interface RecordedRefusal {
   readonly severity: "warning" | "note" | undefined;
 }
 
-/** Scripts look for files all the time, so only a denied access is of interest. */
+/** Scripts look for files all the time, so only a denied access or a lack of room is of interest. */
 const isShown = (refusal: RefusalEntry): boolean =>
-  refusal.kind === "file" ? ["EACCES", "EPERM", "EROFS"].includes(refusal.code ?? "") : !isUnreachable(refusal);
+  refusal.kind === "file"
+    ? ["EACCES", "EPERM", "EROFS", "ENOSPC"].includes(refusal.code ?? "")
+    : !isUnreachable(refusal);
 
 function refusalsSince(
   context: CheckContext,
@@ -207,12 +209,18 @@ export const checkRefusals: CheckRule = (context, subject) => {
     facts: [...entry.facts, describeOutcome(context, entry), describeAttempts(context, entry.refusal)],
     causeId: entry.causeId,
     causedBy: entry.causedBy,
+    fix: entry.isBlocking && !entry.isOver ? entry.fix : undefined,
   }));
 };
 
 /** Describes the refusals that are not reported as findings, each as a line and its facts. */
 export function describeRoutineRefusals(context: CheckContext, subject: CheckSubject): Phrase[][] {
-  const routine = explainRecords(context, recordsOf(context, subject)).filter((entry) => !isReported(entry));
+  // While a pod is in trouble, what the passing probes of its siblings were refused only distracts.
+  const hasUnreadyPod = podsOf(context.informers, subject).some((pod) => isPodActive(pod) && !isPodReady(pod));
+  const isRelevant = ({ target, refusal }: RecordedRefusal): boolean =>
+    !hasUnreadyPod || refusal.source === "command" || !isPodReady(target.pod);
+  const records = recordsOf(context, subject).map((record) => record.filter(isRelevant));
+  const routine = explainRecords(context, records).filter((entry) => !isReported(entry));
   return routine.filter(isFirstWithCause).map(({ target, refusal, cause, facts }) => [
     // A real packet does not tell which process has sent it.
     isRealContainer(context, target)

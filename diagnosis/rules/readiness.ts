@@ -114,6 +114,7 @@ function workloadField(context: CheckContext, subject: CheckSubject, cause: Root
   if (!cause) return "";
   if (cause.reason.rule === "spec.paused") return "spec.paused";
   if (cause.deploymentField && subject.ref.kind === "Deployment") return cause.deploymentField;
+  if (cause.statefulSetField && subject.ref.kind === "StatefulSet") return cause.statefulSetField;
   const claimName = cause.path.find(({ about }) => about.kind === "PersistentVolumeClaim")?.about.name;
   return claimName
     ? claimTemplateField(context, subject, claimName, cause.claimField)

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hasWords } from "../templates.js";
+import { BLOCKED } from "./cases/blocked.js";
 import { DATA } from "./cases/data.js";
 import { NETWORK } from "./cases/network.js";
 import { OTHERS } from "./cases/others.js";
@@ -12,6 +13,7 @@ import { WORKLOADS } from "./cases/workloads.js";
 import { canFollowAdvice, FIX_TEMPLATES, findTemplate, followAdvice } from "./follow.js";
 
 const CASES = {
+  blocked: BLOCKED,
   data: DATA,
   network: NETWORK,
   others: OTHERS,

@@ -1,6 +1,6 @@
 import { allowing, client, NGINX, policy, server, waitingFor } from "../../network-support.js";
 import { deployment, job, script, service, statefulSet } from "../../support.js";
-import { advance, apply, type Failure, run, says, shell } from "../follow.js";
+import { advance, apply, type Failure, run, runAll, says, shell } from "../follow.js";
 
 const HEADLESS = service({}, { clusterIP: "None" });
 const CLIENT = "deployment/client";
@@ -27,6 +27,7 @@ const FAILURES: Failure[] = [
     breakWith: [apply(HEADLESS, setWith({ replicas: 2 }, lookingUp("shop-1.shop")))],
     object: SET,
     cause: /shop-1.shop failed: statefulset shop creates no further pod/,
+    follow: [runAll],
   },
   {
     name: "a serviceName that is not the Service",
@@ -110,12 +111,9 @@ const FAILURES: Failure[] = [
     object: "job/visit",
     code: "Failed",
     cause: /it had no ready endpoint at that time$/,
-    proves: ["the cause has gone"],
-    follow: [
-      says("the cause has gone; then delete job visit"),
-      shell("kubectl delete job/visit -n store"),
-      apply(VISIT),
-    ],
+    facts: /the cause has gone since/,
+    proves: ["to run it once more"],
+    follow: [says("to run it once more, delete job visit"), shell("kubectl delete job/visit -n store"), apply(VISIT)],
   },
   {
     name: "blocked DNS queries",
