@@ -31,13 +31,13 @@ function findHelmDeletion({ informers }: CheckContext, claim: PersistentVolumeCl
   return includesObject(latest, ref) ? undefined : deletion;
 }
 
-/** Call this when the deletion begins. It returns undefined for a scale-down, whose policy asks for the deletion. */
+/** Call this when the deletion begins. */
 export function explainDeletion(
   context: CheckContext,
   claim: PersistentVolumeClaim,
   { user }: MountRecord,
   volumes: ReadonlyMap<string, VolumeRecord>,
-): ClaimDeletion | undefined {
+): ClaimDeletion {
   const { informers } = context;
   const { namespace = "", ownerReferences: [owner] = [] } = claim.metadata;
   const byHelm = findHelmDeletion(context, claim);
@@ -46,7 +46,7 @@ export function explainDeletion(
   // A StatefulSet that is created again with too few replicas deletes claims without having been scaled down.
   const [set] = findWorkload(informers, user.ref.kind, namespace, user.ref.name);
   const isScaleDown = owner.kind === "Pod" && set && wasScaledDown(user, set, volumes);
-  return isScaleDown ? undefined : { by: "owner", kind: owner.kind, name: owner.name };
+  return isScaleDown ? { by: "scale-down" } : { by: "owner", kind: owner.kind, name: owner.name };
 }
 
 /** Call this when a claim that a client has deleted is gone. */

@@ -51,6 +51,7 @@ function describeFate({ fate, old, pod, replacement, isReturn }: LeftData, claim
 }
 
 function describeDeletion(deletion: ClaimDeletion): Phrase {
+  if (deletion.by === "scale-down") return say`a scale-down deleted the claim (whenScaled: Delete)`;
   if (deletion.by === "hand") return say`a client deleted the claim, and mockube cannot know whether that was meant`;
   if (deletion.by === "helm" && deletion.isHook)
     return say`the claim is a hook, so Helm deleted it in order to create it again for revision ${deletion.revision} of release ${deletion.release}`;

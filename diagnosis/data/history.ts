@@ -224,7 +224,8 @@ function recordHook(context: CheckContext, pod: Pod): void {
 
 function recordDeletion(context: CheckContext, claim: PersistentVolumeClaim, stage: "begun" | "finished"): void {
   const volume = context.informers.informer(PERSISTENT_VOLUMES).get("", claim.spec.volumeName ?? "");
-  if (!volume || volume.spec?.claimRef?.uid !== claim.metadata.uid) return;
+  // The volume may already be reserved for the next claim of this name.
+  if (!volume || (volume.spec.claimRef?.uid ?? claim.metadata.uid) !== claim.metadata.uid) return;
   const volumes = context.dataHistory.forNamespace(claim.metadata.namespace)?.volumes;
   if (!volumes) return;
   const id = storageIdOf(volume, volumes.entries);
@@ -234,9 +235,10 @@ function recordDeletion(context: CheckContext, claim: PersistentVolumeClaim, sta
 
   // The volume may have been bound again since an earlier deletion.
   const begun = stage === "finished" ? known.deletion : undefined;
-  let deletion: ClaimDeletion | undefined = begun ?? explainDeletion(context, claim, mount, volumes.entries);
-  if (deletion?.by === "client" && stage === "finished") deletion = reviewClientDeletion(context, claim, mount);
-  volumes.set(id, deletion && { ...known, deletion });
+  let deletion: ClaimDeletion = begun ?? explainDeletion(context, claim, mount, volumes.entries);
+  if (deletion.by === "client" && stage === "finished") deletion = reviewClientDeletion(context, claim, mount);
+  const isErasedAsAsked = stage === "finished" && deletion.by === "scale-down" && erasesWhenReleased(volume);
+  volumes.set(id, isErasedAsAsked ? undefined : { ...known, deletion });
 }
 
 /** Call this with the last state of a volume that was deleted or recycled. */

@@ -77,9 +77,10 @@ const isUninstalled = ({ informers }: DataScope, { user: { installation } }: Mou
   installation !== undefined && !isSameInstallation(informers, installation);
 
 /** Whether the user has asked for this: with a new installation, a scale-down, or a restored snapshot or clone. */
-function isDeliberate(scope: DataScope, { volume: { deletion }, old, workload, replacement }: LeftData): boolean {
+function isDeliberate(scope: DataScope, { volume: { deletion }, storage, old, workload, replacement }: LeftData): boolean {
   const { informers, namespace } = scope;
   if (isUninstalled(scope, old)) return true;
+  if (deletion?.by === "scale-down") return storage.files !== "present";
   if ((deletion?.by ?? "hand") === "hand" && workload && wasScaledDown(old.user, workload, scope.volumes)) return true;
   const claim = replacement && informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, replacement.claim);
   return claim?.spec.dataSourceRef !== undefined;
@@ -93,7 +94,7 @@ function mayBeFreshStart({ informers }: DataScope, { volume, storage, old, workl
     return !installation || !findRemoval(informers, installation, { kind: "PersistentVolume", name });
   if (deletion?.by === "owner")
     return deletion.kind !== "Pod" && workload?.ref.name === ref.name && specDigestOf(workload) === specDigest;
-  return deletion ? deletion.by === "hand" || deletion.by === "cleanup" : storage.files === "erased";
+  return deletion ? deletion.by !== "helm" && deletion.by !== "client" : storage.files === "erased";
 }
 
 /** Whether the successor has given the volume up to another container or workload, without getting a new volume. */

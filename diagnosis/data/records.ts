@@ -50,11 +50,12 @@ export interface MountRecord extends ClaimMount {
  * - `client`: it was deleted together with a change of its workload, as by `kubectl apply --prune`.
  * - `cleanup`: it was deleted well after that change.
  * - `hand`: it was deleted without such a change, which may be a fresh start or an accident.
+ * - `scale-down`: `whenScaled: Delete` has asked for it.
  */
 export type ClaimDeletion =
   | { readonly by: "helm"; readonly release: string; readonly revision: number; readonly isHook?: boolean }
   | { readonly by: "owner"; readonly kind: string; readonly name: string }
-  | { readonly by: "client" | "cleanup" | "hand" };
+  | { readonly by: "client" | "cleanup" | "hand" | "scale-down" };
 
 export interface VolumeRecord {
   /** The name of the PersistentVolume. */

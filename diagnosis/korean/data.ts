@@ -42,6 +42,7 @@ export const KOREAN_DATA: Readonly<Record<string, string>> = {
     "파드가 이전 데이터를 다시 사용하지만, 그 사이에 클레임 {0}에 기록한 내용은 더 이상 보이지 않습니다",
   "the data on claim {0} will be erased when the deletion of the claim ends":
     "클레임 {0}의 삭제가 끝나면 데이터가 지워집니다",
+  "a scale-down deleted the claim (whenScaled: Delete)": "스케일 다운으로 클레임이 삭제되었습니다 (whenScaled: Delete)",
   "a client deleted the claim, and mockube cannot know whether that was meant":
     "클라이언트가 클레임을 삭제했으며, 의도한 것인지 mockube는 알 수 없습니다",
   "the claim is a hook, so Helm deleted it in order to create it again for revision {0} of release {1}":

@@ -278,6 +278,12 @@ describe.each(["local", "kind", "gke"] as const)("the identity of a volume in %s
     expect(await dataFindings(cluster)).toMatch(/^note StrandedClaim: .* data-shop-0 is stranded/);
   });
 
+  it("gives a note if a replica returns from a scale-down without its retained volume", async () => {
+    const { cluster } = await startRetained(setWith(DELETING));
+    expect(await dataFindings(await apply(cluster, setWith({ ...DELETING, replicas: 0 })))).toBe("");
+    expect(await dataFindings(await apply(cluster, setWith({ ...DELETING, replicas: 1 })))).toMatch(/^note StrandedClaim.*a scale-down deleted/s);
+  });
+
   it.each(["bound", "declared"])("survives if the retained volume is %s again", async (how) => {
     const { cluster, target } = await startRetained(claim(), app());
     await remove(cluster, "deployment/shop", "pvc/data");
