@@ -242,12 +242,17 @@ function recordDeletion(context: CheckContext, claim: PersistentVolumeClaim, sta
 }
 
 /** Call this with the last state of a volume that was deleted or recycled. */
-function recordEndOfVolume({ dataHistory }: CheckContext, volume: PersistentVolume, isErased: boolean): void {
+function recordEndOfVolume(
+  { dataHistory, volumeFiles }: CheckContext,
+  volume: PersistentVolume,
+  isErased: boolean,
+): void {
   const volumes = dataHistory.forNamespace(volume.spec.claimRef?.namespace)?.volumes;
   if (!volumes) return;
   const id = storageIdOf(volume, volumes.entries);
   const known = volumes.entries.get(id);
-  if (known) volumes.set(id, { ...known, isErased });
+  // The object of a volume that is being deleted can be gone before its provisioner has acted.
+  if (known) volumes.set(id, { ...known, isErased: isErased && !volumeFiles.hasFiles(volume) });
 }
 
 const isBeingErased = (volume: PersistentVolume): boolean =>

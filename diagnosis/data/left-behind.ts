@@ -77,7 +77,10 @@ const isUninstalled = ({ informers }: DataScope, { user: { installation } }: Mou
   installation !== undefined && !isSameInstallation(informers, installation);
 
 /** Whether the user has asked for this: with a new installation, a scale-down, or a restored snapshot or clone. */
-function isDeliberate(scope: DataScope, { volume: { deletion }, storage, old, workload, replacement }: LeftData): boolean {
+function isDeliberate(
+  scope: DataScope,
+  { volume: { deletion }, storage, old, workload, replacement }: LeftData,
+): boolean {
   const { informers, namespace } = scope;
   if (isUninstalled(scope, old)) return true;
   if (deletion?.by === "scale-down") return storage.files !== "present";
@@ -127,6 +130,9 @@ function judgeUnmounted(scope: DataScope, left: LeftData, users: readonly Pod[])
     return isUndecided && storage.claim ? undefined : { ...found, fate: storage.files };
   }
   if (workload ? !pod : removal?.status?.startsWith("pending-")) return undefined;
+  // A pod has run on this volume only until its former volume was bound again, and has written nothing.
+  const wasInterim = left.isReturn && volume.deletion && volume.deletion.by !== "helm";
+  if (wasInterim && storage.object && !scope.context.volumeFiles.hasFiles(storage.object)) return undefined;
   if (!isHandedOver(scope, found, users)) return found;
   const hasLostView = workload?.ref.name === old.user.ref.name && !users.some((user) => user === pod);
   return hasLostView ? { ...found, mayBeDeliberate: true } : undefined;

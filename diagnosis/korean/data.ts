@@ -53,7 +53,7 @@ export const KOREAN_DATA: Readonly<Record<string, string>> = {
     "퍼시스턴트볼륨은 삭제되었지만, 그 때문에 스토리지가 지워지지는 않았습니다",
   "{0}; then silence this finding with the annotation {1} on {2}":
     "{0}. 그런 다음 {2}에 어노테이션 {1}을(를) 달아 이 보고를 끄세요",
-  "before that happens, set the reclaim policy to Retain: {0}": "그 전에 반환 정책을 Retain으로 설정하세요: {0}",
+  "add {0} to the chart again, with {1}": "차트에 {0}을(를) 다시 추가하세요. 마운트: {1}",
   "give container {0} of {1} its former mount again: {2}": "{1}의 컨테이너 {0}에 이전 마운트를 다시 지정하세요: {2}",
   "restore the files from a backup, if you have any": "백업이 있다면 파일을 복원하세요",
   "copy over the files that the pod still needs": "파드에 아직 필요한 파일을 복사해 오세요",

@@ -281,7 +281,19 @@ describe.each(["local", "kind", "gke"] as const)("the identity of a volume in %s
   it("gives a note if a replica returns from a scale-down without its retained volume", async () => {
     const { cluster } = await startRetained(setWith(DELETING));
     expect(await dataFindings(await apply(cluster, setWith({ ...DELETING, replicas: 0 })))).toBe("");
-    expect(await dataFindings(await apply(cluster, setWith({ ...DELETING, replicas: 1 })))).toMatch(/^note StrandedClaim.*a scale-down deleted/s);
+    expect(await dataFindings(await apply(cluster, setWith({ ...DELETING, replicas: 1 })))).toMatch(
+      /^note StrandedClaim.*a scale-down deleted/s,
+    );
+  });
+
+  it("gives no finding once the former volume has replaced an empty volume again", async () => {
+    const { cluster, target } = await startRetained(statefulSet());
+    await remove(cluster, "pvc/data-shop-0", "pod/shop-0");
+    const { spec } = await cluster.get("pvc/data-shop-0");
+    await cluster.patch(`pv/${spec.volumeName}`, { spec: { persistentVolumeReclaimPolicy: "Retain" } });
+    await cluster.patch(target, { spec: { claimRef: { uid: null } } });
+    await remove(cluster, "pvc/data-shop-0", "pod/shop-0");
+    expect(await dataFindings(cluster)).toBe("");
   });
 
   it.each(["bound", "declared"])("survives if the retained volume is %s again", async (how) => {

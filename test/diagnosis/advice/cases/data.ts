@@ -1,7 +1,6 @@
-import { expect } from "vitest";
-import { Release } from "../../data/support.js";
-import { claim, deployment, manifest, secretVariable, statefulSet } from "../../support.js";
-import { advance, apply, type Failure, IN_NAMESPACE, patch, run, type Step, says, shell } from "../follow.js";
+import { edited, Release } from "../../data/support.js";
+import { claim, deployment, type Manifest, manifest, secretVariable, statefulSet } from "../../support.js";
+import { advance, apply, type Failure, IN_NAMESPACE, inPod, patch, runAll, type Step, says, shell } from "../follow.js";
 
 const SET = "statefulset/shop";
 const setWith = (mount: object = {}) =>
@@ -10,11 +9,10 @@ const APP = deployment(
   { image: "nginx", volumeMounts: [{ name: "data", mountPath: "/data" }] },
   { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] },
 );
-const inPod =
-  (text: string): Step =>
-  async (cluster) =>
-    expect(await cluster.exec("pod/shop-0", ["sh", "-c", text], IN_NAMESPACE)).toMatchObject({ code: 0 });
 const WITH_DATA = [apply(setWith()), advance(30), inPod("touch /data/row")];
+const RETAIN = shell(
+  `kubectl patch $(kubectl get pv -o name) -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`,
+);
 const DELETE_CLAIM = shell("kubectl delete pvc/data-shop-0 pod/shop-0 -n store");
 const ignore = (code: string): Step =>
   patch(SET, { metadata: { annotations: { "mockube.dev/ignore-warnings": code } } });
@@ -33,11 +31,14 @@ const regenerating = (set: typeof POSTGRES) => ({
   code: "StaleSecret",
 });
 
-const dropClaim: Step = async (cluster) => {
-  const release = new Release(cluster, IN_NAMESPACE.namespace);
-  await release.upgrade(claim(), APP);
-  await release.upgrade(APP);
-};
+const upgrading =
+  (before: Manifest[], after: Manifest[], write: Step): Step =>
+  async (cluster) => {
+    const release = new Release(cluster, IN_NAMESPACE.namespace);
+    await release.upgrade(...before);
+    await write(cluster, "");
+    await release.upgrade(...after);
+  };
 
 export const DATA: Failure[] = [
   {
@@ -91,18 +92,55 @@ export const DATA: Failure[] = [
   },
   {
     name: "a claim that an upgrade has dropped",
-    breakWith: [dropClaim],
+    breakWith: [upgrading([claim(), APP], [APP], inPod("touch /data/row", "deployment/shop"))],
     object: "deployment/shop",
     code: "ErasedClaim",
     cause: /will be erased when pod/,
-    proves: ["before that happens"],
-    follow: [
-      run("kubectl patch"),
-      shell("kubectl delete pods --all -n store"),
-      advance(60),
-      shell(`kubectl patch $(kubectl get pv -o name) -p '{"spec":{"claimRef":{"uid":null}}}'`),
-      apply(claim()),
-    ],
+    follow: [runAll, advance(60), apply(claim()), advance(60), inPod("cat /data/row", "deployment/shop")],
+  },
+  ...(["local", "kind", "gke"] as const).map(
+    (environment): Failure => ({
+      name: `retained volumes whose claims were deleted in ${environment}`,
+      options: { environment },
+      breakWith: [
+        apply(edited(setWith(), ({ spec }) => Object.assign(spec, { replicas: 2 }))),
+        advance(60),
+        inPod("touch /data/row"),
+        inPod("touch /data/row", "pod/shop-1"),
+        RETAIN,
+        shell("kubectl delete pvc,pods --all -n store"),
+      ],
+      object: SET,
+      code: "StrandedClaim",
+      cause: /data-shop-0, data-shop-1 is stranded/,
+      // The test has planted its markers on the new volumes, which get a note of their own.
+      follow: [
+        runAll,
+        advance(120),
+        inPod("cat /data/row"),
+        inPod("cat /data/row", "pod/shop-1"),
+        ignore("StrandedClaim"),
+      ],
+    }),
+  ),
+  {
+    name: "a retained volume that was deleted with its claim",
+    breakWith: [...WITH_DATA, RETAIN, shell("kubectl delete pv,pvc,pods --all -n store")],
+    object: SET,
+    code: "StrandedClaim",
+    cause: /data-shop-0 is stranded/,
+    facts: /PersistentVolume was deleted/,
+    follow: [runAll, advance(120), inPod("cat /data/row"), ignore("StrandedClaim")],
+  },
+  {
+    name: "a StatefulSet that an upgrade has removed",
+    breakWith: [upgrading([setWith()], [], inPod("touch /data/row"))],
+    object: "pvc/data-shop-0",
+    workload: SET,
+    code: "StrandedClaim",
+    cause: /is stranded/,
+    proves: ["to the chart again"],
+    follow: [says("add statefulset/shop"), apply(setWith()), advance(60), inPod("cat /data/row")],
   },
   {
     name: "a regenerated password",
