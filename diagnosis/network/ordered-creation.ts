@@ -4,11 +4,20 @@ import type { StatefulSet } from "../../client/api.js";
 import { commandLine, deletingCommand, formatPatch } from "../../client/component/commands.js";
 import { refOf } from "../../client/component/journal.js";
 import { advise, type Fix, say } from "../../client/component/phrase.js";
+import { replicasOf } from "../../controllers/statefulset/identity.js";
 import { inSteps } from "../finding.js";
+import { recreateSet } from "../rules/statefulset-drift.js";
 import { type Inquiry, type NetworkCause, nameFor, publishUnready } from "./endpoints.js";
 
-/** The field is immutable. The new StatefulSet is made from the stored object, so that nothing else changes with it. */
+/**
+ * The field is immutable. The new StatefulSet is made from the stored object, so that nothing else changes with it. But
+ * kubectl then owns all of its fields, and every later server-side apply would conflict with that.
+ */
 function recreateAsParallel(set: StatefulSet): Fix {
+  if (set.metadata.managedFields?.some(({ operation }) => operation === "Apply")) {
+    const edit = advise`put podManagementPolicy: Parallel and replicas: ${replicasOf(set)} into the manifest or the chart's values`;
+    return inSteps([edit, recreateSet(refOf("StatefulSet", set))]);
+  }
   const { name, namespace = "" } = set.metadata;
   const patch = ["--type=merge", "-p", formatPatch({ spec: { podManagementPolicy: "Parallel" } })];
   const print = commandLine(

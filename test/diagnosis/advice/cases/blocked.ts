@@ -1,6 +1,6 @@
 /** Programs that are blocked by a circular wait or a full claim. */
 import { claim, deployment, manifest, pod, script, service, statefulSet } from "../../support.js";
-import { advance, apply, type Failure, inPod, patch, runAll } from "../follow.js";
+import { advance, apply, type Failure, inPod, patch, runAll, shell } from "../follow.js";
 
 const SET = "statefulset/shop";
 const DEPLOYMENT = "deployment/shop";
@@ -40,12 +40,19 @@ const FILL_POSTGRES = inPod(
 const FAILURES: Failure[] = [
   {
     name: "a server that waits for a peer which is created later",
-    breakWith: [apply(service({}, { clusterIP: "None", publishNotReadyAddresses: true }), ring({}))],
+    breakWith: [
+      apply(service({}, { clusterIP: "None", publishNotReadyAddresses: true })),
+      shell(`echo '${JSON.stringify(ring({}))}' | kubectl apply -n store -f -`),
+    ],
     object: SET,
     cause: /^the lookup of shop-1.shop failed: .* \(OrderedReady\)$/,
     facts: /the wait is circular, because the StatefulSet's podManagementPolicy/,
     proves: ["with podManagementPolicy: Parallel"],
-    follow: [runAll],
+    // The changed manifest must still apply afterwards.
+    follow: [
+      runAll,
+      shell(`echo '${JSON.stringify(ring({ podManagementPolicy: "Parallel" }))}' | kubectl apply -n store -f -`),
+    ],
   },
   {
     name: "a server that waits for a peer which the Service withholds",
@@ -143,4 +150,3 @@ const FAILURES: Failure[] = [
 ];
 
 export const BLOCKED: Failure[] = FAILURES.map((failure) => ({ ...failure, options: { dnsPort: 0 } }));
-

@@ -27,7 +27,8 @@ const FAILURES: Failure[] = [
     breakWith: [apply(HEADLESS, setWith({ replicas: 2 }, lookingUp("shop-1.shop")))],
     object: SET,
     cause: /shop-1.shop failed: statefulset shop creates no further pod/,
-    follow: [runAll],
+    proves: ["put podManagementPolicy: Parallel"],
+    follow: [runAll, apply(setWith({ replicas: 2, podManagementPolicy: "Parallel" }, lookingUp("shop-1.shop")))],
   },
   {
     name: "a serviceName that is not the Service",
