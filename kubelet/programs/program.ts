@@ -2,9 +2,15 @@
  * The program of one container. It starts lazily, so that thousands of idle containers need little memory. A
  * "placeholder" runs instead of a command that is not simulated, and a "skip" is the record of such a command. A
  * "stand-in" is a program that the cluster supplies in place of the image's own.
+ *
+ * The kubelet may report the container as running in any of these states but the last:
+ * 1. deferred: nothing has needed the program yet (`isDeferred`);
+ * 2. waking or launching: a simulated program catches up (`isWaking`), or a real process is starting (`isLaunching`);
+ * 3. running (`isRunning`), possibly frozen by a fault or already signalled (`terminate`);
+ * 4. released: an idle process was killed to save memory, and runs again on demand;
+ * 5. exited (`hasExited`), which can follow any other state, and is final.
  */
 
-import type { ActivityTracker, Clock } from "../../client/component/types.js";
 import {
   type ContainerConfig,
   type HeldTimers,
@@ -24,129 +30,81 @@ import type { SkippedCommand, SkipSource } from "../logs/skipped.js";
 import { NEVER } from "../pod-workers/step.js";
 import { realStartErrorMessage, SIGKILL_EXIT_CODE } from "../prediction.js";
 import { REAL_PROCESS_WAIT_MS, waitAtMost } from "../real-processes.js";
-import type { CompletedInit, RealContainer, RealRuntime, ShutdownTerms } from "../real-runtime.js";
+import type { RealContainer, RealRuntime, ShutdownTerms } from "../real-runtime.js";
 import {
   type ContainerRecord,
   type PodRecord,
-  recordWakeUp,
   START_ERROR,
   START_ERROR_EXIT_CODE,
   statusesOf,
 } from "../runtime-manager/records.js";
 import { stopSignalOf } from "../stop-signal.js";
-import { listCompletedInits } from "./completed-inits.js";
-import { isForeignVolume } from "./foreign-volumes.js";
+import { describeRun, type LaunchTarget, startRealContainer } from "./launch.js";
 import type { StartSnapshot } from "./launch-config/start.js";
-import type { RefusalRecorder } from "./refusals.js";
-import type { RuntimeHelper } from "./runtime-helper.js";
-import type { ContainerAttempt, LaunchConfig, LogWriter, ProgramOptions } from "./types.js";
+import type { ProgramExit, ProgramHost, ProgramStart } from "./program-host.js";
+import type { ContainerAttempt, LaunchConfig, LogWriter } from "./types.js";
 
 /** Source: pkg/kubelet/container/runtime.go MaxContainerTerminationMessageLogLines, …LogLength. */
 const FALLBACK_LOG_LINES = 80;
 const FALLBACK_LOG_BYTES = 2048;
 const MAX_RECORDED_SKIPS = 100;
 
-/** The runner's services and callbacks for a program. */
-export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf" | "podOf" | "takeSnapshot"> {
-  now(): number;
-  readonly clock: Clock;
-  readonly activity: ActivityTracker;
-  readonly refusals: RefusalRecorder;
-  /** Called when the program exits, unless the kubelet has killed it. */
-  onExit(podRecord: PodRecord): void;
-  /** Called when the process of a mapped or real image has started, or with the reason why it cannot. */
-  onLaunched(podRecord: PodRecord, containerRecord: ContainerRecord, error: string | undefined): void;
-  onImageRemoved(podRecord: PodRecord): void;
-  onFreezeChange(podRecord: PodRecord): void;
-  /** Called when the program opens a port. */
-  onListen(podRecord: PodRecord): void;
-  /** Called when the command turns out not to be simulated, and an idle process replaces it. */
-  onAbandoned(podRecord: PodRecord, containerRecord: ContainerRecord): void;
-  /** Records that a command, probe or hook was not simulated. */
-  recordSkip(podRecord: PodRecord, containerRecord: ContainerRecord, skip: SkippedCommand): void;
-  /** Whether the volume at `mountPath` has a Secret whose contents may differ on a real cluster. */
-  hasUnknownSecret(podRecord: PodRecord, containerRecord: ContainerRecord, mountPath: string): boolean;
-}
-
-interface ProgramStart {
-  /** The API objects that the container reads only once, at its start. */
-  readonly snapshot: StartSnapshot;
-  /** Set if the program only waits, and says what is certain about it. */
-  readonly idle: IdleProgram | undefined;
-  /** Whether the program need not start until something needs it. */
-  readonly isDeferrable: boolean;
-  /** Whether the container restarts or runs forever, so that no client waits for it to exit. */
-  readonly isBackgroundWork: boolean;
-  /**
-   * Set if the container runs an idle process from the start, instead of its command. Describes what was not simulated.
-   */
-  readonly placeholder: SkippedCommand | undefined;
-  /** Set for init containers and Jobs. If their command cannot be simulated, they succeed immediately. */
-  readonly isExpectedToExit: boolean;
-  readonly standIn?: StandIn | undefined;
-  /** Set if the container runs its real image. */
-  readonly realRuntime?: RealRuntime | undefined;
-}
-
-interface ProgramExit {
-  readonly exitCode: number;
-  /** The termination reason, if it does not follow from the exit code. */
-  readonly reason?: string;
-  /** Replaces the termination message. */
-  readonly message?: string;
-  /** The time of the exit, in milliseconds. */
-  readonly at: number;
-}
+/** `started` follows the first attempt, even if that fails. `released` remains when the idle process runs again. */
+type StartState = "deferred" | "started" | "released";
 
 const listWritableFolders = (mounts: ContainerConfig["mounts"]): string[] =>
   mounts.flatMap(({ source, readOnly }) => (source.kind === "folder" && !readOnly ? source.folder : []));
 
 export class ContainerProgram {
+  // Fixed at the creation. `ProgramStart` describes most of these.
+  readonly snapshot: StartSnapshot;
+  readonly placeholder: SkippedCommand | undefined;
+  readonly idle: IdleProgram | undefined;
+  readonly isDeferrable: boolean;
+  readonly isBackgroundWork: boolean;
+  readonly standIn: StandIn | undefined;
+  readonly realRuntime: RealRuntime | undefined;
+  private readonly spec: ContainerRecord["spec"];
+  private readonly isExpectedToExit: boolean;
+  private readonly isResumed: boolean;
+
+  // The state.
+  private startState: StartState = "deferred";
+  /** Set while a deferred program starts and catches up. */
+  waking: Promise<void> | undefined;
+  /** Set until the process of a mapped or real image has started. The container is neither probed nor ready before. */
+  isLaunching: boolean;
   /**
    * Whether the container runs its actual command, rather than an idle process that replaces it. Probes and hooks are
    * run only if this is true.
    */
   runsCommand: boolean;
-  readonly placeholder: SkippedCommand | undefined;
-  readonly idle: IdleProgram | undefined;
-  readonly isDeferrable: boolean;
-  readonly isBackgroundWork: boolean;
+  /** How many faults freeze the container. */
+  private freezes = 0;
+  /** Whether the program had no handler for the stop signal when it got it. Undefined until then. */
+  hasIgnoredSignal: boolean | undefined;
   hasExited = false;
   /** How the program exited. It is not set if the kubelet has killed the program. */
   exit: ProgramExit | undefined;
-  /** Whether the program had no handler for the stop signal when it got it. Undefined until then. */
-  hasIgnoredSignal: boolean | undefined;
-  /** Set while a deferred program starts and catches up. */
-  waking: Promise<void> | undefined;
-  hasListened = false;
-  /** Set until the process of a mapped or real image has started. The container is neither probed nor ready before. */
-  isLaunching: boolean;
-  /** Whether a client, probe or hook has asked for the running container. */
-  hasClients = false;
-  /** True until the first attempt to start the program. */
-  private wasNeverStarted = true;
-  /** Whether `release` has killed the container's idle process to save memory. */
-  private isReleased = false;
-  /** Whether disk usage was measured after the program exited, so that it cannot grow any more. */
-  private isUsageFinal = false;
-  /** How many faults freeze the container. */
-  private freezes = 0;
+
+  // Set when the program starts.
   private container: RunningContainer | undefined;
-  private log: LogWriter | undefined;
-  private listening: Promise<void> | undefined;
-  private onListening: (() => void) | undefined;
-  private readonly spec: ContainerRecord["spec"];
-  readonly snapshot: StartSnapshot;
-  private readonly mustEnd: boolean;
-  /** The keys of the skipped commands that have been recorded, so that repeated probes add no duplicates. */
-  private recordedSkips: Set<string> | undefined;
-  readonly standIn: StandIn | undefined;
-  readonly realRuntime: RealRuntime | undefined;
   realContainer: RealContainer | undefined;
   process: ObservedProcess | undefined;
-  private firstStart: RealFirstStart | SimulatedFirstStart | undefined;
+  private log: LogWriter | undefined;
   private mounts: ContainerConfig["mounts"] | undefined;
-  private readonly isResumed: boolean;
+  private firstStart: RealFirstStart | SimulatedFirstStart | undefined;
+
+  // What has happened since.
+  /** Whether a client, probe or hook has asked for the running container. */
+  hasClients = false;
+  hasListened = false;
+  private listening: Promise<void> | undefined;
+  private onListening: (() => void) | undefined;
+  /** Whether disk usage was measured after the program exited, so that it cannot grow any more. */
+  private isUsageFinal = false;
+  /** The keys of the skipped commands that have been recorded, so that repeated probes add no duplicates. */
+  private recordedSkips: Set<string> | undefined;
 
   constructor(
     private readonly host: ProgramHost,
@@ -174,9 +132,11 @@ export class ContainerProgram {
     this.standIn = standIn;
     this.realRuntime = realRuntime;
     this.isLaunching = this.hasRealProcess;
-    this.mustEnd = isExpectedToExit;
+    this.isExpectedToExit = isExpectedToExit;
     this.isResumed = containerRecord.isResuming === true;
   }
+
+  // What runs, and in which state it is.
 
   private get attempt(): ContainerAttempt {
     return { uid: this.podRecord.uid, container: this.spec.name, restartCount: this.containerRecord.restartCount };
@@ -192,23 +152,235 @@ export class ContainerProgram {
     return this.realRuntime !== undefined || this.standIn !== undefined;
   }
 
-  /** The program has started, and has not ended. */
-  get isRunning(): boolean {
-    return this.container !== undefined && !this.hasExited;
+  /** Whether the program does work when it starts, which may depend on the containers before it. */
+  get mustStartInOrder(): boolean {
+    return this.runsCommand && !this.idle;
   }
 
   /** Whether the program has not started yet, because no client has needed it. */
   get isDeferred(): boolean {
-    return this.wasNeverStarted && !this.hasExited;
+    return this.startState === "deferred" && !this.hasExited;
   }
 
   get isWaking(): boolean {
     return this.waking !== undefined;
   }
 
+  /** The program has started, and has not ended. */
+  get isRunning(): boolean {
+    return this.container !== undefined && !this.hasExited;
+  }
+
+  get isBusy(): boolean {
+    return this.container?.isBusy === true;
+  }
+
+  get isFrozen(): boolean {
+    return this.freezes > 0 && !this.hasExited;
+  }
+
   /** When a deferred program has finished sleeping, in milliseconds. */
   get idleUntil(): number {
     return this.containerRecord.runningSince + (this.idle?.seconds ?? Number.POSITIVE_INFINITY) * 1000;
+  }
+
+  /** Whether the program has only waited so far. A copy of the cluster continues that wait. */
+  get hasOnlyWaited(): boolean {
+    return this.idle !== undefined && this.host.now() < this.idleUntil;
+  }
+
+  // Starting.
+
+  /** Starts the program if needed, and returns the running container. Undefined if it has ended or cannot start. */
+  ensureStarted(): RunningContainer | undefined {
+    if (this.hasExited) return undefined;
+    try {
+      return this.container ?? this.start();
+    } catch {
+      // The container has already been reported as running. Report a start error, so that it does not stay ready
+      // without a program.
+      if (this.runsCommand) this.reportExit({ exitCode: START_ERROR_EXIT_CODE, reason: START_ERROR });
+      return undefined;
+    }
+  }
+
+  /** Starts the program. Throws SystemError on failure. */
+  start(): RunningContainer {
+    const { containerRecord, host } = this;
+    // Only a program that waits is backdated. Any other runs from the beginning, also after mockube has restarted.
+    if (this.mustStartInOrder) containerRecord.runningSince = host.now();
+    if (this.startState === "deferred") this.startState = "started";
+    const log = host.logs.openWriter(this.attempt, containerRecord.runningSince);
+    try {
+      this.container = this.launch(log);
+    } catch (error) {
+      log.end();
+      throw error;
+    }
+    this.log = log;
+
+    const { container } = this;
+    void container.whenIdle("brief").then(() => log.backdate(undefined));
+    void this.restoreChanges();
+    // A fault may have frozen a real container while it waited for its turn to resume.
+    if (this.realContainer && this.isFrozen) void container.setFrozen(true);
+    void container.exited.then((exitCode) => {
+      // Do not report an exit that `end` or `release` caused.
+      if (this.hasExited || this.container !== container) return;
+      this.reportExit(container.isOomKilled ? { exitCode, reason: "OOMKilled" } : { exitCode });
+    });
+    return container;
+  }
+
+  launchConfig(): LaunchConfig {
+    return this.host.launchConfigOf(this.podRecord, this.containerRecord, this.spec, this.snapshot);
+  }
+
+  private launch(log: LogWriter): RunningContainer {
+    const { host, podRecord, containerRecord, spec, isBackgroundWork, isExpectedToExit } = this;
+    const target: LaunchTarget = { host, podRecord, containerRecord };
+    const run = describeRun(target, this.launchConfig());
+    const wasReleased = this.startState === "released";
+    const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
+    const canRelease = isBackgroundWork && !isExpectedToExit && !run.stdin && !run.pidNamespace?.hasPauseProcess;
+    const realStart = this.isExternal ? this.watchRealStart() : undefined;
+    this.firstStart = realStart;
+    this.mounts = run.mounts;
+    const config: ContainerConfig = {
+      ...run,
+      runId: `${podRecord.uid}/${spec.name}/${containerRecord.restartCount}${wasReleased ? "/released" : ""}`,
+      isResumed: this.isResumed,
+      changesFolder: host.changeFolders?.pathOf(this.attempt),
+      isBackgroundWork,
+      standIn: this.standIn,
+      stopSignal: stopSignalOf(spec),
+      isExpectedToExit,
+      placeholder: wasReleased ? "resumed" : initialPlaceholderMode,
+      onSkipped: this.createSkipRecorder("command"),
+      onIgnored: this.createSkipRecorder("settings"),
+      onPlaceholderReached: isExpectedToExit ? this.createSkipRecorder("placeholder") : undefined,
+      onAbandoned: () => this.onCommandAbandoned(canRelease),
+      onLaunched: this.hasRealProcess ? (error) => this.onLaunched(error) : undefined,
+      onProcess: (process) => {
+        this.process = process;
+      },
+      onListen: () => {
+        realStart?.checkPorts();
+        this.hasListened = true;
+        this.onListening?.();
+        void this.restoreChanges();
+        host.onListen(podRecord);
+      },
+      stdout: log.stdout,
+      stderr: log.stderr,
+    };
+    this.realContainer = this.realRuntime && startRealContainer(this.realRuntime, target, spec, config);
+    return this.realContainer ?? host.containers.start(config);
+  }
+
+  private onLaunched(error: string | undefined): void {
+    if (this.hasExited) return;
+    const message = error && (this.realRuntime ? realStartErrorMessage(error) : LAUNCHER_PREFIX + error);
+    if (message) this.reportExit({ exitCode: START_ERROR_EXIT_CODE, reason: START_ERROR, message });
+    else this.isLaunching = false;
+    // Initial delays count from the start of the process, not from that of its sandbox.
+    if (this.realRuntime) this.containerRecord.runningSince = this.host.now();
+    const { realRun } = this.containerRecord;
+    if (realRun) realRun.user = this.realContainer?.user;
+    this.host.onLaunched(this.podRecord, this.containerRecord, message);
+  }
+
+  /** Sets the time that the program and its log see, or returns them to the cluster's time. */
+  backdate(time: number | undefined): void {
+    this.container?.backdate?.(time);
+    this.log?.backdate(time);
+  }
+
+  get hasSavedChanges(): boolean {
+    return this.host.changeFolders?.has(this.attempt) === true;
+  }
+
+  /**
+   * Restores what exec and attach had changed before mockube restarted. That waits for the command's start-up and the
+   * postStart hook, which would overwrite the changes or fail on them. Returns undefined if there are none.
+   */
+  restoreChanges(hasHookEnded = false): Promise<void> | undefined {
+    const { container } = this;
+    if (!container || !this.hasSavedChanges) return undefined;
+    return container.whenIdle().then(() => {
+      const { isResuming, postStart } = this.containerRecord;
+      const isHookRunning = !hasHookEnded && postStart?.endsAt === NEVER;
+      if (!isResuming && !isHookRunning) container.restoreChanges?.();
+    });
+  }
+
+  // Commands that are not simulated.
+
+  /**
+   * Returns a callback that records each unsimulated program that a command, probe or hook tries to run. Nothing is
+   * recorded if an idle process has replaced the container's command.
+   */
+  createSkipRecorder(source: SkipSource): OnSkipped {
+    return (missing, failure) => {
+      const key = `${source} ${missing} ${failure !== undefined}`;
+      this.recordedSkips ??= new Set();
+      if (!this.runsCommand || this.hasExited || this.recordedSkips.has(key)) return;
+      const isWholeSourceSkipped = missing === undefined;
+      if (!isWholeSourceSkipped && this.recordedSkips.size >= MAX_RECORDED_SKIPS) return;
+      this.recordedSkips.add(key);
+      this.host.recordSkip(
+        this.podRecord,
+        this.containerRecord,
+        isWholeSourceSkipped ? { source, ...(failure ? { failure } : {}) } : { source, missing },
+      );
+    };
+  }
+
+  /** Called when an idle process replaces the command, which turned out not to be simulated. */
+  private onCommandAbandoned(canRelease: boolean): void {
+    if (!this.runsCommand) return;
+    this.runsCommand = false;
+    this.host.onAbandoned(this.podRecord, this.containerRecord);
+    if (canRelease) void this.whenIdle().then(() => this.release());
+  }
+
+  /**
+   * Saves memory by killing the idle process that replaced an unsimulated command. Does nothing if the container has
+   * written files or has had clients. The process is started again on demand.
+   */
+  private release(): void {
+    const { container, log } = this;
+    if (!container || container.hasWrittenToRootFs || this.hasClients || this.hasExited) return;
+    this.container = undefined;
+    this.log = undefined;
+    this.startState = "released";
+    container.kill();
+    log?.end();
+  }
+
+  /** Whether the real container might run a server that the simulation skipped. */
+  get hasSkippedProgram(): boolean {
+    return !this.runsCommand || this.container?.hasSkippedProgram === true;
+  }
+
+  // Waiting.
+
+  async whenIdle(patience?: "brief"): Promise<void> {
+    await this.container?.whenIdle(patience);
+  }
+
+  /** Resolves when a real process has opened a port or exited, or some time after the first call. */
+  async whenListening(): Promise<void> {
+    if (this.hasListened) return;
+    this.listening ??= waitAtMost(
+      Promise.race([new Promise<void>((resolve) => (this.onListening = resolve)), this.whenExited()]),
+      REAL_PROCESS_WAIT_MS.port,
+    );
+    await this.listening;
+  }
+
+  async whenExited(): Promise<void> {
+    await this.container?.exited;
   }
 
   get wakeUps(): RunningContainer["wakeUps"] {
@@ -219,19 +391,15 @@ export class ContainerProgram {
     return this.container?.wakesUpBy?.(time) === true;
   }
 
-  /** Whether the program has only waited so far. A copy of the cluster continues that wait. */
-  get hasOnlyWaited(): boolean {
-    return this.idle !== undefined && this.host.now() < this.idleUntil;
+  // What probes, evictions and the diagnosis ask.
+
+  /** Whether the real container's server might listen on a port that the simulated one has left closed. */
+  mayListenOn(port: number): boolean {
+    return !this.hasExited && this.container?.servers?.mayListenOn(port) === true;
   }
 
-  /** Whether the program does work when it starts, which may depend on the containers before it. */
-  get mustStartInOrder(): boolean {
-    return this.runsCommand && !this.idle;
-  }
-
-  /** Whether the real container might run a server that the simulation skipped. */
-  get hasSkippedProgram(): boolean {
-    return !this.runsCommand || this.container?.hasSkippedProgram === true;
+  get maySpeakH2c(): boolean {
+    return !this.hasExited && this.container?.servers?.maySpeakH2c === true;
   }
 
   get evidence(): RunEvidence | undefined {
@@ -246,6 +414,22 @@ export class ContainerProgram {
     return this.container?.servers?.unfinishedFolder;
   }
 
+  /** Whether the program may have written files since the last `markUsageChecked`. */
+  get needsUsageCheck(): boolean {
+    return this.isRunning || (this.container !== undefined && !this.isUsageFinal);
+  }
+
+  markUsageChecked(): void {
+    this.isUsageFinal = this.hasExited;
+  }
+
+  /** The bytes written to the container's writable layer, which is deleted with the container. */
+  get rootFsUsedBytes(): number {
+    return this.isRunning ? (this.container?.rootFsUsedBytes?.() ?? 0) : 0;
+  }
+
+  // What a copy or a stop of the cluster asks.
+
   get hasDataOutsideVolumes(): boolean {
     return !this.hasExited && this.container?.servers?.hasDataOutsideVolumes?.() === true;
   }
@@ -257,11 +441,6 @@ export class ContainerProgram {
       // The program is deferred, and could not start either.
       return false;
     }
-  }
-
-  /** Returns undefined unless a simulated program is running. */
-  holdTimers(): HeldTimers | undefined {
-    return this.isRunning && !this.isExternal ? this.container?.holdTimers?.() : undefined;
   }
 
   /** Returns undefined unless a copy or a stop could leave the container's volumes partly initialised. */
@@ -286,268 +465,12 @@ export class ContainerProgram {
     });
   }
 
-  /** Whether the real container's server might listen on a port that the simulated one has left closed. */
-  mayListenOn(port: number): boolean {
-    return !this.hasExited && this.container?.servers?.mayListenOn(port) === true;
+  /** Returns undefined unless a simulated program is running. */
+  holdTimers(): HeldTimers | undefined {
+    return this.isRunning && !this.isExternal ? this.container?.holdTimers?.() : undefined;
   }
 
-  get maySpeakH2c(): boolean {
-    return !this.hasExited && this.container?.servers?.maySpeakH2c === true;
-  }
-
-  /**
-   * Returns a callback that records each unsimulated program that a command, probe or hook tries to run. Nothing is
-   * recorded if an idle process has replaced the container's command.
-   */
-  createSkipRecorder(source: SkipSource): OnSkipped {
-    return (missing, failure) => {
-      const key = `${source} ${missing} ${failure !== undefined}`;
-      this.recordedSkips ??= new Set();
-      if (!this.runsCommand || this.hasExited || this.recordedSkips.has(key)) return;
-      const isWholeSourceSkipped = missing === undefined;
-      if (!isWholeSourceSkipped && this.recordedSkips.size >= MAX_RECORDED_SKIPS) return;
-      this.recordedSkips.add(key);
-      this.host.recordSkip(
-        this.podRecord,
-        this.containerRecord,
-        isWholeSourceSkipped ? { source, ...(failure ? { failure } : {}) } : { source, missing },
-      );
-    };
-  }
-
-  /** Whether the program may have written files since the last `markUsageChecked`. */
-  get needsUsageCheck(): boolean {
-    return this.isRunning || (this.container !== undefined && !this.isUsageFinal);
-  }
-
-  markUsageChecked(): void {
-    this.isUsageFinal = this.hasExited;
-  }
-
-  /** The bytes written to the container's writable layer, which is deleted with the container. */
-  get rootFsUsedBytes(): number {
-    return this.isRunning ? (this.container?.rootFsUsedBytes?.() ?? 0) : 0;
-  }
-
-  /** Starts the program if needed, and returns the running container. Undefined if it has ended or cannot start. */
-  ensureStarted(): RunningContainer | undefined {
-    if (this.hasExited) return undefined;
-    try {
-      return this.container ?? this.start();
-    } catch {
-      // The container has already been reported as running. Report a start error, so that it does not stay ready
-      // without a program.
-      if (this.runsCommand) this.reportExit({ exitCode: START_ERROR_EXIT_CODE, reason: START_ERROR });
-      return undefined;
-    }
-  }
-
-  /** Starts the program. Throws SystemError on failure. */
-  start(): RunningContainer {
-    const { containerRecord, host } = this;
-    // Only a program that waits is backdated. Any other runs from the beginning, also after mockube has restarted.
-    if (this.mustStartInOrder) containerRecord.runningSince = host.now();
-    this.wasNeverStarted = false;
-    const log = host.logs.openWriter(this.attempt, containerRecord.runningSince);
-    try {
-      this.container = this.launch(log);
-    } catch (error) {
-      log.end();
-      throw error;
-    }
-    this.log = log;
-
-    const { container } = this;
-    void container.whenIdle("brief").then(() => log.backdate(undefined));
-    void this.restoreChanges();
-    // A fault may have frozen a real container while it waited for its turn to resume.
-    if (this.realContainer && this.isFrozen) void container.setFrozen(true);
-    void container.exited.then((exitCode) => {
-      // Do not report an exit that `end` or `release` caused.
-      if (this.hasExited || this.container !== container) return;
-      this.reportExit(container.isOomKilled ? { exitCode, reason: "OOMKilled" } : { exitCode });
-    });
-    return container;
-  }
-
-  get hasSavedChanges(): boolean {
-    return this.host.changeFolders?.has(this.attempt) === true;
-  }
-
-  /**
-   * Restores what exec and attach had changed before mockube restarted. That waits for the command's start-up and the
-   * postStart hook, which would overwrite the changes or fail on them. Returns undefined if there are none.
-   */
-  restoreChanges(hasHookEnded = false): Promise<void> | undefined {
-    const { container } = this;
-    if (!container || !this.hasSavedChanges) return undefined;
-    return container.whenIdle().then(() => {
-      const { isResuming, postStart } = this.containerRecord;
-      const isHookRunning = !hasHookEnded && postStart?.endsAt === NEVER;
-      if (!isResuming && !isHookRunning) container.restoreChanges?.();
-    });
-  }
-
-  launchConfig(): LaunchConfig {
-    return this.host.launchConfigOf(this.podRecord, this.containerRecord, this.spec, this.snapshot);
-  }
-
-  /** Sets the time that the program and its log see, or returns them to the cluster's time. */
-  backdate(time: number | undefined): void {
-    this.container?.backdate?.(time);
-    this.log?.backdate(time);
-  }
-
-  private launch(log: LogWriter): RunningContainer {
-    const { host, podRecord, containerRecord, isBackgroundWork, standIn, mustEnd } = this;
-    const launchConfig = this.launchConfig();
-    // If the container must keep running, leave stdin open. A shell then waits for input instead of exiting.
-    const stdin = launchConfig.stdin || containerRecord.prediction?.outlivesProgram;
-    const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
-    const canRelease = isBackgroundWork && !mustEnd && !stdin && !launchConfig.pidNamespace?.hasPauseProcess;
-    const realStart = this.isExternal ? this.watchRealStart() : undefined;
-    this.firstStart = realStart;
-    this.mounts = launchConfig.mounts;
-    const config: ContainerConfig = {
-      ...launchConfig,
-      pod: `${podRecord.namespace}/${podRecord.name}`,
-      name: containerRecord.spec.name,
-      runId: `${podRecord.uid}/${this.spec.name}/${containerRecord.restartCount}${this.isReleased ? "/released" : ""}`,
-      isResumed: this.isResumed,
-      imageId: containerRecord.image?.id,
-      stdin,
-      sharedSysctls: launchConfig.isPrivileged ? host.realRuntime?.sysctlsOf(host.podOf(podRecord)) : undefined,
-      changesFolder: host.changeFolders?.pathOf(this.attempt),
-      startedAt: containerRecord.runningSince,
-      isBackgroundWork,
-      standIn,
-      stopSignal: stopSignalOf(this.spec),
-      isExpectedToExit: mustEnd,
-      placeholder: this.isReleased ? "resumed" : initialPlaceholderMode,
-      isForeign: (mountPath) => isForeignVolume(podRecord, containerRecord, mountPath, host.logs.skipped),
-      hasUnknownSecret: (mountPath) => host.hasUnknownSecret(podRecord, containerRecord, mountPath),
-      onSkipped: this.createSkipRecorder("command"),
-      onIgnored: this.createSkipRecorder("settings"),
-      onAttempt: (attempt) => host.refusals.record(containerRecord, "command", attempt),
-      onPlaceholderReached: mustEnd ? this.createSkipRecorder("placeholder") : undefined,
-      onWakeUp: (lateMs) => recordWakeUp(containerRecord, lateMs),
-      onAbandoned: () => this.onCommandAbandoned(canRelease),
-      onLaunched: this.hasRealProcess ? (error) => this.onLaunched(error) : undefined,
-      onProcess: (process) => {
-        this.process = process;
-      },
-      onListen: () => {
-        realStart?.checkPorts();
-        this.hasListened = true;
-        this.onListening?.();
-        void this.restoreChanges();
-        host.onListen(podRecord);
-      },
-      stdout: log.stdout,
-      stderr: log.stderr,
-    };
-    this.realContainer = this.realRuntime?.start({
-      pod: host.podOf(podRecord),
-      spec: this.spec,
-      restartCount: containerRecord.restartCount,
-      config,
-      isInit: containerRecord.role === "init",
-      completedInits: this.describeCompletedInits(),
-      onImageRemoved: () => host.onImageRemoved(podRecord),
-      onLargeSharedMemory: () => {
-        if (containerRecord.realRun) containerRecord.realRun.hasLargeSharedMemory = true;
-      },
-    });
-    return this.realContainer ?? host.containers.start(config);
-  }
-
-  private describeCompletedInits(): CompletedInit[] {
-    const { host, podRecord, containerRecord } = this;
-    return listCompletedInits(podRecord, containerRecord).map(({ container, ...init }) => ({
-      ...init,
-      describe: () => ({
-        ...host.launchConfigOf(podRecord, container, init.spec, host.takeSnapshot(host.podOf(podRecord), container)),
-        pod: `${podRecord.namespace}/${podRecord.name}`,
-        name: init.spec.name,
-        // After a failure, the image may have been pulled again.
-        imageId: containerRecord.resume?.failures ? undefined : container.image?.id,
-        startedAt: host.now(),
-      }),
-    }));
-  }
-
-  /** Called when an idle process replaces the command, which turned out not to be simulated. */
-  private onCommandAbandoned(canRelease: boolean): void {
-    if (!this.runsCommand) return;
-    this.runsCommand = false;
-    this.host.onAbandoned(this.podRecord, this.containerRecord);
-    if (canRelease) void this.whenIdle().then(() => this.release());
-  }
-
-  private onLaunched(error: string | undefined): void {
-    if (this.hasExited) return;
-    const message = error && (this.realRuntime ? realStartErrorMessage(error) : LAUNCHER_PREFIX + error);
-    if (message) this.reportExit({ exitCode: START_ERROR_EXIT_CODE, reason: START_ERROR, message });
-    else this.isLaunching = false;
-    // Initial delays count from the start of the process, not from that of its sandbox.
-    if (this.realRuntime) this.containerRecord.runningSince = this.host.now();
-    const { realRun } = this.containerRecord;
-    if (realRun) realRun.user = this.realContainer?.user;
-    this.host.onLaunched(this.podRecord, this.containerRecord, message);
-  }
-
-  private reportExit(exit: Omit<ProgramExit, "at">): void {
-    this.hasExited = true;
-    this.exit = { ...exit, at: this.host.now() };
-    this.host.onExit(this.podRecord);
-  }
-
-  /**
-   * Saves memory by killing the idle process that replaced an unsimulated command. Does nothing if the container has
-   * written files or has had clients. The process is started again on demand.
-   */
-  private release(): void {
-    const { container, log } = this;
-    if (!container || container.hasWrittenToRootFs || this.hasClients || this.hasExited) return;
-    this.container = undefined;
-    this.log = undefined;
-    this.isReleased = true;
-    container.kill();
-    log?.end();
-  }
-
-  get isBusy(): boolean {
-    return this.container?.isBusy === true;
-  }
-
-  async whenIdle(patience?: "brief"): Promise<void> {
-    await this.container?.whenIdle(patience);
-  }
-
-  /** Resolves when a real process has opened a port or exited, or some time after the first call. */
-  async whenListening(): Promise<void> {
-    if (this.hasListened) return;
-    this.listening ??= waitAtMost(
-      Promise.race([new Promise<void>((resolve) => (this.onListening = resolve)), this.whenExited()]),
-      REAL_PROCESS_WAIT_MS.port,
-    );
-    await this.listening;
-  }
-
-  async whenExited(): Promise<void> {
-    await this.container?.exited;
-  }
-
-  /** Sends the stop signal, once. A placeholder is not signalled, because the kubelet decides how it ends. */
-  terminate(): void {
-    if (!this.container || this.hasExited || !this.runsCommand || this.hasIgnoredSignal !== undefined) return;
-    this.hasIgnoredSignal = !this.container.handlesSignal("TERM");
-    this.container.signal("TERM");
-  }
-
-  get isFrozen(): boolean {
-    return this.freezes > 0 && !this.hasExited;
-  }
+  // Freezing and ending.
 
   /** Each call with true needs one with false. */
   async setFrozen(isFrozen: boolean): Promise<void> {
@@ -555,6 +478,13 @@ export class ContainerProgram {
     if (this.hasExited) return;
     await this.container?.setFrozen(this.isFrozen);
     this.host.onFreezeChange(this.podRecord);
+  }
+
+  /** Sends the stop signal, once. A placeholder is not signalled, because the kubelet decides how it ends. */
+  terminate(): void {
+    if (!this.container || this.hasExited || !this.runsCommand || this.hasIgnoredSignal !== undefined) return;
+    this.hasIgnoredSignal = !this.container.handlesSignal("TERM");
+    this.container.signal("TERM");
   }
 
   /** Sends SIGKILL behind the kubelet's back, which sees the exit like any other. */
@@ -569,6 +499,12 @@ export class ContainerProgram {
     this.hasExited = true;
     this.realContainer?.handOver(terms);
     void this.whenExited().then(() => this.log?.end());
+  }
+
+  private reportExit(exit: Omit<ProgramExit, "at">): void {
+    this.hasExited = true;
+    this.exit = { ...exit, at: this.host.now() };
+    this.host.onExit(this.podRecord);
   }
 
   /**

@@ -22,7 +22,8 @@ import type { Signal } from "./signals.js";
 import { holdInput } from "./stalls.js";
 import { Task } from "./task.js";
 import type { TimeSlicer } from "./turns.js";
-import { BRIEF_STEPS, type ContainerWork, STEP_COSTS } from "./work.js";
+import type { ContainerWork } from "./work.js";
+import { BRIEF_STEPS, STEP_COSTS } from "./work-budget.js";
 
 /** The parts of the cluster's clock that programs need. */
 export interface KernelClock {

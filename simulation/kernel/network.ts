@@ -8,7 +8,8 @@ import { type Backlog, deliverThrough } from "./backlog.js";
 import { type RelayedUdp, UdpNetwork, type UdpRelay } from "./datagrams.js";
 import { isBroken, OpenPaths, type PathFaults } from "./paths.js";
 import type { StallableEnd } from "./stalls.js";
-import { type ContainerWork, STEP_COSTS } from "./work.js";
+import type { ContainerWork } from "./work.js";
+import { STEP_COSTS } from "./work-budget.js";
 
 /** The net.Socket properties that servers read from a connection. */
 export interface SocketPeer {

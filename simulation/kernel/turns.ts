@@ -9,7 +9,9 @@ import {
   takePauseMs,
 } from "../../api/machinery/work.js";
 import type { Process } from "../program.js";
-import { type ClusterActivity, ContainerWork, NO_ACTIVITY, STEP_COSTS } from "./work.js";
+import { type ClusterActivity, NO_ACTIVITY } from "./cluster-activity.js";
+import { ContainerWork } from "./work.js";
+import { STEP_COSTS } from "./work-budget.js";
 
 /** How many steps programs may take before other work runs. */
 const SLICE_STEPS = inSteps(BUDGETS.slice);

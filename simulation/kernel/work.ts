@@ -1,57 +1,24 @@
 /**
  * Counts the steps of one container, and decides whether it is idle, busy or endless (see client/component/activity.ts).
  *
+ * Three parties depend on the state. The cluster's tracker counts the container while its work is brief or long. A caller
+ * of `whenIdle` is a waiter. If neither waits for an endless container, it pauses between its time slices.
+ *
  * The count starts over once the container and the cluster have been idle together. So each round of a loop that sleeps
  * has the whole budget, but programs that keep each other busy use theirs up.
  */
 import { BUDGETS, inSteps, STEPS_PER_TASK, type WorkLength } from "../../api/machinery/budgets.js";
+import type { ClusterActivity } from "./cluster-activity.js";
+import { EndlessPause } from "./endless-pause.js";
 import { Throttle } from "./throttle.js";
+import { BRIEF_STEPS, ENDLESS_STEPS, STEP_COSTS, USUAL_BUDGET, type WorkBudget } from "./work-budget.js";
 
-/** The part of the cluster's `ActivityTracker` that programs need. */
-export interface ClusterActivity {
-  begin(length?: WorkLength): void;
-  end(length?: WorkLength): void;
-  recordProgress(tasks: number): void;
-  readonly idleCount: number;
-  readonly isRepeatable: boolean;
-  awaitHost<T>(operation: Promise<T>, length?: WorkLength): Promise<T>;
-  whenBlocked(group: "component" | "endlessTurn"): Promise<unknown>;
-}
-
-/** For programs outside a cluster. NaN differs from itself, so their count always starts over. */
-export const NO_ACTIVITY: ClusterActivity = {
-  begin() {},
-  end() {},
-  recordProgress() {},
-  idleCount: Number.NaN,
-  isRepeatable: false,
-  awaitHost: (operation) => operation,
-  whenBlocked: async () => {},
-};
-
-/** What operations cost, apart from the steps that they count themselves. */
-export const STEP_COSTS = {
-  turn: 800,
-  process: 20_000,
-  connection: 300_000,
-  packet: 120_000,
-  hostOperation: 40_000,
-  logLine: 100,
-};
-export const BRIEF_STEPS = inSteps(BUDGETS.brief);
-const ENDLESS_STEPS = inSteps(BUDGETS.endless);
-
-/** After how many steps a container's work counts as long, and as endless. */
-export interface WorkBudget {
-  readonly long: number;
-  readonly endless: number;
-  /** The part of the throttle's burst that is already used. */
-  readonly usedMs?: number;
-}
-
-const USUAL_BUDGET: WorkBudget = { long: BRIEF_STEPS, endless: ENDLESS_STEPS };
-/** Every call waits while a resumed server loads its data, so that the call is answered as before the copy. */
-export const RESUME_BUDGET: WorkBudget = { long: ENDLESS_STEPS, endless: ENDLESS_STEPS };
+/**
+ * - `idle`: no program will go on by itself.
+ * - `brief`, `long`: a program will, and the container is busy. It becomes `long` after `WorkBudget.long` steps.
+ * - `endless`: the container has used up its budget, whether or not a program will go on.
+ */
+type WorkState = "idle" | WorkLength | "endless";
 
 interface IdleWaiter {
   /** The value of `totalSteps` at which the wait ends. Without it, the wait ends when the container is endless. */
@@ -60,6 +27,7 @@ interface IdleWaiter {
 }
 
 export class ContainerWork {
+  /** The steps since the container started. */
   totalSteps = 0;
   /** The value of `totalSteps` when the container opened its first port. */
   stepsUntilListening: number | undefined;
@@ -70,14 +38,16 @@ export class ContainerWork {
   readonly throttle: Throttle;
   private budget: WorkBudget;
   private stepsSinceIdle = 0;
+  /** The calls of `begin` that still lack their `end`. */
   private pendingCount = 0;
-  /** What the cluster currently counts this container as. */
+  /** What the cluster currently counts this container as. Undefined if it is idle or endless. */
   private reported: WorkLength | undefined;
+  /** The cluster's `idleCount` at the container's last activity. If it differs, both have been idle since. */
   private seenIdleCount: number;
   private waiters: readonly IdleWaiter[] = [];
   private isWakeScheduled = false;
-  private pause: Promise<void> | undefined;
-  private endPause = (): void => {};
+  /** Created when the container first pauses. */
+  private pause: EndlessPause | undefined;
 
   /** `firstBudget` applies until the count starts over. */
   constructor(
@@ -107,6 +77,12 @@ export class ContainerWork {
     return this.totalSteps < BRIEF_STEPS ? Math.min(this.budget.long, BRIEF_STEPS) : BRIEF_STEPS;
   }
 
+  private get state(): WorkState {
+    if (this.isEndless) return "endless";
+    return this.pendingCount === 0 ? "idle" : this.length;
+  }
+
+  /** The length of the work since the count last started over. */
   private get length(): WorkLength {
     return this.stepsSinceIdle < this.budget.long ? "brief" : "long";
   }
@@ -119,11 +95,12 @@ export class ContainerWork {
   }
 
   end(): void {
-    if (--this.pendingCount === 0) this.endPause();
+    if (--this.pendingCount === 0) this.pause?.cutShort();
     this.seenIdleCount = this.activity.idleCount;
     this.report();
   }
 
+  /** Adds steps to the count, which can make the work long or endless. */
   charge(steps: number): void {
     this.startOverIfIdle();
     if (this.isAwaited) this.activity.recordProgress(steps / STEPS_PER_TASK);
@@ -133,6 +110,7 @@ export class ContainerWork {
     this.report();
   }
 
+  /** Awaits an operation of the host, in the repeatable order of the cluster if anything waits for the container. */
   awaitHost<T>(operation: Promise<T>): Promise<T> {
     this.charge(STEP_COSTS.hostOperation);
     return this.track(this.isAwaited ? this.activity.awaitHost(operation, this.length) : operation);
@@ -160,26 +138,16 @@ export class ContainerWork {
       const wake = (): void => this.wake(waiter);
       this.waiters = [...this.waiters, waiter];
       outcome?.then(wake, wake);
-      this.endPause();
+      this.pause?.cutShort();
       this.report();
     });
   }
 
-  /**
-   * Returns a promise to await before the next time slice, if nothing waits for the container. It then keeps to its share
-   * of a core, and runs last. Otherwise the servers that it calls would keep the cluster busy.
-   */
+  /** Returns a promise to await before the next time slice, if nothing waits for the container. */
   pauseIfEndless(): Promise<void> | undefined {
     if (this.isAwaited) return undefined;
-    this.pause ??= new Promise<void>((resume) => {
-      const cancel = this.throttle.afterPause(() => void this.activity.whenBlocked("endlessTurn").then(() => resume()));
-      this.endPause = () => {
-        this.endPause = () => {};
-        cancel();
-        resume();
-      };
-    }).then(() => (this.pause = undefined));
-    return this.pause;
+    this.pause ??= new EndlessPause(this.activity, this.throttle);
+    return this.pause.wait();
   }
 
   /** Lets an endless container answer a request before the client's timeout, unless the client is endless too. */
@@ -205,7 +173,7 @@ export class ContainerWork {
     this.budget = USUAL_BUDGET;
   }
 
-  private isOver({ deadline }: IdleWaiter): boolean {
+  private hasWaitEnded({ deadline }: IdleWaiter): boolean {
     return deadline === undefined ? !this.isBusy : this.pendingCount === 0 || this.totalSteps >= deadline;
   }
 
@@ -216,11 +184,12 @@ export class ContainerWork {
 
   /** Tells the waiters and the cluster of a change. */
   private report(): void {
-    if (!this.isWakeScheduled && this.waiters.some(this.isOver, this)) this.scheduleWake();
+    if (!this.isWakeScheduled && this.waiters.some(this.hasWaitEnded, this)) this.scheduleWake();
     const previous = this.reported;
     // A waiter may have more work, such as a first probe, so the cluster must not be idle before the waiter has woken.
     if (previous && this.isWakeScheduled) return;
-    this.reported = this.isBusy ? this.length : undefined;
+    const { state } = this;
+    this.reported = state === "idle" || state === "endless" ? undefined : state;
     if (this.reported === previous) return;
     if (this.reported) this.activity.begin(this.reported);
     if (previous) this.activity.end(previous);
@@ -232,7 +201,7 @@ export class ContainerWork {
     this.activity.recordProgress(0);
     setImmediate(() => {
       this.isWakeScheduled = false;
-      for (const waiter of this.waiters.filter(this.isOver, this)) this.wake(waiter);
+      for (const waiter of this.waiters.filter(this.hasWaitEnded, this)) this.wake(waiter);
       this.report();
     });
   }

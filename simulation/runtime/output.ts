@@ -3,7 +3,7 @@ import { countWork } from "../../api/machinery/work.js";
 import type { ByteSink } from "../kernel/descriptor.js";
 import type { KernelClock } from "../kernel/kernel.js";
 import { toByteSink } from "../kernel/node-streams.js";
-import { STEP_COSTS } from "../kernel/work.js";
+import { STEP_COSTS } from "../kernel/work-budget.js";
 
 /** An attached client that does not read its output for this long is disconnected. */
 const SLOW_READER_TIMEOUT_MS = 10_000;

@@ -1,5 +1,7 @@
 import type { ContainerConfig, RunningContainer } from "../container.js";
-import { type ClusterActivity, ContainerWork, RESUME_BUDGET, type WorkBudget } from "../kernel/work.js";
+import type { ClusterActivity } from "../kernel/cluster-activity.js";
+import { ContainerWork } from "../kernel/work.js";
+import { RESUME_BUDGET, type WorkBudget } from "../kernel/work-budget.js";
 
 /** The first budgets of the containers that were busy in a fork's origin, by `runId`. */
 export type InheritedBudgets = ReadonlyMap<string, WorkBudget>;

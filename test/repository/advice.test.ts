@@ -88,7 +88,7 @@ const NO_ADVICE = [
   "diagnosis/rules/real-programs.ts",
   "labs/engine/buttons.ts",
   "runtimes/host/volumes.ts",
-  "simulation/container.ts",
+  "simulation/container/config.ts",
   "storage/sqlite/file.ts",
   "storage/sqlite/seal.ts",
   "testing/load/source.ts",

@@ -5,11 +5,12 @@ import { executable, type FolderEntry, folder, mergeFolders } from "../../simula
 import { memoryVolume } from "../../simulation/files/memory.js";
 import { FileTree, type TreeMount } from "../../simulation/files/tree.js";
 import { FileTreeView } from "../../simulation/files/view.js";
+import { NO_ACTIVITY } from "../../simulation/kernel/cluster-activity.js";
 import { type Descriptor, readableDescriptor, writableDescriptor } from "../../simulation/kernel/descriptor.js";
 import { Kernel } from "../../simulation/kernel/kernel.js";
 import { VirtualNetwork, type VirtualNetworkOptions } from "../../simulation/kernel/network.js";
 import { TimeSlicer } from "../../simulation/kernel/turns.js";
-import { ContainerWork, NO_ACTIVITY } from "../../simulation/kernel/work.js";
+import { ContainerWork } from "../../simulation/kernel/work.js";
 import type { Child, Program } from "../../simulation/program.js";
 import { COMMANDS } from "../../simulation/shell/commands.js";
 

@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest";
+import { NO_ACTIVITY } from "../../simulation/kernel/cluster-activity.js";
 import { TimeSlicer } from "../../simulation/kernel/turns.js";
-import { ContainerWork, NO_ACTIVITY } from "../../simulation/kernel/work.js";
+import { ContainerWork } from "../../simulation/kernel/work.js";
 
 it("resumes a server that yields in its client's turn before the next immediate", async () => {
   let now = 0;

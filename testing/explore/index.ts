@@ -1,6 +1,7 @@
 /**
- * Explores an operator's faults, as docs/explore.md describes. `step.ts` decides which runs to make, `run.ts` makes one,
- * `trace.ts` records it, `outcome.ts` summarizes it, and `compare.ts` compares it with the clean runs.
+ * Explores an operator's faults, as docs/explore.md describes. `step.ts` decides which runs to make, with `clean-runs.ts`
+ * and `faulty-runs.ts`. `run.ts` makes one, `trace.ts` records it, `outcome.ts` summarizes it, and `compare.ts` compares
+ * it with the clean runs.
  *
  * Nothing passes by default: a step that has not reached the state "done" is reported as unexplored.
  */
@@ -12,13 +13,15 @@ import type { Cluster } from "../../cluster/index.js";
 import { LAUNCHER_SETTINGS } from "../../cluster/launcher-settings.js";
 import { type OptionRule, validateCallOptions } from "../../cluster/options/rules.js";
 import { requirePosixShell } from "../process/posix-shell.js";
+import type { StepStart } from "./clean-runs.js";
 import { userHome } from "./home.js";
 import { NO_NAMES } from "./names.js";
 import { NotConnectedError, UNREADY_MS } from "./run.js";
 import { ExploreSession } from "./session.js";
-import { StepExplorer, type StepStart, UnexploredError } from "./step.js";
+import { StepExplorer } from "./step.js";
 import { checkStep, readSteps, type StepFile } from "./steps.js";
 import type { ExploredStep, ExploreOptions, ExploreReport } from "./types.js";
+import { UnexploredError } from "./unexplored.js";
 
 const TEXT: OptionRule = { expected: "a string", isValid: (value) => typeof value === "string" && value !== "" };
 const CALLBACK: OptionRule = { expected: "a function", isValid: (value) => typeof value === "function" };

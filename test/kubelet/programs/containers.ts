@@ -7,12 +7,13 @@ import { executable, file, folder } from "../../../simulation/files/layer.js";
 import { memoryVolume } from "../../../simulation/files/memory.js";
 import { FileTree } from "../../../simulation/files/tree.js";
 import { FileTreeView } from "../../../simulation/files/view.js";
+import type { ClusterActivity } from "../../../simulation/kernel/cluster-activity.js";
 import { DEV_NULL, type Descriptor, writableDescriptor } from "../../../simulation/kernel/descriptor.js";
 import { Kernel } from "../../../simulation/kernel/kernel.js";
 import { VirtualNetwork } from "../../../simulation/kernel/network.js";
 import { toByteSink } from "../../../simulation/kernel/node-streams.js";
 import { TimeSlicer } from "../../../simulation/kernel/turns.js";
-import { type ClusterActivity, ContainerWork } from "../../../simulation/kernel/work.js";
+import { ContainerWork } from "../../../simulation/kernel/work.js";
 import type { Program } from "../../../simulation/program.js";
 import type { StartTime } from "../../simulation/start-time.js";
 

@@ -7,7 +7,7 @@ import { ProcessEnded } from "../../../errors.js";
 import type { ProcessFiles } from "../../../files/files.js";
 import { runUnobserved } from "../../../files/observer.js";
 import type { NetworkRefusal } from "../../../kernel/attempts.js";
-import { STEP_COSTS } from "../../../kernel/work.js";
+import { STEP_COSTS } from "../../../kernel/work-budget.js";
 import type { Process } from "../../../program.js";
 import {
   type DnsRecord,

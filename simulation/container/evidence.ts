@@ -1,0 +1,81 @@
+/** What the kubelet and the diagnosis can find out about a run of a container. */
+
+import type { DeclaredUsage, MemoryLimit } from "../kernel/memory.js";
+
+/**
+ * Called when a command is skipped because it cannot be simulated. `missing` names the unsupported program or feature,
+ * and is undefined if the whole command was skipped. `failure` is the message of an error that was overridden, although
+ * it may be the user's mistake.
+ */
+export type OnSkipped = (missing: string | undefined, failure?: string) => void;
+
+/**
+ * The prefix of `OnSkipped`'s `missing` argument when a database's init scripts could not load some rows. The affected
+ * tables and scripts follow it.
+ */
+export const INCOMPLETE_DATA_PREFIX = "loading the rows of ";
+
+/** What a container's real processes are doing at one moment. */
+export interface ProcessSample {
+  /** Changes when one of them starts, exits or uses CPU time. */
+  readonly usage: string;
+  /** Whether one of them runs, or waits only for a CPU, a disk or the end of a pause. */
+  readonly isRunnable: boolean;
+}
+
+/** The process of a real image or a local program, whose first start can only be seen from outside. */
+export interface ObservedProcess {
+  listensOn(port: number): boolean;
+  /** Resolves to undefined until the process runs. */
+  sample(): Promise<ProcessSample | undefined>;
+}
+
+/** The init scripts of a simulated database. */
+export interface InitScripts {
+  areRunning(): boolean;
+  /** The steps that the container has done so far. */
+  countSteps(): number;
+  /** Resolves when the container is idle, or has done some more steps, even if it is endless. */
+  awaitWork(): Promise<void>;
+  /** Whether a timer or a connection can wake the container in this much of the cluster's time. */
+  mayWakeWithin(ms: number): boolean;
+}
+
+/** A password variable of a database image that does not match the account in the data directory. */
+export interface StalePassword {
+  readonly variable: string;
+  readonly user: string;
+  /** The data directory. */
+  readonly folder: string;
+  /** Whether the server has refused this password to a client in its own pod. */
+  readonly wasRefused: boolean;
+}
+
+/** How a container's real servers may differ from the simulated ones, by what those have reported. */
+export interface ServerUnknowns {
+  mayListenOn(port: number): boolean;
+  readonly mayRespondDifferently: boolean;
+  readonly maySpeakH2c?: boolean;
+  readonly stalePasswords?: readonly StalePassword[] | undefined;
+  /** The data directory of a database whose first start has ended before its init scripts did. */
+  readonly unfinishedFolder?: string | undefined;
+  /** Whether clients have stored data in a database whose data directory is on no volume. */
+  readonly hasDataOutsideVolumes?: (() => boolean) | undefined;
+}
+
+export interface ProgramInputs {
+  /** The variables that a shell has expanded, and whether each was set the last time. */
+  readonly variables?: ReadonlyMap<string, boolean> | undefined;
+  /** The latest paths that a program has looked for in vain. */
+  readonly missingPaths?: ReadonlySet<string> | undefined;
+}
+
+/** What one run of a container has read, and the limits that it has reached. */
+export interface RunEvidence extends ProgramInputs {
+  readonly memoryLimit?: MemoryLimit | undefined;
+  /** Whether mockube's limit for the files outside volumes has refused a write. */
+  readonly hasFilledRoot?: boolean | undefined;
+  /** Whether the cluster has stopped waiting for the programs, because they worked for too many steps. */
+  readonly wasEndless?: boolean | undefined;
+  readonly declaredUsage?: DeclaredUsage | undefined;
+}

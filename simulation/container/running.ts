@@ -1,0 +1,117 @@
+/** A container that has started, and the sessions of its clients. */
+
+import type { Readable, Writable } from "node:stream";
+import type { OnAttempt } from "../kernel/attempts.js";
+import type { Signal } from "../kernel/signals.js";
+import type { InitScripts, OnSkipped, RunEvidence, ServerUnknowns } from "./evidence.js";
+
+export interface RunningContainer {
+  /** Resolves to the exit code of the container's main process. */
+  readonly exited: Promise<number>;
+  readonly isOomKilled: boolean;
+  readonly evidence?: RunEvidence;
+  /** Whether the container's command skipped a program, which may have been a server. */
+  readonly hasSkippedProgram?: boolean;
+  readonly servers?: ServerUnknowns;
+  /** Set while a simulated database is in its first start. */
+  readonly initScripts?: InitScripts | undefined;
+  /** Whether the container has created or written files outside its volumes. */
+  readonly hasWrittenToRootFs?: boolean;
+  /** Whether a program will go on by itself, and has not used up its budget of steps (simulation/kernel/work.ts). */
+  readonly isBusy?: boolean;
+  /**
+   * Resolves once all the container's processes wait or have exited, or else when the budget is used up. A
+   * "brief" wait has a small budget of its own. The wait also ends with `outcome`.
+   */
+  whenIdle(patience?: "brief", outcome?: Promise<unknown>): Promise<void>;
+  /**
+   * Whether the signal has an effect on the main process. PID 1 ignores signals that it has no handler for. TERM is
+   * first mapped to the container's stop signal.
+   */
+  handlesSignal(signal: Signal): boolean;
+  signal(signal: Signal): void;
+  kill(): void;
+  /** Suspends its current processes as SIGSTOP does, or continues them. Later commands run as usual. */
+  setFrozen(isFrozen: boolean): Promise<void>;
+  /**
+   * Runs a command in the container, or throws SystemError if it cannot be started. Probes and hooks pass `skipped`.
+   * Their command counts as successful if its result cannot be simulated, even if it is killed.
+   */
+  exec(
+    command: readonly string[],
+    streams: ContainerCommandStreams,
+    tty?: WindowSize,
+    skipped?: OnSkipped,
+    onAttempt?: OnAttempt,
+  ): ContainerCommand;
+  /**
+   * Connects a client to the container's program until the program ends, stdin ends, or `disconnect` is called.
+   * `exited` resolves to the program's exit code, or to 0 if the client detaches first.
+   */
+  attach(streams: ProcessStreams): ProcessSession;
+  /**
+   * Applies the changes in `changesFolder`, once. Call it when the command has started up, and again when it has opened
+   * a port. A client's `exec` or `attach` applies them at the latest.
+   */
+  restoreChanges?(): void;
+  /** How often timers and other containers have woken the programs. Undefined if they can act at any time. */
+  readonly wakeUps?: { readonly count: number; readonly sleepEndedAt: number | undefined } | undefined;
+  /** Whether a timer of a program, such as a `sleep`, is due by this time. */
+  wakesUpBy?(time: number): boolean;
+  /** Tells a simulated container that the cluster is stopping. This cannot be undone. */
+  holdTimers?(): HeldTimers;
+  /** Stops the clock of the programs at an earlier time, or returns it to the current time. */
+  backdate?(time: number | undefined): void;
+  /** Marks the log as read, so that it is not replayed to the first client that attaches. */
+  markLogRead(): void;
+  /** Returns the end of the file at `terminationMessagePath`, or "" if it cannot be read. */
+  readTerminationMessage(): string;
+  /** Returns how many bytes the container has written outside its volumes. */
+  rootFsUsedBytes?(): number;
+}
+
+/** The timers of a simulated container, which no longer follow the cluster's clock. */
+export interface HeldTimers {
+  /** Infinite if there is no timer. */
+  nextDelayMs(): number;
+  /** Fires the timers that are due within this time. */
+  skip(ms: number): void;
+  /** Whether a connection that the container has requested since the hold is still open or pending. */
+  hasNewConnections(): boolean;
+}
+
+/** A client's streams to and from a process. The client closes them after `exited`. */
+export interface ProcessStreams {
+  readonly stdin?: Readable;
+  readonly stdout?: Writable;
+  readonly stderr?: Writable;
+}
+
+export interface ContainerCommandStreams extends ProcessStreams {
+  /** Receives the errors about commands that are missing or not simulated, even if they do not reach `stderr`. */
+  readonly onUnavailable?: ((message: string) => void) | undefined;
+  /** Receives each command that a shell is about to run, with the name of its script. */
+  readonly onShellCommand?: ((script: string, line: number, args: readonly string[]) => void) | undefined;
+}
+
+export interface WindowSize {
+  readonly columns: number;
+  readonly rows: number;
+}
+
+/** A client's session with a process, from `exec` or `attach`. */
+export interface ProcessSession {
+  /** The exit code. */
+  readonly exited: Promise<number>;
+  /** Resizes the process's terminal. */
+  resize(size: WindowSize): void;
+  /** Called when the client disconnects. */
+  disconnect(): void;
+}
+
+/** A command that runs in a container. Without a terminal, it keeps running after its client disconnects. */
+export interface ContainerCommand extends ProcessSession {
+  /** Only in a real container: resolves when the command runs, or to the runtime's message if it cannot. */
+  readonly startError?: Promise<string | undefined>;
+  kill(): void;
+}
