@@ -4,7 +4,7 @@ import { type Phrase, say } from "../../client/component/phrase.js";
 import type { ContainerEvidence, ProbeFailure } from "../../kubelet/runtime-manager/evidence.js";
 import type { StalePassword } from "../../simulation/container.js";
 import type { CheckContext } from "../context.js";
-import { findInnermostMount } from "../rules/data-directories.js";
+import { findInnermostMount } from "../data/server-directory.js";
 import { currentConfig, environmentOf } from "../settings.js";
 import type { InspectedContainer } from "./advice.js";
 

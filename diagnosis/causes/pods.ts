@@ -12,8 +12,8 @@ import { findTokenOverflows, isMemoryLimitTooLow } from "../../kubelet/programs/
 import { LAUNCHER_PREFIX } from "../../simulation/container.js";
 import { nameOf } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
+import { findInnermostMount } from "../data/server-directory.js";
 import { describeVolumes } from "../refusals/files.js";
-import { findInnermostMount } from "../rules/data-directories.js";
 import { maskSecrets } from "../secret-masking.js";
 import { subjectOf } from "../workloads.js";
 import { type Advice, containersOf, currentRunOf, type InspectedContainer } from "./advice.js";

@@ -8,8 +8,8 @@ import { type Phrase, say } from "../../client/component/phrase.js";
 import type { ConfigLookup } from "../../kubelet/config.js";
 import { expandReferences } from "../../kubelet/programs/launch-config/expand.js";
 import { metadataField } from "../../kubelet/programs/launch-config/fields.js";
-import { findServerDirectory } from "../rules/data-directories.js";
 import { environmentOf } from "../settings.js";
+import { findServerDirectory } from "./server-directory.js";
 
 export interface ClaimMount {
   readonly claim: string;

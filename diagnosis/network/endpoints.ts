@@ -12,7 +12,7 @@ import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import { SERVICE_NAME_LABEL } from "../../controllers/endpointslice/slices.js";
 import { explainUnavailablePods } from "../../controllers/runtime/explanations.js";
 import type { Place } from "../../simulation/container.js";
-import { isLoopback } from "../../simulation/kernel/network.js";
+import { isLoopback } from "../../simulation/kernel/loopback.js";
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
 import { formatList, formatObject } from "../finding.js";

@@ -7,9 +7,9 @@ import type { FilePermissions, MissingCapability, Operation } from "../../simula
 import { nameFrom } from "../cause-id.js";
 import type { InspectedContainer } from "../causes/advice.js";
 import type { CheckContext } from "../context.js";
+import { findInnermostMount } from "../data/server-directory.js";
 import { formatList } from "../finding.js";
 import { readLog } from "../log-excerpt.js";
-import { findInnermostMount } from "../rules/data-directories.js";
 import { findConfig } from "../settings.js";
 import { findNamedVolume } from "../storage/lookup.js";
 

@@ -5,11 +5,11 @@ import { advise, deleting, say } from "../../client/component/phrase.js";
 import { activeContainersOf } from "../causes/advice.js";
 import { evidenceOf } from "../causes/containers.js";
 import type { CheckRule } from "../context.js";
+import { findInnermostMount } from "../data/server-directory.js";
 import type { RawFinding } from "../finding.js";
 import { inSteps } from "../finding.js";
 import { replaceClaim } from "../storage/rebinding.js";
 import { storageOf } from "../storage/record.js";
-import { findInnermostMount } from "./data-directories.js";
 
 export const checkUnfinishedScripts: CheckRule = (context, subject) =>
   activeContainersOf(context, subject).flatMap((target): RawFinding[] => {

@@ -1,7 +1,8 @@
 /** UDP between the cluster's pods. */
 import { SystemError } from "../errors.js";
 import type { Datagrams } from "../program.js";
-import { isLoopback, type NetworkAddress, type VirtualNetworkOptions } from "./network.js";
+import { isLoopback } from "./loopback.js";
+import type { NetworkAddress, VirtualNetworkOptions } from "./network.js";
 import { isBroken } from "./paths.js";
 
 type DatagramListener = (bytes: Uint8Array, from: NetworkAddress) => void;

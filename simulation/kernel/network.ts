@@ -6,6 +6,7 @@ import type { Datagrams, NetworkStack } from "../program.js";
 import { ConnectError, type ContainerName, type NetworkRefusal, type OnDenied } from "./attempts.js";
 import { type Backlog, deliverThrough } from "./backlog.js";
 import { type RelayedUdp, UdpNetwork, type UdpRelay } from "./datagrams.js";
+import { isLoopback } from "./loopback.js";
 import { isBroken, OpenPaths, type PathFaults } from "./paths.js";
 import type { StallableEnd } from "./stalls.js";
 import type { ContainerWork } from "./work.js";
@@ -288,9 +289,6 @@ export interface VirtualNetworkOptions {
 
 /** A port number, or "others" for every port that has no listener of its own. */
 type ListenPort = number | "others";
-
-export const isLoopback = (address: string): boolean =>
-  address === "localhost" || address === "::1" || address.startsWith("127.");
 
 /**
  * Returns the IP addresses that a server binds if it is told to bind `hosts`. Anything other than loopback and the

@@ -7,8 +7,9 @@ import { open } from "../kernel/open.js";
 import type { Process, ProgramInput, ProgramOutput } from "../program.js";
 import { printError } from "./complain.js";
 import { Allocation } from "./memory.js";
-import { fromBinaryString, lineBatches, NEWLINE } from "./text/bytes.js";
 import { isGnu } from "./users.js";
+
+export const NEWLINE = 10;
 
 /**
  * Closes a stream, unless a process holds a reference to it. In that case, the stream stays open until that process
@@ -154,13 +155,6 @@ export function inputFromChunks(chunks: AsyncGenerator<Uint8Array, void>): Progr
       if (bytes.length > 0) pushedBack.push(bytes);
     },
   };
-}
-
-/** Yields the lines of an input, without their newlines. */
-export async function* readTextLines(process: Process, input: ProgramInput): AsyncGenerator<{ readonly line: string }> {
-  for await (const { lines } of lineBatches(process, input)) {
-    for (const line of lines) yield { line: fromBinaryString(line) };
-  }
 }
 
 /** Reads an input to its end, charging the bytes to the process's memory while reading. */

@@ -56,6 +56,41 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "@xterm/xterm": ["ui"],
 };
 
+const inFolder = (folder: string, ...names: string[]): string[] => names.map((name) => `${folder}/${name}.ts`);
+
+/** Files that import each other at run time, because what they implement is recursive. The keys are the reasons. */
+const INHERENT_CYCLES: Readonly<Record<string, readonly string[]>> = {
+  "the alternatives of a schema are schemas": inFolder(
+    "api/kinds/apiextensions/objects/openapi",
+    "validator",
+    "alternatives",
+  ),
+  "a shell word contains parameters, whose operands are words": inFolder(
+    "simulation/shell/language",
+    "expansion",
+    "parameters",
+  ),
+  "the shell runs builtins, and eval, source and command run the shell or other builtins": inFolder(
+    "simulation/shell/language",
+    "run",
+    "simple",
+    "source",
+    "builtins/index",
+    "builtins/flow",
+    "builtins/names",
+  ),
+  "SQL's expressions contain operators, calls, casts and queries, which contain expressions": inFolder(
+    "simulation/images/sql",
+    "expressions",
+    "operators",
+    "functions",
+    "coercion",
+    "queries",
+    "grouping",
+    "tables",
+  ),
+};
+
 const within = (file: string, folder: string): boolean => file === folder || file.startsWith(`${folder}/`);
 const topFolder = (file: string): string => file.split("/")[0];
 const layerOf = (file: string): number => LAYERS.findIndex((layer) => layer.includes(topFolder(file)));
@@ -93,15 +128,36 @@ function findCycle(graph: ReadonlyMap<string, readonly string[]>): string[] | un
   return visitAll(graph.keys(), []);
 }
 
-/** The modules that are loaded with a file: no types, and no dynamic imports. */
-function loadedWith(file: string, loaded = new Set<string>()): Set<string> {
-  if (loaded.has(file) || !sources.includes(file)) return loaded;
-  loaded.add(file);
-  for (const [, names, from] of read(file).matchAll(/^(?:import|export) (?!type\b)([^"]*?)\bfrom "(\.[^"]+)"/gm)) {
+/** The modules that a file loads itself: no types, and no dynamic imports. */
+function loadedBy(file: string): string[] {
+  const statements = read(file).matchAll(/^(?:import|export) (?!type\b)(?:([^";]*?)\bfrom )?"(\.[^"]+)"/gm);
+  return [...statements].flatMap(([, names = "", from]) => {
     const isTypes = /^\{(\s*type [\w ]+,?)*\s*\}\s*$/.test(names);
-    if (!isTypes) loadedWith(path.posix.join(path.posix.dirname(file), from).replace(/\.js$/, ".ts"), loaded);
-  }
+    const target = path.posix.join(path.posix.dirname(file), from).replace(/\.js$/, ".ts");
+    return isTypes ? [] : [target, `${target}x`].filter((candidate) => sources.includes(candidate));
+  });
+}
+
+const RUN_TIME_IMPORTS = new Map(sources.map((file) => [file, loadedBy(file)]));
+
+/** The file, and all modules that are loaded with it. */
+function loadedWith(file: string, loaded = new Set<string>()): Set<string> {
+  if (loaded.has(file)) return loaded;
+  loaded.add(file);
+  for (const target of RUN_TIME_IMPORTS.get(file) ?? []) loadedWith(target, loaded);
   return loaded;
+}
+
+/** Treats the files of each inherent cycle as one, so that a cycle through any other file remains. */
+function mergeInherentCycles(graph: ReadonlyMap<string, readonly string[]>): Map<string, string[]> {
+  const nodeOf = (file: string): string =>
+    Object.values(INHERENT_CYCLES).find((cycle) => cycle.includes(file))?.[0] ?? file;
+  const merged = new Map<string, string[]>();
+  for (const [file, targets] of graph) {
+    const node = nodeOf(file);
+    merged.set(node, [...(merged.get(node) ?? []), ...targets.map(nodeOf).filter((target) => target !== node)]);
+  }
+  return merged;
 }
 
 describe("the import check", () => {
@@ -136,6 +192,22 @@ describe("the import check", () => {
     const graph = new Map(sources.filter((file) => within(file, "cluster")).map((file) => [file, importsOf(file)]));
     expect(findCycle(graph)).toBeUndefined();
     expect(findCycle(graph.set("cluster/start.ts", ["cluster/index.ts"]))).toContain("cluster/start.ts");
+  });
+
+  it("finds no run-time import cycle, apart from the inherent cycles", () => {
+    expect(findCycle(mergeInherentCycles(RUN_TIME_IMPORTS))).toBeUndefined();
+  });
+
+  it.each([
+    ["simulation/kernel/datagrams.ts", "simulation/kernel/network.ts"],
+    // this file would join an inherent cycle
+    ["simulation/shell/streams.ts", "simulation/shell/language/run.ts"],
+  ])("detects the cycle if %s loads %s", (file, target) => {
+    expect(findCycle(mergeInherentCycles(new Map(RUN_TIME_IMPORTS).set(file, [target])))).toContain(file);
+  });
+
+  it.each(Object.entries(INHERENT_CYCLES))("lists only files that load each other because %s", (_, cycle) => {
+    for (const file of cycle) expect([...loadedWith(file)]).toEqual(expect.arrayContaining([...cycle]));
   });
 
   it("requires commands to load the API server lazily", () => {

@@ -5,7 +5,8 @@
 import { type NodeNetwork, nodeNetworks } from "../../../cluster/network/node-network.js";
 import { SystemError } from "../../../simulation/errors.js";
 import type { ProcessFiles } from "../../../simulation/files/files.js";
-import { isLoopback, MAX_TCP_PORT } from "../../../simulation/kernel/network.js";
+import { isLoopback } from "../../../simulation/kernel/loopback.js";
+import { MAX_TCP_PORT } from "../../../simulation/kernel/network.js";
 import type { NetworkStack } from "../../../simulation/program.js";
 import { readHostsFile } from "../../../simulation/shell/system/dns/resolver.js";
 import { isInternetHost } from "../../../simulation/supervision/knowledge.js";

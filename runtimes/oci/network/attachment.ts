@@ -16,7 +16,7 @@ import type { Pod } from "../../../client/api.js";
 import type { Frontend } from "../../../kubelet/proxy.js";
 import { waitAtMost } from "../../../kubelet/real-processes.js";
 import type { OnAttempt, Place } from "../../../simulation/container.js";
-import { isLoopback } from "../../../simulation/kernel/network.js";
+import { isLoopback } from "../../../simulation/kernel/loopback.js";
 import type { NetworkStack } from "../../../simulation/program.js";
 import { pipeBothWays } from "../../host/pipe.js";
 import { connectToLoopback, ForwardedPorts, GATEWAY_ADDRESS } from "../../host/pod-link.js";

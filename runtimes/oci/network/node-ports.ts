@@ -5,7 +5,7 @@
  */
 
 import type { Frontend } from "../../../kubelet/proxy.js";
-import { isLoopback } from "../../../simulation/kernel/network.js";
+import { isLoopback } from "../../../simulation/kernel/loopback.js";
 import { GATEWAY_ADDRESS } from "../../host/pod-link.js";
 
 export const LOOPBACK_ADDRESS = "127.0.0.1";

@@ -1,5 +1,5 @@
 /** Commands on the server and its replica set. */
-import { isLoopback } from "../../kernel/network.js";
+import { isLoopback } from "../../kernel/loopback.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { isAtLeast } from "../sql/tokens.js";
 import type { MongoCall, MongoHandler } from "./commands.js";

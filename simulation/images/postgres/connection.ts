@@ -1,6 +1,7 @@
 /** Finds the server from options and environment variables, and logs in, as libpq does. */
 
-import { isLoopback, isRelayed } from "../../kernel/network.js";
+import { isLoopback } from "../../kernel/loopback.js";
+import { isRelayed } from "../../kernel/network.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
 import type { CommandOptions } from "../../shell/options.js";

@@ -1,7 +1,7 @@
 /** The PostgreSQL server: its data directory, authentication, and psql's backslash commands. */
 
 import { posix } from "node:path";
-import { isLoopback } from "../../kernel/network.js";
+import { isLoopback } from "../../kernel/loopback.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
 import { isConfigurationKnown, reportServer } from "../../supervision/servers.js";

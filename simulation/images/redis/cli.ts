@@ -2,7 +2,8 @@
 import type { Descriptor, Terminal } from "../../kernel/descriptor.js";
 import type { Process, Program } from "../../program.js";
 import { Editor, INTERRUPTED } from "../../shell/language/interactive/editor.js";
-import { openInput, readAll, readTextLines } from "../../shell/streams.js";
+import { openInput, readAll } from "../../shell/streams.js";
+import { readTextLines } from "../../shell/text/bytes.js";
 import { writeAndReturn } from "../write.js";
 import { RedisClient, RedisConnectionError } from "./client.js";
 import { formatRawReply, formatReply } from "./format.js";

@@ -2,8 +2,9 @@
 import type { Process, ProgramInput } from "../../program.js";
 import { Editor, INTERRUPTED } from "../../shell/language/interactive/editor.js";
 import { CommandError } from "../../shell/options.js";
-import { readTextLines, takeLine } from "../../shell/streams.js";
+import { takeLine } from "../../shell/streams.js";
 import { findTerminal } from "../../shell/terminal/full-screen.js";
+import { readTextLines } from "../../shell/text/bytes.js";
 import { MAX_STATEMENT_LENGTH } from "./connection.js";
 import { type SqlToken, tokenize } from "./tokens.js";
 

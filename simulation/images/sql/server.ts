@@ -3,14 +3,8 @@
 import type { Duplex } from "node:stream";
 import { ProcessEnded, type WriteError } from "../../errors.js";
 import { markRefusedLogin } from "../../kernel/logins.js";
-import {
-  ANY_ADDRESS,
-  isBoundTo,
-  isLoopback,
-  resolveBindAddresses,
-  type SocketPeer,
-  unixSocketPort,
-} from "../../kernel/network.js";
+import { isLoopback } from "../../kernel/loopback.js";
+import { ANY_ADDRESS, isBoundTo, resolveBindAddresses, type SocketPeer, unixSocketPort } from "../../kernel/network.js";
 import type { Child, Process } from "../../program.js";
 import { isAddress } from "../../shell/system/dns/resolver.js";
 import { describeSave, reportDataFolder } from "../data-volume.js";

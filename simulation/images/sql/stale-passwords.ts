@@ -1,5 +1,5 @@
 /** Notices that a password variable has changed since the first start, which is the only time that an image reads it. */
-import { isLoopback } from "../../kernel/network.js";
+import { isLoopback } from "../../kernel/loopback.js";
 import { hashPassword, type SqlUser, userKey } from "./accounts.js";
 import { readEnvSetting } from "./entrypoint.js";
 import type { SqlServer } from "./server.js";

@@ -2,7 +2,8 @@ import { createHash } from "node:crypto";
 import type { Process, Program, ProgramInput } from "../../program.js";
 import { printError, tryOrReport } from "../complain.js";
 import { readOptions } from "../options.js";
-import { eachInput, openInput, readChunks, readTextLines } from "../streams.js";
+import { eachInput, openInput, readChunks } from "../streams.js";
+import { readTextLines } from "../text/bytes.js";
 import { isGnu } from "../users.js";
 
 async function computeChecksum(input: ProgramInput, algorithm: string): Promise<string> {

@@ -2,8 +2,7 @@
 
 import type { Process, ProgramInput } from "../../program.js";
 import { Allocation } from "../memory.js";
-import { readLine } from "../streams.js";
-import { NEWLINE } from "../text/bytes.js";
+import { NEWLINE, readLine } from "../streams.js";
 import { decode, encode } from "./bytes.js";
 import { FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import { ShellParser } from "./parser.js";

@@ -7,8 +7,7 @@ import { SystemError } from "../../errors.js";
 import { serverOf } from "../../kernel/network.js";
 import { connectTls, type TlsTrust } from "../../kernel/secure.js";
 import type { Process, ProgramInput } from "../../program.js";
-import { readChunks, takeBytes, takeLine } from "../streams.js";
-import { NEWLINE } from "../text/bytes.js";
+import { NEWLINE, readChunks, takeBytes, takeLine } from "../streams.js";
 import { dialHost, wrapConnection } from "./connection.js";
 
 export interface HttpRequest {

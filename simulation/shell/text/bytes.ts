@@ -6,7 +6,7 @@ import { OutOfMemory, SystemError } from "../../errors.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
 import { Allocation, STRING_OVERHEAD } from "../memory.js";
 import { type CommandOptions, UsageError } from "../options.js";
-import { eachInput, openInput } from "../streams.js";
+import { eachInput, NEWLINE, openInput } from "../streams.js";
 
 export const toBytes = (text: string): Buffer => Buffer.from(text, "latin1");
 export const fromBytes = (bytes: Uint8Array): string =>
@@ -18,7 +18,6 @@ export const fromBinaryString = (text: string): string => toBytes(text).toString
 /** The maximum length of a line, and of a value in sed, awk and jq. */
 export const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
 
-export const NEWLINE = 10;
 /** BufferedOutput writes its text once it is longer than this. */
 const FLUSH_THRESHOLD = 16_384;
 
@@ -69,6 +68,13 @@ export async function* eachLine(process: Process, input: ProgramInput, terminato
       yield line;
       await process.turn();
     }
+  }
+}
+
+/** Yields the lines of an input, as normal strings without their newlines. */
+export async function* readTextLines(process: Process, input: ProgramInput): AsyncGenerator<{ readonly line: string }> {
+  for await (const { lines } of lineBatches(process, input)) {
+    for (const line of lines) yield { line: fromBinaryString(line) };
   }
 }
 

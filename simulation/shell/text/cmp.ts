@@ -1,8 +1,7 @@
 import type { Process, Program, ProgramInput } from "../../program.js";
 import { printError, tryOrReport, withErrorExitCode } from "../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
-import { openInput, takeBytes } from "../streams.js";
-import { NEWLINE } from "./bytes.js";
+import { NEWLINE, openInput, takeBytes } from "../streams.js";
 import { parseCount } from "./numbers.js";
 
 interface CmpFile {

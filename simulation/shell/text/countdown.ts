@@ -1,4 +1,4 @@
-import { NEWLINE } from "./bytes.js";
+import { NEWLINE } from "../streams.js";
 
 /** Counts down a number of bytes or lines across the chunks of an input. */
 export class InputCountdown {

@@ -1,7 +1,8 @@
 import type { Process, Program, ProgramInput } from "../../program.js";
 import { Allocation } from "../memory.js";
 import { readOptions } from "../options.js";
-import { countLines, eachFile, NEWLINE } from "./bytes.js";
+import { NEWLINE } from "../streams.js";
+import { countLines, eachFile } from "./bytes.js";
 import { expandNumericOption, parseCount } from "./numbers.js";
 
 /** The offset at the end of the first `lines` lines, or undefined if there are fewer. */

@@ -4,9 +4,9 @@ import type { Process, Program, ProgramInput } from "../../program.js";
 import { printError } from "../complain.js";
 import { Allocation } from "../memory.js";
 import { type CommandOptions, readOptions } from "../options.js";
-import { openInput, readingError } from "../streams.js";
+import { NEWLINE, openInput, readingError } from "../streams.js";
 import { isGnu } from "../users.js";
-import { countLines, NEWLINE } from "./bytes.js";
+import { countLines } from "./bytes.js";
 import { InputCountdown } from "./countdown.js";
 import { expandNumericOption, parseCount } from "./numbers.js";
 

@@ -2,9 +2,9 @@ import { SystemError } from "../../errors.js";
 import type { Process, Program, ProgramInput } from "../../program.js";
 import { printError } from "../complain.js";
 import { readOptions } from "../options.js";
-import { openInput } from "../streams.js";
+import { NEWLINE, openInput } from "../streams.js";
 import { isGnu } from "../users.js";
-import { countLines, NEWLINE } from "./bytes.js";
+import { countLines } from "./bytes.js";
 
 /** The counts by option letter, in output order: lines, words, characters, bytes and the longest line's width. */
 const COLUMNS = ["l", "w", "m", "c", "L"] as const;

@@ -1,6 +1,6 @@
 import { Allocation, ENTRY_OVERHEAD } from "../../memory.js";
 import type { CommandOptions } from "../../options.js";
-import { NEWLINE } from "../../text/bytes.js";
+import { NEWLINE } from "../../streams.js";
 import { decode } from "../bytes.js";
 import { ShellError } from "../errors.js";
 import { quoteForTrace } from "../trace.js";

@@ -3,7 +3,7 @@ import type { ByteSource } from "../../../kernel/descriptor.js";
 import type { Child } from "../../../program.js";
 import { Allocation } from "../../memory.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
-import { NEWLINE } from "../../text/bytes.js";
+import { NEWLINE } from "../../streams.js";
 import { decode } from "../bytes.js";
 import { ShellError } from "../errors.js";
 import type { Shell } from "../shell.js";
