@@ -35,7 +35,7 @@ import { HELD_PORTS } from "./network/held-ports.js";
 import { createHostAccess, type DialCluster } from "./network/host-access/index.js";
 import type { IngressPorts } from "./network/ingress/types.js";
 import { registerNodeNetwork } from "./network/node-network.js";
-import type { SharedClusterConfig } from "./shared-config.js";
+import type { SharedClusterConfig } from "./resolved-config.js";
 import type { ManualTime } from "./time/settle.js";
 import { trackCalls } from "./time/skipping/track-calls.js";
 import type { ClusterTime, ControlPlane, EtcdPort, PlaneWith } from "./types.js";

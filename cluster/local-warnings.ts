@@ -14,7 +14,7 @@ import { classifyContainer } from "../kubelet/programs/classify.js";
 import { findProgram } from "../runtimes/host/tools.js";
 import type { Services } from "../server/pipeline/types.js";
 import { adviseOnRunning } from "../simulation/images/simulated.js";
-import type { SharedClusterConfig } from "./shared-config.js";
+import type { SharedClusterConfig } from "./resolved-config.js";
 import type { ClusterEvidence, ClusterListeners, ControlPlane, PlaneWith } from "./types.js";
 
 function canPull(config: SharedClusterConfig, image: string): boolean {

@@ -8,8 +8,8 @@ import { REAL_OWNERS, SIMULATED_OWNERS } from "../../simulation/files/volume-own
 import { launcherSettings } from "../launcher-settings.js";
 import { createInstalledIngress } from "../network/ingress/installed.js";
 import { seededRandom } from "../random.js";
+import type { SharedClusterConfig } from "../resolved-config.js";
 import { randomStream } from "../seeds.js";
-import type { SharedClusterConfig } from "../shared-config.js";
 import { flushInVolume } from "../state/flush.js";
 import { trackVolumeUse } from "../state/missing-volumes.js";
 import type { ClusterComponents, ControlPlane, PlaneBasis, PlaneWith } from "../types.js";

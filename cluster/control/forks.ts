@@ -7,7 +7,7 @@ import { type ControlEndpoints, requiredParameter } from "../../server/http/cont
 import { createFork, type Fork } from "../copies/fork/index.js";
 import type { ForkInfo } from "../copies/fork/types.js";
 import { clusterStoppedError } from "../lifecycle.js";
-import type { SharedClusterConfig } from "../shared-config.js";
+import type { SharedClusterConfig } from "../resolved-config.js";
 import { forkLeaseOf } from "../start-mode.js";
 import type { ControlPlane } from "../types.js";
 import { formatHostPort } from "./address.js";

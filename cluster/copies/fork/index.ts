@@ -1,6 +1,6 @@
 /**
  * Creates forks: isolated copies of a running cluster. A fork shares all immutable data with its origin
- * (`cluster/shared-config.ts`), and has its own control plane. `running-fork.ts` has the states of its life.
+ * (`cluster/resolved-config.ts`), and has its own control plane. `running-fork.ts` has the states of its life.
  */
 
 import type { Server } from "node:http";
@@ -13,8 +13,8 @@ import { removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js
 import { type Cluster, createClusterHandle } from "../../cluster.js";
 import { LAUNCHER_SETTINGS, launcherSettings } from "../../launcher-settings.js";
 import { clusterStoppedError } from "../../lifecycle.js";
+import type { SharedClusterConfig } from "../../resolved-config.js";
 import { forkSeeds } from "../../seeds.js";
-import type { SharedClusterConfig } from "../../shared-config.js";
 import { isManualClock, isSkipping, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
 import { whenCopyable } from "../files/index.js";
@@ -41,7 +41,9 @@ export const forkCluster = async (origin: ControlPlane, options: ForkOptions): P
  * or stops meanwhile.
  */
 export const createFork = (origin: ControlPlane, options: ForkOptions, forkLease?: ForkLease): Promise<Fork> =>
-  origin.time.callOrder.run(() => whenCopyable(origin, (copyVolumes) => startFork(origin, options, forkLease, copyVolumes)));
+  origin.time.callOrder.run(() =>
+    whenCopyable(origin, (copyVolumes) => startFork(origin, options, forkLease, copyVolumes)),
+  );
 
 async function startFork(
   origin: ControlPlane,

@@ -13,7 +13,7 @@ import { syncFile } from "../../../client/helpers/replace-file.js";
 import { syncCatalogueWithCrds } from "../../../server/definitions.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { hasStorageCode, isDiskFullError, openStore, type Store } from "../../../storage/index.js";
-import type { SharedClusterConfig } from "../../shared-config.js";
+import type { SharedClusterConfig } from "../../resolved-config.js";
 import { syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
 import { flushCopy, flushCopyInBackground } from "../../state/flush.js";
 import { assertRealImagesFit, recordRealImages } from "../../state/real-images-file.js";
