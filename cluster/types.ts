@@ -49,7 +49,7 @@ export interface PlaneBasis {
 export interface ControlPlane extends PlaneBasis {
   /** The generator of names, which follows from `seeds`. */
   readonly random: Random;
-  readonly api: ClusterApi;
+  readonly api: InProcessApi;
   readonly time: ClusterTime;
   readonly components: ClusterComponents;
   readonly evidence: ClusterEvidence;
@@ -84,7 +84,7 @@ interface MemoryStorage extends StorageFolders {
 export type ClusterStorage = StateFolderStorage | MemoryStorage;
 
 /** The API server, and the ways to reach it from within the process. */
-export interface ClusterApi {
+export interface InProcessApi {
   readonly server: ApiServer;
   readonly tokens: ServiceAccountTokens;
   /** The API server's own client, whose requests pass through auditing and fault injection. */

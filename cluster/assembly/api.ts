@@ -36,7 +36,7 @@ import { createLocalWarnings } from "../local-warnings.js";
 import { isHeapLow } from "../options/heap-limits.js";
 import { randomUuid, seededRandom } from "../random.js";
 import { isSkipping } from "../time/skipping/clock.js";
-import type { ClusterApi, ClusterTime, ControlPlane, PlaneBasis, PlaneWith } from "../types.js";
+import type { ClusterTime, ControlPlane, InProcessApi, PlaneBasis, PlaneWith } from "../types.js";
 
 /** Probabilistic faults use a separate random sequence, so that they do not affect generated pod names. */
 const FAULT_SEED = 0x666c74;
@@ -56,7 +56,7 @@ function replicaScript(): string | undefined {
 
 /** The parts of the control plane that the API server uses. */
 interface ApiParts extends PlaneWith<"random" | "time" | "lifecycle">, Pick<ApiServerOptions, "onAuthorization"> {
-  readonly auditLog: ClusterApi["auditLog"];
+  readonly auditLog: InProcessApi["auditLog"];
   readonly usage: UsageProvider;
   readonly heartbeats: Heartbeats;
   readonly updateRecords: UpdateRecords;
@@ -160,7 +160,7 @@ const machineContextOf = ({ api, components, time }: PlaneWith<"api" | "componen
   activity: time.activity,
 });
 
-export function createClusterApi(basis: PlaneBasis, parts: ApiParts): ClusterApi {
+export function createClusterApi(basis: PlaneBasis, parts: ApiParts): InProcessApi {
   const { config, start, storage, seeds } = basis;
   const { time, lifecycle, auditLog, getPlane } = parts;
   const { clock } = time;

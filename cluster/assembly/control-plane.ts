@@ -15,7 +15,7 @@ import { createClusterEvidence } from "../evidence/index.js";
 import { ClusterLifecycle } from "../lifecycle.js";
 import { seededRandom } from "../random.js";
 import { randomStream } from "../seeds.js";
-import type { ClusterApi, ClusterListeners, ControlPlane, PlaneBasis, PlaneWith } from "../types.js";
+import type { ClusterListeners, ControlPlane, InProcessApi, PlaneBasis, PlaneWith } from "../types.js";
 import { createClusterApi } from "./api.js";
 import { createClusterPods, createClusterUsage, createGateways } from "./pods.js";
 import { quietAfterStop } from "./quiet-log.js";
@@ -30,7 +30,7 @@ const BRISK_RETRY_MS = 1000;
 
 interface ControlPlaneOptions extends Pick<ClusterListeners, "createControlRoutes"> {
   readonly clock: Clock;
-  readonly auditLog: ClusterApi["auditLog"];
+  readonly auditLog: InProcessApi["auditLog"];
   readonly shutdown: ShutdownStack;
 }
 
@@ -55,7 +55,7 @@ export function createControlPlane(basis: PlaneBasis, options: ControlPlaneOptio
     writeLoops: new WriteLoopDetector(),
     refusedUpdates: new RefusedUpdateRecord(() => clock.now()),
   };
-  const api: ClusterApi = createClusterApi(basis, {
+  const api: InProcessApi = createClusterApi(basis, {
     lifecycle,
     random,
     time,

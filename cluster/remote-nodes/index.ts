@@ -1,5 +1,5 @@
 /**
- * `mockube nodes`: runs simulated nodes for a remote API server. Assembles the kubelets as cluster/assembly/control-plane.ts
+ * `mockube nodes`: runs simulated nodes for a remote API server. Assembles the kubelets as cluster/assembly/pods.ts
  * does for a local cluster. Several processes can divide the nodes among themselves through Leases. `clusterInformers`
  * watch the remote cluster, and `informers` is the view for the nodes that this process owns.
  */

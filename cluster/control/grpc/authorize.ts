@@ -5,7 +5,7 @@ import type { RequestAudit } from "../../../server/audit/index.js";
 import { forbiddenStatusError } from "../../../server/auth/forbidden.js";
 import { ApiError, unauthorized } from "../../../server/errors.js";
 import type { UserInfo } from "../../../server/pipeline/types.js";
-import type { ClusterApi } from "../../types.js";
+import type { InProcessApi } from "../../types.js";
 
 /** A gRPC call, as the equivalent HTTP request. */
 interface ControlRequest {
@@ -22,7 +22,7 @@ interface ControlRequest {
  * Client certificates are not accepted here, because the gRPC library handles TLS.
  */
 export async function runAuthorized<T>(
-  { server, externalAudit }: ClusterApi,
+  { server, externalAudit }: InProcessApi,
   { route, query, headers, address }: ControlRequest,
   run: () => T | Promise<T>,
 ): Promise<T> {

@@ -42,7 +42,7 @@ export interface ForkCopy extends Omit<PlaneBasis, "start"> {
   readonly shutdown: ShutdownStack;
 }
 
-/** A fork passes through these states in order, but can skip ahead. Most forks of tests are never started. */
+/** A fork passes through these states in order, but can skip ahead. Many forks are never started. */
 type ForkState =
   /** It has its store, files and control plane. Its ports are being opened. */
   | { readonly name: "copied" }
