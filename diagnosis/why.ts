@@ -42,11 +42,10 @@ import { findActiveFaults, nameFaults, noteFault } from "./signs/faults.js";
 import { findSigns, reportSigns } from "./signs/index.js";
 import { isVerdict } from "./signs/statuses.js";
 import { passGate } from "./storage/gate.js";
-import { listDeletingClaims } from "./storage/stakes.js";
 import { describeLeftStorage, type StorageSummary, summarizeStorage } from "./storage/summary.js";
 import { findRefusedUpdates } from "./updates/index.js";
 import type { CheckSubject } from "./workloads.js";
-import { subjectOf, WORKLOADS } from "./workloads.js";
+import { WORKLOADS } from "./workloads.js";
 import { findWriteLoops } from "./write-loop-findings.js";
 
 /** One reason why an object has not reached its desired state. Times are in RFC 3339 format. */
@@ -189,12 +188,6 @@ function findOwnChains(context: CheckContext, kind: Kind, object: NamedObject): 
   return findChains(context, object).filter(({ by }) => !isNamesake || by === "garbage-collector-controller");
 }
 
-/** A namespace that is being deleted waits for pods, and those pods are all that keeps its claims. */
-const listDeletingContents = ({ informers }: CheckContext, { ref, object }: CheckSubject): CheckSubject[] =>
-  ref.kind === "Namespace" && object.metadata.deletionTimestamp
-    ? listDeletingClaims(informers, ref.name).map((claim) => subjectOf("PersistentVolumeClaim", claim))
-    : [];
-
 /** Adds the signs of trouble and the faults that concern the object, or its Certificates, to the rules' findings. */
 function withSigns(
   context: CheckContext,
@@ -203,9 +196,7 @@ function withSigns(
   ruleFindings: readonly RawFinding[],
 ): { rawFindings: RawFinding[]; otherFaults: Phrase[] } {
   const faults = findActiveFaults(context);
-  const wanted = subject
-    ? [subject, ...listOwnedCertificates(context, subject), ...listDeletingContents(context, subject)]
-    : [];
+  const wanted = subject ? [subject, ...listOwnedCertificates(context, subject)] : [];
   const isWanted = (other: NamedObject): boolean => wanted.some(({ ref }) => isSameObject(ref, other));
   const acting = faults.filter(({ affected }) => affected.some(isWanted));
   const notes = wanted.slice(0, 1).flatMap(({ ref }) => acting.map((fault) => noteFault(fault, ref)));
@@ -285,6 +276,8 @@ function formatCause(cause: LoggedCause, now: number, translate: PhraseTranslato
   ];
   return [first, ...details.map((detail) => `  ${detail}`), ...formatLog(cause.log)];
 }
+
+const firstLineOf = (message: string): string => message.split("\n", 1)[0];
 
 const hasError = (findings: readonly Finding[]): boolean => findings.some(({ severity }) => severity === "error");
 
@@ -400,11 +393,10 @@ export async function explain(
   const isOwnFailure = ({ code, concerns, repeatsReasons }: RawFinding): boolean =>
     code === "ReportsFailure" && !repeatsReasons && concerns?.some((about) => isSameObject(about, object)) === true;
   const reported = findings.filter((_, i) => isOwnFailure(rawFindings[i]));
-  const others = findings.filter(
-    (finding, i) => !reported.includes(finding) && finding.code !== NOT_RUN && !rawFindings[i].repeatsReasons,
-  );
-  const aboutFiles = others.filter((finding) => rawFindings[findings.indexOf(finding)].isAboutFiles);
-  const problems = others.filter((finding) => !aboutFiles.includes(finding));
+  const problems = findings.filter((finding, i) => {
+    const { repeatsReasons, isAboutFiles } = rawFindings[i];
+    return !reported.includes(finding) && finding.code !== NOT_RUN && !repeatsReasons && !isAboutFiles;
+  });
 
   const routine = describeRefusals(context, own);
   const refusals = routine.map((lines) => addLog(context, object, lines, undefined, translate).message);
@@ -415,6 +407,9 @@ export async function explain(
     const gatedFix = cause.fix && passGate(context, namespace ? object : cause.reason.about, cause.fix);
     return { ...cause, gatedFix, ...addLog(context, cause.reason.about, lines, failed, translate) };
   });
+  const isStated = ({ message }: Finding): boolean =>
+    causes.some((cause) => firstLineOf(cause.message) === firstLineOf(message));
+  const aboutFiles = findings.filter((finding, i) => rawFindings[i].isAboutFiles && !isStated(finding));
   const fold = (blocks: readonly string[][]): string[] => foldPods(blocks, () => name, translate).flat();
   const waiting = fold(causes.map((cause) => formatCause(cause, currentTime, translate)));
   const isIdle = reasonChains.length === 0;

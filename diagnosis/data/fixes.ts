@@ -1,7 +1,7 @@
 /** Says what to do about data that a workload no longer finds, and about changed passwords. */
 import { groupBy } from "../../api/machinery/lists.js";
 import type { NamedObject } from "../../client/component/journal.js";
-import { advise, deleting, type Fix, replacingPods } from "../../client/component/phrase.js";
+import { advise, type Fix, repeatingUpdate, replacingPods } from "../../client/component/phrase.js";
 import { objectRef } from "../causes/advice.js";
 import { formatObject, inSteps } from "../finding.js";
 import { IGNORE_WARNINGS } from "../ignored.js";
@@ -58,8 +58,7 @@ export function adviseOnLeftData(scope: DataScope, group: readonly LeftData[], f
     return thenSilence(advise`copy over the files that the pod still needs`, finding);
 
   // The manifests that have the former mount or claim may lack any present claim.
-  const claims = [...scope.storageIds.keys()].map((name) => objectRef("PersistentVolumeClaim", name, scope.namespace));
-  const reapplying = (fix: Fix): Fix => deleting(claims, fix);
+  const reapplying = (fix: Fix): Fix => repeatingUpdate(scope.namespace, fix);
   if (fate === "moved")
     return advise`make sure that the program uses ${replacement?.path} instead of ${old.path}; or ${reapplying(restoreMount(first))}`;
   const rebindings = rebindVolumes(scope, group);

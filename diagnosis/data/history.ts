@@ -33,6 +33,7 @@ import { keyOfObject } from "../finding.js";
 import { installationOf, installationOfHook } from "../helm-records.js";
 import { currentConfig } from "../settings.js";
 import { type FormerVolumeRecord, recordFormerVolumes } from "../storage/former.js";
+import { findClaim, findVolume } from "../storage/lookup.js";
 import { type CheckSubject, helmHooksOf, topWorkloadOf } from "../workloads.js";
 import { describeKeyReader, type KeyReader, withClientKeys } from "./client-keys.js";
 import { type DataCredential, listCredentials } from "./credentials.js";
@@ -165,8 +166,7 @@ function recordMounts(context: CheckContext, pod: Pod, readers: ReadonlyMap<unkn
   const writable = listClaimMounts(pod, configOfPod(context, pod)).filter(({ isReadOnly }) => !isReadOnly);
   for (const [claim, mounts] of groupBy(writable, (mount) => mount.claim)) {
     const volume = findVolumeOf(informers, namespace, claim);
-    if (!volume || informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim)?.metadata.deletionTimestamp)
-      continue;
+    if (!volume || findClaim(informers, namespace, claim)?.metadata.deletionTimestamp) continue;
     const id = storageIdOf(volume, volumes.entries);
     const known = volumes.entries.get(id);
     const user = describeUser(informers, workload, pod, claim);
@@ -223,7 +223,7 @@ function recordHook(context: CheckContext, pod: Pod): void {
 }
 
 function recordDeletion(context: CheckContext, claim: PersistentVolumeClaim, stage: "begun" | "finished"): void {
-  const volume = context.informers.informer(PERSISTENT_VOLUMES).get("", claim.spec.volumeName ?? "");
+  const volume = findVolume(context.informers, claim.spec.volumeName ?? "");
   // The volume may already be reserved for the next claim of this name.
   if (!volume || (volume.spec.claimRef?.uid ?? claim.metadata.uid) !== claim.metadata.uid) return;
   const volumes = context.dataHistory.forNamespace(claim.metadata.namespace)?.volumes;

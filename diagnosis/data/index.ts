@@ -1,10 +1,12 @@
 /** Reports what changes have done to the data on persistent volumes. No finding ever says that data is safe. */
-import { type ApiObject, NAMESPACES, PERSISTENT_VOLUME_CLAIMS } from "../../client/api.js";
+
+import { type ApiObject, NAMESPACES } from "../../client/api.js";
 import { say } from "../../client/component/phrase.js";
 import type { CheckContext } from "../context.js";
 import { formatObject, type RawFinding } from "../finding.js";
 import { IGNORE_WARNINGS, ignoredCodesOf, isIgnored } from "../ignored.js";
 import { isSilenced } from "../inspect.js";
+import { findClaim } from "../storage/lookup.js";
 import { reportLeftData } from "./findings.js";
 import { findLeftData } from "./left-behind.js";
 import { findChangedPasswords } from "./passwords.js";
@@ -27,14 +29,15 @@ function checkNamespace(context: CheckContext, object: ApiObject): RawFinding[] 
     ...findChangedPasswords(scope, history.hooks.entries.values()),
   ];
   // The workload may be gone, so its claims and its namespace can silence a finding too.
-  const claims = informers.informer(PERSISTENT_VOLUME_CLAIMS);
   return findings
     .map(withSilencingHint)
     .filter(
       (finding) =>
         !isSilenced(context, finding) &&
         !isIgnored(finding, ignoredCodesOf(object)) &&
-        !finding.concerns?.every(({ name }) => isIgnored(finding, ignoredCodesOf(claims.get(namespace, name)))),
+        !finding.concerns?.every(({ name }) =>
+          isIgnored(finding, ignoredCodesOf(findClaim(informers, namespace, name))),
+        ),
     );
 }
 

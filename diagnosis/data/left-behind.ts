@@ -1,13 +1,14 @@
 /** The rule for lost data: what a running pod has had mounted writable, the pod that replaces it must find again. */
 
 import { isKind } from "../../api/kinds/conventions.js";
-import { PERSISTENT_VOLUME_CLAIMS, PODS, type Pod } from "../../client/api.js";
+import { PODS, type Pod } from "../../client/api.js";
 import { isSameObject } from "../../client/component/journal.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { isOrdinalInRange, podName, replicasOf, startOrdinal } from "../../controllers/statefulset/identity.js";
 import { findRemoval, isSameInstallation } from "../helm-records.js";
 import { timeOf } from "../signs/sign.js";
+import { findClaim } from "../storage/lookup.js";
 import { type CheckSubject, podsOf, topWorkloadOf } from "../workloads.js";
 import { type ClaimMount, compareMount, listClaimMounts, type MountComparison, showsSameFiles } from "./mounts.js";
 import { type MountRecord, specDigestOf, type VolumeRecord } from "./records.js";
@@ -85,7 +86,7 @@ function isDeliberate(
   if (isUninstalled(scope, old)) return true;
   if (deletion?.by === "scale-down") return storage.files !== "present";
   if ((deletion?.by ?? "hand") === "hand" && workload && wasScaledDown(old.user, workload, scope.volumes)) return true;
-  const claim = replacement && informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, replacement.claim);
+  const claim = replacement && findClaim(informers, namespace, replacement.claim);
   return claim?.spec.dataSourceRef !== undefined;
 }
 

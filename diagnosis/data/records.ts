@@ -1,13 +1,8 @@
 /** What the history keeps of a volume. It outlives the pods, the workload, the claim and the volume itself. */
+
 import { isKind } from "../../api/kinds/conventions.js";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
-import {
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  type PersistentVolume,
-  PODS,
-  type Pod,
-} from "../../client/api.js";
+import { type PersistentVolume, PODS, type Pod } from "../../client/api.js";
 import type { NamedObject } from "../../client/component/journal.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
@@ -16,6 +11,7 @@ import { claimNames, ordinalOf, startOrdinal } from "../../controllers/statefuls
 import { claimKeysOf, PODS_BY_CLAIM } from "../../controllers/volume/api.js";
 import { type HelmInstallation, installationOf } from "../helm-records.js";
 import { timeOf } from "../signs/sign.js";
+import { findClaim, findVolume } from "../storage/lookup.js";
 import { type CheckSubject, templateOf } from "../workloads.js";
 import { type DataCredential, digestOf } from "./credentials.js";
 import type { ClaimMount } from "./mounts.js";
@@ -87,8 +83,8 @@ export interface HookRecord extends DataCredential {
 }
 
 export function findVolumeOf(informers: Informers, namespace: string, claim: string): PersistentVolume | undefined {
-  const { metadata, spec } = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim) ?? {};
-  const volume = spec?.volumeName ? informers.informer(PERSISTENT_VOLUMES).get("", spec.volumeName) : undefined;
+  const { metadata, spec } = findClaim(informers, namespace, claim) ?? {};
+  const volume = spec?.volumeName ? findVolume(informers, spec.volumeName) : undefined;
   // A new claim may ask for a volume that is still released.
   return volume?.spec.claimRef?.uid === metadata?.uid ? volume : undefined;
 }

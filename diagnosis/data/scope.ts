@@ -1,10 +1,12 @@
 /** Relates the history of one namespace to the claims, volumes and pods that exist now. */
+
 import { groupBy } from "../../api/machinery/lists.js";
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type PersistentVolume, type Pod } from "../../client/api.js";
+import type { PersistentVolume, Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
 import type { ConfigLookup } from "../../kubelet/config.js";
 import type { CheckContext } from "../context.js";
 import { currentConfig } from "../settings.js";
+import { findClaim, findVolume, listClaims } from "../storage/lookup.js";
 import type { CheckSubject } from "../workloads.js";
 import { erasesWhenReleased, storageIdOf } from "./identity.js";
 import { findVolumeOf, listPodsUsing, type VolumeRecord } from "./records.js";
@@ -25,7 +27,7 @@ export interface DataScope {
 export function createScope(context: CheckContext, namespace: string, volumes: DataScope["volumes"]): DataScope {
   const { informers } = context;
   const storageIds = new Map<string, string>();
-  for (const { metadata } of informers.informer(PERSISTENT_VOLUME_CLAIMS).list(namespace)) {
+  for (const { metadata } of listClaims(informers, namespace)) {
     const volume = findVolumeOf(informers, namespace, metadata.name ?? "");
     if (volume) storageIds.set(metadata.name ?? "", storageIdOf(volume, volumes));
   }
@@ -58,13 +60,11 @@ export function readStorageState(scope: DataScope, id: string, record: VolumeRec
   const { informers, namespace } = scope;
   if (record.isErased) return { files: "erased" };
   const claim = scope.claimsOn(id).at(0);
-  const object = claim
-    ? findVolumeOf(informers, namespace, claim)
-    : informers.informer(PERSISTENT_VOLUMES).get("", record.name);
+  const object = claim ? findVolumeOf(informers, namespace, claim) : findVolume(informers, record.name);
   if (!object || storageIdOf(object, scope.volumes) !== id)
     return { files: record.isErased === undefined && record.deletion?.erasesVolume ? "erased" : "present" };
   if (!erasesWhenReleased(object)) return { files: "present", object, claim };
   if (!claim) return { files: object.status?.phase === "Released" ? "erased" : "present", object };
-  const isDeleted = informers.informer(PERSISTENT_VOLUME_CLAIMS).get(namespace, claim)?.metadata.deletionTimestamp;
+  const isDeleted = findClaim(informers, namespace, claim)?.metadata.deletionTimestamp;
   return { files: isDeleted ? "doomed" : "present", object, claim };
 }

@@ -12,6 +12,7 @@ export const KOREAN_STORAGE: Readonly<Record<string, string>> = {
   "that does not erase its files (reclaim policy Retain)": "파일은 지워지지 않습니다 (반환 정책 Retain)",
   "its files will be erased {0} (reclaim policy {1})": "{0} 파일이 지워집니다 (반환 정책 {1})",
   "its files may be erased {0} (reclaim policy {1})": "{0} 파일이 지워질 수 있습니다 (반환 정책 {1})",
+  "{0} is being deleted with {1}, and {2}": "{0}이(가) {1}과(와) 함께 삭제 중이며, {2}",
   "when claim {0} is deleted": "클레임 {0}이(가) 삭제되면",
   "when pod {0} ends": "파드 {0}이(가) 종료되면",
   "when that deletion ends": "삭제가 끝나면",

@@ -1,7 +1,4 @@
-/** Reports a simulated database whose first start ended before its init scripts did. */
-
-import { podRef } from "../../client/component/journal.js";
-import { advise, deleting, say } from "../../client/component/phrase.js";
+import { advise, say } from "../../client/component/phrase.js";
 import { activeContainersOf } from "../causes/advice.js";
 import { evidenceOf } from "../causes/containers.js";
 import type { CheckRule } from "../context.js";
@@ -19,6 +16,7 @@ export const checkUnfinishedScripts: CheckRule = (context, subject) =>
     const mount = findInnermostMount(container, folder);
     const claim = pod.spec.volumes?.find(({ name }) => name === mount?.name)?.persistentVolumeClaim?.claimName;
     const place = claim ? say`claim ${claim}` : folder;
+    const replacement = claim ? replaceClaim(context, storageOf(context, pod.metadata.namespace, claim)) : [];
     return [
       {
         severity: "warning",
@@ -27,12 +25,7 @@ export const checkUnfinishedScripts: CheckRule = (context, subject) =>
         field: "",
         message: say`the database in pod ${pod.metadata.name} may lack data, because its first start ended before its init scripts had finished`,
         facts: [say`init scripts run only in an empty data directory, and ${place} already has a database`],
-        fix: claim
-          ? inSteps([
-              advise`to run the scripts again, give the database an empty volume`,
-              ...replaceClaim(context, storageOf(context, pod.metadata.namespace, claim)),
-            ])
-          : deleting([podRef(pod)], advise`to run the scripts again, delete the pod together with its data`),
+        fix: inSteps([advise`to run the scripts again, give the database an empty volume`, ...replacement]),
       },
     ];
   });

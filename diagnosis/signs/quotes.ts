@@ -11,8 +11,7 @@ import { formatList, formatObject, type RawFinding } from "../finding.js";
 import { describeHistory, isRepeating } from "../refusals/history.js";
 import { listAppSecrets, maskSecrets, maskValuesOf } from "../secret-masking.js";
 import { formatTimeSpan } from "../sentence.js";
-import { adviseOnBoundClaim } from "../storage/bound.js";
-import { storageAbout } from "../storage/record.js";
+import { warnOfDeletion } from "../storage/bound.js";
 import { type CheckSubject, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
 import { readEvents } from "./events.js";
 import { findKnownSign, hasLaterSuccess } from "./known.js";
@@ -187,8 +186,7 @@ export function describeDeletion(context: CheckContext, deletions: readonly Plac
     field: "",
   } as const;
   // What holds up the deletion also protects the files, so their fate comes before its name.
-  const storage = storageAbout(context, about);
-  const warning = storage && adviseOnBoundClaim(context, storage);
+  const warning = warnOfDeletion(context, about);
   return warning
     ? { ...common, message: warning.cause, facts: [heldUp, ...facts], fix: warning.fix, isAboutFiles: true }
     : { ...common, message: heldUp, facts };

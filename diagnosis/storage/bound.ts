@@ -2,18 +2,20 @@
 
 import { keyOf, NODES, type PersistentVolume } from "../../client/api.js";
 import { command } from "../../client/component/commands.js";
+import type { NamedObject } from "../../client/component/journal.js";
 import { advise, deleting, type Fix, type Phrase, rebinding, say } from "../../client/component/phrase.js";
 import { hasUserPath } from "../../client/helpers/disk-identity.js";
 import { BOUND_BY_CONTROLLER, claimIsForPod, hasAnnotation } from "../../controllers/volume/api.js";
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { erasesWhenReleased } from "../data/identity.js";
-import { formatList, inSteps } from "../finding.js";
+import { formatList, formatObject, inSteps, nameClaims } from "../finding.js";
 import { adviseOnFullClaim } from "./full.js";
 import { createVolumeLike } from "./new-volumes.js";
 import { addNodeAt, describeMissingPlace, type Place, placeOf, requiredLabelsOf } from "./place.js";
 import { adviseRebinding, replaceClaim, replaceVolumeObject } from "./rebinding.js";
-import { type ClaimStorage, isRetained, storageOf } from "./record.js";
+import { type ClaimStorage, isRetained, storageAbout, storageOf } from "./record.js";
+import { listClaimsAwaiting } from "./stakes.js";
 
 export interface StorageAdvice {
   readonly cause: Phrase;
@@ -30,6 +32,33 @@ function describeFate(volume: PersistentVolume, when: Phrase): Phrase {
     : say`its files may be erased ${when} (reclaim policy ${policy})`;
 }
 
+/** The gate makes this the protection of the claims' volumes. */
+const askLater = (claims: readonly NamedObject[], { metadata }: PersistentVolume): Fix =>
+  deleting(
+    claims,
+    advise`once the claim is gone, ask how to use the volume: ${command("mockube", "why", `pv/${metadata.name}`)}`,
+  );
+
+/** Warns of the volumes that are erased when the deletion of an object ends. */
+export function warnOfDeletion(context: CheckContext, about: NamedObject): StorageAdvice | undefined {
+  const own = storageAbout(context, about);
+  if (own) return adviseOnBoundClaim(context, own);
+  // A claim whose own deletion has begun has a warning of its own.
+  const claims = listClaimsAwaiting(context, about)
+    .filter(({ metadata }) => !metadata.deletionTimestamp || about.kind === "Namespace")
+    .map(({ metadata }) => storageOf(context, metadata.namespace, metadata.name))
+    .flatMap(({ ref, volume }) => (volume && !isRetained(volume) ? { ref, volume } : []));
+  if (claims.length === 0) return undefined;
+  const [{ volume }] = claims;
+  const refs = claims.map(({ ref }) => ref);
+  const fate = describeFate(volume, say`when that deletion ends`);
+  return {
+    cause: say`${formatObject(about)} is being deleted with ${nameClaims(refs.map(({ name }) => name))}, and ${fate}`,
+    facts: [],
+    fix: askLater(refs, volume),
+  };
+}
+
 function adviseOnDeletion(context: CheckContext, storage: ClaimStorage, volume: PersistentVolume): StorageAdvice {
   const { ref, claim, holders } = storage;
   const { name = "" } = volume.metadata;
@@ -40,13 +69,13 @@ function adviseOnDeletion(context: CheckContext, storage: ClaimStorage, volume: 
   }
   const pods = formatList(holders.map(({ metadata }) => metadata.name ?? ""));
   const fate = describeFate(volume, pods ? say`when pod ${pods} ends` : say`when that deletion ends`);
-  const ask = advise`once the claim is gone, ask how to use the volume: ${command("mockube", "why", `pv/${name}`)}`;
   // A claim that belongs to a pod cannot be given to another.
   const isEphemeral = storage.pods.some(
     (pod) =>
       claimIsForPod(pod, claim) && !pod.spec.volumes?.some((own) => own.persistentVolumeClaim?.claimName === ref.name),
   );
-  const fix = (isEphemeral ? undefined : adviseRebinding(context, volume, ref)) ?? rebinding(ref, deleting([ref], ask));
+  const fix =
+    (isEphemeral ? undefined : adviseRebinding(context, volume, ref)) ?? rebinding(ref, askLater([ref], volume));
   return { cause: say`claim ${ref.name} is being deleted, and ${fate}`, facts: [], fix };
 }
 

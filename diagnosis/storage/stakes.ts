@@ -3,6 +3,7 @@ import { isKind } from "../../api/kinds/conventions.js";
 import { storedKind } from "../../api/kinds/kind.js";
 import {
   type ApiObject,
+  NAMESPACES,
   type PersistentVolumeClaim,
   type Pod,
   STATEFUL_SETS,
@@ -80,8 +81,8 @@ export const listDeletingClaims = (informers: Informers, namespace: string) =>
   listClaimsByIndex(informers, "deleting", deletingKeys, namespace);
 
 /**
- * Lists the claims that only a pod still keeps: those that are being deleted, and those of a scale-down with
- * `whenScaled: Delete`. Any fix can end that pod, because any fix can unblock a rollout.
+ * Lists the claims that only a pod still keeps: those that are being deleted, also with their namespace, and those of a
+ * scale-down with `whenScaled: Delete`. Any fix can end that pod, because any fix can unblock a rollout.
  */
 export function listDoomedClaims(informers: Informers, namespace: string): PersistentVolumeClaim[] {
   const sets = informers.informer(STATEFUL_SETS);
@@ -93,7 +94,27 @@ export function listDoomedClaims(informers: Informers, namespace: string): Persi
     if (surplus.length === 0) return [];
     return listTemplateClaims(informers, set).flatMap(({ claim, ordinal }) => (surplus.includes(ordinal) ? claim : []));
   });
-  return [...listDeletingClaims(informers, namespace), ...scaledAway];
+  return [...listDeletingClaims(informers, namespace), ...scaledAway, ...listInDeletedNamespaces(informers, namespace)];
+}
+
+/** The namespace controller deletes the claims only after the pods are gone. Source: OrderedNamespaceDeletion. */
+function listInDeletedNamespaces(informers: Informers, namespace: string): PersistentVolumeClaim[] {
+  const namespaces = informers.informer(NAMESPACES);
+  namespaces.addIndex("deleting", ({ metadata }) => (metadata.deletionTimestamp ? ["", metadata.name ?? ""] : []));
+  return namespaces.byIndex("deleting", namespace).flatMap(({ metadata }) => listClaims(informers, metadata.name));
+}
+
+/** Lists the claims whose deletion only waits for an object that is being deleted. */
+export function listClaimsAwaiting(context: CheckContext, ref: NamedObject): PersistentVolumeClaim[] {
+  const { informers } = context;
+  if (ref.kind === "Namespace") return listInDeletedNamespaces(informers, ref.name);
+  return findSubject(informers, ref)
+    .filter(({ object }) => !object.metadata.finalizers?.includes("orphan"))
+    .flatMap((subject) =>
+      isKind(subject.object, "Pod", ref.kind)
+        ? listClaimsEndingWith(context, subject.object)
+        : listOwnedClaims(context, subject),
+    );
 }
 
 function listClaimsEndingWith(context: CheckContext, pod: Pod): PersistentVolumeClaim[] {

@@ -158,7 +158,7 @@ describe("a refused update", () => {
     expect(message.split("\n").filter((line) => line.includes("claim"))).toEqual([
       "the new chart does not contain claim dropped, so Helm would delete it",
     ]);
-    expect(fix).toMatch(/^do not delete the StatefulSet/);
+    expect(fix).toMatch(/only if that succeeds, do not delete the StatefulSet/);
   });
 
   it("by Helm outlasts a rollback, and ends with the next upgrade", async () => {
@@ -241,8 +241,8 @@ describe("an upgrade that did not take effect", () => {
   });
 
   it.each([
-    [{ storageClassName: "fast" }, "storageClassName standard, but its template has fast"],
-    [{ accessModes: ["ReadWriteOncePod"] }, "accessModes ReadWriteOnce, but its template has ReadWriteOncePod"],
+    [{ storageClassName: "fast" }, "storageClassName standard, but their template has fast"],
+    [{ accessModes: ["ReadWriteOncePod"] }, "accessModes ReadWriteOnce, but their template has ReadWriteOncePod"],
   ])("notes the claims that lack their new template's %j", async (settings, difference) => {
     const setWith = (fields: object) =>
       changedSet(({ spec }) => {
@@ -254,7 +254,7 @@ describe("an upgrade that did not take effect", () => {
     await cluster.delete("sts/shop", { cascade: "orphan" });
     await applyAndRun(cluster, setWith(settings));
     expect(await found(cluster, "OutdatedClaim")).toMatchObject([
-      { severity: "note", message: `claim data-shop-0, data-shop-1 has ${difference}` },
+      { severity: "note", message: `claims data-shop-0, data-shop-1 have ${difference}` },
     ]);
   });
 

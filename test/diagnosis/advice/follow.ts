@@ -15,6 +15,9 @@ export const canFollowAdvice = hasTool("kubectl") && process.platform !== "win32
 /** Not the kubeconfig's namespace, so that a command that leaves it out fails. */
 export const IN_NAMESPACE = { namespace: "store" };
 
+/** No fix may say what it will preserve. */
+export const PROMISE = /\bkeeps? (its|their|the|your) (pods|claims|volumes|data|files)|\b(is|are|be) (kept|safe)\b/;
+
 export type Step = (cluster: Cluster, fix: string) => Promise<unknown>;
 
 export interface Failure {
@@ -24,6 +27,8 @@ export interface Failure {
   readonly object: string;
   /** The code of the object's finding, of any severity. Default: `NotReady`. `null` if only `why` reports the problem. */
   readonly code?: string | null;
+  /** Set if the object does not exist, so that the explanation is in the error of `why`. */
+  readonly isGone?: true;
   /** Matches the first line of `why`, or that of the finding if it is no error. */
   readonly cause: RegExp;
   /** Matches the facts below that line. */
@@ -68,6 +73,13 @@ export const shell =
 
 export const commandsOf = (fix: string): string[] => fix.split("`").filter((_, i) => i % 2 === 1);
 
+/** Splits a fix into its steps, without its warning and its final check. */
+export const stepsOf = (fix: string): string[] =>
+  fix
+    .replace(/; then see what has happened: `[^`]*`$/, "")
+    .replace(/ \(beware: .*\)$/, "")
+    .split(/; then |; only if that succeeds, /);
+
 /** Runs the command of the fix that starts with `prefix`, after any guard. `value` replaces its placeholder. */
 export const run =
   (prefix: string, value = ""): Step =>
@@ -111,6 +123,14 @@ const patternOf = (template: string): RegExp =>
       .join(".*"),
   );
 
+/** Returns the parts of an explanation that the error for a missing object has. */
+async function explainGone(cluster: Cluster, object: string, language?: string) {
+  const error = await cluster.why(object, { ...IN_NAMESPACE, language }).catch((reason) => reason);
+  expect(error.reason).toBe("NotFound");
+  const text: string = error.message;
+  return { text, object: { kind: "" }, causes: [{ fix: text.split("; fix: ")[1] }] };
+}
+
 export async function followAdvice(failure: Failure): Promise<void> {
   const { options, breakWith, object, code = "NotReady", cause, facts, proves = [], follow } = failure;
   const cluster = await start(options);
@@ -124,7 +144,9 @@ export async function followAdvice(failure: Failure): Promise<void> {
   await cluster.apply(manifest("v1", "Namespace", IN_NAMESPACE.namespace));
   await play([...breakWith, advance(60)]);
 
-  const explanation = await cluster.why(object, IN_NAMESPACE);
+  const explain = (language?: string) =>
+    failure.isGone ? explainGone(cluster, object, language) : cluster.why(object, { ...IN_NAMESPACE, language });
+  const explanation = await explain();
   const { text, causes } = explanation;
   const finding = (await findings()).find(
     (candidate) => candidate.object.kind === explanation.object.kind && candidate.code === code,
@@ -136,8 +158,9 @@ export async function followAdvice(failure: Failure): Promise<void> {
   const fix = finding?.fix ?? causes?.[0].fix;
   if (!follow) return expect([finding?.hasFix ?? false, causes?.[0].fix], text).toEqual([false, undefined]);
   expect(text).toContain(`fix: ${fix}`);
+  expect(fix).not.toMatch(PROMISE);
   for (const words of proves) expect(fix).toMatch(patternOf(findTemplate(words)));
-  const korean = (await cluster.why(object, { ...IN_NAMESPACE, language: "ko" })).text;
+  const korean = (await explain("ko")).text;
   for (const command of fix?.match(/`[^`]+`/g) ?? []) expect(korean).toContain(command);
 
   const { namespace } = IN_NAMESPACE;

@@ -9,7 +9,7 @@ import type { Cluster } from "../../../cluster/index.js";
 import { seededRandom } from "../../../cluster/random.js";
 import type { Json } from "../../support/http.js";
 import { longRunCount } from "../../support/long.js";
-import { canFollowAdvice, IN_NAMESPACE, shell } from "../advice/follow.js";
+import { canFollowAdvice, commandsOf, IN_NAMESPACE, shell, stepsOf } from "../advice/follow.js";
 import { manifest, start } from "../support.js";
 import { CLAIMS, changeWorkload, generateWorkload, IMAGE, type Pick } from "./changes.js";
 import { findLostMarkers, type Marker, namesVolume, plantMarkers } from "./markers.js";
@@ -39,10 +39,11 @@ class User {
 
   /** Takes the alternative that makes the change. A step that this does not understand fails the test. */
   async follow(fix: string, changed: Json): Promise<void> {
-    const steps = fix.replace(/^restore .*?; or, /, "").replace(/; or roll back: `.*?`/, "");
-    for (const step of steps.split("; then ")) {
-      const commands = step.split("`").filter((_, i) => i % 2 === 1);
-      const replicas = /set spec.replicas to (\d+)/.exec(step)?.[1];
+    for (const step of stepsOf(
+      fix.replace(/restore the old value .*?; or, /, "").replace(/; or roll back: `.*?`/, ""),
+    )) {
+      const commands = commandsOf(step);
+      const replicas = /manifest has spec.replicas: (\d+)/.exec(step)?.[1];
       if (replicas) changed.spec.replicas = Number(replicas);
       else if (step.startsWith("apply the whole")) await this.apply(changed);
       else if (step.startsWith("delete the old pods")) commands.push(...(await this.listDeletions()));
@@ -133,7 +134,12 @@ it.runIf(canFollowAdvice).each(SEEDS)("loses no data unannounced with seed %i", 
       evidence,
     ).toEqual([]);
     expect(
-      findings.filter(({ code, hasFix }) => /^(Outdated|RefusedUpdate)/.test(code) && hasFix),
+      findings.filter(
+        ({ code, severity, message }) =>
+          /^(Outdated|RefusedUpdate)/.test(code) &&
+          !message.includes("no driver can expand") &&
+          (severity !== "note" || code === "RefusedUpdate"),
+      ),
       evidence,
     ).toEqual([]);
   }

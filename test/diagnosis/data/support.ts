@@ -58,16 +58,24 @@ export class Release {
     const text = objects
       .map(({ kind, metadata }) => `kind: ${kind}\nmetadata: {name: ${metadata.name}}\n`)
       .join("---\n");
-    const record = (status: string) =>
+    const record = (status: string, description = "") =>
       manifest("v1", "Secret", "", {
         metadata: { name: `shop.v${version}`, labels: { owner: "helm", name: "shop", version, status } },
-        stringData: { release: gzipSync(JSON.stringify({ manifest: text })).toString("base64") },
+        stringData: { release: gzipSync(JSON.stringify({ manifest: text, info: { description } })).toString("base64") },
       });
     const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": namespace };
-    await this.cluster.apply(
-      [record("pending-upgrade"), ...objects.map((object) => withMetadata(object, { annotations }))],
-      { namespace },
-    );
+    await this.cluster.apply(record("pending-upgrade"), { namespace });
+    // Helm sends every object, but deletes nothing unless all have been accepted.
+    const errors: Error[] = [];
+    for (const object of objects)
+      await this.cluster
+        .apply(withMetadata(object, { annotations }), { namespace })
+        .catch((error) => errors.push(error));
+    if (errors.length > 0) {
+      this.#targets = [...new Set([...this.#targets, ...objects.map(targetOf)])];
+      await this.cluster.apply(record("failed", errors.join(" && ")), { namespace });
+      throw errors[0];
+    }
     const targets = objects.map(targetOf);
     await this.remove(this.#targets.filter((target) => !targets.includes(target)));
     this.#targets = targets;

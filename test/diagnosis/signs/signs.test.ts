@@ -244,7 +244,7 @@ describe("a deletion", () => {
     await cluster.client.resource(claims).delete("default", "data");
     expect(await signsOf(cluster)).toEqual([
       expect.stringMatching(
-        /^warning Deployment\/shop: persistentvolumeclaim\/data: its deletion is held up: it is used by shop-/,
+        /^warning Deployment\/shop: claim data is being deleted, .*\npersistentvolumeclaim\/data: its deletion is held up: it is used by shop-/,
       ),
     ]);
     expect((await cluster.why("deployment/shop")).text).toContain("held up");

@@ -83,7 +83,8 @@ describe("mockube why: root causes", () => {
     );
     const cause =
       "claim data is not bound: class by-hand does not provision volumes, and no available volume matches (provisioner kubernetes.io/no-provisioner)";
-    const way = "  fix: create a PersistentVolume of class by-hand with 1Gi or more, on a node that the pod can use";
+    const way =
+      "  fix: create an empty PersistentVolume of class by-hand with 1Gi or more, on a node that the pod can use";
     const pending = "0/3 nodes are available: 3 node(s) didn't find available persistent volumes to bind";
     expect((await explain("pod/user")).slice(0, 3)).toEqual([
       cause,

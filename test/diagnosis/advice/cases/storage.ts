@@ -1,8 +1,9 @@
 /** Incidents of a claim's storage. Wherever a volume still has the file `row`, the fix must bring it back. */
+
 import { expect } from "vitest";
 import type { Cluster } from "../../../../cluster/index.js";
 import type { Json } from "../../../support/http.js";
-import { edited } from "../../data/support.js";
+import { edited, Release } from "../../data/support.js";
 import { claim, deployment, manifest, pod, statefulSet } from "../../support.js";
 import {
   advance,
@@ -35,6 +36,11 @@ const removeNode: Step = async (cluster) =>
 const withSet = [apply(setWith({ storageClassName: "gp2" })), ...writeRow()];
 const withApp = [apply(claim(), USER), ...writeRow(APP)];
 const loseClaim = [kubectl("delete pvc,pods --all"), advance(60)];
+const releases = new WeakMap<Cluster, Release>();
+function releaseOf(cluster: Cluster): Release {
+  releases.set(cluster, releases.get(cluster) ?? new Release(cluster, IN_NAMESPACE.namespace));
+  return releases.get(cluster) as Release;
+}
 const LOCAL = { options: { environment: "local" } } as const;
 const HELD_UP = { code: "DeletionHeldUp" };
 
@@ -196,6 +202,97 @@ const FORMER_VOLUMES: Failure[] = [
     object: "pod/wiki",
     cause: /its former volume disk is Released/,
     facts: /from deployment\/shop, which may be another app/,
+  },
+];
+
+const deletesClaims = edited(setWith({ storageClassName: "gp2" }), ({ spec }) =>
+  Object.assign(spec, { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } }),
+);
+const GONE = { ...LOCAL, object: SET, isGone: true, code: null } as const;
+const INIT_SCRIPT = manifest("v1", "ConfigMap", "scripts", { data: { "slow.sh": "sleep 100" } });
+const DATABASE = statefulSet(
+  {
+    image: "postgres:16",
+    env: [{ name: "POSTGRES_PASSWORD", value: "example" }],
+    volumeMounts: [
+      { name: "data", mountPath: "/var/lib/postgresql/data" },
+      { name: "scripts", mountPath: "/docker-entrypoint-initdb.d" },
+    ],
+  },
+  { terminationGracePeriodSeconds: 1, volumes: [{ name: "scripts", configMap: { name: "scripts" } }] },
+);
+
+const WORKLOADS: Failure[] = [
+  {
+    name: "a deleted StatefulSet",
+    ...GONE,
+    breakWith: [...withSet, remove(SET)],
+    cause: /not found; it has left claim data-shop-0 behind; fix: /,
+    proves: ["from the same manifest"],
+    follow: [withSet[0], ...readRow()],
+  },
+  {
+    name: "a deleted StatefulSet that owned the claim of a retained volume",
+    ...GONE,
+    breakWith: [apply(deletesClaims), ...writeRow(), retain, remove(SET)],
+    cause: /the files of its deleted claim data-shop-0 are still on a volume/,
+    follow: [runAll, apply(deletesClaims), ...readRow()],
+  },
+  {
+    name: "a deleted StatefulSet whose claim was erased with it",
+    ...GONE,
+    breakWith: [apply(deletesClaims), ...writeRow(), remove(SET)],
+    cause: /not found; the files of its deleted claim data-shop-0 were erased$/,
+  },
+  {
+    name: "init scripts that were cut short",
+    breakWith: [apply(INIT_SCRIPT, DATABASE), advance(30), kubectl("delete pod shop-0")],
+    object: SET,
+    code: "IncompleteData",
+    cause: /its first start ended before its init scripts had finished/,
+    proves: ["to run the scripts again"],
+    follow: [runAll, advance(120)],
+  },
+  {
+    name: "old pods that have a temporary volume",
+    breakWith: ["nginx", "nginx:1.27"].flatMap((image) => [
+      apply(
+        edited(
+          statefulSet(
+            { image, volumeMounts: [{ name: "cache", mountPath: "/cache" }, ...MOUNT.volumeMounts] },
+            { volumes: [{ name: "cache", emptyDir: {} }] },
+          ),
+          ({ spec }) => Object.assign(spec, { updateStrategy: { type: "OnDelete" } }),
+        ),
+      ),
+      advance(30),
+    ]),
+    object: SET,
+    code: null,
+    cause: /only partly updated/,
+    proves: ["copy any files"],
+    follow: [says("erased with it: cache"), kubectl("delete pods --all")],
+  },
+  {
+    name: "a refused Deployment whose chart has dropped a claim",
+    breakWith: [
+      (cluster) => releaseOf(cluster).upgrade(claim(), USER),
+      ...writeRow(APP),
+      (cluster) =>
+        expect(
+          releaseOf(cluster).upgrade(
+            edited(deployment(), ({ spec }) => {
+              spec.selector.matchLabels = spec.template.metadata.labels = { app: "store" };
+            }),
+          ),
+        ).rejects.toThrow("is invalid"),
+    ],
+    object: APP,
+    code: "RefusedUpdate",
+    cause: /refused an update/,
+    facts: /the new chart does not contain claim data, so Helm would delete it/,
+    proves: ["put those objects back"],
+    follow: [(cluster) => releaseOf(cluster).upgrade(claim(), USER), ...readRow(APP)],
   },
 ];
 
@@ -420,6 +517,7 @@ const FULL_VOLUMES: Failure[] = [
 export const STORAGE: Failure[] = [
   ...DELETIONS,
   ...FORMER_VOLUMES,
+  ...WORKLOADS,
   ...EXPORTS,
   ...PLACES,
   ...HAND_MADE,

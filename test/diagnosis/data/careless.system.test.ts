@@ -1,0 +1,152 @@
+/**
+ * A careless user breaks a release that has a marker in each volume, and follows the advice. No advice may erase a
+ * marker, and `check` must report each marker that its workload cannot read.
+ * MOCKUBE_SEED=7 replays that seed. MOCKUBE_LONG=1 runs 300 seeds, starting at MOCKUBE_SEED.
+ */
+import { readdirSync } from "node:fs";
+import path from "node:path";
+import { expect, it } from "vitest";
+import type { Cluster } from "../../../cluster/index.js";
+import { seededRandom } from "../../../cluster/random.js";
+import type { Json } from "../../support/http.js";
+import { longRunCount } from "../../support/long.js";
+import { canFollowAdvice, IN_NAMESPACE, PROMISE } from "../advice/follow.js";
+import { manifest, start } from "../support.js";
+import { CarelessUser } from "./careless-user.js";
+import type { Pick } from "./changes.js";
+
+const FIRST_SEED = Number(process.env.MOCKUBE_SEED ?? 1);
+const SEEDS = Array.from(
+  { length: longRunCount(300) || (process.env.MOCKUBE_SEED ? 1 : 12) },
+  (_, i) => FIRST_SEED + i,
+);
+const ENVIRONMENTS = ["local", "kind", "gke"] as const;
+const ABOUT_DATA = /^(ErasedClaim|StrandedClaim|HiddenData|MovedMount)$/;
+const MAX_ROUNDS = 4;
+
+interface Marker {
+  readonly file: string;
+  readonly claim: string;
+  /** The name of the workload, and for the claim of a template the pod's ordinal. */
+  readonly workload: string;
+  readonly ordinal: number | undefined;
+}
+
+const workloadOf = ({ metadata }: Json): string => metadata.name.split("-")[0];
+const listRunning = async (cluster: Cluster): Promise<Json[]> =>
+  (await cluster.list("pods", IN_NAMESPACE)).filter(
+    ({ metadata, status }: Json) => !metadata.deletionTimestamp && status.containerStatuses?.[0].state.running,
+  );
+const inPod = (cluster: Cluster, pod: Json, ...command: string[]) =>
+  cluster.exec(`pod/${pod.metadata.name}`, command, IN_NAMESPACE);
+
+/** Looks at the cluster's folder, so that a marker counts even if no claim leads to its volume. */
+const listStored = ({ volumesDir }: Cluster): string[] =>
+  readdirSync(volumesDir, { recursive: true, encoding: "utf8" })
+    .filter((file) => !file.startsWith("."))
+    .map((file) => path.basename(file))
+    .filter((name) => name.startsWith(".marker-"));
+
+/** Puts a marker into each mount of a claim that has none yet. */
+async function plant(cluster: Cluster, markers: Marker[]): Promise<void> {
+  for (const pod of await listRunning(cluster)) {
+    for (const { name, mountPath } of pod.spec.containers[0].volumeMounts) {
+      const claim = pod.spec.volumes.find((volume: Json) => volume.name === name).persistentVolumeClaim?.claimName;
+      const file = path.posix.join(mountPath, `.marker-${markers.length}`);
+      if (!claim || (await inPod(cluster, pod, "sh", "-c", `! ls ${mountPath}/.marker-* && touch ${file}`)).code !== 0)
+        continue;
+      const ordinal = /-(\d+)$/.exec(claim)?.[1];
+      markers.push({ file, claim, workload: workloadOf(pod), ordinal: ordinal ? Number(ordinal) : undefined });
+    }
+  }
+}
+
+/** Lists the markers that no pod of their workload sees, unless that workload or replica is gone. */
+async function listUnreadable(cluster: Cluster, markers: readonly Marker[]): Promise<Marker[]> {
+  const pods = await listRunning(cluster);
+  const seen: string[] = [];
+  for (const pod of pods)
+    seen.push(...(await inPod(cluster, pod, "ls", ...markers.map(({ file }) => file))).stdout.split("\n"));
+  const hasReader = ({ workload, ordinal }: Marker): boolean =>
+    pods.some((pod) =>
+      ordinal === undefined ? workloadOf(pod) === workload : pod.metadata.name === `${workload}-${ordinal}`,
+    );
+  return markers.filter((marker) => !seen.includes(marker.file) && hasReader(marker));
+}
+
+/** Collects the fixes of `check`, and those that only `why` has. */
+async function listAdvice(cluster: Cluster): Promise<{ message: string; fix: string }[]> {
+  const { findings } = await cluster.check({ timeoutMs: 0 });
+  const advice = findings
+    .filter(({ hasFix, code }) => hasFix || code === "DeletionHeldUp")
+    .map(({ message, fix }) => ({ message, fix }));
+  const volumes = (await cluster.list("pv")).filter(({ status }: Json) => status.phase !== "Bound");
+  for (const object of [
+    "sts/shop",
+    "deploy/shop",
+    "sts/queue",
+    "deploy/web",
+    ...volumes.map(({ metadata }) => `pv/${metadata.name}`),
+  ]) {
+    const causes = await cluster.why(object, IN_NAMESPACE).then(
+      (explanation) => explanation.causes ?? [],
+      ({ message }) => [{ message, fix: message.split("; fix: ")[1] }],
+    );
+    advice.push(...causes.flatMap(({ message, fix }) => (fix ? { message, fix } : [])));
+  }
+  return advice;
+}
+
+it.runIf(canFollowAdvice).each(SEEDS)(
+  "erases no marker by its advice, and reports the lost markers, with seed %i",
+  async (seed) => {
+    const random = seededRandom(seed);
+    const pick: Pick = (items) => items[Math.floor(random() * items.length)];
+    const cluster = await start({
+      environment: ENVIRONMENTS[seed % ENVIRONMENTS.length],
+      nodes: pick([1, 2]),
+      pace: "instant",
+      seed,
+    });
+    await cluster.apply(manifest("v1", "Namespace", IN_NAMESPACE.namespace));
+    const user = new CarelessUser(cluster, pick);
+    const { story } = user;
+    const markers: Marker[] = [];
+
+    async function expectLossesReported(): Promise<void> {
+      const unreadable = await listUnreadable(cluster, markers);
+      const { findings, text } = await cluster.check({ timeoutMs: 0 });
+      const reported = findings
+        .filter(({ code }) => ABOUT_DATA.test(code))
+        .flatMap(({ message }) => message.split("\n")[0].split(/[ ,:]+/));
+      expect(
+        unreadable.filter(({ claim }) => !reported.includes(claim)),
+        [...story, text].join("\n"),
+      ).toEqual([]);
+      await plant(cluster, markers);
+    }
+
+    await user.install();
+    await plant(cluster, markers);
+    expect(markers.length).toBeGreaterThanOrEqual(3);
+    for (let mishaps = pick([1, 2, 3]); mishaps > 0; mishaps--) {
+      await user.misbehave();
+      await expectLossesReported();
+    }
+
+    for (let round = 0; round < MAX_ROUNDS; round++) {
+      const advice = await listAdvice(cluster);
+      for (const { fix } of advice) expect(fix).not.toMatch(PROMISE);
+      // Most fixes in words change nothing, and would use up the rounds.
+      const useful = advice.filter(({ fix }) => !/^(restore the files|copy over)/.test(fix));
+      if (useful.length === 0) break;
+      const { message, fix } = pick(useful);
+      const stored = listStored(cluster);
+      const blames = message.includes("is held up") && pick([true, false]);
+      story.push(message, `${blames ? "deletes what is blamed, after" : "follows"}: ${fix}`);
+      await (blames ? user.deleteBlamed(message, fix) : user.follow(fix));
+      expect(listStored(cluster), story.join("\n")).toEqual(expect.arrayContaining(stored));
+      await expectLossesReported();
+    }
+  },
+);

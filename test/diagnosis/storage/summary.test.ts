@@ -1,0 +1,113 @@
+import { describe, expect, it } from "vitest";
+import type { Cluster } from "../../../cluster/index.js";
+import { apply, edited, Release, remove, startWith, withMetadata } from "../data/support.js";
+import { claim, deployment, manifest, pod, problems, statefulSet } from "../support.js";
+
+const MOUNT = { image: "nginx", volumeMounts: [{ name: "data", mountPath: "/data" }] };
+const using = (claimName: string) => ({ volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] });
+const USER = deployment(MOUNT, using("data"));
+const volume = (name: string, spec: object) =>
+  manifest("v1", "PersistentVolume", name, {
+    spec: { storageClassName: "manual", capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], ...spec },
+  });
+const linesOf = async (cluster: Cluster, object: string) => (await cluster.why(object)).text.split("\n");
+const volumeOf = async (cluster: Cluster) => `pv/${(await cluster.list("pv"))[0].metadata.name}`;
+
+describe("why of a healthy claim or volume", () => {
+  it("says who uses it, where it is, how full it is, and what would erase it", async () => {
+    const policy = { whenDeleted: "Delete", whenScaled: "Delete" };
+    const set = edited(statefulSet(MOUNT), ({ spec }) =>
+      Object.assign(spec, { persistentVolumeClaimRetentionPolicy: policy }),
+    );
+    const cluster = await startWith([set], { environment: "gke" });
+    await cluster.exec("pod/shop-0", ["sh", "-c", "head -c 15728640 /dev/zero > /data/rows"]);
+    const { text, storage } = await cluster.why("pvc/data-shop-0");
+    expect(text.split("\n")).toEqual([
+      "claim data-shop-0 is ready (Bound)",
+      "  used by shop-0 (statefulset/shop) at /data",
+      expect.stringMatching(/^ {2}volume pvc-\S+ of claim data-shop-0, class standard-rwo, in zone local-a$/),
+      "  15Mi of 1Gi used (1 %)",
+      "  erased by deleting the claim or its namespace, deleting statefulset/shop, scaling down statefulset/shop (reclaim policy Delete)",
+    ]);
+    expect(storage).toMatchObject({ usedBytes: 15 * 1024 ** 2, capacityBytes: 1024 ** 3 });
+    expect((await cluster.why(await volumeOf(cluster))).storage).toEqual(storage);
+  });
+
+  it("names the Helm release that would delete it, and a size that nothing enforces", async () => {
+    const cluster = await startWith([claim()]);
+    await new Release(cluster).upgrade(claim(), USER);
+    const { text } = await cluster.why("pvc/data");
+    expect(text).toContain("0 B of 1Gi used (0 %); the size is not enforced");
+    expect(text).toContain("uninstalling Helm release shop");
+  });
+
+  it("says that a hand-made folder ends with its node, and who used it last", async () => {
+    const cluster = await startWith([
+      volume("disk", { hostPath: { path: "/disk" } }),
+      claim({ storageClassName: "manual" }),
+      USER,
+    ]);
+    await remove(cluster, "deployment/shop");
+    expect((await linesOf(cluster, "pv/disk")).slice(1)).toEqual([
+      "  no running pod uses it; deployment/shop did, and was deleted: to use the claim, create that workload again",
+      "  volume disk of claim data, class manual, folder /disk, on whichever node runs the pod",
+      "  deleting the claim does not erase the files (reclaim policy Retain)",
+      "  the files are on the node's own disk, so removing the node erases them",
+    ]);
+  });
+
+  it("mentions an export that two claims share on purpose, without a warning", async () => {
+    const shared = (name: string) => [
+      volume(name, { accessModes: ["ReadWriteMany"], nfs: { server: "nas.example.com", path: "/media" } }),
+      withMetadata(claim({ storageClassName: "manual", volumeName: name, accessModes: ["ReadWriteMany"] }), { name }),
+      pod(name, MOUNT, using(name)),
+    ];
+    const cluster = await startWith([...shared("shop"), ...shared("wiki")]);
+    expect(await linesOf(cluster, "pvc/shop")).toContain("  it shares its folder with claim wiki");
+    expect(await problems(cluster)).toEqual([]);
+  });
+
+  it("measures the files in a fork", async () => {
+    const cluster = await startWith([claim(), USER]);
+    await cluster.exec("deployment/shop", ["sh", "-c", "echo row > /data/table"]);
+    const fork = await cluster.fork();
+    expect((await fork.why("pvc/data").finally(() => fork.stop())).storage?.usedBytes).toBe(4);
+  });
+});
+
+describe("a deletion that a pod holds up", () => {
+  it("says first that a retained volume is not erased", async () => {
+    const cluster = await startWith([claim(), USER]);
+    await cluster.patch(await volumeOf(cluster), { spec: { persistentVolumeReclaimPolicy: "Retain" } });
+    await remove(cluster, "pvc/data");
+    expect((await linesOf(cluster, "pvc/data"))[0]).toBe(
+      "claim data is being deleted, and that does not erase its files (reclaim policy Retain)",
+    );
+  });
+
+  it("warns before it blames a pod that is stuck in a deleted namespace", async () => {
+    const cluster = await startWith([manifest("v1", "Namespace", "store")]);
+    const stuck = withMetadata(pod("shop", MOUNT, using("data")), { finalizers: ["example.com/hold"] });
+    await apply(cluster, ...[claim(), stuck].map((object) => withMetadata(object, { namespace: "store" })));
+    await remove(cluster, "namespace/store");
+    const warning = "is being deleted with claim data, and its files will be erased when that deletion ends";
+    for (const object of ["namespace/store", "pod/shop"]) {
+      const { text } = await cluster.why(object, { namespace: "store" });
+      expect(text.split("\n")[0], object).toContain(warning);
+      expect(text, object).toContain("fix: first set the reclaim policy Retain for claim data");
+    }
+    expect((await problems(cluster, "within=0"))[0].message).toContain(warning);
+  });
+});
+
+describe("a volume with the files of another claim", () => {
+  it("is not named as a near match", async () => {
+    const archive = volume("archive", { storageClassName: "cold", hostPath: { path: "/archive" } });
+    const cluster = await startWith([archive, claim({ storageClassName: "cold" }), USER]);
+    await cluster.exec("deployment/shop", ["touch", "/data/row"]);
+    await remove(cluster, "deployment/shop", "pvc/data");
+    await cluster.patch("pv/archive", { spec: { claimRef: null } });
+    await apply(cluster, withMetadata(claim({ storageClassName: "manual" }), { name: "wiki" }));
+    expect((await cluster.why("pvc/wiki")).text).not.toContain("archive");
+  });
+});
