@@ -2,11 +2,14 @@
 
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { GatewayRoute } from "../api/kinds/gateway-api.js";
-import { SERVICES } from "../client/api.js";
-import type { NamedObject } from "../client/component/journal.js";
+import { escapeControlCharacters } from "../api/kinds/text.js";
+import { PERSISTENT_VOLUME_CLAIMS, SERVICES } from "../client/api.js";
+import { type NamedObject, refOf } from "../client/component/journal.js";
+import type { Phrase } from "../client/component/phrase.js";
 import { containersWithFields } from "../client/helpers/config-references.js";
+import { isPodActive } from "../client/helpers/pod-util.js";
 import { type BackendRefLookup, checkBackendRef } from "../controllers/gateway/references.js";
-import { findChains } from "./causes/index.js";
+import { describeCause, findChains, findRootCauses } from "./causes/index.js";
 import { BATCH_SIZE } from "./check.js";
 import type { CheckContext } from "./context.js";
 import { findDataProblems } from "./data/index.js";
@@ -21,9 +24,11 @@ import type { PhraseTranslator } from "./sentence.js";
 import { findActiveFaults, noteFaults } from "./signs/faults.js";
 import { findSigns, reportSigns } from "./signs/index.js";
 import { withNameCache } from "./similar-names.js";
+import { adviseOnBoundClaim } from "./storage/bound.js";
 import { claimNamesOf } from "./storage/lookup.js";
+import { type ClaimStorage, storageOf } from "./storage/record.js";
 import { findRefusedUpdates } from "./updates/index.js";
-import { type CheckSubject, podsOf } from "./workloads.js";
+import { type CheckSubject, podsOf, topWorkloadOf } from "./workloads.js";
 
 interface RefusedBackend {
   readonly namespace: string;
@@ -76,13 +81,54 @@ function listUnmountedClaims({ informers }: CheckContext, workload: CheckSubject
   });
 }
 
-/** Leaves out what workloads, Services and claims are waiting for, because the page sees their state itself. */
+/** Returns the first line of what is wrong with a claim. */
+function describeStorageProblem(
+  context: CheckContext,
+  storage: ClaimStorage,
+  translate: PhraseTranslator,
+): Phrase | undefined {
+  if (storage.volume) return adviseOnBoundClaim(context, storage)?.cause;
+  const failure = findRootCauses(context, findChains(context, storage.ref)).find(({ isFailure }) => isFailure);
+  return failure && describeCause(failure, context.now(), translate)[0];
+}
+
+/** A problem of a bound claim also concerns its volume and the workloads that use it. */
+function listConcerned({ informers }: CheckContext, { ref, volume, pods }: ClaimStorage): NamedObject[] {
+  if (!volume) return [ref];
+  const workloads = pods.filter(isPodActive).map((pod) => topWorkloadOf(informers, pod).ref);
+  return [ref, refOf("PersistentVolume", volume), ...workloads];
+}
+
+/** Reads the record of each claim. The keys are those of `keyOfObject`. */
+async function findStorageProblems(
+  context: CheckContext,
+  translate: PhraseTranslator,
+): Promise<Map<string, ObjectProblem>> {
+  const problems = new Map<string, ObjectProblem>();
+  for (const [i, { metadata }] of context.informers.informer(PERSISTENT_VOLUME_CLAIMS).list().entries()) {
+    if ((i + 1) % BATCH_SIZE === 0) await nextTurn();
+    const storage = storageOf(context, metadata.namespace, metadata.name);
+    const cause = describeStorageProblem(context, storage, translate);
+    if (!cause) continue;
+    const message = escapeControlCharacters(translate(cause));
+    for (const object of listConcerned(context, storage)) {
+      // Of the claims of one workload, a claim that is being deleted matters most.
+      const key = keyOfObject(object);
+      if (storage.condition === "deleting" || !problems.has(key))
+        problems.set(key, { object, message, refusedBackends: [] });
+    }
+  }
+  return problems;
+}
+
+/** Leaves out what workloads and Services are waiting for, because the page sees their state itself. */
 const isShown = ({ repeatsReasons, severity, object }: RawFinding): boolean =>
   !repeatsReasons && (severity !== "note" || GATEWAY_KINDS.includes(object.kind));
 
 export async function listProblems(context: CheckContext, translate: PhraseTranslator): Promise<ObjectProblem[]> {
   const cached = withNameCache(context);
-  const problems = new Map<string, ObjectProblem>();
+  // These come first, because an object shows only one line, and they may say that files are about to be erased.
+  const problems = await findStorageProblems(cached, translate);
   const add = (object: NamedObject, message: string, refusedBackends: readonly RefusedBackend[] = []): void => {
     if (!problems.has(keyOfObject(object))) problems.set(keyOfObject(object), { object, message, refusedBackends });
   };

@@ -34,7 +34,7 @@ const containersOf = ({ spec }: PodResponse): readonly PodContainer[] =>
   }));
 
 function summarizeExplanation(key: string, explanation: ObjectExplanation, texts: Texts): Omit<Details, "key"> {
-  const { reasons, findings, skipped, text, urls } = explanation;
+  const { reasons, findings, skipped, storage, text, urls } = explanation;
   if (canHaveUrl(key) && isHealthy(explanation)) return { isSettled: true, notes: text };
   return {
     why: summarizeReasons(explanation, texts) || text,
@@ -42,6 +42,7 @@ function summarizeExplanation(key: string, explanation: ObjectExplanation, texts
     ...(findings ? { findings: summarizeFindings(explanation) } : {}),
     ...(urls ? { notes: urls.join("\n") } : {}),
     ...(skipped ? { skipped } : {}),
+    ...(storage ? { storage } : {}),
   };
 }
 

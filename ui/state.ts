@@ -6,6 +6,7 @@ import type { ClusterHistory, ClusterSnapshot } from "./history/history.js";
 import type { RecordedReasons } from "./history/wait-reasons.js";
 import type { LabPanelState } from "./lab/state.js";
 import type { TerminalTabs } from "./lab/terminals.js";
+import type { StorageFacts } from "./model/reasons.js";
 import type { Texts } from "./texts/index.js";
 
 export interface PodContainer {
@@ -28,6 +29,8 @@ export interface Details {
   readonly findings?: readonly string[];
   /** One message for each container command that was skipped rather than run. */
   readonly skipped?: readonly string[];
+  /** The facts about a volume, or about the volume of a claim. */
+  readonly storage?: StorageFacts;
   readonly yaml?: string;
   /** The object's containers, if it is a pod. */
   readonly containers?: readonly PodContainer[];

@@ -142,6 +142,8 @@ const RETRIED_MAIL = { "Restarted Job/mail": /exited with code 1/ };
 /** Faults that one step of a lab reveals, and the next one fixes. */
 const LOOPBACK_CART = { "NotReady Deployment/cart-green": /only on localhost:5678/ };
 const SHOP_AT_QUOTA = { "NotReady Deployment/shop": /exceeded quota: team/ };
+/** The lesson deletes the new volume that the database had for one step. */
+const ERASED_EMPTY_DATABASE = { "ErasedClaim StatefulSet/db": /has its earlier data again/ };
 const NODE_OFF = { "InjectedFault Node/node-0": /node-0 is powered off/ };
 const KUBELET_STOPPED = { "InjectedFault Node/node-0": /is stopped; deleted but still running: pod\/redis-0/ };
 const lostNodeOf = (name: string) => ({
@@ -206,9 +208,19 @@ const FINDINGS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   "debug-statefulset 4": { "NotReady StatefulSet/worker": /other pods from the same template are ready/ },
   "debug-statefulset 5": { "TemplateNotRun StatefulSet/web": /OnDelete/ },
   "storage-classes 5": { "NotReady Deployment/gallery": /Multi-Attach/ },
-  "rescue 1": { "NotReady StatefulSet/db": /No space left on device/ },
-  "rescue 3": { "DeletionHeldUp StatefulSet/db": /data-db-0/ },
-  "rescue 4": { "DeletionHeldUp StatefulSet/db": /data-db-0/ },
+  "rescue 1": {
+    "NotReady StatefulSet/db": /data-db-0 is full.*kubectl patch pvc/s,
+    "FullClaim PersistentVolumeClaim/data-db-0": /is full.*kubectl patch pvc/s,
+  },
+  "rescue 2": { "StrandedClaim StatefulSet/db": /data-db-0/ },
+  "rescue 2 solved": ERASED_EMPTY_DATABASE,
+  "rescue 3": { "DeletionHeldUp StatefulSet/db": /erased when pod db-0 ends.*Retain/s, ...ERASED_EMPTY_DATABASE },
+  "rescue 3 solved": ERASED_EMPTY_DATABASE,
+  "rescue 4": {
+    "DeletionHeldUp StatefulSet/db": /erased when claim data-db-0 is deleted.*Retain/s,
+    ...ERASED_EMPTY_DATABASE,
+  },
+  "rescue 4 solved": ERASED_EMPTY_DATABASE,
   "failover 1 solved": LOST_PRIMARY,
   "failover 2": LOST_PRIMARY,
   "failover 2 solved": LOST_PRIMARY,

@@ -196,7 +196,7 @@ describe("the web UI", () => {
         },
       },
     );
-    await shown(/pv-1 1Gi +kept: its claim data is gone/);
+    await shown(/pv-1 1Gi +Released: its claim data was deleted/);
     element(".close").click();
     await vi.waitFor(() => expect(lit()).toEqual([]), SOON);
   });

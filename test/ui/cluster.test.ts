@@ -4,6 +4,7 @@ import { beforeEach, describe, expect, it } from "vitest";
 import type { Actions } from "../../ui/actions.js";
 import { ClusterHistory } from "../../ui/history/history.js";
 import { type ObjectSummary, type PodSummary, type ServiceSummary, summaryKey } from "../../ui/history/summary.js";
+import { summarizeFindings } from "../../ui/model/reasons.js";
 import type { PageState } from "../../ui/state.js";
 import { en } from "../../ui/texts/en.js";
 import { Cluster } from "../../ui/views/cluster.js";
@@ -329,11 +330,18 @@ describe("hidden causes", () => {
   const CAUSES = [
     ...["the wait reason", "the Event's message", "the explanation", "the finding", "the skipped command"],
     ...["the status message", "its second line", "the DNS rule", "≠", en.faults.image, en.notThere, en.notNoticed],
-    ...[en.serviceConditions.noMatch, en.selectsNothing, en.reachedFromNowhere, en.claims.lost, en.noLog],
+    ...[en.serviceConditions.noMatch, en.selectsNothing, en.reachedFromNowhere, "the storage fact", en.noLog],
     en.hostnameProblems.noService("gone"),
   ];
   const yaml = "status:\n  conditions:\n  - message: the status message\n      its second line\n    reason: Stuck\n";
-  const details = { why: "the explanation", findings: ["the finding"], skipped: ["the skipped command"], yaml };
+  const storage = { lines: ["the storage fact"] };
+  const details = {
+    why: "the explanation",
+    findings: ["the finding"],
+    skipped: ["the skipped command"],
+    storage,
+    yaml,
+  };
 
   /** Returns the HTML of every view and panel, so with tooltips and labels. */
   async function everything(causes?: "hidden"): Promise<string> {
@@ -396,6 +404,33 @@ describe("storage", () => {
     await draw(SCALED_DOWN);
     expect(card("Pod/default/db-0")).toContain("scaled down");
   });
+  it("says which claim a volume is reserved for, or has lost", async () => {
+    const volume = { kind: "PersistentVolume", namespace: "", claim: "PersistentVolumeClaim/default/data" } as const;
+    await draw([
+      { ...volume, name: "reserved", status: "Available" },
+      { ...volume, name: "broken", status: "Failed" },
+    ]);
+    await click("#tab-volumes");
+    expect([...page.querySelectorAll("td:last-child")].map((cell) => cell.textContent).sort()).toEqual([
+      "Available: reserved for the claim data",
+      "Failed: its claim data was deleted",
+    ]);
+  });
+  it("orders findings as `why` does, and leaves out those that repeat a cause", () => {
+    const findings = ["unprinted", "a note", "the cause\na fact", "files will be erased"].map((message) => ({
+      code: "Any",
+      message,
+      fix: "",
+      hasFix: false,
+    }));
+    const causes = [{ message: "the cause", isFailure: true } as const];
+    const text = "warning: files will be erased\nthe cause\n  note: a note";
+    expect(summarizeFindings({ reasons: [], causes, findings, text })).toEqual([
+      "files will be erased",
+      "a note",
+      "unprinted",
+    ]);
+  });
   it("has headings and access modes in the Volumes view", async () => {
     await draw(SCALED_DOWN);
     await click("#tab-volumes");
@@ -404,9 +439,9 @@ describe("storage", () => {
     );
     expect(rows).toEqual([
       "Name|Size|Access modes|Storage class|Status|Pods",
-      "data-db-0|1Gi|ReadWriteOnce|fast|Pending: not bound yet|no pod uses it",
+      "data-db-0|1Gi|ReadWriteOnce|fast|Pending|no pod uses it",
       "Name|Size|Access modes|Storage class|Status",
-      "spare|1Gi|ReadWriteOnce|fast|available: not claimed",
+      "spare|1Gi|ReadWriteOnce|fast|Available: not claimed",
     ]);
   });
 });

@@ -61,17 +61,17 @@ describe("the Volumes view", () => {
       pod("web-2", "a", ["www-web-2", "used"]),
     );
     expect(
-      buildVolumesModel(snapshot, everywhere).claims.map(({ claim, condition, pods }) =>
-        [claim.name, condition, ...pods].join(" "),
+      buildVolumesModel(snapshot, everywhere).claims.map(({ claim, status, waitsForPod, pods }) =>
+        [claim.name, status, ...(waitsForPod ? ["waitsForPod"] : []), ...pods].join(" "),
       ),
     ).toEqual([
-      "leaving leaving",
-      "lost lost",
-      "stuck unbound",
-      "unused waitsForPod",
-      "used unbound Pod/default/web-2",
-      "www-web-2 bound Pod/default/web-2",
-      "www-web-10 bound",
+      "leaving Terminating",
+      "lost Lost",
+      "stuck Pending",
+      "unused Pending waitsForPod",
+      "used Pending Pod/default/web-2",
+      "www-web-2 Bound Pod/default/web-2",
+      "www-web-10 Bound",
     ]);
   });
   it("lists volumes whose claim is deleted, even if a new claim has its name", () => {
@@ -84,10 +84,10 @@ describe("the Volumes view", () => {
       volume("reserved", "Available", "www-web-2"),
     );
     const loose = (isShown: (namespace: string) => boolean) =>
-      buildVolumesModel(snapshot, isShown).unbound.map(({ volume, condition }) => `${volume.name} ${condition}`);
-    expect(loose(everywhere).sort()).toEqual(["broken failed", "free free", "old kept", "reserved reserved"]);
+      buildVolumesModel(snapshot, isShown).unbound.map(({ volume, status }) => `${volume.name} ${status}`);
+    expect(loose(everywhere).sort()).toEqual(["broken Failed", "free Available", "old Released", "reserved Available"]);
     // a volume has no namespace, but its claim had one
-    expect(loose((namespace) => namespace === "" || namespace === "shop")).toEqual(["free free"]);
+    expect(loose((namespace) => namespace === "" || namespace === "shop")).toEqual(["free Available"]);
   });
 });
 

@@ -192,8 +192,8 @@ export function filterToProblems(
     ...model.ingresses.filter(
       ({ ingress, routes }) => ingress.problem !== undefined || routes.some(({ isMissing }) => isMissing),
     ),
-    ...model.volumes.claims.filter(({ condition }) => condition !== "bound" && condition !== "waitsForPod"),
-    ...model.volumes.unbound.filter(({ condition }) => condition === "failed"),
+    ...model.volumes.claims.filter(({ status, waitsForPod }) => status !== "Bound" && !waitsForPod),
+    ...model.volumes.unbound.filter(({ status }) => status === "Failed"),
     ...model.nodes.filter(({ node }) => node && (nodeProblem(node) || node.cordoned)),
   ];
   const keys = new Set([...problems.map(({ key }) => key), ...(model.problems?.keys() ?? [])]);

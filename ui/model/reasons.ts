@@ -23,6 +23,14 @@ export interface ReasonSummary {
   readonly below: readonly ReasonSummary[];
 }
 
+/** What `mockube why` reads from its record of a claim's storage. */
+export interface StorageFacts {
+  readonly lines: readonly string[];
+  /** Both are absent if the size of the volume's files is unknown. */
+  readonly usedBytes?: number;
+  readonly capacityBytes?: number;
+}
+
 /** The result of `mockube why` for one object. */
 export interface ObjectExplanation {
   readonly urls?: readonly string[];
@@ -37,6 +45,8 @@ export interface ObjectExplanation {
     readonly fix: string;
     readonly hasFix?: boolean;
   }[];
+  /** Present for a volume, and for a bound claim. */
+  readonly storage?: StorageFacts;
   /** How to advance the cluster's clock, if it is stopped. */
   readonly clockHint?: string;
   /** The complete output, as the command prints it. */
@@ -87,11 +97,23 @@ const REDUNDANT_FINDINGS: ReadonlySet<string> = new Set([
   "NotRun",
 ]);
 
-/** Formats the `mockube check` findings that are not shown elsewhere, each with its fix on the last line. */
-export const summarizeFindings = ({ findings = [] }: ObjectExplanation): string[] =>
-  findings
-    .filter(({ code }) => !REDUNDANT_FINDINGS.has(code))
+const firstLineOf = (message: string): string => message.split("\n")[0];
+
+/**
+ * Formats the `mockube check` findings that are not shown elsewhere, each with its fix on the last line. They have the
+ * order of the command's output, which begins with files that are about to be erased.
+ */
+export function summarizeFindings({ findings = [], causes = [], text }: ObjectExplanation): string[] {
+  const shownCauses = causes.flatMap(({ isFailure, message }) => (isFailure ? firstLineOf(message) : []));
+  function positionOf(message: string): number {
+    const position = text.indexOf(firstLineOf(message));
+    return position < 0 ? text.length : position;
+  }
+  return findings
+    .filter(({ code, message }) => !REDUNDANT_FINDINGS.has(code) && !shownCauses.includes(firstLineOf(message)))
+    .sort((a, b) => positionOf(a.message) - positionOf(b.message))
     .map(({ message, fix, hasFix = true }) => (hasFix ? `${message}\n${fix}` : message));
+}
 
 /** The reason that an object is waiting, prepared for display. */
 export interface WaitReason {

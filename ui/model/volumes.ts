@@ -1,22 +1,17 @@
-/** Builds the view models of claims and unbound volumes. */
+/**
+ * Builds the view models of claims and unbound volumes, from what their objects say. What is wrong with one, and what
+ * becomes of its files, is for the server's diagnosis to say (`withProblems`).
+ */
 import type { ClusterSnapshot } from "../history/history.js";
 import { type ClaimSummary, keyOf, parseSummaryKey, type VolumeSummary } from "../history/summary.js";
-
-/**
- * The state of a claim: `leaving` while it is being deleted, or `waitsForPod` if its StorageClass binds it only when a
- * pod uses it.
- */
-type ClaimCondition = "bound" | "lost" | "leaving" | "waitsForPod" | "unbound";
-/**
- * The state of an unbound volume: `kept` after its claim was deleted, `reserved` for a named claim, or `leaving` while
- * it is being deleted.
- */
-export type VolumeCondition = "kept" | "free" | "reserved" | "failed" | "leaving";
 
 export interface ClaimModel {
   readonly key: string;
   readonly claim: ClaimSummary;
-  readonly condition: ClaimCondition;
+  /** As in `kubectl get`: the phase, or `Terminating`. */
+  readonly status: string;
+  /** Whether it is pending only because its StorageClass binds it when a pod uses it. */
+  readonly waitsForPod: boolean;
   /** The keys of the pods that use the claim. */
   readonly pods: readonly string[];
 }
@@ -25,7 +20,8 @@ export interface ClaimModel {
 export interface UnboundVolume {
   readonly key: string;
   readonly volume: VolumeSummary;
-  readonly condition: VolumeCondition;
+  /** As in `kubectl get`: the phase, or `Terminating`. */
+  readonly status: string;
 }
 
 export interface VolumesModel {
@@ -42,25 +38,11 @@ function sortNaturally<T>(items: readonly T[], nameOf: (item: T) => string): T[]
   return sortable.sort((a, b) => (a.order < b.order ? -1 : 1)).map(({ item }) => item);
 }
 
-function claimCondition(
-  snapshot: ClusterSnapshot,
-  { deleting, status, storageClass = "" }: ClaimSummary,
-  pods: readonly string[],
-): ClaimCondition {
-  if (deleting) return "leaving";
-  if (status === "Bound") return "bound";
-  if (status === "Lost") return "lost";
-  const classSummary = snapshot.get(keyOf("StorageClass", "", storageClass));
-  return classSummary?.kind === "StorageClass" && classSummary.waitsForPod && pods.length === 0
-    ? "waitsForPod"
-    : "unbound";
-}
+const statusOf = ({ deleting, status }: ClaimSummary | VolumeSummary): string => (deleting ? "Terminating" : status);
 
-function unboundVolumeCondition({ deleting, status, claim }: VolumeSummary): VolumeCondition {
-  if (deleting) return "leaving";
-  if (status === "Failed") return "failed";
-  if (status === "Available" || status === "Pending") return claim ? "reserved" : "free";
-  return "kept";
+function bindsOnFirstUse(snapshot: ClusterSnapshot, { storageClass = "" }: ClaimSummary): boolean {
+  const classSummary = snapshot.get(keyOf("StorageClass", "", storageClass));
+  return classSummary?.kind === "StorageClass" && classSummary.waitsForPod === true;
 }
 
 /** Maps the key of each claim to the keys of the pods that use it. */
@@ -93,11 +75,13 @@ export function buildVolumesModel(snapshot: ClusterSnapshot, isShown: (namespace
   const podsByClaim = indexPodsByClaim(snapshot);
   const claimModels = claims.map(([key, claim]): ClaimModel => {
     const pods = sortNaturally(podsByClaim.get(key) ?? [], (pod) => pod);
-    return { key, claim, condition: claimCondition(snapshot, claim, pods), pods };
+    const status = statusOf(claim);
+    const waitsForPod = status === "Pending" && pods.length === 0 && bindsOnFirstUse(snapshot, claim);
+    return { key, claim, status, waitsForPod, pods };
   });
   const unbound = volumes
     .filter(([, { name, claim }]) => !boundVolumes.has(name) && isShown(parseSummaryKey(claim ?? "").namespace))
-    .map(([key, volume]): UnboundVolume => ({ key, volume, condition: unboundVolumeCondition(volume) }));
+    .map(([key, volume]): UnboundVolume => ({ key, volume, status: statusOf(volume) }));
   return {
     claims: sortNaturally(claimModels, ({ key }) => key),
     unbound: sortNaturally(unbound, ({ key, volume }) => volume.claim ?? key),

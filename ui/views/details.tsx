@@ -21,6 +21,7 @@ import { PodFacts } from "./pod-facts.js";
 import { Reason } from "./reason.js";
 import { ServiceFacts } from "./service-facts.js";
 import { ShortName } from "./short-name.js";
+import { StorageFacts } from "./storage-facts.js";
 import { Yaml } from "./yaml.js";
 
 interface DetailsProps {
@@ -90,7 +91,7 @@ function ReadyCount({ of: object, texts }: { readonly of: ObjectSummary; readonl
 export function Details({ of, state, actions }: DetailsProps) {
   const isHidden = hidesCauses(state);
   const shown = isHidden ? detailsWithoutCauses(of) : of;
-  const { key, gone: goneMessage, why, isSettled, notes, findings, skipped, yaml, containers } = shown;
+  const { key, gone: goneMessage, why, isSettled, notes, findings, skipped, storage, yaml, containers } = shown;
   const { texts, moment, history, lab } = state;
   const { kind, namespace, name } = parseSummaryKey(key);
   const object = history.currentSnapshot.get(key);
@@ -125,7 +126,7 @@ export function Details({ of, state, actions }: DetailsProps) {
       {why && !isSettled && (
         <>
           <h3>
-            {texts.why}
+            {storage ? texts.needsAttention : texts.why}
             {nowLabel}
           </h3>
           <Reason
@@ -143,6 +144,15 @@ export function Details({ of, state, actions }: DetailsProps) {
           <WithCode text={sentence} />
         </p>
       ))}
+      {storage && (
+        <>
+          <h3>
+            {texts.storage}
+            {nowLabel}
+          </h3>
+          <StorageFacts of={storage} texts={texts} />
+        </>
+      )}
       {lab?.course.terminal && object && <Commands objectKey={key} texts={texts} pasteCommand={actions.addTerminal} />}
       {object?.kind === "Pod" && !isHidden && (
         <Log key={key} podKey={key} pod={object} texts={texts} follow={actions.followLog} />

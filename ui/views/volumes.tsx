@@ -1,4 +1,4 @@
-import type { ComponentChild } from "preact";
+import { type ComponentChild, Fragment } from "preact";
 import { type ClaimSummary, keyOf, parseSummaryKey, summaryKey, type VolumeSummary } from "../history/summary.js";
 import { hidesCauses } from "../model/causes.js";
 import type { ViewModel } from "../model/view-model.js";
@@ -7,23 +7,23 @@ import { namespaceToDisplay, type PageState } from "../state.js";
 import type { Texts } from "../texts/index.js";
 import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
+import { Reason } from "./reason.js";
 import { isGeneratedVolumeName } from "./short-name.js";
 
 const PAGE_SIZE = 100;
 /** The maximum number of pods to name for a claim. */
 const MAX_LISTED_PODS = 8;
 
-interface ClaimProps {
-  readonly of: ClaimModel;
+interface RowProps<Model> {
+  readonly of: Model;
   readonly state: PageState;
 }
 
-/** The CSS class for each condition of a claim that is not bound. */
-export const CLAIM_CSS_CLASSES: Readonly<Record<Exclude<ClaimModel["condition"], "bound">, string>> = {
-  lost: "failing",
-  leaving: "leaving",
-  waitsForPod: "starting",
-  unbound: "starting",
+/** The CSS classes of the statuses of claims and volumes that stand out. */
+export const STATUS_CSS_CLASSES: Readonly<Partial<Record<string, string>>> = {
+  Lost: "failing",
+  Failed: "failing",
+  Terminating: "leaving",
 };
 
 /** Shows a claim's bound volume. A generated name is uninformative, so only screen readers get it. */
@@ -55,28 +55,28 @@ function StorageCells({ of: object, state }: { readonly of: ClaimSummary | Volum
   );
 }
 
-function Claim({ of: { claim, condition, pods }, state }: ClaimProps) {
+function Claim({ of: { claim, status, waitsForPod, pods }, state }: RowProps<ClaimModel>) {
   const { texts } = state;
   const { volume } = claim;
-  const status = claim.deleting ? "Terminating" : claim.status;
+  const isBound = status === "Bound";
   return (
     <tr>
       <StorageCells of={claim} state={state} />
       <td>
-        {condition !== "bound" && (
+        {!isBound && (
           <>
-            <span class={`state ${CLAIM_CSS_CLASSES[condition]}`}>
-              {hidesCauses(state) ? status : texts.claims[condition]}
+            <span class={`state ${STATUS_CSS_CLASSES[status] ?? "starting"}`}>
+              {waitsForPod && !hidesCauses(state) ? texts.waitsForPod : status}
             </span>{" "}
           </>
         )}
         {volume && (
           <ObjectButton
             objectKey={keyOf("PersistentVolume", "", volume)}
-            class={condition === "bound" ? "state ready" : undefined}
+            class={isBound ? "state ready" : undefined}
             title={volume}
           >
-            {condition === "bound" ? <BoundTo volume={volume} texts={texts} /> : volume}
+            {isBound ? <BoundTo volume={volume} texts={texts} /> : volume}
           </ObjectButton>
         )}{" "}
       </td>
@@ -93,14 +93,19 @@ function Claim({ of: { claim, condition, pods }, state }: ClaimProps) {
   );
 }
 
-function Volume({ of: { volume, condition }, state }: { readonly of: UnboundVolume; readonly state: PageState }) {
-  const { claim } = volume;
-  const claimRef = parseSummaryKey(claim ?? "");
-  const text = hidesCauses(state) ? volume.status : state.texts.volumeStates[condition](claimRef.name);
+function describeStatus({ volume: { claim }, status }: UnboundVolume, { volumeStates }: Texts): string {
+  const { name } = parseSummaryKey(claim ?? "");
+  if (status === "Available") return claim ? volumeStates.reserved(name) : volumeStates.free;
+  return status === "Released" || status === "Failed" ? volumeStates.released(status, name) : status;
+}
+
+function Volume({ of: unbound, state }: RowProps<UnboundVolume>) {
+  const { volume, status } = unbound;
+  const text = hidesCauses(state) ? status : describeStatus(unbound, state.texts);
   return (
     <tr>
       <StorageCells of={volume} state={state} />
-      <td>{claim ? <ObjectButton objectKey={claim}>{text}</ObjectButton> : text}</td>
+      <td>{volume.claim ? <ObjectButton objectKey={volume.claim}>{text}</ObjectButton> : text}</td>
     </tr>
   );
 }
@@ -130,16 +135,29 @@ const StorageTable = ({ title, headings, rows }: StorageTableProps) =>
     </>
   );
 
-/** Renders the claims with their volumes, followed by the unbound volumes. */
+/** Renders the claims with their volumes, followed by the unbound volumes. A problem gets a row of its own. */
 export function Volumes({ state, model }: { readonly state: PageState; readonly model: ViewModel }) {
   const { texts } = state;
   const { claims, unbound } = model.volumes;
   const [shown, showMoreButton] = usePaging([...claims, ...unbound], PAGE_SIZE, texts);
   const { mapColumns, storageColumns } = texts;
-  const claimRows = shown.flatMap((item) => ("claim" in item ? <Claim key={item.key} of={item} state={state} /> : []));
-  const volumeRows = shown.flatMap((item) =>
-    "claim" in item ? [] : <Volume key={item.key} of={item} state={state} />,
-  );
+  const renderRows = (item: ClaimModel | UnboundVolume) => {
+    const problem = model.problems?.get(item.key)?.message;
+    return (
+      <Fragment key={item.key}>
+        {"claim" in item ? <Claim of={item} state={state} /> : <Volume of={item} state={state} />}
+        {problem && (
+          <tr class="diagnosis">
+            <td colSpan={storageColumns.length + Number("claim" in item)}>
+              <Reason text={problem} />
+            </td>
+          </tr>
+        )}
+      </Fragment>
+    );
+  };
+  const claimRows = shown.filter((item) => "claim" in item).map(renderRows);
+  const volumeRows = shown.filter((item) => !("claim" in item)).map(renderRows);
   return (
     <div class="volumes">
       <StorageTable title={mapColumns.claims} headings={[...storageColumns, mapColumns.pods]} rows={claimRows} />

@@ -89,11 +89,14 @@ steps:
     kubectl scale statefulset db --replicas=1
     kubectl rollout status statefulset/db --timeout=30s
   solution: |
-    PV=$(kubectl get pv -o jsonpath='{.items[?(@.spec.persistentVolumeReclaimPolicy=="Retain")].metadata.name}')
+    PV=$(kubectl get pv --sort-by=.metadata.creationTimestamp -o jsonpath='{.items[0].metadata.name}')
     kubectl scale statefulset db --replicas=0
     kubectl delete pvc data-db-0 --ignore-not-found
     kubectl patch pv $PV -p '{"spec":{"claimRef":{"uid":null}}}'
     kubectl scale statefulset db --replicas=1
+  partial:
+  # protects the new volume too
+  - kubectl patch $(kubectl get pv -o name) -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'
   also:
   # the volume is reserved first, so the StatefulSet's next claim gets it
   - |

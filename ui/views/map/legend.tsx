@@ -14,7 +14,7 @@ function hasAbsentPod({ groups }: MapSheet): boolean {
 /** Whether a sheet has a card with a dashed border: an absent pod, an unbound volume or a terminating claim. */
 function hasDashedCard(sheet: MapSheet): boolean {
   const { unbound, claims } = sheet.model.volumes;
-  const hasTerminatingClaim = claims.some((claim) => claim.condition === "leaving");
+  const hasTerminatingClaim = claims.some((claim) => claim.status === "Terminating");
   return unbound.length > 0 || hasTerminatingClaim || hasAbsentPod(sheet);
 }
 

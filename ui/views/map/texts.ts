@@ -4,10 +4,9 @@ import { hasHttpRoute, hostsOf } from "../../model/ingresses.js";
 import type { MapColumn } from "../../model/map/cards.js";
 import { describeAccess, isHeadless, selectorOf } from "../../model/services.js";
 import type { ViewModel } from "../../model/view-model.js";
-import type { VolumeCondition } from "../../model/volumes.js";
 import type { Texts } from "../../texts/index.js";
 import { serviceIcon } from "../icon.js";
-import { CLAIM_CSS_CLASSES } from "../volumes.js";
+import { STATUS_CSS_CLASSES } from "../volumes.js";
 
 export interface CardText {
   readonly detail?: string;
@@ -22,14 +21,6 @@ export interface CardText {
   /** The selected Service's selector, which may be empty. Absent on other cards. */
   readonly selector?: readonly string[];
 }
-
-const VOLUME_LOOKS: Readonly<Record<VolumeCondition, string>> = {
-  kept: "kept",
-  free: "kept",
-  reserved: "kept",
-  failed: "failing",
-  leaving: "leaving",
-};
 
 type CardTexts = readonly (readonly [key: string, text: CardText])[];
 
@@ -64,21 +55,18 @@ const TEXT_BUILDERS: Readonly<Record<Exclude<MapColumn, "pods">, (model: ViewMod
       },
     ]),
   claims: ({ volumes }) =>
-    volumes.claims.map(({ key, claim, condition }) => [
+    volumes.claims.map(({ key, claim, status }) => [
       key,
-      condition === "bound"
+      status === "Bound"
         ? { detail: claim.size }
-        : {
-            detail: claim.deleting ? "Terminating" : claim.status,
-            look: `${CLAIM_CSS_CLASSES[condition]} with-status`,
-          },
+        : { detail: status, look: `${STATUS_CSS_CLASSES[status] ?? "starting"} with-status` },
     ]),
   volumes: ({ volumes }) => [
     ...volumes.claims.map(
       ({ claim }) => [keyOf("PersistentVolume", "", claim.volume ?? ""), { detail: claim.size }] as const,
     ),
     ...volumes.unbound.map(
-      ({ key, volume, condition }) => [key, { detail: volume.size, look: VOLUME_LOOKS[condition] }] as const,
+      ({ key, volume, status }) => [key, { detail: volume.size, look: STATUS_CSS_CLASSES[status] ?? "kept" }] as const,
     ),
   ],
 };
