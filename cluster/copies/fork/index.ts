@@ -58,7 +58,7 @@ async function startFork(
   const { plane, stop } = fork;
   try {
     const { port, dnsPort, server } = await fork.whenListening;
-    if (fork.isStopping) throw clusterStoppedError();
+    if (plane.lifecycle.isStopping) throw clusterStoppedError();
     if (copy.hasUnfinishedWork) void fork.ensureStarted();
     // A server starts over in the fork. If it needs time for that, its pod must be unready before a client can see it.
     if (copy.mayLoseReadiness) await plane.time.startupGate.wait();
@@ -66,7 +66,7 @@ async function startFork(
     // These DNS ports are known only once they are open.
     const { dns } = plane.config.options;
     if (dns.grpc || dns.extra) await fork.ensureStarted();
-    if (fork.isStopping) throw clusterStoppedError();
+    if (plane.lifecycle.isStopping) throw clusterStoppedError();
     return {
       server,
       notices,

@@ -4,9 +4,9 @@ import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { routeForkRequests } from "../../control/fork-paths.js";
 import { httpServerOptions } from "../../http-server.js";
 import { listenTcp } from "../../network/tcp-listener.js";
-import { forkLeaseOf } from "../../start-mode.js";
 import { observeClients } from "../../time/observe-clients.js";
 import type { ControlPlane, PlaneWith } from "../../types.js";
+import type { ForkLease } from "./types.js";
 
 interface ForkPort {
   readonly port: number;
@@ -17,10 +17,13 @@ interface ForkPort {
  * Opens a port for a fork. The server behind it is created with the first connection, because most forks are used only
  * from within the process. Rejects with the system error if it cannot listen.
  */
-export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack): Promise<ForkPort> {
+export async function listenForFork(
+  plane: ControlPlane,
+  forkLease: ForkLease | undefined,
+  shutdown: ShutdownStack,
+): Promise<ForkPort> {
   const { config } = plane;
   const { server } = plane.api;
-  const forkLease = forkLeaseOf(plane.start);
   let port = 0;
   let lazyHttpServer: ReturnType<typeof server.createAttachedHttpServer> | undefined;
 

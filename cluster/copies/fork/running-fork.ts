@@ -89,12 +89,8 @@ export class RunningFork {
       afterRevision: store.revision,
       onEvents: () => void ensureStarted(),
     });
-    this.whenListening = this.listen(origin.listeners);
+    this.whenListening = this.listen(origin.listeners, lease);
     this.autoStartTimer = isManualClock(clock) ? undefined : systemClock.setTimeout(ensureStarted, AUTO_START_MS);
-  }
-
-  get isStopping(): boolean {
-    return this.state.name === "stopping";
   }
 
   /** Starts the components if necessary, and resolves when they run. */
@@ -120,11 +116,11 @@ export class RunningFork {
   };
 
   /** Opens ports of its own for the API, the control API, Ingresses and DNS, as far as the origin has them. */
-  private async listen({ ingress }: ClusterListeners): Promise<ForkPorts> {
+  private async listen({ ingress }: ClusterListeners, lease: ForkLease | undefined): Promise<ForkPorts> {
     const { plane } = this;
     const { config, listeners } = plane;
     const { shutdown } = plane.lifecycle;
-    const listener = await listenForFork(plane, shutdown);
+    const listener = await listenForFork(plane, lease, shutdown);
     await withdrawStaleReadiness(plane);
     this.url = adminConnection(config, listener.port).server;
     if (config.options.control) await listenControlGrpc(plane, 0, () => true, shutdown);
