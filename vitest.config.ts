@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import path from "node:path";
 import { defaultExclude, defineConfig, mergeConfig, type TestUserConfig, type ViteUserConfig } from "vitest/config";
 import { parseCLI } from "vitest/node";
+import { FileDurations } from "./test/support/durations.js";
 import { LongSuitesFirst } from "./test/support/sequencer.js";
 import { MissingTools } from "./test/support/tools.js";
 
@@ -38,6 +39,9 @@ const NODE_LOADER: TestUserConfig = {
 };
 const hasModuleHooks = Number.parseInt(process.versions.node, 10) >= 26;
 const loader = hasModuleHooks && run && !watch && !coverage ? NODE_LOADER : {};
+
+/** The file to which each test file's duration is appended. */
+const durations = process.env.MOCKUBE_TEST_DURATIONS;
 
 const SHARED: ViteUserConfig = {
   // Vite does not know the attribute `type: "text"`, with which the sources import scripts
@@ -90,7 +94,7 @@ export default defineConfig({
     sequence: { sequencer: LongSuitesFirst, setupFiles: "list" },
     experimental: { fsModuleCache: true },
     globalSetup: ["test/support/build.ts", "test/support/locale.ts"],
-    reporters: ["default", new MissingTools()],
+    reporters: ["default", new MissingTools(), ...(durations ? [new FileDurations(durations)] : [])],
     projects: [
       project({
         ...loader,

@@ -22,6 +22,10 @@ trap 'rm -rf "$scratch"' EXIT
 # Files instead of variables, because steps run in subshells.
 results=$scratch/results test_counts=$scratch/test-counts
 touch "$results" "$test_counts"
+# Vitest appends each test file's duration to this list, also when it runs as another user.
+durations=$scratch/durations kept_durations=${MOCKUBE_TEST_DURATIONS:-}
+touch "$durations" && chmod a+w "$durations"
+export MOCKUBE_TEST_DURATIONS=$durations
 
 # Everything runs on Node 26 with npm 12, except the steps that call use_node_20.
 node_20_path=$scratch/node-20:$PATH
@@ -62,10 +66,19 @@ prepare() {
   export PATH=$node_26_path
 }
 
+# Prints the slowest test files, and keeps the whole list in the file that the caller's MOCKUBE_TEST_DURATIONS names.
+report_durations() {
+  [ -s "$durations" ] || return 0
+  LC_ALL=C sort -rn -o "$durations" "$durations"
+  echo && echo "The slowest test files, in seconds:" && head -n 30 "$durations"
+  [ -z "$kept_durations" ] || cp "$durations" "$kept_durations"
+}
+
 # The last line, "N passed, N failed", counts both tests and steps.
 finish() {
   local ok failures
   ok=$(grep -c ' ok ' "$results") failures=$(grep -c ' FAILED ' "$results")
+  report_durations
   echo && cat "$results"
   echo "steps: $ok ok, $failures failed, in $SECONDS s"
   awk -v passed="$ok" -v failed="$failures" '{ passed += $1; failed += $2 } END { print passed " passed, " failed " failed" }' "$test_counts"
