@@ -131,9 +131,11 @@ export const KOREAN_STORAGE: Readonly<Record<string, string>> = {
     "클레임을 삭제해도 파일은 지워지지 않음 (반환 정책 Retain)",
   "the files are on the node's own disk, so removing the node erases them":
     "파일이 노드의 디스크에 있으므로 노드를 제거하면 지워짐",
+  "all claims in namespace {0}": "네임스페이스 {0}의 모든 클레임",
+  "all claims": "모든 클레임",
   "claims {0}": "클레임 {0}",
-  "first set the reclaim policy Retain for {0}: {1} (to undo this, set it back to {2}, but only on a Bound volume); only if that succeeds, {3}":
-    "먼저 {0}의 반환 정책을 Retain으로 설정하세요: {1} (되돌리려면 Bound 상태의 볼륨에서만 {2}(으)로 다시 설정하세요). 이 명령이 성공한 경우에만 {3}",
+  "first set the reclaim policy Retain for {0}: {1} (to undo this, set it back to {2} where it has changed, but only on a Bound volume); only if that succeeds, {3}":
+    "먼저 {0}의 반환 정책을 Retain으로 설정하세요: {1} (되돌리려면 변경된 볼륨 중 Bound 상태인 볼륨에서만 {2}(으)로 다시 설정하세요). 이 명령이 성공한 경우에만 {3}",
   "a new pod gets none of the files of {0}, whose deletion has begun":
     "{0}이(가) 삭제 중이므로 새 파드는 그 파일을 받지 못합니다",
   "delete the present {0}, with any pods: {1}": "현재 {0}을(를) 파드와 함께 삭제하세요: {1}",

@@ -60,6 +60,13 @@ function guardCommands(phrase: Phrase, retainFor: (effect: FixEffect) => string 
   };
 }
 
+const endsOnlyOwnClaims = ({ kind }: NamedObject): boolean => kind === "Pod" || kind.startsWith("PersistentVolume");
+
+function describeScope(exposed: readonly Exposed[], wholeNamespace: string | undefined): Phrase {
+  if (wholeNamespace === undefined) return nameClaims(exposed.map(({ claim }) => claim.metadata.name ?? ""));
+  return wholeNamespace ? say`all claims in namespace ${wholeNamespace}` : say`all claims`;
+}
+
 function protect(context: CheckContext, fix: Phrase, effects: readonly FixEffect[], namespace: string): Phrase {
   const atStake = effects.flatMap((effect) => listClaimsAtStake(context, effect));
   const exposed = listExposed(context, [...atStake, ...listDoomedClaims(context.informers, namespace)]);
@@ -68,14 +75,14 @@ function protect(context: CheckContext, fix: Phrase, effects: readonly FixEffect
   const wholeNamespace = effects.find(({ repeatsUpdateIn }) => repeatsUpdateIn !== undefined)?.repeatsUpdateIn;
   const retain = formatRetain(exposed, wholeNamespace);
   const guarded = guardCommands(fix, (effect) => {
-    if (wholeNamespace !== undefined) return retain;
-    // An earlier step may have ended the claims of the other steps.
+    if (wholeNamespace !== undefined && !effect.deletes?.every(endsOnlyOwnClaims)) return retain;
+    // An earlier step may have ended the claims of the other steps, or made this step's claim Lost.
     const own = listExposed(context, listClaimsAtStake(context, effect));
     return own.length > 0 ? formatRetain(own, undefined) : undefined;
   });
-  const claims = nameClaims(exposed.map(({ claim }) => claim.metadata.name ?? ""));
+  const claims = describeScope(exposed, wholeNamespace);
   const policies = formatList(exposed.map(({ volume }) => volume.spec.persistentVolumeReclaimPolicy ?? ""));
-  return advise`first set the reclaim policy Retain for ${claims}: ${`\`${retain}\``} (to undo this, set it back to ${policies}, but only on a Bound volume); only if that succeeds, ${guarded}`;
+  return advise`first set the reclaim policy Retain for ${claims}: ${`\`${retain}\``} (to undo this, set it back to ${policies} where it has changed, but only on a Bound volume); only if that succeeds, ${guarded}`;
 }
 
 const listEndedPods = ({ informers }: CheckContext, effects: readonly FixEffect[]): Pod[] =>

@@ -1,4 +1,5 @@
 import { gzipSync } from "node:zlib";
+import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import type { Cluster, ClusterOptions } from "../../../cluster/index.js";
 import type { Json } from "../../support/http.js";
 import { type Manifest, manifest, start } from "../support.js";
@@ -48,7 +49,8 @@ export class Release {
   ) {}
 
   private async remove(targets: readonly string[]): Promise<void> {
-    for (const target of targets) await this.cluster.delete(target, { wait: false, namespace: this.namespace });
+    for (const target of targets)
+      await this.cluster.delete(target, { wait: false, namespace: this.namespace }).catch(ignoreErrors(isNotFound));
     await this.cluster.time.advance(60_000);
   }
 
