@@ -16,10 +16,10 @@ interface ReleaseObject {
   readonly events?: string;
 }
 
-interface Manifest {
+interface ReleaseManifest {
   readonly kind?: string;
   readonly metadata?: { readonly name?: string; readonly namespace?: string };
-  readonly items?: Manifest[];
+  readonly items?: ReleaseManifest[];
 }
 
 interface HelmRelease {
@@ -50,7 +50,7 @@ export function latestRecords(records: readonly ConfigObject[]): ConfigObject[] 
   return [...new Map(oldestFirst.map((record) => [record.metadata.labels?.name, record])).values()];
 }
 
-function parseManifest(text: string): Manifest | undefined {
+function parseManifest(text: string): ReleaseManifest | undefined {
   try {
     return parse(text, { logLevel: "silent", uniqueKeys: false });
   } catch {
@@ -59,7 +59,7 @@ function parseManifest(text: string): Manifest | undefined {
 }
 
 /** Helm unpacks lists. */
-function listObjects(manifest: Manifest | undefined): ReleaseObject[] {
+function listObjects(manifest: ReleaseManifest | undefined): ReleaseObject[] {
   if (Array.isArray(manifest?.items)) return manifest.items.flatMap(listObjects);
   const { kind, metadata } = manifest ?? {};
   return kind ? [{ kind, name: metadata?.name, namespace: metadata?.namespace }] : [];

@@ -11,7 +11,7 @@ import type { Folders } from "../../kubelet/programs/folders.js";
 import { normalizePath } from "../../kubelet/programs/launch-config/folders.js";
 import type { Containers } from "../../simulation/container.js";
 
-interface VolumeFileSources {
+interface VolumeFilesDeps {
   readonly stateFolder: string;
   readonly folders: Folders;
   readonly containers: Pick<Containers, "usedBytes" | "remeasure">;
@@ -26,7 +26,7 @@ export function createVolumeFiles({
   containers,
   informers,
   hasProcesses,
-}: VolumeFileSources): VolumeFiles {
+}: VolumeFilesDeps): VolumeFiles {
   const root = join(stateFolder, "volumes");
   const disks = createDiskFolders(root);
   const findDisk = (volume: PersistentVolume): DiskLocation | undefined => {

@@ -9,7 +9,7 @@ import type { ClientKey, VolumeRecord } from "./records.js";
 const MAX_CLIENT_KEYS = 32;
 
 /** A ready pod that has read a key. */
-export interface KeyReader {
+export interface SecretKeyReader {
   readonly namespace: string;
   readonly keys: readonly ClientKey[];
   /** The words of its settings, among which are the names of the Services that it calls. */
@@ -20,7 +20,7 @@ export function describeKeyReader(
   { informers }: CheckContext,
   pod: Pod,
   credentials: readonly DataCredential[],
-): KeyReader | undefined {
+): SecretKeyReader | undefined {
   const { namespace = "" } = pod.metadata;
   const keys = credentials.filter(isKey);
   if (keys.length === 0) return undefined;
@@ -31,7 +31,11 @@ export function describeKeyReader(
 }
 
 /** Whether the reader names a Service that selects the pods of the volume. */
-function callsServerOf({ informers }: CheckContext, { namespace, words }: KeyReader, volume: VolumeRecord): boolean {
+function callsServerOf(
+  { informers }: CheckContext,
+  { namespace, words }: SecretKeyReader,
+  volume: VolumeRecord,
+): boolean {
   const labels = volume.mounts.at(-1)?.user.podLabels ?? {};
   return informers
     .informer(SERVICES)
@@ -42,7 +46,7 @@ function callsServerOf({ informers }: CheckContext, { namespace, words }: KeyRea
 }
 
 /** Adds the keys of a client that the volume has not seen before. */
-export function withClientKeys(context: CheckContext, volume: VolumeRecord, reader: KeyReader): VolumeRecord {
+export function withClientKeys(context: CheckContext, volume: VolumeRecord, reader: SecretKeyReader): VolumeRecord {
   const { clientKeys: known = [] } = volume;
   const added = reader.keys.filter(
     ({ client, key, variable }) =>

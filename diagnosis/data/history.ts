@@ -35,7 +35,7 @@ import { currentConfig } from "../settings.js";
 import { type FormerVolumeRecord, recordFormerVolumes } from "../storage/former.js";
 import { findClaim, findVolume } from "../storage/lookup.js";
 import { type CheckSubject, helmHooksOf, topWorkloadOf } from "../workloads.js";
-import { describeKeyReader, type KeyReader, withClientKeys } from "./client-keys.js";
+import { describeKeyReader, type SecretKeyReader, withClientKeys } from "./client-keys.js";
 import { type DataCredential, listCredentials } from "./credentials.js";
 import { explainDeletion, reviewClientDeletion } from "./deletions.js";
 import { diskIdOf, erasesWhenReleased, storageIdOf } from "./identity.js";
@@ -153,7 +153,7 @@ function hasLastingData(pod: Pod, { ref, object }: CheckSubject): boolean {
 const findNodeOfFolder = (volume: PersistentVolume, pod: Pod): string | undefined =>
   hasUserPath(volume) && !volume.spec.nodeAffinity ? pod.spec.nodeName : undefined;
 
-function recordMounts(context: CheckContext, pod: Pod, readers: ReadonlyMap<unknown, KeyReader>): void {
+function recordMounts(context: CheckContext, pod: Pod, readers: ReadonlyMap<unknown, SecretKeyReader>): void {
   const { informers, dataHistory } = context;
   const { namespace = "", deletionTimestamp, resourceVersion } = pod.metadata;
   if (deletionTimestamp || !hasClaims(pod)) return;
@@ -191,7 +191,7 @@ function recordMounts(context: CheckContext, pod: Pod, readers: ReadonlyMap<unkn
 }
 
 /** `readers` has the ready pods with keys, by their UID, for the volumes whose servers start later. */
-function recordClientKeys(context: CheckContext, pod: Pod, readers: Map<unknown, KeyReader>): void {
+function recordClientKeys(context: CheckContext, pod: Pod, readers: Map<unknown, SecretKeyReader>): void {
   const { namespace = "", uid, deletionTimestamp } = pod.metadata;
   readers.delete(uid);
   if (!isPodReady(pod) || deletionTimestamp || !isLongRunning(pod) || hasClaims(pod)) return;
@@ -264,7 +264,7 @@ export const recordDataHistory = (context: CheckContext): Controller => ({
     const { informers, dataHistory } = context;
     // Restoring a snapshot may have replaced the files.
     dataHistory.cache.clear();
-    const readers = new Map<unknown, KeyReader>();
+    const readers = new Map<unknown, SecretKeyReader>();
     const recordPod = (pod: Pod): void => {
       recordMounts(context, pod, readers);
       recordClientKeys(context, pod, readers);

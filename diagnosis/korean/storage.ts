@@ -132,6 +132,7 @@ export const KOREAN_STORAGE: Readonly<Record<string, string>> = {
   "the files are on the node's own disk, so removing the node erases them":
     "파일이 노드의 디스크에 있으므로 노드를 제거하면 지워짐",
   "all claims in namespace {0}": "네임스페이스 {0}의 모든 클레임",
+  "{0}, which only a pod still keeps": "파드 덕분에만 남아 있는 {0}",
   "all claims": "모든 클레임",
   "claims {0}": "클레임 {0}",
   "first set the reclaim policy Retain for {0}: {1} (to undo this, set it back to {2} where it has changed, but only on a Bound volume); only if that succeeds, {3}":

@@ -9,7 +9,7 @@ import { storageOf } from "../storage/record.js";
 import { volumeAt } from "./files.js";
 import type { ExplainedRefusal } from "./index.js";
 
-type FileFailure = Extract<RefusalEntry, { kind: "file" | "save" }>;
+type FailedFileOperation = Extract<RefusalEntry, { kind: "file" | "save" }>;
 
 /** How the servers tell a client that they cannot store its change. */
 const NO_ROOM_REPLY = /^MISCONF |No space left on device|^The table '…' is full/;
@@ -18,7 +18,7 @@ const NO_ROOM_REPLY = /^MISCONF |No space left on device|^The table '…' is ful
 export function explainFullClaim(
   context: CheckContext,
   writer: InspectedContainer,
-  { target: path, capacity, freeBytes }: FileFailure,
+  { target: path, capacity, freeBytes }: FailedFileOperation,
   effect: Phrase,
 ): ExplainedRefusal | undefined {
   const volume = capacity === undefined ? undefined : volumeAt(writer, path);

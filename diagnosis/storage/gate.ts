@@ -2,17 +2,18 @@
  * The gate that every fix passes before it is shown. mockube cannot foresee all that a deletion will do, so the gate does
  * not judge whether a fix is safe. It begins the fix with a step that keeps any deletion from erasing a volume.
  */
+import { isKind } from "../../api/kinds/conventions.js";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
 import { command, commandLine, formatPatch } from "../../client/component/commands.js";
 import { isSameObject, type NamedObject, refOf } from "../../client/component/journal.js";
 import { advise, type FixEffect, type Phrase, type PhraseValue, say } from "../../client/component/phrase.js";
 import type { CheckContext } from "../context.js";
 import { formatList, nameClaims } from "../finding.js";
-import { podsOf } from "../workloads.js";
+import { podsOf, topWorkloadOf } from "../workloads.js";
 import { forecastReplacement, forecastTemporaryVolumes } from "./forecast.js";
-import { claimNamesOf } from "./lookup.js";
+import { claimNamesOf, findClaim } from "./lookup.js";
 import { isRetained, storageOf } from "./record.js";
-import { findSubject, listClaimsAtStake, listDeletingClaims, listDoomedClaims } from "./stakes.js";
+import { findSubject, listClaimsAtStake, listDoomedClaims } from "./stakes.js";
 
 interface Exposed {
   readonly claim: PersistentVolumeClaim;
@@ -80,7 +81,9 @@ function protect(context: CheckContext, fix: Phrase, effects: readonly FixEffect
     const own = listExposed(context, listClaimsAtStake(context, effect));
     return own.length > 0 ? formatRetain(own, undefined) : undefined;
   });
-  const claims = describeScope(exposed, wholeNamespace);
+  const scope = describeScope(exposed, wholeNamespace);
+  const isOnlyDoomed = !exposed.some(({ claim }) => atStake.includes(claim)) && !effects.some(({ rebinds }) => rebinds);
+  const claims = isOnlyDoomed ? say`${scope}, which only a pod still keeps` : scope;
   const policies = formatList(exposed.map(({ volume }) => volume.spec.persistentVolumeReclaimPolicy ?? ""));
   return advise`first set the reclaim policy Retain for ${claims}: ${`\`${retain}\``} (to undo this, set it back to ${policies} where it has changed, but only on a Bound volume); only if that succeeds, ${guarded}`;
 }
@@ -96,12 +99,20 @@ function foreseeLosses(
   context: CheckContext,
   pods: readonly Pod[],
   effects: readonly FixEffect[],
-  namespace: string,
+  about: NamedObject,
 ): Phrase[] {
+  const { informers } = context;
+  const workloads = findSubject(informers, about).map((subject) =>
+    isKind(subject.object, "Pod", about.kind) ? topWorkloadOf(informers, subject.object) : subject,
+  );
+  const mounted = [...pods, ...workloads.flatMap((workload) => podsOf(informers, workload))].flatMap((pod) => [
+    ...claimNamesOf(pod).values(),
+  ]);
   const isRebound = (claim: PersistentVolumeClaim): boolean =>
     effects.some(({ rebinds }) => rebinds && isSameObject(rebinds, refOf("PersistentVolumeClaim", claim)));
-  const deleting = listDeletingClaims(context.informers, namespace)
-    .filter((claim) => claim.status?.phase === "Bound" && !isRebound(claim))
+  const deleting = [...new Set(mounted)]
+    .flatMap((name) => findClaim(informers, about.namespace, name) ?? [])
+    .filter((claim) => claim.metadata.deletionTimestamp && claim.status?.phase === "Bound" && !isRebound(claim))
     .map(({ metadata }) => metadata.name ?? "");
   const ofMounts = pods.map((pod) => forecastReplacement(context, pod));
   return [
@@ -117,7 +128,7 @@ export function passGate(context: CheckContext, about: NamedObject, fix: Phrase)
   const namespace = about.kind === "Namespace" ? about.name : (about.namespace ?? "");
   const effects = listEffects(fix);
   const pods = listEndedPods(context, effects);
-  const losses = foreseeLosses(context, pods, effects, namespace);
+  const losses = foreseeLosses(context, pods, effects, about);
   const [temporary] = forecastTemporaryVolumes(pods);
 
   let steps = fix;

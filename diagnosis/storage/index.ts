@@ -12,10 +12,12 @@ import { adviseOnClaim, adviseOnLeftVolume } from "./unbound.js";
 /** The name in `by` of the reasons that no controller records. */
 export const STORAGE = "storage";
 
-/** Words the reason of a bound claim, or of its volume, that is full, unreachable or shared. */
+/** Words the reason of a bound claim, or of its volume, that is full, unreachable or shared, or whose partner is being deleted. */
 export function explainBoundClaim(context: CheckContext, about: NamedObject): ControllerDecision[] {
   const storage = storageAbout(context, about);
-  const advice = storage?.volume && storage.condition !== "deleting" && adviseOnBoundClaim(context, storage);
+  // The protection controller has a reason for an object whose own deletion has begun.
+  const object = about.kind === "PersistentVolume" ? storage?.volume : storage?.claim;
+  const advice = storage && !object?.metadata.deletionTimestamp && adviseOnBoundClaim(context, storage);
   if (!advice) return [];
   const { cause, facts, fix } = advice;
   const state = say`is not healthy`;
@@ -32,11 +34,11 @@ export function precedesDeeperCauses(context: CheckContext, { about }: Controlle
 }
 
 export function adviseOnStorage(context: CheckContext, reason: ControllerDecision): Advice | undefined {
-  if (reason.by === STORAGE) return undefined;
   const { kind, name } = reason.about;
   const storage = storageAbout(context, reason.about);
-  if (storage?.condition === "deleting")
-    return { isFailure: true, isAboutFiles: true, ...adviseOnBoundClaim(context, storage) };
+  const isDeleting = storage?.condition === "deleting";
+  if (reason.by === STORAGE) return isDeleting ? { isAboutFiles: true } : undefined;
+  if (isDeleting) return { isFailure: true, isAboutFiles: true, ...adviseOnBoundClaim(context, storage) };
   if (storage && kind === "PersistentVolumeClaim") return adviseOnClaim(context, storage, reason);
   const volume = findVolume(context.informers, name);
   return volume && (adviseOnLeftVolume(context, volume) ?? adviseOnUnusedVolume(context, name));

@@ -17,7 +17,7 @@ import { findMismatches } from "../../controllers/volume/match.js";
 import type { CheckContext } from "../context.js";
 import { formatList, inSteps, nameClaims } from "../finding.js";
 import { topWorkloadOf } from "../workloads.js";
-import { findSetsByClaimPrefix, findVolume } from "./lookup.js";
+import { findBoundClaim, findSetsByClaimPrefix, findVolume } from "./lookup.js";
 import { describeMismatch } from "./near-volumes.js";
 import { type ClaimStorage, isRetained, storageOf } from "./record.js";
 
@@ -64,7 +64,9 @@ export function reserveVolume(
   const ref = existing.spec.claimRef;
   const isReserved = ref?.namespace === namespace && ref?.name === name && ref.uid === uid;
   const claimRef = { namespace, name, uid: uid ?? null, resourceVersion: null };
-  const policy = isRetained(existing) ? {} : { persistentVolumeReclaimPolicy: "Retain" };
+  // The gate has protected a volume that is still bound.
+  const policy =
+    isRetained(existing) || findBoundClaim(informers, existing) ? {} : { persistentVolumeReclaimPolicy: "Retain" };
   const patch = kubectlPatch(volumeRefOf(existing), { spec: { ...policy, claimRef } });
   return [
     ...(existing.metadata.deletionTimestamp ? [replaceVolumeObject(existing)] : []),

@@ -77,7 +77,7 @@ const deletingKeys = ({ metadata }: PersistentVolumeClaim): string[] =>
 const scalingKeys = (set: StatefulSet): string[] => (deletesWhenScaled(set) ? ["", set.metadata.namespace ?? ""] : []);
 
 /** Lists the claims that are being deleted in a namespace, or in all if it is "". */
-export const listDeletingClaims = (informers: Informers, namespace: string) =>
+const listDeletingClaims = (informers: Informers, namespace: string) =>
   listClaimsByIndex(informers, "deleting", deletingKeys, namespace);
 
 /**

@@ -73,7 +73,9 @@ export async function explainFailure(session: LabSession, { check }: CheckFailur
   });
   const { code, body } = await api.request("GET", `/mockube/why?${query}`);
   if (code !== 200) return [];
-  const { object, reasons, findings = [] } = body as Explanation;
+  const { object, reasons, causes = [], storage, findings = [] } = body as Explanation;
+  // The reasons of a deleted claim blame its pod, and only the cause warns that the pod keeps the files.
+  if (storage && causes.length > 0) return [shorten(causes[0].message.split("\n")[0])];
   // Gateways and routes report what they wait for in conditions, which the first line of a finding quotes or explains.
   const conditions = object.apiVersion.startsWith(`${GATEWAY_GROUP}/`) ? findings.map(summarizeFinding) : [];
   // Replicas usually fail for the same reason, so keep one sentence per distinct reason.

@@ -15,7 +15,8 @@ const NEIGHBOUR = [withMetadata(claim(), { name: "photos" }), pod("album", MOUNT
 
 const fixOf = async (cluster: Cluster, object: string): Promise<string> =>
   /fix: (.*)/.exec((await cluster.why(object)).text)?.[1] ?? "";
-const protectedBy = (fix: string) => /^first set the reclaim policy Retain for claims? ([^:]*):/.exec(fix)?.[1];
+const protectedBy = (fix: string) =>
+  /^first set the reclaim policy Retain for claims? ([^:]*?)(, which .*?)?:/.exec(fix)?.[1];
 const policiesOf = async (cluster: Cluster) =>
   (await cluster.list("pv")).map(({ spec }: Json) => spec.persistentVolumeReclaimPolicy);
 

@@ -85,6 +85,17 @@ describe("a deletion that a pod holds up", () => {
     );
   });
 
+  it.each(["pv", "pvc"])("warns for both the claim and the volume if the %s is deleted", async (type) => {
+    const cluster = await startWith([claim(), USER]);
+    const objects = [await volumeOf(cluster), "pvc/data"];
+    await remove(cluster, objects[type === "pv" ? 0 : 1]);
+    for (const object of [...objects, "deployment/shop"]) {
+      const { text } = await cluster.why(object);
+      expect(text.split("\n")[0], object).toContain("is being deleted, and its files will be erased when");
+      expect(text.match(/fix: /g), text).toHaveLength(1);
+    }
+  });
+
   it("warns before it blames a pod that is stuck in a deleted namespace", async () => {
     const cluster = await startWith([manifest("v1", "Namespace", "store")]);
     const stuck = withMetadata(pod("shop", MOUNT, using("data")), { finalizers: ["example.com/hold"] });

@@ -12,6 +12,7 @@ import {
   IN_NAMESPACE,
   inPod,
   remove,
+  run,
   runAll,
   type Step,
   says,
@@ -69,7 +70,7 @@ const DELETIONS: Failure[] = [
     object: SET,
     cause: /^volume \S+ is being deleted, and its files will be erased when claim data-shop-0 is deleted/,
     proves: ["replace the object of volume"],
-    follow: [runAll, kubectl("delete pod shop-0"), ...readRow()],
+    follow: [runAll, run("mockube check"), kubectl("delete pod shop-0"), ...readRow()],
   },
   ...(["local", "kind", "gke"] as const).map((environment) => ({
     name: `a deleted claim that a pod still holds, in ${environment}`,
@@ -118,9 +119,9 @@ const DELETIONS: Failure[] = [
       kubectl("delete pods --all"),
       advance(60),
       async (cluster, fix) =>
-        expect((await cluster.why(/pv\/[\w-]+/.exec(fix)?.[0] ?? "")).text).toMatch(
-          /is Released, and still has the files/,
-        ),
+        expect(await run("mockube why")(cluster, fix)).toMatchObject({
+          stdout: expect.stringContaining("is Released, and still has the files"),
+        }),
     ],
   },
 ];
