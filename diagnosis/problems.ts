@@ -3,7 +3,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { GatewayRoute } from "../api/kinds/gateway-api.js";
 import { escapeControlCharacters } from "../api/kinds/text.js";
-import { PERSISTENT_VOLUME_CLAIMS, SERVICES } from "../client/api.js";
+import { SERVICES } from "../client/api.js";
 import { type NamedObject, refOf } from "../client/component/journal.js";
 import type { Phrase } from "../client/component/phrase.js";
 import { containersWithFields } from "../client/helpers/config-references.js";
@@ -25,7 +25,7 @@ import { findActiveFaults, noteFaults } from "./signs/faults.js";
 import { findSigns, reportSigns } from "./signs/index.js";
 import { withNameCache } from "./similar-names.js";
 import { adviseOnBoundClaim } from "./storage/bound.js";
-import { claimNamesOf } from "./storage/lookup.js";
+import { claimNamesOf, listClaims } from "./storage/lookup.js";
 import { type ClaimStorage, storageOf } from "./storage/record.js";
 import { findRefusedUpdates } from "./updates/index.js";
 import { type CheckSubject, podsOf, topWorkloadOf } from "./workloads.js";
@@ -105,7 +105,7 @@ async function findStorageProblems(
   translate: PhraseTranslator,
 ): Promise<Map<string, ObjectProblem>> {
   const problems = new Map<string, ObjectProblem>();
-  for (const [i, { metadata }] of context.informers.informer(PERSISTENT_VOLUME_CLAIMS).list().entries()) {
+  for (const [i, { metadata }] of listClaims(context.informers).entries()) {
     if ((i + 1) % BATCH_SIZE === 0) await nextTurn();
     const storage = storageOf(context, metadata.namespace, metadata.name);
     const cause = describeStorageProblem(context, storage, translate);
