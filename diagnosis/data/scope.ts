@@ -41,7 +41,10 @@ export const listVolumeUsers = ({ informers, namespace, claimsOn }: DataScope, i
   claimsOn(id).flatMap((claim) => listPodsUsing(informers, namespace, claim));
 
 /** Finds ConfigMaps and Secrets as a pod's running containers have read them, because later changes have no effect yet. */
-export function configOfPod({ informers, configAtStart }: CheckContext, { metadata, spec }: Pod): ConfigLookup {
+export function configOfPod(
+  { informers, configAtStart }: Pick<CheckContext, "informers" | "configAtStart">,
+  { metadata, spec }: Pod,
+): ConfigLookup {
   const current = currentConfig(informers, metadata.namespace);
   const atStart = spec.containers.map(({ name }) => configAtStart(metadata.uid ?? "", name));
   return (kind, name) => atStart.map((find) => find?.(kind, name)).find(Boolean) ?? current(kind, name);

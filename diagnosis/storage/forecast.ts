@@ -1,4 +1,5 @@
 /** Foresees the data that a pod's replacement would not find. No warning proves that a replacement loses nothing. */
+
 import { isKind } from "../../api/kinds/conventions.js";
 import { isWithin } from "../../api/machinery/paths.js";
 import type { Pod, StatefulSet } from "../../client/api.js";
@@ -6,7 +7,6 @@ import { type Phrase, say } from "../../client/component/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { claimNames, isOrdinalInRange, newPod, ordinalOf } from "../../controllers/statefulset/identity.js";
 import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";
-import type { ConfigLookup } from "../../kubelet/config.js";
 import type { CheckContext } from "../context.js";
 import {
   type ClaimMount,
@@ -16,6 +16,7 @@ import {
   showsSameFiles,
   toAbsolute,
 } from "../data/mounts.js";
+import { configOfPod } from "../data/scope.js";
 import { formatList } from "../finding.js";
 import { currentConfig } from "../settings.js";
 import { type CheckSubject, podsOf, templateOf, topWorkloadOf } from "../workloads.js";
@@ -61,16 +62,9 @@ function forecastMount(informers: Informers, old: ClaimMount, pod: Pod, next: Po
   return cover ? say`a new mount at ${cover} would cover that folder of claim ${old.claim}` : undefined;
 }
 
-/** A ConfigMap may have changed since the pod's containers read it. */
-function configOfRunning({ informers, configAtStart }: ForecastContext, { metadata, spec }: Pod): ConfigLookup {
-  const current = currentConfig(informers, metadata.namespace);
-  const lookups = spec.containers.map(({ name }) => configAtStart(metadata.uid ?? "", name));
-  return (kind, name) => lookups.map((find) => find?.(kind, name)).find(Boolean) ?? current(kind, name);
-}
-
 /** Describes each writable claim of `pod` whose data `next` would not find in its place. */
 export const forecastClaims = (context: ForecastContext, pod: Pod, next: Pod): Phrase[] =>
-  listClaimMounts(pod, configOfRunning(context, pod))
+  listClaimMounts(pod, configOfPod(context, pod))
     .filter(({ isReadOnly }) => !isReadOnly)
     .flatMap((old) => forecastMount(context.informers, old, pod, next) ?? []);
 
