@@ -3,7 +3,8 @@
  *
  * A manual and a skipping clock share one rule: time does not jump while a client is *reacting*. A reaction begins with
  * a watch event or a write. Each request prolongs it, and it ends with a pause. Traffic that never ends does not count:
- * Leases, requests that only repeat, and the events of a watcher that never writes.
+ * Leases, requests that only repeat, and the events of a watcher that never writes. A controller reads the same objects
+ * in each reconciliation, so a client's reads are counted anew after each of its writes and events.
  */
 
 import type { EventEmitter } from "node:events";
@@ -57,6 +58,8 @@ interface Repeats {
   readonly firstAt: number;
   lastAt: number;
   count: number;
+  /** The value of `triggerCount` at the last request. */
+  seenTriggers: number;
 }
 
 const isPolling = ({ firstAt, lastAt, count, limit }: Repeats): boolean =>
@@ -71,6 +74,11 @@ export class OutsideClients {
   private readonly controllers = new Set<string>();
   /** The requests of the current reaction and those that are polling, by client, method and path. */
   private readonly repeats = new Map<string, Repeats>();
+  /** Numbers the writes and events, each of which gives a client a reason to read again. */
+  private triggerCount = 0;
+  /** The number of each client's last write or event. */
+  private readonly lastTriggers = new Map<string, number>();
+  private untimedWatchCount = 0;
   private reactionStart = Number.NEGATIVE_INFINITY;
   private reactionEnd = Number.NEGATIVE_INFINITY;
   private readonly runningRequests = new Set<symbol>();
@@ -82,7 +90,7 @@ export class OutsideClients {
   constructor(private readonly now = (): number => performance.now()) {}
 
   get hasWatches(): boolean {
-    return this.watches.size > 0;
+    return this.watches.size > 0 || this.untimedWatchCount > 0;
   }
 
   /** Whether the clock must not jump now. */
@@ -106,8 +114,16 @@ export class OutsideClients {
     let onClose: (() => void) | undefined;
     if (method !== "GET") onClose = this.beginWrite(client, method === "POST" ? undefined : key);
     else if (WATCH.test(url)) onClose = this.beginWatch({ client, socket, seenBytes: socket.bytesWritten });
-    else onClose = this.beginRead(key);
+    else onClose = this.beginRead(client, key);
     if (onClose) response.once("close", onClose);
+  }
+
+  /** Like `observe`, for a real clock, which waits for nobody. It only keeps `hasWatches` true. */
+  observeUntimed(request: IncomingMessage, response: EventEmitter): void {
+    const { url = "" } = request;
+    if (!WATCH.test(url) || BACKGROUND_PATH.test(url) || this.isPlainKubectl(request)) return;
+    this.untimedWatchCount++;
+    response.once("close", () => this.untimedWatchCount--);
   }
 
   /** kubectl is part of a controller only beside a watch such as `kubectl get --watch`. Other scripts keep their speed. */
@@ -135,10 +151,10 @@ export class OutsideClients {
     return () => this.watches.delete(watch);
   }
 
-  private beginRead(key: string): (() => void) | undefined {
+  private beginRead(client: string, key: string): (() => void) | undefined {
     if (!this.isInReaction) this.noticeEvents();
     if (!this.isInReaction) this.forgetRepeats();
-    const repeats = this.countRepeat(key, POLLING.reads);
+    const repeats = this.countRepeat(key, POLLING.reads, this.lastTriggers.get(client));
     // Without a watch, the only reason to read something twice is to see whether it has changed.
     const isIgnored = isPolling(repeats) || (repeats.count > 1 && !this.hasWatches);
     return isIgnored || !this.isInReaction ? undefined : this.beginRequest();
@@ -151,6 +167,7 @@ export class OutsideClients {
     if (!this.controllers.has(client) && [...this.watches].some((watch) => watch.client === client))
       this.controllers.add(client);
     this.renewChances();
+    this.noteTrigger(client);
     return this.beginRequest();
   }
 
@@ -174,11 +191,20 @@ export class OutsideClients {
     };
   }
 
-  private countRepeat(key: string, limit: number): Repeats {
+  private noteTrigger(client: string): void {
+    this.lastTriggers.set(client, ++this.triggerCount);
+  }
+
+  private countRepeat(key: string, limit: number, lastTrigger = 0): Repeats {
     const now = this.now();
     const known = this.repeats.get(key);
     const repeats =
-      known && now - known.lastAt < POLLING.gapMs ? known : { limit, firstAt: now, lastAt: now, count: 0 };
+      known && now - known.lastAt < POLLING.gapMs
+        ? known
+        : { limit, firstAt: now, lastAt: now, count: 0, seenTriggers: 0 };
+    // `firstAt` stays, so that a client that really polls is recognized again after a few requests.
+    if (lastTrigger > repeats.seenTriggers) repeats.count = 0;
+    repeats.seenTriggers = this.triggerCount;
     repeats.lastAt = now;
     repeats.count++;
     // A load test would fill the map.
@@ -187,6 +213,7 @@ export class OutsideClients {
   }
 
   private forgetRepeats(): void {
+    this.lastTriggers.clear();
     for (const [key, repeats] of this.repeats) {
       if (!isPolling(repeats) || this.now() - repeats.lastAt >= POLLING.gapMs) this.repeats.delete(key);
     }
@@ -219,6 +246,7 @@ export class OutsideClients {
       this.unusedChances++;
       this.forgetRepeats();
     }
+    for (const { client } of watches) this.noteTrigger(client);
     this.prolongReaction();
   }
 }

@@ -186,9 +186,7 @@ export async function awaitGoal(
 function isStuck(context: CallContext, { selection, state }: WaitGoal): boolean {
   const { kind, namespace } = selection;
   const isWorkload = kind.schema.builtIn && WORKLOADS.has(kind.kind);
-  // With a real clock, outside clients are not observed.
-  const mayHaveController = !context.manualTime || context.outsideClients.hasWatches;
-  if (!isWorkload || !isReadyState(state) || mayHaveController) return false;
+  if (!isWorkload || !isReadyState(state) || context.outsideClients.hasWatches) return false;
   return (
     selectedObjects(context, selection).length > 0 && !canWaitingHelp(withNameCache(context.checkContext), namespace)
   );

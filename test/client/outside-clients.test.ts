@@ -72,9 +72,9 @@ describe("outside clients", () => {
   });
 
   it.each([
-    ["GET", 15],
-    ["PUT", 99],
-  ])("release the clock if they only repeat a %s, after about %i requests", (method, count) => {
+    ["GET", 15, 4],
+    ["PUT", 99, 2],
+  ])("release the clock if they only repeat a %s, after about %i requests", (method, count, countAfterEvent) => {
     const { open, countHolds } = setUp();
     const watch = open("GET", `${PODS}?watch=1`);
     const poll = (): void => {
@@ -85,7 +85,32 @@ describe("outside clients", () => {
     watch.sendEvent();
     expect(countHolds(200, poll)).toBeCloseTo(count, -1);
     watch.sendEvent();
-    expect(countHolds(100, poll)).toBe(2);
+    expect(countHolds(100, poll)).toBe(countAfterEvent);
+  });
+
+  it.each(["a write", "an event"])("hold the clock while they read the same objects again after %s", (trigger) => {
+    const { open, countHolds } = setUp();
+    const watch = open("GET", `${PODS}?watch=1`);
+    const write = (): unknown => open("POST", PODS).close();
+    write();
+    const reconcile = (step: number): void => {
+      if (step % 9 > 0) open("GET", `${PODS}/${step % 9}`).close();
+      else if (trigger === "a write") write();
+      else watch.sendEvent();
+    };
+    expect(countHolds(180, reconcile, 40)).toBe(180);
+  });
+
+  it.each([
+    ["another client's writes", "operator", PODS, 2],
+    ["its own lease renewals", "test", "/apis/coordination.k8s.io/v1/namespaces/default/leases/a", 0],
+  ])("do not hold the clock for a polling client because of %s", (_, writer, url, holds) => {
+    const { open, countHolds } = setUp();
+    open("GET", `${PODS}?watch=1`, "test").sendEvent();
+    const poll = (): unknown => open("GET", `${PODS}/a`, "test").close();
+    countHolds(30, poll);
+    open("PUT", url, writer).close();
+    expect(countHolds(30, poll)).toBe(holds);
   });
 
   it.each([

@@ -15,7 +15,7 @@ const job = (container: object, spec = {}) => ({
   },
 });
 
-async function start(clock: "manual" | "skipping" = "manual"): Promise<Cluster> {
+async function start(clock: "manual" | "skipping" | "real" = "manual"): Promise<Cluster> {
   const cluster = await freshCluster({ clock, nodes: 1 });
   onTestFinished(() => cluster.stop());
   return cluster;
@@ -69,5 +69,19 @@ describe("a wait with a manual clock", () => {
     const lastLine = (): Promise<unknown> =>
       cluster.wait("job/a", "complete", { timeoutMs: 50 }).catch(({ message }: Error) => message.split("\n").at(-1));
     await expect.poll(lastLine).toContain(reason);
+  });
+});
+
+describe.each(["real", "skipping"] as const)("a wait with a %s clock", (clock) => {
+  it("advises a longer timeout for a missing Secret only while a client watches", async () => {
+    const cluster = await start(clock);
+    const containers = [{ name: "a", image: "nginx", envFrom: [{ secretRef: { name: "a" } }] }];
+    await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "a" }, spec: { containers } });
+    const failure = (): Promise<unknown> => cluster.wait("pod/a", "ready", { timeoutMs: 1 }).catch(String);
+    await expect.poll(failure).toMatch(/^(?!.*to raise the timeout).*secret "a" not found/is);
+    const watch = await send(cluster, `${JOBS}?watch=1`);
+    expect(await failure()).toContain("to raise the timeout");
+    watch.destroy();
+    await expect.poll(failure).not.toContain("to raise the timeout");
   });
 });
