@@ -18,6 +18,7 @@ import { hideUserKubeconfig } from "./kubeconfig-env.js";
 import { currentRedirect } from "./redirect.js";
 import { beforeCleanup } from "./vitest-hooks.js";
 import { setupTimeoutMs } from "./vitest-timeout.js";
+import { requireSupportedVitest } from "./vitest-version.js";
 
 /** The fixtures that `test` from `mockube/vitest` adds. */
 interface ClusterFixtures {
@@ -31,6 +32,8 @@ interface ClusterFixtures {
   /** The options for both fixtures. Set them with `test.extend({ clusterOptions: { from: "manifests" } })`. */
   clusterOptions: ClusterOptions;
 }
+
+requireSupportedVitest();
 
 // Hide the user's kubeconfig as soon as this module is imported, because hooks and top-level code run before the first
 // test.
