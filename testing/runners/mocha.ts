@@ -9,11 +9,21 @@ interface MochaSuite extends Record<"afterEach" | "afterAll", MochaHook> {
   getHooks(name: "afterEach" | "beforeAll"): { readonly err?: TestFailure }[];
 }
 
+interface MochaTest {
+  readonly state?: string;
+  readonly err?: TestFailure;
+  readonly pending?: boolean;
+  /** The runner reports the result when `done` is called. */
+  run?(done: (error?: TestFailure) => void): void;
+  /** The runner passes uncaught errors to this function. */
+  callback?(): void;
+}
+
 interface MochaContext {
   timeout(ms: number): void;
   /** The running hook. */
   readonly test: { error(error: Error): void; readonly parent?: MochaSuite };
-  readonly currentTest?: { readonly state?: string; readonly err?: TestFailure };
+  readonly currentTest?: MochaTest;
 }
 type MochaHook = (run: (this: MochaContext) => Promise<void>) => void;
 
@@ -58,6 +68,27 @@ function registerFirstAfterEach(run: (context: MochaContext) => Promise<void>): 
   });
 }
 
+/**
+ * Holds back a test's failure until `explain` has added to it. Reporters such as tap and mocha-junit-reporter format the
+ * error at once, before any `afterEach` hook runs.
+ */
+function registerBeforeReport(explain: (context: MochaContext) => Promise<void>): void {
+  registerHook(["beforeEach", "setup"], async function () {
+    const { test: hook, currentTest: test } = this;
+    const run = test?.run?.bind(test);
+    if (!hook?.parent || !test || !run) return;
+    test.run = (done) =>
+      run((err) => {
+        // Mocha has yet to turn other values into errors, so they are left to `afterEach`.
+        if (typeof err?.message !== "string" || test.pending) return done(err);
+        // Mocha ignores the uncaught errors of a test that it knows to have failed.
+        test.callback = () => {};
+        const report = (): void => done(err);
+        explain({ test: hook, timeout() {}, currentTest: { state: "failed", err } }).then(report, report);
+      });
+  });
+}
+
 const findHookFailures = (suite: MochaSuite): TestFailure[] => [
   ...suite.getHooks("beforeAll").flatMap(({ err }) => err ?? []),
   ...suite.suites.flatMap(findHookFailures),
@@ -87,7 +118,10 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext>
     registerHook(["beforeEach", "setup"], function () {
       return run(this);
     }),
-  afterEach: registerFirstAfterEach,
+  afterEach(run) {
+    registerBeforeReport(run);
+    registerFirstAfterEach(run);
+  },
   afterLast: (run) => registerLast("afterAll", run),
   afterHooks: (run) => registerLast("afterEach", run),
   hasFailed: ({ currentTest }) => currentTest?.state === "failed",

@@ -186,6 +186,24 @@ describe("mockube/register", { timeout: 240_000 }, () => {
       expect((await run(...args)).output).toMatch(/on purpose\s+Not ready.*far fits no node/s);
     });
 
+    it("adds the diagnosis before Mocha's tap reporter prints a failure or a timeout", async () => {
+      write(
+        "tap.cjs",
+        `describe("suite", () => {
+          const cluster = require("mockube/mocha").clusterPerTest({ clock: "manual" });
+          beforeEach(() => cluster.apply(${UNSCHEDULABLE_POD}).then(() => cluster.settle()));
+          it("throws", () => { throw new Error("on purpose"); });
+          it("hangs", () => new Promise(() => {})).timeout(1);
+          it("skips", async function () { this.skip(); });
+          it("passes", () => {});
+        });`,
+      );
+      const { output } = await run(...MOCHA, "--reporter=tap", "tap.cjs");
+      const explained = expect.stringMatching(/far fits no node.*To replay this test/s);
+      expect(output.split(/^not ok /m).slice(1), output).toEqual([explained, explained]);
+      expect(output).toMatch(/skips # SKIP.*# pass 1\n# fail 2/s);
+    });
+
     it("redirects the ESM-only client in Jest", async () => {
       write("shop.mjs", recipe("shop.mjs"));
       write(
