@@ -36,6 +36,17 @@ export function reportSnapshotNotices(plane: PlaneWith<"config" | "components">)
   return [...notices, ...notifyOnce(plane, describeDatabasesWithoutVolume(plane))];
 }
 
+/** Like `reportSnapshotNotices`, but leaves out a database that an earlier saved snapshot has named to its caller. */
+export function reportSavedSnapshotNotices(plane: PlaneWith<"config" | "components">): string[] {
+  const reported = plane.components.pods?.reportedCopyNotices;
+  const lasting = describeDatabasesWithoutVolume(plane);
+  // What a fork has reported went to another caller, so these have keys of their own.
+  const keyOf = (notice: string): string => `saved snapshot: ${notice}`;
+  const notices = reportSnapshotNotices(plane).filter((notice) => !reported?.has(keyOf(notice)));
+  for (const notice of lasting) reported?.add(keyOf(notice));
+  return notices;
+}
+
 /** Says how the forks of a cluster differ from it, once for each difference. Returns all that apply now. */
 export const reportForkNotices = (origin: PlaneWith<"config" | "components">): string[] =>
   notifyOnce(origin, listForkNotices(origin));

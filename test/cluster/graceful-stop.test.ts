@@ -1,4 +1,5 @@
 import { readdirSync } from "node:fs";
+import request from "supertest";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../runtimes/host/temporary/index.js";
@@ -236,5 +237,8 @@ describe("interrupted work", () => {
     await cluster.snapshot();
     expect(await run(await cluster.fork(), "bare", read)).not.toContain("sencha");
     expect(notices).toEqual([expect.stringContaining("pod default/bare has data but no volume")]);
+    const save = async (name: string) => (await request(cluster.app).post(`/mockube/snapshots?name=${name}`)).body;
+    expect((await save("first")).notices).toEqual(notices);
+    expect(await save("second")).toEqual({ name: "second", revision: expect.anything(), created: expect.anything() });
   });
 });

@@ -7,7 +7,7 @@ import { alreadyExists, badRequest, bareInternalError, notFound } from "../../..
 import { isDiskFullError } from "../../../storage/index.js";
 import type { ControlPlane } from "../../types.js";
 import { whenCopyable } from "../files/index.js";
-import { reportSnapshotNotices } from "../notices.js";
+import { reportSavedSnapshotNotices } from "../notices.js";
 import { describeUnsavedData } from "../unsaved-data.js";
 import { createDiskSnapshots } from "./disk.js";
 import { createMemorySnapshots } from "./memory.js";
@@ -53,7 +53,7 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
         const save = async (copyVolumes?: CopyTree): Promise<SnapshotSummary> => {
           const unsaved = describeUnsavedData(plane.components.pods?.flush());
           if (unsaved) throw notSaved(unsaved);
-          const notices = reportSnapshotNotices(plane);
+          const notices = reportSavedSnapshotNotices(plane);
           const summary = { name, revision: plane.storage.store.revision, created: new Date().toISOString() };
           await repository.put(summary, copyVolumes).catch((error: unknown) => {
             throw isDiskFullError(error) ? notSaved("no space left on the device") : error;
