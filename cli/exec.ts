@@ -2,6 +2,7 @@ import path from "node:path";
 import { type AddHelpTextContext, Command } from "commander";
 import spawn from "cross-spawn";
 import { toShellExitCode } from "../client/helpers/exit-code.js";
+import { ownKubeconfigWarning } from "../client/kubeconfig/named-in-command.js";
 import { UserError } from "../client/user-error.js";
 import { openAuditLog } from "../cluster/audit/flags.js";
 import { childProcessEnv } from "../cluster/identity/environment.js";
@@ -83,7 +84,7 @@ async function exec(
   const flags = { ...EXEC_DEFAULTS, nodes: defaultNodeCount(specified.environment), ...specified };
   if (needsUserNamespace(flags)) return rerunInUserNamespace(flags, fromFile);
   const options = await toClusterOptions(flags, warn);
-  warn(...anonymousAccessWarning(flags));
+  warn(...anonymousAccessWarning(flags), ...ownKubeconfigWarning(argv, "the temporary cluster"));
   if (flags.exportOnExit) await makeFolder(path.resolve(flags.exportOnExit));
   const audit = await openAuditLog(flags, warn);
 

@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError, Option } from "commander";
+import { ownKubeconfigWarning } from "../client/kubeconfig/named-in-command.js";
 import { UserError } from "../client/user-error.js";
 import { CWD_ACCESS_MODES } from "../runtimes/local/mapping.js";
 import { quoteForHostShell } from "../testing/process/shell-quote.js";
@@ -101,6 +102,7 @@ Examples:
       if (image === undefined && flags.cwdAccess)
         throw new UserError("--cwd-access needs --image: a workload's program always works on your files");
 
+      warn(...ownKubeconfigWarning(argv, "the pod's ServiceAccount"));
       const { runImage, runWorkload } = await import("../testing/run/run.js");
       const run = image === undefined ? runWorkload : runImage;
       process.exitCode = await run(resolveKubeconfig(self, flags), target, {

@@ -8,7 +8,7 @@ import { confirm, isInteractive } from "../confirm.js";
 import { formatStateFlag } from "../flags.js";
 import { print, printStderr, warn } from "../print.js";
 import { controlRequest } from "./control-request.js";
-import { type FoundCluster, findCluster, findClusterAtServer, findInMemory } from "./find.js";
+import { type FoundCluster, findCluster, findClusterAtServer, findExecCluster, findInMemory } from "./find.js";
 import { addLifecycleFlags, type LifecycleFlags } from "./flags.js";
 import { describeKnownClusters } from "./known-clusters.js";
 import { isFolderInUse } from "./ownership.js";
@@ -60,6 +60,10 @@ async function confirmDeletion(state: string): Promise<void> {
 
 async function down(flags: DownFlags, command: Command): Promise<void> {
   const state = path.resolve(flags.state);
+  if (await findExecCluster(command, flags))
+    throw new UserError(
+      `kubectl uses the temporary cluster of \`mockube exec\`, which stops when its command ends. If you mean the cluster in ${state}, add ${formatStateFlag(state)}`,
+    );
   let cluster = await findCluster(command, flags);
   if (flags.delete && !flags.yes && cluster.status.status !== "absent") {
     await confirmDeletion(state);

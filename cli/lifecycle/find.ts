@@ -6,6 +6,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import type { Command } from "commander";
+import { kubeconfigFiles } from "../../client/kubeconfig/locations.js";
 import { readKubeconfig, type ServerAccess } from "../../client/kubeconfig/server-access.js";
 import { isProcessRunning } from "../../client/local-machine.js";
 import { clusterNameOf } from "../../client/named-clusters.js";
@@ -65,6 +66,20 @@ export async function findCluster(command: Command, flags: LifecycleFlags): Prom
     throw prefixError(`${file} cannot be read as a kubeconfig`, error);
   });
   return findClusterAtServer(access);
+}
+
+/** Returns the cluster of the surrounding `mockube exec`, if kubectl uses it and no flag selects another. */
+export async function findExecCluster(command: Command, flags: LifecycleFlags): Promise<ClusterStatus | undefined> {
+  const { MOCKUBE_EXEC_PATH: execPath, MOCKUBE_URL: url, KUBECONFIG: files } = process.env;
+  const isSelected = flags.kubeconfig !== undefined || command.getOptionValueSource("state") === "cli";
+  const [kubeconfig] = kubeconfigFiles(files);
+  if (isSelected || !execPath || !kubeconfig) return undefined;
+  const access = await readKubeconfig(kubeconfig).catch(() => undefined);
+  if (!access || access.url !== url) return undefined;
+  // This cluster has no status route, so any response shows that it is running.
+  const { response, isRefused, error } = await requestStatus(access);
+  if (isRefused) return { status: "stopped", url };
+  return { status: response ? "running" : "unresponsive", url, kubeconfig, error };
 }
 
 export async function findClusterAtServer(access: ServerAccess): Promise<FoundCluster> {

@@ -1,31 +1,5 @@
-/** The environment variables by which programs find their cluster. */
-
-/**
- * Variables that take precedence over KUBECONFIG in in-cluster client-go, the Java client, Helm, Ansible and Terraform
- * providers.
- */
-const OVERRIDING_VARIABLES = [
-  "KUBERNETES_SERVICE_HOST",
-  "KUBERNETES_SERVICE_PORT",
-  "KUBERNETES_MASTER",
-  "HELM_KUBEAPISERVER",
-  "HELM_KUBECONTEXT",
-  "K8S_AUTH_KUBECONFIG",
-  "K8S_AUTH_HOST",
-  "K8S_AUTH_CONTEXT",
-  "KUBE_HOST",
-  "KUBE_CTX",
-  "KUBE_CONFIG_PATHS",
-] as const;
-const KUBECONFIG_VARIABLES = ["KUBECONFIG", "KUBE_CONFIG_PATH"] as const;
-
-export const CLUSTER_ENV_VARIABLES: readonly string[] = [...KUBECONFIG_VARIABLES, ...OVERRIDING_VARIABLES];
-
-/** Modifies an environment so that programs use this kubeconfig instead of the caller's cluster. */
-export function pointToKubeconfig(env: NodeJS.ProcessEnv, kubeconfig: string): void {
-  for (const name of OVERRIDING_VARIABLES) delete env[name];
-  for (const name of KUBECONFIG_VARIABLES) env[name] = kubeconfig;
-}
+/** The environment of a child process that uses a cluster. */
+import { pointToKubeconfig } from "../../client/kubeconfig/variables.js";
 
 const PROXY_VARIABLES = ["HTTPS_PROXY", "HTTP_PROXY", "ALL_PROXY"].flatMap((name) => [name, name.toLowerCase()]);
 

@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { CLUSTER_ENV_VARIABLES } from "../../cluster/identity/environment.js";
+import { CLUSTER_ENV_VARIABLES } from "../../client/kubeconfig/variables.js";
 import { quoteForHostShell as quote } from "../../testing/process/shell-quote.js";
 import type { ShellInvocation } from "../../ui/server/terminal.js";
 

@@ -1,8 +1,9 @@
 /** Runs the operator or a step's script in a process group of its own. */
 import { spawn } from "node:child_process";
 import path from "node:path";
+import { pointToKubeconfig } from "../../client/kubeconfig/variables.js";
 import { UserError } from "../../client/user-error.js";
-import { bypassProxy, pointToKubeconfig } from "../../cluster/identity/environment.js";
+import { bypassProxy } from "../../cluster/identity/environment.js";
 import { listTrees, sampleProcesses, signalIfAlive } from "../../runtimes/host/process-tree.js";
 import { withWatchdog } from "../../runtimes/local/watchdog.js";
 import type { OperatorHome } from "./home.js";

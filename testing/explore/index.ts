@@ -6,7 +6,7 @@
  * Nothing passes by default: a step that has not reached the state "done" is reported as unexplored.
  */
 
-import path from "node:path";
+import { findOwnKubeconfig } from "../../client/kubeconfig/named-in-command.js";
 import { UserError } from "../../client/user-error.js";
 import type { InternalForkOptions } from "../../cluster/copies/fork/options.js";
 import type { Cluster } from "../../cluster/index.js";
@@ -64,9 +64,9 @@ function checkOptions(cluster: Cluster, options: ExploreOptions): void {
   if (cluster.time) throw new UserError("explore needs the real clock, because the operator runs in real time");
   if (options.fault && options.step === undefined) throw new UserError("to choose a fault, choose its step too");
   if (options.keep && !options.fault) throw new UserError("to keep a cluster, choose a fault");
-  // The user's shell has expanded `~` before the operator gets its own home folder.
-  const ownKubeconfig = path.join(userHome(), ".kube/config");
-  if (options.command.some((word) => String(word).includes(ownKubeconfig)))
+  // The user's shell has expanded `~` and `$KUBECONFIG` before the operator gets its own.
+  const ownKubeconfig = findOwnKubeconfig(options.command.map(String), { home: userHome(), replacesKubeFolder: true });
+  if (ownKubeconfig !== undefined)
     throw new UserError(
       `the command names ${ownKubeconfig}, so the operator would change your own cluster. Run it with sh -c '…', and pass it "$KUBECONFIG" there`,
     );

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { realProcess } from "../../client/helpers/real-process.js";
-import { CLUSTER_ENV_VARIABLES, pointToKubeconfig } from "../../cluster/identity/environment.js";
+import { CLUSTER_ENV_VARIABLES, pointToKubeconfig } from "../../client/kubeconfig/variables.js";
 import { lazyKubeconfigFile } from "../../cluster/identity/kubeconfig-file.js";
 import { warnAboutEarlyClient } from "./early-client.js";
 import { currentRedirect } from "./redirect.js";

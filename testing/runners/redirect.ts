@@ -12,7 +12,7 @@
  */
 
 import { realProcess } from "../../client/helpers/real-process.js";
-import { pointToKubeconfig } from "../../cluster/identity/environment.js";
+import { pointToKubeconfig } from "../../client/kubeconfig/variables.js";
 import type { ServedEndpoint, StallNotice, TargetSelection } from "../redirect/messages.js";
 import { type ForwarderThread, selectInThread } from "../redirect/thread.js";
 

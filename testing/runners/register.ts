@@ -5,7 +5,8 @@
 import { existsSync } from "node:fs";
 import { realProcess } from "../../client/helpers/real-process.js";
 import { renderKubeconfig } from "../../client/kubeconfig/render.js";
-import { bypassProxy, pointToKubeconfig } from "../../cluster/identity/environment.js";
+import { pointToKubeconfig } from "../../client/kubeconfig/variables.js";
+import { bypassProxy } from "../../cluster/identity/environment.js";
 import { lazyKubeconfigFile } from "../../cluster/identity/kubeconfig-file.js";
 import { requireThreadScript } from "../../cluster/worker/script.js";
 import { startForwarderThread } from "../redirect/thread.js";

@@ -2,6 +2,7 @@
 
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
+import { pointToKubeconfig } from "../../../client/kubeconfig/variables.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "../../../dns/domain.js";
 import { readResolvConf } from "../../host/resolv-conf.js";
 import type { RunContainer } from "../messages.js";
@@ -82,14 +83,15 @@ export function processEnv(
 ): NodeJS.ProcessEnv {
   const containerEnv = Object.entries(container.env).filter(([name]) => !HOST_VARIABLES.includes(name));
   const isOnPodNetwork = !server;
+  // The user's shell may point to a real cluster, and without KUBECONFIG client-go would prefer ~/.kube/config.
+  const inherited = { ...hostEnv };
+  pointToKubeconfig(inherited, kubeconfig);
   return {
-    ...hostEnv,
+    ...inherited,
     ...(isOnPodNetwork && noProxyEnv(hostEnv, container)),
     HOSTNAME: container.hostname,
     // controller-runtime looks for the certificates of its webhooks below the temporary folder
     ...(unmounted.some((mount) => mount.startsWith("/tmp/")) && { TMPDIR: path.join(root, "tmp") }),
-    // Set KUBECONFIG, because client-go would otherwise prefer ~/.kube/config, which may point to a real cluster.
-    KUBECONFIG: kubeconfig,
     ...Object.fromEntries(containerEnv.map(([name, value]) => [name, prefixMountPaths(value, root, unmounted)])),
     ...(server && {
       // Remove the brackets around an IPv6 address.

@@ -46,6 +46,13 @@ describe("the environment for mockube run", () => {
     });
   });
 
+  it("removes the user's connection settings, but not the container's", () => {
+    const shell = { ...own, HELM_KUBETOKEN: "shell", KUBE_TOKEN: "shell", KUBE_CONFIG_PATH: "/real/cluster" };
+    const withToken = { ...container, env: { ...env, KUBE_TOKEN: "pod" } };
+    const result = processEnv(shell, withToken, { root: "/r", unmounted: [], kubeconfig: "/k" });
+    expect([result.HELM_KUBETOKEN, result.KUBE_TOKEN, result.KUBE_CONFIG_PATH]).toEqual([undefined, "pod", "/k"]);
+  });
+
   it("adds another cluster domain to NO_PROXY", () => {
     const content = "search shop.svc.corp.test svc.corp.test corp.test\n";
     const mounts = [{ kind: "file", path: "/etc/resolv.conf", content }] as const;

@@ -1,0 +1,71 @@
+/**
+ * Finds the caller's own kubeconfig in a command that mockube wraps. The shell expands `--kubeconfig "$KUBECONFIG"`
+ * before mockube can change the variable.
+ */
+import { statSync } from "node:fs";
+import path from "node:path";
+import { homeFolder } from "../local-machine.js";
+import { kubeconfigFiles } from "./locations.js";
+import { PATH_VARIABLES } from "./variables.js";
+
+interface CommandSurroundings {
+  readonly env?: NodeJS.ProcessEnv;
+  readonly home?: string;
+  /** Whether the command gets a `~/.kube` of its own, so that it is safe to expand that path later. */
+  readonly replacesKubeFolder?: boolean;
+}
+
+/** What can stand next to a path in a flag, a list or a script. */
+const SEPARATOR = new RegExp(`[\\s=,;&|<>()'"\`${path.delimiter}]`);
+const LIST_SEPARATOR = new RegExp(`[,${path.delimiter}]`);
+const HOME_PREFIX = /^(~|\$HOME|\$\{HOME\})\//;
+
+/** Returns the same text for all paths of a file, or undefined for a folder or a device such as /dev/null. */
+function identify(file: string): string | undefined {
+  try {
+    const stats = statSync(file, { bigint: true });
+    if (!stats.isFile()) return undefined;
+    // Some file systems have no inode numbers.
+    return stats.ino === 0n ? path.resolve(file) : `${stats.dev}:${stats.ino}`;
+  } catch {
+    return path.resolve(file);
+  }
+}
+
+/** Returns the parts of a word that a program or a shell could take for a path. */
+function possiblePaths(word: string): string[] {
+  const value = word.slice(word.indexOf("=") + 1);
+  const quoted = [...word.matchAll(/"([^"]*)"|'([^']*)'/g)].map(([, double, single]) => double ?? single);
+  // These may contain spaces.
+  const values = [word, value, ...quoted].flatMap((text) => [text, ...text.split(LIST_SEPARATOR)]);
+  const tokens = word.replace(/["']/g, "").split(SEPARATOR);
+  // A short flag needs no separator before its value.
+  return [...values, ...tokens.map((token) => token.replace(/^-[a-z]/i, ""))].filter(Boolean);
+}
+
+/** Returns the first of the caller's kubeconfigs that a word of the command leads to. */
+export function findOwnKubeconfig(
+  command: readonly string[],
+  { env = process.env, home = homeFolder(), replacesKubeFolder = false }: CommandSurroundings = {},
+): string | undefined {
+  const expandHome = (text: string): string => {
+    const rest = text.replace(HOME_PREFIX, "");
+    return rest === text || (replacesKubeFolder && rest.startsWith(".kube/")) ? text : path.join(home, rest);
+  };
+  const named = new Set(command.flatMap(possiblePaths).map(expandHome).map(identify));
+  named.delete(undefined);
+  const homeKubeconfig = path.join(home, ".kube/config");
+  // This also finds a copy such as config.old, and a path with spaces inside a script.
+  if (command.some((word) => word.includes(homeKubeconfig))) return homeKubeconfig;
+  const files = [...PATH_VARIABLES.flatMap((name) => kubeconfigFiles(env[name])), homeKubeconfig];
+  return files.find((file) => named.has(identify(expandHome(file))));
+}
+
+/** Returns a warning for a command that is about to start, or none. `intended` is what it should use instead. */
+export function ownKubeconfigWarning(command: readonly string[], intended: string): string[] {
+  const file = findOwnKubeconfig(command);
+  if (file === undefined) return [];
+  return [
+    `the command names your own kubeconfig, ${file}, so it may use that file's cluster and credentials instead of ${intended}. mockube sets KUBECONFIG for the command: leave the path out, or read the variable in a script`,
+  ];
+}

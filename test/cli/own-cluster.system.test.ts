@@ -1,0 +1,50 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { buildOnce, mockube, run, type Started } from "./mockube.js";
+
+describe("a wrapped command, if the user has a cluster", () => {
+  const home = mkdtempSync(path.join(os.tmpdir(), "mockube-own-"));
+  const state = path.join(home, "state");
+  const kubeconfig = path.join(state, "kubeconfig");
+  const env = { HOME: home, MOCKUBE_STATE: state, KUBECONFIG: kubeconfig };
+  const exec = (script: string, ...args: string[]) =>
+    run(["exec", "--nodes", "0", "--", "sh", "-c", script, path.join(buildOnce(), "mockube"), ...args], { env });
+  let own: Started;
+  beforeAll(async () => {
+    own = mockube(["up", "--port", "0", "--dns-port", "0", "--no-page", "--nodes", "0"], { env });
+    await own.shows(/API +https/);
+  });
+  afterAll(async () => {
+    own.kill("SIGKILL");
+    await own.ended;
+    rmSync(home, { recursive: true, force: true });
+  });
+
+  it("gets a warning from exec before it starts, only if it names that kubeconfig", async () => {
+    const named = await exec("echo started >&2", `--kubeconfig=${kubeconfig}`);
+    expect(named.stderr).toMatch(/names your own kubeconfig.*\nstarted\n$/);
+    expect(await exec('test -s "$KUBECONFIG"')).toEqual({ code: 0, stdout: "", stderr: "" });
+  });
+
+  it("gets a warning from run", async () => {
+    const { stderr } = await run(["run", "deployment/none", "--", "true", kubeconfig], { env });
+    expect(stderr).toContain(`names your own kubeconfig, ${kubeconfig}`);
+  });
+
+  it("is refused by explore", async () => {
+    const { code, stderr } = await run(["explore", home, "--", "true", "state/kubeconfig"], { env, cwd: home });
+    expect([code, stderr]).toEqual([1, expect.stringContaining("would change your own cluster")]);
+  });
+
+  it("sees the temporary cluster in status, and stops the user's only if a flag selects it", async () => {
+    const status = await exec('echo "$MOCKUBE_URL"; "$0" status --json');
+    const [url, json] = status.stdout.split("\n");
+    expect(JSON.parse(json)).toMatchObject({ status: "running", url });
+
+    const down = await exec('"$0" down --delete --yes; "$0" status --state "$1" && "$0" down --state "$1"', state);
+    expect(down.stderr).toContain(`If you mean the cluster in ${state}, add --state`);
+    expect(down.stdout).toMatch(/^mockube is running.*mockube has stopped\n$/s);
+  });
+});

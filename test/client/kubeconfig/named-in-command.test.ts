@@ -1,0 +1,61 @@
+import { linkSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { findOwnKubeconfig } from "../../../client/kubeconfig/named-in-command.js";
+
+describe("the caller's kubeconfig in a command", () => {
+  const home = mkdtempSync(path.join(os.tmpdir(), "mockube-named-"));
+  const [own, spaced, standard] = ["own", "my own", ".kube/config"].map((name) => path.join(home, name));
+  const env = { KUBECONFIG: ["/dev/null", own, spaced].join(path.delimiter) };
+  const find = (word: string, options = {}) =>
+    findOwnKubeconfig(["operator", word.replaceAll("@", home)], { env, home, ...options });
+  beforeAll(() => {
+    mkdirSync(path.join(home, ".kube"));
+    for (const file of [own, spaced, standard, `${own}.yaml`]) writeFileSync(file, "");
+    symlinkSync(own, path.join(home, "link"));
+    linkSync(own, path.join(home, "hard-link"));
+    symlinkSync(path.join(home, ".kube"), path.join(home, "linked-folder"));
+  });
+  afterAll(() => rmSync(home, { recursive: true }));
+
+  it.each([
+    "@/own",
+    "--kubeconfig=@/own",
+    "-k@/own",
+    "--set=config=@/own",
+    "KUBECONFIG=/none:@/own",
+    "--files=/none,@/own",
+    "@/.kube/../own",
+    "@/link",
+    "@/hard-link",
+    "exec operator --kubeconfig @/own; true",
+    'operator --kubeconfig "$HOME"/own',
+    "operator --kubeconfig ~/own",
+  ])("is found in %s", (word) => expect(find(word)).toBe(own));
+
+  it.each(["@/my own", "--kubeconfig=/none:@/my own", "operator --kubeconfig '@/my own'"])(
+    "is found despite its space in %s",
+    (word) => expect(find(word)).toBe(spaced),
+  );
+
+  it("is found if either path is relative", () => {
+    const relative = path.relative(".", own);
+    expect([find(relative), find(own, { env: { KUBECONFIG: relative } })]).toEqual([own, relative]);
+  });
+
+  it.each(["KUBE_CONFIG_PATH", "KUBE_CONFIG_PATHS", "K8S_AUTH_KUBECONFIG"])("may come from %s", (name) =>
+    expect(find(own, { env: { [name]: own } })).toBe(own),
+  );
+
+  it("includes ~/.kube/config, unless the command will expand that path to a folder of its own", () => {
+    const words = ["@/linked-folder/config", "~/own", "~/.kube/config"];
+    expect(words.map((word) => find(word))).toEqual([standard, own, standard]);
+    expect(words.map((word) => find(word, { replacesKubeFolder: true }))).toEqual([standard, own, undefined]);
+  });
+
+  it.each(["@/own.yaml", "/other@/own", "@", "", 'operator --kubeconfig "$KUBECONFIG" >/dev/null', "a\0b"])(
+    "is not found in %j",
+    (word) => expect(find(word)).toBeUndefined(),
+  );
+});
