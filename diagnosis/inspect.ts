@@ -1,5 +1,6 @@
 /** The rules for each kind, besides the table of references. `why` applies them to one object, and `check` to all. */
 
+import { checkAutoscaledClaims, checkPendingErasure } from "./storage/pending.js";
 import {
   CONFIG_MAPS,
   INGRESSES,
@@ -62,6 +63,7 @@ const WORKLOAD_RULES: readonly CheckRule[] = [
   checkUnmountedVolumes,
   checkSharedClaims,
   checkStatefulSetDrift,
+  checkPendingErasure,
   checkServiceNames,
   checkStaleSecrets,
   checkStalePasswords,
@@ -89,7 +91,7 @@ const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: 
   ["Ingress", { resource: INGRESSES, rules: [checkIngressNginx, checkRewriteTarget, checkProxyRefusals] }],
   ["PodDisruptionBudget", { resource: POD_DISRUPTION_BUDGETS, rules: [checkDisruptionBudget] }],
   ["NetworkPolicy", { resource: NETWORK_POLICIES, rules: [] }],
-  ["HorizontalPodAutoscaler", { resource: AUTOSCALERS, rules: [checkAutoscaler] }],
+  ["HorizontalPodAutoscaler", { resource: AUTOSCALERS, rules: [checkAutoscaler, checkAutoscaledClaims] }],
   ["ResourceQuota", { resource: RESOURCE_QUOTAS, rules: [checkQuota] }],
   ["ConfigMap", { resource: CONFIG_MAPS, rules: [checkCorefile, checkHelmRelease] }],
   ["Secret", { resource: SECRETS, rules: [checkPlaceholder, checkHelmRelease] }],

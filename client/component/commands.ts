@@ -50,8 +50,8 @@ export const kubectlPatch = (object: NamedObject, patch: object, ...args: readon
   kubectl("patch", object, ...args, "--type=merge", "-p", formatPatch(patch));
 
 /**
- * The `echo` of cmd.exe prints its quotes, so on Windows kubectl itself prints the manifest, as a template without any
- * action.
+ * The `echo` of cmd.exe prints its quotes, so on Windows kubectl itself prints the manifest, as a template. Its only
+ * action ends the line of the document marker.
  */
 export function kubectlCreate(manifest: object): string {
   const print =
@@ -63,7 +63,7 @@ export function kubectlCreate(manifest: object): string {
           "x",
           "--dry-run=client",
           "-o",
-          `go-template=${formatPatch(manifest)}`,
+          `go-template=---{{println}}${toFlowYaml(JSON.parse(JSON.stringify(manifest)))}`,
         )
       : `echo ${singleQuote(JSON.stringify(manifest))}`;
   return `\`${print} | kubectl create -f -\``;

@@ -60,6 +60,8 @@ export function describeMissingPage(
 }
 
 interface Denial {
+  /** What the volume has to do with the error, if that is certain. It ends the cause's first line. */
+  readonly reason?: Phrase | undefined;
   readonly facts: readonly Phrase[];
   /** The field of the pod spec that has made the kernel deny the operation. */
   readonly field?: string;
@@ -107,6 +109,10 @@ function describePermissions({ user, path, uid, gid, mode }: FilePermissions, ma
   return say`the program runs as user ${user}, and ${mask(path)} belongs to ${owner} with mode ${octalMode}`;
 }
 
+/** Whether the program's own folder has the mode that fsGroup gives. Source: changeFilePermission in pkg/volume. */
+const isOpenedByGroup = ({ user, uid, gid, mode }: FilePermissions, fsGroup: number): boolean =>
+  user === uid && gid === fsGroup && (mode & 0o2770) === 0o2770;
+
 export function explainFile(
   context: CheckContext,
   target: InspectedContainer,
@@ -118,10 +124,14 @@ export function explainFile(
   if (lacks) return withMount(explainCapability(target, lacks));
   if (code === "EROFS") return withMount(explainReadOnly(target, path));
 
-  if (entries) facts.unshift(say`it contains ${formatList(entries.map(mask))}`);
   if (isInImage && volumeAt(target, path)) facts.push(say`the image has this path, but the mount hides it`);
   if (permissions) facts.push(describePermissions(permissions, mask));
+  if (entries) return { reason: say`it contains ${formatList(entries.map(mask))}`, facts };
   // A group gives access to a file, but not the right to change its mode.
-  if (code === "EACCES") facts.push(...describeFsGroup(context, target, path));
-  return { facts };
+  if (code !== "EACCES") return { facts };
+  const { fsGroup } = target.pod.spec.securityContext ?? {};
+  if (fsGroup !== undefined && permissions && isOpenedByGroup(permissions, fsGroup))
+    return { reason: say`fsGroup has made it writable for the group, which the server refuses`, facts };
+  const ofGroup = describeFsGroup(context, target, path);
+  return fsGroup === undefined ? { facts: [...facts, ...ofGroup] } : { reason: ofGroup.at(0), facts };
 }

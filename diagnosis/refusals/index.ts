@@ -46,12 +46,10 @@ function explainFileFailure(
   const access =
     failure.code === "ENOSPC" ? say`${subject} cannot write to ${path}` : say`${subject} cannot use ${path}`;
   const effect = failure.kind === "save" ? say`${nameOf(pod)} cannot save its data in ${path}` : access;
-  return (
-    explainFullClaim(context, client, failure, effect) ?? {
-      cause: say`${effect}: ${error}`,
-      ...explainFile(context, client, failure, mask),
-    }
-  );
+  const full = explainFullClaim(context, client, failure, effect);
+  if (full) return full;
+  const { reason, ...denial } = explainFile(context, client, failure, mask);
+  return { cause: reason ? say`${effect}: ${error} (${reason})` : say`${effect}: ${error}`, ...denial };
 }
 
 function explainOperation(

@@ -2,6 +2,7 @@
  * Builds the findings for signs that no rule explains. These findings quote what kubectl shows, with Secrets masked.
  */
 
+import { causeIdOf } from "../cause-id.js";
 import { type Pod, SECRETS } from "../../client/api.js";
 import { isSameObject, type NamedObject } from "../../client/component/journal.js";
 import { incidental, type Phrase, say, verbatim } from "../../client/component/phrase.js";
@@ -11,7 +12,7 @@ import { formatList, formatObject, type RawFinding } from "../finding.js";
 import { describeHistory, isRepeating } from "../refusals/history.js";
 import { listAppSecrets, maskSecrets, maskValuesOf } from "../secret-masking.js";
 import { formatTimeSpan } from "../sentence.js";
-import { warnOfDeletion } from "../storage/bound.js";
+import { warnOfDeletion } from "../storage/pending.js";
 import { type CheckSubject, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
 import { readEvents } from "./events.js";
 import { findKnownSign, hasLaterSuccess } from "./known.js";
@@ -177,7 +178,7 @@ export function describeConditions(context: CheckContext, conditions: readonly P
 }
 
 export function describeDeletion(context: CheckContext, deletions: readonly PlacedSign[]): RawFinding {
-  const [{ about, target, facts: [cause, ...facts] = [] }] = deletions;
+  const [{ about, object, target, facts: [cause, ...facts] = [] }] = deletions;
   const heldUp = withSubjects(deletions, cause ? say`its deletion is held up: ${cause}` : say`its deletion is held up`);
   const common = {
     severity: deletions.every(({ isNote }) => isNote) ? "note" : "warning",
@@ -186,10 +187,11 @@ export function describeDeletion(context: CheckContext, deletions: readonly Plac
     field: "",
   } as const;
   // What holds up the deletion also protects the files, so their fate comes before its name.
-  const warning = warnOfDeletion(context, about);
-  return warning
-    ? { ...common, message: warning.cause, facts: [heldUp, ...facts], fix: warning.fix, isAboutFiles: true }
-    : { ...common, message: heldUp, facts };
+  const warning = object && warnOfDeletion(context, { ref: about, object });
+  if (!warning) return { ...common, message: heldUp, facts };
+  // A claim and its volume that are both deleted have one cause, which a report prints once.
+  const { cause: message, fix } = warning;
+  return { ...common, message, facts: [heldUp, ...facts], fix, isAboutFiles: true, causeId: causeIdOf([target.namespace, message]) };
 }
 
 /**

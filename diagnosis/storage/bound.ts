@@ -24,7 +24,7 @@ export interface StorageAdvice {
 }
 
 /** Says what the end of the claim does to the files. `when` is the event that ends the claim. */
-function describeFate(volume: PersistentVolume, when: Phrase): Phrase {
+export function describeFate(volume: PersistentVolume, when: Phrase): Phrase {
   const policy = volume.spec.persistentVolumeReclaimPolicy;
   if (isRetained(volume)) return say`that does not erase its files (reclaim policy Retain)`;
   return erasesWhenReleased(volume)
@@ -33,31 +33,8 @@ function describeFate(volume: PersistentVolume, when: Phrase): Phrase {
 }
 
 /** The gate makes this the protection of the claims' volumes. */
-const askLater = (claims: readonly NamedObject[], { metadata }: PersistentVolume): Fix =>
-  deleting(
-    claims,
-    advise`once the claim is gone, ask how to use the volume: ${command("mockube", "why", `pv/${metadata.name}`)}`,
-  );
-
-/** Warns of the volumes that are erased when the deletion of an object ends. */
-export function warnOfDeletion(context: CheckContext, about: NamedObject): StorageAdvice | undefined {
-  const own = storageAbout(context, about);
-  if (own) return adviseOnBoundClaim(context, own);
-  // A claim whose own deletion has begun has a warning of its own.
-  const claims = listClaimsAwaiting(context, about)
-    .filter(({ metadata }) => !metadata.deletionTimestamp || about.kind === "Namespace")
-    .map(({ metadata }) => storageOf(context, metadata.namespace, metadata.name))
-    .flatMap(({ ref, volume }) => (volume && !isRetained(volume) ? { ref, volume } : []));
-  if (claims.length === 0) return undefined;
-  const [{ volume }] = claims;
-  const refs = claims.map(({ ref }) => ref);
-  const fate = describeFate(volume, say`when that deletion ends`);
-  return {
-    cause: say`${formatObject(about)} is being deleted with ${nameClaims(refs.map(({ name }) => name))}, and ${fate}`,
-    facts: [],
-    fix: askLater(refs, volume),
-  };
-}
+export const askLater = (claims: readonly NamedObject[], { metadata }: PersistentVolume): Fix =>
+  deleting(claims, advise`once the claim is gone, ask how to use the volume: ${command("mockube", "why", `pv/${metadata.name}`)}`);
 
 function adviseOnDeletion(context: CheckContext, storage: ClaimStorage, volume: PersistentVolume): StorageAdvice {
   const { ref, claim, holders } = storage;

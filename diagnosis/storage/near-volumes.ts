@@ -5,7 +5,7 @@ import { keyOf, type PersistentVolumeClaim } from "../../client/api.js";
 import type { ControllerDecision } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import type { Refusal, Shortfall } from "../../client/component/refusals.js";
-import { claimClass, NO_PROVISIONER } from "../../controllers/volume/api.js";
+import { claimClass, NO_PROVISIONER, volumeClass } from "../../controllers/volume/api.js";
 import { findMismatches } from "../../controllers/volume/match.js";
 import { nameOf } from "../cause-id.js";
 import type { Advice } from "../causes/advice.js";
@@ -61,6 +61,21 @@ export function adviseOnNearVolumes(
   const volume = findVolume(informers, near[0].name);
   const place = volume && mismatches.every(({ rule }) => rule === "nodeAffinity") && placeOf(volume);
   return { cause, facts, fix: place ? addNodeAt(place, requiredLabelsOf(volume)) : undefined };
+}
+
+/** A volume without a class is usually meant for a claim without a class, but that claim gets the default class. */
+export function adviseOnPassedVolume({ informers, journal, volumeFiles }: CheckContext, claim: PersistentVolumeClaim): Advice | undefined {
+  const storageClass = findClass(informers, claimClass(claim));
+  if (!storageClass || !isDefaultClass(storageClass)) return undefined;
+  const volume = (journal.refusals.volumes?.(claim) ?? [])
+    .filter(({ mismatches }) => mismatches.every(({ rule }) => rule === "storageClassName"))
+    .flatMap(({ name }) => findVolume(informers, name) ?? [])
+    .find((near) => volumeClass(near) === "" && !volumeFiles.hasFiles(near));
+  if (!volume) return undefined;
+  return {
+    cause: say`claim ${nameOf(claim)} waits for a pod, and then gets a new volume instead of volume ${volume.metadata.name}, because only the claim has class ${claimClass(claim)}`,
+    facts: [say`a claim without storageClassName gets the default class, ${claimClass(claim)}`],
+  };
 }
 
 const MAX_CLAIMS = 3;

@@ -1,3 +1,7 @@
+import { command } from "../../client/component/commands.js";
+import { NODES } from "../../client/api.js";
+import { isStopped } from "../../kubelet/node/status.js";
+import { restoreNode } from "../causes/nodes.js";
 import { NAMESPACES, type PersistentVolume, type PersistentVolumeClaim } from "../../client/api.js";
 import {
   commandLine,
@@ -102,7 +106,10 @@ export function replaceClaim({ informers }: CheckContext, ...claims: readonly Cl
   const standalone = formatList(
     pods.flatMap((pod) => (topWorkloadOf(informers, pod).ref.kind === "Pod" ? (pod.metadata.name ?? "") : [])),
   );
+  // Only its kubelet can end a pod.
+  const nodes = [...new Set(pods.flatMap(({ spec }) => informers.informer(NODES).get("", spec.nodeName ?? "") ?? []))];
   return [
+    ...nodes.flatMap((node) => (isStopped(node) && restoreNode(node)) || []),
     ...(objects.length > 0 ? [deletion()] : []),
     ...(missing.length > 0 ? [advise`apply the manifest that creates ${names(missing)}`] : []),
     ...(standalone ? [advise`create pod ${standalone} from your manifest`] : []),
@@ -133,5 +140,6 @@ export function adviseRebinding(context: CheckContext, volume: PersistentVolume,
         ...reserveVolume(informers, volume, ref),
         ...replaceClaim(context, storage),
       ];
+  if (!namespace) steps.unshift(advise`create namespace ${ref.namespace}: ${command("kubectl", "create", "namespace", ref.namespace ?? "")}`);
   return steps.length > 0 ? rebinding(ref, inSteps(steps)) : undefined;
 }

@@ -139,10 +139,12 @@ export class ClaimStorage {
   /** The other claims whose volumes have the same folder as this claim's volume. */
   get sharers(): ClaimStorage[] {
     const { volume, context } = this;
+    if (!volume) return [];
     // A provisioner gives each volume a folder of its own, even if their paths are equal.
-    if (!volume || hasAnnotation(volume, PROVISIONED_BY)) return [];
+    const isApart = (other: PersistentVolume): boolean =>
+      other === volume || [volume, other].every((each) => hasAnnotation(each, PROVISIONED_BY));
     return listVolumesOnDisk(context.informers, volume)
-      .flatMap((other) => (other === volume ? [] : (findBoundClaim(context.informers, other) ?? [])))
+      .flatMap((other) => (isApart(other) ? [] : (findBoundClaim(context.informers, other) ?? [])))
       .map(({ metadata }) => storageOf(context, metadata.namespace, metadata.name))
       .filter((other) => this.#reachesFolderOf(other));
   }

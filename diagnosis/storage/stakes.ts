@@ -31,33 +31,30 @@ export function findSubject(informers: Informers, { kind, namespace = "", name }
 const listMounted = (informers: Informers, pod: Pick<Pod, "metadata" | "spec">): PersistentVolumeClaim[] =>
   [...claimNamesOf(pod).values()].flatMap((name) => findClaim(informers, pod.metadata.namespace, name) ?? []);
 
-/** A claim is indexed by the UIDs of its owners, and by its namespace if an owner is no workload. */
-const ownerKeys = ({ metadata }: PersistentVolumeClaim): string[] =>
-  (metadata.ownerReferences ?? []).flatMap(({ kind, uid }) => (WORKLOADS.has(kind) ? uid : (metadata.namespace ?? "")));
+/** The key of the claims in a namespace, or in all if it is "", that have an owner. Pods rarely own anything but claims. */
+const ownedKey = (namespace = "", forPod = false): string => `${namespace}/${forPod}`;
 
-function hasAncestor(context: CheckContext, { metadata }: ApiObject, uids: readonly string[], depth = 0): boolean {
+/** A claim is indexed by the UIDs of its owners too. */
+const ownerKeys = ({ metadata: { namespace, ownerReferences = [] } }: PersistentVolumeClaim): string[] =>
+  ownerReferences.flatMap(({ kind, uid }) => [uid, ownedKey(), ownedKey(namespace), ...(WORKLOADS.has(kind) ? [] : [ownedKey(namespace, true)])]);
+
+function hasAncestor(context: CheckContext, { metadata }: ApiObject, ancestorUid: string, depth = 0): boolean {
   return (metadata.ownerReferences ?? []).some(({ apiVersion, kind: kindName, name, uid }) => {
-    if (uids.includes(uid)) return true;
+    if (uid === ancestorUid) return true;
     const [version, group = ""] = apiVersion.split("/").reverse();
     const kind = depth < MAX_OWNER_DEPTH ? context.kinds.findKind(group, version, kindName) : undefined;
     const namespace = kind?.namespaced ? (metadata.namespace ?? "") : "";
     const owner = kind && context.informers.informer(storedKind(kind)).get(namespace, name);
-    return owner !== undefined && hasAncestor(context, owner, uids, depth + 1);
+    return owner !== undefined && hasAncestor(context, owner, ancestorUid, depth + 1);
   });
 }
 
-const withDescendants = (informers: Informers, subject: CheckSubject): CheckSubject[] => [
-  subject,
-  ...childrenOf(informers, subject).flatMap((child) => withDescendants(informers, child)),
-];
-
-/** Lists the claims that the garbage collector would delete with a workload or pod. */
-export function listOwnedClaims(context: CheckContext, subject: CheckSubject): PersistentVolumeClaim[] {
-  const { informers } = context;
-  const uids = withDescendants(informers, subject).map(({ object }) => object.metadata.uid ?? "");
-  const byOwner = (key: string) => listClaimsByIndex(informers, "owner", ownerKeys, key);
-  const indirect = byOwner(subject.ref.namespace ?? "").filter((claim) => hasAncestor(context, claim, uids));
-  return [...uids.flatMap(byOwner), ...indirect];
+/** Lists the claims that the garbage collector would delete with an object of any kind. */
+export function listOwnedClaims(context: CheckContext, { ref, object }: CheckSubject): PersistentVolumeClaim[] {
+  const { uid = "" } = object.metadata;
+  const byOwner = (key: string) => listClaimsByIndex(context.informers, "owner", ownerKeys, key);
+  const indirect = byOwner(ownedKey(ref.namespace, ref.kind === "Pod")).filter((claim) => hasAncestor(context, claim, uid));
+  return [...new Set([...byOwner(uid), ...indirect])];
 }
 
 function listClaimsOfWorkload(context: CheckContext, subject: CheckSubject): PersistentVolumeClaim[] {
@@ -80,6 +77,14 @@ const scalingKeys = (set: StatefulSet): string[] => (deletesWhenScaled(set) ? ["
 const listDeletingClaims = (informers: Informers, namespace: string) =>
   listClaimsByIndex(informers, "deleting", deletingKeys, namespace);
 
+/** Lists the claims of the pods that a scale-down has yet to delete, if `whenScaled: Delete` deletes those claims too. */
+export function listScaledAway(informers: Informers, set: StatefulSet): PersistentVolumeClaim[] {
+  const pods = deletesWhenScaled(set) ? podsOf(informers, subjectOf("StatefulSet", set)) : [];
+  const surplus = pods.map(ordinalOf).filter((ordinal) => !isOrdinalInRange(set, ordinal));
+  if (surplus.length === 0) return [];
+  return listTemplateClaims(informers, set).flatMap(({ claim, ordinal }) => (surplus.includes(ordinal) ? claim : []));
+}
+
 /**
  * Lists the claims that only a pod still keeps: those that are being deleted, also with their namespace, and those of a
  * scale-down with `whenScaled: Delete`. Any fix can end that pod, because any fix can unblock a rollout.
@@ -87,13 +92,7 @@ const listDeletingClaims = (informers: Informers, namespace: string) =>
 export function listDoomedClaims(informers: Informers, namespace: string): PersistentVolumeClaim[] {
   const sets = informers.informer(STATEFUL_SETS);
   sets.addIndex("deletes-when-scaled", scalingKeys);
-  const scaledAway = sets.byIndex("deletes-when-scaled", namespace).flatMap((set) => {
-    const surplus = podsOf(informers, subjectOf("StatefulSet", set))
-      .map(ordinalOf)
-      .filter((ordinal) => !isOrdinalInRange(set, ordinal));
-    if (surplus.length === 0) return [];
-    return listTemplateClaims(informers, set).flatMap(({ claim, ordinal }) => (surplus.includes(ordinal) ? claim : []));
-  });
+  const scaledAway = sets.byIndex("deletes-when-scaled", namespace).flatMap((set) => listScaledAway(informers, set));
   return [...listDeletingClaims(informers, namespace), ...scaledAway, ...listInDeletedNamespaces(informers, namespace)];
 }
 
@@ -105,16 +104,11 @@ function listInDeletedNamespaces(informers: Informers, namespace: string): Persi
 }
 
 /** Lists the claims whose deletion only waits for an object that is being deleted. */
-export function listClaimsAwaiting(context: CheckContext, ref: NamedObject): PersistentVolumeClaim[] {
-  const { informers } = context;
-  if (ref.kind === "Namespace") return listInDeletedNamespaces(informers, ref.name);
-  return findSubject(informers, ref)
-    .filter(({ object }) => !object.metadata.finalizers?.includes("orphan"))
-    .flatMap((subject) =>
-      isKind(subject.object, "Pod", ref.kind)
-        ? listClaimsEndingWith(context, subject.object)
-        : listOwnedClaims(context, subject),
-    );
+export function listClaimsAwaiting(context: CheckContext, subject: CheckSubject): PersistentVolumeClaim[] {
+  const { ref, object } = subject;
+  if (ref.kind === "Namespace") return listInDeletedNamespaces(context.informers, ref.name);
+  if (object.metadata.finalizers?.includes("orphan")) return [];
+  return isKind(object, "Pod", ref.kind) ? listClaimsEndingWith(context, object) : listOwnedClaims(context, subject);
 }
 
 function listClaimsEndingWith(context: CheckContext, pod: Pod): PersistentVolumeClaim[] {

@@ -35,7 +35,7 @@ import { topWorkloadOf } from "../workloads.js";
 import { describeMissingSource } from "./data-sources.js";
 import { asFormer, type FormerVolume } from "./former.js";
 import { claimNamesOf, findVolume, listVolumesOfClass } from "./lookup.js";
-import { adviseOnNearVolumes } from "./near-volumes.js";
+import { adviseOnNearVolumes, adviseOnPassedVolume } from "./near-volumes.js";
 import { addVolume } from "./new-volumes.js";
 import { addNodeAt, describeMissingPlace, isZoneKey } from "./place.js";
 import { adviseRebinding, replaceClaim } from "./rebinding.js";
@@ -221,7 +221,7 @@ function adviseOnPendingClaim(
   const classes = informers.informer(STORAGE_CLASSES).list();
   const names = classes.map(({ metadata }) => metadata.name ?? "");
   const lacksClass = reason.rule === "storageClassName" && className !== "" && !names.includes(className);
-  if (!lacksClass && !reason.isFailure) return {};
+  if (!lacksClass && !reason.isFailure) return (storage.pods.length === 0 && adviseOnPassedVolume(context, claim)) || {};
 
   const near = adviseOnNearVolumes(context, claim, reason);
   const facts: (Phrase | undefined)[] = [...(near?.facts ?? [])];
@@ -263,7 +263,7 @@ export function adviseOnClaim(
   reason: ControllerDecision,
 ): Advice | undefined {
   const { claim, former, condition } = storage;
-  if (!claim || claim.metadata.deletionTimestamp) return undefined;
+  if (!claim || (claim.metadata.deletionTimestamp && condition !== "former")) return undefined;
   if (claim.status?.phase === "Bound") {
     // If a pod already uses the claim, the resize follows once that pod has mounted it.
     const pod = storage.pods.find(isPodActive);
@@ -291,7 +291,6 @@ export function adviseOnLeftVolume(context: CheckContext, volume: PersistentVolu
   const { namespace = "", name: claimName = "" } = claimRef ?? {};
   const phase = volume.status?.phase;
   const storage = storageOf(context, namespace, claimName);
-  const hasNamespace = context.informers.informer(NAMESPACES).get("", namespace) !== undefined;
   const fix = adviseRebinding(context, volume, storage.ref);
   return {
     isFailure: true,
@@ -300,7 +299,6 @@ export function adviseOnLeftVolume(context: CheckContext, volume: PersistentVolu
       : say`volume ${name} is ${phase}, and has no files of claim ${`${namespace}/${claimName}`}`,
     facts: [
       ...(storage.volume ? [say`claim ${claimName} has another volume now, ${storage.volume.metadata.name}`] : []),
-      ...(hasNamespace ? [] : [say`namespace ${namespace} does not exist`]),
     ],
     // Nothing is gained by exchanging a claim's volume for an empty volume.
     fix: former.hasFiles || !storage.volume ? fix : undefined,

@@ -2,6 +2,7 @@
  * Foresees data that a StatefulSet would not find if it were deleted with `--cascade=orphan`, and created from a manifest.
  * mockube has seen only one refused request, so the absence of a warning proves nothing.
  */
+import { nameClaims } from "../finding.js";
 import type { ManagedFieldsEntry } from "../../api/kinds/schema/api/meta.v1.js";
 import type { ApiObject, Pod, StatefulSet } from "../../client/api.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
@@ -49,11 +50,12 @@ export const listOtherManagers = (recreation: Recreation): string[] =>
 
 function forecastReplicas({ set, pods, wanted }: Recreation): Phrase[] {
   const dropped = pods.map(ordinalOf).filter((ordinal) => !isOrdinalInRange(wanted, ordinal));
-  const claims = formatList(dropped.flatMap((ordinal) => claimNames(set, ordinal)));
-  if (!claims) return [];
+  const names = dropped.flatMap((ordinal) => claimNames(set, ordinal));
+  if (names.length === 0) return [];
+  const claims = nameClaims(names);
   return deletesWhenScaled(wanted)
-    ? [say`a new StatefulSet would have no replica for claim ${claims}, and whenScaled: Delete would delete it`]
-    : [say`a new StatefulSet would have no replica for claim ${claims}`];
+    ? [say`a new StatefulSet would have no replica for ${claims}, which whenScaled: Delete would then delete`]
+    : [say`a new StatefulSet would have no replica for ${claims}`];
 }
 
 /** Helm deletes the objects that a chart has dropped only after all updates have succeeded. */

@@ -102,7 +102,7 @@ export function adviseOnRefusedSet(
   const losses = forecastRecreation(context, recreation);
   // With only the refused fields restored, the rest of the update could cause the same loss.
   const undo = inUpdate(
-    advise`do not delete the StatefulSet: restore all of these old values in the manifest, or stay with the previous chart`,
+    advise`restore all of these old values in the manifest, or stay with the previous chart, and do not delete the StatefulSet`,
   );
   if (losses.length > 0) return { facts: losses, fix: undo, losesData: true };
   if (!sameJson(templateNamesOf(set), templateNamesOf(wanted)))

@@ -11,7 +11,7 @@ type FileFailure = Operation & { readonly kind: "file" };
 /** The shells have their own wordings, and dash's `cd` gives no reason. */
 const WORDINGS = {
   ENOENT: /no such file|nonexistent|can't cd to [^:]*$/i,
-  EACCES: /permission denied|can't cd to [^:]*$/i,
+  EACCES: /permission denied|has invalid permissions|has group or world access|can't cd to [^:]*$/i,
   EPERM: /not permitted/i,
   EROFS: /read-only file system/i,
   ENOSPC: /no space left|write error|I\/O error/i,

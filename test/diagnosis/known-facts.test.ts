@@ -32,7 +32,7 @@ describe("a finding about storage", () => {
   ])("lists the files that keep %s from initializing its directory", async (image, name, path) => {
     const database = pod("db", { image, env: [{ name, value: "sesame" }], ...mounting(path) }, CLAIMED);
     const [finding] = await apply(await start({ environment: "gke" }), claim(), database);
-    expect(finding).toMatchObject(saying("Directory not empty\nit contains lost+found"));
+    expect(finding).toMatchObject(saying("Directory not empty (it contains lost+found)"));
   });
 
   it("names the access mode that a driver refused", async () => {

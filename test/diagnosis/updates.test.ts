@@ -158,7 +158,7 @@ describe("a refused update", () => {
     expect(message.split("\n").filter((line) => line.includes("claim"))).toEqual([
       "the new chart does not contain claim dropped, so Helm would delete it",
     ]);
-    expect(fix).toMatch(/only if that succeeds, do not delete the StatefulSet/);
+    expect(fix).toMatch(/only if that succeeds, restore all .* and do not delete the StatefulSet/);
   });
 
   it("by Helm outlasts a rollback, and ends with the next upgrade", async () => {

@@ -100,7 +100,9 @@ function checkDataFolderMode(startup: SqlStartup): string | undefined {
   const [forbidden, problem, allowed] = isAtLeast(dialect.version, "11")
     ? [0o027, "invalid permissions", "u=rwx (0700) or u=rwx,g=rx (0750)"]
     : [0o077, "group or world access", "u=rwx (0700)"];
-  if ((process.files.stat(folder).mode & forbidden) === 0) return undefined;
+  const stat = process.files.stat(folder);
+  if ((stat.mode & forbidden) === 0) return undefined;
+  process.trace?.onAccessDenied(folder, { ...stat, user: process.files.user.uid, path: folder });
   return `FATAL:  data directory "${folder}" has ${problem}\nDETAIL:  Permissions should be ${allowed}.`;
 }
 

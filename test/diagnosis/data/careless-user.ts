@@ -168,7 +168,7 @@ export class CarelessUser {
     [/^(apply the whole changed manifest|make sure that the program uses)/, () => this.#upgrade(this.#wanted)],
     // The user restores only the workload that was refused, and keeps the other changes.
     [
-      /^(restore the old value|do not delete|put those objects back)/,
+      /^(restore the old value|restore all of|put those objects back)/,
       () => this.#upgrade({ ...this.#wanted, main: this.#accepted.main }),
     ],
     [/^(give container|add \S+ to the chart again)/, () => this.#upgrade(this.#first)],

@@ -51,7 +51,7 @@ class User {
         commands.unshift(
           `kubectl patch sts/shop -n ${namespace} -p '{"spec":{"updateStrategy":{"rollingUpdate":{"partition":0}}}}'`,
         );
-      else if (commands.length === 0) expect(step).toMatch(/^(copy any files|do not delete)/);
+      else if (commands.length === 0) expect(step).toMatch(/^(copy any files|restore all of)/);
       for (const command of commands) await this.run(command.replace(/\bIMAGE\b/, IMAGE));
     }
   }

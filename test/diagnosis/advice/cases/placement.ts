@@ -237,7 +237,7 @@ const PODS: Omit<Failure, "object">[] = [
       apply(volume(on("node-1")), manual(), pod("first", HOST_PORT, { nodeName: "node-1" })),
       apply(deployment({ ...MOUNT, ...HOST_PORT }, USES_CLAIM)),
     ],
-    cause: /hostPort 80\/TCP excludes node-1 \(used by store\/first\)$/,
+    cause: /claim data is on node node-1, and hostPort 80\/TCP excludes node-1 \(used by store\/first\)$/,
     facts: /claim data, whose volume needs \S+=node-1, excludes node-0/,
   },
   {

@@ -61,6 +61,9 @@ function exportClaim(): { save: Step; restore: (edit?: (copy: Json) => unknown) 
 }
 const [ofErased, ofRetained, ofBound] = [exportClaim(), exportClaim(), exportClaim()];
 
+const snapshotKind = (kind: string, name: string, rest: object) => manifest("snapshot.storage.k8s.io/v1", kind, name, rest);
+const fromSnapshot = { dataSource: { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name: "monday" } };
+
 const DELETIONS: Failure[] = [
   {
     name: "a deleted volume that is still bound",
@@ -124,9 +127,47 @@ const DELETIONS: Failure[] = [
         }),
     ],
   },
+  {
+    name: "a deleted claim whose pod is on a stopped node",
+    ...HELD_UP,
+    breakWith: [apply(statefulSet(MOUNT)), ...writeRow(), (cluster) => cluster.fault({ node: "node-0" }), kubectl("delete pvc --all")],
+    object: SET,
+    cause: /^claim data-shop-0 is being deleted/,
+    follow: [says("then start node node-0"), runAll, ...readRow()],
+  },
+  {
+    name: "a deleted snapshot that a pending restore keeps",
+    options: { environment: "gke" },
+    ...HELD_UP,
+    breakWith: [
+      ...withApp,
+      apply(
+        snapshotKind("VolumeSnapshotClass", "backup", { driver: "pd.csi.storage.gke.io", deletionPolicy: "Delete" }),
+        snapshotKind("VolumeSnapshot", "monday", { spec: { volumeSnapshotClassName: "backup", source: { persistentVolumeClaimName: "data" } } }),
+      ),
+      advance(30),
+      apply({ ...claim(fromSnapshot), metadata: { name: "restored" } }),
+      kubectl("delete volumesnapshot monday"),
+    ],
+    object: "volumesnapshot/monday",
+    workload: APP,
+    cause: /^snapshot monday is being deleted, and its files will be erased/,
+    proves: ["deletionPolicy of its content"],
+    follow: [runAll, kubectl("delete pvc restored"), advance(120), async (cluster) => expect(await cluster.list("volumesnapshotcontents")).toHaveLength(1)],
+  },
 ];
 
 const FORMER_VOLUMES: Failure[] = [
+  {
+    name: "a retained volume whose namespace was deleted",
+    breakWith: [apply(volume(), manual(), USER), ...writeRow(APP), shell("kubectl delete namespace store")],
+    object: "pv/disk",
+    code: null,
+    workload: APP,
+    cause: /^volume disk is Released, and still has the files of claim store\/data$/,
+    proves: ["create namespace"],
+    follow: [runAll, apply(manual(), USER), ...readRow(APP)],
+  },
   {
     name: "a missing claim whose volume is retained",
     breakWith: [...withApp, retain, ...loseClaim],
