@@ -42,7 +42,10 @@ export const FINDINGS = {
     ["warning", "note"],
     "A volume is still mounted, but another `subPath` or data directory hides [its data](check.md#data-that-is-left-behind).",
   ),
-  PendingErasure: finding(["note"], "A scale-down, an autoscaler or a Job's TTL is held up, and [deletes claims](../volumes.md#keep-and-recover-data) once it goes on."),
+  PendingErasure: finding(
+    ["note"],
+    "A scale-down, an autoscaler or a Job's TTL is held up, and [deletes claims](../volumes.md#keep-and-recover-data) once it goes on.",
+  ),
   MovedMount: finding(["note"], "A volume is mounted at another path, and the program's data directory is unknown."),
   OutdatedPod: finding(["warning"], "A StatefulSet has adopted a pod whose `subdomain` is not its `serviceName`."),
   OutdatedClaim: finding(

@@ -1,6 +1,5 @@
 /** The rules for each kind, besides the table of references. `why` applies them to one object, and `check` to all. */
 
-import { checkAutoscaledClaims, checkPendingErasure } from "./storage/pending.js";
 import {
   CONFIG_MAPS,
   INGRESSES,
@@ -48,6 +47,7 @@ import { checkUnfinishedScripts } from "./rules/unfinished-scripts.js";
 import { checkUnmountedVolumes } from "./rules/unmounted-volumes.js";
 import { checkUnusedTemplate } from "./rules/unused-templates.js";
 import { checkBoundClaim } from "./storage/bound.js";
+import { checkAutoscaledClaims, checkPendingErasure } from "./storage/pending.js";
 import { type CheckSubject, ownerOf, subjectOf, WORKLOADS } from "./workloads.js";
 
 const WORKLOAD_RULES: readonly CheckRule[] = [

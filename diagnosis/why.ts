@@ -409,7 +409,12 @@ export async function explain(
   });
   const isStated = ({ message }: Finding): boolean =>
     causes.some((cause) => firstLineOf(cause.message) === firstLineOf(message));
-  const aboutFiles = findings.filter((finding, i) => rawFindings[i].isAboutFiles && !isStated(finding) && findings.findIndex(({ causeId }) => causeId === finding.causeId) === i);
+  const aboutFiles = findings.filter(
+    (finding, i) =>
+      rawFindings[i].isAboutFiles &&
+      !isStated(finding) &&
+      findings.findIndex(({ causeId }) => causeId === finding.causeId) === i,
+  );
   const fold = (blocks: readonly string[][]): string[] => foldPods(blocks, () => name, translate).flat();
   const waiting = fold(causes.map((cause) => formatCause(cause, currentTime, translate)));
   const isIdle = reasonChains.length === 0;

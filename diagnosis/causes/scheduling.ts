@@ -137,6 +137,13 @@ function describeMissingControlPlane(informers: Informers, { name, mismatches }:
   return say`mockube gives no node the control-plane label by default; ${addLabel} adds it`;
 }
 
+function withTie(context: CheckContext, pod: Pod, closest: Refusal, refusals: readonly Refusal[], first: Phrase) {
+  const tie = describeTie(context, pod, closest, refusals);
+  return tie
+    ? { cause: say`${nameOf(pod)} fits no node: ${tie.cause}, and ${first}`, facts: tie.facts }
+    : { cause: say`${nameOf(pod)} fits no node: ${first}`, facts: [] };
+}
+
 function adviseOnRefusals(context: CheckContext, pod: Pod, refusals: readonly Refusal[]): Advice | undefined {
   const { informers } = context;
   const closest = refusals.reduce((a, b) => (costOf(b.mismatches) < costOf(a.mismatches) ? b : a));
@@ -149,9 +156,8 @@ function adviseOnRefusals(context: CheckContext, pod: Pod, refusals: readonly Re
   const field = closest.mismatches.map(({ rule }) => FIELDS[rule]).find(Boolean);
   const isRepelled = field === FIELDS.podAntiAffinity && !pod.spec.affinity?.podAntiAffinity;
   if (isRepelled) facts.unshift(say`that rule belongs to the other pods, and matches this pod's labels`);
-  const tie = describeTie(context, pod, closest, refusals);
-  const cause = tie ? say`${nameOf(pod)} fits no node: ${tie.cause}, and ${first}` : say`${nameOf(pod)} fits no node: ${first}`;
-  facts.push(...(tie?.facts ?? []));
+  const { cause, facts: ofTie } = withTie(context, pod, closest, refusals, first);
+  facts.push(...ofTie);
   const missingRole = describeMissingControlPlane(informers, closest);
   if (missingRole) facts.push(missingRole);
   facts.push(...describeDaemonSurge(informers, pod, closest));

@@ -79,8 +79,6 @@ export const KOREAN_DATA: Readonly<Record<string, string>> = {
   "a pod's temporary volumes are erased with it: {0}": "파드의 임시 볼륨은 파드와 함께 지워집니다: {0}",
   "no replica is left for claim {0}": "클레임 {0}을(를) 사용할 레플리카가 남아 있지 않습니다",
   "copy any files that you need ({0}); then {1}": "필요한 파일을 복사해 두세요 ({0}). 그런 다음 {1}",
-  "a new StatefulSet would have no replica for claim {0}":
-    "새 스테이트풀셋에는 클레임 {0}을(를) 사용할 레플리카가 없습니다",
   "the new chart does not contain claim {0}, so Helm would delete it":
     "새 차트에 클레임 {0}이(가) 없으므로 Helm이 삭제하게 됩니다",
   "claim {0} has {1}, but its template has {2}": "클레임 {0}은(는) {1}이지만 템플릿은 {2}입니다",

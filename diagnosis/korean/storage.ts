@@ -38,7 +38,6 @@ export const KOREAN_STORAGE: Readonly<Record<string, string>> = {
     "볼륨 {0}은(는) {1} 상태이며, 클레임 {2}의 파일이 남아 있습니다",
   "volume {0} is {1}, and has no files of claim {2}": "볼륨 {0}은(는) {1} 상태이며, 클레임 {2}의 파일이 없습니다",
   "claim {0} has another volume now, {1}": "클레임 {0}은(는) 지금 다른 볼륨 {1}을(를) 사용합니다",
-  "namespace {0} does not exist": "네임스페이스 {0}이(가) 없습니다",
   "declare the storage of volume {0} once more, for claim {1}: {2}":
     "볼륨 {0}의 스토리지를 클레임 {1}용으로 다시 선언하세요: {2}",
   "reserve volume {0} for claim {1}: {2}": "볼륨 {0}을(를) 클레임 {1}에 예약하세요: {2}",
@@ -147,17 +146,24 @@ export const KOREAN_STORAGE: Readonly<Record<string, string>> = {
   "the files of its deleted {0} were erased": "삭제된 {0}의 파일은 지워졌습니다",
   "it shares its folder with {0}": "{0}과(와) 같은 폴더를 사용함",
   "further former volumes with files: {0}": "파일이 남아 있는 그 밖의 이전 볼륨: {0}",
-  "fsGroup has made it writable for the group, which the server refuses": "fsGroup이 그룹 쓰기 권한을 주었는데, 서버는 이를 거부합니다",
+  "fsGroup has made it writable for the group, which the server refuses":
+    "fsGroup이 그룹 쓰기 권한을 주었는데, 서버는 이를 거부합니다",
   "{0} fits no node: {1}, and {2}": "{0}에 맞는 노드가 없습니다: {1}. 그리고 {2}",
-  "claim {0} waits for a pod, and then gets a new volume instead of volume {1}, because only the claim has class {2}": "클레임 {0}은(는) 파드를 기다린 뒤 볼륨 {1} 대신 새 볼륨을 받습니다. 클래스 {2}이(가) 클레임에만 있기 때문입니다",
+  "claim {0} waits for a pod, and then gets a new volume instead of volume {1}, because only the claim has class {2}":
+    "클레임 {0}은(는) 파드를 기다린 뒤 볼륨 {1} 대신 새 볼륨을 받습니다. 클래스 {2}이(가) 클레임에만 있기 때문입니다",
   "create namespace {0}: {1}": "네임스페이스 {0}을(를) 만드세요: {1}",
-  "snapshot {0} is being deleted, and its files will be erased when that deletion ends (deletionPolicy Delete)": "스냅샷 {0}이(가) 삭제 중이며, 삭제가 끝나면 파일이 지워집니다 (deletionPolicy Delete)",
-  "before you remove what holds it up, set the deletionPolicy of its content to Retain: {0}": "삭제를 막는 원인을 없애기 전에 콘텐츠의 deletionPolicy를 Retain으로 설정하세요: {0}",
+  "snapshot {0} is being deleted, and its files will be erased when that deletion ends (deletionPolicy Delete)":
+    "스냅샷 {0}이(가) 삭제 중이며, 삭제가 끝나면 파일이 지워집니다 (deletionPolicy Delete)",
+  "before you remove what holds it up, set the deletionPolicy of its content to Retain: {0}":
+    "삭제를 막는 원인을 없애기 전에 콘텐츠의 deletionPolicy를 Retain으로 설정하세요: {0}",
   "{0} is waiting to delete {1}, and {2}": "{0}에 따라 {1}의 삭제가 대기 중이며, {2}",
   "once {0} goes on": "{0}이(가) 다시 진행되면",
-  "whenScaled: Delete lets this autoscaler delete {0}, and {1}": "whenScaled: Delete 때문에 이 오토스케일러가 {0}을(를) 삭제할 수 있으며, {1}",
+  "whenScaled: Delete lets this autoscaler delete {0}, and {1}":
+    "whenScaled: Delete 때문에 이 오토스케일러가 {0}을(를) 삭제할 수 있으며, {1}",
   "if it scales down": "스케일 다운하면",
-  "restore all of these old values in the manifest, or stay with the previous chart, and do not delete the StatefulSet": "매니페스트에서 이 값을 모두 되돌리거나 이전 차트를 계속 사용하고, 스테이트풀셋은 삭제하지 마세요",
-  "a new StatefulSet would have no replica for {0}, which whenScaled: Delete would then delete": "새 스테이트풀셋에는 {0}을(를) 사용할 레플리카가 없어 whenScaled: Delete에 따라 삭제됩니다",
+  "restore all of these old values in the manifest, or stay with the previous chart, and do not delete the StatefulSet":
+    "매니페스트에서 이 값을 모두 되돌리거나 이전 차트를 계속 사용하고, 스테이트풀셋은 삭제하지 마세요",
+  "a new StatefulSet would have no replica for {0}, which whenScaled: Delete would then delete":
+    "새 스테이트풀셋에는 {0}을(를) 사용할 레플리카가 없어 whenScaled: Delete에 따라 삭제됩니다",
   "a new StatefulSet would have no replica for {0}": "새 스테이트풀셋에는 {0}을(를) 사용할 레플리카가 없습니다",
 };

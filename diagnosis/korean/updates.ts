@@ -38,14 +38,10 @@ export const KOREAN_UPDATES: Readonly<Record<string, string>> = {
     "{0} 명령으로 기존 클래스를 삭제한 뒤 새 클래스를 만드세요",
   "put those objects back into the chart before you repeat the upgrade, or stay with the previous chart":
     "업그레이드를 다시 실행하기 전에 그 오브젝트를 차트에 되돌려 놓거나, 이전 차트를 계속 사용하세요",
-  "a new StatefulSet would have no replica for claim {0}, and whenScaled: Delete would delete it":
-    "새 스테이트풀셋에는 클레임 {0}을(를) 사용할 레플리카가 없어 whenScaled: Delete에 따라 삭제됩니다",
   "the new chart does not contain {0}, so Helm would delete it with claim {1}":
     "새 차트에 {0}이(가) 없으므로 Helm이 클레임 {1}과(와) 함께 삭제합니다",
   "make sure that the manifest has spec.replicas: {0}, because a new StatefulSet does not inherit the count":
     "새 스테이트풀셋은 레플리카 수를 물려받지 않으므로 매니페스트에 spec.replicas: {0}이(가) 있는지 확인하세요",
   "add to the manifest what {0} has changed in the pod spec, or the new pods may not find their data":
     "{0}이(가) 파드 스펙에서 변경한 내용을 매니페스트에 추가하세요. 그러지 않으면 새 파드가 데이터를 찾지 못할 수 있습니다",
-  "do not delete the StatefulSet: restore all of these old values in the manifest, or stay with the previous chart":
-    "스테이트풀셋을 삭제하지 마세요. 매니페스트에서 이 값을 모두 되돌리거나 이전 차트를 계속 사용하세요",
 };

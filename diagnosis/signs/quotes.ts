@@ -2,11 +2,11 @@
  * Builds the findings for signs that no rule explains. These findings quote what kubectl shows, with Secrets masked.
  */
 
-import { causeIdOf } from "../cause-id.js";
 import { type Pod, SECRETS } from "../../client/api.js";
 import { isSameObject, type NamedObject } from "../../client/component/journal.js";
 import { incidental, type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { withoutDumps } from "../../client/helpers/error-text.js";
+import { causeIdOf } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
 import { formatList, formatObject, type RawFinding } from "../finding.js";
 import { describeHistory, isRepeating } from "../refusals/history.js";
@@ -191,7 +191,14 @@ export function describeDeletion(context: CheckContext, deletions: readonly Plac
   if (!warning) return { ...common, message: heldUp, facts };
   // A claim and its volume that are both deleted have one cause, which a report prints once.
   const { cause: message, fix } = warning;
-  return { ...common, message, facts: [heldUp, ...facts], fix, isAboutFiles: true, causeId: causeIdOf([target.namespace, message]) };
+  return {
+    ...common,
+    message,
+    facts: [heldUp, ...facts],
+    fix,
+    isAboutFiles: true,
+    causeId: causeIdOf([target.namespace, message]),
+  };
 }
 
 /**

@@ -9,13 +9,12 @@ import { BOUND_BY_CONTROLLER, claimIsForPod, hasAnnotation } from "../../control
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { erasesWhenReleased } from "../data/identity.js";
-import { formatList, formatObject, inSteps, nameClaims } from "../finding.js";
+import { formatList, inSteps } from "../finding.js";
 import { adviseOnFullClaim } from "./full.js";
 import { createVolumeLike } from "./new-volumes.js";
 import { addNodeAt, describeMissingPlace, type Place, placeOf, requiredLabelsOf } from "./place.js";
 import { adviseRebinding, replaceClaim, replaceVolumeObject } from "./rebinding.js";
-import { type ClaimStorage, isRetained, storageAbout, storageOf } from "./record.js";
-import { listClaimsAwaiting } from "./stakes.js";
+import { type ClaimStorage, isRetained, storageOf } from "./record.js";
 
 export interface StorageAdvice {
   readonly cause: Phrase;
@@ -34,7 +33,10 @@ export function describeFate(volume: PersistentVolume, when: Phrase): Phrase {
 
 /** The gate makes this the protection of the claims' volumes. */
 export const askLater = (claims: readonly NamedObject[], { metadata }: PersistentVolume): Fix =>
-  deleting(claims, advise`once the claim is gone, ask how to use the volume: ${command("mockube", "why", `pv/${metadata.name}`)}`);
+  deleting(
+    claims,
+    advise`once the claim is gone, ask how to use the volume: ${command("mockube", "why", `pv/${metadata.name}`)}`,
+  );
 
 function adviseOnDeletion(context: CheckContext, storage: ClaimStorage, volume: PersistentVolume): StorageAdvice {
   const { ref, claim, holders } = storage;

@@ -12,6 +12,7 @@ import type { Advice } from "../causes/advice.js";
 import type { CheckContext } from "../context.js";
 import { findClass, findVolume, listClaims } from "./lookup.js";
 import { addNodeAt, placeOf, requiredLabelsOf } from "./place.js";
+import type { ClaimStorage } from "./record.js";
 
 export function describeMismatch({ rule, needed, found }: Shortfall): Phrase {
   if (rule === "nodeAffinity") return say`needs ${needed}, which no node has (${found})`;
@@ -64,9 +65,11 @@ export function adviseOnNearVolumes(
 }
 
 /** A volume without a class is usually meant for a claim without a class, but that claim gets the default class. */
-export function adviseOnPassedVolume({ informers, journal, volumeFiles }: CheckContext, claim: PersistentVolumeClaim): Advice | undefined {
-  const storageClass = findClass(informers, claimClass(claim));
-  if (!storageClass || !isDefaultClass(storageClass)) return undefined;
+export function adviseOnPassedVolume(
+  { informers, journal, volumeFiles }: CheckContext,
+  { claim, storageClass, pods }: ClaimStorage,
+): Advice | undefined {
+  if (!claim || pods.length > 0 || !storageClass || !isDefaultClass(storageClass)) return undefined;
   const volume = (journal.refusals.volumes?.(claim) ?? [])
     .filter(({ mismatches }) => mismatches.every(({ rule }) => rule === "storageClassName"))
     .flatMap(({ name }) => findVolume(informers, name) ?? [])

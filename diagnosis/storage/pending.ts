@@ -55,14 +55,30 @@ export function warnOfDeletion(context: CheckContext, subject: CheckSubject): St
   const own = storageAbout(context, ref);
   if (own) return adviseOnBoundClaim(context, own);
   // A claim whose own deletion has begun has a warning of its own.
-  const claims = listClaimsAwaiting(context, subject).filter(({ metadata }) => !metadata.deletionTimestamp || ref.kind === "Namespace");
-  const describe = (names: Phrase, fate: Phrase): Phrase => say`${formatObject(ref)} is being deleted with ${names}, and ${fate}`;
+  const claims = listClaimsAwaiting(context, subject).filter(
+    ({ metadata }) => !metadata.deletionTimestamp || ref.kind === "Namespace",
+  );
+  const describe = (names: Phrase, fate: Phrase): Phrase =>
+    say`${formatObject(ref)} is being deleted with ${names}, and ${fate}`;
   return warnOfClaims(context, claims, say`when that deletion ends`, describe);
 }
 
-const toFinding = ({ ref }: CheckSubject, { cause: message, fix }: StorageAdvice): RawFinding => ({ severity: "note", code: "PendingErasure", object: ref, field: "", message, fix, isAboutFiles: true });
+const toFinding = ({ ref }: CheckSubject, { cause: message, fix }: StorageAdvice): RawFinding => ({
+  severity: "note",
+  code: "PendingErasure",
+  object: ref,
+  field: "",
+  message,
+  fix,
+  isAboutFiles: true,
+});
 
-function report(context: CheckContext, subject: CheckSubject, claims: readonly PersistentVolumeClaim[], setting: string): RawFinding[] {
+function report(
+  context: CheckContext,
+  subject: CheckSubject,
+  claims: readonly PersistentVolumeClaim[],
+  setting: string,
+): RawFinding[] {
   const describe = (names: Phrase, fate: Phrase): Phrase => say`${setting} is waiting to delete ${names}, and ${fate}`;
   const warning = warnOfClaims(context, claims, say`once ${formatObject(subject.ref)} goes on`, describe);
   return warning ? [toFinding(subject, warning)] : [];
@@ -83,12 +99,16 @@ export const checkAutoscaledClaims: CheckRule = (context, subject) => {
   const autoscaler = subject.object as Autoscaler;
   const { scaleTargetRef: target, minReplicas = 1 } = autoscaler.spec;
   const { namespace = "" } = subject.ref;
-  const set = target.kind === "StatefulSet" ? context.informers.informer(STATEFUL_SETS).get(namespace, target.name) : undefined;
+  const set =
+    target.kind === "StatefulSet" ? context.informers.informer(STATEFUL_SETS).get(namespace, target.name) : undefined;
   if (!set || !deletesWhenScaled(set) || !explainAutoscaler(autoscaler).some(({ isFailure }) => isFailure)) return [];
   const claims = listTemplateClaims(context.informers, set)
-    .filter(({ ordinal }) => ordinal - startOrdinal(set) >= minReplicas && ordinal - startOrdinal(set) < replicasOf(set))
+    .filter(
+      ({ ordinal }) => ordinal - startOrdinal(set) >= minReplicas && ordinal - startOrdinal(set) < replicasOf(set),
+    )
     .map(({ claim }) => claim);
-  const describe = (names: Phrase, fate: Phrase): Phrase => say`whenScaled: Delete lets this autoscaler delete ${names}, and ${fate}`;
+  const describe = (names: Phrase, fate: Phrase): Phrase =>
+    say`whenScaled: Delete lets this autoscaler delete ${names}, and ${fate}`;
   const warning = warnOfClaims(context, claims, say`if it scales down`, describe);
   return warning ? [toFinding(subject, warning)] : [];
 };

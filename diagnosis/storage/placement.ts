@@ -1,11 +1,11 @@
 /** Explains a pod that fits no node because of where its volumes are. */
 
-import type { Phrase } from "../../client/component/phrase.js";
-import type { Refusal, Shortfall } from "../../client/component/refusals.js";
 import type { Pod } from "../../client/api.js";
 import { commandLine, deletingCommand, formatPatch } from "../../client/component/commands.js";
 import { refOf } from "../../client/component/journal.js";
+import type { Phrase } from "../../client/component/phrase.js";
 import { advise, type Fix, joinPhrases, say } from "../../client/component/phrase.js";
+import type { Refusal, Shortfall } from "../../client/component/refusals.js";
 import type { StorageClass } from "../../controllers/volume/api.js";
 import { findProvisioningClass } from "../../controllers/volume/default-class.js";
 import { nameOf } from "../cause-id.js";
@@ -47,14 +47,24 @@ const describeImmediate = ({ metadata }: StorageClass): Phrase =>
   say`class ${metadata.name} has volumeBindingMode: Immediate, so it places a volume before the pod has a node`;
 
 /** Names the claim whose volume is all that keeps the pod off a node, if the closest node lacks something else. */
-export function describeTie(context: CheckContext, pod: Pod, closest: Refusal, refusals: readonly Refusal[]): Omit<StorageAdvice, "fix"> | undefined {
+export function describeTie(
+  context: CheckContext,
+  pod: Pod,
+  closest: Refusal,
+  refusals: readonly Refusal[],
+): Omit<StorageAdvice, "fix"> | undefined {
   const isOfVolume = ({ rule }: Shortfall): boolean => rule === "volume";
   const name = refusals.find(({ mismatches }) => mismatches.every(isOfVolume))?.mismatches.at(0)?.claim;
   if (!name || closest.mismatches.some(isOfVolume)) return undefined;
   const { volume, storageClass } = storageOf(context, pod.metadata.namespace, name);
   const place = volume && placeOf(volume);
   const isEarly = storageClass?.volumeBindingMode === "Immediate" && findProvisioningClass([storageClass]);
-  return place && { cause: say`claim ${name} is ${describePlace(place)}`, facts: isEarly ? [describeImmediate(storageClass)] : [] };
+  return (
+    place && {
+      cause: say`claim ${name} is ${describePlace(place)}`,
+      facts: isEarly ? [describeImmediate(storageClass)] : [],
+    }
+  );
 }
 
 /** Keeps the volume that has files, and provisions the volumes that are elsewhere again. */

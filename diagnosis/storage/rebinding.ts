@@ -1,9 +1,6 @@
-import { command } from "../../client/component/commands.js";
-import { NODES } from "../../client/api.js";
-import { isStopped } from "../../kubelet/node/status.js";
-import { restoreNode } from "../causes/nodes.js";
-import { NAMESPACES, type PersistentVolume, type PersistentVolumeClaim } from "../../client/api.js";
+import { NAMESPACES, NODES, type PersistentVolume, type PersistentVolumeClaim } from "../../client/api.js";
 import {
+  command,
   commandLine,
   deletingCommand,
   formatPatch,
@@ -18,6 +15,8 @@ import type { Informers } from "../../client/index.js";
 import { isOrdinalInRange, parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import { BIND_COMPLETED_ANNOTATION, hasAnnotation } from "../../controllers/volume/api.js";
 import { findMismatches } from "../../controllers/volume/match.js";
+import { isStopped } from "../../kubelet/node/status.js";
+import { restoreNode } from "../causes/nodes.js";
 import type { CheckContext } from "../context.js";
 import { formatList, inSteps, nameClaims } from "../finding.js";
 import { topWorkloadOf } from "../workloads.js";
@@ -140,6 +139,9 @@ export function adviseRebinding(context: CheckContext, volume: PersistentVolume,
         ...reserveVolume(informers, volume, ref),
         ...replaceClaim(context, storage),
       ];
-  if (!namespace) steps.unshift(advise`create namespace ${ref.namespace}: ${command("kubectl", "create", "namespace", ref.namespace ?? "")}`);
+  if (!namespace)
+    steps.unshift(
+      advise`create namespace ${ref.namespace}: ${command("kubectl", "create", "namespace", ref.namespace ?? "")}`,
+    );
   return steps.length > 0 ? rebinding(ref, inSteps(steps)) : undefined;
 }

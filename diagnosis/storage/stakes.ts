@@ -15,7 +15,7 @@ import type { Informers } from "../../client/index.js";
 import { isOrdinalInRange, ordinalOf } from "../../controllers/statefulset/identity.js";
 import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";
 import type { CheckContext } from "../context.js";
-import { type CheckSubject, childrenOf, podsOf, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
+import { type CheckSubject, podsOf, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
 import { claimNamesOf, findClaim, listClaims, listClaimsByIndex, listTemplateClaims } from "./lookup.js";
 import { storageAbout } from "./record.js";
 
@@ -36,7 +36,12 @@ const ownedKey = (namespace = "", forPod = false): string => `${namespace}/${for
 
 /** A claim is indexed by the UIDs of its owners too. */
 const ownerKeys = ({ metadata: { namespace, ownerReferences = [] } }: PersistentVolumeClaim): string[] =>
-  ownerReferences.flatMap(({ kind, uid }) => [uid, ownedKey(), ownedKey(namespace), ...(WORKLOADS.has(kind) ? [] : [ownedKey(namespace, true)])]);
+  ownerReferences.flatMap(({ kind, uid }) => [
+    uid,
+    ownedKey(),
+    ownedKey(namespace),
+    ...(WORKLOADS.has(kind) ? [] : [ownedKey(namespace, true)]),
+  ]);
 
 function hasAncestor(context: CheckContext, { metadata }: ApiObject, ancestorUid: string, depth = 0): boolean {
   return (metadata.ownerReferences ?? []).some(({ apiVersion, kind: kindName, name, uid }) => {
@@ -53,7 +58,9 @@ function hasAncestor(context: CheckContext, { metadata }: ApiObject, ancestorUid
 export function listOwnedClaims(context: CheckContext, { ref, object }: CheckSubject): PersistentVolumeClaim[] {
   const { uid = "" } = object.metadata;
   const byOwner = (key: string) => listClaimsByIndex(context.informers, "owner", ownerKeys, key);
-  const indirect = byOwner(ownedKey(ref.namespace, ref.kind === "Pod")).filter((claim) => hasAncestor(context, claim, uid));
+  const indirect = byOwner(ownedKey(ref.namespace, ref.kind === "Pod")).filter((claim) =>
+    hasAncestor(context, claim, uid),
+  );
   return [...new Set([...byOwner(uid), ...indirect])];
 }
 

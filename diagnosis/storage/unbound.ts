@@ -5,7 +5,6 @@ import { ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { StorageClass } from "../../api/kinds/schema/api/storage.v1.js";
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import {
-  NAMESPACES,
   NODES,
   type PersistentVolume,
   type PersistentVolumeClaim,
@@ -215,13 +214,13 @@ function adviseOnPendingClaim(
   storage: ClaimStorage,
   claim: PersistentVolumeClaim,
   reason: ControllerDecision,
-): Advice {
+): Advice | undefined {
   const { informers } = context;
   const { className, former } = storage;
   const classes = informers.informer(STORAGE_CLASSES).list();
   const names = classes.map(({ metadata }) => metadata.name ?? "");
   const lacksClass = reason.rule === "storageClassName" && className !== "" && !names.includes(className);
-  if (!lacksClass && !reason.isFailure) return (storage.pods.length === 0 && adviseOnPassedVolume(context, claim)) || {};
+  if (!lacksClass && !reason.isFailure) return adviseOnPassedVolume(context, storage);
 
   const near = adviseOnNearVolumes(context, claim, reason);
   const facts: (Phrase | undefined)[] = [...(near?.facts ?? [])];

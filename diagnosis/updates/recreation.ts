@@ -2,7 +2,7 @@
  * Foresees data that a StatefulSet would not find if it were deleted with `--cascade=orphan`, and created from a manifest.
  * mockube has seen only one refused request, so the absence of a warning proves nothing.
  */
-import { nameClaims } from "../finding.js";
+
 import type { ManagedFieldsEntry } from "../../api/kinds/schema/api/meta.v1.js";
 import type { ApiObject, Pod, StatefulSet } from "../../client/api.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
@@ -10,7 +10,7 @@ import { claimNames, isOrdinalInRange, ordinalOf, startOrdinal } from "../../con
 import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";
 import type { CheckContext } from "../context.js";
 import { listControllers } from "../data/successors.js";
-import { formatList, formatObject } from "../finding.js";
+import { formatList, formatObject, nameClaims } from "../finding.js";
 import { includesObject, listRevisionsOf, releaseNameOf } from "../helm-records.js";
 import { forecastClaims, podFor } from "../storage/forecast.js";
 import { listClaims, listTemplateClaims } from "../storage/lookup.js";

@@ -125,7 +125,12 @@ describe("a volume with the files of another claim", () => {
 
 describe("files that only an obstacle keeps", () => {
   const scaled = (replicas: number) =>
-    edited(statefulSet(MOUNT), ({ spec }) => Object.assign(spec, { replicas, persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete", whenDeleted: "Delete" } }));
+    edited(statefulSet(MOUNT), ({ spec }) =>
+      Object.assign(spec, {
+        replicas,
+        persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete", whenDeleted: "Delete" },
+      }),
+    );
   const ownerOf = async (cluster: Cluster, object: string) => {
     const { apiVersion, kind, metadata } = await cluster.get(object);
     return { metadata: { ownerReferences: [{ apiVersion, kind, name: metadata.name, uid: metadata.uid }] } };
@@ -138,21 +143,34 @@ describe("files that only an obstacle keeps", () => {
 
   it("names the claims of a scale-down that an unready pod holds up", async () => {
     const cluster = await startWith([scaled(2)]);
-    await cluster.patch("pod/shop-0", { spec: { containers: [{ name: "main", image: "nginx:9.99" }] } }, { type: "strategic" });
+    await cluster.patch(
+      "pod/shop-0",
+      { spec: { containers: [{ name: "main", image: "nginx:9.99" }] } },
+      { type: "strategic" },
+    );
     await cluster.time.advance(60_000);
     await apply(cluster, scaled(1));
-    await expectWarning(cluster, "statefulset/shop", "whenScaled: Delete is waiting to delete claim data-shop-1", "claim data-shop-1");
+    await expectWarning(
+      cluster,
+      "statefulset/shop",
+      "whenScaled: Delete is waiting to delete claim data-shop-1",
+      "claim data-shop-1",
+    );
   });
 
   it("names the claims that a broken autoscaler could scale away", async () => {
     const scaleTargetRef = { apiVersion: "apps/v1", kind: "StatefulSet", name: "shop" };
-    const autoscaler = manifest("autoscaling/v2", "HorizontalPodAutoscaler", "shop", { spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 5 } });
+    const autoscaler = manifest("autoscaling/v2", "HorizontalPodAutoscaler", "shop", {
+      spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 5 },
+    });
     const cluster = await apply(await startWith([scaled(3)]), autoscaler);
     await expectWarning(cluster, "hpa/shop", "lets this autoscaler delete claim data-shop-2,", "claim data-shop-2");
   });
 
   it("names the claim that a stuck Job's TTL will delete", async () => {
-    const stuck = edited(job("export", { ...MOUNT, image: "nginx:9.99" }, using("data")), ({ spec }) => Object.assign(spec, { ttlSecondsAfterFinished: 0 }));
+    const stuck = edited(job("export", { ...MOUNT, image: "nginx:9.99" }, using("data")), ({ spec }) =>
+      Object.assign(spec, { ttlSecondsAfterFinished: 0 }),
+    );
     const cluster = await startWith([claim(), stuck]);
     await cluster.patch("pvc/data", await ownerOf(cluster, "job/export"));
     await expectWarning(cluster, "job/export", "ttlSecondsAfterFinished is waiting to delete claim data", "claim data");
@@ -163,20 +181,34 @@ describe("files that only an obstacle keeps", () => {
     const cluster = await startWith([owner, scaled(1)]);
     await cluster.patch("statefulset/shop", await ownerOf(cluster, "configmap/database"));
     await remove(cluster, "configmap/database");
-    await expectWarning(cluster, "configmap/database", "is being deleted with claim data-shop-0, and its files will be erased", "claim data-shop-0");
+    await expectWarning(
+      cluster,
+      "configmap/database",
+      "is being deleted with claim data-shop-0, and its files will be erased",
+      "claim data-shop-0",
+    );
   });
 });
 
 describe("the first line", () => {
   it("names the volume without a class that the default class passes over", async () => {
-    const cluster = await startWith([volume("disk", { storageClassName: undefined, hostPath: { path: "/disk" } }), claim()]);
+    const cluster = await startWith([
+      volume("disk", { storageClassName: undefined, hostPath: { path: "/disk" } }),
+      claim(),
+    ]);
     expect((await linesOf(cluster, "pvc/data"))[0]).toContain("gets a new volume instead of volume disk");
   });
 
   it("names the fsGroup that has opened PostgreSQL's data directory", async () => {
     const script = 'test -f "$PGDATA/PG_VERSION" && exec postgres; exec docker-entrypoint.sh postgres';
-    const env = [{ name: "PGDATA", value: "/data/pg" }, { name: "POSTGRES_PASSWORD", value: "example" }];
-    const set = statefulSet({ image: "postgres:16", command: ["sh", "-c", script], env }, { securityContext: { runAsUser: 999, fsGroup: 999 } });
+    const env = [
+      { name: "PGDATA", value: "/data/pg" },
+      { name: "POSTGRES_PASSWORD", value: "example" },
+    ];
+    const set = statefulSet(
+      { image: "postgres:16", command: ["sh", "-c", script], env },
+      { securityContext: { runAsUser: 999, fsGroup: 999 } },
+    );
     const cluster = await startWith([set], { environment: "gke" });
     await remove(cluster, "pod/shop-0");
     expect((await linesOf(cluster, "pod/shop-0"))[0]).toContain("fsGroup has made it writable for the group");

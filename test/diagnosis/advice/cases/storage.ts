@@ -61,7 +61,8 @@ function exportClaim(): { save: Step; restore: (edit?: (copy: Json) => unknown) 
 }
 const [ofErased, ofRetained, ofBound] = [exportClaim(), exportClaim(), exportClaim()];
 
-const snapshotKind = (kind: string, name: string, rest: object) => manifest("snapshot.storage.k8s.io/v1", kind, name, rest);
+const snapshotKind = (kind: string, name: string, rest: object) =>
+  manifest("snapshot.storage.k8s.io/v1", kind, name, rest);
 const fromSnapshot = { dataSource: { apiGroup: "snapshot.storage.k8s.io", kind: "VolumeSnapshot", name: "monday" } };
 
 const DELETIONS: Failure[] = [
@@ -130,7 +131,12 @@ const DELETIONS: Failure[] = [
   {
     name: "a deleted claim whose pod is on a stopped node",
     ...HELD_UP,
-    breakWith: [apply(statefulSet(MOUNT)), ...writeRow(), (cluster) => cluster.fault({ node: "node-0" }), kubectl("delete pvc --all")],
+    breakWith: [
+      apply(statefulSet(MOUNT)),
+      ...writeRow(),
+      (cluster) => cluster.fault({ node: "node-0" }),
+      kubectl("delete pvc --all"),
+    ],
     object: SET,
     cause: /^claim data-shop-0 is being deleted/,
     follow: [says("then start node node-0"), runAll, ...readRow()],
@@ -143,7 +149,9 @@ const DELETIONS: Failure[] = [
       ...withApp,
       apply(
         snapshotKind("VolumeSnapshotClass", "backup", { driver: "pd.csi.storage.gke.io", deletionPolicy: "Delete" }),
-        snapshotKind("VolumeSnapshot", "monday", { spec: { volumeSnapshotClassName: "backup", source: { persistentVolumeClaimName: "data" } } }),
+        snapshotKind("VolumeSnapshot", "monday", {
+          spec: { volumeSnapshotClassName: "backup", source: { persistentVolumeClaimName: "data" } },
+        }),
       ),
       advance(30),
       apply({ ...claim(fromSnapshot), metadata: { name: "restored" } }),
@@ -153,7 +161,12 @@ const DELETIONS: Failure[] = [
     workload: APP,
     cause: /^snapshot monday is being deleted, and its files will be erased/,
     proves: ["deletionPolicy of its content"],
-    follow: [runAll, kubectl("delete pvc restored"), advance(120), async (cluster) => expect(await cluster.list("volumesnapshotcontents")).toHaveLength(1)],
+    follow: [
+      runAll,
+      kubectl("delete pvc restored"),
+      advance(120),
+      async (cluster) => expect(await cluster.list("volumesnapshotcontents")).toHaveLength(1),
+    ],
   },
 ];
 
