@@ -24,7 +24,10 @@ export async function plantMarkers(cluster: Cluster, namespace: string): Promise
       const { emptyDir, persistentVolumeClaim } = spec.volumes?.find((volume) => volume.name === name) ?? {};
       if (!emptyDir && !persistentVolumeClaim) continue;
       const file = `${mountPath}/.marker-${markers.length}`;
-      const { code } = await cluster.exec(`pod/${metadata.name}`, ["touch", file], { namespace });
+      // The pod's node may be stopped.
+      const { code } = await cluster
+        .exec(`pod/${metadata.name}`, ["touch", file], { namespace })
+        .catch(() => ({ code: 1 }));
       if (code === 0)
         markers.push({ pod: metadata.name ?? "", file, volume: name, claim: persistentVolumeClaim?.claimName });
     }

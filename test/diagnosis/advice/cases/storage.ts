@@ -157,8 +157,7 @@ const DELETIONS: Failure[] = [
       apply({ ...claim(fromSnapshot), metadata: { name: "restored" } }),
       kubectl("delete volumesnapshot monday"),
     ],
-    object: "volumesnapshot/monday",
-    workload: APP,
+    object: APP,
     cause: /^snapshot monday is being deleted, and its files will be erased/,
     proves: ["deletionPolicy of its content"],
     follow: [
