@@ -70,7 +70,7 @@ prepare() {
 report_durations() {
   [ -s "$durations" ] || return 0
   LC_ALL=C sort -rn -o "$durations" "$durations"
-  echo && echo "The slowest test files, in seconds:" && head -n 30 "$durations"
+  echo && echo "The slowest test files, with their duration and CPU time in seconds:" && head -n 30 "$durations"
   [ -z "$kept_durations" ] || cp "$durations" "$kept_durations"
 }
 

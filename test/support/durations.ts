@@ -2,9 +2,16 @@
 import { appendFileSync } from "node:fs";
 import type { Reporter, TestModule } from "vitest/node";
 
+declare module "vitest" {
+  interface TaskMeta {
+    /** The CPU time of a test file, which `setup.ts` records. */
+    cpuSeconds?: number;
+  }
+}
+
 /**
- * Appends a line for each test file, with its seconds, its project and its path, separated by tabs. The time includes
- * the file's imports. A line is written as soon as its file ends, so that an interrupted run leaves a list too.
+ * Appends a line for each test file: its duration and its CPU time in seconds, its project and its path. Both times
+ * include the file's imports. A line is written as soon as its file ends, so that an interrupted run leaves a list too.
  */
 export class FileDurations implements Reporter {
   constructor(private readonly list: string) {}
@@ -12,6 +19,8 @@ export class FileDurations implements Reporter {
   onTestModuleEnd(module: TestModule): void {
     const { setupDuration, collectDuration, duration } = module.diagnostic();
     const seconds = (setupDuration + collectDuration + duration) / 1000;
-    appendFileSync(this.list, `${seconds.toFixed(1)}\t${module.project.name}\t${module.relativeModuleId}\n`);
+    const { cpuSeconds = 0 } = module.meta();
+    const columns = [seconds.toFixed(1), cpuSeconds.toFixed(1), module.project.name, module.relativeModuleId];
+    appendFileSync(this.list, `${columns.join("\t")}\n`);
   }
 }
