@@ -4,6 +4,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  # release.yml calls this workflow
+  workflow_call:
 
 permissions:
   contents: read
@@ -13,9 +15,24 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  # The steps of .ci/run and some of .ci/release, in parallel jobs. The job `test` covers the step storage-20.
   ci:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: lint, command: bash .ci/run lint types shellcheck unused }
+          - { name: core, command: bash .ci/run core build }
+          - { name: system 1, command: MOCKUBE_TEST_SHARD=1/4 bash .ci/run system }
+          - { name: system 2, command: MOCKUBE_TEST_SHARD=2/4 bash .ci/run system }
+          - { name: system 3, command: MOCKUBE_TEST_SHARD=3/4 bash .ci/run system }
+          - { name: system 4, command: MOCKUBE_TEST_SHARD=4/4 bash .ci/run system }
+          - { name: integrations, command: bash .ci/run start vitest-5 languages package real-images }
+          - { name: labs, command: bash .ci/release labs }
+          - { name: packages, command: bash .ci/release package-lint package-managers examples }
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
@@ -26,8 +43,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
       # a class's terminals and the pods' network need user namespaces
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: bash .ci/run
-      - run: bash .ci/release labs package-lint package-managers examples
+      - run: ${{ matrix.command }}
 
   # The remaining jobs need systems that .ci/run does not have.
   test:
@@ -37,6 +53,8 @@ jobs:
         os: [ubuntu-24.04, macos-latest]
         # Node 20 uses libsql, and later versions use better-sqlite3
         node: [20, 22, 24, 26]
+        # the job `core` runs these tests
+        exclude: [{ os: ubuntu-24.04, node: 26 }]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -48,6 +66,12 @@ jobs:
       # also builds dist/
       - run: npm ci
       - run: npm test
+      - name: Run the remaining storage tests on libsql
+        if: matrix.os == 'ubuntu-24.04' && matrix.node == 20
+        shell: bash
+        run: |
+          node .ci/native.mjs | grep libsql
+          npm run test:system -- test/storage
 
   windows:
     # Many tests need a POSIX shell, so this runs the checks of scripts/wine. The runner has kubectl.

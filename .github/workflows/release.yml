@@ -10,7 +10,11 @@ permissions:
   contents: read
 
 jobs:
+  ci:
+    uses: ./.github/workflows/ci.yml
+
   packages:
+    needs: ci
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -22,12 +26,6 @@ jobs:
         run: test "$GITHUB_REF_NAME" = "release-$(node --print 'require("./package.json").version')"
       # also builds dist/
       - run: npm ci
-      - run: npm run typecheck
-      - run: npm run lint:package
-      # without user namespaces, the tests of a class's terminals and of the pods' network would be skipped
-      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
-      - run: npm test
-      - run: npm run test:system
       - name: Build the packages
         run: node scripts/release.mjs --maven --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       - name: Test the npm package in an empty project
