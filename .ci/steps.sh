@@ -11,6 +11,8 @@ export MOCKUBE_CODE_CACHE=off
 
 # packages that the machine has are not asked for again
 export npm_config_prefer_offline=true
+# no step reads the audit, for which each installation would wait
+export npm_config_audit=false
 # kubectl runs thousands of times, and would spend a quarter of its short life on garbage collection
 export GOGC=400
 

@@ -6,20 +6,26 @@ import path from "node:path";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { ROOT } from "../repository/files.js";
 
+/** Add a small file if `.ci/run` lists it among the slowest. */
 const LONG_SUITES = [
+  "test/cluster/faults/refused-writes/",
   "test/cluster/parity/",
   "test/controllers/statefulset/invariants/",
   "test/crash/",
   "test/diagnosis/advice/",
+  "test/diagnosis/data/",
   "test/diagnosis/planted/",
   "test/docs/commands/",
-  "test/labs/class/",
-  "test/labs/play.system.test.ts",
+  "test/kubelet/deferral.system.test.ts",
+  "test/labs/",
   "test/packaging/",
   "test/random/",
   "test/scripts/bench/",
+  "test/simulation/images/full-disk.system.test.ts",
   "test/storage/store.test.ts",
+  "test/testing/explore/",
   "test/testing/runners/",
+  "test/ui/server/",
 ].map((prefix) => path.join(ROOT, prefix));
 
 const isLong = ({ moduleId }: TestSpecification): boolean => LONG_SUITES.some((prefix) => moduleId.startsWith(prefix));
