@@ -49,8 +49,7 @@ async function publishServices(plane: ControlPlane): Promise<void> {
 }
 
 export async function publishPorts(plane: ControlPlane, onNotice: (notice: string) => void): Promise<void> {
-  if (plane.config.options.publishGateway)
-    await (await import("./gateway/publish.js")).publishGateways(plane);
+  if (plane.config.options.publishGateway) await (await import("./gateway/publish.js")).publishGateways(plane);
   await serveIngresses(plane, onNotice);
   // Services come last, so that they cannot take a port that an option names.
   await publishServices(plane);

@@ -58,7 +58,7 @@ function adviseOnDeletion(context: CheckContext, storage: ClaimStorage, volume: 
   return { cause: say`claim ${ref.name} is being deleted, and ${fate}`, facts: [], fix };
 }
 
-export function adviseOnMissingPlace(
+function adviseOnMissingPlace(
   context: CheckContext,
   volume: PersistentVolume,
   place: Place,

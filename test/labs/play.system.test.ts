@@ -208,6 +208,7 @@ const FINDINGS: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
   "debug-statefulset 4": { "NotReady StatefulSet/worker": /other pods from the same template are ready/ },
   "debug-statefulset 5": { "TemplateNotRun StatefulSet/web": /OnDelete/ },
   "storage-classes 5": { "NotReady Deployment/gallery": /Multi-Attach/ },
+  "storage-classes 5 solved": { "ErasedClaim Deployment/gallery": /was deleted and created again/ },
   "rescue 1": {
     "NotReady StatefulSet/db": /data-db-0 is full.*kubectl patch pvc/s,
     "FullClaim PersistentVolumeClaim/data-db-0": /is full.*kubectl patch pvc/s,
