@@ -249,7 +249,8 @@ describe("a deletion", () => {
     ]);
     expect((await cluster.why("deployment/shop")).text).toContain("held up");
     expect((await cluster.why("pvc/data")).text).not.toContain("held up");
-    expect(await markedOnMap(cluster)).toEqual(["Deployment", "PersistentVolumeClaim"]);
+    // The volume is marked too, because its files will be erased.
+    expect(await markedOnMap(cluster)).toEqual(["PersistentVolumeClaim", "PersistentVolume", "Deployment"]);
   });
 
   it("may wait for the grace period of a pod", async () => {
