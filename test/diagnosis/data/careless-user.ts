@@ -199,7 +199,7 @@ export class CarelessUser {
   async follow(fix: string, count = Infinity): Promise<void> {
     const chosen = this.pick([
       fix.replace(/restore the old value .*?; or, to make this change, /, "").replace(/; or roll back: `.*?`/, ""),
-      fix.replace(/; or, to make this change, .*/, ""),
+      fix.replace(/; or, to make this change, .*/, "").replace(/correct the image's [^;]*; or (?=roll back)/, ""),
     ]);
     for (const step of stepsOf(chosen).slice(0, count)) {
       const commands = commandsOf(step).filter((command) => !command.startsWith("mockube why"));

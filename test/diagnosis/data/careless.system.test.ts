@@ -74,6 +74,22 @@ async function listUnreadable(cluster: Cluster, markers: readonly Marker[]): Pro
   return markers.filter((marker) => !seen.includes(marker.file) && hasReader(marker));
 }
 
+/** A scale-down with `whenScaled: Delete` erases what its user has asked it to erase, and `check` does not report that. */
+async function listScaledAway(cluster: Cluster, markers: readonly Marker[]): Promise<Marker[]> {
+  const sets: Json[] = await cluster.list("statefulsets", IN_NAMESPACE);
+  const stored = listStored(cluster);
+  return markers.filter(
+    ({ file, workload, ordinal = -1 }) =>
+      !stored.includes(path.posix.basename(file)) &&
+      sets.some(
+        ({ metadata, spec }) =>
+          metadata.name === workload &&
+          spec.persistentVolumeClaimRetentionPolicy.whenScaled === "Delete" &&
+          ordinal >= spec.replicas,
+      ),
+  );
+}
+
 /** Collects the fixes of `check`, and those that only `why` has. */
 async function listAdvice(cluster: Cluster): Promise<{ message: string; fix: string }[]> {
   const { findings } = await cluster.check({ timeoutMs: 0 });
@@ -112,6 +128,7 @@ it.runIf(canFollowAdvice).each(SEEDS)(
     const user = new CarelessUser(cluster, pick);
     const { story } = user;
     const markers: Marker[] = [];
+    const scaledAway: Marker[] = [];
 
     async function expectLossesReported(): Promise<void> {
       const unreadable = await listUnreadable(cluster, markers);
@@ -120,7 +137,7 @@ it.runIf(canFollowAdvice).each(SEEDS)(
         .filter(({ code }) => ABOUT_DATA.test(code))
         .flatMap(({ message }) => message.split("\n")[0].split(/[ ,:]+/));
       expect(
-        unreadable.filter(({ claim }) => !reported.includes(claim)),
+        unreadable.filter((marker) => !reported.includes(marker.claim) && !scaledAway.includes(marker)),
         [...story, text].join("\n"),
       ).toEqual([]);
       await plant(cluster, markers);
@@ -131,6 +148,7 @@ it.runIf(canFollowAdvice).each(SEEDS)(
     expect(markers.length).toBeGreaterThanOrEqual(3);
     for (let mishaps = pick([1, 2, 3]); mishaps > 0; mishaps--) {
       await user.misbehave();
+      scaledAway.push(...(await listScaledAway(cluster, markers)));
       await expectLossesReported();
     }
 
