@@ -99,7 +99,7 @@ describe("clusterPerTest", () => {
       test("needs none", () => {});
       test("stands still", ({ threadCluster: { url, token } }) => {
         const ask = \`fetch("\${url}/version", { headers: { authorization: "Bearer \${token}" } }).then((reply) => process.exit(reply.status === 200 ? 0 : 1))\`;
-        execFileSync(process.execPath, ["-e", ask], { timeout: 4000, env: { NODE_TLS_REJECT_UNAUTHORIZED: "0" } });
+        execFileSync(process.execPath, ["-e", ask], { env: { NODE_TLS_REJECT_UNAUTHORIZED: "0" } });
       });`;
     const output = run("vitest.test.mjs", text, ...VITEST);
     expect(output).toContain(`Error: broken\n\nNot ready in this test's cluster:\n  ${TROUBLE}`);
