@@ -39,8 +39,7 @@ describeInClass("the terminals", (lab) => {
     await onScreen(page, "teapot");
 
     await page.evaluate("void Object.defineProperty(navigator, 'platform', { value: 'Win32' })");
-    await page
-      .locator(".screen")
+    await screen(page)
       .getByText("teapot")
       .dblclick({ force: true, position: { x: 5, y: 5 } });
     await page.keyboard.press("ControlOrMeta+c");
