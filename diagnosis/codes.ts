@@ -44,7 +44,7 @@ export const FINDINGS = {
   ),
   PendingErasure: finding(
     ["note"],
-    "A scale-down, an autoscaler or a Job's TTL is held up, and [deletes claims](../volumes.md#keep-and-recover-data) once it goes on.",
+    "A scale-down, an autoscaler or a Job's TTL is held up, and [deletes claims](../volumes.md#keep-and-recover-data) once it resumes.",
   ),
   MovedMount: finding(["note"], "A volume is mounted at another path, and the program's data directory is unknown."),
   OutdatedPod: finding(["warning"], "A StatefulSet has adopted a pod whose `subdomain` is not its `serviceName`."),
@@ -153,6 +153,10 @@ export const FINDINGS = {
   Refused: finding(
     ["warning", "note"],
     "A container is ready, but a connection, login, database command, API request, save or replication has failed [often enough](failed-operations.md#failures-in-a-ready-container), which for most is two or three times. Or the proxy of an Ingress or HTTPRoute keeps failing to connect. It is a note if a Job or pod has completed, and no success followed the failure, or if a NetworkPolicy drops DNS queries.",
+  ),
+  DamagedAddon: finding(
+    ["warning", "note"],
+    "`kube-dns`, or the CoreDNS or kube-proxy of `kind-full`, is missing or changed, so a real cluster would lack DNS or Services. It is a note if another DaemonSet may have replaced kube-proxy.",
   ),
   InvalidCorefile: finding(["warning"], "DNS has rejected the Corefile in ConfigMap `kube-system/coredns`."),
   WriteLoop: finding(["warning"], "A client [keeps changing a field](../testing.md#find-write-loops)."),

@@ -8,6 +8,7 @@ import type { DecisionJournal } from "../client/component/journal.js";
 import type { Caller } from "../client/component/phrase.js";
 import type { Client, Informers } from "../client/index.js";
 import type { ContainerAccess, ContainerAttempt } from "../kubelet/programs/types.js";
+import type { BuiltInObject } from "./built-ins/objects.js";
 import type { Advice } from "./causes/advice.js";
 import type { DataHistory } from "./data/history.js";
 import type { InjectedFault, ListedFault } from "./faults.js";
@@ -71,6 +72,8 @@ export interface CheckContext extends ContainerFacts {
   /** Whether timers fire only when the user advances the clock. */
   readonly hasManualClock: boolean;
   now(): number;
+  /** The objects of a new cluster with these options that nothing restores while it runs. */
+  builtInObjects(): readonly BuiltInObject[];
   /** Judges an object as `cluster.wait(…, "ready")` does. */
   readyVerdict(kind: Kind, object: ConventionalObject): WaitVerdict;
   /** Returns the last lines of the log of one run of a container, or "" if it has none. */

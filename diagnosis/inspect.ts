@@ -13,6 +13,7 @@ import {
 } from "../client/api.js";
 import type { Informers, ResourceRef } from "../client/index.js";
 import { AUTOSCALERS } from "../controllers/horizontalpodautoscaler/reconcile.js";
+import { checkNetworkAddons } from "./built-ins/network.js";
 import type { CheckContext, CheckRule } from "./context.js";
 import type { RawFinding } from "./finding.js";
 import { ignoredCodesOf, isIgnored } from "./ignored.js";
@@ -65,6 +66,7 @@ const WORKLOAD_RULES: readonly CheckRule[] = [
   checkStatefulSetDrift,
   checkPendingErasure,
   checkServiceNames,
+  checkNetworkAddons,
   checkStaleSecrets,
   checkStalePasswords,
   checkUsedPlaceholders,

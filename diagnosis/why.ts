@@ -11,6 +11,7 @@ import { formatPhraseValue, inEnglish, type Phrase, say, verbatim } from "../cli
 import { addressedTo } from "../client/component/usage.js";
 import { ApiError, isNotFound } from "../server/errors.js";
 import { describeAssumedUsage } from "./assumed-usage.js";
+import { explainMissingBuiltIn } from "./built-ins/objects.js";
 import { describeCause, describeEffects, findChains, findRootCauses, type RootCause } from "./causes/index.js";
 import { describeClockHint, qualifyWait } from "./causes/timers.js";
 import type { CheckContext } from "./context.js";
@@ -336,14 +337,18 @@ function findUpdateProblems(context: CheckContext, subject: CheckSubject | undef
   ];
 }
 
-/** Whoever asks about a deleted workload or claim also wants to know what has become of its files. */
-function withLeftStorage(
+/** Whoever asks about a deleted object also wants to know what has become of its files, or how to restore it. */
+function explainNotFound(
   context: CheckContext,
   object: NamedObject,
   error: unknown,
   translate: PhraseTranslator,
 ): unknown {
-  const lines = describeLeftStorage(context, object).map((line) => escapeControlCharacters(translate(line)));
+  const restoration = explainMissingBuiltIn(context, object);
+  const phrases = restoration?.fix
+    ? [...restoration.facts, say`fix: ${passGate(context, object, restoration.fix)}`]
+    : describeLeftStorage(context, object);
+  const lines = phrases.map((line) => escapeControlCharacters(translate(line)));
   if (lines.length === 0 || !(error instanceof ApiError)) return error;
   return new ApiError({ ...error.status, message: [error.message, ...lines].join("; ") });
 }
@@ -373,7 +378,7 @@ export async function explain(
     .get(namespace, name)
     .catch((error: unknown) => {
       if (isNotFound(error) && reasonChains.length > 0) return undefined;
-      throw isNotFound(error) ? withLeftStorage(context, object, error, translate) : error;
+      throw isNotFound(error) ? explainNotFound(context, object, error, translate) : error;
     });
 
   const stored = storedObject && { ref: object, object: storedObject };

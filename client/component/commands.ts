@@ -49,11 +49,14 @@ function toFlowYaml(value: unknown): string {
 export const kubectlPatch = (object: NamedObject, patch: object, ...args: readonly string[]): string =>
   kubectl("patch", object, ...args, "--type=merge", "-p", formatPatch(patch));
 
+/** The `echo` of dash and zsh interprets backslashes. */
+const printText = (text: string): string => `${text.includes("\\") ? "printf %s" : "echo"} ${singleQuote(text)}`;
+
 /**
  * The `echo` of cmd.exe prints its quotes, so on Windows kubectl itself prints the manifest, as a template. Its only
  * action ends the line of the document marker.
  */
-export function kubectlCreate(manifest: object): string {
+export function kubectlWithManifest(verb: string, manifest: object): string {
   const print =
     process.platform === "win32"
       ? commandLine(
@@ -65,9 +68,11 @@ export function kubectlCreate(manifest: object): string {
           "-o",
           `go-template=---{{println}}${toFlowYaml(JSON.parse(JSON.stringify(manifest)))}`,
         )
-      : `echo ${singleQuote(JSON.stringify(manifest))}`;
-  return `\`${print} | kubectl create -f -\``;
+      : printText(JSON.stringify(manifest));
+  return `\`${print} | kubectl ${verb} -f -\``;
 }
+
+export const kubectlCreate = (manifest: object): string => kubectlWithManifest("create", manifest);
 
 const COMMAND_TEMPLATE = ["`", "`"];
 

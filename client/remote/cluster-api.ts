@@ -105,12 +105,17 @@ async function requestJson(
   }
 }
 
+/** As with kubeadm, the administrator of `kind-full` has its permissions from a binding, and not from `system:masters`. */
+const adviseOnRefusal = (message: string): string =>
+  message.includes('User "kubernetes-admin"')
+    ? "this user needs the built-in ClusterRoleBinding kubeadm:cluster-admins and ClusterRole cluster-admin; if they were deleted, stop the cluster and start it again to restore them (a cluster without a state folder loses its objects)"
+    : "choose the context of an administrator with `kubectl config use-context`";
+
 /** Returns the response body, or throws a UserError with the server's message if the request failed. */
 export async function requireSuccess(response: Promise<ApiResponse>): Promise<ApiResponse["body"]> {
   const { code, body } = await response;
-  // The control API refused the user of the current context, so suggest switching to an administrator.
   if (code === 403 && body?.message?.includes('path "/mockube/'))
-    throw new UserError(`${body.message}: choose the context of an administrator with \`kubectl config use-context\``);
+    throw new UserError(`${body.message}: ${adviseOnRefusal(body.message)}`);
   if (code >= 300) throw new UserError(body?.message ?? `the server responded with ${code}`);
   return body;
 }

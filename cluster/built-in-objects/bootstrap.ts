@@ -183,7 +183,7 @@ export const dnsAddress = (clusterIPs: string): string => nthAddressOf(clusterIP
  * Builds the kube-dns Service. It needs no pods, because mockube's built-in DNS server handles its queries. Source:
  * cmd/kubeadm/app/phases/addons/dns.
  */
-const dnsService = (clusterIPs: string): Service => ({
+export const dnsService = (clusterIPs: string): Service => ({
   metadata: {
     name: "kube-dns",
     namespace: "kube-system",
@@ -201,7 +201,7 @@ const dnsService = (clusterIPs: string): Service => ({
   },
 });
 
-const dnsConfig = (corefile: string): ConfigMap => ({
+export const dnsConfig = (corefile: string): ConfigMap => ({
   metadata: { name: "coredns", namespace: "kube-system" },
   data: { Corefile: corefile },
 });

@@ -2,11 +2,13 @@
 
 import path from "node:path";
 import { createJournal } from "../../client/component/journal.js";
+import type { BuiltInObject } from "../../diagnosis/built-ins/objects.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import { DataHistory } from "../../diagnosis/data/history.js";
 import { SkipHistory } from "../../diagnosis/skip-history.js";
 import { matchesImage } from "../../runtimes/host/image-names.js";
 import type { SimulatedPods } from "../assembly/simulated-pods.js";
+import { listUnrestoredObjects } from "../built-in-objects/unrestored.js";
 import { createReadyCheck } from "../calls/conditions.js";
 import { createWhy, type Why } from "../calls/why.js";
 import { isManualClock } from "../time/skipping/clock.js";
@@ -37,6 +39,7 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
   const journal = createJournal(clock);
   const logFolder = path.join(storage.folder, "logs");
   const skipHistory = new SkipHistory({ folder: logFolder, informers, authorizer: services.authorizer, log });
+  let builtInObjects: readonly BuiltInObject[] | undefined;
   const checkContext: CheckContext = {
     kinds: services.kinds,
     client,
@@ -53,6 +56,7 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     gateways: parts.gateways,
     clusterDomain: config.clusterDomain,
     now: () => clock.now(),
+    builtInObjects: () => (builtInObjects ??= listUnrestoredObjects(config, services.kinds)),
     hasManualClock: isManualClock(clock),
     readyVerdict: (kind, object) => createReadyCheck(kind, informers)(object),
     logTail: (attempt, lines) => getPods()?.logTail(attempt, lines, Number.POSITIVE_INFINITY) ?? "",

@@ -55,7 +55,7 @@ export function adviseOnReference(
     const dangling = !isOptional && blocks(field) && resolveName(context, subject, reference);
     if (!dangling) continue;
     const { message, facts, miss, key, hasCreator } = dangling;
-    const fix = miss || hasCreator ? undefined : create(subject, reference, key);
+    const fix = miss || hasCreator ? dangling.fix : create(subject, reference, key);
     const advice = {
       isFailure: true,
       ...locate(reference, dangling),

@@ -1,3 +1,4 @@
+import { KOREAN_BUILT_INS } from "./built-ins.js";
 import { KOREAN_DATA } from "./data.js";
 import { KOREAN_FAULTS } from "./faults.js";
 import { KOREAN_FINDINGS } from "./findings.js";
@@ -22,6 +23,7 @@ import { KOREAN_WORKLOADS } from "./workloads.js";
  */
 export const KOREAN: Readonly<Record<string, string>> = {
   ...REAL_PROGRAMS,
+  ...KOREAN_BUILT_INS,
   ...KOREAN_DATA,
   ...KOREAN_FAULTS,
   ...KOREAN_FINDINGS,

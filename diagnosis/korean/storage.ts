@@ -10,8 +10,10 @@ export const KOREAN_STORAGE: Readonly<Record<string, string>> = {
   "volume {0} is being deleted, and {1}": "볼륨 {0}이(가) 삭제 중이며, {1}",
   "claim {0} is being deleted, and {1}": "클레임 {0}이(가) 삭제 중이며, {1}",
   "that does not erase its files (reclaim policy Retain)": "파일은 지워지지 않습니다 (반환 정책 Retain)",
-  "its files will be erased {0} (reclaim policy {1})": "{0} 파일이 지워집니다 (반환 정책 {1})",
-  "its files may be erased {0} (reclaim policy {1})": "{0} 파일이 지워질 수 있습니다 (반환 정책 {1})",
+  "its files": "파일",
+  "their files": "파일",
+  "{0} will be erased {1} (reclaim policy {2})": "{1} {0}이 지워집니다 (반환 정책 {2})",
+  "{0} may be erased {1} (reclaim policy {2})": "{1} {0}이 지워질 수 있습니다 (반환 정책 {2})",
   "{0} is being deleted with {1}, and {2}": "{0}이(가) {1}과(와) 함께 삭제 중이며, {2}",
   "when claim {0} is deleted": "클레임 {0}이(가) 삭제되면",
   "when pod {0} ends": "파드 {0}이(가) 종료되면",
@@ -157,7 +159,7 @@ export const KOREAN_STORAGE: Readonly<Record<string, string>> = {
   "before you remove what holds it up, set the deletionPolicy of its content to Retain: {0}":
     "삭제를 막는 원인을 없애기 전에 콘텐츠의 deletionPolicy를 Retain으로 설정하세요: {0}",
   "{0} is waiting to delete {1}, and {2}": "{0}에 따라 {1}의 삭제가 대기 중이며, {2}",
-  "once {0} goes on": "{0}이(가) 다시 진행되면",
+  "once {0} resumes": "{0}이(가) 다시 진행되면",
   "whenScaled: Delete lets this autoscaler delete {0}, and {1}":
     "whenScaled: Delete 때문에 이 오토스케일러가 {0}을(를) 삭제할 수 있으며, {1}",
   "if it scales down": "스케일 다운하면",

@@ -42,6 +42,8 @@ export interface NetworkCause {
   readonly causedBy?: NamedObject;
   /** Set for a circular wait or a full claim. A program that waits for it explains a failing probe, and needs the fix. */
   readonly isBlocking?: boolean;
+  /** Set if a built-in object is missing or changed. A ready client needs that fix too. */
+  readonly isAboutBuiltIn?: boolean;
   /** The field of the client's workload, outside the template, that breaks a circular wait. */
   readonly deploymentField?: string | undefined;
   readonly statefulSetField?: string | undefined;

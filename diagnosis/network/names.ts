@@ -11,6 +11,7 @@ import { refOf } from "../../client/component/journal.js";
 import { advise, type Phrase, say } from "../../client/component/phrase.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { isOrdinalInRange, ordinalOf, parentAndOrdinal, replicasOf } from "../../controllers/statefulset/identity.js";
+import { explainMissingBuiltIn } from "../built-ins/objects.js";
 import { objectRef } from "../causes/advice.js";
 import { formatList } from "../finding.js";
 import { describeCreator } from "../references/creators.js";
@@ -147,6 +148,8 @@ function explainMissingService(inquiry: Inquiry, parsed: ReturnType<typeof parse
   const { host, name, namespace, isInCluster, suffixFor } = parsed;
   if (!isInCluster) return { because: say`it is not a name in the cluster, and pods cannot reach the internet` };
   const because = say`there is no such Service`;
+  const restoration = explainMissingBuiltIn(inquiry, { kind: "Service", namespace, name });
+  if (restoration) return { because, ...restoration, isAboutBuiltIn: true };
   const creator = describeCreator(inquiry, subjectOf("Pod", inquiry.pod), { kind: "Service", namespace, name });
   if (creator) return { because, facts: [creator] };
   const labels = host ? [namespace, name, host] : [namespace, name];

@@ -65,6 +65,7 @@ function findDanglingReferences(context: CheckContext, subject: CheckSubject): D
         referenceField: reference.field,
         message,
         facts,
+        fix: dangling.fix,
         danglingId,
         repeatsReasons,
       });

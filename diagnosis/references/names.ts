@@ -12,10 +12,11 @@ import {
   SERVICES,
 } from "../../client/api.js";
 import type { NamedObject } from "../../client/component/journal.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Fix, type Phrase, say } from "../../client/component/phrase.js";
 import type { Informer, ResourceRef } from "../../client/index.js";
 import { isOrdinalInRange, parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import type { ConfigObject } from "../../kubelet/config.js";
+import { explainMissingBuiltIn } from "../built-ins/objects.js";
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
 import { formatList } from "../finding.js";
@@ -35,6 +36,8 @@ export interface Dangling {
   readonly miss?: "near" | "similar" | undefined;
   /** Set if something else is meant to create the object. */
   readonly hasCreator?: true;
+  /** Set if the object is built in. */
+  readonly fix?: Fix | undefined;
   /** Replaces the reference's field. */
   readonly field?: string;
   /** Set if the object exists, but not this key. */
@@ -143,6 +146,8 @@ function explainMissing(context: CheckContext, subject: CheckSubject, target: Na
   const { kind, namespace, name } = target;
   const shownName = namespace === subject.ref.namespace ? name : `${namespace}/${name}`;
   const message = say`${kind} ${shownName} does not exist`;
+  const restoration = explainMissingBuiltIn(context, { kind, namespace: scopeOf(kind, namespace), name });
+  if (restoration) return { message, ...restoration, hasCreator: true };
   const creator =
     describeCollection(context, target) ??
     describeCreator(context, subject, target) ??

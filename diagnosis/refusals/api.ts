@@ -1,11 +1,13 @@
 /** Explains a request that RBAC has denied, with the rule or binding that comes nearest to allowing it. */
 
 import { correctTypo } from "../../api/kinds/nearest.js";
+import type { RbacObject } from "../../api/kinds/rbac/common.js";
 import { allowsPath, allowsResource } from "../../api/kinds/rbac/rules.js";
 import type { PolicyRule, Role, RoleBinding, Subject } from "../../api/kinds/schema/api/rbac.v1.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { appliesTo } from "../../server/auth/rbac/resolver.js";
 import type { ApiAttempt } from "../../simulation/container.js";
+import { explainDamagedDefaults } from "../built-ins/roles.js";
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
 import { formatList } from "../finding.js";
@@ -65,6 +67,10 @@ interface BindingMatch {
 const namespaceOf = (request: ApiAttempt): string => ("path" in request ? "" : request.namespace);
 const roleAllows = (role: Role | undefined, request: ApiAttempt): boolean =>
   role?.rules?.some((rule) => allows(rule, request)) === true;
+const isInScopeOf = ({ metadata }: RbacObject, request: ApiAttempt): boolean =>
+  !metadata.namespace || metadata.namespace === namespaceOf(request);
+const findSubject = ({ metadata, subjects }: RbacObject, { user }: ApiAttempt): Subject | undefined =>
+  subjects?.find((subject) => appliesTo(subject, user, metadata.namespace ?? ""));
 
 function matchBindings({ informers }: CheckContext, request: ApiAttempt): BindingMatch[] {
   const roles = informers.informer<Role>(rbac("roles"));
@@ -73,7 +79,7 @@ function matchBindings({ informers }: CheckContext, request: ApiAttempt): Bindin
     informers.informer<RoleBinding>(rbac(resource)).list(),
   );
   return bindings.map((binding) => {
-    const { roleRef, subjects = [] } = binding;
+    const { roleRef } = binding;
     const { namespace = "" } = binding.metadata;
     const role = roleRef.kind === "Role" ? roles.get(namespace, roleRef.name) : clusterRoles.get("", roleRef.name);
     return {
@@ -81,9 +87,9 @@ function matchBindings({ informers }: CheckContext, request: ApiAttempt): Bindin
       bindingName: formatBinding(request, binding),
       roleName: formatRole(request, binding),
       role,
-      subject: subjects.find((candidate) => appliesTo(candidate, request.user, namespace)),
+      subject: findSubject(binding, request),
       isAllowing: roleAllows(role, request),
-      isInScope: namespace === "" || namespace === namespaceOf(request),
+      isInScope: isInScopeOf(binding, request),
     };
   });
 }
@@ -130,12 +136,13 @@ function describeNearestRule(request: ApiAttempt, own: readonly BindingMatch[]):
   return nearest ? [say`its nearest rule is in ${nearest.roleName}: ${formatRule(nearest.rule)}`] : [];
 }
 
-/** Returns undefined if the request is allowed by now. */
-function findNearest(context: CheckContext, request: ApiAttempt, account: string): Phrase[] | undefined {
-  const matches = matchBindings(context, request);
+function findNearest(
+  context: CheckContext,
+  request: ApiAttempt,
+  matches: readonly BindingMatch[],
+  account: string,
+): Phrase[] {
   const allowing = matches.filter(({ isAllowing, isInScope }) => isAllowing && isInScope);
-  if (allowing.some(({ subject }) => subject)) return undefined;
-
   // The bindings for everyone, such as that of the discovery documents, say nothing about this request.
   const own = matches.filter(({ subject }) => subject && !EVERYONE.includes(subject.name));
   const near = allowing.filter(({ binding }) => hasSimilarSubject(binding, request));
@@ -169,7 +176,15 @@ export function explainApiDenial(context: CheckContext, request: ApiAttempt, mas
   const [, namespace, name] = ACCOUNT.exec(request.user.name) ?? [];
   const account = name ? `ServiceAccount ${namespace}/${name}` : request.user.name;
   const cause = say`the API server refused ${account} (403): it may not ${describeRequest(request, namespace, masks)}`;
+  const matches = matchBindings(context, request);
+  if (matches.some(({ subject, isAllowing, isInScope }) => subject && isAllowing && isInScope))
+    return { cause, facts: [], isOver: true };
+  const bindings = matches.map(({ binding }) => binding);
+  const restoration = explainDamagedDefaults(context, bindings, {
+    allows: (rule) => allows(rule, request),
+    isCoveredBy: (binding) => isInScopeOf(binding, request) && findSubject(binding, request) !== undefined,
+  });
+  if (restoration) return { cause, ...restoration, isAboutBuiltIn: true };
   if (request.user.name === "system:anonymous") return { cause, facts: [say`the request had no token`] };
-  const facts = findNearest(context, request, account);
-  return { cause, facts: facts ?? [], isOver: !facts };
+  return { cause, facts: findNearest(context, request, matches, account) };
 }

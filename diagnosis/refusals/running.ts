@@ -209,7 +209,7 @@ export const checkRefusals: CheckRule = (context, subject) => {
     facts: [...entry.facts, describeOutcome(context, entry), describeAttempts(context, entry.refusal)],
     causeId: entry.causeId,
     causedBy: entry.causedBy,
-    fix: entry.isBlocking && !entry.isOver ? entry.fix : undefined,
+    fix: (entry.isBlocking || entry.isAboutBuiltIn) && !entry.isOver ? entry.fix : undefined,
   }));
 };
 

@@ -23,12 +23,13 @@ export interface StorageAdvice {
 }
 
 /** Says what the end of the claim does to the files. `when` is the event that ends the claim. */
-export function describeFate(volume: PersistentVolume, when: Phrase): Phrase {
+export function describeFate(volume: PersistentVolume, when: Phrase, claimCount = 1): Phrase {
   const policy = volume.spec.persistentVolumeReclaimPolicy;
   if (isRetained(volume)) return say`that does not erase its files (reclaim policy Retain)`;
+  const files = claimCount > 1 ? say`their files` : say`its files`;
   return erasesWhenReleased(volume)
-    ? say`its files will be erased ${when} (reclaim policy ${policy})`
-    : say`its files may be erased ${when} (reclaim policy ${policy})`;
+    ? say`${files} will be erased ${when} (reclaim policy ${policy})`
+    : say`${files} may be erased ${when} (reclaim policy ${policy})`;
 }
 
 /** The gate makes this the protection of the claims' volumes. */

@@ -30,7 +30,7 @@ function warnOfClaims(
   if (exposed.length === 0) return undefined;
   const [{ volume }] = exposed;
   const refs = exposed.map(({ ref }) => ref);
-  const cause = describe(nameClaims(refs.map(({ name }) => name)), describeFate(volume, when));
+  const cause = describe(nameClaims(refs.map(({ name }) => name)), describeFate(volume, when, refs.length));
   return { cause, facts: [], fix: askLater(refs, volume) };
 }
 
@@ -80,7 +80,7 @@ function report(
   setting: string,
 ): RawFinding[] {
   const describe = (names: Phrase, fate: Phrase): Phrase => say`${setting} is waiting to delete ${names}, and ${fate}`;
-  const warning = warnOfClaims(context, claims, say`once ${formatObject(subject.ref)} goes on`, describe);
+  const warning = warnOfClaims(context, claims, say`once ${formatObject(subject.ref)} resumes`, describe);
   return warning ? [toFinding(subject, warning)] : [];
 }
 

@@ -25,6 +25,7 @@ import {
 } from "../../controllers/volume/api.js";
 import { HOST_PATH_PROVISIONER, isPlatformClass } from "../../controllers/volume/classes.js";
 import { needsDefaultClass } from "../../controllers/volume/default-class.js";
+import { explainDamagedClass } from "../built-ins/classes.js";
 import { nameFrom, nameOf } from "../cause-id.js";
 import type { Advice } from "../causes/advice.js";
 import type { CheckContext } from "../context.js";
@@ -209,6 +210,9 @@ function adviseOnAllowedZones(
   };
 }
 
+const describeEmptySuccessor = ({ former }: ClaimStorage): Phrase[] =>
+  former?.state === "erased" ? [say`${describeErasure(former)}, so its next volume is empty`] : [];
+
 function adviseOnPendingClaim(
   context: CheckContext,
   storage: ClaimStorage,
@@ -216,13 +220,17 @@ function adviseOnPendingClaim(
   reason: ControllerDecision,
 ): Advice | undefined {
   const { informers } = context;
-  const { className, former } = storage;
+  const { className } = storage;
   const classes = informers.informer(STORAGE_CLASSES).list();
   const names = classes.map(({ metadata }) => metadata.name ?? "");
   const lacksClass = reason.rule === "storageClassName" && className !== "" && !names.includes(className);
   if (!lacksClass && !reason.isFailure) return adviseOnPassedVolume(context, storage);
 
   const near = adviseOnNearVolumes(context, claim, reason);
+  const erasure = describeEmptySuccessor(storage);
+  const restoration = !near && explainDamagedClass(context, claim, classes);
+  if (restoration) return { isFailure: true, fix: restoration.fix, facts: [...restoration.facts, ...erasure] };
+
   const facts: (Phrase | undefined)[] = [...(near?.facts ?? [])];
   const taken = describeTakenVolumes(listVolumesOfClass(informers, className));
   if (lacksClass) facts.push(taken ?? say`the StorageClasses are: ${formatList(names) || "<none>"}`);
@@ -233,7 +241,7 @@ function adviseOnPendingClaim(
   facts.push(...describeMissingSource(context, claim));
   const pod = storage.pods.find(isPodActive);
   if (pod) facts.push(describeOlderClaim(informers, claim, pod));
-  if (former?.state === "erased") facts.push(say`${describeErasure(former)}, so its next volume is empty`);
+  facts.push(...erasure);
   const location = near || taken ? undefined : locateInClaim(reason, className, names);
   const isStatic = reason.rule === `provisioner ${NO_PROVISIONER}`;
   const fix = isStatic

@@ -4,6 +4,7 @@ import path from "node:path";
 import request from "supertest";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { readKubeconfig } from "../../../client/kubeconfig/server-access.js";
+import { connect, requireSuccess } from "../../../client/remote/cluster-api.js";
 import { type Cluster, type ClusterOptions, manualClock, startCluster } from "../../../cluster/index.js";
 
 const SYSTEM = { namespace: "kube-system" };
@@ -66,6 +67,10 @@ describe("the kind-full environment", () => {
     const first = await start(options);
     await first.delete("ds/kube-proxy", SYSTEM);
     await first.delete("clusterrolebinding/kubeadm:cluster-admins");
+    const api = await connect(options.kubeconfig);
+    await expect(requireSuccess(api.request("POST", "/mockube/check"))).rejects.toThrow(
+      /needs the built-in ClusterRoleBinding kubeadm:cluster-admins .* start it again/,
+    );
     await first.stop();
     const second = await start(options);
     expect(await second.list("ds", SYSTEM)).toEqual([]);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hasWords } from "../templates.js";
 import { BLOCKED } from "./cases/blocked.js";
+import { BUILT_INS } from "./cases/built-ins.js";
 import { DATA } from "./cases/data.js";
 import { NETWORK } from "./cases/network.js";
 import { OTHERS } from "./cases/others.js";
@@ -14,6 +15,7 @@ import { canFollowAdvice, FIX_TEMPLATES, findTemplate, followAdvice } from "./fo
 
 const CASES = {
   blocked: BLOCKED,
+  "built-in objects": BUILT_INS,
   data: DATA,
   network: NETWORK,
   others: OTHERS,

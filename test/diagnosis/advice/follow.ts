@@ -25,8 +25,12 @@ export interface Failure {
   readonly options?: ClusterOptions;
   readonly breakWith: readonly Step[];
   readonly object: string;
+  /** The namespace of an object that `isGone`. Default: `IN_NAMESPACE`. */
+  readonly namespace?: string;
   /** The code of the object's finding, of any severity. Default: `NotReady`. `null` if only `why` reports the problem. */
   readonly code?: string | null;
+  /** The kind of the finding's object. Default: the kind of `object`. */
+  readonly findingKind?: string;
   /** Set if the object does not exist, so that the explanation is in the error of `why`. */
   readonly isGone?: true;
   /** Matches the first line of `why`, or that of the finding if it is no error. */
@@ -124,8 +128,12 @@ const patternOf = (template: string): RegExp =>
   );
 
 /** Returns the parts of an explanation that the error for a missing object has. */
-async function explainGone(cluster: Cluster, object: string, language?: string) {
-  const error = await cluster.why(object, { ...IN_NAMESPACE, language }).catch((reason) => reason);
+async function explainGone(
+  cluster: Cluster,
+  { object, namespace = IN_NAMESPACE.namespace }: Failure,
+  language?: string,
+) {
+  const error = await cluster.why(object, { namespace, language }).catch((reason) => reason);
   expect(error.reason).toBe("NotFound");
   const text: string = error.message;
   return { text, object: { kind: "" }, causes: [{ fix: text.split("; fix: ")[1] }] };
@@ -145,11 +153,12 @@ export async function followAdvice(failure: Failure): Promise<void> {
   await play([...breakWith, advance(60)]);
 
   const explain = (language?: string) =>
-    failure.isGone ? explainGone(cluster, object, language) : cluster.why(object, { ...IN_NAMESPACE, language });
+    failure.isGone ? explainGone(cluster, failure, language) : cluster.why(object, { ...IN_NAMESPACE, language });
   const explanation = await explain();
   const { text, causes } = explanation;
   const finding = (await findings()).find(
-    (candidate) => candidate.object.kind === explanation.object.kind && candidate.code === code,
+    (candidate) =>
+      candidate.object.kind === (failure.findingKind ?? explanation.object.kind) && candidate.code === code,
   );
   expect(finding?.code ?? null, text).toBe(code);
   const [first, ...others] = (finding && finding.severity !== "error" ? finding.message : text).split("\n");

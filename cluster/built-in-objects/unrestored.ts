@@ -1,0 +1,47 @@
+/** The objects of a new cluster that nothing restores while it runs. The diagnosis offers their manifests as fixes. */
+
+import type { KindCatalogue } from "../../api/kinds/catalogue.js";
+import { apiVersionOf } from "../../api/kinds/kind.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import { RBAC_GROUP } from "../../api/kinds/rbac/common.js";
+import { bootstrapPolicy } from "../../api/kinds/rbac/policy/parse.js";
+import { storageClassesFor } from "../../controllers/volume/index.js";
+import type { BuiltInObject } from "../../diagnosis/built-ins/objects.js";
+import { defaultCorefile } from "../../dns/corefile/default.js";
+import { LAST_APPLIED } from "../../server/pipeline/patch/apply/conflicts.js";
+import type { SharedClusterConfig } from "../resolved-config.js";
+import { ADMIN_BINDING, addonObjects } from "./addons.js";
+import { dnsConfig, dnsService } from "./bootstrap.js";
+import { METRICS_SERVER_OBJECTS } from "./metrics-server.js";
+
+/** That annotation would only double the length of a command. */
+function withoutLastApplied(object: ApiObject): ApiObject {
+  const { [LAST_APPLIED]: _, ...annotations } = object.metadata.annotations ?? {};
+  return { ...object, metadata: { ...object.metadata, annotations } };
+}
+
+export function listUnrestoredObjects(config: SharedClusterConfig, kinds: KindCatalogue): BuiltInObject[] {
+  const { environment, release, isKubeadm } = config;
+  const withKind = (group: string, resource: string, object: ApiObject, namespace?: string): BuiltInObject[] => {
+    const kind = kinds.find(group, "v1", resource);
+    const metadata = { ...object.metadata, namespace };
+    return kind ? [{ apiVersion: apiVersionOf(kind), kind: kind.kind, ...object, metadata }] : [];
+  };
+  const hasAddons = environment !== "none";
+  const hasMetricsApi = hasAddons && config.isComponentEnabled("kubelet") && config.hasBuiltInMetrics;
+  return [
+    bootstrapPolicy(release) as BuiltInObject[],
+    ...storageClassesFor(environment).map((object) =>
+      withKind("storage.k8s.io", "storageclasses", withoutLastApplied(object)),
+    ),
+    hasAddons ? withKind("", "services", dnsService(config.serviceRanges.clusterIPs), "kube-system") : [],
+    hasAddons ? withKind("", "configmaps", dnsConfig(defaultCorefile(config.clusterDomain)), "kube-system") : [],
+    ...(hasMetricsApi ? METRICS_SERVER_OBJECTS : []).map(({ group, resource, object }) =>
+      withKind(group, resource, object),
+    ),
+    ...(isKubeadm ? addonObjects(release) : []).map(({ group, resource, object }) =>
+      withKind(group, resource, object, "kube-system"),
+    ),
+    isKubeadm ? withKind(RBAC_GROUP, "clusterrolebindings", ADMIN_BINDING) : [],
+  ].flat();
+}

@@ -1,0 +1,55 @@
+/** Names a built-in object that is missing or changed, and brings it back from the manifest that a new cluster gets. */
+
+import type { ApiObject } from "../../api/kinds/object.js";
+import { RBAC_GROUP } from "../../api/kinds/rbac/common.js";
+import { kubectlCreate, kubectlWithManifest } from "../../client/component/commands.js";
+import { isSameObject, type NamedObject, refOf } from "../../client/component/journal.js";
+import { advise, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import type { CheckContext } from "../context.js";
+
+/** A complete manifest. */
+export type BuiltInObject = ApiObject & { readonly apiVersion: string; readonly kind: string };
+
+export interface Restoration {
+  readonly facts: readonly Phrase[];
+  readonly fix: Fix | undefined;
+}
+
+export const refOfBuiltIn = (builtIn: BuiltInObject): NamedObject => refOf(builtIn.kind, builtIn);
+
+export const findBuiltIn = (context: CheckContext, ref: NamedObject): BuiltInObject | undefined =>
+  context.builtInObjects().find((builtIn) => isSameObject(refOfBuiltIn(builtIn), ref));
+
+/** Returns the cluster's current version of a built-in object. */
+export function findStored<T extends BuiltInObject>({ kinds, informers }: CheckContext, builtIn: T): T | undefined {
+  const [version, group = ""] = builtIn.apiVersion.split("/").toReversed();
+  const kind = kinds.findKind(group, version, builtIn.kind);
+  const { namespace = "", name = "" } = builtIn.metadata;
+  return kind && (informers.informer(kind).get(namespace, name) as T | undefined);
+}
+
+const nameOfBuiltIn = ({ kind, metadata: { namespace, name } }: BuiltInObject): string =>
+  namespace ? `${kind} ${namespace}/${name}` : `${kind} ${name}`;
+
+/** The caller has found that the object is missing or changed. */
+export const describeDamage = (context: CheckContext, builtIn: BuiltInObject): Phrase =>
+  findStored(context, builtIn)
+    ? say`the built-in ${nameOfBuiltIn(builtIn)} has been changed, and nothing restores it while the cluster runs`
+    : say`the built-in ${nameOfBuiltIn(builtIn)} does not exist, and nothing restores it while the cluster runs`;
+
+export const restoreWith = (builtIn: BuiltInObject, command: string): Fix =>
+  advise`restore ${nameOfBuiltIn(builtIn)}: ${command}`;
+
+/** `auth reconcile` only adds to a role or binding. Other objects have immutable fields, such as a cluster IP. */
+export function restore(context: CheckContext, builtIn: BuiltInObject): Fix {
+  if (!findStored(context, builtIn)) return restoreWith(builtIn, kubectlCreate(builtIn));
+  const verb = builtIn.apiVersion.startsWith(RBAC_GROUP) ? "auth reconcile" : "replace --force";
+  return restoreWith(builtIn, kubectlWithManifest(verb, builtIn));
+}
+
+/** Returns undefined unless the object is built in and missing. */
+export function explainMissingBuiltIn(context: CheckContext, ref: NamedObject): Restoration | undefined {
+  const builtIn = findBuiltIn(context, ref);
+  if (!builtIn || findStored(context, builtIn)) return undefined;
+  return { facts: [describeDamage(context, builtIn)], fix: restore(context, builtIn) };
+}

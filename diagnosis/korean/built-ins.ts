@@ -1,0 +1,13 @@
+/** The Korean translations for built-in objects that are missing or changed. */
+export const KOREAN_BUILT_INS: Readonly<Record<string, string>> = {
+  "the built-in {0} does not exist, and nothing restores it while the cluster runs":
+    "기본 제공되는 {0}이(가) 없으며, 클러스터가 실행되는 동안에는 복구되지 않습니다",
+  "the built-in {0} has been changed, and nothing restores it while the cluster runs":
+    "기본 제공되는 {0}이(가) 변경되었으며, 클러스터가 실행되는 동안에는 복구되지 않습니다",
+  "restore {0}: {1}": "{0}을(를) 복구하세요: {1}",
+  "{0}, which gives the claim an empty volume": "{0} (클레임은 빈 볼륨을 받습니다)",
+  "in a real cluster, pods could not resolve any name; mockube's own DNS server still answers them":
+    "실제 클러스터라면 파드가 어떤 이름도 조회하지 못합니다. mockube의 자체 DNS 서버는 계속 응답합니다",
+  "in a real cluster, Services would not follow their pods; mockube still routes their traffic":
+    "실제 클러스터라면 서비스가 파드의 변경을 따라가지 못합니다. mockube는 트래픽을 계속 전달합니다",
+};
