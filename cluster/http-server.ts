@@ -11,7 +11,7 @@ import type { KeyAndCert } from "../server/auth/ca.js";
 import type { ClientCaBundle } from "../server/auth/client-certificates.js";
 import { isInProcessSocket } from "../server/http/tls-terminator.js";
 import { warnFirstClient } from "../server/http/warnings.js";
-import { API_ADDRESS } from "./built-in-objects/bootstrap.js";
+import { API_ADDRESS } from "./built-in-objects/loops/kubernetes-service.js";
 import { maxManifestBytes } from "./control/apply.js";
 import { routeForkRequests } from "./control/fork-paths.js";
 import { urlHost } from "./identity/certificate-names.js";

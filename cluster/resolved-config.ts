@@ -11,7 +11,7 @@ import { createTlsTerminator, type TlsTerminator } from "../server/http/tls-term
 import { nthAddressOf } from "../server/pipeline/resources/service-ips.js";
 import { DEFAULT_SERVICE_RANGES, type ServiceRanges } from "../server/pipeline/resources/services.js";
 import type { ProgramAddress } from "../server/webhooks/programs.js";
-import { API_ADDRESS } from "./built-in-objects/bootstrap.js";
+import { API_ADDRESS } from "./built-in-objects/loops/kubernetes-service.js";
 import { PortHistory } from "./copies/fork/ports.js";
 import { issueAdminCertificate } from "./identity/admin.js";
 import { normalizeHost, type ServerNames, serverNames, withClusterDomain } from "./identity/certificate-names.js";

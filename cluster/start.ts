@@ -24,6 +24,7 @@ import { startComponentsAndDns } from "./assembly/start-components.js";
 import { describeDataLoss, describeShutdownWait, stopPods } from "./assembly/stop-components.js";
 import { openAudit } from "./audit/log.js";
 import { bootstrap } from "./built-in-objects/bootstrap.js";
+import { publishedAuthorities } from "./built-in-objects/loops/index.js";
 import { adminConnection, type Cluster, createClusterHandle, type StopOptions } from "./cluster.js";
 import { listenControlGrpc } from "./control/grpc-listener.js";
 import { createControlRoutes } from "./control/index.js";
@@ -45,7 +46,7 @@ import { attachConfiguredMappings } from "./real-processes/configured-mappings.j
 import { withdrawStaleReadiness } from "./real-processes/stale-readiness.js";
 import { readReplayVariable } from "./replay.js";
 import { type ClusterSettings, resolveSettings, withCredentials } from "./resolved-config.js";
-import { chooseSeeds, type Seeds } from "./seeds.js";
+import { chooseSeeds, randomStream, type Seeds } from "./seeds.js";
 import type { StartMode } from "./start-mode.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
@@ -340,23 +341,28 @@ class ClusterStartup {
     if (options.etcd) {
       const { openEtcd } = await import("./control/etcd/listener.js");
       plane.listeners.etcd = await openEtcd(plane, options.etcd.port, shutdown);
-      // etcd clients read the store directly, so node Leases must be renewed eagerly.
+      // etcd clients read the store directly, so Leases must be renewed eagerly.
       shutdown.add(plane.components.controllerContext.heartbeats.registerWatch());
+      shutdown.add(plane.api.identityLease.registerWatch());
     }
     return port;
   }
 
   private async createSystemObjects(
-    { config, api: { server } }: ControlPlane,
+    { config, seeds, api: { server } }: ControlPlane,
     port: number,
     { clock, isFirstStart }: OpenedClusterState,
   ): Promise<void> {
     const { options, startObjects } = this;
     const { environment, serviceRanges, release } = this.settings;
-    const clientAt = (now: () => number) =>
-      createClient({ ...server.services, now }, "system:apiserver", "kube-apiserver", { isBootstrap: true });
-    await bootstrap(clientAt(server.services.now), {
-      earlierClient: clientAt(() => clock.now() - 1000),
+    const uuids = randomStream(seeds, "system-objects");
+    const newUuid = (): string => uuids.uuid();
+    const clientWith = (overrides: Partial<typeof server.services>) =>
+      createClient({ ...server.services, ...overrides }, "system:apiserver", "kube-apiserver", { isBootstrap: true });
+    await bootstrap(clientWith({}), {
+      earlierClient: clientWith({ now: () => clock.now() - 1000 }),
+      separateClient: clientWith({ uid: newUuid }),
+      newUuid,
       environment,
       isOverridden: startObjects.isOverridden,
       nodes: options.nodePools ?? options.nodes ?? defaultNodeCount(environment),
@@ -364,8 +370,7 @@ class ClusterStartup {
       kubeadmRelease: config.isKubeadm ? release : undefined,
       apiPort: port,
       serviceCidr: serviceRanges.clusterIPs,
-      clientCa: config.clientCas().pem,
-      ownCa: config.hasOwnCa ? config.credentials.certificates.ca.cert : "",
+      authorities: publishedAuthorities(config),
       isFirstStart,
       corefile: defaultCorefile(config.clusterDomain),
       now: clock.now(),

@@ -20,6 +20,7 @@ import type { UnsavedData } from "../simulation/container.js";
 import type { OpenedStore, Store } from "../storage/index.js";
 import type { SimulatedPods } from "./assembly/simulated-pods.js";
 import type { RequestRecorder } from "./audit/request-recorder.js";
+import type { IdentityLeaseRenewal } from "./built-in-objects/loops/identity-lease.js";
 import type { CallOrder } from "./calls/order.js";
 import type { Why } from "./calls/why.js";
 import type { LeasedFork } from "./copies/fork/types.js";
@@ -93,6 +94,7 @@ export interface InProcessApi {
   readonly libraryClient: Client;
   readonly informers: Informers;
   readonly faults: ClusterFaults;
+  readonly identityLease: IdentityLeaseRenewal;
   /** The destination of the audit log, if there is one. */
   readonly auditLog: AuditSink | undefined;
   /** Receives all requests. */

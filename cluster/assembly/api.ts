@@ -22,6 +22,7 @@ import { badRequest } from "../../server/errors.js";
 import { createAuditedClient } from "../audit/audited-client.js";
 import { recordRequests, resolveRecordingOptions } from "../audit/request-recorder.js";
 import { lazyObjects } from "../built-in-objects/lazy-objects.js";
+import { IdentityLeaseRenewal } from "../built-in-objects/loops/identity-lease.js";
 import { metricsReaderRole } from "../built-in-objects/metrics-server.js";
 import { createLibraryClient } from "../calls/library-client.js";
 import type { UpdateRecords } from "../evidence/index.js";
@@ -108,14 +109,19 @@ function createClusterTokens(
   };
 }
 
-function createClusterApiServer(basis: PlaneBasis, parts: ApiParts, tokens: ServiceAccountTokens): ApiServer {
+function createClusterApiServer(
+  basis: PlaneBasis,
+  parts: ApiParts,
+  tokens: ServiceAccountTokens,
+  identityLease: IdentityLeaseRenewal,
+): ApiServer {
   const { config, start, storage } = basis;
   const { options, log, serviceRanges, isComponentEnabled } = config;
   const { random, time, usage, heartbeats, updateRecords, getPlane } = parts;
   const { clock } = time;
   return createApiServer({
     store: storage.store,
-    lazyObjects: lazyObjects(heartbeats, start),
+    lazyObjects: lazyObjects(heartbeats, identityLease, start),
     onUpdate: updateRecords.writeLoops.observe,
     warningsAfterWrite: config.environment === "local" ? createLocalWarnings(getPlane) : undefined,
     onUpdateResult: updateRecords.refusedUpdates.observe,
@@ -166,7 +172,8 @@ export function createClusterApi(basis: PlaneBasis, parts: ApiParts): InProcessA
   const { clock } = time;
 
   const tokens = createClusterTokens(basis, time, (): Client => client);
-  const server = createClusterApiServer(basis, parts, tokens);
+  const identityLease = new IdentityLeaseRenewal();
+  const server = createClusterApiServer(basis, parts, tokens, identityLease);
   lifecycle.shutdown.add(() => server.stop());
   const { services } = server;
 
@@ -209,6 +216,7 @@ export function createClusterApi(basis: PlaneBasis, parts: ApiParts): InProcessA
     libraryClient,
     informers,
     faults,
+    identityLease,
     auditLog,
     auditBroadcaster,
     externalAudit,

@@ -8,6 +8,7 @@ import { rememberDeletedPods } from "../../diagnosis/deleted-pods.js";
 import { rememberFormerAddresses } from "../../diagnosis/network/former-addresses.js";
 import { startDns } from "../../dns/index.js";
 import { signRequest } from "../../server/auth/sign.js";
+import { apiServerLoops } from "../built-in-objects/loops/index.js";
 import { createVolumeCopier } from "../copies/files/index.js";
 import { createCorefileReporter } from "../evidence/corefile-event.js";
 import { certificateClock } from "../identity/credential-clock.js";
@@ -99,6 +100,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
   });
 
   yield* apiServerControllers(serviceRanges, server.aggregator).map(toStartStep);
+  yield* apiServerLoops(plane).map(toStartStep);
   if (!runsAnyController(config)) return;
 
   const { skipHistory } = plane.evidence.checkContext;

@@ -1,12 +1,12 @@
 import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Release } from "../../api/kinds/releases/index.js";
-import type { TypedResource } from "../../api/kinds/resources.js";
 import { ENDPOINT_SLICES, ENDPOINTS } from "../../api/kinds/resources.js";
 import { SYSTEM_PRIORITY_CLASSES } from "../../api/kinds/scheduling/priorityclass/index.js";
 import type { ConfigMap, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../../client/api.js";
-import { type Client, isNotFound } from "../../client/index.js";
+import { ignoreErrors, isForbidden, isInvalid, isNotFound } from "../../client/errors.js";
+import type { Client } from "../../client/index.js";
 import { ensureDefaultServiceCIDR } from "../../controllers/servicecidr/index.js";
 import {
   csiDriversFor,
@@ -16,11 +16,14 @@ import {
 } from "../../controllers/volume/index.js";
 import { defaultNodes, type NodePool, poolNodes } from "../../kubelet/index.js";
 import { nthAddressOf } from "../../server/pipeline/resources/service-ips.js";
-import { publishClientCas } from "../identity/client-ca.js";
 import { ADMIN_BINDING, addonObjects } from "./addons.js";
+import { authenticationConfig, type PublishedAuthorities } from "./loops/authentication-config.js";
+import { identityLease } from "./loops/identity-lease.js";
+import { kubernetesService, reconcileApiEndpoints } from "./loops/kubernetes-service.js";
+import { type MaintainedObject, restoreObject } from "./loops/maintained-object.js";
+import { SYSTEM_NAMESPACES } from "./loops/system-namespaces.js";
 import { METRICS_SERVER_OBJECTS } from "./metrics-server.js";
 
-const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 /** The namespace argument for an object that has no namespace. */
 const CLUSTER_SCOPED = "";
 const v1Resource = (group: string, resource: string) => ({ group, version: "v1", resource });
@@ -33,6 +36,9 @@ interface BootstrapOptions {
    * whole seconds, so a user's class would otherwise tie with the environment's.
    */
   readonly earlierClient: Client;
+  /** A client that takes its UIDs from `newUuid`. Users' tests have recorded the names that follow from the seed. */
+  readonly separateClient: Client;
+  newUuid(): string;
   /** The number of identical nodes, or the node pools. */
   readonly nodes: number | readonly NodePool[];
   /** Whether to register the resource metrics API. */
@@ -45,10 +51,7 @@ interface BootstrapOptions {
   readonly apiPort: number;
   /** The Service CIDR. The Service default/kubernetes gets its first address. */
   readonly serviceCidr: string;
-  /** Certificate authorities for client certificates, in PEM. */
-  readonly clientCa: string;
-  /** The cluster's own certificate authority; "" if it has none. */
-  readonly ownCa: string;
+  readonly authorities: PublishedAuthorities;
   /**
    * Whether this is the first start. Only then are StorageClasses, nodes and DNS objects created, so deleted ones stay
    * deleted.
@@ -77,9 +80,6 @@ async function createIfMissing(
   }
 }
 
-const ensureNamespace = (client: Client, name: string): Promise<void> =>
-  createIfMissing(client, "", "namespaces", CLUSTER_SCOPED, { metadata: { name } });
-
 /**
  * Starts to create the StorageClasses, CSI drivers, snapshot CRDs and nodes, except those that imported files replace.
  */
@@ -104,7 +104,7 @@ function createStorageAndNodes(client: Client, options: BootstrapOptions): Promi
 
 /** Creates the DNS objects, and those of kubeadm's add-ons and the metrics API if they are enabled. */
 async function createDnsAndAddons(client: Client, options: BootstrapOptions): Promise<void> {
-  await ensureNamespace(client, "kube-system");
+  await createIfMissing(client, "", "namespaces", CLUSTER_SCOPED, { metadata: { name: "kube-system" } });
   const addons = options.kubeadmRelease ? addonObjects(options.kubeadmRelease) : [];
   const metricsObjects = options.hasMetricsApi ? METRICS_SERVER_OBJECTS : [];
   await Promise.all([
@@ -118,8 +118,8 @@ async function createDnsAndAddons(client: Client, options: BootstrapOptions): Pr
 }
 
 /**
- * Creates the system namespaces and the `kubernetes` Service with its endpoints, as kube-apiserver does. A new cluster
- * also gets classes, CSI drivers, snapshot CRDs, nodes and the DNS objects. Existing objects are left unchanged.
+ * Runs the first round of kube-apiserver's loops (`loops/`), so that their objects exist before any pod starts. A new
+ * cluster also gets classes, CSI drivers, snapshot CRDs, nodes and the DNS objects.
  */
 export async function bootstrap(client: Client, options: BootstrapOptions): Promise<void> {
   // The first start counts as complete once the `default` namespace exists. Create these objects before that namespace,
@@ -129,14 +129,24 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
   await Promise.all([ensureDefaultServiceCIDR(client, [options.serviceCidr], options.now), ...firstStartWrites]);
   if (options.isFirstStart && options.environment !== "none") await createDnsAndAddons(client, options);
 
-  await Promise.all(SYSTEM_NAMESPACES.map((name) => ensureNamespace(client, name)));
+  // A user's quota, or a Service that has taken the address, must not prevent a restart. The loops keep trying.
+  const onRefusal = options.isFirstStart ? undefined : ignoreErrors(isForbidden, isInvalid);
+  const ensure = async (object: MaintainedObject, writer = client): Promise<void> => {
+    const current = await client
+      .resource(object.resource)
+      .get(object.namespace, object.name)
+      .catch(ignoreErrors(isNotFound));
+    await restoreObject(writer, object, current, options.now).catch(onRefusal);
+  };
+  await Promise.all(SYSTEM_NAMESPACES.map((namespace) => ensure(namespace)));
   await Promise.all([
-    createIfMissing(client, "", "services", "default", kubernetesService(options)),
+    ensure(kubernetesService(options.serviceCidr, options.apiPort)),
     // This binding is recreated at every start if it is missing, because the administrator's permissions depend on it.
     options.kubeadmRelease &&
       createIfMissing(client, "rbac.authorization.k8s.io", "clusterrolebindings", CLUSTER_SCOPED, ADMIN_BINDING),
-    reconcileApiEndpoints(client, options),
-    publishClientCas(client, options.clientCa, options.ownCa, options.now),
+    reconcileApiEndpoints(client, options).catch(onRefusal),
+    ensure(authenticationConfig(options.authorities)),
+    ensure(identityLease(options.newUuid), options.separateClient),
     ...SYSTEM_PRIORITY_CLASSES.map(({ name, ...content }) =>
       createIfMissing(client, "scheduling.k8s.io", "priorityclasses", CLUSTER_SCOPED, {
         metadata: { name },
@@ -154,27 +164,6 @@ function initialNodes({ nodes, serviceCidr, environment }: BootstrapOptions): No
   if (labels) labels["node-role.kubernetes.io/control-plane"] = "";
   return built;
 }
-
-/**
- * The API server's IP address as the simulated nodes see it. It cannot be 127.0.0.1, because Endpoints reject loopback
- * addresses.
- */
-export const API_ADDRESS = "172.18.0.1";
-const LABELS = { component: "apiserver", provider: "kubernetes" };
-
-/** Source: pkg/controlplane/controller/kubernetesservice. */
-const kubernetesService = ({ apiPort, serviceCidr }: BootstrapOptions): Service => ({
-  metadata: { name: "kubernetes", namespace: "default", labels: LABELS },
-  spec: {
-    type: "ClusterIP",
-    clusterIP: nthAddressOf(serviceCidr, 1),
-    clusterIPs: [nthAddressOf(serviceCidr, 1)],
-    ipFamilies: ["IPv4"],
-    ipFamilyPolicy: "SingleStack",
-    sessionAffinity: "None",
-    ports: [{ name: "https", port: 443, protocol: "TCP", targetPort: apiPort }],
-  },
-});
 
 /** Returns the cluster DNS address: the tenth address of the Service CIDR, as in kubeadm. */
 export const dnsAddress = (clusterIPs: string): string => nthAddressOf(clusterIPs, 10);
@@ -209,40 +198,3 @@ export const dnsConfig = (corefile: string): ConfigMap => ({
 /** Whether this is one of the two kinds in which default/kubernetes has the API server's port. */
 export const isEndpointsKind = ({ group, resource }: Kind): boolean =>
   [ENDPOINTS, ENDPOINT_SLICES].some((ref) => ref.resource === resource && ref.group === group);
-
-/**
- * Creates the endpoints of the API server, or updates them when its port has changed. Source:
- * pkg/controlplane/reconcilers.
- */
-export async function reconcileApiEndpoints(
-  client: Client,
-  { apiPort }: Pick<BootstrapOptions, "apiPort">,
-): Promise<void> {
-  const upsert = async <T extends ApiObject>(resource: TypedResource<T>, object: NoInfer<T>): Promise<void> => {
-    const resources = client.resource(resource);
-    const { metadata, ...content } = object;
-    try {
-      // A patch needs no read, which in a fork would wait for this very update.
-      await resources.patch("default", metadata.name as string, "application/merge-patch+json", content);
-    } catch (error) {
-      if (!isNotFound(error)) throw error;
-      await resources.create("default", object);
-    }
-  };
-
-  const port = { name: "https", port: apiPort, protocol: "TCP" };
-  await upsert(ENDPOINTS, {
-    metadata: {
-      name: "kubernetes",
-      namespace: "default",
-      labels: { "endpointslice.kubernetes.io/skip-mirror": "true" },
-    },
-    subsets: [{ addresses: [{ ip: API_ADDRESS }], ports: [port] }],
-  });
-  await upsert(ENDPOINT_SLICES, {
-    metadata: { name: "kubernetes", namespace: "default", labels: { "kubernetes.io/service-name": "kubernetes" } },
-    addressType: "IPv4",
-    endpoints: [{ addresses: [API_ADDRESS], conditions: { ready: true } }],
-    ports: [port],
-  });
-}

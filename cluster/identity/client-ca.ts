@@ -1,10 +1,5 @@
-import { X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
-import { pemBlocks } from "../../api/kinds/certificates/pem.js";
-import { CONFIG_MAPS } from "../../api/kinds/resources.js";
-import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
 import { decodeText } from "../../api/kinds/text.js";
-import { type Client, isNotFound } from "../../client/index.js";
 import { type ClientCaBundle, readAuthorities } from "../../server/auth/client-certificates.js";
 
 /** The minimum time between two checks of the file. */
@@ -73,63 +68,5 @@ export function createClientCaProvider(
   };
 }
 
-const AUTHENTICATION_CONFIG_MAP = "extension-apiserver-authentication";
-
 /** The user as which the API server forwards requests to other API servers. */
 export const FRONT_PROXY_USER = "front-proxy-client";
-
-/**
- * Returns the ConfigMap entries that tell extension API servers how to authenticate forwarded requests: the headers
- * that name the user, and the front proxy's CA. Source: cmd/kubeadm/app/phases/controlplane getAPIServerCommand.
- */
-const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
-  "requestheader-allowed-names": JSON.stringify([FRONT_PROXY_USER]),
-  "requestheader-client-ca-file": `${pem.trimEnd()}\n`,
-  "requestheader-extra-headers-prefix": '["X-Remote-Extra-"]',
-  "requestheader-group-headers": '["X-Remote-Group"]',
-  "requestheader-username-headers": '["X-Remote-User"]',
-});
-
-/** Joins PEM bundles, without duplicates and without expired or invalid certificates. */
-function mergeBundles(bundles: readonly string[], now: number): string {
-  const blocks = bundles.flatMap((text) => pemBlocks(Buffer.from(text).toString("base64")));
-  return [...new Set(blocks.map(({ bytes }) => pemIfUnexpired(bytes, now)))].join("");
-}
-
-/**
- * Publishes the client CAs for extension API servers. Previously published CAs are kept until they expire.
- * `frontProxyCa` is "" if there is none, and `now` is in epoch milliseconds. Source:
- * pkg/controlplane/controller/clusterauthenticationtrust.
- */
-export async function publishClientCas(client: Client, pem: string, frontProxyCa: string, now: number): Promise<void> {
-  const maps = client.resource(CONFIG_MAPS);
-  const requestHeaderData = frontProxyCa === "" ? {} : requestHeaders(frontProxyCa);
-  const withClientCa = (map: ConfigMap): ConfigMap | undefined => {
-    const desired: Readonly<Record<string, string>> = {
-      "client-ca-file": mergeBundles([map.data?.["client-ca-file"] ?? "", pem], now),
-      ...requestHeaderData,
-    };
-    const isSame = Object.entries(desired).every(([name, text]) => map.data?.[name] === text);
-    return isSame ? undefined : { ...map, data: { ...map.data, ...desired } };
-  };
-
-  try {
-    await maps.modify("kube-system", AUTHENTICATION_CONFIG_MAP, withClientCa);
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-    await maps.create("kube-system", {
-      metadata: { name: AUTHENTICATION_CONFIG_MAP, namespace: "kube-system" },
-      data: { "client-ca-file": mergeBundles([pem], now), ...requestHeaderData },
-    });
-  }
-}
-
-/** Encodes a certificate as PEM, or returns "" if it is expired or invalid. */
-function pemIfUnexpired(bytes: Buffer, now: number): string {
-  try {
-    const certificate = new X509Certificate(bytes);
-    return Date.parse(certificate.validTo) > now ? certificate.toString() : "";
-  } catch {
-    return "";
-  }
-}

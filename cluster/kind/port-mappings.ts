@@ -9,7 +9,7 @@ import { FIRST_UNPRIVILEGED_PORT, LISTEN_ERRORS } from "../../client/helpers/hos
 import { describeError } from "../../client/user-error.js";
 import { internalAddress } from "../../kubelet/addresses.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
-import { API_ADDRESS } from "../built-in-objects/bootstrap.js";
+import { API_ADDRESS } from "../built-in-objects/loops/kubernetes-service.js";
 import { openIngress, startIngressStatus } from "../network/ingress/index.js";
 import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";
 import { listenUdp } from "../network/udp-listener.js";

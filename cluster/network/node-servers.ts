@@ -17,7 +17,7 @@ import { indexByNode } from "../../client/helpers/pod-util.js";
 import { isStopped, KUBELET_PORT } from "../../kubelet/node/status.js";
 import type { KubeletHost } from "../../kubelet/server/host.js";
 import type { InProcessConnection } from "../../server/http/tls-terminator.js";
-import { API_ADDRESS } from "../built-in-objects/bootstrap.js";
+import { API_ADDRESS } from "../built-in-objects/loops/kubernetes-service.js";
 import { createKubeletServer, type KubeletServer, type KubeletServerOptions } from "./kubelet-server.js";
 
 interface NodeHost extends Omit<KubeletHost, "node" | "pods" | "volumeUsage"> {

@@ -13,7 +13,7 @@ import type { ClusterRouting } from "../../runtimes/oci/network/state.js";
 import type { InProcessConnection } from "../../server/http/tls-terminator.js";
 import type { PathFaults } from "../../simulation/container.js";
 import type { ContainersOptions } from "../../simulation/runtime.js";
-import { API_ADDRESS } from "../built-in-objects/bootstrap.js";
+import { API_ADDRESS } from "../built-in-objects/loops/kubernetes-service.js";
 import { serveProxyPorts } from "./proxy-servers.js";
 
 /** A server that accepts in-process connections from pods. */

@@ -28,7 +28,7 @@ export function apiServerFlags(
 }
 
 /**
- * The flags that tell extension API servers how to recognize this server's requests. `publishClientCas` publishes the
+ * The flags that tell extension API servers how to recognize this server's requests. `authenticationConfig` publishes the
  * same values.
  */
 export const FRONT_PROXY_FLAGS: Readonly<Record<string, string>> = {

@@ -132,7 +132,10 @@ export const createDefaultServiceCIDRController = (options: { readonly cidrs: re
       name: MANAGER,
       reconcile: () => ensureDefaultServiceCIDR(client, options.cidrs, ctx.clock.now()),
     });
-    const stop = ctx.informers.informer(SERVICE_CIDRS).handle({
+    const cidrs = ctx.informers.informer(SERVICE_CIDRS);
+    // A fork or a snapshot may have been taken during the delay.
+    if (!cidrs.get("", name)) queue.add(name);
+    const stop = cidrs.handle({
       delete(serviceCidr) {
         if (serviceCidr.metadata.name === name) queue.addAfter(name, RECREATE_DELAY_MS);
       },

@@ -14,7 +14,7 @@ import { createControlPlane } from "../../assembly/control-plane.js";
 import { startComponentsAndDns } from "../../assembly/start-components.js";
 import { stopPods } from "../../assembly/stop-components.js";
 import { createForkAuditLog } from "../../audit/log.js";
-import { reconcileApiEndpoints } from "../../built-in-objects/bootstrap.js";
+import { reconcileApiEndpoints } from "../../built-in-objects/loops/kubernetes-service.js";
 import { adminConnection, type StopOptions } from "../../cluster.js";
 import { listenControlGrpc } from "../../control/grpc-listener.js";
 import { attachConfiguredMappings } from "../../real-processes/configured-mappings.js";

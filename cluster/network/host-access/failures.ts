@@ -5,7 +5,7 @@ import { addressedTo } from "../../../client/component/usage.js";
 import type { CheckContext } from "../../../diagnosis/context.js";
 import { explainHostConnection, explainHostLookup } from "../../../diagnosis/network/host-connections.js";
 import { ConnectError } from "../../../simulation/kernel/attempts.js";
-import { API_ADDRESS } from "../../built-in-objects/bootstrap.js";
+import { API_ADDRESS } from "../../built-in-objects/loops/kubernetes-service.js";
 import { networkError } from "./resolve.js";
 
 const MAX_FAILURES = 20;

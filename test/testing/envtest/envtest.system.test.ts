@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { generateCertificates } from "../../../server/auth/ca.js";
 import { buildOnce, run } from "../../cli/mockube.js";
 import { freePort, hasIpv6 } from "../../support/ports.js";
+import { waitFor } from "../../support/wait-for.js";
 import { request, type Suite, startSuite } from "./player.js";
 
 let dir: string;
@@ -139,6 +140,14 @@ describe("a control plane for envtest", () => {
     expect((await there.request("GET", "/api/v1/nodes")).body.items).toEqual([]);
     expect(await there.stop()).toEqual([0, 0]);
     expect([there.stderr(), there.pids.filter(isAlive)]).toEqual(["", []]);
+  });
+  it("runs kube-apiserver's own loops", async () => {
+    const running = await suite();
+    const configMap = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication";
+    const { data } = (await running.request("GET", configMap)).body;
+    expect((await running.request("DELETE", configMap)).code).toBe(200);
+    await waitFor(async () => expect((await running.request("GET", configMap)).body.data).toEqual(data));
+    await running.stop();
   });
   it("serves the --kubernetes-version of its assets", async () => {
     const older = path.join(dir, "older");

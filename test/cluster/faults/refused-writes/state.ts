@@ -37,12 +37,11 @@ function toLines(path: string, value: unknown): string[] {
 const descriptions = new WeakMap<ApiObject, string[]>();
 
 export function describeObject(resource: string, object: ApiObject): string[] {
-  // Each fork has its own port.
-  if (resource.startsWith("endpoint") && object.metadata.name === "kubernetes") return [];
   const lines =
     descriptions.get(object) ?? toLines(`${resource}/${normalize(object.metadata.name)} `, normalize(object));
   descriptions.set(object, lines);
-  return lines;
+  // Each fork has its own port.
+  return object.metadata.name === "kubernetes" ? lines.filter((line) => !/\.(port|targetPort): /.test(line)) : lines;
 }
 
 /** Lists the lines that are missing (`-`) or surplus (`+`). */

@@ -103,6 +103,8 @@ export const CLUSTER_SCENARIOS: readonly Scenario[] = [
       "ipallocator-repair-controller",
       "service-cidr-controller",
       "kubernetes-service-cidr-controller",
+      "system-objects-controller",
+      "identity-lease-garbage-collector",
     ],
     options: { serviceClusterIPRange: "10.96.0.0/16" },
     steps: {
@@ -110,6 +112,15 @@ export const CLUSTER_SCENARIOS: readonly Scenario[] = [
       "delete an address": inTurn(remove("ipaddress/10.96.0.1"), advance(180_000)),
       "add a range": create("networking.k8s.io/v1 ServiceCIDR wide", "spec: {cidrs: [10.96.0.0/15]}"),
       "delete the default range": inTurn(remove("servicecidr/kubernetes"), advance(15_000)),
+      "delete the Service": remove("service/kubernetes"),
+      "leave an identity Lease behind": inTurn(
+        create(
+          "coordination.k8s.io/v1 Lease apiserver-other",
+          "",
+          "namespace: kube-system, labels: {apiserver.kubernetes.io/identity: kube-apiserver}",
+        ),
+        advance(3_600_000),
+      ),
     },
   },
   {
