@@ -10,7 +10,10 @@ import { createWorkQueue, toRunningController } from "../../client/workqueue/wor
 import { type AddressListers, planAddress, planService } from "./plan.js";
 
 const NAME = "ipallocator-repair-controller";
-/** How often all objects are checked: an IPAddress that a client deletes is restored at the next check. */
+/**
+ * Upstream checks all objects this often, and so restores an IPAddress that a client has deleted. Here, the check comes
+ * this long after a change that may need it, so a cluster at rest does nothing.
+ */
 const RESYNC_MS = 3 * 60_000;
 
 /** Keeps IPAddresses consistent with the cluster IPs of Services: creates missing ones, and deletes leaked ones. */
@@ -31,6 +34,16 @@ export const ipAddressRepairController: Controller = {
       await client.resource(IP_ADDRESSES).delete("", name).catch(ignoreErrors(isNotFound));
     };
 
+    let timer: Timer | undefined;
+    const resync = (): void => {
+      timer = undefined;
+      for (const service of services.list()) enqueueService(service);
+      for (const ipAddress of addresses.list()) enqueueAddress(ipAddress);
+    };
+    const scheduleResync = (): void => {
+      timer ??= ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
+    };
+
     const serviceQueue = createWorkQueue(ctx, {
       name: `${NAME} services`,
       workers: 5,
@@ -39,6 +52,8 @@ export const ipAddressRepairController: Controller = {
         const service = services.get(namespace, name);
         if (!service) return;
         for (const { address, repair, finding } of planService(service, listers)) {
+          // A problem that has no repair is reported again by every check.
+          if (!repair) scheduleResync();
           if (finding) recordEvent(service, "Warning", finding.reason, "ClusterIPAllocation", finding.note);
           if (repair === "recreate") await removeAddress(address);
           if (repair) await client.resource(IP_ADDRESSES).create("", buildIPAddress(address, service));
@@ -68,18 +83,22 @@ export const ipAddressRepairController: Controller = {
     const enqueueAddress = (ipAddress: IPAddress): void => {
       if (planAddress(ipAddress, listers, ctx.clock.now())) addressQueue.add(keyOf(ipAddress));
     };
-    const cleanups = [
-      services.handle({ canWait: true, add: enqueueService, update: enqueueService }),
-      addresses.handle({ canWait: true, add: enqueueAddress, update: enqueueAddress }),
-    ];
-
-    let timer: Timer;
-    const resync = (): void => {
-      for (const service of services.list()) enqueueService(service);
-      for (const ipAddress of addresses.list()) enqueueAddress(ipAddress);
-      timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
+    const onAddressUpdate = (ipAddress: IPAddress): void => {
+      enqueueAddress(ipAddress);
+      scheduleResync();
     };
-    timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
+    const onAddressDelete = ({ spec }: IPAddress): void => {
+      const service = services.get(spec?.parentRef?.namespace ?? "", spec?.parentRef?.name ?? "");
+      if (service && planService(service, listers).length > 0) scheduleResync();
+    };
+    const onServiceDelete = ({ spec }: Service): void => {
+      if (spec.clusterIPs?.some(listers.address)) scheduleResync();
+    };
+    const cleanups = [
+      services.handle({ canWait: true, add: enqueueService, update: enqueueService, delete: onServiceDelete }),
+      addresses.handle({ canWait: true, add: enqueueAddress, update: onAddressUpdate, delete: onAddressDelete }),
+      cidrs.handle({ delete: scheduleResync }),
+    ];
     return toRunningController(
       () => ctx.clock.clearTimeout(timer),
       ...cleanups,

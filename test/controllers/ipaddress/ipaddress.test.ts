@@ -120,6 +120,25 @@ describe("IPAddress repair controller", () => {
     expect(events()).toEqual(["ClusterIPNotAllocated: Cluster IP [IPv4]: 10.96.0.7 is not allocated; repairing"]);
   });
 
+  it("sets no timer for a Service that comes and goes", async () => {
+    await cluster.create("services/a", { spec: { clusterIP: "10.96.0.7", ports: [{ port: 80 }] } });
+    await cluster.remove("services/a");
+    await cluster.settle();
+    expect(cluster.clock.next()).toBeUndefined();
+  });
+
+  it("reports a cluster IP whose range is gone, and again at the next repair interval", async () => {
+    await cluster.create("servicecidrs/extra", { spec: { cidrs: ["10.200.0.0/24"] } });
+    await cluster.create("services/a", { spec: { clusterIP: "10.200.0.7", ports: [{ port: 80 }] } });
+    await cluster.remove("servicecidrs/extra");
+    for (const _ of [1, 2]) {
+      cluster.clock.advance(180_000);
+      await cluster.settle();
+    }
+    const [event] = cluster.store.list("/registry/events/").entries.map(({ bytes }) => JSON.parse(bytes.toString()));
+    expect(event).toMatchObject({ reason: "ClusterIPOutOfRange", series: { count: 2 } });
+  });
+
   it("deletes a leaked IPAddress after a minute", async () => {
     await cluster.create(
       "ipaddresses/10.96.0.9",
