@@ -14,6 +14,7 @@ import type { ProcessCauses } from "./kernel/causes.js";
 import type { Descriptor } from "./kernel/descriptor.js";
 import type { DeclaredUsage } from "./kernel/memory.js";
 import type { Signal } from "./kernel/signals.js";
+import type { SpinDetector } from "./kernel/spinning.js";
 import type { Supervisor } from "./supervision/supervisor.js";
 import type { ProcessTrace } from "./supervision/trace.js";
 
@@ -77,6 +78,8 @@ export interface Process {
   after(ms: number, run: () => void): () => void;
   /** Yields to other work. Await it in any long loop that does not read, write or sleep. */
   turn(): Promise<void> | undefined;
+  /** @internal Told of loops that have no way out. */
+  readonly spin: SpinDetector;
   /**
    * Reports that the process holds this many more bytes, or fewer if negative. Call it for all data that grows with the
    * input. Exceeding the container's limit or `programMemory` triggers the OOM killer, and the call may throw

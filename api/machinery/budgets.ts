@@ -16,6 +16,8 @@ export const BUDGETS = {
   slice: 25,
   /** A client waits for a server in an endless container. The server shares these slices with the loop. */
   reply: 50,
+  /** A container has done nothing but spin, so it shares `endless` with the others that do. */
+  spinning: 50,
   /** An endless container lets other work go first, but must not starve in a busy cluster. */
   endlessTurn: 100,
   /** A fork waits for a container that was busy in its origin, so that the commands before its loop have run. */

@@ -27,6 +27,8 @@ export interface Descriptor {
   readonly terminal?: Terminal;
   /** The open file behind the descriptor. */
   readonly file?: OpenedFile;
+  /** @internal Whether the sink takes any amount of output, as the container's log does, and a pipe or file does not. */
+  readonly isUnlimited?: boolean;
   /** Increments the reference count. The descriptor is closed when the last process releases it. */
   retain(): void;
   release(): void;
@@ -72,6 +74,8 @@ export const writableDescriptor = (sink: ByteSink, close: () => void = noop): De
   ...refCounted(close),
 });
 
+export const logDescriptor = (sink: ByteSink): Descriptor => ({ ...writableDescriptor(sink), isUnlimited: true });
+
 /** A descriptor that is always at EOF and discards writes. */
 export const DEV_NULL: Descriptor = {
   source: {
@@ -87,6 +91,7 @@ export const DEV_NULL: Descriptor = {
       return noop;
     },
   },
+  isUnlimited: true,
   retain: noop,
   release: noop,
 };

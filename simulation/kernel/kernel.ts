@@ -347,6 +347,7 @@ export class Kernel implements ContainerMachine {
       supervisor: chooseSupervisor(start, from),
     });
     if (parent?.trace) task.trace?.inheritFrom(parent.trace);
+    if (parent) task.spin.inheritFrom(parent.spin);
     task.frozen = parent?.frozen;
     this.tasks.set(pid, task);
     // Check the memory limits again, because the new process counts toward them.

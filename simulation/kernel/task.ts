@@ -21,6 +21,7 @@ import { callGuarded, markHandled } from "./guard.js";
 import type { Kernel } from "./kernel.js";
 import type { DeclaredUsage } from "./memory.js";
 import { NON_FATAL_SIGNALS, SIGNALS, type Signal } from "./signals.js";
+import { SpinDetector } from "./spinning.js";
 import { isNotSimulatedError } from "./unsimulated.js";
 
 interface TaskStart {
@@ -75,6 +76,7 @@ export class Task implements Process, Child {
   readonly onShellCommand: Process["onShellCommand"];
   readonly causes = new ProcessCauses();
   readonly trace: ProcessTrace | undefined;
+  readonly spin: SpinDetector;
   readonly exited: Promise<number>;
   endedBy: Signal | undefined;
   /** The bytes that the program has reported with `allocate`. */
@@ -127,6 +129,8 @@ export class Task implements Process, Child {
 
     this.descriptors = new Map(descriptors);
     for (const descriptor of descriptors.values()) descriptor.retain();
+    this.spin = new SpinDetector(kernel.work, this.descriptors);
+    this.spin.onProgramStart(args);
     this.stdin = {
       read: () => markHandled(this.read(0)),
       unread: (bytes) => this.descriptors.get(0)?.source?.unread(bytes),
@@ -184,10 +188,12 @@ export class Task implements Process, Child {
 
   private yieldIfDue(): Promise<void> | undefined {
     const { work, timeSlicer } = this.kernel;
+    const { isSpinning } = this.spin;
+    work.spinningSince = isSpinning ? (work.spinningSince ?? work.totalSteps) : undefined;
     const resumed = timeSlicer.yieldIfDue(work);
     if (!resumed) return undefined;
-    const endPause = (): void => work.end();
-    work.begin();
+    const endPause = (): void => work.end(isSpinning);
+    work.begin(isSpinning);
     this.exitCleanups.add(endPause);
     return resumed.then(() => {
       if (this.exitCleanups.delete(endPause)) endPause();
@@ -269,6 +275,7 @@ export class Task implements Process, Child {
     this.env.clear();
     for (const [name, value] of variables) this.env.set(name, value);
     this.args = executable.args;
+    this.spin.onProgramStart(this.args);
     this.title = undefined;
     this.causes.current = undefined;
     // Ignored signals stay ignored, as POSIX requires.
@@ -306,8 +313,10 @@ export class Task implements Process, Child {
     // KILL and STOP cannot be handled or ignored. PID 1 is not terminated by a signal that it does not handle.
     const action = signal === "KILL" || signal === "STOP" ? undefined : this.signalActions.get(signal);
     if (this.hasExited || action === "ignore") return;
-    if (action) this.runCallback(action);
-    else if (!NON_FATAL_SIGNALS.has(signal) && this.pid !== 1) {
+    if (action) {
+      this.spin.reset();
+      this.runCallback(action);
+    } else if (!NON_FATAL_SIGNALS.has(signal) && this.pid !== 1) {
       this.endedBy = signal;
       this.end(128 + SIGNALS[signal]);
     }

@@ -11,6 +11,7 @@ export const STEP_COSTS = {
   logLine: 100,
 };
 export const BRIEF_STEPS = inSteps(BUDGETS.brief);
+export const SPINNING_STEPS = inSteps(BUDGETS.spinning);
 export const ENDLESS_STEPS = inSteps(BUDGETS.endless);
 
 /** After how many steps a container's work counts as long, and as endless. */

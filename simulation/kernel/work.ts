@@ -6,12 +6,22 @@
  *
  * The count starts over once the container and the cluster have been idle together. So each round of a loop that sleeps
  * has the whole budget, but programs that keep each other busy use theirs up.
+ *
+ * Containers that only spin (spinning.ts) share one budget, so that many of them hold the cluster up no longer than one.
+ * Any other work may yet end, so its container keeps a whole budget.
  */
 import { BUDGETS, inSteps, STEPS_PER_TASK, type WorkLength } from "../../api/machinery/budgets.js";
 import type { ClusterActivity } from "./cluster-activity.js";
 import { EndlessPause } from "./endless-pause.js";
 import { Throttle } from "./throttle.js";
-import { BRIEF_STEPS, ENDLESS_STEPS, STEP_COSTS, USUAL_BUDGET, type WorkBudget } from "./work-budget.js";
+import {
+  BRIEF_STEPS,
+  ENDLESS_STEPS,
+  SPINNING_STEPS,
+  STEP_COSTS,
+  USUAL_BUDGET,
+  type WorkBudget,
+} from "./work-budget.js";
 
 /**
  * - `idle`: no program will go on by itself.
@@ -23,6 +33,8 @@ type WorkState = "idle" | WorkLength | "endless";
 interface IdleWaiter {
   /** The value of `totalSteps` at which the wait ends. Without it, the wait ends when the container is endless. */
   readonly deadline: number | undefined;
+  /** The value of `totalSteps` at the start of the wait. Undefined if it awaits an outcome, which others may bring about. */
+  readonly startedAt: number | undefined;
   resolve(): void;
 }
 
@@ -35,11 +47,19 @@ export class ContainerWork {
   wasEndless = false;
   /** Counts the timers that have fired, and the contacts with other containers. Either can change a probe's result. */
   wakeUpCount = 0;
+  /** Counts how often the count has started over. */
+  stretch = 0;
+  /** The value of `totalSteps` since which only spinning processes have run. */
+  spinningSince: number | undefined;
   readonly throttle: Throttle;
   private budget: WorkBudget;
   private stepsSinceIdle = 0;
   /** The calls of `begin` that still lack their `end`. */
   private pendingCount = 0;
+  /** The part of `pendingCount` that is spinning processes. */
+  private spinningCount = 0;
+  /** The value of `totalSteps` at the last look at the shared budget, which visits every container. */
+  private sharedBudgetCheckedAt = 0;
   /** What the cluster currently counts this container as. Undefined if it is idle or endless. */
   private reported: WorkLength | undefined;
   /** The cluster's `idleCount` at the container's last activity. If it differs, both have been idle since. */
@@ -53,6 +73,7 @@ export class ContainerWork {
   constructor(
     private readonly activity: ClusterActivity,
     firstBudget = USUAL_BUDGET,
+    private readonly clusterWork: ReadonlyMap<ContainerWork, unknown> = new Map(),
   ) {
     this.budget = firstBudget;
     this.seenIdleCount = activity.idleCount;
@@ -88,13 +109,15 @@ export class ContainerWork {
   }
 
   /** Records that a program will go on by itself, until the matching call of `end`. */
-  begin(): void {
+  begin(isSpinning = false): void {
     this.startOverIfIdle();
+    if (isSpinning) this.spinningCount++;
     this.pendingCount++;
     this.report();
   }
 
-  end(): void {
+  end(isSpinning = false): void {
+    if (isSpinning) this.spinningCount--;
     if (--this.pendingCount === 0) this.pause?.cutShort();
     this.seenIdleCount = this.activity.idleCount;
     this.report();
@@ -106,6 +129,7 @@ export class ContainerWork {
     if (this.isAwaited) this.activity.recordProgress(steps / STEPS_PER_TASK);
     this.totalSteps += steps;
     this.stepsSinceIdle += steps;
+    if (this.spinningSince !== undefined && !this.isEndless) this.checkSharedBudget();
     if (this.isEndless) this.wasEndless = true;
     this.report();
   }
@@ -134,7 +158,7 @@ export class ContainerWork {
   whenIdle(maxSteps?: number, outcome?: Promise<unknown>): Promise<void> {
     const deadline = maxSteps === undefined ? undefined : this.totalSteps + maxSteps;
     return new Promise((resolve) => {
-      const waiter = { deadline, resolve };
+      const waiter = { deadline, startedAt: outcome ? undefined : this.totalSteps, resolve };
       const wake = (): void => this.wake(waiter);
       this.waiters = [...this.waiters, waiter];
       outcome?.then(wake, wake);
@@ -171,9 +195,34 @@ export class ContainerWork {
     this.seenIdleCount = this.activity.idleCount;
     this.stepsSinceIdle = 0;
     this.budget = USUAL_BUDGET;
+    this.stretch++;
+    this.spinningSince = undefined;
   }
 
-  private hasWaitEnded({ deadline }: IdleWaiter): boolean {
+  /** Whether the container has done nothing but spin for a while since `start`, and has nothing else to do. */
+  private hasOnlySpunSince(start: number): boolean {
+    if (this.spinningSince === undefined || this.pendingCount > this.spinningCount) return false;
+    return this.totalSteps - Math.max(start, this.spinningSince) >= SPINNING_STEPS;
+  }
+
+  /** How much of the shared budget the container holds. One that is endless has shown what spinning leads to. */
+  private countSharedSteps(): number {
+    this.startOverIfIdle();
+    if (this.spinningSince === undefined) return 0;
+    return this.isEndless ? ENDLESS_STEPS : this.totalSteps - this.spinningSince;
+  }
+
+  private checkSharedBudget(): void {
+    if (!this.hasOnlySpunSince(this.sharedBudgetCheckedAt)) return;
+    this.sharedBudgetCheckedAt = this.totalSteps;
+    let steps = 0;
+    for (const work of this.clusterWork.keys()) steps += work.countSharedSteps();
+    if (steps < ENDLESS_STEPS) return;
+    this.budget = { long: Math.min(this.budget.long, this.stepsSinceIdle), endless: this.stepsSinceIdle };
+  }
+
+  private hasWaitEnded({ deadline, startedAt }: IdleWaiter): boolean {
+    if (startedAt !== undefined && this.isEndless && this.hasOnlySpunSince(startedAt)) return true;
     return deadline === undefined ? !this.isBusy : this.pendingCount === 0 || this.totalSteps >= deadline;
   }
 

@@ -6,7 +6,7 @@ import { FileQuota } from "../files/quota.js";
 import { type ChangeSaving, SavedChanges } from "../files/saved/changes.js";
 import { ChangeStore } from "../files/saved/store.js";
 import type { Image } from "../images/image.js";
-import { DEV_NULL, writableDescriptor } from "../kernel/descriptor.js";
+import { DEV_NULL, logDescriptor } from "../kernel/descriptor.js";
 import { DEFAULT_PATH } from "../kernel/find.js";
 import { Kernel, type KernelOptions } from "../kernel/kernel.js";
 import type { PidNamespaces } from "../kernel/pids.js";
@@ -46,7 +46,7 @@ function createStreams(config: ContainerConfig, kernel: Kernel, time: KernelOpti
   const stdin = input?.reader ?? DEV_NULL;
   const stdio = config.tty
     ? terminalStdio(kernel, DEFAULT_TERMINAL_SIZE, input?.reader.source, stdout)
-    : createStdio(stdin, writableDescriptor(stdout), writableDescriptor(stderr));
+    : createStdio(stdin, logDescriptor(stdout), logDescriptor(stderr));
   return { stdout, stderr, input, isOnce, stdio };
 }
 

@@ -6,7 +6,7 @@ import { RESUME_BUDGET, type WorkBudget } from "../kernel/work-budget.js";
 /** The first budgets of the containers that were busy in a fork's origin, by `runId`. */
 export type InheritedBudgets = ReadonlyMap<string, WorkBudget>;
 
-/** Knows the work of a cluster's running containers, for its forks and for `mockube status`. */
+/** Knows the work of a cluster's running containers, for each other, for its forks and for `mockube status`. */
 export class WorkRegistry {
   private readonly running = new Map<ContainerWork, Pick<ContainerConfig, "runId" | "pod" | "name">>();
   /** Has only the containers that have not resumed yet. */
@@ -22,7 +22,8 @@ export class WorkRegistry {
   /** Creates a container's work, and keeps it until the container that `start` returns has exited. */
   register(config: ContainerConfig, start: (work: ContainerWork) => RunningContainer): RunningContainer {
     const { runId = "", pod, name, isResumed } = config;
-    const work = new ContainerWork(this.activity, isResumed ? (this.inherited.get(runId) ?? RESUME_BUDGET) : undefined);
+    const budget = isResumed ? (this.inherited.get(runId) ?? RESUME_BUDGET) : undefined;
+    const work = new ContainerWork(this.activity, budget, this.running);
     this.inherited.delete(runId);
     const container = start(work);
     this.running.set(work, { runId, pod, name });

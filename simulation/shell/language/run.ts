@@ -10,6 +10,7 @@ import { DEV_NULL } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
 import { describeSignal, SIGNALS } from "../../kernel/signals.js";
 import type { Child } from "../../program.js";
+import { isEndlessLoop } from "./endless-loops.js";
 import { ShellError, ShellExit } from "./errors.js";
 import { expandToNumber, expandToPattern, expandToString, expandWords } from "./expansion.js";
 import { matchesPattern } from "./extglob.js";
@@ -413,6 +414,7 @@ function* runLoop(shell: Shell, command: Loop, advance: LoopAdvancer): Steps<num
   const watch = supervisor?.isActive ? new PollingLoopDetector(shell, supervisor, command) : undefined;
   const { causes } = shell;
   const loop = causes.enterLoop();
+  const spin = isEndlessLoop(shell, command) ? shell.process.spin : undefined;
   let status = 0;
   let cause: Cause | undefined;
   shell.loopDepth++;
@@ -425,6 +427,7 @@ function* runLoop(shell: Shell, command: Loop, advance: LoopAdvancer): Steps<num
       if (command.kind === "while") loop.ofCondition = causes.ofStatus;
 
       watch?.beginIteration();
+      spin?.onRound();
       // The body may be empty.
       if (isYieldDue()) yield* wait(shell.process.turn());
       shell.traps.throwIfInterrupted();
@@ -440,6 +443,7 @@ function* runLoop(shell: Shell, command: Loop, advance: LoopAdvancer): Steps<num
   } finally {
     shell.loopDepth--;
     causes.leaveLoop();
+    spin?.reset();
   }
   causes.current = cause;
   return status;
