@@ -40,11 +40,11 @@ export function table(report: BenchReport): string {
 
 /** The comparison of mockube with the real control plane as a text table. */
 export function comparisonTable(ratios: readonly UpstreamRatio[]): string {
-  const rows = ratios.map(({ name, unit, mockube, upstream, times, cpuMs }) => [
+  const rows = ratios.map(({ name, unit, mockube, upstream, times, range, cpuMs }) => [
     name,
     show(mockube, unit),
     show(upstream, unit),
-    `${times.toFixed(1)}×`,
+    `${times.toFixed(1)}×${range ? ` (${range.map((limit) => limit.toFixed(1)).join(" to ")})` : ""}`,
     cpuMs ? cpuMs.map((ms) => `${ms.toFixed(ms < 1 ? 3 : 1)} ms`).join(" / ") : "",
     "",
   ]);

@@ -23,6 +23,8 @@ export interface UpstreamRatio {
   readonly upstream: number;
   /** How many times better mockube is. For rates, higher is better; for durations and sizes, lower. */
   readonly times: number;
+  /** The lowest and the highest ratio of a single round. Omitted if there was only one round. */
+  readonly range?: readonly [lowest: number, highest: number];
   /** The servers' processor time for one request, in milliseconds. */
   readonly cpuMs?: readonly [mockube: number, upstream: number];
 }
@@ -73,7 +75,8 @@ export async function compareWithUpstream(options: CompareOptions): Promise<Upst
       results[0].push(await measure(mockube));
       results[1].push(await measure(upstream));
     }
-    return costRatiosOf(medianFigures(results[0]), medianFigures(results[1]));
+    const rounds = results[0].map((figures, i) => costRatiosOf(figures, results[1][i]));
+    return withRanges(costRatiosOf(medianFigures(results[0]), medianFigures(results[1])), rounds);
   };
 
   const ratios: UpstreamRatio[] = [];
@@ -84,6 +87,12 @@ export async function compareWithUpstream(options: CompareOptions): Promise<Upst
   if (isSelected("requests")) ratios.push(...(await compareRequests(options)));
   return ratios;
 }
+
+export const withRanges = (medians: UpstreamRatio[], rounds: readonly UpstreamRatio[][]): UpstreamRatio[] =>
+  medians.map((ratio) => {
+    const values = rounds.flat().flatMap(({ name, times }) => (name === ratio.name ? times : []));
+    return values.length > 1 ? { ...ratio, range: [Math.min(...values), Math.max(...values)] } : ratio;
+  });
 
 /** Pairs figures for which lower is better. Those that one side lacks are left out. */
 export const costRatiosOf = (mockube: readonly Figure[], upstream: readonly Figure[]): UpstreamRatio[] =>
@@ -138,7 +147,8 @@ async function compareRequests(options: CompareOptions): Promise<UpstreamRatio[]
       options.onProgress?.(`round ${round} of ${ROUNDS}`);
       for (const [i, server] of servers.entries()) results[i].push(await run(server, ROUND_PODS));
     }
-    return ratiosOf(mediansOf(results[0]), mediansOf(results[1]));
+    const rounds = results[0].map((figures, i) => ratiosOf(figures, results[1][i]));
+    return withRanges(ratiosOf(mediansOf(results[0]), mediansOf(results[1])), rounds);
   } finally {
     for (const server of servers) await server.stop();
     await load.remove();

@@ -1,6 +1,6 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { costRatiosOf, mediansOf, ratiosOf } from "../../../scripts/bench/compare/compare.js";
+import { costRatiosOf, mediansOf, ratiosOf, withRanges } from "../../../scripts/bench/compare/compare.js";
 import { medianFigures } from "../../../scripts/bench/compare/control-plane.js";
 import { startUpstream } from "../../../scripts/bench/compare/upstream.js";
 import { comparisonTable } from "../../../scripts/bench/table.js";
@@ -43,6 +43,12 @@ describe("the benchmark against kube-apiserver and etcd", () => {
       " | mockube | real | better | server CPU each",
       "get pods | 7,000 /s | 2,000 /s | 3.5× | 0.100 ms / 1.5 ms",
     ]);
+  });
+
+  it("gives the range of the rounds' ratios, unless there was only one round", () => {
+    const rounds = [2, 5, 3].map((n) => ratiosOf({ list: { ms: 10 } }, { list: { ms: n * 10 } }));
+    expect(comparisonTable(withRanges(rounds[2], rounds))).toContain("3.0× (2.0 to 5.0)");
+    expect(withRanges(rounds[0], rounds.slice(0, 1))[0].range).toBeUndefined();
   });
 
   it("names the missing binary", async () => {
