@@ -68,6 +68,9 @@ jobs:
         with:
           node-version: 24
       - uses: azure/setup-kubectl@v4
+        with:
+          # The action's own choice can be 1.31, which is too old for the default Kubernetes version.
+          version: v1.36.3
       - run: npm ci
       # One machine could build them all, but only this one can test them. --node gives the same packages anywhere.
       - name: Build the archive and the wheel

@@ -136,8 +136,8 @@ export const KOREAN_STORAGE: Readonly<Record<string, string>> = {
   "{0}, which only a pod still keeps": "파드 덕분에만 남아 있는 {0}",
   "all claims": "모든 클레임",
   "claims {0}": "클레임 {0}",
-  "first set the reclaim policy Retain for {0}: {1} (to undo this, set it back to {2} where it has changed, but only on a Bound volume); only if that succeeds, {3}":
-    "먼저 {0}의 반환 정책을 Retain으로 설정하세요: {1} (되돌리려면 변경된 볼륨 중 Bound 상태인 볼륨에서만 {2}(으)로 다시 설정하세요). 이 명령이 성공한 경우에만 {3}",
+  "first set the reclaim policy Retain for {0}: {1} (to undo this, set it back to {2} where it has changed, but only on a Bound volume: see docs/volumes.md); only if that succeeds, {3}":
+    "먼저 {0}의 반환 정책을 Retain으로 설정하세요: {1} (되돌리려면 변경된 볼륨 중 Bound 상태인 볼륨에서만 {2}(으)로 다시 설정하세요: docs/volumes.md 참고). 이 명령이 성공한 경우에만 {3}",
   "a new pod gets none of the files of {0}, whose deletion has begun":
     "{0}이(가) 삭제 중이므로 새 파드는 그 파일을 받지 못합니다",
   "delete the present {0}, with any pods: {1}": "현재 {0}을(를) 파드와 함께 삭제하세요: {1}",

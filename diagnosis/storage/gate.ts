@@ -85,7 +85,7 @@ function protect(context: CheckContext, fix: Phrase, effects: readonly FixEffect
   const isOnlyDoomed = !exposed.some(({ claim }) => atStake.includes(claim)) && !effects.some(({ rebinds }) => rebinds);
   const claims = isOnlyDoomed ? say`${scope}, which only a pod still keeps` : scope;
   const policies = formatList(exposed.map(({ volume }) => volume.spec.persistentVolumeReclaimPolicy ?? ""));
-  return advise`first set the reclaim policy Retain for ${claims}: ${`\`${retain}\``} (to undo this, set it back to ${policies} where it has changed, but only on a Bound volume); only if that succeeds, ${guarded}`;
+  return advise`first set the reclaim policy Retain for ${claims}: ${`\`${retain}\``} (to undo this, set it back to ${policies} where it has changed, but only on a Bound volume: see docs/volumes.md); only if that succeeds, ${guarded}`;
 }
 
 const listEndedPods = ({ informers }: CheckContext, effects: readonly FixEffect[]): Pod[] =>
