@@ -1,4 +1,5 @@
 import { MultilineError } from "../api/kinds/text.js";
+import { explainListenCode } from "./helpers/host-ports.js";
 import { homeFolder } from "./local-machine.js";
 import { mockubeHome } from "./named-clusters.js";
 
@@ -34,6 +35,8 @@ function describeListenError({ code, port, address, hostname, flag }: NodeErrorF
     return `port ${port} on ${address} is in use; choose another with ${flag} (0 picks a free port)`;
   if (code === "EADDRINUSE")
     return `port ${port} on ${address} is in use; choose others with --port for the API, --dns-port for DNS and --page-port for the web UI (0 picks a free port), or change the flag that names it, such as --publish-gateway`;
+  if (code === "EACCES" && port !== undefined && process.platform === "win32")
+    return `cannot listen on port ${port}: ${explainListenCode(code)}, so choose another`;
   if (code === "EACCES" && port !== undefined)
     return `not allowed to listen on port ${port}; ${port > 0 && port <= 1023 ? "choose one above 1023" : "the system may have reserved it, so choose another"}`;
   if (code === "EADDRNOTAVAIL") return `${address} is not an address of this machine`;

@@ -39,10 +39,22 @@ function secretLinesOf(informers: Informers, { metadata, spec }: Pod, atStart?: 
   return linesOf(secrets);
 }
 
+const decode = (value: string): string => Buffer.from(value, "base64").toString();
+
+/**
+ * Whether an entry only names the product that a Secret is for, such as `type: rabbitmq`. That word is all over the logs.
+ * Source: Service Binding Specification, Provisioned Service.
+ */
+const isProductName = (key: string, value: string): boolean =>
+  (key === "type" || key === "provider") && /^[a-z]+$/.test(decode(value));
+
+const encodedValuesOf = (secret: ConfigObject | undefined): string[] =>
+  Object.entries(secret?.data ?? {}).flatMap(([key, value]) => (isProductName(key, value) ? [] : value));
+
 function linesOf(secrets: readonly (ConfigObject | undefined)[]): string[] {
   return [...new Set(secrets)]
-    .flatMap((secret) => Object.values(secret?.data ?? {}))
-    .flatMap((value) => Buffer.from(value, "base64").toString().split("\n"))
+    .flatMap(encodedValuesOf)
+    .flatMap((value) => decode(value).split("\n"))
     .map((line) => line.trim());
 }
 
@@ -142,7 +154,7 @@ export const listAppSecrets = (informers: Informers, namespace: string | undefin
 
 /** Also masks the values in base64, because a message about a Secret may quote its `data`. */
 export function maskValuesOf(secrets: readonly ConfigObject[], text: string): string {
-  const encoded = secrets.flatMap(({ data }) => Object.values(data ?? {}));
+  const encoded = secrets.flatMap(encodedValuesOf);
   const lines = linesOf(secrets);
   const passwords = lines.flatMap((line) => PASSWORD_IN_URL.exec(line)?.[1] ?? []);
   return maskValues(text, [...encoded, ...lines, ...passwords].filter(isLongEnough).flatMap(spellingsOf));

@@ -5,9 +5,9 @@
  * over to a new namespace of the same name.
  */
 
-import { mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { type ApiObject, NAMESPACES, PODS, type Pod, SECRETS } from "../client/api.js";
+import { NAMESPACES, PODS, type Pod, SECRETS } from "../client/api.js";
 import { isSameObject, type NamedObject } from "../client/component/journal.js";
 import type { Controller, Logger } from "../client/component/types.js";
 import { removeTreeSync } from "../client/helpers/remove-tree.js";
@@ -57,9 +57,19 @@ interface SkipHistoryDeps {
 
 const EMPTY: NamespaceHistory = { secretCreators: [], hooks: [] };
 const FILE = "skipped.json";
+/** The files of this history and of data/history.ts. A pod's logs are also in a folder that is named by a UID. */
+const HISTORY_FILE = /^(?:skipped\.json|[a-z-]+\.jsonl)(?:\.new)?$/;
 /** Limits for one namespace. */
 const MAX_SECRET_CREATORS = 20;
 const MAX_HOOK_CONTAINERS = 200;
+
+function listNames(folder: string): string[] {
+  try {
+    return readdirSync(folder);
+  } catch {
+    return [];
+  }
+}
 
 export class SkipHistory implements SecretCreators, Controller {
   readonly name = "skip-history";
@@ -73,8 +83,11 @@ export class SkipHistory implements SecretCreators, Controller {
     const { informers } = this.deps;
     // Restoring a snapshot may have replaced the files.
     this.cache.clear();
+    this.removeOrphans();
     return toRunningController(
-      informers.informer(NAMESPACES).handle({ delete: (namespace) => this.remove(namespace) }, CHANGES_ONLY),
+      informers
+        .informer(NAMESPACES)
+        .handle({ delete: ({ metadata }) => this.remove(metadata.uid ?? "") }, CHANGES_ONLY),
       informers.informer<Pod>(PODS).handle(
         {
           // A new pod starts a new run of its hook, which replaces the earlier run.
@@ -208,7 +221,19 @@ export class SkipHistory implements SecretCreators, Controller {
     });
   }
 
-  private remove({ metadata: { uid = "" } }: ApiObject): void {
+  /** A crash can come between the deletion of a namespace and that of its history. */
+  private removeOrphans(): void {
+    const { folder, informers } = this.deps;
+    const orphans = new Set(listNames(folder).filter(isPodFolder));
+    if (orphans.size === 0) return;
+    for (const { metadata } of informers.informer(NAMESPACES).list()) orphans.delete(metadata.uid ?? "");
+    for (const uid of orphans) {
+      const names = listNames(path.join(folder, uid));
+      if (names.length > 0 && names.every((name) => HISTORY_FILE.test(name))) this.remove(uid);
+    }
+  }
+
+  private remove(uid: string): void {
     this.cache.delete(uid);
     this.changeFolder(uid, (folder) => removeTreeSync(folder));
   }

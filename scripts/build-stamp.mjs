@@ -54,10 +54,17 @@ function lastModified(file) {
   return Math.max(stats.mtimeMs, ...childTimes);
 }
 
+function hasCurrentStamp(root, text) {
+  const commit = commitOf(root);
+  // Git refuses to read another user's repository. The times of the files then have to decide.
+  const isCommitUnknown = commit === undefined && existsSync(path.join(root, ".git"));
+  return isCommitUnknown ? text.startsWith(stampText()) : text === stampText(commit);
+}
+
 export function isCurrent(root) {
   const file = path.join(root, "dist", STAMP);
   try {
-    if (readFileSync(file, "utf8") !== stampText(commitOf(root))) return false;
+    if (!hasCurrentStamp(root, readFileSync(file, "utf8"))) return false;
   } catch {
     return false;
   }

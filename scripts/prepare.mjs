@@ -3,7 +3,7 @@
 // npm installs a git dependency in several steps: it installs a clone with all its packages, runs this script there,
 // runs it again when it packs the clone, and installs the package. Only the second run needs dist/.
 import { spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { isCurrent } from "./build-stamp.mjs";
 
@@ -12,7 +12,21 @@ const { _PACOTE_NO_PREPARE_: inClone, npm_package_resolved: packing } = process.
 /** The time between two lines of progress, so that users see that the build is still running. */
 const PROGRESS_INTERVAL_MS = 8000;
 
+/** The build would otherwise end in a stack trace. */
+function exitIfUnwritable() {
+  const folder = existsSync(`${root}dist`) ? `${root}dist` : root;
+  try {
+    accessSync(folder, constants.W_OK);
+  } catch {
+    console.error(
+      `mockube must be built for these sources and Node ${process.versions.node}, but you cannot write to ${folder}: make a clone of your own, or ask its owner to build it`,
+    );
+    process.exit(1);
+  }
+}
+
 function build() {
+  exitIfUnwritable();
   try {
     import.meta.resolve("esbuild");
   } catch {

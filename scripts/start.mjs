@@ -6,20 +6,18 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
+import { findObstacle, isComplete } from "./installation.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 
-/** @type {(lockFile: string) => Record<string, { version?: string, optional?: boolean }>} */
+/** @type {(lockFile: string) => import("./installation.mjs").Packages} */
 const packagesIn = (lockFile) => JSON.parse(readFileSync(root + lockFile, "utf8")).packages;
 
 function isInstalled() {
   // npm writes this file once it has unpacked every package.
   const record = "node_modules/.package-lock.json";
   if (!existsSync(root + record)) return false;
-  const installed = packagesIn(record);
-  return Object.entries(packagesIn("package-lock.json")).every(([folder, { version, optional }]) =>
-    folder in installed ? installed[folder].version === version : folder === "" || optional,
-  );
+  return isComplete(packagesIn("package-lock.json"), packagesIn(record));
 }
 
 /** @param {import("node:child_process").SpawnSyncReturns<Buffer>} result */
@@ -28,8 +26,17 @@ function exitOnFailure({ error, status }) {
   if (status !== 0) process.exit(status || 1);
 }
 
-// On Windows, npm is a batch file, which needs a shell.
-if (!isInstalled()) exitOnFailure(spawnSync("npm ci --include=dev", { cwd: root, stdio: "inherit", shell: true }));
+function install() {
+  const obstacle = findObstacle(root);
+  if (obstacle) {
+    console.error(obstacle);
+    process.exit(1);
+  }
+  // On Windows, npm is a batch file, which needs a shell.
+  exitOnFailure(spawnSync("npm ci --include=dev --include=optional", { cwd: root, stdio: "inherit", shell: true }));
+}
+
+if (!isInstalled()) install();
 exitOnFailure(spawnSync(process.execPath, [`${root}scripts/prepare.mjs`], { stdio: "inherit" }));
 performance.mark("mockube-built");
 

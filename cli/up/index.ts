@@ -6,7 +6,7 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import type { Command } from "commander";
-import { UserError } from "../../client/user-error.js";
+import { describeError, UserError } from "../../client/user-error.js";
 import { openAuditLog } from "../../cluster/audit/flags.js";
 import { limitHeapGrowth, releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { Cluster, ClusterOptions } from "../../cluster/index.js";
@@ -98,7 +98,27 @@ async function reuseRunningOrThrow(error: unknown, plan: UpPlan, launcher: Launc
     throw new SimulatedOwnersError(error.subject, separateClusterCommand(plan));
   const resumed = formatFlags(plan.resumedFlags);
   if (resumed) warn(`${flags.name} has saved options, which flags override and --config replaces: ${resumed}`);
-  throw error;
+  throw isPortTaken ? withPortAdvice(error as PortError, plan) : error;
+}
+
+interface PortError extends Error {
+  readonly port?: number;
+  readonly flag?: string;
+}
+
+/** The listeners that every cluster has. A named cluster picks free ports for them. */
+const PORT_FLAGS = [
+  ["port", "--port"],
+  ["dnsPort", "--dns-port"],
+  ["pagePort", "--page-port"],
+] as const;
+
+function withPortAdvice(error: PortError, plan: UpPlan): Error {
+  const [, flag] = PORT_FLAGS.find(([key]) => plan.flags[key] === error.port) ?? [];
+  if (!flag || error.flag) return error;
+  const problem = describeError(Object.assign(error, { flag }));
+  if (plan.flags.name) return error;
+  return new UserError(`${problem}, or start a separate cluster on free ports: ${separateClusterCommand(plan)}`);
 }
 
 function describeLocked(plan: UpPlan): string {

@@ -6,12 +6,17 @@ export const LOOPBACK = "127.0.0.1";
 export const IPV6_LOOPBACK = "::1";
 export const FIRST_UNPRIVILEGED_PORT = 1024;
 
-/** Why a port could not be opened, by error code. */
-export const LISTEN_ERRORS: Readonly<Record<string, string>> = {
+const LISTEN_ERRORS: Readonly<Record<string, string>> = {
   EACCES: "this user may not open that port",
   EADDRINUSE: "it is in use by another program",
   EADDRNOTAVAIL: "this machine does not have that address",
 };
+
+/** Says why a port could not be opened. Windows has no privileged ports. Source: Winsock's error WSAEACCES. */
+export const explainListenCode = (code: string, platform = process.platform): string | undefined =>
+  code === "EACCES" && platform === "win32"
+    ? "Windows has reserved it, or another program holds it exclusively"
+    : LISTEN_ERRORS[code];
 
 const MAX_DATAGRAM_BYTES = 65_535;
 /** A listener on any of these hosts receives connections to `localhost`. */

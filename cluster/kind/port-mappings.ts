@@ -5,7 +5,7 @@
 import type { Server, Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { NODES, SERVICES } from "../../client/api.js";
-import { FIRST_UNPRIVILEGED_PORT, LISTEN_ERRORS } from "../../client/helpers/host-ports.js";
+import { explainListenCode, FIRST_UNPRIVILEGED_PORT } from "../../client/helpers/host-ports.js";
 import { describeError } from "../../client/user-error.js";
 import { internalAddress } from "../../kubelet/addresses.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
@@ -24,7 +24,7 @@ const BY_INGRESS_NODE_PORT = "kind/ingress-node-port";
 /** On kind, Docker's daemon opens the port as root. */
 export function describeListenError(error: unknown, hostPort: number, platform = process.platform): string {
   const { code = "" } = error as NodeJS.ErrnoException;
-  const reason = LISTEN_ERRORS[code] ?? describeError(error);
+  const reason = explainListenCode(code, platform) ?? describeError(error);
   if (code !== "EACCES" || hostPort >= FIRST_UNPRIVILEGED_PORT) return reason;
   const sysctl = `, or allow it for all users with \`sudo sysctl net.ipv4.ip_unprivileged_port_start=${hostPort}\``;
   return `${reason}. Set a hostPort such as ${8000 + hostPort} in extraPortMappings${platform === "linux" ? sysctl : ""}, and create the cluster again`;

@@ -7,6 +7,7 @@ import { MultilineError } from "../../api/kinds/text.js";
 import { type ExactJson, toPlainJson } from "../../api/machinery/json.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
 import { readTextFile } from "../options/text-file.js";
+import { describePastingMistake } from "./pasted-text.js";
 
 export interface SourceDocument {
   readonly text: string;
@@ -85,6 +86,12 @@ const describeTrailingText = (source: string, line: number): string =>
 const describeSecondDocument = (source: string, { line }: SourceDocument): string =>
   `${source}, line ${line}: a second document begins here, but this file may contain only one`;
 
+const findSyntaxError = (text: string): Promise<string | undefined> =>
+  yamlToJson(text).then(
+    () => undefined,
+    (error: Error) => error.message,
+  );
+
 /**
  * Parses one document. Throws for invalid YAML, duplicate keys, and trailing text that a YAML parser would ignore. The
  * error names `source` and the line.
@@ -93,8 +100,10 @@ export async function parseDocument(document: SourceDocument, source: string): P
   const parsed = await yamlToJson(document.text).catch(() => undefined);
   if (!parsed || parsed.duplicateKeyErrors.length > 0) {
     // Parse again with padding, so that the error messages have the file's line numbers.
-    const { duplicateKeyErrors } = await yamlToJson(padToSourceLine(document)).catch((error: Error) => {
-      throw new Error(`${source}: ${error.message}`);
+    const text = padToSourceLine(document);
+    const { duplicateKeyErrors } = await yamlToJson(text).catch(async ({ message }: Error) => {
+      const mistake = await describePastingMistake(text, message, findSyntaxError);
+      throw new Error(`${source}: ${message}${mistake ? `; ${mistake}` : ""}`);
     });
     throw new MultilineError(duplicateKeyErrors.map((duplicate) => `${source}: yaml: ${duplicate}`));
   }

@@ -9,7 +9,7 @@ import type { Pod, Service, ServicePort } from "../../api/kinds/schema/api/core.
 import { compareValues } from "../../api/machinery/compare.js";
 import { keyOf, NODES, type Node, SERVICES } from "../../client/api.js";
 import type { Informer, Informers } from "../../client/client.js";
-import { LISTEN_ERRORS, LOOPBACK } from "../../client/helpers/host-ports.js";
+import { explainListenCode, LOOPBACK } from "../../client/helpers/host-ports.js";
 import { internalAddress } from "../../kubelet/addresses.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
@@ -246,7 +246,7 @@ export class ServicePortPublisher implements HeldPorts {
         return listener;
       },
       ({ code = "", message }: NodeJS.ErrnoException): undefined => {
-        warn(describeClosedPort(wanted, LISTEN_ERRORS[code] ?? message));
+        warn(describeClosedPort(wanted, explainListenCode(code) ?? message));
         if (code === "EADDRINUSE" && isCurrent()) this.displace(owner());
       },
     );

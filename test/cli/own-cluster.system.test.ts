@@ -38,6 +38,12 @@ describe("a wrapped command, if the user has a cluster", () => {
     expect([code, stderr]).toEqual([1, expect.stringContaining("would change your own cluster")]);
   });
 
+  it("is warned that kubeconfig prints the user's cluster, unless a flag selects that", async () => {
+    const { stdout, stderr } = await exec('"$0" kubeconfig --path; "$0" kubeconfig --path --state "$1"', state);
+    expect(stdout).toBe(`${kubeconfig}\n`.repeat(2));
+    expect(stderr).toMatch(/^[^\n]*kubectl uses the temporary cluster[^\n]*\n$/);
+  });
+
   it("sees the temporary cluster in status, and stops the user's only if a flag selects it", async () => {
     const status = await exec('echo "$MOCKUBE_URL"; "$0" status --json');
     const [url, json] = status.stdout.split("\n");

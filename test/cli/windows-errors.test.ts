@@ -12,6 +12,7 @@ import { replaceFileSync } from "../../client/helpers/replace-file.js";
 import { moveToTrash } from "../../client/helpers/trash.js";
 import { describeError } from "../../client/user-error.js";
 import { moveTree } from "../../cluster/copies/snapshots/move-tree.js";
+import { describeListenError } from "../../cluster/kind/port-mappings.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { listen } from "../../dns/responder.js";
 import { servePage } from "../../ui/server/index.js";
@@ -51,8 +52,16 @@ describe("a reserved port", () => {
   });
 
   it("is not mistaken for a privileged one", () => {
+    pretend("linux");
     expect(describeError({ code: "EACCES", port: 1023 })).toContain("choose one above 1023");
     expect(describeError({ code: "EACCES", port: 36165 })).toContain("may have reserved it");
+  });
+
+  it("is not blamed on the user's rights, since Windows has no privileged ports", () => {
+    pretend("win32");
+    const reason = "Windows has reserved it, or another program holds it exclusively";
+    expect(describeError({ code: "EACCES", port: 80 })).toBe(`cannot listen on port 80: ${reason}, so choose another`);
+    expect(describeListenError({ code: "EACCES" }, 30080)).toBe(reason);
   });
 });
 

@@ -91,3 +91,17 @@ it("removes the logs of pods that no longer exist at a start, and nothing else",
   expect(logFolders()).toEqual([podUid, namespaceUid, "mine"].sort());
   expect(kept.filter((file) => !existsSync(path.join(state, "logs", file)))).toEqual([]);
 });
+
+it("removes the history of a namespace that no longer exists at a start, and keeps other files", async () => {
+  const namespaceUid = (await cluster.get("namespace/default")).metadata.uid;
+  await cluster.stop();
+  const [orphan, mixed] = ["00000000-0000-4000-8000-000000000001", "00000000-0000-4000-8000-000000000002"];
+  const kept = [`${namespaceUid}/volumes.jsonl`, `${mixed}/volumes.jsonl`, `${mixed}/notes.txt`, "mine/volumes.jsonl"];
+  for (const file of [`${orphan}/skipped.json`, `${orphan}/volumes.jsonl`, `${orphan}/hooks.jsonl.new`, ...kept]) {
+    mkdirSync(path.dirname(path.join(state, "logs", file)), { recursive: true });
+    writeFileSync(path.join(state, "logs", file), "");
+  }
+  await start();
+  expect(logFolders()).not.toContain(orphan);
+  expect(kept.filter((file) => !existsSync(path.join(state, "logs", file)))).toEqual([]);
+});

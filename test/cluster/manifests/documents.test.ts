@@ -65,3 +65,29 @@ describe("splitting a file into documents", () => {
     await expect(values(text)).rejects.toThrow(`a.yaml, line ${line}: unexpected text after the end of the document`);
   });
 });
+
+describe("a syntax error in pasted text", () => {
+  const HEAD = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n";
+  const MAKEFILE = "data:\n  k: |\n    all:\n    \tmake\n    ```\n";
+
+  it.each([
+    ["a tab", `${HEAD}\tname: a\n`, "line 4 is indented with a tab"],
+    ["a tab after a value", `${HEAD}  name: a\n\tnamespace: b\n`, "line 5 is indented with a tab"],
+    ["a tab in a later document", `${yaml("a")}\n---\n${HEAD}\tname: b\n`, "line 12 is indented with a tab"],
+    ["a tab after a block that has one", `${MAKEFILE}${HEAD}\tname: a\n`, "line 9 is indented with a tab"],
+    [
+      "a non-breaking space after a colon",
+      `${HEAD}  name:\u00a0a\n  namespace: b\n`,
+      "line 4 has a non-breaking space",
+    ],
+    ["non-breaking indentation", `${HEAD}\u00a0 name: a\n  namespace: b\n`, "line 4 has a non-breaking space"],
+    ["an opening fence", `\`\`\`yaml\n${yaml("a")}\n\`\`\`\n`, "line 1 is a Markdown code fence"],
+    ["a closing fence", `${HEAD}  name: a\n\`\`\`\n`, "line 5 is a Markdown code fence"],
+  ])("names %s and its line", async (_, text, expected) => {
+    await expect(values(text)).rejects.toThrow(new RegExp(`^a\\.yaml: yaml: .+; ${expected}`));
+  });
+
+  it("does not blame such characters in a block scalar for another mistake", async () => {
+    await expect(values(`${MAKEFILE}${HEAD}  name: a: b\n`)).rejects.toThrow(/not allowed in this context$/);
+  });
+});

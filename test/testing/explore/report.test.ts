@@ -30,4 +30,13 @@ describe("explore's report", () => {
       expect(maskSecretValues(secrets, `100% a%20b db://me:${encoded}@db`)).toBe("100% a%20b db://me:***@db");
     },
   );
+
+  it("shows the product that a Secret names, unless that word is also its password", () => {
+    const mask = (password: string): string => {
+      const data = { type: btoa("rabbitmq"), provider: btoa("rabbitmq"), password: btoa(password) };
+      return maskSecretValues([{ metadata: {}, data }], `rabbitmqctl change_password me ${password}`);
+    };
+    expect(mask("swordfish")).toBe("rabbitmqctl change_password me ***");
+    expect(mask("rabbitmq")).toBe("***ctl change_password me ***");
+  });
 });
