@@ -5,7 +5,7 @@ import { ENDPOINT_SLICES, ENDPOINTS } from "../../api/kinds/resources.js";
 import { SYSTEM_PRIORITY_CLASSES } from "../../api/kinds/scheduling/priorityclass/index.js";
 import type { ConfigMap, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../../client/api.js";
-import { ignoreErrors, isForbidden, isInvalid, isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isAlreadyExists, isConflict, isForbidden, isInvalid, isNotFound } from "../../client/errors.js";
 import type { Client } from "../../client/index.js";
 import { ensureDefaultServiceCIDR } from "../../controllers/servicecidr/index.js";
 import {
@@ -129,8 +129,10 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
   await Promise.all([ensureDefaultServiceCIDR(client, [options.serviceCidr], options.now), ...firstStartWrites]);
   if (options.isFirstStart && options.environment !== "none") await createDnsAndAddons(client, options);
 
-  // A user's quota, or a Service that has taken the address, must not prevent a restart. The loops keep trying.
-  const onRefusal = options.isFirstStart ? undefined : ignoreErrors(isForbidden, isInvalid);
+  // A quota, a Service that has taken the address, or another writer must not prevent a restart. The loops keep trying.
+  const onRefusal = options.isFirstStart
+    ? undefined
+    : ignoreErrors(isForbidden, isInvalid, isConflict, isAlreadyExists);
   const ensure = async (object: MaintainedObject, writer = client): Promise<void> => {
     const current = await client
       .resource(object.resource)

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
@@ -14,6 +15,7 @@ import {
   SERVICES,
   type TypedResource,
 } from "../../../api/kinds/resources.js";
+import { bootstrap } from "../../../cluster/built-in-objects/bootstrap.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
 import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../cluster/launcher-settings.js";
 import { pollUntil } from "../../support/cluster.js";
@@ -325,6 +327,30 @@ describe("a restart", () => {
     expect(configData(second, AUTHENTICATION)?.["client-ca-file"]).toBe(second.ca);
     await second.time.settle();
     expect(stored(second, NAMESPACES, "", "kube-node-lease")?.status?.phase).toBe("Active");
+  });
+
+  it("succeeds although another writer restores the same objects, because the port is already open", async () => {
+    const cluster = await start();
+    await deleteApiService(cluster);
+    await cluster.patch(`configmap/${AUTHENTICATION}`, { data: null }, SYSTEM);
+    const { client } = cluster;
+    const options = {
+      earlierClient: client,
+      separateClient: client,
+      newUuid: randomUUID,
+      environment: "none",
+      nodes: 0,
+      hasMetricsApi: false,
+      apiPort: portOf(cluster),
+      serviceCidr: "10.96.0.0/12",
+      authorities: { clientCas: () => cluster.ca, hasClientCaFile: false, frontProxyCa: "" },
+      isFirstStart: false,
+      corefile: "",
+      now: cluster.clock.now(),
+    } as const;
+    await Promise.all([bootstrap(client, options), bootstrap(client, options)]);
+    expectApiService(cluster);
+    expect(configData(cluster, AUTHENTICATION)?.["client-ca-file"]).toBe(cluster.ca);
   });
 
   it("succeeds although another Service has the API server's address, and a quota allows no more objects", async () => {
