@@ -1,14 +1,19 @@
 import type { Socket as DatagramSocket } from "node:dgram";
 import { once } from "node:events";
-import { createServer, type Server } from "node:net";
+import { createServer, type ListenOptions, type Server } from "node:net";
 import { allowLargeDatagrams, IPV6_LOOPBACK, LOOPBACK } from "./host-ports.js";
 
 const RETRY_MS = 1000;
 /** kubectl listens as soon as it has connected, but no event says that it has chosen another port. */
 const MAX_LOAN_MS = 3000;
 
-/** Serves the port of a server on 127.0.0.1 at ::1 too, so that no later program can get some clients of `localhost`. */
-export class Ipv6LoopbackListener {
+/**
+ * Passes a loopback address's connections to a server, and can lend that address. A server on 127.0.0.1 gets one for ::1,
+ * so that no later program can get some clients of `localhost`.
+ */
+export class LoopbackListener {
+  /** Whether this machine has turned out to lack the address. */
+  isUnavailable = false;
   private listener: Server | undefined;
   private readonly loans = new Set<NodeJS.Timeout>();
   private isClosed = false;
@@ -16,6 +21,7 @@ export class Ipv6LoopbackListener {
   constructor(
     private readonly server: Server,
     private readonly port: number,
+    private readonly address: Pick<ListenOptions, "host" | "backlog"> = { host: IPV6_LOOPBACK },
   ) {}
 
   /** Never rejects, because a machine may have no IPv6. */
@@ -26,13 +32,14 @@ export class Ipv6LoopbackListener {
     );
     this.listener = listener;
     try {
-      await once(listener.listen(this.port, IPV6_LOOPBACK), "listening");
+      await once(listener.listen({ ...this.address, port: this.port }), "listening");
       // It was lent or closed while it was opening.
       if (this.listener !== listener) listener.close();
     } catch (error) {
       this.release();
+      this.isUnavailable = (error as NodeJS.ErrnoException).code !== "EADDRINUSE";
       // No event says when a borrower has closed its listener.
-      if ((error as NodeJS.ErrnoException).code === "EADDRINUSE") setTimeout(() => void this.open(), RETRY_MS).unref();
+      if (!this.isUnavailable) setTimeout(() => void this.open(), RETRY_MS).unref();
     }
   }
 
@@ -40,8 +47,7 @@ export class Ipv6LoopbackListener {
   lend(): () => void {
     const endLoan = (): void => {
       clearTimeout(loan);
-      this.loans.delete(loan);
-      void this.open();
+      if (this.loans.delete(loan)) void this.open();
     };
     const loan = setTimeout(endLoan, MAX_LOAN_MS).unref();
     this.loans.add(loan);
@@ -65,9 +71,9 @@ export async function holdIpv6Loopback(
   server: Server,
   host: string,
   requestedPort: number,
-): Promise<Ipv6LoopbackListener | undefined> {
+): Promise<LoopbackListener | undefined> {
   if (host !== LOOPBACK || requestedPort === 0) return undefined;
-  const listener = new Ipv6LoopbackListener(server, requestedPort);
+  const listener = new LoopbackListener(server, requestedPort);
   await listener.open();
   return listener;
 }

@@ -159,16 +159,16 @@ export class ServicePortPublisher implements HeldPorts {
   }
 
   /**
-   * Briefly frees ::1 at the ports of a pod's Services. Call the result when the session ends. Tutorials forward a load balancer's
-   * own port, and `kubectl port-forward` fails unless it gets one of the loopback addresses. It listens only after it has
-   * connected, and does not say on which port.
+   * Briefly frees a loopback address at the ports of a pod's Services. Call the result when the client has chosen its port.
+   * Tutorials forward a load balancer's own port, and `kubectl port-forward` fails unless it gets one of the loopback
+   * addresses. It listens only after it has connected, and does not say on which port.
    */
   lendToPortForward(pod: Pod): () => void {
     const loans = this.services
       .list(pod.metadata.namespace)
       .filter((service) => selects(service, pod))
       .flatMap((service) => this.wantedBy(service))
-      .map((wanted) => this.listenerOf(wanted)?.ipv6?.lend());
+      .map((wanted) => this.listenerOf(wanted)?.lend?.({ mayInterrupt: !isNodePort(wanted) }));
     return () => {
       for (const endLoan of loans) endLoan?.();
     };

@@ -1,13 +1,16 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { assertNoListener } from "../../client/helpers/host-ports.js";
-import { holdIpv6Loopback, type Ipv6LoopbackListener } from "../../client/helpers/ipv6-loopback.js";
+import { holdIpv6Loopback, LoopbackListener } from "../../client/helpers/ipv6-loopback.js";
 
 /** A port whose connections are passed to a server. */
 export interface ListeningPort {
   readonly port: number;
-  /** Set for a TCP port of 127.0.0.1 that was requested by number. */
-  readonly ipv6?: Pick<Ipv6LoopbackListener, "lend"> | undefined;
+  /**
+   * Lends a TCP port of 127.0.0.1 that was requested by number: see `LoopbackListener.lend`. It lends ::1, which
+   * interrupts nothing. On a machine without IPv6, `mayInterrupt` lets it lend 127.0.0.1.
+   */
+  lend?(options: { readonly mayInterrupt: boolean }): (() => void) | undefined;
   /** Stops listening and closes all connections. */
   close(): void;
 }
@@ -33,23 +36,30 @@ export async function listenTcp(
   await assertNoListener(host, port);
   const sockets = new Set<Socket>();
   // Use the same socket options as Node's HTTP servers, plus keep-alive probes to detect peers that have vanished.
-  const server = createServer(
-    { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS },
-    (socket) => {
-      sockets.add(socket);
-      socket.on("close", () => sockets.delete(socket));
-      // Handle errors at once, because a client may disconnect before a server has taken over the connection.
-      socket.on("error", () => socket.destroy());
-      onConnection(socket);
-    },
-  );
+  const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+    socket.setKeepAlive(true, KEEP_ALIVE_DELAY_MS);
+    sockets.add(socket);
+    socket.on("close", () => sockets.delete(socket));
+    // Handle errors at once, because a client may disconnect before a server has taken over the connection.
+    socket.on("error", () => socket.destroy());
+    onConnection(socket);
+  });
   await once(server.listen({ host, port, backlog: BACKLOG }), "listening");
   const ipv6 = await holdIpv6Loopback(server, host, port);
+  let ipv4: LoopbackListener | undefined;
   return {
     port: (server.address() as AddressInfo).port,
-    ipv6,
+    lend({ mayInterrupt }) {
+      if (!ipv6?.isUnavailable) return ipv6?.lend();
+      if (!mayInterrupt) return undefined;
+      // The open connections stay, and the server gets later ones from the new listener.
+      if (!ipv4) server.close();
+      ipv4 ??= new LoopbackListener(server, port, { host, backlog: BACKLOG });
+      return ipv4.lend();
+    },
     close() {
       server.close();
+      ipv4?.close();
       ipv6?.close();
       for (const socket of sockets) socket.destroy();
     },

@@ -3,7 +3,7 @@ import { createServer, type Server, type ServerResponse } from "node:http";
 import { isIP } from "node:net";
 import { isLoopbackHost } from "../../api/machinery/addresses.js";
 import { assertNoListener } from "../../client/helpers/host-ports.js";
-import { holdIpv6Loopback, type Ipv6LoopbackListener } from "../../client/helpers/ipv6-loopback.js";
+import { holdIpv6Loopback, type LoopbackListener } from "../../client/helpers/ipv6-loopback.js";
 import { CorefileError } from "../corefile/directive.js";
 import type { DnsPlugin } from "../plugin.js";
 
@@ -41,7 +41,7 @@ export function parseWebAddress(text: string, line: number): WebAddress {
 interface PluginWebServer {
   readonly server: Server;
   readonly pages: PluginPage[];
-  readonly ipv6?: Ipv6LoopbackListener | undefined;
+  readonly ipv6?: LoopbackListener | undefined;
 }
 
 /**

@@ -75,7 +75,10 @@ export interface StreamingRuntime {
     terminal: TerminalSize | undefined,
   ): Promise<ContainerSession>;
   attach(target: ContainerReference, streams: CommandStreams): Promise<ContainerSession>;
-  /** Called before a client's port-forward session is accepted. The returned function is called when it ends. */
+  /**
+   * Called before a client's port-forward session is accepted. The returned function is called whenever the session
+   * forwards a connection, and when it ends.
+   */
   onPortForwardSession?(pod: Pod): (() => void) | undefined;
   /** Connects to a port of the pod. */
   portForward(target: Omit<ContainerReference, "container">, port: number): Promise<Duplex>;

@@ -17,7 +17,7 @@ import { hasSandbox } from "./containers.js";
 import { sendKubeletError } from "./errors.js";
 import { getPod } from "./location.js";
 import { parsePorts } from "./options.js";
-import type { ContainerReference } from "./pods.js";
+import type { ContainerReference, StreamingRuntime } from "./pods.js";
 import { forwardChannels } from "./port-channels.js";
 import { PortStreams } from "./port-streams.js";
 import { SpdyConnection } from "./spdy/connection.js";
@@ -29,7 +29,7 @@ const PROTOCOL = "portforward.k8s.io";
 const TUNNEL_PREFIX = "SPDY/3.1+";
 
 export async function portForward(call: PodCall): Promise<void> {
-  const { services, namespace, name, query, request } = call;
+  const { services, namespace, name, query, request, streamingRuntime } = call;
   const requestedPorts = parsePorts(query);
   const pod = getPod(services, namespace, name);
   checkPodHost(call, pod);
@@ -40,9 +40,16 @@ export async function portForward(call: PodCall): Promise<void> {
       return sendKubeletError(call, 400, `port "${requestedPorts.join(",")}" must be > 0`);
   }
   const { socket } = request.raw;
-  const onEnd = !socket.destroyed && call.streamingRuntime.onPortForwardSession?.(pod);
-  if (onEnd) socket.once("close", onEnd);
-  return serveKubeletPortForward(call, pod, requestedPorts);
+  // A client with channels opens a session for each connection, so it has its listener already.
+  const endLoan = !socket.destroyed && !isChannelRequest(call) && streamingRuntime.onPortForwardSession?.(pod);
+  if (!endLoan) return serveKubeletPortForward(call, pod, requestedPorts);
+  socket.once("close", endLoan);
+  const connect: StreamingRuntime["portForward"] = (...args) => {
+    endLoan();
+    return streamingRuntime.portForward(...args);
+  };
+  const session = { ...call, streamingRuntime: { ...streamingRuntime, portForward: connect } };
+  return serveKubeletPortForward(session, pod, requestedPorts);
 }
 
 const isTunnelRequest = ({ reply }: StreamCall): boolean =>

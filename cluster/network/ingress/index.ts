@@ -9,7 +9,7 @@ import { H2cDecliningRequest } from "../../../api/http/h2c.js";
 import { SECRETS } from "../../../client/api.js";
 import type { Informers } from "../../../client/client.js";
 import { assertNoListener } from "../../../client/helpers/host-ports.js";
-import { Ipv6LoopbackListener } from "../../../client/helpers/ipv6-loopback.js";
+import { LoopbackListener } from "../../../client/helpers/ipv6-loopback.js";
 import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { INGRESS_CONTROLLER } from "../../../kubelet/policies/index.js";
 import { routeUpgrades } from "../../../server/http/upgrade.js";
@@ -110,7 +110,7 @@ export async function openIngress(
     routeUpgrades(server, serve);
     const boundPort = await listen(server, portNumber);
     // A server for connections inside the cluster has no port of this machine.
-    const ipv6 = server.listening ? new Ipv6LoopbackListener(server, boundPort) : undefined;
+    const ipv6 = server.listening ? new LoopbackListener(server, boundPort) : undefined;
     shutdown.add(() => {
       server.close();
       ipv6?.close();
