@@ -95,14 +95,16 @@ export function pulledEvents(container: ContainerRecord, needed: NeededImage, is
   return [pullingEvent(container, needed), pullSucceededEvent(container, needed, ms, size)];
 }
 
+export const pullErrorEvent = (container: ContainerRecord, needed: NeededImage, message: string): PodEvent => ({
+  type: "Warning",
+  reason: "Failed",
+  message: `Failed to pull image "${needed.image}": ${message}`,
+  ...eventTarget(container, needed),
+});
+
 /** Builds the Events for a failed image pull. Source: image_manager.go pullImage, kuberuntime_manager.go SyncPod. */
 export const pullFailedEvents = (container: ContainerRecord, needed: NeededImage, message: string): PodEvent[] => [
-  {
-    type: "Warning",
-    reason: "Failed",
-    message: `Failed to pull image "${needed.image}": ${message}`,
-    ...eventTarget(container, needed),
-  },
+  pullErrorEvent(container, needed, message),
   warning(container, "Failed", "Error: ErrImagePull"),
 ];
 

@@ -1,7 +1,14 @@
 /** Looks up and pulls real images. That takes real time, during which the sync of the pod waits. */
 
 import { type ImagePullResult, imageNeverPullError } from "./behaviour.js";
-import { alreadyPresentEvent, type NeededImage, type PodEvent, pullingEvent, pullSucceededEvent } from "./events.js";
+import {
+  alreadyPresentEvent,
+  type NeededImage,
+  type PodEvent,
+  pullErrorEvent,
+  pullingEvent,
+  pullSucceededEvent,
+} from "./events.js";
 import { canonicalImage } from "./identity.js";
 import type { ImageStore, StoredImage } from "./real-runtime.js";
 import type { ContainerRecord } from "./runtime-manager/records.js";
@@ -14,6 +21,8 @@ export interface RealPull {
   /** The image that is being fetched, or has failed. It can be that of a volume. */
   current?: string;
   isDownloading?: boolean;
+  /** The latest error after which the download was tried again. */
+  retriedError?: string | undefined;
 }
 
 /** A stored image is used whatever the pull policy, so that a cluster works offline. */
@@ -26,6 +35,7 @@ async function pullRealImage(
 ): Promise<NonNullable<RealPull["outcome"]>> {
   pull.current = needed.image;
   pull.isDownloading = false;
+  pull.retriedError = undefined;
   try {
     const stored = await store.find(needed.image);
     if (stored) {
@@ -36,7 +46,10 @@ async function pullRealImage(
     recordEvent(pullingEvent(container, needed));
     pull.isDownloading = true;
     const startedAt = performance.now();
-    const image = await store.pull(needed.image);
+    const image = await store.pull(needed.image, (error) => {
+      pull.retriedError = error;
+      recordEvent(pullErrorEvent(container, needed, `${error}. Podman is trying again`));
+    });
     recordEvent(pullSucceededEvent(container, needed, Math.round(performance.now() - startedAt), image.sizeBytes));
     return { ok: true, image };
   } catch (error) {

@@ -11,9 +11,12 @@ export interface StoredImage {
   readonly user: number | string;
 }
 
+/** Called with an error, such as a registry's refusal, after which the pull goes on. */
+export type OnPullRetry = (error: string) => void;
+
 export interface ImageStore {
   find(image: string): Promise<StoredImage | undefined>;
-  pull(image: string): Promise<StoredImage>;
+  pull(image: string, onRetry: OnPullRetry): Promise<StoredImage>;
 }
 
 /** A real init container that has succeeded, perhaps in an earlier sandbox of its pod. */

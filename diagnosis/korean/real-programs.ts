@@ -11,7 +11,7 @@ export const REAL_PROGRAMS: Readonly<Record<string, string>> = {
     "특권 컨테이너이지만 이 머신에 대한 권한은 얻지 않습니다. 추가 capability와 장치가 없고, 머신의 /proc/sys와 /sys에 쓸 수 없습니다",
   "{0} was set to {1}, which a real node refuses, because it is not a whole number":
     "{0}이(가) {1}(으)로 설정되었지만 정수가 아니어서 실제 노드에서는 거부됩니다",
-  "Podman is pulling the image {0}": "Podman이 이미지 {0}을(를) 가져오는 중입니다",
+  "Podman is trying again after this error: {0}": "Podman이 다음 오류 후 다시 시도하는 중입니다: {0}",
   "{0} waits for init container {1}, which runs again to set up the pod's new network":
     "{0}이(가) 파드의 새 네트워크를 설정하려고 다시 실행되는 초기화 컨테이너 {1}을(를) 기다립니다",
   "{0} cannot resume without its image": "{0}은(는) 이미지가 없어 재개할 수 없습니다",

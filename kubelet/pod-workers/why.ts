@@ -8,6 +8,7 @@ import { parseTime } from "../../client/helpers/time.js";
 import type { Behaviour } from "../behaviour.js";
 import { isOffline, isPoweredOff, isStopped, isUnreachable } from "../node/status.js";
 import { readyWithoutProbeAt } from "../prober/predict.js";
+import type { RealPull } from "../real-pulls.js";
 import { formatPods } from "../resume/condition.js";
 import { isHeldBack } from "../resume/steps.js";
 import {
@@ -104,6 +105,11 @@ function explainFailedPull(
   };
 }
 
+const explainDownload = (name: Phrase, pull: RealPull): ContainerExplanation => ({
+  because: say`${name} waits for Podman to pull the image ${pull.current ?? pull.name}`,
+  facts: pull.retriedError ? [say`Podman is trying again after this error: ${pull.retriedError}`] : [],
+});
+
 const describeStageEnd = (due: number | undefined): Pick<DecisionStatement, "next"> =>
   due === undefined || due === NEVER ? {} : { next: { what: say`done`, at: due } };
 
@@ -115,8 +121,7 @@ function explainWaiting(
 ): ContainerExplanation {
   const reason = state.reason ?? "ContainerCreating";
   const because = say`${name} is in ${reason}`;
-  if (container.pull?.isDownloading && !container.pullBackoff)
-    return { because: say`Podman is pulling the image ${container.pull.current ?? container.pull.name}` };
+  if (container.pull?.isDownloading && !container.pullBackoff) return explainDownload(name, container.pull);
   if (container.pullBackoff) return explainFailedPull(pod, container.pullBackoff, reason, because, missingPullSecrets);
   if (container.configRetryAt !== undefined && state.message)
     return {
@@ -156,8 +161,7 @@ function explainResume(
       say`${name} cannot resume without its image`,
       [],
     );
-  if (pull?.isDownloading)
-    return { because: say`${name} waits for Podman to pull the image ${pull.current ?? pull.name}` };
+  if (pull?.isDownloading) return explainDownload(name, pull);
   if (resume?.failure)
     return { because: say`${name} will be resumed again, after it ${resume.failure}`, needsTime: true };
   return isHeldBack(podRecord, container) ? { because: say`${name} resumes after the sidecars before it` } : undefined;

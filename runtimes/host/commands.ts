@@ -2,6 +2,7 @@
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import path from "node:path";
+import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import type { Logger } from "../../client/component/types.js";
 import { scriptPath, TOOL_PATH } from "./tools.js";
@@ -14,6 +15,8 @@ export interface HostCommandOptions {
   readonly log?: Logger | undefined;
   /** Default: only the PATH and the locale. */
   readonly env?: NodeJS.ProcessEnv | undefined;
+  /** Gets each line of the error output as it arrives, and returns whether to keep it. */
+  filterErrorLine?(line: string): boolean;
 }
 
 export const commandEnv = (env: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
@@ -37,7 +40,10 @@ interface StartedCommand {
 }
 
 /** The command is detached, so that Ctrl-C in the terminal reaches only mockube. */
-export function startCommand(argv: readonly string[], { log, env }: HostCommandOptions): StartedCommand {
+export function startCommand(
+  argv: readonly string[],
+  { log, env, filterErrorLine }: HostCommandOptions,
+): StartedCommand {
   const child = spawn(argv[0], argv.slice(1), { cwd: "/", env: commandEnv(env), detached: true });
   let errors = "";
   const logEnd = logCommand(log, argv, child.pid);
@@ -45,7 +51,11 @@ export function startCommand(argv: readonly string[], { log, env }: HostCommandO
   child.on("close", (code, signal) => logEnd(code ?? signal, errors));
   // If a command stops reading its input, its exit code reports the failure.
   child.stdin.on("error", () => {});
-  child.stderr.setEncoding("utf8").on("data", (chunk) => (errors = (errors + chunk).slice(-MAX_ERROR_OUTPUT)));
+  const keep = (output: string): void => {
+    errors = (errors + output).slice(-MAX_ERROR_OUTPUT);
+  };
+  if (filterErrorLine) createInterface(child.stderr).on("line", (line) => filterErrorLine(line) && keep(`${line}\n`));
+  else child.stderr.setEncoding("utf8").on("data", keep);
   return { child, readErrors: () => errors.trim() };
 }
 

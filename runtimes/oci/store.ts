@@ -3,7 +3,7 @@
 import { statSync } from "node:fs";
 import { createLimiter } from "../../client/limiter.js";
 import { canonicalImage } from "../../kubelet/identity.js";
-import type { StoredImage } from "../../kubelet/real-runtime.js";
+import type { OnPullRetry, StoredImage } from "../../kubelet/real-runtime.js";
 import { type CommandRunOptions, runCommand } from "../host/commands.js";
 import { type FolderHolder, startFolderHolder } from "../host/holder.js";
 import HOLD_MOUNT from "./hold-image.sh" with { type: "text" };
@@ -87,10 +87,14 @@ export class PodmanStore {
     return this.lookups.size + this.pulls.size > 0;
   }
 
-  private podman(args: readonly string[], options: Partial<CommandRunOptions> = {}): Promise<string> {
+  private podman(
+    args: readonly string[],
+    options: Partial<CommandRunOptions> = {},
+    logLevel = "error",
+  ): Promise<string> {
     const { tools, log } = this.host;
     const signal = AbortSignal.any([this.closing.signal, options.signal ?? this.closing.signal]);
-    const argv = [tools.setpriv, "--pdeathsig=TERM", tools.podman, "--log-level=error", ...args];
+    const argv = [tools.setpriv, "--pdeathsig=TERM", tools.podman, `--log-level=${logLevel}`, ...args];
     return runCommand(argv, { ...options, log, signal, env: process.env }).catch(({ message }: Error) => {
       throw new Error(message.replace(/^.*?^Error: /ms, ""));
     });
@@ -136,9 +140,11 @@ export class PodmanStore {
     return this.known.get(id) ?? (await this.find(id)) ?? this.find(image);
   }
 
-  async pull(image: string): Promise<PodmanImage> {
+  async pull(image: string, onRetry: OnPullRetry): Promise<PodmanImage> {
     const [name] = storeNames(image);
-    await (this.pulls.get(name)?.join() ?? this.startPull(name));
+    const finished = this.pulls.get(name)?.join() ?? this.startPull(name);
+    this.pulls.get(name)?.watchRetries(onRetry);
+    await finished;
     const pulled = await shareWhilePending(this.lookups, `pulled ${name}`, () => this.inspect(name));
     if (!pulled) throw new Error(`Podman's store does not have ${name} after the pull`);
     return pulled;
@@ -148,7 +154,7 @@ export class PodmanStore {
     // As in containerd, a registry on this machine needs no certificate, and may use plain HTTP.
     const flags = isOnLoopback(name) ? ["--tls-verify=false"] : [];
     const pull = new Pull((options) =>
-      this.podman(["pull", "--quiet", ...flags, `docker://${name}`], { ...options, timeoutMs: 0 }),
+      this.podman(["pull", "--quiet", ...flags, `docker://${name}`], { ...options, timeoutMs: 0 }, "debug"),
     );
     this.pulls.set(name, pull);
     return pull.finished.finally(() => this.pulls.delete(name));

@@ -1,7 +1,10 @@
 import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
 import { container, DATA_MOUNT, DATA_VOLUME, exitOf, ONCE, pod, script, startPod, statusOf } from "../fixtures.js";
 import { podman, SERVING, SMALL, shell, startWithImages } from "./fixtures.js";
@@ -98,6 +101,28 @@ describe("a real image", () => {
       expect(text).toContain(evidence);
       expect(text).not.toMatch(/load the image|correct the image|for pulling it/);
     }
+  });
+
+  it("reports a registry's rate limit to each pod while Podman tries again, and then its last answer", async () => {
+    let isLimited = true;
+    const registry = createServer(({ url }, response) => {
+      if (url === "/v2/") return response.end("{}");
+      const [status, code] = isLimited ? [429, "TOOMANYREQUESTS"] : [404, "MANIFEST_UNKNOWN"];
+      response.writeHead(status, { "content-type": "application/json" });
+      response.end(JSON.stringify({ errors: [{ code, message: "ask the registry's owner" }] }));
+    }).listen(0, "127.0.0.1");
+    onTestFinished(() => void registry.close());
+    await once(registry, "listening");
+    const host = `127.0.0.1:${(registry.address() as AddressInfo).port}`;
+    const cluster = await startWithImages({ realImages: ["*"] });
+    for (const name of ["first", "joining"]) {
+      await cluster.apply(pod(name, { image: `${host}/shop:1` }));
+      await expect.poll(() => eventsOf(cluster, name)).toContain(`${host} answered 429 Too Many Requests`);
+      expect((await cluster.why(`pod/${name}`)).text).toMatch(/waits for Podman to pull.*429 Too Many Requests/s);
+    }
+    isLimited = false;
+    await expect.poll(() => waitingOf(cluster, "first")).toMatch(/ImagePull.*ask the registry's owner/);
+    expect(await waitingOf(cluster, "first")).not.toContain("level=");
   });
 
   it("gets the fix for a script that is not executable", async () => {

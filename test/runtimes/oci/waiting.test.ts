@@ -105,4 +105,18 @@ describe("a pull", () => {
     await vi.advanceTimersByTimeAsync(302_000);
     expect(await outcome).toContain("no progress for 300 s");
   });
+
+  it("reports each error that Podman retries once, and keeps its chatter out of the final error", () => {
+    const run = vi.fn((_: Parameters<ConstructorParameters<typeof Pull>[0]>[0]) => new Promise(() => {}));
+    const errors: string[] = [];
+    new Pull(run).watchRetries((error) => errors.push(error));
+    const [[{ filterErrorLine }]] = run.mock.calls;
+    const log = (level: string, message: string) => `time="now" level=${level} msg=${JSON.stringify(message)}`;
+    const limited = log("debug", "Too many requests to https://a.example/v2/shop/manifests/1: sleeping for 2 seconds");
+    const refused = log("warning", 'Failed, retrying in 1s ... (1/3). Error: Get "https://a.example/":\nrefused');
+    const kept = [log("error", "the store is full"), "Error: it has failed"];
+    const lines = [log("debug", "GET https://a.example/v2/"), limited, limited, refused, ...kept];
+    expect(lines.filter(filterErrorLine)).toEqual(kept);
+    expect(errors).toEqual(["a.example answered 429 Too Many Requests", 'Get "https://a.example/": refused']);
+  });
 });
