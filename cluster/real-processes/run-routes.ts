@@ -105,11 +105,11 @@ export function runRoutes(
    * Deletes the simulated pods, so that the workload recreates them with the local process. A failure closes the
    * session's connection.
    */
-  function recreatePods({ namespace, isSelected }: ReplacedContainer, connection: Duplex): void {
-    for (const pod of informers.informer<Pod>(PODS).list(namespace).filter(isSelected)) {
+  function recreatePods(oldPods: readonly Pod[], connection: Duplex): void {
+    for (const { metadata } of oldPods) {
       client
         .resource(PODS)
-        .delete(namespace, pod.metadata.name ?? "")
+        .delete(metadata.namespace ?? "", metadata.name ?? "")
         .catch((error: unknown) => {
           if (!isNotFound(error)) connection.destroy();
         });
@@ -122,8 +122,11 @@ export function runRoutes(
     { id, namespace, container, isSelected }: ReplacedContainer,
     usesPodNetwork: boolean,
   ): void {
+    const oldPods = informers.informer<Pod>(PODS).list(namespace).filter(isSelected);
+    // An old pod can still start a container before its deletion is stored. The process must wait for a new pod.
+    const oldUids = new Set(oldPods.map(({ metadata }) => metadata.uid));
     const stopReplacing = simulatedPods.registerStandIn((pod, spec) => {
-      if (spec.name !== container || !isSelected(pod)) return undefined;
+      if (spec.name !== container || !isSelected(pod) || oldUids.has(pod.metadata.uid)) return undefined;
       return (config) => (process) => shared.serve({ pod, container: spec, config, process });
     });
     const ports = usesPodNetwork ? watchClusterPorts(informers) : undefined;
@@ -134,6 +137,7 @@ export function runRoutes(
     const link = openSession(connection, id, (send) => new LauncherLink({ send, onClose, clusterPorts: ports?.list }));
     simulatedPods.launchers.add(link, { subject: `mockube run for ${id}`, namespace, isPauseOptional: true });
     const shared = new SharedProcess({ link, targetPorts: (pod) => serviceTargetPorts(informers, pod) });
+    recreatePods(oldPods, connection);
   }
 
   function requireSession(query: URLSearchParams): LauncherLink {
@@ -162,7 +166,6 @@ export function runRoutes(
           if (isAttached(id)) return void connection.destroy();
           const usesPodNetwork = query.get("network") === "pod";
           startSession(connection, simulatedPods, replaced, usesPodNetwork);
-          recreatePods(replaced, connection);
         });
       },
     },

@@ -1,13 +1,16 @@
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
+import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
+import { json } from "node:stream/consumers";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
 import { generateCertificates } from "../../../server/auth/ca.js";
 import { startForwarder } from "../../../testing/redirect/forwarder.js";
 import { mockube, type Started } from "../../cli/mockube.js";
+import { deployment, manifest } from "../../diagnosis/support.js";
 import { ROOT } from "../../repository/files.js";
 import { scratch } from "../../storage/helpers.js";
 import { pollUntil, startTestServer, type TestServer } from "../../support/cluster.js";
@@ -240,6 +243,51 @@ describe("mockube run", () => {
       (events) => events.some(({ message }) => message?.includes("statuscode: 500")),
     );
     expect((await cluster.get(`pod/${old}`)).metadata.deletionTimestamp).toBeUndefined();
+  });
+
+  it("waits for the new pod, even if the old one starts before its deletion is stored", async () => {
+    const { cluster } = testServer;
+    const { ca, server } = await generateCertificates(["localhost"], [], Date.now());
+    const webhook = createTlsServer(server).listen(0, "127.0.0.1");
+    await once(webhook, "listening");
+    const slowDeletion = {
+      ...{ name: "slow.example.com", sideEffects: "None", admissionReviewVersions: ["v1"], timeoutSeconds: 30 },
+      clientConfig: {
+        url: `https://localhost:${(webhook.address() as AddressInfo).port}`,
+        caBundle: Buffer.from(ca.cert).toString("base64"),
+      },
+      rules: [{ apiGroups: [""], apiVersions: ["v1"], resources: ["pods"], operations: ["DELETE"] }],
+      objectSelector: { matchLabels: { app: "shop" } },
+      failurePolicy: "Ignore",
+    };
+    await cluster.apply([
+      manifest("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", "slow", {
+        webhooks: [slowDeletion],
+      }),
+      deployment({ image: "example.com/shop:1" }, { nodeSelector: { open: "yes" } }),
+    ]);
+    const [{ metadata: old }] = await pollUntil(
+      () => cluster.list("pods", { labels: { app: "shop" } }),
+      (pods) => pods.length > 0,
+    );
+
+    const process = run("deploy/shop", "--no-mounts", "--", "sh", "-c", "echo started; exec sleep 1000");
+    const [request, response] = await once(webhook, "request");
+    webhook.close();
+    const [node] = await cluster.list("nodes");
+    await cluster.patch(`node/${node.metadata.name}`, { metadata: { labels: { open: "yes" } } });
+    await cluster.wait(`pod/${old.name}`, "ready");
+    const review = (await json(request)) as { request: { uid: string } };
+    response.writeHead(200, { "content-type": "application/json", connection: "close" });
+    response.end(JSON.stringify({ ...review, response: { uid: review.request.uid, allowed: true } }));
+
+    await cluster.wait(`pod/${old.name}`, "deleted");
+    await cluster.wait("deployment/shop", "local-ready");
+    await process.shows(/started/);
+    process.kill("SIGINT");
+    const { stderr } = await process.ended;
+    expect(stderr).toContain("the program runs as pod/");
+    expect(stderr).not.toMatch(new RegExp(`runs as pod/${old.name}|exited with code`));
   });
 
   it("does not route probes to another program that holds the port", async () => {
