@@ -8,6 +8,7 @@ import { parseReference } from "../kubelet/images/reference.js";
 import { matchesImage } from "../runtimes/host/image-names.js";
 import { describeMapping } from "../runtimes/local/mapping.js";
 import type { MappingSummary } from "../simulation/container.js";
+import type { ImageInventory } from "../simulation/images/real-image-advice.js";
 import { findImageName } from "../simulation/own/names.js";
 import { print, printJson, printStderr, warn } from "./print.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
@@ -148,6 +149,8 @@ interface ImageReplacements {
   readonly mappings: readonly MappingSummary[];
   readonly modules: readonly string[];
   readonly realImages: readonly string[];
+  /** Absent before version 1.10. */
+  readonly inventory?: ImageInventory;
 }
 
 export async function fetchReplacements(api: ClusterApi): Promise<ImageReplacements> {

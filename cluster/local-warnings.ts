@@ -6,45 +6,19 @@ import type { Service } from "../api/kinds/schema/api/core.v1.js";
 import { type NamedObject, refOf } from "../client/component/journal.js";
 import { inEnglish } from "../client/component/phrase.js";
 import { isControllerImage } from "../client/helpers/ingress-nginx.js";
-import { subjectOf, templateOf } from "../diagnosis/workloads.js";
-import { resolveImage } from "../kubelet/identity.js";
-import { findImageProfile, findMissingPart } from "../kubelet/images/index.js";
+import { findImageProfile } from "../kubelet/images/index.js";
 import { parseReference } from "../kubelet/images/reference.js";
-import { classifyContainer } from "../kubelet/programs/classify.js";
 import { findProgram } from "../runtimes/host/tools.js";
 import type { Services } from "../server/pipeline/types.js";
-import { adviseOnRunning } from "../simulation/images/simulated.js";
-import type { SharedClusterConfig } from "./resolved-config.js";
+import { adviseRealImages, formatAdvice, type ImageInventory } from "../simulation/images/real-image-advice.js";
+import type { ObjectImages } from "./evidence/simulated-images.js";
 import type { ClusterEvidence, ClusterListeners, ControlPlane, PlaneWith } from "./types.js";
-
-function canPull(config: SharedClusterConfig, image: string): boolean {
-  const reference = parseReference(image);
-  return typeof reference !== "string" && (config.options.images === "any" || !findMissingPart(reference));
-}
-
-function predictPlaceholderImages(
-  plane: PlaneWith<"config" | "components" | "evidence">,
-  kind: Kind,
-  object: ApiObject | undefined,
-): string[] {
-  const spec = object && templateOf(subjectOf(kind.kind, object))?.spec;
-  const programs = plane.components.pods?.programs;
-  if (!spec || !programs) return [];
-  return [...(spec.initContainers ?? []), ...spec.containers].flatMap((container) => {
-    const { image = "" } = container;
-    if (!canPull(plane.config, image) || plane.evidence.checkContext.isMapped(image)) return [];
-    if (programs.hasUserProgram(resolveImage(image).canonicalName)) return [];
-    // A mount could hold a command, but hardly the entry point of an image.
-    const volumeMounts = container.command || container.args ? container.volumeMounts : [];
-    return classifyContainer(programs, { ...container, volumeMounts }, spec) === "none" ? image : [];
-  });
-}
 
 const hasPodman = (): boolean =>
   process.platform === "linux" && findProgram("podman", process.env.PATH ?? "") !== undefined;
 
-/** The text depends only on the image, because kubectl prints identical warnings once. */
-function describePlaceholder(config: SharedClusterConfig, image: string): string {
+/** The text does not name the object, because kubectl prints identical warnings once. */
+function describePlaceholder(image: string, inventory: ImageInventory): string {
   if (isControllerImage(image))
     return `mockube does not run ${image}. Its own Ingress proxy routes the requests to that container.`;
   const reference = parseReference(image);
@@ -54,23 +28,36 @@ function describePlaceholder(config: SharedClusterConfig, image: string): string
     "It does no work, passes its probes, and succeeds in a Job.",
     ...(hasKnownTags ? [] : ["Its pull succeeds even if the image or tag does not exist."]),
     hasPodman()
-      ? adviseOnRunning(image, config.options.realImages)
+      ? formatAdvice(adviseRealImages([image], inventory))
       : "This machine cannot run the real image, because --real-images needs Linux and Podman. To run a local program instead, see mockube run --help.",
   ].join(" ");
 }
 
-function warnOfPlaceholders(
-  plane: PlaneWith<"config" | "components" | "evidence">,
+/** The command in an earlier placeholder's warning lacks a database that is applied later. */
+function describeLateDatabase(image: string, inventory: ImageInventory): string[] {
+  if (inventory.placeholders.length === 0 || !inventory.databases.includes(image) || !hasPodman()) return [];
+  const { flags } = adviseRealImages([], inventory);
+  return [
+    `the simulated ${image} refuses real drivers. To run it together with the placeholders' images, start a cluster with \`mockube up ${flags}\``,
+  ];
+}
+
+function warnOfSimulatedImages(
+  { config, evidence: { simulatedImages } }: PlaneWith<"config" | "evidence">,
   kind: Kind,
   object: ApiObject,
   old: ApiObject | undefined,
 ): string[] {
-  // In strict mode, such a container fails instead.
-  if (plane.config.options.strict) return [];
-  const known = predictPlaceholderImages(plane, kind, old);
-  return predictPlaceholderImages(plane, kind, object)
-    .filter((image) => !known.includes(image))
-    .map((image) => describePlaceholder(plane.config, image));
+  // In strict mode, an unsimulated container fails instead of becoming a placeholder.
+  if (config.options.strict) return [];
+  const images = simulatedImages.predict(kind.kind, object);
+  const known = old && simulatedImages.predict(kind.kind, old);
+  const listNew = (list: keyof ObjectImages): string[] =>
+    images[list].filter((image) => !known?.[list].includes(image));
+  const placeholders = listNew("placeholders");
+  return placeholders.length > 0
+    ? placeholders.map((image) => describePlaceholder(image, simulatedImages.list()))
+    : listNew("databases").flatMap((image) => describeLateDatabase(image, simulatedImages.list()));
 }
 
 /** A load balancer either takes a port from the user, or is not at the port that kubectl shows. */
@@ -124,7 +111,7 @@ export const createLocalWarnings =
     const plane = getPlane();
     if (kind.kind === "HorizontalPodAutoscaler")
       return old ? [] : warnOfAssumedUsage(plane.evidence, refOf(kind.kind, object));
-    if (kind.kind !== "Service") return warnOfPlaceholders(plane, kind, object, old);
+    if (kind.kind !== "Service") return warnOfSimulatedImages(plane, kind, object, old);
     const [service, oldService] = [object as Service, old as Service | undefined];
     return [
       ...(await warnOfBalancedPorts(plane.listeners, service, oldService)),

@@ -24,6 +24,7 @@ import type { IdentityLeaseRenewal } from "./built-in-objects/loops/identity-lea
 import type { CallOrder } from "./calls/order.js";
 import type { Why } from "./calls/why.js";
 import type { LeasedFork } from "./copies/fork/types.js";
+import type { SimulatedImages } from "./evidence/simulated-images.js";
 import type { ClusterFaults } from "./faults/index.js";
 import type { UserCredential, UserOptions } from "./identity/users.js";
 import type { ClusterLifecycle } from "./lifecycle.js";
@@ -132,6 +133,7 @@ export interface ClusterComponents {
 /** What `why`, `check` and the report of a failed test can read. */
 export interface ClusterEvidence {
   readonly checkContext: CheckContext;
+  readonly simulatedImages: SimulatedImages;
   /** Explains what an object is waiting for, as `mockube why` does. */
   readonly why: Why;
   readonly whyWithoutLogs: Why;

@@ -8,6 +8,7 @@ import type { DecisionJournal } from "../client/component/journal.js";
 import type { Caller } from "../client/component/phrase.js";
 import type { Client, Informers } from "../client/index.js";
 import type { ContainerAccess, ContainerAttempt } from "../kubelet/programs/types.js";
+import type { ImageInventory } from "../simulation/images/real-image-advice.js";
 import type { BuiltInObject } from "./built-ins/objects.js";
 import type { Advice } from "./causes/advice.js";
 import type { DataHistory } from "./data/history.js";
@@ -80,6 +81,8 @@ export interface CheckContext extends ContainerFacts {
   logTail(attempt: ContainerAttempt, lines: number): string;
   /** Whether containers with this image run something real. */
   isMapped(image: string): boolean;
+  /** What the advice to run real images is based on. */
+  listImages(): ImageInventory;
   /** The images whose mappings have served no container. */
   unusedMappings(): readonly string[];
   /** Undefined without real images. */

@@ -30,6 +30,7 @@ import { describeRoutineRefusals } from "./refusals/running.js";
 import { describeHostPaths } from "./rules/host-paths.js";
 import { describeRepeatedWork } from "./rules/repeated-work.js";
 import { describeRewrites } from "./rules/rewrites.js";
+import { adviseOnPlaceholders } from "./rules/simulated-images.js";
 import {
   type DecisionChain,
   describeWait,
@@ -462,6 +463,7 @@ export async function explain(
       ...fold(refusals.map((text) => [`  ${text.replaceAll("\n", "\n    ")}`])),
       ...fold(realRemarks.printed.map((block) => block.map(formatRemark))),
       ...skippedNotes,
+      ...adviseOnPlaceholders(context, own, findings).map(formatRemark),
     ].join("\n"),
   };
 }

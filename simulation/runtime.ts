@@ -1,7 +1,7 @@
 /** The container runtime for the kubelet: makes containers from images and starts their programs. */
 
 import type { RandomStream } from "../api/machinery/random-stream.js";
-import type { Containers } from "./container.js";
+import type { ContainerConfig, Containers } from "./container.js";
 import { FileSystemSetUpError } from "./errors.js";
 import { Disks, type HasDiskRoom, type VolumeUse } from "./files/disks.js";
 import { changeVolumeGroup, folderVolume, resolveHostPath } from "./files/mounts.js";
@@ -62,6 +62,7 @@ export interface ContainersOptions extends VirtualNetworkOptions {
   readonly programs?: Programs;
   /** If true, a command that mockube cannot simulate fails instead of being skipped. */
   readonly strict?: boolean | undefined;
+  readonly listImages?: ContainerConfig["listImages"];
   /** Makes every container a learner's workstation, with these extra commands. */
   readonly laptopCommands?: Readonly<Record<string, Program>>;
 }
@@ -92,6 +93,7 @@ export function createContainers({
   workRegistry = new WorkRegistry(activity),
   programs,
   laptopCommands,
+  listImages,
   strict = false,
   memoryLimitBytes = Number.POSITIVE_INFINITY,
   ...network
@@ -141,6 +143,7 @@ export function createContainers({
     isStrict: strict,
     isOnInternet: isInternetHost,
     hasUserProgram: (name) => findUserImage?.(name) !== undefined,
+    hasOwnWireProtocol: (name) => resolveImage(name).hasOwnWireProtocol === true,
     portsOf: (name) => resolveImage(name).idleServer?.ports ?? [],
     lookUpFolder: (image, path) => lookUpFolder(resolveImage(image).layer, path),
     start(config) {
@@ -159,7 +162,7 @@ export function createContainers({
       return workRegistry.register(config, (work) => {
         const meter = config.standIn || findUserImage?.(config.image) ? new RealTimeMeter(work) : undefined;
         return startContainer(
-          config,
+          { ...config, listImages },
           resolveImage,
           {
             ...kernelOptions,

@@ -22,9 +22,9 @@ export interface ImageDestination {
 async function createRealImageLoader(cluster: string, api: ClusterApi): Promise<RealImageLoader> {
   const options = readUpOptions(namedClusterFolder(cluster))?.lastStart ?? {};
   const { realImages = [] } = options;
-  const { mappings } = await fetchReplacements(api);
+  const { mappings, inventory } = await fetchReplacements(api);
   const mappedImages = [...Object.keys(options.image ?? {}), ...mappings.map(({ image }) => image)];
-  return new RealImageLoader({ realImages, mappedImages, warn });
+  return new RealImageLoader({ realImages, inventory, mappedImages, warn });
 }
 
 /** Returns the lines to print. */

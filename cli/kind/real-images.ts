@@ -8,12 +8,15 @@ import { matchesImage } from "../../runtimes/host/image-names.js";
 import { searchTool } from "../../runtimes/host/tool-search.js";
 import { chooseNewest, type ImageBuild, storeNames } from "../../runtimes/oci/names.js";
 import { announceSlowPodman } from "../../runtimes/oci/slow-podman.js";
+import { adviseRealImages, explainDatabases, type ImageInventory } from "../../simulation/images/real-image-advice.js";
 import { type ArchiveContents, copyForImage } from "./archive.js";
 import { withTemporaryArchive } from "./temporary-archive.js";
 
 export interface RealImageLoaderOptions {
   /** The names of the `realImages` option. */
   readonly realImages: readonly string[];
+  /** What else the cluster simulates. */
+  readonly inventory?: ImageInventory | undefined;
   /** The names that a `run` mapping or a module serves, which take precedence. */
   readonly mappedImages: readonly string[];
   warn(line: string): void;
@@ -98,18 +101,18 @@ export class RealImageLoader {
 
   /** Warns about the other images, because a suite would pass without having run them. */
   private selectReal(images: readonly string[]): string[] {
-    const { realImages, mappedImages, warn } = this.options;
-    const selected: string[] = [];
+    const { realImages, inventory, mappedImages, warn } = this.options;
+    const unmapped = images.filter((image) => !matchesImage(mappedImages, image));
+    const simulated = unmapped.filter((image) => !matchesImage(realImages, image));
+    const advice = adviseRealImages(simulated, { ...inventory, real: realImages });
     for (const image of images) {
-      const repository = image.replace(/(:[^/:@]*)?(@.*)?$/, "");
-      if (matchesImage(mappedImages, image)) warn(`image ${image} is mapped, so your program runs in its place`);
-      else if (matchesImage(realImages, image)) selected.push(image);
-      else
+      if (!unmapped.includes(image)) warn(`image ${image} is mapped, so your program runs in its place`);
+      else if (simulated.includes(image))
         warn(
-          `image ${image} will be simulated, so its code does not run. To run it, create the cluster with MOCKUBE_KIND_CONFIG set to a file that has \`realImages: ${JSON.stringify([...realImages, repository])}\``,
+          `image ${image} will be simulated, so its code does not run. To run it, create the cluster with MOCKUBE_KIND_CONFIG set to a file that has \`realImages: ${JSON.stringify(advice.names)}\`.${explainDatabases(advice)}`,
         );
     }
-    return selected;
+    return unmapped.filter((image) => !simulated.includes(image));
   }
 
   /** Describes the build that pods will run. */

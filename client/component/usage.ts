@@ -53,6 +53,9 @@ export const USAGE = {
   gatewayApi: option(["gateway-api"], "gatewayApi: true"),
   gatewayClass: (name: string): Phrase => option(["gateway-classes", name], `gatewayClasses: ["${name}"]`),
   placeholderSecrets: option(["placeholder-secrets"], "placeholderSecrets: true"),
+  /** `cli` is the whole command. */
+  realImages: (names: readonly string[], cli: string): Phrase =>
+    option(["real-images", names.join()], `realImages: ${JSON.stringify(names)}`, cli),
   publishNodePorts: option(["publish-nodeports"], "publishNodePorts: true"),
   publishIngress: option(["publish-ingress", "PORT"], "publishIngress: { port: PORT }"),
 };

@@ -51,6 +51,7 @@ export function createClusterPods(
   const { server, tokens, informers } = parts.api;
   const { clock, activity, startupGate } = parts.time;
   const { journal, skipHistory } = parts.evidence.checkContext;
+  const { simulatedImages } = parts.evidence;
   return createSimulatedPods({
     clock,
     activity,
@@ -91,7 +92,9 @@ export function createClusterPods(
     containerMode: options.containers,
     isSecretUnknown: (namespace, name) =>
       options.placeholderSecrets === true && skipHistory.isSecretUnknown(namespace, name),
+    listImages: () => simulatedImages.list(),
     onSkip(pod, container, skip) {
+      simulatedImages.recheck(pod);
       // In strict mode, an unsimulated command fails instead of being skipped, so only "opaque" skips are recorded.
       if (!options.strict || skip.source === "opaque") skipHistory.record(pod, container, skip);
     },

@@ -104,6 +104,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   /** Returns the API server's listener for pods, or undefined before it has started. */
   apiListener(): InProcessListener | undefined;
   readonly findSubstituteServer?: ContainersOptions["findSubstituteServer"];
+  readonly listImages?: ContainersOptions["listImages"];
   readonly gateways?: Pick<Gateways, "findServer" | "gatewayAt">;
   /** How the kubelets authenticate and authorize clients. */
   readonly access: Omit<KubeletServerOptions, "pods">;
@@ -122,7 +123,7 @@ export interface SimulatedPods {
   readonly streamingRuntime: StreamingRuntime;
   /** The same, but partitions treat its connections as the API server's. */
   readonly apiServerRuntime: StreamingRuntime;
-  readonly programs: Pick<Containers, "classifyCommand" | "hasUserProgram">;
+  readonly programs: Pick<Containers, "classifyCommand" | "hasUserProgram" | "hasOwnWireProtocol">;
   readonly networkFaults: NetworkFaults;
   /** Connects the API server to webhooks and aggregated APIs. */
   readonly serviceBackends: Pick<StreamingRuntime, "connect">;
@@ -317,6 +318,7 @@ export function createSimulatedPods({
       nodeServers.findHandler(address, port) ??
       gateways?.findServer(address, port),
     findSubstituteServer: options.findSubstituteServer,
+    listImages: options.listImages,
     serveNames: createPodDnsFactory(dns),
     omittedDnsService: options.omitsKubeDns ? `kube-dns.kube-system.svc.${clusterDomain}` : undefined,
     isFolderLost: options.isFolderLost,

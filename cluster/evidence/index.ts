@@ -14,6 +14,7 @@ import { createWhy, type Why } from "../calls/why.js";
 import { isManualClock } from "../time/skipping/clock.js";
 import type { ClusterEvidence, PlaneBasis, PlaneWith } from "../types.js";
 import { lazyContainerEvidence } from "./container-evidence.js";
+import { SimulatedImages } from "./simulated-images.js";
 import { lazyVolumeFiles } from "./volume-files.js";
 import { listWarningEvents } from "./warning-events.js";
 
@@ -67,15 +68,24 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     corefileError: () => listeners.dns?.corefileError(),
     isMapped: (image) =>
       getPods()?.mappedImages.isMapped(image) || matchesImage(config.options.realImages ?? [], image),
+    listImages: () => simulatedImages.list(),
     unusedMappings: () => getPods()?.mappedImages.listUnused() ?? [],
     unmatchedRealImages: () => config.realImages?.usage.findUnmatched(informers),
   };
+  const simulatedImages: SimulatedImages = new SimulatedImages({
+    options: config.options,
+    informers,
+    isMapped: checkContext.isMapped,
+    skippedCommands: checkContext.skippedCommands,
+    getPrograms: () => getPods()?.programs,
+  });
   const createGatedWhy = (withLogs: boolean): Why => {
     const explain = createWhy(checkContext, withLogs);
     return (...args) => startupGate.wait().then(() => explain(...args));
   };
   return {
     checkContext,
+    simulatedImages,
     why: createGatedWhy(true),
     whyWithoutLogs: createGatedWhy(false),
     pendingWaits: new Set(),

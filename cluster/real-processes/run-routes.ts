@@ -73,7 +73,12 @@ async function findReplacedContainer(
 }
 
 export function runRoutes(
-  { config, components: { pods }, api: { informers, client } }: PlaneWith<"config" | "api" | "components">,
+  {
+    config,
+    evidence,
+    components: { pods },
+    api: { informers, client },
+  }: PlaneWith<"config" | "api" | "components" | "evidence">,
   get: ClusterMethods["get"],
 ): ControlEndpoints {
   const sessions = new Map<string, LauncherLink>();
@@ -175,6 +180,7 @@ export function runRoutes(
       handle: () => ({
         mappings: pods?.mappedImages.list() ?? [],
         realImages: config.options.realImages,
+        inventory: evidence.simulatedImages.list(),
         modules: config.options.programs && Object.keys(config.options.programs),
       }),
     },

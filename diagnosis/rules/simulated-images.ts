@@ -1,12 +1,15 @@
-/** Says where a cluster with real images simulates what its user may take for real. */
+/** Says where a cluster simulates what its user may take for real, and how to run that for real. */
 import { PODS, type Pod } from "../../client/api.js";
-import { say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/component/phrase.js";
+import { USAGE } from "../../client/component/usage.js";
 import { isAddon } from "../../client/helpers/addons.js";
-import { affectsCommand } from "../../kubelet/logs/skipped.js";
+import { isControllerImage } from "../../client/helpers/ingress-nginx.js";
+import { affectsCommand, isPlaceholderSkip } from "../../kubelet/logs/skipped.js";
+import { adviseRealImages, type RealImageAdvice } from "../../simulation/images/real-image-advice.js";
 import { containersOf, type InspectedContainer } from "../causes/advice.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { formatList, type RawFinding } from "../finding.js";
-import { podsOf } from "../workloads.js";
+import { type Finding, formatList, NOT_RUN, type RawFinding } from "../finding.js";
+import { type CheckSubject, podsOf } from "../workloads.js";
 
 export function checkUnmatchedRealImages(context: CheckContext): RawFinding[] {
   const { names = [], seen = [] } = context.unmatchedRealImages() ?? {};
@@ -35,9 +38,38 @@ function listSimulatedImages(context: CheckContext, own: Pod) {
     const { uid = "" } = pod.metadata;
     const { name, image = "" } = container;
     if (!status.containerID || isAddon(pod) || context.isMapped(image) || context.standInOf(uid, name)) continue;
+    // mockube's own Ingress proxy does the work of that controller.
+    if (isControllerImage(image)) continue;
     (context.skippedCommands(uid, name).some(affectsCommand) ? placeholders : others).push(image);
   }
-  return { placeholders: formatList(placeholders), others: formatList(others) };
+  return { placeholders, others };
+}
+
+function describeAdvice({ names, flags, databases }: RealImageAdvice): Phrase[] {
+  const usage = USAGE.realImages(names, `\`mockube up ${flags}\``);
+  const advice = say`to run the app for real, start a cluster with ${usage} (needs Linux and Podman)`;
+  if (databases.length === 0) return [advice];
+  return [advice, say`the list includes ${databases.join(", ")}, because a simulated database refuses real drivers`];
+}
+
+/** Returns the lines of `why` that say how to run a workload's placeholders, if it has any. */
+export function adviseOnPlaceholders(
+  context: CheckContext,
+  subject: CheckSubject | undefined,
+  findings: readonly Finding[],
+): Phrase[] {
+  const hasFinding = (wanted: string): boolean => findings.some(({ code }) => code === wanted);
+  // The note about a failing real container has this advice already.
+  if (!subject || !hasFinding(NOT_RUN) || hasFinding("BesideSimulation")) return [];
+  const images = podsOf(context.informers, subject)
+    .filter((pod) => !isAddon(pod))
+    .flatMap(containersOf)
+    .filter(({ pod, container }) =>
+      context.skippedCommands(pod.metadata.uid ?? "", container.name).some(isPlaceholderSkip),
+    )
+    .map(({ container }) => container.image ?? "")
+    .filter((image) => !isControllerImage(image) && !context.isMapped(image));
+  return images.length > 0 ? describeAdvice(adviseRealImages(images, context.listImages())) : [];
 }
 
 /** mockube cannot see whether the real program needs one of them, so this is a note, and never a cause. */
@@ -48,11 +80,15 @@ export const checkSimulatedNeighbours: CheckRule = (context, subject) => {
     .find((target) => isFailing(target) && context.realRunOf(target.pod.metadata.uid ?? "", target.container.name));
   if (!failing) return [];
   const { placeholders, others } = listSimulatedImages(context, failing.pod);
-  if (!placeholders && !others) return [];
+  if (placeholders.length + others.length === 0) return [];
+  const inventory = context.listImages();
+  // A real program can use the other simulations, such as nginx and Redis, so they are suspected last.
+  const hasLikelierCause = inventory.placeholders.length + inventory.databases.length > 0;
+  const wanted = hasLikelierCause ? placeholders : [...placeholders, ...others];
   const facts = [
-    placeholders && say`placeholders, whose programs did not run: ${placeholders}`,
-    others && say`simulated programs: ${others}`,
-    say`if it needs one of them, add that to the real images, or use '*' for all`,
+    placeholders.length > 0 && say`placeholders, whose programs did not run: ${formatList(placeholders)}`,
+    others.length > 0 && say`simulated programs: ${formatList(others)}`,
+    ...describeAdvice(adviseRealImages(wanted, inventory)),
   ];
   return [
     {

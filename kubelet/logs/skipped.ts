@@ -43,6 +43,10 @@ export interface SkippedCommand {
 /** Whether the container's own command was affected, and not only a probe or hook. */
 export const affectsCommand = ({ source }: SkippedCommand): boolean => ["image", "opaque", "command"].includes(source);
 
+/** Whether a placeholder has replaced the container's command, because mockube cannot simulate that. */
+export const isPlaceholderSkip = ({ source, missing }: SkippedCommand): boolean =>
+  (source === "image" || source === "command") && missing === undefined;
+
 /**
  * A skip can also report that a database's init scripts left tables incomplete. Returns the description of those
  * tables, or undefined for any other skip.

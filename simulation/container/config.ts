@@ -1,6 +1,7 @@
 /** What the kubelet gives the runtime to start a container. */
 
 import type { CapabilityChanges } from "../files/capabilities.js";
+import type { ImageInventory } from "../images/real-image-advice.js";
 import type { OnAttempt } from "../kernel/attempts.js";
 import type { ByteSink } from "../kernel/descriptor.js";
 import type { Signal } from "../kernel/signals.js";
@@ -53,6 +54,8 @@ interface SimulationTerms {
    * was not simulated.
    */
   hasUnknownSecret?(mountPath: string): boolean;
+  /** What else the cluster runs, for a placeholder's advice. */
+  readonly listImages?: (() => ImageInventory) | undefined;
 }
 
 /** What the container reports to the kubelet. */

@@ -24,6 +24,8 @@ interface ImageKnowledge {
   isOnInternet(host: string): boolean;
   /** Whether the user has registered a program for the image. */
   hasUserProgram(image: string): boolean;
+  /** See `Image.hasOwnWireProtocol`. */
+  hasOwnWireProtocol(image: string): boolean;
   /** The ports that an image's simulated servers listen on. */
   portsOf(image: string): readonly number[];
   /** What the image has at a path. `other` is a file or a link, at the path or on the way to it. */

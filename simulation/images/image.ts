@@ -40,6 +40,8 @@ export interface Image {
   prepareFiles?(root: ProcessFiles): void;
   /** Set if the image's default command is a server that does nothing until a client connects. */
   readonly idleServer?: IdleServer | undefined;
+  /** Set if its database server or clients speak only mockube's protocol, and so cannot work with real ones. */
+  readonly hasOwnWireProtocol?: true;
   /** A user-supplied program. It runs in place of any command that the image does not contain. */
   readonly main?: Program;
   /** Programs that exist in the image, but are not simulated. */

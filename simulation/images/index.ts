@@ -92,7 +92,10 @@ function unknownImage(name: string): Image {
   const system = baseSystem(guessDistribution(name));
   const image = { entrypoint: [program], runsArguments: true, isUnknown: true } as const;
   if (SYSTEM_TOOLS.test(program)) return { ...image, layer: system };
-  if (Object.hasOwn(CLIENTS, program)) return { ...image, layer: CATALOGUE[CLIENTS[program]]("latest").layer };
+  if (Object.hasOwn(CLIENTS, program)) {
+    const { layer, hasOwnWireProtocol } = CATALOGUE[CLIENTS[program]]("latest");
+    return { ...image, layer, ...(hasOwnWireProtocol && { hasOwnWireProtocol }) };
+  }
   return {
     ...image,
     layer: mergeLayers(system, createProgramLayer({ [program]: unknownImageProgram })),

@@ -297,6 +297,7 @@ export const MONGO: ImageCatalogue = {
     });
     const system = debianSystem("", { users: ["mongodb:x:999:999::/data/db:/bin/sh"], groups: ["mongodb:x:999:"] });
     return {
+      hasOwnWireProtocol: true,
       entrypoint: ["docker-entrypoint.sh"],
       command: ["mongod"],
       env: { MONGO_VERSION: version },

@@ -92,6 +92,7 @@ function image(product: "MySQL" | "MariaDB", tag: string): Image {
     ...(isMariadb ? { "healthcheck.sh": healthcheck } : {}),
   };
   return {
+    hasOwnWireProtocol: true,
     entrypoint: ["docker-entrypoint.sh"],
     command: [server],
     prepareFiles: hasMysqlNames ? undefined : restoreMysqlNames,

@@ -233,6 +233,7 @@ function buildPostgresImage(tag: string): Image {
   const system = build.isAlpine ? alpineSystem("", account, ["sh", "ash", "bash"]) : debianSystem(tag, account);
 
   return {
+    hasOwnWireProtocol: true,
     entrypoint: ["docker-entrypoint.sh"],
     command: ["postgres"],
     env: {

@@ -9,6 +9,7 @@ import { DEV_NULL } from "../kernel/descriptor.js";
 import { markPlaceholder } from "../kernel/network.js";
 import { notSimulatedMessage, skipSupervised, UNSIMULATED_CODE } from "../kernel/unsimulated.js";
 import type { NetworkStack, Process, Program } from "../program.js";
+import { adviseRealImages, formatAdvice, formatAdviceForPage, type RealImageAdvice } from "./real-image-advice.js";
 import { writeAndReturn } from "./write.js";
 
 /** Longer command lines are truncated in the output. */
@@ -23,27 +24,10 @@ export const formatCommandLine = ({ args }: Pick<Process, "args">): string =>
 const greetingOf = (args: readonly string[]): string =>
   `mockube simulates this container: ${formatCommandLine({ args })}\n`;
 
-const MAX_CLUSTER_SUFFIX_LENGTH = 50;
+type PlaceholderOwner = Pick<ContainerConfig, "image" | "hostname" | "listImages">;
 
-/** Names the image without its tag and Docker Hub's prefix, as `--real-images` accepts it. */
-const realImageNameOf = (image: string): string =>
-  image.replace(/(?::[^/@]*)?(?:@.*)?$/, "").replace(/^docker\.io\/(?:library\/)?/, "");
-
-/** The flags name a new cluster, because a cluster with simulated volumes cannot run real images. */
-function formatRealImageFlags(image: string, realImages: readonly string[] = []): string {
-  const name = realImageNameOf(image);
-  const suffix = name.replace(/.*\//, "").replaceAll("_", "-").slice(-MAX_CLUSTER_SUFFIX_LENGTH);
-  return `--name real-${suffix} --environment local --real-images ${[...realImages, name].join()}`;
-}
-
-/** The page has only the flags of `mockube up`, because scripts search a server's response for words such as "up". */
-const adviseOnPage = (image: string): string =>
-  `To run it, start mockube with ${formatRealImageFlags(image)} (needs Linux and Podman), or see mockube run --help.`;
-
-export const adviseOnRunning = (image: string, realImages?: readonly string[]): string =>
-  `To run it, start a cluster with \`mockube up ${formatRealImageFlags(image, realImages)}\` (needs Linux and Podman), or see mockube run --help.`;
-
-type PlaceholderOwner = Pick<ContainerConfig, "image" | "hostname">;
+const adviseOn = ({ image, listImages }: PlaceholderOwner): RealImageAdvice =>
+  adviseRealImages([image], listImages?.());
 
 /** The tag and the host name let the reader of a tutorial see routing, load balancing and rollouts. */
 function explainPlaceholder({ image, hostname }: PlaceholderOwner, advice: string, exitsImmediately = false): string {
@@ -101,7 +85,10 @@ async function waitForDetach(process: Process): Promise<number> {
 export function answerOtherPorts(network: NetworkStack, args: readonly string[], owner: PlaceholderOwner): () => void {
   try {
     return network.listen("others", (connection) =>
-      respondAsPlaceholder(connection, greetingOf(args) + explainPlaceholder(owner, adviseOnPage(owner.image))),
+      respondAsPlaceholder(
+        connection,
+        greetingOf(args) + explainPlaceholder(owner, formatAdviceForPage(adviseOn(owner))),
+      ),
     );
   } catch (error) {
     // Another unsimulated container in the pod already listens on the unused ports.
@@ -137,7 +124,7 @@ export const createPlaceholder =
     if (!isSilent) await process.stdout.write(greetingOf(process.args));
     if (hasNote) await process.stderr.write(`${notSimulatedMessage("the command")}, and was skipped\n`);
     if (!isSilent)
-      await process.stderr.write(explainPlaceholder(owner, adviseOnRunning(owner.image), exitsImmediately));
+      await process.stderr.write(explainPlaceholder(owner, formatAdvice(adviseOn(owner)), exitsImmediately));
     if (exitsImmediately) return 0;
 
     const stopped = process.until(new Promise<number>((resolve) => process.on("TERM", () => resolve(0))));

@@ -85,6 +85,7 @@ const xbstream: Program = async (process) => {
 
 const mysql = mysqlClient({ product: "MySQL", isPostgres: false, version: "8.4.7" });
 const image = (): Image => ({
+  hasOwnWireProtocol: true,
   command: ["xtrabackup"],
   layer: mergeLayers(debianSystem(), createProgramLayer({ mysql, ncat, xbstream, xtrabackup }, "bin")),
 });

@@ -45,7 +45,12 @@ const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
     "diagnosis/storage/gate.ts",
     "diagnosis/storage/place.ts",
   ],
-  "test/runtimes/oci/commands.images.test.ts": ["cluster/state/real-images-file.ts", "simulation/images/simulated.ts"],
+  "test/runtimes/oci/commands.images.test.ts": [
+    "cluster/state/real-images-file.ts",
+    "cluster/local-warnings.ts",
+    "diagnosis/rules/simulated-images.ts",
+    "simulation/images/real-image-advice.ts",
+  ],
 };
 
 /**
@@ -55,7 +60,6 @@ const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
 const POINTERS: Readonly<Record<string, string>> = {
   "cli/lifecycle/known-clusters.ts": "list",
   "cluster/calls/target-arguments.ts": "why TYPE/NAME",
-  "cluster/local-warnings.ts": "run --help",
   "diagnosis/rules/host-paths.ts": "--nodes 1",
   "labs/engine/progress.ts": "lab list, lab start NAME",
   "server/webhooks/services.ts": "--service",

@@ -91,6 +91,15 @@ describe("loading a real image", () => {
     expect(warnings).toEqual([expect.stringMatching(warning), expect.stringMatching(warning)]);
   });
 
+  it("advises one list for the loaded images, the cluster's placeholders and its databases", async () => {
+    const warnings: string[] = [];
+    const inventory = { real: ["shop"], placeholders: ["mail:1"], databases: ["postgres:17"] };
+    const warn = (line: string) => warnings.push(line);
+    await new RealImageLoader({ realImages: ["shop"], inventory, mappedImages: [], warn }).loadImages(["b:1", "a:1"]);
+    const advice = expect.stringContaining('`realImages: ["shop","a","b","mail","postgres"]`');
+    expect(warnings).toEqual([advice, advice]);
+  });
+
   it.each([
     [FULL, undefined, "2021", "Podman's copy 2021, because there is no such image"],
     [LOCAL, "2020", "2021", "Podman's build 2021, which is newer than Docker's 2020"],

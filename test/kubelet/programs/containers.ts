@@ -135,6 +135,7 @@ export function fakeContainers({
       return nature === "waits" ? IDLE_SERVER : nature;
     },
     isNoOp: () => false,
+    hasOwnWireProtocol: () => false,
     isStrict: false,
     isOnInternet: () => false,
     usedBytes: () => 0,

@@ -178,4 +178,44 @@ describe("the advice to run a real image", () => {
       await expect.poll(() => countProcesses("httpd -p 80")).toBe(0);
     }
   });
+
+  it("keeps the real images, and adds the placeholders and the database that a real driver needs", async () => {
+    // The user's store has only what the registry has, so each part of the app is the small image.
+    const names = ["example.com/back:1", "example.com/worker:1", "docker.io/library/postgres:15"];
+    await asUser(`podman pull -q docker.io/library/small:1 && podman tag docker.io/library/small:1 ${names.join(" ")}`);
+    const items = [
+      pod("app", { ...SMALL, readinessProbe: { exec: { command: ["false"] } } }),
+      ...["back", "worker"].map((name) => pod(name, { image: `example.com/${name}:1` })),
+      pod("db", { image: "postgres:15", env: [{ name: "POSTGRES_PASSWORD", value: "example" }] }),
+      pod("cache", { image: "redis" }),
+    ];
+    save("parts.json", { apiVersion: "v1", kind: "List", items });
+    const started = "kubectl wait --for=jsonpath={.status.phase}=Running pod --all --timeout=90s >/dev/null";
+    const steps = `kubectl apply -f parts.json 2>&1 | grep ^Warning | tail -1; ${started}
+      kubectl logs back; kubectl get --raw /api/v1/namespaces/default/pods/worker:80/proxy/
+      mockube why pod/worker; mockube why pod/app`;
+    const output = await asUser(
+      `mockube exec --environment local --pace instant --real-images small -- sh -c '${steps}'`,
+    );
+    const flags =
+      "--name real-back --environment local --real-images small,example.com/back,example.com/worker,postgres";
+    const advised = output.match(/--name \S+ --environment \S+ --real-images [^\s`]+/g);
+    expect(advised, output).toEqual(Array(5).fill(flags));
+
+    const result = await asUser(
+      `mockube up ${advised?.[0]} -d --pace instant --from parts.json; KUBECONFIG=$(mockube kubeconfig --path --name real-back); ${started}`,
+    );
+    try {
+      for (const name of ["app", "back", "worker", "db"])
+        await expect
+          .poll(() => asUser(`KUBECONFIG=$(mockube kubeconfig --path --name real-back) kubectl logs ${name}`), {
+            message: result,
+          })
+          .toBe("entered\n");
+    } finally {
+      await asUser(
+        `mockube down --name real-back --delete --yes; podman untag docker.io/library/small:1 ${names.join(" ")}`,
+      );
+    }
+  });
 });
