@@ -58,6 +58,12 @@ export interface RunningContainer {
   readonly wakeUps?: { readonly count: number; readonly sleepEndedAt: number | undefined } | undefined;
   /** Whether a timer of a program, such as a `sleep`, is due by this time. */
   wakesUpBy?(time: number): boolean;
+  /** The time until the next timer of a program is due. Infinite if there is none. */
+  nextSleepMs?(): number;
+  /** Brings the timers of the programs forward, without moving any clock. */
+  skipSleep?(ms: number): void;
+  /** How many ports its command and hooks have open, including UDP ports and Unix sockets. */
+  countPorts?(): number;
   /** Tells a simulated container that the cluster is stopping. This cannot be undone. */
   holdTimers?(): HeldTimers;
   /** Stops the clock of the programs at an earlier time, or returns it to the current time. */

@@ -94,6 +94,8 @@ const NEGLIGIBLE_BYTES = 1024 * 1024;
 const MAX_FROZEN_BACKLOG = 1000;
 const SIGKILL_EXIT_CODE = 137;
 
+const refuseToSkip = (): boolean => false;
+
 /** Chooses a new process's supervisor. By default it is inherited, and `null` asks for none. */
 function chooseSupervisor(start: ProcessStart, from: Task | RootProcessState): Supervisor | undefined {
   if (start.supervisor === null) return undefined;
@@ -127,6 +129,8 @@ export class Kernel implements ContainerMachine {
   lowestPort = 0;
   /** Functions that close the ports on which programs listen. */
   private readonly portClosers = new Set<() => void>();
+  /** For each port of a server, by its closer: whether a process of an `exec` client ran when it was opened. */
+  private readonly serverPorts = new Map<() => void, boolean>();
   readonly connections = new ContainerConnections();
   /** Set while the container is frozen. */
   private frozen: Backlog | undefined;
@@ -148,11 +152,13 @@ export class Kernel implements ContainerMachine {
         this.connections.track(setOwner(markServer(connection, this.name), this.work));
       const stop = network.listen(port, (connection) => accept(this.stallIfFrozen(track(connection))), hosts);
       this.portClosers.add(stop);
+      this.serverPorts.set(stop, this.hasClientProcess);
       this.hasListened = true;
       this.work.stepsUntilListening ??= this.work.totalSteps;
       if (port !== "others") this.tasks.get(this.first)?.trace?.supervisor.serverStarted();
       return () => {
         this.portClosers.delete(stop);
+        this.serverPorts.delete(stop);
         stop();
       };
     };
@@ -165,8 +171,10 @@ export class Kernel implements ContainerMachine {
         if (this.frozen.size < MAX_FROZEN_BACKLOG) this.defer(() => onMessage(message, from));
       });
       this.portClosers.add(socket.close);
+      if (port > 0) this.serverPorts.set(socket.close, this.hasClientProcess);
       const close = (): void => {
         this.portClosers.delete(socket.close);
+        this.serverPorts.delete(socket.close);
         socket.close();
       };
       return { ...socket, close };
@@ -189,6 +197,19 @@ export class Kernel implements ContainerMachine {
       return network.ask(...query);
     };
     return { ...network, listen, bind, connect, ask };
+  }
+
+  /** Only the container's command, probes and hooks may skip programs. */
+  private get hasClientProcess(): boolean {
+    for (const { skip } of this.tasks.values()) if (skip === refuseToSkip) return true;
+    return false;
+  }
+
+  /** Counts the open ports, apart from those that a client's process may hold. No copy of the container has those. */
+  countOwnPorts(): number {
+    let count = 0;
+    for (const hadClient of this.serverPorts.values()) if (!hadClient || !this.hasClientProcess) count++;
+    return count;
   }
 
   private countUntilClosed(connecting: Promise<Duplex>): void {
@@ -340,7 +361,7 @@ export class Kernel implements ContainerMachine {
       files,
       descriptors,
       ignoredSignals: parent?.ignoredSignals(),
-      skip: from.skip ?? (() => false),
+      skip: from.skip ?? refuseToSkip,
       onAttempt: from.onAttempt,
       onUnavailable: from.onUnavailable,
       onShellCommand: from.onShellCommand,
@@ -457,6 +478,7 @@ export class Kernel implements ContainerMachine {
     for (const task of [...this.tasks.values()]) task.end(SIGKILL_EXIT_CODE);
     for (const stop of this.portClosers) stop();
     this.portClosers.clear();
+    this.serverPorts.clear();
     // Requests that a frozen server has not read must not reach its listeners now.
     if (this.frozen) for (const connection of this.connections.list()) connection.destroy();
     this.connections.closeAll();

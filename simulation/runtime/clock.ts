@@ -1,7 +1,7 @@
 import type { KernelClock } from "../kernel/kernel.js";
 
 interface ContainerTimer {
-  readonly due: number;
+  due: number;
   fire(): void;
   handle?: unknown;
 }
@@ -70,6 +70,20 @@ export class ContainerClock implements KernelClock {
     this.heldAt = until;
     const dueTimers = [...this.timers].filter(({ due }) => due <= until).sort((a, b) => a.due - b.due);
     for (const timer of dueTimers) if (this.timers.has(timer)) timer.fire();
+  }
+
+  /** Brings all timers forward. Unlike after `hold`, they keep following the cluster's clock. As in `skip`, `now` stays. */
+  shorten(ms: number): void {
+    if (this.heldAt !== undefined) return;
+    const now = this.time.now();
+    const timers = [...this.timers].sort((a, b) => a.due - b.due);
+    for (const timer of timers) {
+      this.time.clearTimeout(timer.handle);
+      timer.due -= ms;
+      if (timer.due > now)
+        timer.handle = this.time.setTimeout(timer.fire, timer.due - now, this.isRoutine ? "background" : undefined);
+    }
+    for (const timer of timers) if (timer.due <= now && this.timers.has(timer)) timer.fire();
   }
 
   hasTimerBy(time: number): boolean {

@@ -226,6 +226,20 @@ export class KernelContainer implements RunningContainer {
     return this.parts.clock.hasTimerBy(time);
   }
 
+  nextSleepMs(): number {
+    return this.parts.clock.nextDelayMs();
+  }
+
+  skipSleep(ms: number): void {
+    this.parts.clock.shorten(ms);
+  }
+
+  countPorts(): number {
+    const { kernel, main } = this.parts;
+    // A database's temporary server is not there at a later start.
+    return main.supervisor.options.knowledge.servers.isInFirstStart ? 0 : kernel.countOwnPorts();
+  }
+
   holdTimers(): HeldTimers {
     const { kernel, clock } = this.parts;
     kernel.isClusterStopping = true;
