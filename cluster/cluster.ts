@@ -39,6 +39,7 @@ import type { SharedClusterConfig } from "./resolved-config.js";
 import type { ManualTime } from "./time/settle.js";
 import { trackCalls } from "./time/skipping/track-calls.js";
 import type { ClusterTime, ControlPlane, EtcdPort, PlaneWith } from "./types.js";
+import { delayingClient } from "./waiting/pod-requests.js";
 
 /** A user created by `cluster.user`, with a client certificate and a kubeconfig. */
 export interface User extends UserCredential {
@@ -377,7 +378,7 @@ export function createClusterHandle(
       return getKubeconfigFile();
     },
     volumesDir,
-    client: trackCalls(clock, createPublicClient(client, callable)),
+    client: trackCalls(clock, createPublicClient(delayingClient(plane, client), callable)),
     informers,
     clock,
     time: createTimeHandle(callable, plane.time) as ManualTime,

@@ -22,10 +22,11 @@ import { BACKLOG } from "./network/tcp-listener.js";
 import { apiServerFlags, FRONT_PROXY_FLAGS } from "./options/apiserver-flags.js";
 import { observeClients } from "./time/observe-clients.js";
 import type { ControlPlane, PlaneWith } from "./types.js";
+import { delayHttpRequest } from "./waiting/pod-requests.js";
 
 /** Builds the HTTP server's options. `isReady` provides the state for /readyz. */
 export function httpServerOptions(
-  plane: PlaneWith<"config" | "api" | "components" | "listeners" | "lifecycle">,
+  plane: PlaneWith<"config" | "storage" | "api" | "time" | "components" | "listeners" | "lifecycle">,
   port: () => number,
   isReady: () => boolean,
 ): HttpOptions {
@@ -37,6 +38,7 @@ export function httpServerOptions(
   return {
     audit: plane.api.externalAudit,
     faults: plane.api.faults.requests,
+    delayRequest: (request) => delayHttpRequest(plane, request),
     streamingRuntime: pods
       ? {
           ...pods.apiServerRuntime,

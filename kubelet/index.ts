@@ -2,6 +2,8 @@ import type { Node } from "../client/api.js";
 import type { Controller } from "../client/component/types.js";
 import { createAnnotatedBehaviour } from "./annotations.js";
 import type { Behaviour, ImageChoice } from "./behaviour.js";
+import type { ComebackStage } from "./comeback/index.js";
+import type { ServingRecord } from "./comeback/record.js";
 import { runGPUDriver } from "./devices/driver.js";
 import { CutOffNodes } from "./faults/cut-off-nodes.js";
 import { NetworkFaults } from "./faults/network.js";
@@ -48,6 +50,8 @@ export interface KubeletOptions extends SimulationOptions {
   readonly networkFaults?: NetworkFaults;
   /** Counters that are incremented when containers terminate. */
   readonly terminations?: NodePodsOptions["terminations"];
+  /** Is told of the pods that do not come back after a fork or a restore. */
+  readonly onNotice?: NodePodsOptions["onNotice"];
 }
 
 /** The controller that runs all kubelets. Until it starts, `containerAccess` finds no containers. */
@@ -56,6 +60,12 @@ export interface Kubelet extends Controller {
   readonly containerAccess: ContainerAccess;
   /** The first part of a graceful stop. From this call on, no container is started, and no exit is recorded. */
   stopSimulatedContainers(terms: GracefulStopTerms): Promise<GracefulStopResult | undefined>;
+  /** Makes the next start bring back what served before a fork or a restore. */
+  expectServers(served: ServingRecord): void;
+  /** Whether servers are expected, and their comeback has not reached this stage. It may not have begun. */
+  awaitsServers(stage: ComebackStage): boolean;
+  /** Returns undefined unless a comeback has begun, and has not reached this stage. */
+  whenServersReach(stage: ComebackStage): Promise<void> | undefined;
   /** For faults, which act on a pod's containers directly. */
   findPodRecord(uid: string): PodRecord | undefined;
   /** The pods whose objects are gone, and whose containers still run on an offline node. */
@@ -77,8 +87,17 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
   /** Set only while the kubelet is running. */
   let inside: ContainerAccess | undefined;
   let running: ReturnType<typeof runPods> | undefined;
+  /** Set until the next start. */
+  let expected: ServingRecord | undefined;
+  const findComeback = (stage: ComebackStage) =>
+    running?.comeback?.hasReached(stage) === false ? running.comeback : undefined;
   return {
     name: "kubelet",
+    expectServers(served) {
+      expected = served.some(({ containers }) => containers.length > 0) ? served : undefined;
+    },
+    awaitsServers: (stage) => expected !== undefined || findComeback(stage) !== undefined,
+    whenServersReach: (stage) => findComeback(stage)?.whenReached(stage),
     listDeletedPodsOn: (node) => running?.listDeletedPodsOn(node) ?? [],
     findPodRecord: (uid) => running?.findPodRecord(uid),
     async stopSimulatedContainers(terms) {
@@ -89,7 +108,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       container: async (uid, name) => inside?.container(uid, name),
       hasSynced: (uid) => inside?.hasSynced(uid) ?? false,
       hasResumed: (uid) => inside?.hasResumed(uid) ?? false,
-      mayLoseReadiness: () => inside?.mayLoseReadiness() ?? false,
+      listServing: () => expected ?? findComeback("complete")?.record ?? inside?.listServing() ?? [],
       listFirstStarts: () => inside?.listFirstStarts() ?? [],
       listUnfinishedWork: () => inside?.listUnfinishedWork() ?? [],
       listDatabasesWithoutVolume: () => inside?.listDatabasesWithoutVolume() ?? [],
@@ -128,10 +147,13 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
         shortestUnreadyMs: options.shortestUnreadyMs,
         isRemote: endpointOf !== undefined,
         terminations: options.terminations,
+        served: expected,
+        onNotice: options.onNotice,
         ...(options.programRuntime
           ? { programRuntime: { containerMode, onSkip, isSecretUnknown, ...options.programRuntime } }
           : {}),
       });
+      expected = undefined;
       inside = pods.runner;
       running = pods;
       networkFaults.locate = (address) => {

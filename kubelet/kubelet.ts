@@ -22,6 +22,8 @@ import { createAllocations } from "./allocation/index.js";
 import { createResizing } from "./allocation/resizing.js";
 import type { Behaviour } from "./behaviour.js";
 import { runCertificateProjections } from "./certificates/index.js";
+import { Comeback } from "./comeback/index.js";
+import type { ServingRecord } from "./comeback/record.js";
 import type { ConfigKind, ConfigLookup, ConfigObject } from "./config.js";
 import { validateResourceClaims } from "./devices/preparing.js";
 import type { PodEvent } from "./events.js";
@@ -59,11 +61,15 @@ export interface NodePodsOptions extends Pick<RuntimeManagerOptions, "programRun
   /** Whether the API server runs in another process. If so, the pod informer can lag behind the node informer. */
   readonly isRemote?: boolean;
   readonly terminations?: TerminationCounts | undefined;
+  /** What served before the fork or restore from which the pods resume. */
+  readonly served?: ServingRecord | undefined;
+  readonly onNotice?: ((notice: string) => void) | undefined;
 }
 
 interface NodePods extends RunningController {
   /** Runs the programs in containers. Undefined without the option `programRuntime`. */
   readonly runner: Runner | undefined;
+  readonly comeback: Comeback | undefined;
   /** Ends all syncs and probes. The programs keep running until `stop`. */
   stopWorkers(): void;
   findPodRecord(uid: string): PodRecord | undefined;
@@ -115,6 +121,23 @@ function createDiskAccess(
       }
     },
   };
+}
+
+function startComeback(
+  { clock, activity }: ControllerContext,
+  { pods, nodes }: KubeletCaches,
+  { served, onNotice }: NodePodsOptions,
+  runner: Runner | undefined,
+  wake: (key: string) => void,
+): Comeback | undefined {
+  if (!served || !runner) return undefined;
+  const isActive = ({ uid, namespace, name }: ServingRecord[number]): boolean => {
+    const pod = pods.get(namespace, name);
+    const node = pod?.metadata.uid === uid ? nodes.get("", pod.spec.nodeName ?? "") : undefined;
+    return !!pod && !!node && !isOffline(node) && !pod.metadata.deletionTimestamp && !isPodTerminal(pod);
+  };
+  const hasUserProgram: Runner["hasUserProgram"] = (container) => runner.hasUserProgram(container);
+  return new Comeback({ clock, activity, isActive, hasUserProgram, wake, onNotice }, served);
 }
 
 /**
@@ -232,7 +255,9 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
     terminations: options.terminations,
   });
 
+  const comeback = startComeback(ctx, caches, options, runtimeManager.runner, wake);
   const workers = createPodWorkers(ctx, {
+    comeback,
     podOf: (namespace, name) => pods.get(namespace, name),
     // Treat an offline node as missing, so that its pods are not synced.
     nodeOf({ spec }) {
@@ -259,6 +284,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
   });
   const outages = new NodeOutages({ podsOn, now, runtimeManager, workers, volumes, network: options.networkFaults });
   return {
+    comeback,
     outages,
     certificates,
     clients,
@@ -425,7 +451,7 @@ function registerExplanations(
 export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodePods {
   const caches = createCaches(ctx);
   const managers = createManagers(ctx, caches, options);
-  const { runtimeManager, volumes, workers } = managers;
+  const { comeback, runtimeManager, volumes, workers } = managers;
   const cleanups = [
     registerExplanations(ctx, caches, managers),
     watchPods(caches, managers, options),
@@ -435,12 +461,16 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
   ];
   return {
     runner: runtimeManager.runner,
-    stopWorkers: workers.stop,
+    comeback,
+    stopWorkers() {
+      comeback?.stop();
+      workers.stop();
+    },
     findPodRecord: runtimeManager.find,
     listDeletedPodsOn: (node) => managers.outages.listDeletedPodsOn(node),
     stop() {
       for (const stop of cleanups) stop();
-      for (const manager of [runtimeManager, workers, volumes, managers.certificates]) manager?.stop();
+      for (const manager of [comeback, runtimeManager, workers, volumes, managers.certificates]) manager?.stop();
     },
   };
 }

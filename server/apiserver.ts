@@ -97,7 +97,15 @@ export interface ApiServerOptions {
 
 export type HttpOptions = Pick<
   AppOptions,
-  "clock" | "streamingRuntime" | "audit" | "faults" | "tls" | "isStopping" | "maxManifestBytes" | "onInternalError"
+  | "clock"
+  | "streamingRuntime"
+  | "audit"
+  | "faults"
+  | "delayRequest"
+  | "tls"
+  | "isStopping"
+  | "maxManifestBytes"
+  | "onInternalError"
 > &
   Pick<NonResourceOptions, "address" | "isReady" | "flags" | "recorder" | "control" | "extraMetrics">;
 
@@ -194,6 +202,7 @@ function createAppOptions(
     streamingRuntime,
     audit,
     faults,
+    delayRequest,
     tls,
     isStopping,
     maxManifestBytes,
@@ -217,6 +226,7 @@ function createAppOptions(
     streamingRuntime,
     audit,
     faults,
+    delayRequest,
     tls,
     isStopping,
     maxManifestBytes,

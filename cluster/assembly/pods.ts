@@ -7,6 +7,7 @@ import { createUsageProvider, withDeclaredUsage } from "../../kubelet/usage.js";
 import { REAL_OWNERS, SIMULATED_OWNERS } from "../../simulation/files/volume-owners.js";
 import { launcherSettings } from "../launcher-settings.js";
 import { createInstalledIngress } from "../network/ingress/installed.js";
+import { notify } from "../notify.js";
 import { seededRandom } from "../random.js";
 import type { SharedClusterConfig } from "../resolved-config.js";
 import { randomStream } from "../seeds.js";
@@ -57,6 +58,7 @@ export function createClusterPods(
     activity,
     journal,
     startupGate,
+    onNotice: (notice) => notify(options, notice),
     folder,
     flushFile: store.fsync ? (file) => flushInVolume(folder, file) : undefined,
     // A temporary folder has no disk that could be missing.

@@ -100,7 +100,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   /** See `LauncherSettings.savesExecChanges`. */
   readonly savesExecChanges?: boolean;
   /** Every request to a pod or a kubelet waits here. */
-  readonly startupGate: Pick<StartupGate, "wait" | "waitAsApiServer">;
+  readonly startupGate: Pick<StartupGate, "wait" | "waitForServers" | "waitAsApiServer">;
   /** Returns the API server's listener for pods, or undefined before it has started. */
   apiListener(): InProcessListener | undefined;
   readonly findSubstituteServer?: ContainersOptions["findSubstituteServer"];
@@ -219,18 +219,25 @@ function createTokenCheck(
   return (pod, wake) => !pod.spec.containers.some(runsImmediately) || hasTokens(pod, wake);
 }
 
-const behindGate = (runtime: StreamingRuntime, gate: Pick<StartupGate, "wait">): StreamingRuntime => ({
+const behindGate = (
+  runtime: StreamingRuntime,
+  gate: Pick<StartupGate, "wait" | "waitForServers">,
+): StreamingRuntime => ({
   logs: (pod, ...rest) => gate.wait(pod.uid).then(() => runtime.logs(pod, ...rest)),
-  exec: (pod, ...rest) => gate.wait(pod.uid).then(() => runtime.exec(pod, ...rest)),
-  attach: (pod, ...rest) => gate.wait(pod.uid).then(() => runtime.attach(pod, ...rest)),
-  portForward: (pod, ...rest) => gate.wait(pod.uid).then(() => runtime.portForward(pod, ...rest)),
-  connect: (...args) => gate.wait().then(() => runtime.connect(...args)),
+  exec: (pod, ...rest) => gate.waitForServers(pod.uid).then(() => runtime.exec(pod, ...rest)),
+  attach: (pod, ...rest) => gate.waitForServers(pod.uid).then(() => runtime.attach(pod, ...rest)),
+  portForward: (pod, ...rest) => gate.waitForServers(pod.uid).then(() => runtime.portForward(pod, ...rest)),
+  connect: (...args) => gate.waitForServers().then(() => runtime.connect(...args)),
 });
 
 const connectAsApiServer =
   (containers: Pick<Containers, "dial">, whenStarted: () => Promise<void>): StreamingRuntime["connect"] =>
   (address, port) =>
     whenStarted().then(() => containers.dial(address, port, API_ADDRESS, API_SERVER));
+
+/** A client's request through the API server's proxy waits as its other connections do. */
+const connectAsProxy = (containers: Pick<Containers, "dial">, gate: Pick<StartupGate, "waitForServers">) =>
+  connectAsApiServer(containers, () => gate.waitForServers());
 
 /** The registered callbacks that can replace the programs of containers. */
 class ProgramStandInRegistry {
@@ -428,7 +435,7 @@ export function createSimulatedPods({
     streamingRuntime,
     programs: containers,
     networkFaults,
-    apiServerRuntime: { ...streamingRuntime, connect: connectAsApiServer(containers, () => startupGate.wait()) },
+    apiServerRuntime: { ...streamingRuntime, connect: connectAsProxy(containers, startupGate) },
     serviceBackends: { connect: connectAsApiServer(containers, () => startupGate.waitAsApiServer()) },
     workRegistry,
     hasResumed: () =>

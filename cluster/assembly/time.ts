@@ -26,6 +26,8 @@ export function createClusterTime(
   const startupGate = new StartupGate(start, activity, {
     hasSyncedPod: (uid) => getPods()?.kubelet.containerAccess.hasSynced(uid) !== false,
     hasResumedPods: () => getPods()?.hasResumed() !== false,
+    awaitsServers: (stage) => getPods()?.kubelet.awaitsServers(stage) === true,
+    whenServersReach: (stage) => getPods()?.kubelet.whenServersReach(stage),
   });
   const outsideClients = new OutsideClients();
   const controls = canAdvance(clock)

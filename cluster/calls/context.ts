@@ -52,5 +52,5 @@ export interface CallContext extends Stoppable, CallerSettings {
   readonly activity: ActivityTracker;
   readonly outsideClients: OutsideClients;
   readonly callOrder: CallOrder;
-  readonly startupGate: Pick<StartupGate, "wait">;
+  readonly startupGate: Pick<StartupGate, "wait" | "hidesPods">;
 }

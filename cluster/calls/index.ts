@@ -5,6 +5,7 @@ import type { HostAccess } from "../network/host-access/index.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";
 import { waitForIdle } from "../waiting/idle.js";
+import { delayingClient } from "../waiting/pod-requests.js";
 import { type Apply, createApplyCall } from "./apply.js";
 import { type Check, createCheckCall } from "./check.js";
 import type { CallContext, CallerSettings } from "./context.js";
@@ -178,7 +179,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
   const callContext: CallContext = {
     ...settings,
     kinds: server.services.kinds,
-    client: libraryClient,
+    client: delayingClient(plane, libraryClient),
     informers,
     clock,
     // A skipping clock advances by itself, so calls such as `wait` do not need to advance it.

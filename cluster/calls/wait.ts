@@ -7,6 +7,7 @@ import { canWaitingHelp } from "../../diagnosis/settle.js";
 import { withNameCache } from "../../diagnosis/similar-names.js";
 import { WORKLOADS } from "../../diagnosis/workloads.js";
 import { isNonNegativeInteger, type OptionRule, validateCallOptions } from "../options/rules.js";
+import { concernsPods } from "../waiting/pod-requests.js";
 import { createReadyCheck, createWaitCheck, type WaitCondition } from "./conditions.js";
 import type { CallContext } from "./context.js";
 import { createLocalReadyCheck, isLocalReadyState } from "./local-ready.js";
@@ -136,8 +137,9 @@ export function createWaitCall(context: CallContext): Wait {
   ): Promise<unknown> => {
     validateCallOptions("wait", options, RULES);
     const goal = createGoal(context, reference, until, options);
-    // A copy has the statuses of its origin, until its kubelet has seen whether the servers come back at once.
-    if (dependsOnReadiness(goal.state)) await context.startupGate.wait();
+    // A copy has the statuses of its origin, until its kubelet has seen whether the servers come back.
+    if (dependsOnReadiness(goal.state) || (context.startupGate.hidesPods && concernsPods(goal.selection.kind)))
+      await context.startupGate.wait();
     // The status of a route or Gateway depends on other objects, so its generation does not show that it is outdated.
     if (goal.selection.kind.group === GATEWAY_GROUP && context.checkContext.gateways && isReadyState(goal.state))
       await context.activity.whenIdleWithin({ ignoresLongWork: true });

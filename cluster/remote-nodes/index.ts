@@ -240,6 +240,10 @@ async function startKubelets(
   });
   shutdown.add(() => dns.stop());
 
+  const prepareTokens = async (uid?: string): Promise<void> => {
+    const pod = uid && podByUid(uid);
+    if (pod) await tokens.prepare(pod);
+  };
   const pods = createSimulatedPods({
     clock,
     activity,
@@ -262,13 +266,7 @@ async function startKubelets(
     containerMode: options.containerMode,
     shortestStopMs: options.shortestStopMs ?? 0,
     endpointOf: ports.endpointOf,
-    startupGate: {
-      async wait(uid) {
-        const pod = uid && podByUid(uid);
-        if (pod) await tokens.prepare(pod);
-      },
-      waitAsApiServer: async () => {},
-    },
+    startupGate: { wait: prepareTokens, waitForServers: prepareTokens, waitAsApiServer: async () => {} },
     // A pod or node that still exists in the cluster may be running in another process.
     isRunByOtherProcess: (kind, name) =>
       (kind === "pod" ? podByUid(name) : clusterInformers.informer<Node>(NODES).get("", name)) !== undefined,

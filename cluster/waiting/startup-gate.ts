@@ -2,13 +2,17 @@
  * The API of a fork, or of a cluster that was restarted or restored, is up before its components have resumed their
  * work. Every request that needs more than stored objects passes this gate, so that it is answered as before the copy.
  *
- * - A client's request waits until the components run and are idle. Then the gate is open.
+ * - A client's request waits until the components run and are idle, and the simulated servers of a fork or a restore are
+ *   back (`kubelet/comeback`). Then the gate is open.
+ * - A connection or a command also waits for real processes. A request for objects does so only briefly (`pod-requests.ts`).
  * - A request for one pod also waits until the kubelet has synced that pod. In a large cluster, that is enough.
  * - The API server's call of a webhook or an aggregated API waits only until the ready pods run again, because a
  *   component may itself be waiting for the call. In a large cluster, it waits until the components accept work.
  */
 import { BUDGETS } from "../../api/machinery/budgets.js";
 import type { ActivityTracker } from "../../client/component/types.js";
+import type { ComebackStage } from "../../kubelet/comeback/index.js";
+import type { Kubelet } from "../../kubelet/index.js";
 import type { DeferredStart } from "../start-mode.js";
 
 /** Starts a wait at the first call, and shares it with all later ones. */
@@ -26,7 +30,7 @@ export type GatedStart =
   | { readonly kind: "fork"; ensureStarted(): Promise<void> }
   | Pick<DeferredStart, "kind" | "ensureStarted" | "whenAcceptingWork">;
 
-interface KubeletProgress {
+interface KubeletProgress extends Pick<Kubelet, "awaitsServers" | "whenServersReach"> {
   hasSyncedPod(uid: string): boolean;
   /** Whether all ready pods run their commands again. */
   hasResumedPods(): boolean;
@@ -62,6 +66,26 @@ export class StartupGate {
     await (uid === undefined ? this.waits?.forComponents() : this.waits?.forPod(uid));
   }
 
+  /** Like `wait`, but also waits for the real processes that served before a fork or a restore. */
+  waitForServers(uid?: string): Promise<void> {
+    return this.kubelet.awaitsServers("complete") ? this.waitForStage("complete") : this.wait(uid);
+  }
+
+  /** Whether the stored statuses may differ from what the pods will have when they are back. */
+  get hidesPods(): boolean {
+    return this.kubelet.awaitsServers("visible");
+  }
+
+  /** Waits until clients may see the statuses of pods and their workloads. */
+  waitForStatuses(): Promise<void> {
+    return this.waitForStage("visible");
+  }
+
+  private async waitForStage(stage: ComebackStage): Promise<void> {
+    await this.wait();
+    await this.kubelet.whenServersReach(stage);
+  }
+
   /** For the API server's calls of webhooks and aggregated APIs. */
   async waitAsApiServer(): Promise<void> {
     await this.waits?.forReadyPods();
@@ -74,6 +98,7 @@ export class StartupGate {
 
     const forComponents = shared(async () => {
       await whenStarted();
+      await kubelet.whenServersReach("simulated");
       await activity.whenIdleWithin({ ignoresLongWork: true });
       isOpen = true;
     });
@@ -88,6 +113,7 @@ export class StartupGate {
       activity.begin();
       const started = deferredStart?.whenAcceptingWork() ?? whenStarted();
       await Promise.race([started, activity.whenIdleWithin()]).finally(() => activity.end());
+      await kubelet.whenServersReach("blocked");
       if (!deferredStart) await activity.whenIdleWithin({ until: kubelet.hasResumedPods });
       await activity.whenBlocked("component");
     });

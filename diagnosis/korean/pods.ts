@@ -16,6 +16,9 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "{0} is starting": "{0}이(가) 시작되는 중입니다",
   "{0} is still running": "{0}이(가) 아직 실행 중입니다",
   "{0} is running its postStart hook": "{0}이(가) postStart 훅을 실행 중입니다",
+  "{0} listened before the fork or restore, but has not opened a port since":
+    "{0}은(는) 포크나 복원 전에는 수신 대기했지만, 그 뒤로는 포트를 열지 않았습니다",
+  "it opens a port": "포트를 열면",
   "the hook returns": "훅이 끝나면",
   "{0} has not passed its {1} probe": "{0}이(가) {1} 프로브를 통과하지 못했습니다",
   readiness: "준비성",

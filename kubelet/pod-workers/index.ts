@@ -14,12 +14,13 @@ import type { PodRejection } from "../allocation/admission.js";
 import type { Allocations } from "../allocation/index.js";
 import type { Resizing } from "../allocation/resizing.js";
 import type { Behaviour } from "../behaviour.js";
+import type { Comeback } from "../comeback/index.js";
 import type { PodEvent } from "../events.js";
 import { ignoreGone } from "../node-clients.js";
 import { Prober } from "../prober/index.js";
 import { nextExitStep } from "../runtime-manager/exits.js";
 import type { RuntimeManager } from "../runtime-manager/index.js";
-import { type ContainerRecord, isRunning, type PodRecord } from "../runtime-manager/records.js";
+import type { PodRecord } from "../runtime-manager/records.js";
 import { nextBackOffStep } from "../runtime-manager/restarts.js";
 import { nextSignalStep, reactsToStop } from "../runtime-manager/stopping.js";
 import { nextSyncStep } from "../runtime-manager/sync.js";
@@ -48,6 +49,8 @@ export interface PodWorkersOptions
   readonly volumes: PodView["volumes"] & Pick<VolumeManager, "onMountsChanged">;
   readonly runtimeManager: PodView["runtimeManager"] &
     Pick<RuntimeManager, "runner" | "resumes" | "getOrCreate" | "find">;
+  /** Set after a fork or a restore, if anything served before it. */
+  readonly comeback?: Pick<Comeback, "holds" | "holdsStatus"> | undefined;
   readonly statuses: StatusManager;
   readonly allocations: Pick<Allocations, "admit" | "release">;
   readonly resizing: Pick<Resizing, "needsSync" | "sync" | "nextStep">;
@@ -90,9 +93,6 @@ function nextLifecycleStep(view: PodView): PodStep | undefined {
 /** A pod that a client has marked as finished stays as it is. */
 const isLeftAlone = (pod: Pod): boolean => isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
 
-const isRunningUnready = (container: ContainerRecord): boolean =>
-  container.role !== "init" && isRunning(container) && !container.ready;
-
 /** Syncs a pod: admits it, runs its due steps and writes its status. */
 class PodSyncer {
   private readonly nextRepeatedEvents = createEventRepeater();
@@ -121,8 +121,9 @@ class PodSyncer {
   }
 
   async sync(pod: Pod, node: Node): Promise<ReconcileResult> {
-    const { runtimeManager, allocations, resizing, statuses, recordEvents } = this.options;
+    const { runtimeManager, allocations, resizing, statuses, recordEvents, comeback } = this.options;
     const podRecord = runtimeManager.getOrCreate(pod);
+    if (comeback?.holds(pod, podRecord)) return undefined;
     podRecord.syncedAt = this.clock.now();
     const needsAdmission = !podRecord.startTime && !isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
     const rejection = needsAdmission ? allocations.admit(pod, node) : undefined;
@@ -135,10 +136,9 @@ class PodSyncer {
     // The node has gone offline in the meantime.
     if (podRecord.held) return undefined;
     this.waiting.add(keyOf(pod), podRecord);
-    if (podRecord.containers.some(isRunningUnready)) podRecord.wasUnready = true;
 
     const isStatusFinal = !next && isPodTerminal(pod) && podRecord.terminated;
-    if (!isStatusFinal) await statuses.sync(pod, podRecord);
+    if (!isStatusFinal && !comeback?.holdsStatus(podRecord)) await statuses.sync(pod, podRecord);
     if (next) return requeueFor(next, this.clock);
     if (pod.metadata.deletionTimestamp && podRecord.terminated) await this.deletePodObject(pod, podRecord);
     return undefined;

@@ -232,6 +232,12 @@ function explainContainer(
   if (!container.started && !container.spec.startupProbe) return { because: say`${name} is starting`, needsTime: true };
   if (!container.started) return explainProbe(say`startup`, "startupProbe");
   if (container.ready) return undefined;
+  if (container.awaitsPort)
+    return {
+      because: say`${name} listened before the fork or restore, but has not opened a port since`,
+      unblocks: say`it opens a port`,
+      needsTime: true,
+    };
   const readyAt = container.spec.readinessProbe ? NEVER : readyWithoutProbeAt(diagnostics, container);
   return { ...explainProbe(say`readiness`, "readinessProbe"), ...describeStageEnd(readyAt) };
 }

@@ -34,6 +34,8 @@ interface ProberOptions {
   onChange(podRecord: PodRecord): void;
 }
 
+const PORT_CHECK_MS = 10_000;
+
 const stateOf = ({ started, ready, failedProbe }: ContainerRecord): string => `${started} ${ready} ${failedProbe}`;
 
 /** Whether the container's start is complete. Upstream's workers see a container only once it is in the status. */
@@ -42,11 +44,21 @@ function canProbe({ reportedContainers }: PodRecord, container: ContainerRecord,
   return isReported && !container.postStart && !container.isResuming && !container.program?.isLaunching;
 }
 
+/** Whether the container listened before a fork or a restore, and has not done so since. */
+function lacksPort(container: ContainerRecord): boolean {
+  const { awaitsPort, program } = container;
+  if (!awaitsPort || !program?.runsCommand || program.isDeferrable) return false;
+  // A real container is not told whose port has opened, and its ports are polled only while its pod is unready.
+  const hasListened = program.realContainer ? program.countPorts() > 0 : program.hasListened;
+  if (hasListened) container.awaitsPort = undefined;
+  return !hasListened;
+}
+
 /** The probes that are active. Only the readiness probe goes on while a container is being killed. */
 function activeProbes({ termination }: PodRecord, container: ContainerRecord): readonly ProbeType[] {
   const isEnding = termination?.hasBegun || container.stop || container.failedProbe;
   if (!hasPassedStartup(container)) return isEnding ? [] : ["startup"];
-  return isEnding ? ["readiness"] : ["readiness", "liveness"];
+  return isEnding || container.isComingBack ? ["readiness"] : ["readiness", "liveness"];
 }
 
 /** Whether the container's process has ended, or is estimated to end before the probe, unseen by the kubelet so far. */
@@ -169,12 +181,26 @@ export class Prober {
     if (container.program?.realContainer?.isImageRemoved)
       return container.ready ? [statusStep(podRecord, 0, () => (container.ready = false))] : [];
     const probesBeginAt = view.shortestUnreadyMs ? container.runningSince + view.shortestUnreadyMs : undefined;
-    if (probesBeginAt && view.now < probesBeginAt && !container.ready)
+    if (probesBeginAt && view.now < probesBeginAt && !container.ready && !container.isComingBack)
       return [{ dueAt: probesBeginAt, apply: () => NO_EFFECTS }];
+    if (lacksPort(container)) return this.stepsWithoutPort(view, container);
     return [
       ...activeProbes(podRecord, container).map((type) => this.nextAttempt(view, container, type)),
       nextUnprobedStep(view, container),
       nextUnreadyStep(podRecord, container),
+    ];
+  }
+
+  /** The container is unready, whatever its readiness probe would say. */
+  private stepsWithoutPort(view: ProbedPod, container: ContainerRecord): (PodStep | undefined)[] {
+    const { podRecord } = view;
+    const probes = activeProbes(podRecord, container).filter((type) => type !== "readiness");
+    return [
+      ...probes.map((type) => this.nextAttempt(view, container, type)),
+      container.started ? undefined : nextUnprobedStep(view, container),
+      container.ready ? statusStep(podRecord, 0, () => (container.ready = false)) : undefined,
+      // As with a failing probe, a wait then advances a manual clock, which the program's own sleep would not cause.
+      { dueAt: view.now + PORT_CHECK_MS, apply: () => NO_EFFECTS },
     ];
   }
 
@@ -199,7 +225,7 @@ export class Prober {
     const hasNewListener = worker.refusedAt !== undefined && worker.refusedAt !== (podRecord.listenCount ?? 0);
     const hasBecomeUnknown = worker.hasRun && predicted?.result === "unknown";
     const earlyAt = hasNewListener || hasBecomeUnknown ? now : worker.earlyAt;
-    const isEarly = worker.earlyAttemptsLeft > 0 && earlyAt <= worker.roundAt;
+    const isEarly = container.isComingBack ?? (worker.earlyAttemptsLeft > 0 && earlyAt <= worker.roundAt);
     return {
       dueAt: isEarly ? earlyAt : worker.roundAt,
       isRoutine: isRoutine(task, worker, predicted),

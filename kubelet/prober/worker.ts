@@ -106,6 +106,19 @@ export function skipRoundsUntil(worker: ProbeWorker, probe: Probe, now: number):
 export const hasPassedStartup = ({ spec, probes }: ContainerRecord): boolean =>
   !spec.startupProbe || probes?.startup?.hasPassed === true;
 
+/** Repeats the startup and readiness probes that have not passed, where one success is enough. Returns whether there are any. */
+export function requestEarlyAttempts({ probes }: ContainerRecord, now: number): boolean {
+  let hasRequested = false;
+  for (const worker of [probes?.startup, probes?.readiness]) {
+    if (!worker || worker.hasPassed || worker.isInFlight) continue;
+    worker.earlyAt = now;
+    worker.earlyAttemptsLeft = MAX_EARLY_ATTEMPTS;
+    worker.needsRecheck = true;
+    hasRequested = true;
+  }
+  return hasRequested;
+}
+
 export interface UnsentProbe {
   readonly probe: Probe;
   /** When the request would have been sent, in milliseconds. */

@@ -5,6 +5,7 @@
 
 import type { Pod } from "../../client/api.js";
 import type { Containers, RunningContainer } from "../../simulation/container.js";
+import { recordServing } from "../comeback/record.js";
 import {
   allContainers,
   type ContainerRecord,
@@ -26,22 +27,6 @@ interface ContainerAccessDeps extends Pick<Containers, "findListeners"> {
   wake(podRecord: PodRecord, container: ContainerRecord): Promise<RunningContainer | undefined>;
   podOf(podRecord: PodRecord): Pod;
 }
-
-const isProbedReady = ({ ready, program, spec }: ContainerRecord): boolean =>
-  ready &&
-  (spec.readinessProbe !== undefined || program?.hasRealProcess === true) &&
-  program?.placeholder === undefined;
-
-/** Whether anything in the container runs again when it is resumed. That also holds back later containers. */
-const worksOnResume = (container: ContainerRecord): boolean => {
-  const { program, spec } = container;
-  if (!isRunning(container) || !program?.runsCommand) return false;
-  return (
-    !program.isDeferrable ||
-    spec.lifecycle?.postStart !== undefined ||
-    (!program.isDeferred && isProbedReady(container))
-  );
-};
 
 /** Whether the real container may listen on a port on which its simulated programs do not. */
 function mayListenOn({ program, prediction, isResuming }: ContainerRecord, port: number): boolean {
@@ -93,11 +78,7 @@ export function createContainerAccess({
         podRecord !== undefined && !hasWork(podRecord) && !podRecord.containers.some(({ isResuming }) => isResuming)
       );
     },
-    mayLoseReadiness() {
-      for (const { wasUnready, containers } of pods())
-        if (wasUnready && containers.some(isProbedReady) && containers.some(worksOnResume)) return true;
-      return false;
-    },
+    listServing: () => recordServing(pods()),
     listFirstStarts: () => [...pods()].flatMap(allContainers).flatMap(({ program }) => program?.findFirstStart() ?? []),
     listUnfinishedWork: () => [...pods()].flatMap((podRecord) => nameUnfinishedWork(podOf(podRecord), podRecord)),
     listDatabasesWithoutVolume: () =>
@@ -132,6 +113,7 @@ export function createContainerAccess({
     },
     async wakeAddress(address) {
       const matching = podsAt(address);
+      for (const podRecord of matching) podRecord.wasDialed = true;
       await Promise.all(matching.flatMap(wakeAll));
       return matching.length > 0;
     },

@@ -13,6 +13,8 @@ import type { ProgramOptions } from "./types.js";
 /** The runner's services and callbacks for a program. */
 export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf" | "podOf" | "takeSnapshot"> {
   now(): number;
+  /** Numbers the starts and first ports of all programs, of which many can have the same time. */
+  nextOrder(): number;
   readonly clock: Clock;
   readonly activity: ActivityTracker;
   readonly refusals: RefusalRecorder;
@@ -40,6 +42,8 @@ export interface ProgramStart {
   readonly idle: IdleProgram | undefined;
   /** Whether the program need not start until something needs it. */
   readonly isDeferrable: boolean;
+  /** Whether its pod is expected to run to completion. */
+  readonly isInBatchPod: boolean;
   /** Whether the container restarts or runs forever, so that no client waits for it to exit. */
   readonly isBackgroundWork: boolean;
   /**

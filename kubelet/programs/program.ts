@@ -61,12 +61,15 @@ export class ContainerProgram {
   readonly placeholder: SkippedCommand | undefined;
   readonly idle: IdleProgram | undefined;
   readonly isDeferrable: boolean;
+  readonly isInBatchPod: boolean;
   readonly isBackgroundWork: boolean;
   readonly standIn: StandIn | undefined;
   readonly realRuntime: RealRuntime | undefined;
   private readonly spec: ContainerRecord["spec"];
   private readonly isExpectedToExit: boolean;
   private readonly isResumed: boolean;
+  /** Its position among the kubelet's starts and first ports. A resumed program gets a new one at its turn. */
+  startOrder: number;
 
   // The state.
   private startState: StartState = "deferred";
@@ -99,6 +102,9 @@ export class ContainerProgram {
   /** Whether a client, probe or hook has asked for the running container. */
   hasClients = false;
   hasListened = false;
+  firstListen: { readonly order: number; readonly at: number } | undefined;
+  /** How much sleep it has skipped after a copy of the cluster. */
+  skippedMs = 0;
   private listening: Promise<void> | undefined;
   private onListening: (() => void) | undefined;
   /** Whether disk usage was measured after the program exited, so that it cannot grow any more. */
@@ -114,6 +120,7 @@ export class ContainerProgram {
       snapshot,
       idle,
       isDeferrable,
+      isInBatchPod,
       isBackgroundWork,
       placeholder,
       standIn,
@@ -126,6 +133,7 @@ export class ContainerProgram {
     // What is known of an idle program's stop holds only for its image's signal.
     this.idle = idle && stopSignalOf(this.spec) ? { ...idle, stopCode: undefined, ignoresSigterm: undefined } : idle;
     this.isDeferrable = isDeferrable;
+    this.isInBatchPod = isInBatchPod;
     this.isBackgroundWork = isBackgroundWork;
     this.runsCommand = placeholder === undefined;
     this.placeholder = placeholder;
@@ -134,6 +142,7 @@ export class ContainerProgram {
     this.isLaunching = this.hasRealProcess;
     this.isExpectedToExit = isExpectedToExit;
     this.isResumed = containerRecord.isResuming === true;
+    this.startOrder = host.nextOrder();
   }
 
   // What runs, and in which state it is.
@@ -267,6 +276,7 @@ export class ContainerProgram {
       onListen: () => {
         realStart?.checkPorts();
         this.hasListened = true;
+        this.firstListen ??= { order: host.nextOrder(), at: host.now() };
         this.onListening?.();
         void this.restoreChanges();
         host.onListen(podRecord);
@@ -463,6 +473,28 @@ export class ContainerProgram {
       isContinued: containerRecord.realRun?.wasReady ?? this.isResumed,
       isReady: () => statusesOf(host.podOf(podRecord)).some(({ name, ready }) => ready && name === spec.name),
     });
+  }
+
+  /** A real entry point may open ports that it does not need, so only the declared ones count, or else any one. */
+  countPorts(): number {
+    // A placeholder accepts every connection, even if it was released.
+    if (!this.runsCommand) return 1;
+    if (!this.isRunning) return 0;
+    if (!this.isExternal) return this.container?.countPorts?.() ?? 0;
+    if (!this.realContainer) return this.hasListened ? 1 : 0;
+    const open = this.realContainer.listSockets() ?? [];
+    const declared = this.spec.ports?.filter(({ containerPort }) => open.some(({ port }) => port === containerPort));
+    return declared?.length ?? Math.min(open.length, 1);
+  }
+
+  /** Returns undefined unless a simulated program is running. */
+  nextSleepMs(): number | undefined {
+    return this.isRunning && !this.isExternal ? this.container?.nextSleepMs?.() : undefined;
+  }
+
+  skipSleep(ms: number): void {
+    this.skippedMs += ms;
+    this.container?.skipSleep?.(ms);
   }
 
   /** Returns undefined unless a simulated program is running. */

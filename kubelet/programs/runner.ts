@@ -68,6 +68,7 @@ export interface Runner extends ContainerAccess {
   restoreExited(pod: Pod, c: ContainerRecord): void;
   /** Starts a restored program, unless it can be deferred. */
   resume(podRecord: PodRecord, c: ContainerRecord): void;
+  hasUserProgram(c: ContainerRecord): boolean;
   /** Starts a deferred program. */
   wake(podRecord: PodRecord, c: ContainerRecord): void;
   /** Makes the pod's sync wait until the program has finished its current work. */
@@ -126,8 +127,10 @@ function placeholderSkip({ spec }: ContainerRecord, opaque: boolean): SkippedCom
 
 function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onChange"]): ProgramHost {
   const { containers, logs, clock, helper } = options;
+  let order = 0;
   return {
     containers,
+    nextOrder: () => ++order,
     refusals: new RefusalRecorder(options.containers, () => options.clock.now()),
     logs,
     changeFolders: options.changeFolders,
@@ -156,7 +159,8 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
     },
     onListen(podRecord) {
       podRecord.listenCount = (podRecord.listenCount ?? 0) + 1;
-      if (podRecord.containers.some(({ probes, ready }) => probes && !ready)) onChange(podRecord);
+      if (podRecord.containers.some(({ probes, awaitsPort, ready }) => (probes || awaitsPort) && !ready))
+        onChange(podRecord);
     },
     onLaunched(podRecord, c, error) {
       if (c.realRun) podRecord.needsStatusWrite = true;
@@ -244,7 +248,8 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     const isSimulated = !standIn && !realRuntime;
     if (!isSimulated || hasUserProgram(options, c)) this.work.hasUncountedPrograms = true;
     const opaque = isSimulated && isOpaque(options, pod, c);
-    const isBatchMain = c.role === "main" && isBatchPod(pod);
+    const isInBatchPod = isBatchPod(pod);
+    const isBatchMain = c.role === "main" && isInBatchPod;
     if (opaque) c.prediction = predictPlaceholder(c.prediction, isBatchMain);
     // Nothing that was estimated from the image holds for a real process.
     if (realRuntime || standIn?.isMappedImage) c.prediction = { user: c.prediction?.user, stopCode: 0 };
@@ -267,6 +272,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
       snapshot,
       idle,
       isDeferrable,
+      isInBatchPod,
       isBackgroundWork: isRoutine(pod, c),
       placeholder,
       // An idle process that replaces the command need not exit by itself, because the kubelet terminates it.
@@ -330,6 +336,7 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
   }
 
   resume(podRecord: PodRecord, c: ContainerRecord): void {
+    if (c.program) c.program.startOrder = this.host.nextOrder();
     // Another container may have woken the program before its turn.
     void c.program?.restoreChanges();
     // What is predicted of a deferred program holds only for its image's files.
@@ -338,6 +345,10 @@ class ProgramRunner implements Omit<Runner, keyof ContainerAccess> {
     if (!program || program.isDeferrable) return;
     if (program.isDeferred) program.ensureStarted();
     this.work.track(podRecord, program.whenIdle("brief"));
+  }
+
+  hasUserProgram(c: ContainerRecord): boolean {
+    return hasUserProgram(this.options, c);
   }
 
   awaitWork(podRecord: PodRecord, { program }: ContainerRecord): void {

@@ -13,6 +13,7 @@ import type {
   UnsavedData,
 } from "../../simulation/container.js";
 import type { CertificateProjections } from "../certificates/index.js";
+import type { ServingRecord } from "../comeback/record.js";
 import type { ConfigLookup } from "../config.js";
 import type { ClaimLookup } from "../devices/claimed.js";
 import type { StoredService } from "../endpoints.js";
@@ -174,8 +175,8 @@ export interface ContainerAccess {
   hasSynced(uid: string): boolean;
   /** Whether the pod was synced, and its programs have started again after a restart of mockube. */
   hasResumed(uid: string): boolean;
-  /** Whether a copy of the cluster must run the programs of a ready pod to know if that pod is still ready. */
-  mayLoseReadiness(): boolean;
+  /** What a copy of the cluster must bring back. */
+  listServing(): ServingRecord;
   /** The containers of any kind whose volumes a copy or a stop could leave partly initialised. */
   listFirstStarts(): FirstStart[];
   /** Names the running Jobs and init containers, which run again after a copy or a stop. */

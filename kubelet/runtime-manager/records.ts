@@ -131,6 +131,10 @@ export interface ContainerRecord {
   /** Set after mockube restarts, until it is the container's turn to run its command again. */
   isResuming?: true;
   resume?: ContainerResume | undefined;
+  /** Set while it skips its sleeps after a fork or a restore. Its probes then run on request, and no failure counts. */
+  isComingBack?: true | undefined;
+  /** Set if it listened before a fork or a restore. It is unready until it does so again, even after a restart. */
+  awaitsPort?: true | undefined;
   /** Set if its latest run was before the node lost its power, so that it does not count for the pod's initialization. */
   isFromEarlierBoot?: true;
   postStart?: PostStartHook;
@@ -256,8 +260,8 @@ export interface PodRecord {
   failure?: PodFailure;
   /** How often the pod's programs have opened a port. */
   listenCount?: number;
-  /** Whether a sync has ever ended with a container that ran but was not ready. It may need time after a resume too. */
-  wasUnready?: boolean;
+  /** Set once a connection has found no listener at its address. */
+  wasDialed?: true;
   /** When the pod's disk usage is checked next, in milliseconds. */
   usageCheckAt?: number;
   /** Failed mounts: the number of failures, and the time of the next try in milliseconds. */

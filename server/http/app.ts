@@ -81,6 +81,8 @@ export interface AppOptions {
   readonly replicas?: ReplicaPool;
   /** Injected faults. */
   readonly faults?: RequestFaults;
+  /** Returns a promise if a resource request must wait before it is served. */
+  readonly delayRequest?: (request: ResourceRequest) => Promise<void> | undefined;
   /** The TLS key and certificate. Absent in tests that call the app directly. */
   readonly tls?: TlsOptions;
   /** Whether the server has begun to stop. Default: false. */
@@ -360,7 +362,11 @@ async function routeRequest(
     });
 
   if (!checkResourceRoute(kinds, parsed.path, request.method)) return pageNotFound(reply);
-  return serveResource(options, server, { user, path: parsed.path, query, request, reply });
+  const apiRequest = { user, path: parsed.path, query, request, reply };
+  const delay = options.delayRequest?.(apiRequest);
+  if (!delay) return serveResource(options, server, apiRequest);
+  // A watch would never notice that its client had already left.
+  return delay.then(() => (request.raw.socket.destroyed ? undefined : serveResource(options, server, apiRequest)));
 }
 
 /** Runs work that another server or thread does, and tells flow control that the request is waiting for it. */

@@ -45,27 +45,27 @@ describe("a StatefulSet whose server starts slowly", () => {
     ]);
   });
 
-  it("is unready in a fork from the first read, until its servers listen again", async () => {
+  it("is ready in a fork from the first read, and its servers listen", async () => {
     const cluster = await slowStatefulSet();
     await cluster.wait("statefulset/web", "ready");
     const fork = await cluster.fork();
-    expect(await readinessOf(fork)).toEqual(["web-0 unready 0", "web-1 unready 0", "web-2 unready 0"]);
-    await fork.wait("statefulset/web", "ready");
+    expect(await readinessOf(fork)).toEqual(["web-0 ready 0", "web-1 ready 0", "web-2 ready 0"]);
     expect([await readinessOf(fork), await reach(fork, "web-2.nginx")]).toEqual([
       await readinessOf(cluster),
       "responds",
     ]);
   });
 
-  it("is unready right after a snapshot is restored", async () => {
+  it("serves right after a snapshot is restored", async () => {
     const cluster = await slowStatefulSet();
     await cluster.wait("statefulset/web", "ready");
     await cluster.restore(await cluster.snapshot());
-    expect(await readinessOf(cluster)).toEqual(["web-0 unready 0", "web-1 unready 0", "web-2 unready 0"]);
+    expect(await readinessOf(cluster)).toEqual(["web-0 ready 0", "web-1 ready 0", "web-2 ready 0"]);
+    expect(await reach(cluster, "web-2.nginx")).toBe("responds");
   });
 });
 
-it("starts no program in an untouched fork whose servers start promptly", async () => {
+it("starts no program in a fork until a client looks at its pods", async () => {
   let starts = 0;
   const cluster = await startCluster({
     clock: "manual",
@@ -82,7 +82,10 @@ it("starts no program in an untouched fork whose servers start promptly", async 
   await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "shop" }, spec: { containers } });
   await cluster.wait("pod/shop", "ready");
   await cluster.settle();
-  expect([await readinessOf(await cluster.fork()), starts]).toEqual([["shop ready 0"], 1]);
+  const fork = await cluster.fork();
+  await fork.list("configmaps");
+  expect(starts).toBe(1);
+  expect([await readinessOf(fork), starts]).toEqual([["shop ready 0"], 2]);
 });
 
 const sh = (script: string): string[] => ["sh", "-c", script];
@@ -97,7 +100,7 @@ it.each<[string, object, object[]]>([
   ["postStart hook", { lifecycle: { postStart: { exec: { command: sh("sleep 0.5") } } } }, []],
   ["command before an unknown program", { image: "example.com/shop", command: sh("sleep 5; exec /shop") }, []],
   ["sidecar", {}, [slowSidecar]],
-])("makes a pod with a slow %s unready in a fork from the first read", async (_cause, container, initContainers) => {
+])("has a pod with a slow %s ready in a fork from the first read", async (_cause, container, initContainers) => {
   const cluster = await startCluster({ clock: "manual" });
   onTestFinished(() => cluster.stop());
   const containers = [{ name: "web", image: "nginx", readinessProbe: { tcpSocket: { port: 80 } }, ...container }];
@@ -109,6 +112,6 @@ it.each<[string, object, object[]]>([
   });
   await cluster.wait("pod/web", "ready");
   const fork = await cluster.fork();
-  expect(await readinessOf(fork)).toEqual(["web unready 0"]);
-  await fork.wait("pod/web", "ready");
+  expect(await readinessOf(fork)).toEqual(["web ready 0"]);
+  expect(await reach(fork, (await fork.get("pod/web")).status?.podIP ?? "")).toBe("responds");
 });

@@ -8,6 +8,7 @@ const RULES = {
     exceptions: {
       "waits for real processes": [
         "kubelet/real-processes.ts",
+        "kubelet/comeback/index.ts",
         "kubelet/first-start/real.ts",
         "kubelet/programs/exec.ts",
         "kubelet/programs/graceful-stop.ts",

@@ -60,8 +60,6 @@ async function startFork(
     const { port, dnsPort, server } = await fork.whenListening;
     if (plane.lifecycle.isStopping) throw clusterStoppedError();
     if (copy.hasUnfinishedWork) void fork.ensureStarted();
-    // A server starts over in the fork. If it needs time for that, its pod must be unready before a client can see it.
-    if (copy.mayLoseReadiness) await plane.time.startupGate.wait();
     await Promise.all([origin.time.callOrder.catchUp(), plane.time.callOrder.catchUp()]);
     // These DNS ports are known only once they are open.
     const { dns } = plane.config.options;
@@ -90,7 +88,7 @@ function copyOrigin(origin: ControlPlane, options: InternalForkOptions, copyVolu
   return {
     config: configOfFork(origin.config, options),
     storage: { kind: "memory", store, folder, volumesDir: path.join(folder, "volumes") },
-    mayLoseReadiness: pods?.kubelet.containerAccess.mayLoseReadiness() === true,
+    served: pods?.kubelet.containerAccess.listServing() ?? [],
     hasUnfinishedWork: origin.time.activity.isBusy,
     inheritedBudgets: pods?.workRegistry.budgetsForFork(),
     clock: forkClock(origin.time.clock),

@@ -72,7 +72,7 @@ export async function openDnsPort(
   if (options.dnsPort === false) return undefined;
   const { listen } = await import("../../../dns/responder.js");
   const sockets = await listen(host, 0, async (...query) => {
-    await plane.time.startupGate.wait();
+    await plane.time.startupGate.waitForServers();
     return plane.listeners.dns?.exchange(...query);
   });
   shutdown.add(() => sockets.stop());

@@ -10,16 +10,17 @@ import { parseJsonRecord } from "../../../client/helpers/json-record.js";
 import { removeTree } from "../../../client/helpers/remove-tree.js";
 import { renameWithRetries } from "../../../client/helpers/rename.js";
 import { syncFile } from "../../../client/helpers/replace-file.js";
+import { parseServingRecord } from "../../../kubelet/comeback/record.js";
 import { syncCatalogueWithCrds } from "../../../server/definitions.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { hasStorageCode, isDiskFullError, openStore, type Store } from "../../../storage/index.js";
-import type { SharedClusterConfig } from "../../resolved-config.js";
 import { syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
 import { flushCopy, flushCopyInBackground } from "../../state/flush.js";
 import { assertRealImagesFit, recordRealImages } from "../../state/real-images-file.js";
 import { assertFolderOwned } from "../../state/store.js";
-import type { StateFolderStorage } from "../../types.js";
+import type { PlaneWith, StateFolderStorage } from "../../types.js";
 import { copyPodData } from "../fork/folder.js";
+import { listServing } from "./take.js";
 import type { SnapshotRepository, SnapshotSummary } from "./types.js";
 
 /** The name prefix of incomplete snapshot folders. A valid snapshot name cannot start with it. */
@@ -55,8 +56,7 @@ async function listFilledVolumes(folder: string): Promise<string[]> {
 }
 
 /** Restoring an incomplete copy of a snapshot would empty the cluster's volumes. Earlier releases did not list them. */
-async function assertVolumesExist(folder: string): Promise<void> {
-  const { volumes } = parseJsonRecord(await readFile(path.join(folder, "snapshot.json"), "utf8").catch(() => "")) ?? {};
+function assertVolumesExist(folder: string, volumes: unknown): void {
   const missing = Array.isArray(volumes) && volumes.find((name) => !hasFiles(path.join(folder, `volumes/${name}`)));
   if (missing) throw damagedError(folder, `its volumes/${missing} is missing, empty or unreadable`);
 }
@@ -97,7 +97,10 @@ async function flushToDisk(file: string): Promise<void> {
  * is written and deleted under a temporary name, so an incomplete snapshot is never visible. Earlier versions of
  * mockube ignore these folders.
  */
-export function createDiskSnapshots(config: SharedClusterConfig, storage: StateFolderStorage): SnapshotRepository {
+export function createDiskSnapshots(
+  { config, components }: PlaneWith<"config" | "components">,
+  storage: StateFolderStorage,
+): SnapshotRepository {
   const { store } = storage;
   const folder = path.join(storage.folder, "snapshots");
   assertFolderOwned(store);
@@ -127,6 +130,7 @@ export function createDiskSnapshots(config: SharedClusterConfig, storage: StateF
         store.copyTo(path.join(partialFolder, "store.db"));
         assertDiskRoom(partialFolder, 1);
         copyPodData(storage.folder, partialFolder, copyVolumes);
+        const served = listServing(components);
         recordRealImages(partialFolder, config.options.realImages);
         if (store.fsync && copyVolumes) await flushCopyInBackground(storage.folder, partialFolder);
         else if (store.fsync) flushCopy(storage.folder, partialFolder);
@@ -135,7 +139,7 @@ export function createDiskSnapshots(config: SharedClusterConfig, storage: StateF
         const volumes = await listFilledVolumes(partialFolder);
         await writeFileAtomic(
           path.join(partialFolder, "snapshot.json"),
-          `${JSON.stringify({ revision, created, volumes })}\n`,
+          `${JSON.stringify({ revision, created, volumes, served })}\n`,
         );
         await flushToDisk(path.join(partialFolder, "store.db"));
 
@@ -152,7 +156,9 @@ export function createDiskSnapshots(config: SharedClusterConfig, storage: StateF
       } catch (error) {
         throw bareInternalError((error as Error).message);
       }
-      await assertVolumesExist(snapshotFolder(summary));
+      const text = await readFile(path.join(snapshotFolder(summary), "snapshot.json"), "utf8").catch(() => "");
+      const { volumes, served } = parseJsonRecord(text) ?? {};
+      assertVolumesExist(snapshotFolder(summary), volumes);
       const diskStore = openSnapshotStore(snapshotFolder(summary));
       try {
         // A missing or truncated file opens as an empty store, and restoring that would delete every object.
@@ -163,6 +169,7 @@ export function createDiskSnapshots(config: SharedClusterConfig, storage: StateF
           store: snapshotStore,
           folder: snapshotFolder(summary),
           kinds: readStoredKinds(snapshotStore),
+          served: parseServingRecord(served),
           release: () => snapshotStore.close(),
         };
       } finally {

@@ -30,7 +30,7 @@ const notSaved = (reason: string): Error => bareInternalError(`the snapshot was 
 /** Creates the snapshot manager. Snapshots are persistent if the cluster has a state folder. */
 export function createSnapshots(plane: ControlPlane): Snapshots {
   const repository =
-    plane.storage.kind === "memory" ? createMemorySnapshots(plane) : createDiskSnapshots(plane.config, plane.storage);
+    plane.storage.kind === "memory" ? createMemorySnapshots(plane) : createDiskSnapshots(plane, plane.storage);
   const oneAtATime = createLimiter();
   const find = async (name: string): Promise<SnapshotSummary | undefined> =>
     (await repository.list()).find((summary) => summary.name === name);

@@ -5,7 +5,7 @@ import type { SnapshotContent, SnapshotRepository, SnapshotSummary } from "./typ
 
 /** Creates snapshots that live as long as their cluster, and share its data. */
 export function createMemorySnapshots(
-  plane: PlaneWith<"config" | "storage" | "api" | "lifecycle">,
+  plane: PlaneWith<"config" | "storage" | "api" | "components" | "lifecycle">,
 ): SnapshotRepository {
   const snapshots = new Map<SnapshotSummary, SnapshotContent>();
   plane.lifecycle.shutdown.add(async () => {

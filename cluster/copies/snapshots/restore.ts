@@ -12,6 +12,7 @@ import type { ControlPlane } from "../../types.js";
 import { whenRestorable } from "../files/index.js";
 import { diffObjects } from "./objects.js";
 import { removeStaging, reserveScratch, rollBackFiles, type StagedFiles, stageFiles } from "./staging.js";
+import { listServing } from "./take.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
 
 /**
@@ -19,8 +20,8 @@ import type { Snapshot, SnapshotContent } from "./types.js";
  * snapshot restore --bump-revision`. Watchers receive the changes as usual, so clients need not list again. Controllers
  * and kubelets are restarted.
  */
-export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> =>
-  plane.copies.restoreLock(async () => {
+export async function restore(plane: ControlPlane, snapshot: Snapshot): Promise<void> {
+  await plane.copies.restoreLock(async () => {
     const content = snapshot as SnapshotContent;
     if (!content?.store) throw new TypeError("restore expects a snapshot taken from the same cluster");
     await whenRestorable(
@@ -30,6 +31,11 @@ export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> 
       () => reserveScratch(plane.storage),
     );
   });
+  const { startupGate, callOrder } = plane.time;
+  if (!startupGate.hidesPods) return;
+  await startupGate.waitForServers();
+  await callOrder.catchUp();
+}
 
 async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent, copyVolumes?: CopyTree): Promise<void> {
   const { config, lifecycle } = plane;
@@ -76,6 +82,9 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
   const { server } = plane.api;
   const done = createDeferred();
   plane.copies.pendingRestore = done.promise;
+  const kubelet = plane.components.pods?.kubelet;
+  // If the restore fails, the pods that run now are resumed.
+  kubelet?.expectServers(listServing(plane.components));
   try {
     await stopPods(plane);
     plane.time.startupGate.closeUntil(done.promise);
@@ -95,6 +104,7 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
       for (const [key, decision] of changes) draft.alsoWrite(key, () => decision);
       return { action: "put", encode: () => ({ bytes: "" }) };
     });
+    kubelet?.expectServers(snapshot.served);
   } finally {
     plane.copies.pendingRestore = undefined;
     done.fulfill();

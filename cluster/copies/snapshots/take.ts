@@ -1,17 +1,26 @@
 /** Takes snapshots of a cluster. `cluster/copies/snapshots/restore.ts` restores them. */
 
 import type { CopyTree } from "../../../client/helpers/copy-tree.js";
+import type { ServingRecord } from "../../../kubelet/comeback/record.js";
 import { removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
-import type { ControlPlane, PlaneWith } from "../../types.js";
+import type { ClusterComponents, ControlPlane, PlaneWith } from "../../types.js";
 import { whenCopyable } from "../files/index.js";
 import { copyPodDataToTemp } from "../fork/folder.js";
 import { reportSnapshotNotices } from "../notices.js";
 import { savePodDataForCopy } from "../unsaved-data.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
 
+export const listServing = ({ pods }: ClusterComponents): ServingRecord =>
+  pods?.kubelet.containerAccess.listServing() ?? [];
+
 /** Takes a snapshot synchronously. Save the data of pods first. Call `release` to release it. */
 export function takeSnapshot(
-  { storage: { store: origin, folder: from }, config, api: { server } }: PlaneWith<"config" | "storage" | "api">,
+  {
+    storage: { store: origin, folder: from },
+    config,
+    api: { server },
+    components,
+  }: PlaneWith<"config" | "storage" | "api" | "components">,
   copyVolumes?: CopyTree,
 ): SnapshotContent {
   const folder = copyPodDataToTemp(from, copyVolumes, config.realImages?.reservePath());
@@ -20,7 +29,8 @@ export function takeSnapshot(
     await store.close();
     await removeTemporaryFolder(folder);
   };
-  return { revision: store.revision, store, folder, kinds: server.services.kinds.stored, release };
+  const served = listServing(components);
+  return { revision: store.revision, store, folder, kinds: server.services.kinds.stored, served, release };
 }
 
 export const snapshotCluster = (plane: ControlPlane): Promise<Snapshot> =>

@@ -12,7 +12,7 @@ export interface MachineContext {
   readonly informers: Informers;
   readonly pods: SimulatedPods | undefined;
   readonly callOrder: CallOrder;
-  readonly startupGate: Pick<StartupGate, "wait">;
+  readonly startupGate: Pick<StartupGate, "wait" | "waitForServers">;
   readonly activity: ActivityTracker;
 }
 

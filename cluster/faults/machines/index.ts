@@ -37,7 +37,7 @@ async function awaitReaction({ activity, pods }: MachineContext, options: Machin
 
 export async function applyMachineFault(context: MachineContext, options: MachineFault): Promise<AppliedFault> {
   // A fork's containers must run before they can fail.
-  await context.callOrder.run(() => context.startupGate.wait());
+  await context.callOrder.run(() => context.startupGate.waitForServers());
   const fault = await apply(context, options);
   await awaitReaction(context, options).catch(async (error) => {
     await fault.end();

@@ -27,7 +27,7 @@ const MAX_PORTS = 500;
 
 /** Waits for pending work, so that a pod that has just become ready is also in DNS and in its Services. */
 async function waitForControllers({ activity, startupGate }: ClusterTime): Promise<void> {
-  await startupGate.wait();
+  await startupGate.waitForServers();
   await activity.whenIdleWithin({ ignoresLongWork: true });
 }
 

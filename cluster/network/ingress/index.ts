@@ -74,7 +74,7 @@ export function startIngressStatus(plane: PlaneWith<"config" | "api" | "componen
 
 /** Starts serving Ingresses. Rejects with the system error if it cannot listen. */
 export async function openIngress(
-  plane: PlaneWith<"config" | "seeds" | "api" | "components" | "evidence">,
+  plane: PlaneWith<"config" | "seeds" | "api" | "time" | "components" | "evidence">,
   { port, tlsPort }: IngressSettings,
   shutdown: ShutdownStack,
   listen = listenOnHost,
@@ -82,6 +82,7 @@ export async function openIngress(
   const { config } = plane;
   const { informers } = plane.api;
   const { pods } = plane.components;
+  const { startupGate } = plane.time;
   const watched = watchIngresses(plane);
   const getRoutingTable = cacheRoutingTable(watched, shutdown);
 
@@ -103,8 +104,13 @@ export async function openIngress(
     create: (serve: RequestListener) => Server,
   ): Promise<number> => {
     const isSecure = protocol === "https";
+    const forward = async (...[request, response]: Parameters<RequestListener>): Promise<void> => {
+      // A pod with a real process is no endpoint until it is back.
+      if (startupGate.hidesPods) await startupGate.waitForServers();
+      await proxy(request, response, isSecure);
+    };
     const serve: RequestListener = (request, response) =>
-      void proxy(request, response, isSecure).catch((error) => sendFailure(request, response, 500, error));
+      void forward(request, response).catch((error) => sendFailure(request, response, 500, error));
     const server = create(serve);
     server.requestTimeout = 0;
     routeUpgrades(server, serve);

@@ -23,6 +23,8 @@ function busy(kind: "new" | "fork" | "large") {
   const kubelet = {
     hasSyncedPod: (uid: string) => known.has(uid),
     hasResumedPods: () => known.has("unseen"),
+    awaitsServers: () => false,
+    whenServersReach: () => undefined,
   };
   return { activity, known, gate: new StartupGate(starts[kind], activity, kubelet) };
 }

@@ -1,8 +1,9 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import pg from "pg";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startCluster } from "../../../cluster/index.js";
+import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { mockube } from "../../cli/mockube.js";
+import { serviceFor } from "../../cluster/parity/scenario.js";
 import { scratch } from "../../storage/helpers.js";
 import { hasNamespaces, hasTool } from "../../support/tools.js";
 import {
@@ -36,7 +37,6 @@ describe.skipIf(!hasNamespaces())("the readiness of a mapped server", () => {
     expect((await cluster.why("pod/db")).text).not.toContain("not really run");
     for (let i = 0; i < FORKS; i++) {
       const fork = await cluster.fork();
-      await fork.wait("pod/db", "ready");
       const client = new pg.Client({
         host: "127.0.0.1",
         port: await fork.portForward("pod/db", 5432),
@@ -78,6 +78,21 @@ describe.skipIf(!hasNamespaces())("the readiness of a mapped server", () => {
     await cluster.stop();
     const { cluster: restarted } = await start({}, { state });
     expect(await statusOf(restarted, "app")).toMatchObject({ ready: false });
+  });
+
+  it("is back at the first request after a fork or a restore, although it is slow and has no probe", async () => {
+    const server = 'setTimeout(() => http.createServer((_, response) => response.end("up")).listen(80), 300)';
+    const { cluster, notices } = await start({ command: [process.execPath, "-e", server] }, { clock: "manual" });
+    await cluster.apply(serviceFor("app", 80));
+    await startPod(cluster, "app");
+    const readPage = async (target: Cluster): Promise<string> => (await target.fetch("http://app")).text();
+    await expect.poll(() => readPage(cluster)).toBe("up");
+    const [fork, snapshot] = [await cluster.fork(), await cluster.snapshot()];
+    expect(await readPage(fork)).toBe("up");
+    await cluster.restore(snapshot);
+    expect(await statusOf(cluster, "app")).toMatchObject({ ready: true });
+    expect(await readPage(cluster)).toBe("up");
+    expect(notices).toEqual([]);
   });
 
   it("needs the startup probe again in a fork", async () => {

@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, it } from "vitest";
+import { PODS, type Pod } from "../../../client/api.js";
 import type { Cluster } from "../../../cluster/index.js";
 import { container, DATA_MOUNT, DATA_VOLUME, exitOf, ONCE, script, startPod, statusOf } from "../fixtures.js";
 import { podman, SERVING, SMALL, shell, startWithImages } from "./fixtures.js";
@@ -42,10 +43,12 @@ describe("a resumed pod", () => {
 
     const expectWaiting = async (copy: Cluster): Promise<void> => {
       await expect.poll(async () => (await copy.why("pod/app")).text).toContain("waits for pod default/db to be ready");
+      // A request for the pod would first wait for the database.
+      const readStatus = () => copy.informers.informer<Pod>(PODS).get("default", "app")?.status;
       await expect
-        .poll(async () => (await copy.get("pod/app")).status?.conditions)
+        .poll(() => readStatus()?.conditions)
         .toContainEqual(expect.objectContaining({ message: "waiting for pod default/db" }));
-      expect(await statusOf(copy, "app")).toMatchObject({ ready: false });
+      expect(readStatus()?.containerStatuses).toMatchObject([{ ready: false }]);
     };
     const first = await cluster.fork();
     await expectWaiting(first);
@@ -54,6 +57,17 @@ describe("a resumed pod", () => {
     await releaseDatabase(second);
     await second.wait("pod/app", "ready");
     expect(await shell(second, "app", "ls /seeded; cat /data/log")).toBe("file\nrows\nseed\nstart\nstart\n");
+  });
+
+  it("serves at the first request in a fork, although it is slow and has no probe", async () => {
+    const cluster = await startWithImages({ clock: "manual" });
+    await startPod(cluster, "app", { ...SMALL, ...script(`sleep 0.5; httpd -p 80 -h /srv; ${IDLE}`) });
+    const url = `http://${(await cluster.get("pod/app")).status?.podIP}`;
+    const readPage = async (target: Cluster): Promise<string> => (await target.fetch(url)).text();
+    await expect.poll(() => readPage(cluster)).toBe("hello\n");
+    const fork = await cluster.fork();
+    expect(await readPage(fork)).toBe("hello\n");
+    expect(await statusOf(fork, "app")).toMatchObject({ ready: true });
   });
 
   it("is tried again if it exits before its database is back, and has no record of the order", async () => {
