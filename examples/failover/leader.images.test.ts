@@ -11,8 +11,6 @@ test.beforeAll(async ({ cluster }) => {
   await cluster.wait("statefulset/etcd", "ready");
 });
 
-test.beforeEach(({ cluster }) => cluster.wait("statefulset/etcd", "ready"));
-
 test("a killed leader restarts with its data", async ({ cluster }) => {
   const { leader } = await waitForLeader(cluster);
   await etcdctl(cluster, leader, "put", "tea", "sencha");
