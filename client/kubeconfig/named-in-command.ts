@@ -6,7 +6,7 @@ import { statSync } from "node:fs";
 import path from "node:path";
 import { homeFolder } from "../local-machine.js";
 import { kubeconfigFiles } from "./locations.js";
-import { PATH_VARIABLES } from "./variables.js";
+import { CLUSTER_ENV_VARIABLES, PATH_VARIABLES } from "./variables.js";
 
 interface CommandSurroundings {
   readonly env?: NodeJS.ProcessEnv;
@@ -19,6 +19,32 @@ interface CommandSurroundings {
 const SEPARATOR = new RegExp(`[\\s=,;&|<>()'"\`${path.delimiter}]`);
 const LIST_SEPARATOR = new RegExp(`[,${path.delimiter}]`);
 const HOME_PREFIX = /^(~|\$HOME|\$\{HOME\})\//;
+/** Each folder costs a system call for each word of the script. */
+const MAX_FOLDERS = 20;
+const VARIABLE = /\$\{?(\w+)\}?/g;
+const WORKING_DIRECTORY = /\$PWD\b|\$\{PWD\}|\$\(pwd\)|`pwd`/g;
+const FOLDER_CHANGE = /(?:^|[\s;&|(])(?:cd|pushd)\s+(?:"([^"]*)"|'([^']*)'|([^\s;&|)]+))/g;
+
+/** Expands a word as the command's shell would. The variables that mockube replaces or removes lead nowhere. */
+const expandVariables = (word: string, env: NodeJS.ProcessEnv): string =>
+  word
+    .replace(WORKING_DIRECTORY, ".")
+    .replace(VARIABLE, (text, name) =>
+      name === "HOME" || CLUSTER_ENV_VARIABLES.includes(name) ? text : (env[name] ?? text),
+    );
+
+/** Returns the folders from which a script could resolve a relative path. */
+function listFolders(words: readonly string[], expandHome: (text: string) => string): string[] {
+  const folders = new Set(["."]);
+  let current = ".";
+  for (const [, double, single, plain] of words.flatMap((word) => [...word.matchAll(FOLDER_CHANGE)])) {
+    const target = expandHome(`${double ?? single ?? plain}/`);
+    current = path.resolve(current, target);
+    // An earlier change may have been in a subshell.
+    folders.add(current).add(target);
+  }
+  return [...folders].slice(0, MAX_FOLDERS);
+}
 
 /** Returns the same text for all paths of a file, or undefined for a folder or a device such as /dev/null. */
 function identify(file: string): string | undefined {
@@ -52,11 +78,14 @@ export function findOwnKubeconfig(
     const rest = text.replace(HOME_PREFIX, "");
     return rest === text || (replacesKubeFolder && rest.startsWith(".kube/")) ? text : path.join(home, rest);
   };
-  const named = new Set(command.flatMap(possiblePaths).map(expandHome).map(identify));
+  const words = [...new Set(command.flatMap((word) => [word, expandVariables(word, env)]))];
+  const paths = [...new Set(words.flatMap(possiblePaths).map(expandHome))];
+  const folders = listFolders(words, expandHome);
+  const named = new Set(folders.flatMap((folder) => paths.map((file) => identify(path.resolve(folder, file)))));
   named.delete(undefined);
   const homeKubeconfig = path.join(home, ".kube/config");
   // This also finds a copy such as config.old, and a path with spaces inside a script.
-  if (command.some((word) => word.includes(homeKubeconfig))) return homeKubeconfig;
+  if (words.some((word) => word.includes(homeKubeconfig))) return homeKubeconfig;
   const files = [...PATH_VARIABLES.flatMap((name) => kubeconfigFiles(env[name])), homeKubeconfig];
   return files.find((file) => named.has(identify(expandHome(file))));
 }

@@ -7,7 +7,7 @@ import { findOwnKubeconfig } from "../../../client/kubeconfig/named-in-command.j
 describe("the caller's kubeconfig in a command", () => {
   const home = mkdtempSync(path.join(os.tmpdir(), "mockube-named-"));
   const [own, spaced, standard] = ["own", "my own", ".kube/config"].map((name) => path.join(home, name));
-  const env = { KUBECONFIG: ["/dev/null", own, spaced].join(path.delimiter) };
+  const env = { KUBECONFIG: ["/dev/null", own, spaced].join(path.delimiter), PRODUCTION: own, FOLDER: home };
   const find = (word: string, options = {}) =>
     findOwnKubeconfig(["operator", word.replaceAll("@", home)], { env, home, ...options });
   beforeAll(() => {
@@ -32,6 +32,13 @@ describe("the caller's kubeconfig in a command", () => {
     "exec operator --kubeconfig @/own; true",
     'operator --kubeconfig "$HOME"/own',
     "operator --kubeconfig ~/own",
+    'operator --kubeconfig "$PRODUCTION"',
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: this is the shell's syntax
+    "operator --kubeconfig=${FOLDER}/own",
+    `operator --kubeconfig "$PWD/${path.relative(".", own)}"`,
+    "cd @/.kube && operator --kubeconfig ../own",
+    "cd @; cd .kube; operator --kubeconfig $(pwd)/../own",
+    "(cd /none); cd ~ && operator --kubeconfig own",
   ])("is found in %s", (word) => expect(find(word)).toBe(own));
 
   it.each(["@/my own", "--kubeconfig=/none:@/my own", "operator --kubeconfig '@/my own'"])(
