@@ -156,7 +156,7 @@ export const FINDINGS = {
   ),
   DamagedAddon: finding(
     ["warning", "note"],
-    "`kube-dns`, or the CoreDNS or kube-proxy of `kind-full`, is missing or changed, so a real cluster would lack DNS or Services. It is a note if another DaemonSet may have replaced kube-proxy.",
+    "`kube-dns`, or the CoreDNS or kube-proxy of `kind-full`, is missing or changed, so on a real cluster the running pods would lack DNS or Services. It is a note if another DaemonSet may have replaced kube-proxy.",
   ),
   InvalidCorefile: finding(["warning"], "DNS has rejected the Corefile in ConfigMap `kube-system/coredns`."),
   WriteLoop: finding(["warning"], "A client [keeps changing a field](../testing.md#find-write-loops)."),

@@ -7,6 +7,7 @@ import type { Event, PersistentVolume } from "../client/api.js";
 import type { DecisionJournal } from "../client/component/journal.js";
 import type { Caller } from "../client/component/phrase.js";
 import type { Client, Informers } from "../client/index.js";
+import type { ClusterNames } from "../dns/corefile/cluster-names.js";
 import type { ContainerAccess, ContainerAttempt } from "../kubelet/programs/types.js";
 import type { ImageInventory } from "../simulation/images/real-image-advice.js";
 import type { BuiltInObject } from "./built-ins/objects.js";
@@ -105,6 +106,8 @@ export interface CheckContext extends ContainerFacts {
   };
   /** Why DNS has rejected the Corefile in its ConfigMap, if it has. */
   corefileError(): string | undefined;
+  /** Whether the Corefile that is in use answers for the cluster domain, and whether a file has replaced the ConfigMap. */
+  clusterNames(): { readonly state: ClusterNames; readonly isFromFile: boolean };
 }
 
 /** Inspects one object and returns its findings, without side effects. */

@@ -4,6 +4,7 @@ import type { GrpcTls } from "../api/grpc/server.js";
 import { decodeText } from "../api/kinds/text.js";
 import type { Informers } from "../client/client.js";
 import type { Clock, Logger } from "../client/component/types.js";
+import { type ClusterNames, judgeClusterNames } from "./corefile/cluster-names.js";
 import { clusterZonesBlock, defaultCorefile, domainOfDefaultCorefile, forwardBlock } from "./corefile/default.js";
 import { CorefileError, type ServerBlock } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
@@ -34,6 +35,8 @@ export interface DnsResponder {
   readonly metrics: { text(): string };
   /** Why the Corefile in the ConfigMap was rejected, if it was. */
   corefileError(): string | undefined;
+  /** Whether the Corefile that is in use answers for the cluster domain. */
+  clusterNames(): ClusterNames;
   /** Creates a server for a pod that runs CoreDNS with a Corefile of its own. Throws CorefileError. */
   createPodServer(options: PodDnsOptions): Promise<PodDnsServer>;
   stop(): Promise<void>;
@@ -95,6 +98,7 @@ interface DnsServerSet {
   /** Each of these runs the same Corefile with another `pods` mode of the `kubernetes` plugin. */
   readonly extra: ReadonlyMap<PodsMode, CorefileServer>;
   corefileError(): string | undefined;
+  clusterNames(): ClusterNames;
 }
 
 /**
@@ -196,6 +200,7 @@ async function startResponder(options: DnsOptions, cleanups: DnsCleanups): Promi
     metrics,
     createPodServer,
     corefileError: servers.corefileError,
+    clusterNames: servers.clusterNames,
   };
 }
 
@@ -217,8 +222,10 @@ async function startServers(
   const extraModes = Object.keys(options.extra ?? {}) as PodsMode[];
   const extra = new Map(extraModes.map((pods) => [pods, addServer(pods, { isSecondary: true })]));
 
+  let appliedBlocks: readonly ServerBlock[] = [];
   const applyBlocks = async (blocks: readonly ServerBlock[], file?: string): Promise<void> => {
     for (const instance of servers) await instance.applyBlocks(blocks, file);
+    appliedBlocks = blocks;
   };
   let corefileError: string | undefined;
   const setError = (message: string | undefined): void => {
@@ -226,7 +233,8 @@ async function startServers(
     corefileError = message;
   };
   cleanups.push(await applyAndWatchCorefile(options, applyBlocks, setError));
-  return { main, extra, corefileError: () => corefileError };
+  const clusterNames = (): ClusterNames => judgeClusterNames(appliedBlocks, options.domain ?? DEFAULT_CLUSTER_DOMAIN);
+  return { main, extra, corefileError: () => corefileError, clusterNames };
 }
 
 /** Whether plugins are denied access to the host. A Corefile given as a path is always trusted. */

@@ -66,6 +66,10 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     warningEvents: (namespace) => listWarningEvents(services, namespace),
     published: () => listeners,
     corefileError: () => listeners.dns?.corefileError(),
+    clusterNames: () => ({
+      state: listeners.dns?.clusterNames() ?? "served",
+      isFromFile: config.options.dns?.corefile !== undefined,
+    }),
     isMapped: (image) =>
       getPods()?.mappedImages.isMapped(image) || matchesImage(config.options.realImages ?? [], image),
     listImages: () => simulatedImages.list(),

@@ -4,6 +4,10 @@ export const KOREAN_BUILT_INS: Readonly<Record<string, string>> = {
     "기본 제공되는 {0}이(가) 없으며, 클러스터가 실행되는 동안에는 복구되지 않습니다",
   "the built-in {0} has been changed, and nothing restores it while the cluster runs":
     "기본 제공되는 {0}이(가) 변경되었으며, 클러스터가 실행되는 동안에는 복구되지 않습니다",
+  "the Corefile has no kubernetes plugin for the cluster domain {0}":
+    "Corefile에 클러스터 도메인 {0}을(를) 위한 kubernetes 플러그인이 없습니다",
+  "the name should exist now, but mockube cannot tell whether the customized Corefile answers for it":
+    "지금은 이 이름이 있어야 하지만, 수정된 Corefile이 이 이름에 응답하는지는 mockube가 알 수 없습니다",
   "restore {0}: {1}": "{0}을(를) 복구하세요: {1}",
   "{0}, which gives the claim an empty volume": "{0} (클레임은 빈 볼륨을 받습니다)",
   "in a real cluster, pods could not resolve any name; mockube's own DNS server still answers them":

@@ -11,6 +11,7 @@ import { refOf } from "../../client/component/journal.js";
 import { advise, type Phrase, say } from "../../client/component/phrase.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { isOrdinalInRange, ordinalOf, parentAndOrdinal, replicasOf } from "../../controllers/statefulset/identity.js";
+import { explainCorefile } from "../built-ins/corefile.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";
 import { objectRef } from "../causes/advice.js";
 import { formatList } from "../finding.js";
@@ -174,12 +175,18 @@ function explainAlias(inquiry: Inquiry, externalName: string, isAliased: boolean
   if (address) return { because: address };
   const because = say`it is an alias for ${externalName}`;
   if (isAliased) return { because };
-  const target = explainName(inquiry, externalName.replace(/\.?$/, "."), true);
+  const target = explainFromObjects(inquiry, externalName.replace(/\.?$/, "."), true);
   return { ...target, because, facts: [say`${externalName}: ${target.because}`, ...(target.facts ?? [])] };
 }
 
+/** If the objects define the name now, the next lookup works only if the Corefile serves them. */
+export function explainName(inquiry: Inquiry, text: string): NetworkCause {
+  const cause = explainFromObjects(inquiry, text, false);
+  return (cause.isOver ? explainCorefile(inquiry) : undefined) ?? cause;
+}
+
 /** `isAliased` is set for the target of an ExternalName Service. Only one alias is followed, as they can form a loop. */
-export function explainName(inquiry: Inquiry, text: string, isAliased = false): NetworkCause {
+function explainFromObjects(inquiry: Inquiry, text: string, isAliased: boolean): NetworkCause {
   const { informers, clusterDomain } = inquiry;
   const malformed = explainMalformedName(text);
   if (malformed) return { because: malformed };

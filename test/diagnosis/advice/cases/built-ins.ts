@@ -81,6 +81,18 @@ const ADDONS: Failure[] = [
     follow: [runAll],
   },
   {
+    name: "a Corefile for another domain",
+    options: { dnsPort: 0 },
+    breakWith: [
+      shell("kubectl -n kube-system get cm coredns -o yaml | sed s/cluster.local/corp.local/ | kubectl replace -f -"),
+      apply(server(), service(), client("wget -q -O- http://shop")),
+    ],
+    object: "deployment/client",
+    cause: /the lookup of shop failed: the Corefile has no kubernetes plugin for the cluster domain cluster.local/,
+    facts: CHANGED("ConfigMap kube-system/coredns"),
+    follow: [runAll],
+  },
+  {
     name: "a deleted Corefile",
     options: { environment: "kind-full" },
     breakWith: [apply(deployment()), shell("kubectl -n kube-system delete configmap coredns")],
