@@ -8,7 +8,6 @@ const CHARTS = {
   "argo-rollouts": "controller.replicas=1",
   "cert-manager": "replicaCount=2",
   "cloudnative-pg": "replicaCount=2",
-
   headlamp: "replicaCount=2",
   "ingress-nginx": "controller.replicaCount=2",
   kyverno: "admissionController.replicas=2",
@@ -20,7 +19,7 @@ export default {
   title: "Helm",
   does: `Install, upgrade, rollback, test and uninstall, each with \`--wait\`, for ten charts: ${Object.keys(CHARTS).join(", ")}.`,
   differs:
-    "A hook or test that needs the chart's real program is skipped and passes, which [`mockube check`](helm.md#read-the-report) reports. podinfo is tested under `mockube run`, and ingress-nginx's Secret is [created manually](operators.md#webhooks-installed-by-charts).",
+    "A hook or test that needs the chart's real program is skipped and passes, which [`mockube check`](helm.md#read-the-report) reports. podinfo is tested under `mockube run`.",
   cluster: ["--environment=kind"],
   needs: ["helm", "podinfo", ...Object.keys(CHARTS).map((chart) => `charts/${chart}`)],
   version: async (harness) => versionIn(await harness.run("helm version --short")),
@@ -30,10 +29,6 @@ export default {
       const helm = (args) => harness.run(`helm ${args} -n ${name} --timeout=280s`);
       const chart = harness.given(`charts/${name}`);
       await harness.run(`kubectl create namespace ${name}`);
-      if (name === "ingress-nginx")
-        await harness.run(
-          `kubectl create secret generic ${name}-admission -n ${name} --from-literal=cert= --from-literal=key=`,
-        );
       await helm(`install ${name} ${chart} --wait`);
       await helm(`upgrade ${name} ${chart} --set ${values} --wait`);
       await helm(`rollback ${name} 1 --wait`);
