@@ -1,4 +1,4 @@
-// Generates owner graphs from a seed, and lists the ways to make one smaller. README.md describes the steps.
+// Generates owner graphs from a seed, and lists the ways to make one smaller.
 import { createHash } from "node:crypto";
 
 export const CUSTOM_KIND = "Widget";
