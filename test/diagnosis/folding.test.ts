@@ -52,9 +52,14 @@ describe("a timeout", () => {
       "timed out; to raise the timeout, use { timeoutMs",
     );
 
-    const api = new HttpClient(cluster.url, cluster);
+    // A manual clock could run out of timers first, and the wait would then say that instead.
+    const [api, realTimeApi] = [cluster, realTime].map((target) => new HttpClient(target.url, target));
     onTestFinished(() => api.close());
-    const waiting = await api.request("POST", "/mockube/wait?object=cm/none&for=created&waitTimeoutMs=1&caller=pytest");
+    onTestFinished(() => realTimeApi.close());
+    const waiting = await realTimeApi.request(
+      "POST",
+      "/mockube/wait?object=cm/none&for=created&waitTimeoutMs=1&caller=pytest",
+    );
     expect(waiting.body.message).toContain("use within=60, or set MOCKUBE_WAIT_TIMEOUT_MS");
     const checking = await api.request("POST", "/mockube/check?within=1s");
     expect(checking.body.timeoutHint).toContain("use --timeout 60s");

@@ -76,16 +76,18 @@ describe.skipIf(process.platform === "win32")("scripts/prepare.mjs in another us
     chmodSync(path.join(clone, "bin/git"), 0o755);
     chmodSync(dist, 0o555);
     onTestFinished(() => chmodSync(dist, 0o755));
-    const options = { env: { PATH: path.join(clone, "bin") }, encoding: "utf8" } as const;
-    return spawnSync(process.execPath, [path.join(clone, "scripts/prepare.mjs")], options);
+    // Root may write to any folder, unless it loses this capability.
+    const unprivileged =
+      process.getuid?.() === 0 ? ["setpriv", "--inh-caps=-dac_override", "--bounding-set=-dac_override"] : [];
+    const [command, ...args] = [...unprivileged, process.execPath, path.join(clone, "scripts/prepare.mjs")];
+    return spawnSync(command, args, { env: { PATH: `${clone}/bin:${process.env.PATH}` }, encoding: "utf8" });
   }
 
   it("keeps a current build", () => {
     expect(prepare(`${process.version} 0123456789ab`)).toMatchObject({ status: 0, stdout: "", stderr: "" });
   });
 
-  // Root may write to any folder.
-  it.skipIf(process.getuid?.() === 0)("says in one line that it cannot replace an outdated build", () => {
+  it("says in one line that it cannot replace an outdated build", () => {
     const stderr = expect.stringMatching(/^[^\n]*you cannot write to \S+dist: make a clone of your own[^\n]*\n$/);
     expect(prepare("v18.0.0 0123456789ab")).toMatchObject({ status: 1, stdout: "", stderr });
   });
