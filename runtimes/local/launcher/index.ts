@@ -156,9 +156,6 @@ export class ProcessLauncher {
       void this.transport.send({ type: "refused", id });
     };
     if (!socket) return refuse();
-    // A server may close its side before the client is joined.
-    socket.allowHalfOpen = true;
-    socket.setNoDelay().on("error", () => {});
     await this.transport.accept(id, socket).catch(refuse);
   }
 

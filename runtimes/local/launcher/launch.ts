@@ -39,6 +39,8 @@ export class Launch {
   private process: UserProcess | undefined;
   private failure: Error | undefined;
   private reportedPorts = "";
+  /** The ports that have accepted a connection. */
+  private readonly reachedPorts = new Set<number>();
 
   constructor(
     readonly container: RunContainer,
@@ -58,7 +60,7 @@ export class Launch {
   }
 
   private async spawn(): Promise<void> {
-    const { container, context } = this;
+    const { context } = this;
     const environment = await this.serialize(async () => {
       await context.after;
       if (!this.isKilled) this.environment = await context.prepare();
@@ -70,7 +72,7 @@ export class Launch {
       if (!environment || this.isKilled) return;
       this.process = await environment.start(context.onOutput);
       context.onStart();
-      if (container.image || container.watchesPorts) this.pollPorts(PORT_POLL_MS.first);
+      if (this.reportsPorts) this.pollPorts(PORT_POLL_MS.first);
     });
   }
 
@@ -98,6 +100,10 @@ export class Launch {
     return sampleProcesses(listProcessIds(this.roots));
   }
 
+  private get reportsPorts(): boolean {
+    return Boolean(this.container.image || this.container.watchesPorts);
+  }
+
   private async reportPorts(environment: RunEnvironment): Promise<void> {
     const ports = await environment.listeningPorts();
     if (ports.join() !== this.reportedPorts) this.context.onListening(ports);
@@ -123,7 +129,17 @@ export class Launch {
 
   async connect(requested: RequestedPort): Promise<Socket | undefined> {
     await this.spawned;
-    return this.environment?.connect(requested);
+    const { environment } = this;
+    const socket = await environment?.connect(requested);
+    if (!socket || !environment) return undefined;
+    // A server may close its side before the client is joined.
+    socket.allowHalfOpen = true;
+    socket.setNoDelay().on("error", () => {});
+    if (!this.reportsPorts || this.reachedPorts.has(requested.port)) return socket;
+    // The client may fork the cluster before the next poll, and the fork must know that this process serves.
+    await this.reportPorts(environment).catch(() => {});
+    this.reachedPorts.add(requested.port);
+    return socket.destroyed ? undefined : socket;
   }
 
   writeInput(bytes: Buffer | undefined): void {
