@@ -49,9 +49,14 @@ async function readme() {
   const text = readFileSync("README.md", "utf8");
   const [, start = ""] = /```sh start\s+(.*)/.exec(text) ?? [];
   await withServer(start.split(" "), /DNS +(\S+).*KUBECONFIG/s, async (dnsServer) => {
-    const commands = text.match(/(?<=^\$ )kubectl .*/gm) ?? [];
-    const output = commands.map((command) => run(command.replace(/['"]/g, "").split(" "))).join("");
-    assert.match(output, /web-2 +1\/1 +Running.*data-web-2 +Bound/s);
+    const commands = text.match(/(?<=^\$ )(?:kubectl|mockube) .*/gm) ?? [];
+    const wordsOf = (/** @type {string} */ command) =>
+      command
+        .replace(/['"]/g, "")
+        .split(" ")
+        .flatMap((word) => (word === "mockube" ? ["node", MAIN] : word));
+    const output = commands.map((command) => run(wordsOf(command))).join("");
+    assert.match(output, /web-2 +1\/1 +Running.*claim data-web-0 is ready \(Bound\)/s);
     const resolver = new Resolver();
     resolver.setServers([dnsServer]);
     assert.match(String(await resolver.resolve4("web-0.nginx.default.svc.cluster.local")), /^10\./);
