@@ -42,6 +42,7 @@ function listFolders(words: readonly string[], expandHome: (text: string) => str
     current = path.resolve(current, target);
     // An earlier change may have been in a subshell.
     folders.add(current).add(target);
+    if (folders.size >= MAX_FOLDERS) break;
   }
   return [...folders].slice(0, MAX_FOLDERS);
 }
@@ -49,7 +50,9 @@ function listFolders(words: readonly string[], expandHome: (text: string) => str
 /** Returns the same text for all paths of a file, or undefined for a folder or a device such as /dev/null. */
 function identify(file: string): string | undefined {
   try {
-    const stats = statSync(file, { bigint: true });
+    // Most words are not files, and an exception for each would be slow.
+    const stats = statSync(file, { bigint: true, throwIfNoEntry: false });
+    if (!stats) return path.resolve(file);
     if (!stats.isFile()) return undefined;
     // Some file systems have no inode numbers.
     return stats.ino === 0n ? path.resolve(file) : `${stats.dev}:${stats.ino}`;

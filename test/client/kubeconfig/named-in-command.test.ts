@@ -46,6 +46,9 @@ describe("the caller's kubeconfig in a command", () => {
     (word) => expect(find(word)).toBe(spaced),
   );
 
+  it("is found at the end of a script with thousands of folder changes", () =>
+    expect(find(`${"cd a; ".repeat(20_000)}operator --kubeconfig @/own`)).toBe(own));
+
   it("is found if either path is relative", () => {
     const relative = path.relative(".", own);
     expect([find(relative), find(own, { env: { KUBECONFIG: relative } })]).toEqual([own, relative]);
