@@ -33,7 +33,7 @@ export function exploreCommand(): Command {
     Math.ceil(parseDuration(String(duration.parse?.(text, undefined)))),
   );
   const command = new Command("explore")
-    .description("find an operator's bugs with crashes and API faults (preview)")
+    .description("find an operator's bugs with crashes and API faults")
     .argument("<steps>", "folder of numbered manifests and scripts")
     .argument("<command...>", "command that runs the operator; put it after --")
     .option("--step <step>", "explore only the step with this number or file name")

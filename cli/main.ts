@@ -63,7 +63,7 @@ async function main(): Promise<void> {
   if (name === "kube-apiserver")
     return (await import("../testing/envtest/apiserver.js")).runApiServer(args, { print, printError: printStderr });
   if (name === "etcd") {
-    const etcd = await (await import("../testing/envtest/etcd.js")).startEtcdStandIn(args, printStderr);
+    const etcd = await (await import("../testing/envtest/etcd.js")).startEtcdLauncher(args, printStderr);
     return (await import("../testing/envtest/host.js")).hostApiServers(etcd, warn);
   }
 

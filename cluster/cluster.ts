@@ -147,7 +147,7 @@ export interface Cluster extends ClusterMethods {
   readonly fault: AddFault;
   /**
    * Calls a function just before each write that changes an object, including those of built-in controllers. Unlike
-   * `fault`, it can select a write by what it changes. Returns a function that removes the interceptor. This is a preview.
+   * `fault`, it can select a write by what it changes. Returns a function that removes the interceptor.
    *
    * @example
    * // Nobody can scale a workload to zero.

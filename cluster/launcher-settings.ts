@@ -1,4 +1,4 @@
-/** Settings that only the stand-ins, worker threads, labs and tests pass to `startCluster`. They are not public. */
+/** Private settings of `startCluster`, for the stand-in for kind, envtest, worker threads, labs and tests. */
 
 import type { Controller } from "../client/component/types.js";
 import type { ControlEndpoints } from "../server/http/control.js";

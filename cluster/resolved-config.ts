@@ -79,7 +79,7 @@ export interface SharedClusterConfig extends ClusterSettings {
   readonly gatewayModule: typeof import("./network/gateway/index.js") | undefined;
   /** Set only for the `realImages` option. */
   readonly realImages?: import("./real-processes/real-images.js").RealImages | undefined;
-  /** The stand-in for cert-manager. It is loaded only for the `certManager` option. */
+  /** The simulated cert-manager. It is loaded only for the `certManager` option. */
   readonly certManagerModule: typeof import("./cert-manager/index.js") | undefined;
 }
 

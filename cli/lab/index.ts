@@ -98,14 +98,14 @@ const testCommand = (): Command =>
 export const courseCommand = (): Command =>
   new Command("course")
     .summary("take the labs in your browser")
-    .description("open a page that lists the labs and runs them, with a terminal and an editor. Stop with Ctrl-C")
+    .description("open the labs in the web UI, with a terminal and an editor. Stop with Ctrl-C")
     .addOption(
-      new Option("--host <address>", "address to serve the page on, without TLS. Its link opens a shell")
+      new Option("--host <address>", "address to serve the web UI on, without TLS. Its link opens a shell")
         .argParser(parseHost)
         .default("127.0.0.1"),
     )
     .addOption(
-      new Option("--port <port>", "port of the page (default: 6480, or a free port)").argParser(integerParser(65535)),
+      new Option("--port <port>", "port of the web UI (default: 6480, or a free port)").argParser(integerParser(65535)),
     )
     .addOption(labsOption())
     .option("--no-open", "print the URL without opening a browser")

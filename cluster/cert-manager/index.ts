@@ -1,4 +1,4 @@
-/** Assembles the stand-in for cert-manager. Only the `certManager` option loads this. */
+/** Assembles the simulated cert-manager. Only the `certManager` option loads this. */
 import { systemClock } from "../../client/clock/clock.js";
 import type { Controller } from "../../client/component/types.js";
 import { createCertManagerController } from "../../controllers/cert-manager/index.js";

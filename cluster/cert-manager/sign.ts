@@ -1,4 +1,4 @@
-/** Writes the X.509 certificates of the stand-in for cert-manager. */
+/** Writes the X.509 certificates of the simulated cert-manager. */
 import { createHash, createPublicKey, type KeyObject, randomBytes } from "node:crypto";
 import { TAG } from "../../api/kinds/certificates/der.js";
 import { SUBJECT_ALT_NAME_OID } from "../../api/kinds/certificates/names.js";

@@ -25,9 +25,8 @@ const en = {
   noKubectl: "kubectl is not on your PATH, and this lab needs it. Install it: https://kubernetes.io/docs/tasks/tools/",
   needsSandbox: (name: string, reason: string) =>
     `the lab ${name} runs only in a sandbox, which is not available: ${reason}`,
-  onlyInBrowser: "this lab runs only in a sandbox: use the terminal and the buttons on its page",
-  onlyInBrowserOnWindows:
-    "on Windows, labs run only in the browser: use the terminal and the buttons on the lab's page",
+  onlyInBrowser: "this lab runs only in a sandbox: use the terminal and the buttons in the web UI",
+  onlyInBrowserOnWindows: "on Windows, labs run only in the browser: use the terminal and the buttons in the web UI",
   openLabOnWindows:
     "On Windows, labs run in the browser. Open the link to take this one. Press Ctrl-C here to stop; your progress is saved.",
   openSandboxedLab:
@@ -39,8 +38,8 @@ const en = {
   nextLab: (name: string, title: string) =>
     `The next lab is "${title}". Press Ctrl-D to exit this one, then run \`mockube lab start ${name}\`.`,
   again: (command: string) => `To restart this lab: \`${command}\``,
-  goOnInCourse: 'To start another lab or repeat this one, choose "All labs" at the top of the page.',
-  insideCourse: 'this terminal belongs to a running lab: to start another, choose "All labs" at the top of the page',
+  goOnInCourse: 'To start another lab or repeat this one, choose "All labs" at the top of the web UI.',
+  insideCourse: 'this terminal belongs to a running lab: to start another, choose "All labs" at the top of the web UI',
   insideLab:
     "this terminal belongs to a running lab: first exit it with Ctrl-D in the terminal where you ran `mockube lab start`",
   courseIsAt: (url: string) => `The course is at ${url}`,

@@ -1,5 +1,5 @@
 /**
- * The stand-in for envtest's `kube-apiserver` binary. It only forwards its flags to the `etcd` stand-in. That process
+ * The `kube-apiserver` launcher for envtest. It only forwards its flags to the `etcd` launcher. That process
  * has already loaded mockube, so the API server runs there.
  */
 import { request } from "node:http";
@@ -49,7 +49,7 @@ export async function runApiServer(args: readonly string[], { print, printError 
   try {
     supervise(await waitForEtcd(etcdUrl, printError), args, folders, printError);
   } catch (error) {
-    // The connection can fail because envtest was killed and the etcd stand-in has exited. In that case, this process
+    // The connection can fail because envtest was killed and the etcd launcher has exited. In that case, this process
     // must remove envtest's temporary folders.
     if (isOrphan()) await removeLeftovers(folders);
     fail(klogError(`${etcdUrl}: ${(error as Error).message}`));
@@ -84,7 +84,7 @@ function connect(etcdUrl: string): Promise<Socket> {
 }
 
 /**
- * Asks the etcd stand-in to start the API server, and relays the server's log output and exit code. Stops the server on
+ * Asks the etcd launcher to start the API server, and relays the server's log output and exit code. Stops the server on
  * a signal, or when the parent process dies. In the latter case, it also removes envtest's temporary `folders`.
  */
 function supervise(
@@ -131,7 +131,7 @@ function supervise(
     if (isOrphan()) return void cleanUpAndExit();
     const isUnexpected = isReady && !isStopping && exitCode === undefined;
     if (!isUnexpected) process.exit(exitCode ?? 1);
-    // The etcd stand-in has gone away. A real API server would keep running, so an idle timer keeps this process alive.
+    // The etcd launcher has gone away. A real API server would keep running, so an idle timer keeps this process alive.
     // It can then still remove the temporary folders if envtest is killed later.
     setInterval(() => {}, 60_000);
   });

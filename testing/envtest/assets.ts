@@ -38,7 +38,7 @@ export async function writeAssets(folder: string, { executable, warn, ...setting
   const paths = { node: process.execPath, main: executable };
   const kubectl = programsOnPath("kubectl").find(isRealProgram);
   if (!kubectl) warn("there is no kubectl on the PATH: suites that call it will fail");
-  // Throws without SQLite, which the etcd stand-in needs.
+  // Throws without SQLite, which the etcd launcher needs.
   sqliteDriverName();
 
   writeProgram(folder, "kube-apiserver", serverScript("kube-apiserver", paths, settings));

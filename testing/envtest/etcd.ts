@@ -1,5 +1,5 @@
 /**
- * The stand-in for envtest's `etcd` binary. It answers health checks immediately, and loads mockube while envtest
+ * The `etcd` launcher for envtest. It answers health checks immediately, and loads mockube while envtest
  * waits. The API server runs in this process once `kube-apiserver` connects.
  */
 import { writeSync } from "node:fs";
@@ -36,10 +36,10 @@ const RESPONSES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Starts the etcd stand-in's HTTP listener. Exits the process after `--version`, or if listening fails. The API server
+ * Starts the etcd launcher's HTTP listener. Exits the process after `--version`, or if listening fails. The API server
  * itself is started by host.ts.
  */
-export async function startEtcdStandIn(args: readonly string[], printError: (line: string) => void): Promise<Etcd> {
+export async function startEtcdLauncher(args: readonly string[], printError: (line: string) => void): Promise<Etcd> {
   if (args.some((arg) => /^--?version$/.test(arg))) {
     writeSync(1, `etcd Version: ${VERSION}\n`);
     process.exit();

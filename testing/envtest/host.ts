@@ -1,6 +1,6 @@
 /**
- * Runs the API server inside the `etcd` stand-in, a process that lives as long as envtest. The `kube-apiserver`
- * stand-in only connects to this process and sends its arguments. It then receives log lines and an exit code (see
+ * Runs the API server inside the `etcd` launcher, a process that lives as long as envtest. The `kube-apiserver`
+ * launcher only connects to this process and sends its arguments. It then receives log lines and an exit code (see
  * messages.ts).
  */
 import { once } from "node:events";
@@ -85,7 +85,7 @@ interface HostContext {
   readonly warn: (message: string) => void;
 }
 
-/** Starts a cluster with the arguments that the `kube-apiserver` stand-in has sent. Throws if they are invalid. */
+/** Starts a cluster with the arguments that the `kube-apiserver` launcher has sent. Throws if they are invalid. */
 async function startApiServer(
   connection: Socket,
   { words, cwd, controllers, kubernetesVersion }: EnvtestStart,

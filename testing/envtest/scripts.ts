@@ -13,7 +13,7 @@ const MARKER = scriptMarker("envtest-assets");
 const HEADER = scriptHeader("envtest-assets");
 
 const helpTexts = (version?: string): Readonly<Record<"kube-apiserver" | "etcd", string>> => ({
-  "kube-apiserver": `mockube's stand-in for kube-apiserver in controller-runtime's envtest. It accepts the flags
+  "kube-apiserver": `mockube's launcher for kube-apiserver in controller-runtime's envtest. It accepts the flags
 of kube-apiserver, but ignores those that only tune its internals.
 
 Usage:
@@ -25,7 +25,7 @@ ${Object.entries(getFlagDefaults(version))
   .map(([name, value]) => `      --${name}${value === "" || value === "false" ? "" : ` (default ${value})`}`)
   .join("\n")}
 `,
-  etcd: `mockube's stand-in for etcd in controller-runtime's envtest. It stores the API server's objects in a
+  etcd: `mockube's launcher for etcd in controller-runtime's envtest. It stores the API server's objects in a
 folder. It serves /health and mockube's kube-apiserver, but does not support etcd clients.
 
 Usage:

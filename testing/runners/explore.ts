@@ -7,7 +7,6 @@ export type * from "../explore/types.js";
 
 /**
  * Finds the bugs that an operator has only after a crash, an API error or a lagging watch, like `mockube explore`. It
- * works in forks, and leaves the cluster unchanged. It resolves whatever the result, so check `report.result`. This is a
- * preview.
+ * works in forks, and leaves the cluster unchanged. It resolves whatever the result, so check `report.result`.
  */
 export const explore: (cluster: Cluster, options: ExploreOptions) => Promise<ExploreReport> = exploreOperator;

@@ -13,7 +13,9 @@ export interface HelpTopic {
   readonly text: string;
 }
 
-const [head = "", ...sections] = PAGE.split(/^(?=## )/m);
+// The list of contents and the next steps are links, which lead nowhere in a terminal.
+const recipes = PAGE.replace(/^\*\*On this page:\*\*.*?\n\n/ms, "").replace(/^## Next steps$.*/ms, "");
+const [head = "", ...sections] = recipes.split(/^(?=## )/m);
 const opening = head.replace(/^# .*/, "").trim();
 
 export const HELP_TOPICS: readonly HelpTopic[] = sections.map((section) => {

@@ -206,9 +206,9 @@ export const en = {
   sureToReset: "Restart this step? Your changes to the cluster in this step will be lost. Your files are kept.",
   noResponse: "mockube did not respond. Try again.",
   useButton: (label: string) =>
-    `Here, use the "${label}" button on the page instead of this command. An exam offers no help until it ends.`,
+    `Here, use the "${label}" button in the web UI instead of this command. An exam offers no help until it ends.`,
   onlyWhy:
-    "This terminal supports only `mockube why TYPE/NAME`, `mockube help TOPIC`, `mockube node start NAME` and `mockube lab reset`. For the rest of the lab, use the buttons on the page.",
+    "This terminal supports only `mockube why TYPE/NAME`, `mockube help TOPIC`, `mockube node start NAME` and `mockube lab reset`. For the rest of the lab, use the buttons in the web UI.",
   tasks: "Tasks",
   practise: "Practise it:",
   finishLab: "Finish the lab",
@@ -226,7 +226,7 @@ export const en = {
   recap: "What you did",
   whatNext: "What to do next",
   labAgain: (command: string) =>
-    `To repeat this lab, run \`${command}\` instead. \`mockube course\` lets you change labs on the page.`,
+    `To repeat this lab, run \`${command}\` instead. \`mockube course\` lets you change labs in the web UI.`,
   allLabs: "All labs",
   startNextLab: (title: string) => `Next lab: ${title}`,
   nextLabDeletes: "Starting another lab deletes this cluster and your files. Your result is saved.",

@@ -129,7 +129,7 @@ describeSandboxed("a learner's terminal", () => {
     expect(await screen.run("mockube why deployment/web")).toContain("web");
     expect(await screen.run("mockube why -n default deployment/web")).toContain('"web" not found\n=1=');
     expect(await screen.run("kubectl config set-context --current --namespace=; mockube lab check")).toContain(
-      'use the "Check" button on the page instead of this command. An exam offers no help until it ends.\n=1=',
+      'use the "Check" button in the web UI instead of this command. An exam offers no help until it ends.\n=1=',
     );
   });
   it("answers mockube commands in the language of the learner's page, not the teacher's", async () => {
