@@ -66,11 +66,12 @@ describe("README", () => {
       rmSync(folder, { recursive: true, force: true });
     }
   });
-  it("describes every flag of `mockube up`, and docs/clusters.md names only existing ones", () => {
+  it("describes every flag of `mockube up`, and the pages on clusters name only existing ones", () => {
     const options = upCommand().options.filter(({ hidden }) => !hidden);
     expect(options.length).toBeGreaterThan(8);
     expect(options.filter(({ description }) => !description)).toEqual([]);
-    const named = read("docs/clusters.md").match(/(?<=`)--[a-z-]+/g) ?? [];
+    const pages = ["docs/clusters.md", "docs/reference/clusters.md"];
+    const named = pages.flatMap((page) => read(page).match(/(?<=`)--[a-z-]+/g) ?? []);
     expect(named).toContain("--name");
     const known = [...upCommand().options, ...downCommand().options].map(({ long }) => long);
     expect(named.filter((flag) => !known.includes(flag))).toEqual([]);
