@@ -127,7 +127,7 @@ describe("mockube/register", { timeout: 240_000 }, () => {
     async (pool) => {
       for (const name of ["a", "b"])
         cpSync(path.join(APPLICATION, "shared-worker.mjs"), path.join(folder, `${name}.cluster.test.mjs`));
-      const config = recipe("vitest.config.mjs", "testing");
+      const config = recipe("vitest.config.mjs", "reference/testing");
       write("fast.config.mjs", config.replace("setupFiles", `pool: "${pool}", testTimeout: 30_000, setupFiles`));
       await expectProtected(/4 passed/, ...VITEST, "--config=fast.config.mjs", "--maxWorkers=1", "--project=cluster");
     },
