@@ -224,7 +224,7 @@ export const FINDINGS = {
   ),
   UnsupportedByGateway: finding(
     ["note"],
-    "A Gateway of mockube needs `--gateway-api`. With that flag, an object needs a class, kind, protocol or filter that [mockube does not serve](../networking.md#what-gateways-support).",
+    "A Gateway of mockube needs `--gateway-api`. With that flag, an object needs a class, kind, protocol or filter that [mockube does not serve](networking.md#what-gateways-support).",
   ),
   RealProgram: finding(
     ["note"],

@@ -50,7 +50,7 @@ const program = new Command("bench")
   .option("--no-ceiling", "leave the ceiling out")
   .option(
     "--beside <folder>",
-    "compare with the real control plane instead, whose programs are in this folder (scripts/bench/go/README.md)",
+    "compare with the real control plane instead, whose programs are in this folder (scripts/bench/README.md)",
   )
   .addOption(new Option("--compare <name>", "with --beside: run only this comparison").choices(COMPARISONS))
   .option(

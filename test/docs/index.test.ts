@@ -13,14 +13,18 @@ const linksOf = (page: string): string[] =>
     .map((to) => (to.startsWith("#") ? `${page}${to}` : path.posix.join(path.posix.dirname(page), to)))
     .map((to) => (to.endsWith("/") ? `${to}README.md` : to));
 
-/** The anchors that GitHub generates for a page's headings. */
+/** The anchor that GitHub generates for a heading. */
+const anchorOf = (title: string): string =>
+  title
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}\s_-]/gu, "")
+    .replace(/\s/g, "-");
+
+/** A page without its code blocks, in which `#` begins no heading. */
+const proseOf = (page: string): string => read(page).replace(/^(`{3,}).*?^\1$/gms, "");
 const headingsOf = (page: string): string[] =>
-  [...read(page).matchAll(/^#+ (.+)$/gm)].map(([, title]) =>
-    title
-      .toLowerCase()
-      .replace(/[^\p{L}\p{N}\s_-]/gu, "")
-      .replace(/\s/g, "-"),
-  );
+  [...proseOf(page).matchAll(/^#+ (.+)$/gm)].map(([, title]) => anchorOf(title));
+const sectionsOf = (page: string): string[] => [...proseOf(page).matchAll(/^## (.+)$/gm)].map(([, title]) => title);
 
 describe("docs/README.md", () => {
   it("links to every page of the project", () => {
@@ -41,6 +45,28 @@ describe("links to headings", () => {
     });
     expect(broken).toEqual([]);
   });
+});
+
+describe("the manual", () => {
+  const GENERATED = /\/(API_COVERAGE|commands|library|findings|feature-gates)\.md$/;
+  const handWritten = pages.filter(
+    (page) => page.startsWith("docs/") && page !== "docs/README.md" && !GENERATED.test(page),
+  );
+  const guides = handWritten.filter((page) => path.posix.dirname(page) === "docs");
+
+  it.each(guides)("says where to go next at the end of %s", (page) => {
+    expect(sectionsOf(page).at(-1)).toBe("Next steps");
+  });
+
+  const CONTENTS = /^\*\*On this page:\*\*.*?(?=\n\n)/ms;
+  const needsContents = (page: string): boolean => read(page).split(/\s+/).length > 1000 || CONTENTS.test(read(page));
+  it.each([...handWritten, "SECURITY.md", "examples/tutorials/README.md"].filter(needsContents))(
+    "lists the sections of %s",
+    (page) => {
+      const links = sectionsOf(page).map((title) => `[${title}](#${anchorOf(title)})`);
+      expect(CONTENTS.exec(read(page))?.[0].replaceAll("\n", " ")).toBe(`**On this page:** ${links.join(" · ")}`);
+    },
+  );
 });
 
 describe("pages that the source names", () => {
@@ -71,12 +97,15 @@ describe("files and folders", () => {
     "server",
     "test",
   ].map((folder) => `${folder}/README.md`);
-  it.each(["ARCHITECTURE.md", "CONTRIBUTING.md", "docs/one-apply.md", ...folderPages])("named in %s exist", (page) => {
-    // such as `api/kinds/registry.ts`, and not `api/kinds/<group>/`
-    const named = [...read(page).matchAll(/`([\w.-]+\/[\w./-]*)`/g)]
-      .map(([, name]) => name.replace(/\/$/, ""))
-      .filter((name) => top.has(name.split("/")[0]));
-    expect(named.length).toBeGreaterThan(0);
-    expect(named.filter((name) => !files.some((file) => file === name || file.startsWith(`${name}/`)))).toEqual([]);
-  });
+  it.each(["ARCHITECTURE.md", "CONTRIBUTING.md", "docs/contributing/one-apply.md", ...folderPages])(
+    "named in %s exist",
+    (page) => {
+      // such as `api/kinds/registry.ts`, and not `api/kinds/<group>/`
+      const named = [...read(page).matchAll(/`([\w.-]+\/[\w./-]*)`/g)]
+        .map(([, name]) => name.replace(/\/$/, ""))
+        .filter((name) => top.has(name.split("/")[0]));
+      expect(named.length).toBeGreaterThan(0);
+      expect(named.filter((name) => !files.some((file) => file === name || file.startsWith(`${name}/`)))).toEqual([]);
+    },
+  );
 });

@@ -16,7 +16,7 @@ const MANIFEST = "examples/statefulset/web.yaml";
 const run = promisify(execFile);
 
 /** The steps of the page: a number, a file, a function in it, and the reason. */
-const steps = [...read("docs/one-apply.md").matchAll(/^(\d+)\. `([^`]+)` `([^`]+)`: /gm)].map(
+const steps = [...read("docs/contributing/one-apply.md").matchAll(/^(\d+)\. `([^`]+)` `([^`]+)`: /gm)].map(
   ([, number, file, name]) => ({ number, file, name }),
 );
 
@@ -71,7 +71,7 @@ async function functionsOfAnApply(): Promise<ReadonlySet<string>> {
   }
 }
 
-describe("docs/one-apply.md", () => {
+describe("docs/contributing/one-apply.md", () => {
   it.each(steps)("$number: $file declares $name", ({ file, name }) => expect(isDeclared(file, name)).toBe(true));
   it.runIf(hasTool("kubectl") && hasTool("dig"))("names only functions that an apply runs", async () => {
     expect(steps).not.toEqual([]);

@@ -25,7 +25,7 @@ export interface UpstreamServer extends ComparedServer {
 export async function requireFiles(folder: string, names: readonly string[]): Promise<void> {
   for (const name of names)
     await access(path.join(folder, name)).catch(() => {
-      throw new Error(`${path.join(folder, name)} is not there: scripts/bench/go/README.md says how it is built`);
+      throw new Error(`${path.join(folder, name)} is not there: scripts/bench/README.md says how it is built`);
     });
 }
 
