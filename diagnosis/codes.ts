@@ -90,7 +90,7 @@ export const FINDINGS = {
   UnboundClaim: finding(["error"], "A claim cannot bind."),
   FullClaim: finding(
     ["warning"],
-    "A claim's volume [enforces its size](../volumes.md#full-volumes), and has no room left.",
+    "A claim's volume [enforces its size](volumes.md#size-limits), and has no room left.",
   ),
   SharedVolume: finding(
     ["warning"],
@@ -214,7 +214,7 @@ export const FINDINGS = {
       "A real container can put more than 64 MiB in `/dev/shm`.",
       "A `stopSignal` has no effect, or one that mockube cannot be sure of.",
       "A container keeps running, although the timeout ended before `--min-uptime`.",
-      "A long advance of the clock has not [skipped rounds](../clock.md) of a pod's work.",
+      "A long advance of the clock has not [skipped rounds](clock.md#loops-in-pods) of a pod's work.",
       "A program that mockube has [stopped waiting for](../clock.md#endless-programs) has done its work in time.",
     ]),
   ),

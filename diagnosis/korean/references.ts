@@ -86,7 +86,7 @@ export const KOREAN_REFERENCES: Readonly<Record<string, string>> = {
   "every request that the webhook {0} matches is refused": "웹훅 {0}에 해당하는 모든 요청이 거부됩니다",
   "back up any data that you need, because a real node deletes it with the pod":
     "실제 노드는 파드와 함께 데이터를 삭제하므로 필요한 데이터를 백업하세요",
-  "mount the volume {0} at {1}, with {2}, or as before if an upgrade changed the mount":
-    "볼륨 {0}을(를) {1}에 마운트하고 {2}을(를) 설정하거나, 업그레이드가 마운트를 바꿨다면 이전처럼 마운트하세요",
+  "mount the volume named {0} at {1}, with {2}. If an upgrade changed the mount, restore the previous mount instead":
+    "볼륨 {0}을(를) {1}에 마운트하고 {2}을(를) 설정하세요. 업그레이드가 마운트를 바꿨다면 대신 이전 마운트로 되돌리세요",
   "keep two servers from sharing the data: {0}": "두 서버가 데이터를 함께 쓰지 않게 하세요: {0}",
 };

@@ -33,7 +33,7 @@ function findIntendedClaim(
 const adviseMount = (volume: string, path: string, subPathField: string): Fix =>
   inSteps([
     advise`back up any data that you need, because a real node deletes it with the pod`,
-    advise`mount the volume ${volume} at ${path}, with ${subPathField}, or as before if an upgrade changed the mount`,
+    advise`mount the volume named ${volume} at ${path}, with ${subPathField}. If an upgrade changed the mount, restore the previous mount instead`,
   ]);
 
 function findMisplacedData(

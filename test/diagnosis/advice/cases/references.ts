@@ -39,11 +39,13 @@ export const REFERENCES: Failure[] = [
     object: DEPLOYMENT,
     code: "DataNotOnClaim",
     cause: /covers the claim at \/var\/lib\/postgresql,/,
-    proves: ["or as before if an upgrade", "keep two servers", "back up any data"],
+    proves: ["restore the previous mount", "keep two servers", "back up any data"],
     follow: [
       run("kubectl patch"),
       says("back up any data that you need, because a real node deletes it with the pod"),
-      says("at /var/lib/postgresql/data, with subPath: data, or as before if an upgrade changed the mount"),
+      says(
+        "at /var/lib/postgresql/data, with subPath: data. If an upgrade changed the mount, restore the previous mount instead",
+      ),
       apply(postgres({ mountPath: "/var/lib/postgresql/data", subPath: "data" })),
     ],
   },
