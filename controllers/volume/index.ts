@@ -186,7 +186,7 @@ function addQueueHandlers(
       update: onClaim,
       delete(claim) {
         binder.forgetClaim(keyOf(claim));
-        provisioner.forgetClaim(keyOf(claim));
+        if (provisioner.forgetClaim(claim)) queues.provision.add(keyOf(claim));
         resizer.forget(keyOf(claim));
         modifier.forget(keyOf(claim));
         onCloneFinished(claim);

@@ -103,6 +103,8 @@ export interface VolumeDriver {
   provision(request: ProvisionRequest): Promise<ProvisionResult>;
   /** Deletes a volume (CSI DeleteVolume). */
   delete(volume: PersistentVolume): Promise<void>;
+  /** Deletes what `provision` may have created under this name, for which there is no PersistentVolume. */
+  discard?(name: string): Promise<void>;
   /**
    * Attaches a volume and returns the parameters for the node (CSI ControllerPublishVolume). Absent if volumes need no
    * attachment.

@@ -1,4 +1,5 @@
 /** Turns the driver models of models.ts into working drivers that store each volume in a directory. */
+import { existsSync } from "node:fs";
 import { quantityToNumber } from "../amount.js";
 import { hasAnnotation, type PersistentVolume, PROVISIONED_BY } from "../api.js";
 import { volumeCapacity } from "../match.js";
@@ -82,6 +83,9 @@ function createDriver(model: DriverModel, directories: VolumeDirectories, localP
       // A driver that does not attach volumes, such as one for NFS, deletes only volumes that it provisioned. It never
       // deletes an existing share.
       if (requiresAttach || hasAnnotation(volume, PROVISIONED_BY)) await directories.removeDisk(volume);
+    },
+    async discard(volumeName) {
+      if (existsSync(directories.path(volumeName))) await directories.remove(volumeName);
     },
     // The volume is a directory, so attaching needs no work and gives the node no parameters.
     ...(requiresAttach && { attach: async () => ({}), detach: async () => {} }),

@@ -77,7 +77,9 @@ export const createNodeProvisioner = (drivers: VolumeDriverLookup): Controller =
         canWait: true,
         add: onClaim,
         update: onClaim,
-        delete: (claim) => provisioner.forgetClaim(keyOf(claim)),
+        delete(claim) {
+          if (provisioner.forgetClaim(claim)) provisionQueue.add(keyOf(claim));
+        },
       }),
       volumes.handle({ canWait: true, add: onVolume, update: onVolume }),
       nodes.handle({

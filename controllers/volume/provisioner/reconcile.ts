@@ -74,6 +74,13 @@ const DELETE_RETRY_MS = 60_000;
 
 const NOT_SERVED_MESSAGE = "the server could not find the requested resource";
 
+const volumeNameOf = (claim: PersistentVolumeClaim): string => `pvc-${claim.metadata.uid}`;
+
+const provisionerOf = (claim: PersistentVolumeClaim): string | undefined =>
+  annotation(claim, MIGRATED_TO_ANNOTATION) ??
+  annotation(claim, STORAGE_PROVISIONER_ANNOTATION) ??
+  annotation(claim, BETA_STORAGE_PROVISIONER);
+
 /** The driver that should provision the claim now, if any. */
 export function driverForClaim(
   drivers: VolumeDriverLookup,
@@ -81,13 +88,9 @@ export function driverForClaim(
   storageClass: StorageClass | undefined,
 ): VolumeDriver | undefined {
   if (claim.spec.volumeName || claim.metadata.deletionTimestamp || !storageClass) return undefined;
-  const provisioner =
-    annotation(claim, MIGRATED_TO_ANNOTATION) ??
-    annotation(claim, STORAGE_PROVISIONER_ANNOTATION) ??
-    annotation(claim, BETA_STORAGE_PROVISIONER);
   if (storageClass.volumeBindingMode === "WaitForFirstConsumer" && !annotation(claim, SELECTED_NODE_ANNOTATION))
     return undefined;
-  return drivers(provisioner);
+  return drivers(provisionerOf(claim));
 }
 
 /**
@@ -157,6 +160,8 @@ export class ExternalProvisioner {
   private readonly writer: VolumeWriter;
   private readonly notes: DecisionNotes;
   private readonly recorders = new Map<string, EventRecorder>();
+  /** The drivers of claims that were deleted before they were bound, by the claim's key and then by the volume's name. */
+  private readonly unfinished = new Map<string, Map<string, VolumeDriver>>();
 
   constructor(
     private readonly ctx: ControllerContext,
@@ -169,9 +174,28 @@ export class ExternalProvisioner {
     informers.volumes.addIndex(VOLUMES_BY_DISK, diskKeys);
   }
 
-  /** Drops the `mockube why` explanations for a claim that was deleted or provisioned. */
-  forgetClaim(key: string): void {
+  /** Drops the `mockube why` explanations of a deleted claim. Returns whether its key needs one more sync. */
+  forgetClaim(claim: PersistentVolumeClaim): boolean {
+    const key = keyOf(claim);
     this.notes.record(key);
+    const driver = claim.spec.volumeName ? undefined : this.drivers(provisionerOf(claim));
+    if (!driver) return false;
+    this.unfinished.set(key, (this.unfinished.get(key) ?? new Map()).set(volumeNameOf(claim), driver));
+    return true;
+  }
+
+  /**
+   * Deletes the disks whose PersistentVolume could not be stored before their claim was deleted. No pod can have used
+   * them. Upstream instead keeps trying to store the volume, and deletes it once it is released. Source: queueStore.
+   */
+  private async discardUnfinished(key: string, disks: Map<string, VolumeDriver>): Promise<void> {
+    for (const [name, driver] of disks) {
+      // Ask the API server, because the informer may lag.
+      const volume = await this.client.resource(PERSISTENT_VOLUMES).get("", name).catch(ignoreErrors(isNotFound));
+      if (!volume) await driver.discard?.(name);
+      disks.delete(name);
+    }
+    this.unfinished.delete(key);
   }
 
   private recorder(driver: VolumeDriver): EventRecorder {
@@ -184,6 +208,9 @@ export class ExternalProvisioner {
   }
 
   async syncClaim(key: string): Promise<void> {
+    const unfinished = this.unfinished.get(key);
+    if (unfinished) await this.discardUnfinished(key, unfinished);
+
     const { namespace, name } = splitKey(key);
     const claim = this.informers.claims.get(namespace, name);
     if (!claim) return;
@@ -192,7 +219,7 @@ export class ExternalProvisioner {
     const storageClass = this.informers.classes.get("", claimClass(claim));
     const driver = driverForClaim(this.drivers, claim, storageClass);
     if (!storageClass || !driver) return;
-    const volumeName = `pvc-${claim.metadata.uid}`;
+    const volumeName = volumeNameOf(claim);
     if (this.informers.volumes.get("", volumeName)) return;
 
     // Only CSI drivers support block volumes. Return without throwing, so that the claim is not retried.
@@ -223,7 +250,7 @@ export class ExternalProvisioner {
       this.reportFailure(claim, driver, errorMessage(error), prefix);
       throw error;
     }
-    this.forgetClaim(key);
+    this.notes.record(key);
     reportProgress("ProvisioningSucceeded", `Successfully provisioned volume ${volumeName}`);
   }
 
