@@ -107,7 +107,7 @@ const RESOLVER_METHODS = {
     stop: [["systemctl", "stop", SYSTEMD_UNIT]],
     removed: [["systemctl", "daemon-reload"]],
   },
-  // Older mockube versions used this method. It remains only so that their files can be removed.
+  // This file would send any query to the cluster, so it is never written. A machine that has it gets it removed.
   global: {
     resolver: "systemd-resolved",
     files: () => ({ "/etc/systemd/resolved.conf.d/mockube.conf": [] }),

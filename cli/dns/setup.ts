@@ -110,7 +110,7 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   const setup = planSetup(method, responder);
   assertNoForeignFiles(machine, setup);
 
-  // Find the files left by another method or by an older mockube, which must be removed.
+  // Find the files left by another method, which must be removed.
   const newFiles = new Set(setup.files.map(({ file }) => file));
   const obsolete = findInstalled(machine, installLocations(responder.domain, method.folder)).filter(
     (location) => location.resolver === resolver && !location.files.some((file) => newFiles.has(file)),

@@ -202,7 +202,7 @@ async function killUnresponsive(
 
 async function deleteAndReport(state: string): Promise<void> {
   const { deleteCluster } = await import("../../cluster/state/delete.js");
-  // Also clean the default kubeconfigs, because older versions did not record which kubeconfigs they wrote to.
+  // Also clean the default kubeconfigs, because a state folder may have no record of the kubeconfigs that name it.
   const defaultKubeconfigs = [...kubeconfigFiles(process.env.KUBECONFIG), homeKubeconfig()];
   const { kubeconfigs, keptEntries } = await deleteCluster(
     state,

@@ -55,8 +55,8 @@ export async function readRequestedSettings({ resumedFlags, specifiedFlags }: Up
 }
 
 /**
- * Replaces the settings that an existing cluster ignores with those that it was created with. An older release or a
- * killed start has not recorded them. The requested ones then stand in, if the cluster's objects match them.
+ * Replaces the settings that an existing cluster ignores with those that it was created with. A killed start may not have
+ * recorded them. The requested ones then stand in, if the cluster's objects match them.
  */
 export function withCreationSettings(
   requested: StartSettings,

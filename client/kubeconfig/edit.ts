@@ -130,7 +130,7 @@ export function removeClusters(
 
 function isOurAdminContext(config: KubeconfigEntries, context: KubeconfigItem): boolean {
   if (readOwnerExtension(context)) return true;
-  // Older releases wrote no owner extension, so also recognize entries by their names and their CA.
+  // A stored or copied entry may have no owner extension, so also recognize entries by their names and their CA.
   const names = ownedEntryNames(context);
   return names !== undefined && names.context === names.cluster && hasOurCA(findByName(config.clusters, names.cluster));
 }

@@ -136,8 +136,7 @@ function isNameAvailable(config: KubeconfigEntries, name: string, isGone: IsClus
     const belongsToNamedCluster = ownedEntryNames(context)?.cluster === name;
     if (!belongsToNamedCluster) return context.name !== name;
     const ownerExtension = readOwnerExtension(context);
-    // A context can be replaced if its cluster is gone, or if it has no owner extension because an older release or the
-    // user wrote it.
+    // A context can be replaced if its cluster is gone, or if it has no owner extension, as when the user wrote it.
     return ownerExtension === undefined || isGone(ownerExtension, contextServer(config, context));
   });
 }

@@ -46,7 +46,7 @@ export function readProcessFile(folder: string): ProcessRecord | undefined {
 
 /**
  * Describes the process that has locked a state folder, for an error message. The process ID may be unknown, because
- * older versions of mockube do not record it.
+ * a start on a full disk cannot record it.
  */
 export function describeLockHolder(folder: string): string {
   const pid = readProcessFile(folder)?.pid;

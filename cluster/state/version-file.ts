@@ -22,7 +22,7 @@ const UNRECORDED_VERSION = "1.36";
 
 /**
  * Returns the path of the version file. Its first line is the Kubernetes version, and an optional second line lists
- * feature gates. Older versions of mockube reject a file with a second line, so they cannot silently ignore the gates.
+ * feature gates.
  */
 const versionFilePath = (folder: string): string => path.join(folder, "kubernetes-version");
 

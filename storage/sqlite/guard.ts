@@ -1,8 +1,8 @@
 /**
  * The "guard" is a second lock on a database file. SQLite's POSIX lock ends when any code in the process closes any
  * descriptor of the file, as `fs.cpSync` does (sqlite.org/howtocorrupt.html, 2.2). The guard is a socket name, or a
- * lock file in /tmp, and the operating system releases it with the process, so it is never stale. Older releases and
- * processes in other network namespaces do not see it, and rely on SQLite's lock.
+ * lock file in /tmp, and the operating system releases it with the process, so it is never stale. Processes in other
+ * network namespaces do not see it, and rely on SQLite's lock.
  */
 import { randomUUID } from "node:crypto";
 import { closeSync, constants, openSync } from "node:fs";

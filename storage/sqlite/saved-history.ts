@@ -2,7 +2,7 @@ import type { SavedHistory } from "../store.js";
 import type { Database } from "./driver.js";
 import type { Wal } from "./wal.js";
 
-/** Keeps the mark of the next compaction in the `meta` table. Earlier releases neither write nor read these rows. */
+/** Keeps the mark of the next compaction in the `meta` table. A store may lack these rows. */
 export function createSavedHistory(db: Database, wal: Wal | undefined): SavedHistory {
   const readPragma = (name: string): number => db.pragma(name, { simple: true }) as number;
   const readMeta = (name: string): unknown => db.prepare("SELECT value FROM meta WHERE name = ?").pluck().get(name);

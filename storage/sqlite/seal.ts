@@ -77,7 +77,7 @@ export function readSeal(db: Database): Seal | undefined {
 }
 
 export function writeSeal(db: Database, seal: Omit<Seal, "schema" | "made">): void {
-  // Files from earlier versions lack this table. Adding it is safe, because those versions ignore it.
+  // A file that has never been sealed lacks this table.
   if (!hasTable(db)) db.exec("CREATE TABLE seal (text TEXT NOT NULL) STRICT");
   const text = formatSeal({
     ...seal,

@@ -14,7 +14,7 @@ export const RECORDED_PODS_FILE = ".mockube-pods";
 const INDEX_HEADER =
   "# What mockube has written here. It removes these files when their objects are gone, and leaves all others alone.\n";
 
-/** Marks the index of an export that has recorded pods wherever it needs them. It is a comment to earlier releases. */
+/** Marks the index of an export that has recorded pods wherever it needs them. */
 const FORMAT_LINE = "# format: 2";
 /** Begins a line in which 1.2 gave the order of creation instead. */
 const ORDER_PREFIX = "# in order of creation: ";

@@ -141,8 +141,7 @@ async function flushToDisk(file: string): Promise<void> {
 
 /**
  * Stores snapshots in the state folder. Each is a folder with `store.db`, the pods' files, the kubelet's checkpoint and
- * `snapshot.json`. A folder is written and deleted under a temporary name, so an incomplete snapshot is never visible. Earlier versions of
- * mockube ignore these folders.
+ * `snapshot.json`. A folder is written and deleted under a temporary name, so an incomplete snapshot is never visible.
  */
 export function createDiskSnapshots(
   { config, components }: PlaneWith<"config" | "components">,
