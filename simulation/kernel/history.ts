@@ -115,6 +115,12 @@ export class ProcessHistory {
     readonly startedBy: ProgramLaunch | undefined,
   ) {}
 
+  beginChild(command: readonly string[], launch: ProgramLaunch, isOrphan = false): ProcessHistory {
+    // What started an orphan is no program that runs.
+    const startedBy = isOrphan ? { ...launch, args: [] } : this.launch;
+    return new ProcessHistory(this.container, this.hookStreams, command, launch, startedBy);
+  }
+
   onFileChange(isInVolume: boolean): void {
     this.hasEffects = true;
     this.container.hasChangedFiles = true;
@@ -192,6 +198,16 @@ export class ProcessHistory {
     this.isScript = isScript;
     this.container.hasRunScript = true;
   }
+}
+
+/** Only a container's command and its hooks have a history. */
+export function beginRootHistory(
+  container: ContainerHistory,
+  { role, descriptors }: { readonly role?: "command" | "hook" | undefined; readonly descriptors: ReadonlyMap<number, Descriptor> },
+  command: readonly string[],
+  launch: ProgramLaunch,
+): ProcessHistory | undefined {
+  return role && new ProcessHistory(container, role === "hook" ? descriptors : undefined, command, launch, undefined);
 }
 
 /** Returns how much is left of a wait of the whole program, which may have begun in the origin of a copy. */

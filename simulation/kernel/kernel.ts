@@ -15,12 +15,11 @@ import { ContainerConnections } from "./connections.js";
 import type { Descriptor } from "./descriptor.js";
 import { type Executable, findExecutableOrStub } from "./find.js";
 import { callGuarded, guardNetwork } from "./guard.js";
-import { type ContainerHistory, describeLaunch, ProcessHistory } from "./history.js";
+import { beginRootHistory, type ContainerHistory, describeLaunch, type ProcessHistory } from "./history.js";
 import { isLoopback } from "./loopback.js";
 import type { DeclaredUsage, MemoryLimit, MemoryPool } from "./memory.js";
 import { markServer, peerOf, serverWorkOf, setOwner } from "./network.js";
 import { PidAllocator } from "./pids.js";
-import type { ProgramLaunch } from "./saved-process.js";
 import type { ServerSettings } from "./server-settings.js";
 import type { Signal } from "./signals.js";
 import { holdInput } from "./stalls.js";
@@ -405,6 +404,12 @@ export class Kernel implements ContainerMachine {
 
     const descriptors = start.descriptors ?? from.descriptors;
     const processGroup = identity?.group ?? (start.leads || !parent ? pid : parent.group);
+    const command = identity?.command ?? start.args;
+    const history = start.isInternal
+      ? undefined
+      : from instanceof Task
+        ? from.history?.beginChild(command, describeLaunch(args, env, files), identity?.isOrphan)
+        : beginRootHistory(this.history, from, command, describeLaunch(args, env, files));
     const task = new Task(this, pid, parent?.pid ?? 0, processGroup, {
       program,
       args,
@@ -417,14 +422,7 @@ export class Kernel implements ContainerMachine {
       onUnavailable: from.onUnavailable,
       onShellCommand: from.onShellCommand,
       supervisor: chooseSupervisor(start, from),
-      history: start.isInternal
-        ? undefined
-        : this.beginHistory(
-            from,
-            identity?.command ?? start.args,
-            describeLaunch(args, env, files),
-            identity?.isOrphan,
-          ),
+      history,
     });
     if (parent?.trace) task.trace?.inheritFrom(parent.trace);
     if (parent) task.spin.inheritFrom(parent.spin);
@@ -433,37 +431,6 @@ export class Kernel implements ContainerMachine {
     // Check the memory limits again, because the new process counts toward them.
     this.allocate(0);
     return task;
-  }
-
-  private beginHistory(
-    from: Task | RootProcessState,
-    command: readonly string[],
-    launch: ProgramLaunch,
-    isOrphan = false,
-  ): ProcessHistory | undefined {
-    if (!(from instanceof Task))
-      return (
-        from.role &&
-        new ProcessHistory(
-          this.history,
-          from.role === "hook" ? from.descriptors : undefined,
-          command,
-          launch,
-          undefined,
-        )
-      );
-    const { history } = from;
-    // What started an orphan is no program that runs.
-    return (
-      history &&
-      new ProcessHistory(
-        this.history,
-        history.hookStreams,
-        command,
-        launch,
-        isOrphan ? { ...launch, args: [] } : history.launch,
-      )
-    );
   }
 
   declareUsage(task: Task, usage: DeclaredUsage): void {
