@@ -371,6 +371,8 @@ describe("what cannot be continued", () => {
   it.each([
     ["ping", "ping -c 99 127.0.0.1; sleep inf"],
     ["awk", `awk 'BEGIN { system("echo a >> /d/f; exec true"); system("sleep 99") }'; sleep inf`],
+    // A copy keeps the results of only 1,000 commands.
+    ["xargs", "seq 1002 | xargs -n1 sh -c 'echo $0 >> /d/f; test $0 != 1002 || sleep 999'; sleep inf"],
   ])("names %s, which has had effects and starts again", async (name, text) => {
     const { cluster, notices } = await start([app(text)]);
     await cluster.fork();
