@@ -153,8 +153,9 @@ export function* copyTreeInSteps(source: string, target: string, options: CopyOp
     // Read names as bytes, because they may not be valid UTF-8.
     const names = readdirSync(from, "buffer");
     if (!options.mayUseHeadroom) assertDiskRoom(target, 0);
-    // With `recursive`, the top directory may already exist.
-    mkdirSync(to, { recursive: isTop });
+    // The top directory may already exist.
+    if (isTop) mkdirSync(target, { recursive: true });
+    else mkdirSync(to);
     // Give the owner full access to the new directory. Otherwise it might be impossible to fill.
     const wantedMode = Number(mode) | 0o700;
     // Some shared drives give all folders one mode, and refuse chmod.
