@@ -242,9 +242,8 @@ function restoreNotes(saved: Partial<LearnerNotes> | undefined, currentRound: nu
   // Files from earlier releases have no `round`, and count as round 0.
   const now = Date.now();
   const notes: LearnerNotes = { ...emptyNotes(0, now), ...saved, since: now };
-  // Earlier releases noted a passed check only as an empty list of failures.
-  const hasUncountedPass =
-    notes.missing?.length === 0 && notes.lab?.isExam === false && notes.passedSteps === undefined;
+  // A file without `passedSteps` has a passed check only as an empty list of failures. It may not name its lab.
+  const hasUncountedPass = notes.missing?.length === 0 && !notes.lab?.isExam && notes.passedSteps === undefined;
   return hasUncountedPass ? recordPassedSteps(notes, notes.step + 1) : notes;
 }
 

@@ -51,12 +51,16 @@ export const withAddedTime = (lab: Lab, { addedMinutes = 0 }: LearnerNotes): Lab
 });
 
 /**
- * Creates the notes of a new exam, or of one from a release that kept its clock and score in the cluster. Such a release
- * did not record how long a learner had worked, so an unfinished exam gets its whole time.
+ * Completes notes that have no sitting: the exam is new, or only the cluster has its clock and score. The cluster does
+ * not record how long a learner has worked, so an unfinished exam gets its whole time.
  */
 function adoptExam(notes: LearnerNotes, { lab, progress }: LabSession): LearnerNotes {
-  if (!progress.score && !notes.exam) return { ...notes, sitting: { usedMs: 0 } };
   const usedMs = Math.max(progress.finished - progress.started, 0);
+  // An exam that has ended without a stored score stays closed, and the proctor scores it.
+  if (!progress.score && !notes.exam)
+    return progress.finished > 0
+      ? { ...notes, endedAt: progress.finished, sitting: { usedMs, isEnded: true } }
+      : { ...notes, sitting: { usedMs: 0 } };
   const sitting = { usedMs, isEnded: true, score: progress.score ?? [] };
   return recordExam({ ...notes, sitting }, computeExamResult(lab, progress));
 }

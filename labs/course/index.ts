@@ -87,8 +87,8 @@ export async function openCourse({
     keepsWork: true,
     language: options.language,
     isLanguageSet,
-    standingOf: async (lab) => ({
-      ...(await readStanding(lab)),
+    standingOf: (lab) => ({
+      ...readStanding(lab),
       isCurrent: supervisor?.current?.lab === lab,
       canStart: true,
     }),

@@ -84,7 +84,7 @@ export async function loadProgress(api: ClusterApi): Promise<Progress> {
 
 function parsePreparedTasks(data: Readonly<Record<string, string>>): number[] {
   if (data.prepared !== undefined) return parseIndexes(data.prepared);
-  // Earlier versions did not store `prepared`. They prepared all tasks in order, up to the current one.
+  // In progress that was stored without `prepared`, the tasks were prepared in order, up to the current one.
   const count = Math.min(Number(data.step) + 1, MAX_STEPS);
   return Array.from({ length: count }, (_, i) => i);
 }
@@ -109,6 +109,16 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
 
 export type StepProgress = Pick<Progress, "step" | "passedSteps" | "begun"> & { readonly isExamOver?: boolean };
 
+export function stepProgressOf({ data }: Pick<ConfigMap, "data">): StepProgress {
+  const { step, passedSteps = 0, begun, score } = data ?? {};
+  return {
+    step: Number(step),
+    passedSteps: Number(passedSteps),
+    begun: Number(begun),
+    isExamOver: score !== undefined,
+  };
+}
+
 const isProgressConfigMap = ({ metadata }: ConfigMap): boolean =>
   metadata.namespace === "kube-system" && metadata.name === CONFIG_MAP_NAME;
 
@@ -118,10 +128,7 @@ export function watchProgress(
   onProgress: (progress: StepProgress) => void,
 ): () => void {
   const onConfigMap = (configMap: ConfigMap): void => {
-    if (!isProgressConfigMap(configMap)) return;
-    const { step, passedSteps = 0, begun, score } = configMap.data ?? {};
-    const isExamOver = score !== undefined;
-    onProgress({ step: Number(step), passedSteps: Number(passedSteps), begun: Number(begun), isExamOver });
+    if (isProgressConfigMap(configMap)) onProgress(stepProgressOf(configMap));
   };
   return informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap });
 }

@@ -1,13 +1,16 @@
 /** Finds the default state folder of a lab. Each folder records which lab it belongs to, and none is ever moved. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
+import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
 import { mockubeHome } from "../../client/named-clusters.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { findByReference, isBuiltIn, type Lab, LESSONS } from "./format.js";
 import { identityOf, isAtSamePlace, type LabIdentity, resembles } from "./identity.js";
-import { PROGRESS_KEY } from "./progress.js";
+import { PROGRESS_KEY, stepProgressOf } from "./progress.js";
 
 const OWNER_FILE = "lab.json";
+/** A copy of the progress that the cluster stores, for the list of labs. */
+export const PROGRESS_FILE = "progress.json";
 
 export const labsFolder = (): string => path.join(mockubeHome(), "labs");
 
@@ -51,23 +54,26 @@ export function stateFolder(lab: Lab): string {
   return free;
 }
 
-async function recordOwnerFromStore(folder: string): Promise<void> {
+async function copyFromStore(folder: string): Promise<void> {
   const { openStore } = await import("../../storage/index.js");
   const store = openStore({ file: path.join(folder, "store.db") });
   try {
-    const reference: unknown = JSON.parse(store.get(PROGRESS_KEY)?.bytes.toString() ?? "{}").data?.lab;
-    if (typeof reference === "string")
+    const progress: Pick<ConfigMap, "data"> = JSON.parse(store.get(PROGRESS_KEY)?.bytes.toString() ?? "{}");
+    const reference = progress.data?.lab;
+    if (reference === undefined) return;
+    await writeFileAtomic(path.join(folder, PROGRESS_FILE), JSON.stringify(stepProgressOf(progress)));
+    if (!ownerOf(folder))
       await saveOwner(folder, await findByReference(reference).then(identityOf, () => ({ reference })));
   } finally {
     await store.close();
   }
 }
 
-/** Records the owners of folders from earlier releases, which named the lab only in its cluster. */
+/** Writes the owner and the progress to each folder that has either of them only in its cluster. */
 export async function recordMissingOwners(): Promise<void> {
   for (const folder of allFolders()) {
+    const isComplete = ownerOf(folder) !== undefined && existsSync(path.join(folder, PROGRESS_FILE));
     // A store that is locked or damaged is reported when its lab starts.
-    if (!ownerOf(folder) && existsSync(path.join(folder, "store.db")))
-      await recordOwnerFromStore(folder).catch(() => {});
+    if (!isComplete && existsSync(path.join(folder, "store.db"))) await copyFromStore(folder).catch(() => {});
   }
 }
