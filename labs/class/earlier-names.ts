@@ -1,6 +1,6 @@
 /**
- * Migrates the learners that releases up to 1.11.0 saved under a misread name. Those releases could read only some of a
- * name's columns or the wrong column, and took every Latin code page for Windows-1252. Pure.
+ * Migrates the learners that were saved without `isNameExact`. Such a name may come from only some of its columns or
+ * from the wrong column, and from another Latin code page that was read as Windows-1252. Pure.
  */
 import { UserError } from "../../client/user-error.js";
 import type { NameCells } from "./list/index.js";

@@ -210,7 +210,7 @@ async function attachLab(
   await notebook.save((notes) => ({ ...notes, lab, round, isPreparing: undefined }));
 
   const resumed = await loadStoredSession();
-  // Migration: earlier releases stored a passed check only in the notebook, so copy it to the cluster.
+  // The learner's page reads the cluster, so copy a passed check that only the notes have.
   if ((notebook.current.passedSteps ?? 0) > resumed.progress.step) await recordPass(resumed);
 
   const gate = createTerminalGate();

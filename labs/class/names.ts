@@ -10,7 +10,7 @@ export interface LearnerName {
   readonly id: string;
 }
 
-/** A learner of an earlier run. Earlier releases did not save `name`. */
+/** A learner of an earlier run. If no `name` was saved, the ID stands for it. */
 export interface KnownLearner extends Omit<LearnerName, "name"> {
   readonly name?: string;
   /** Absent until `migrateNames` has compared the learner with a list. */
@@ -85,7 +85,7 @@ function assertValidName(name: string): void {
 const isUnchanged = ({ slug, studentId }: ListedStudent, learner: KnownLearner): boolean =>
   studentId !== undefined && studentId === numberOf(learner) && slug === slugOf(learner);
 
-/** Earlier releases did not check the numbers, so the entries that a class already has are accepted. */
+/** Only new entries are checked for their numbers, because a class must resume with the entries that it has saved. */
 function assertDistinct(entries: readonly ListedStudent[], known: readonly KnownLearner[]): void {
   const isNew = (entry: ListedStudent): boolean => !known.some((learner) => isUnchanged(entry, learner));
   for (const [i, entry] of entries.entries()) {
@@ -114,7 +114,7 @@ const unmatched = (known: readonly KnownLearner[], matches: Matches): KnownLearn
 };
 
 /**
- * Earlier releases made a second learner when a name was corrected, so a number can have several. The name then
+ * A saved class can have several learners with one number, one for each spelling of the name. The name then
  * decides, or else the most recent learner is taken.
  */
 function matchByNumber(entries: readonly ListedStudent[], known: readonly KnownLearner[]): Matches {

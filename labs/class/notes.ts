@@ -38,7 +38,7 @@ export interface LabRecord
     readonly isExam: boolean;
     readonly identity?: LabIdentity;
   };
-  /** When the learner opened the lab and finished it, in milliseconds since the epoch. Earlier releases kept neither. */
+  /** When the learner opened the lab and finished it, in milliseconds since the epoch. Absent if not recorded. */
   readonly startedAt?: number;
   readonly endedAt?: number;
   /** The points for each task of a scored exam, or null for a task that could not be checked. */
@@ -52,7 +52,7 @@ export interface LabRecord
  * without progress.
  */
 export interface LearnerNotes extends Omit<LabRecord, "lab">, Pick<LearnerRow, "missing" | "printed" | "vain"> {
-  /** The current lab. Absent before it starts, and in files from earlier releases. */
+  /** The current lab. If it is absent, the next start of the learner's cluster records it. */
   readonly lab?: LabRecord["lab"];
   /** When the step was last started or reset. */
   readonly begun: number;
@@ -67,7 +67,7 @@ export interface LearnerNotes extends Omit<LabRecord, "lab">, Pick<LearnerRow, "
   readonly isPreparing?: boolean;
   /** The lab that the learner has moved on to during this round. Absent if it is the class's lab. */
   readonly chosenLab?: string;
-  /** Absent outside exams, and in files from earlier releases. */
+  /** Absent outside exams, and until `startProctor` has first run. */
   readonly sitting?: Sitting;
   /** The minutes that the teacher has added to the current exam. */
   readonly addedMinutes?: number;
@@ -84,7 +84,7 @@ export const describeLab = (lab: Lab): LabRecord["lab"] => ({
   identity: identityOf(lab),
 });
 
-/** Earlier releases recorded only a lab's name. */
+/** A record without an identity is matched by the lab's name alone. */
 export const isRecordOf = ({ name, identity }: LabRecord["lab"], lab: Lab): boolean =>
   name === lab.name && (!identity || isSameLab(identity, lab));
 
@@ -198,7 +198,7 @@ export function recordHelp(notes: LearnerNotes, used: HelpUsed): LearnerNotes {
 /** Records an exam result. The first result is final, even if the learner later edits the copy in the cluster. */
 export function recordExam(notes: LearnerNotes, { points, all, passed, steps }: ExamSummary): LearnerNotes {
   const exam = notes.exam ?? { points, all, passed };
-  // A result from an earlier release gets the points of its tasks, unless the lab has been edited since.
+  // A stored result without `taskPoints` gets them, unless the lab has been edited since.
   const isSameResult = exam.points === points && exam.all === all;
   return (notes.exam && notes.taskPoints) || !isSameResult
     ? notes
@@ -209,7 +209,7 @@ export function recordExam(notes: LearnerNotes, { points, all, passed, steps }: 
       };
 }
 
-/** Renames a field in the notes and their earlier results. The file has `hasCome` for `hasOpenedPage`, as it always had. */
+/** Renames a field in the notes and their earlier results. The file has `hasCome` for `hasOpenedPage`. */
 const renaming =
   (from: string, to: string) =>
   (_key: string, value: unknown): unknown => {
@@ -239,7 +239,7 @@ function restoreNotes(saved: Partial<LearnerNotes> | undefined, currentRound: nu
   // Without a file, assume the current round. An older round would cause the learner's work to be deleted.
   if (!saved) return emptyNotes(currentRound, Date.now());
 
-  // Files from earlier releases have no `round`, and count as round 0.
+  // A file without `round` belongs to round 0, as a roster without it does.
   const now = Date.now();
   const notes: LearnerNotes = { ...emptyNotes(0, now), ...saved, since: now };
   // A file without `passedSteps` has a passed check only as an empty list of failures. It may not name its lab.

@@ -18,11 +18,11 @@ export interface Roster extends Withholding {
   readonly lab: string;
   /** The values of `--lab` and `--withhold` that have taken effect since the last `--again`. */
   readonly request?: { readonly lab?: string; readonly withhold?: boolean };
-  /** The class's list of labs, with absolute paths. Absent in files from earlier releases. */
+  /** The class's list of labs, with absolute paths. Default: the built-in labs. */
   readonly labs?: readonly string[];
   /**
    * The number of times that the class has changed or restarted its lab. A learner's cluster from an earlier round is
-   * emptied. Absent in files from earlier releases.
+   * emptied. Default: 0.
    */
   readonly round?: number;
   /** Whether learners may start other labs themselves. */

@@ -8,7 +8,7 @@ import { type LearnerSeat, startLearner } from "./learner.js";
 import { hasNotBegun, isRecordOf, type LabRecord } from "./notes.js";
 
 async function findExam(recorded: LabRecord["lab"], { notebook, course }: LearnerSeat): Promise<Lab> {
-  // Earlier releases recorded only the name.
+  // A record without an identity has only the exam's name.
   const references = [recorded.identity?.reference, notebook.current.chosenLab, course.previousLab];
   const reference = references.find((candidate) => candidate && path.basename(candidate) === recorded.name);
   const listed = reference ? undefined : course.labs.find(({ name }) => name === recorded.name);

@@ -44,7 +44,7 @@ export function computeExamResult(lab: Lab, { language, started, finished, score
   const passPercentage = lab.exam?.pass ?? 0;
   const hasEnoughPoints = points * 100 >= maxPoints * passPercentage;
   return {
-    // Earlier releases let an exam run past its limit, and failed it for that.
+    // Stored progress can have an exam that ended after its limit, which fails it.
     passed: hasEnoughPoints && tookMs <= timeLimitMs(lab),
     points,
     all: maxPoints,

@@ -505,9 +505,7 @@ export async function findLab(name: string): Promise<Lab> {
  */
 export const labReference = (lab: Lab): string => (isBuiltIn(lab) ? lab.name : lab.folder);
 
-/**
- * Finds a lab by its stored name or folder. Earlier releases stored a built-in lab's full path, ending in labs/NAME.
- */
+/** Finds a lab by its stored name or folder. A stored path that ends in labs/NAME and is gone means the built-in lab. */
 export function findByReference(reference: string): Promise<Lab> {
   const name = path.basename(reference);
   const isOldPath =

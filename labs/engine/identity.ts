@@ -7,7 +7,7 @@ import { isBuiltIn, type Lab, labReference, textsInLanguage } from "./format.js"
 export interface LabIdentity {
   /** A built-in lab's name, or a lab's folder. */
   readonly reference: string;
-  /** A hash of each step, by which a lab is recognized in another folder. Unknown for work from earlier releases. */
+  /** A hash of each step, by which a lab is recognized in another folder. Unknown if only its path was stored. */
   readonly stepHashes?: readonly string[];
 }
 

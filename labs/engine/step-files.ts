@@ -57,7 +57,7 @@ function readUsedFiles(folder: LabFolder, solution: string): FileTexts {
   return texts;
 }
 
-/** The record is missing if an earlier release began the step, and the learner may have damaged it. */
+/** A resumed step may have no record, and the learner may have deleted or damaged it. */
 function readRecord(folder: LabFolder, step: number): FileTexts {
   try {
     const entries = Object.entries(JSON.parse(readText(folder, RECORD) ?? "")[step]);

@@ -39,8 +39,8 @@ export async function saveUids(api: ClusterApi, step: number, results: ReadonlyM
 }
 
 /**
- * Returns the UIDs recorded when a step began. Returns undefined if the learner deleted the record, or an earlier
- * release wrote none.
+ * Returns the UIDs recorded when a step began. Returns undefined if the learner deleted the record, or the step
+ * began without one.
  */
 export async function savedUids(api: ClusterApi, step: number, getArgs: string): Promise<string[] | undefined> {
   const { body } = await api.request("GET", CONFIG_MAP_PATH);
