@@ -45,7 +45,12 @@ export async function listObjects(stateFolder: string): Promise<string[]> {
 export async function readDiary(stateFolder: string): Promise<string> {
   const { access } = await connect(path.join(stateFolder, "kubeconfig"), true);
   const cluster = { url: access.url, ca: String(access.ca), token: String(access.token) };
-  return (await waitFor(() => exec(cluster, "writer", ["cat", "/diary/entry"]).ended)).text;
+  return waitFor(async () => {
+    // The container may restart when the cluster resumes, which kills the command.
+    const { text, code } = await exec(cluster, "writer", ["cat", "/diary/entry"]).ended;
+    if (code !== 0) throw new Error(`cat exited with code ${code}: ${text}`);
+    return text;
+  });
 }
 
 /** Solves a step of the labs `practice` and `quiz`. */
