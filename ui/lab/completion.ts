@@ -2,7 +2,7 @@
 interface LabPosition {
   /** The 0-based index of the current step. */
   readonly step: number;
-  /** The number of steps whose check has passed, including the current one. Earlier releases did not store it. */
+  /** The number of steps whose check has passed, including the current one. Stored progress may lack it. */
   readonly passedSteps?: number;
   /** The indexes of the steps that the teacher has moved the learner past. */
   readonly skippedSteps?: readonly number[];
