@@ -1,0 +1,33 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { expect, it } from "vitest";
+import { parse } from "yaml";
+import { RECORDED_PODS_FILE } from "../../../cluster/copies/import-export/folder.js";
+import { listUnhealthyPods, startAt } from "./contents.js";
+import { unpackSample, unpackState } from "./samples.js";
+
+it.each([
+  { release: "3aa5dea", objects: 42, hasRecordedPods: false },
+  { release: "1.11.0", objects: 43, hasRecordedPods: true },
+])("loads every object in an export of $release", async ({ release, objects, hasRecordedPods }) => {
+  const from = path.join(await unpackSample(`export-${release}.tar.gz`), "export");
+  expect(existsSync(path.join(from, RECORDED_PODS_FILE))).toBe(hasRecordedPods);
+  const files = readdirSync(from, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".yaml"));
+  expect(files).toHaveLength(objects);
+
+  const cluster = await startAt((await unpackState(release)).record, { from, images: "any" });
+  await cluster.time.advance(60_000);
+  for (const file of files) {
+    const manifest = parse(readFileSync(path.join(from, file), "utf8"));
+    const { name, namespace } = manifest.metadata;
+    expect.soft(await cluster.get(`${path.basename(path.dirname(file))}/${name}`, { namespace }), file).toMatchObject(manifest);
+  }
+
+  const claims = await cluster.list("persistentvolumeclaims");
+  expect(claims.filter(({ status }) => status?.phase !== "Bound").map(({ metadata }) => metadata.name)).toEqual(["classless"]);
+  expect(await cluster.list("persistentvolumes")).toHaveLength(8);
+  // The Job has finished, and the quota for one pod is newer than the Deployment.
+  expect(await cluster.list("pods", { labelSelector: "job-name=once" })).toEqual([]);
+  expect(await cluster.list("pods", { namespace: "limited" })).toHaveLength(2);
+  expect(await listUnhealthyPods(cluster)).toEqual([]);
+});
