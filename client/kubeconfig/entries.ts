@@ -105,8 +105,12 @@ export function ownedEntryNames(context: KubeconfigItem): KubeconfigNames | unde
   if (typeof cluster !== "string" || user !== adminUserName(cluster)) return undefined;
   const state = readOwnerExtension(context)?.state;
   const names = [MOCKUBE_ENTRY_NAME, preferredContextName(state)];
-  // The marker that selects kind's name is missing if the state folder has been removed.
-  if (state !== undefined) names.push(kindContextName(path.basename(state)));
+  if (state !== undefined) {
+    const clusterName = path.basename(state);
+    // A cluster may have had its name in another home folder. The marker that selects kind's name is missing if the
+    // state folder has been removed.
+    names.push(`${MOCKUBE_ENTRY_NAME}-${clusterName}`, kindContextName(clusterName));
+  }
   const withoutSuffix = cluster.replace(/-\d+$/, "");
   if (!names.includes(cluster) && !names.includes(withoutSuffix)) return undefined;
   return { context: String(context.name), cluster, user };

@@ -25,11 +25,12 @@ export const FILES_AND_KEYS: readonly Question[] = [
   ),
 ];
 
-const psql = (user: string, password: string): string =>
-  `PGPASSWORD=${password} psql -h $(hostname -i) -U ${user} -qtA shop -c`;
+const psql = (user: string, password: string, database = "shop"): string =>
+  `PGPASSWORD=${password} psql -h $(hostname -i) -U ${user} -qtA ${database} -c`;
 export const mysql = (client: string, user = "root", password = "sample"): string =>
   `MYSQL_PWD=${password} ${client} -u${user} --default-character-set=utf8mb4 -Ne`;
-const MONGOSH = "mongosh --quiet shop --eval";
+/** No release before 2.0.0 stored MongoDB's users, so the root user has to come from the pod's variables. */
+const MONGOSH = "mongosh --quiet -u root -p sample --authenticationDatabase admin shop --eval";
 
 export const MYSQL_ROWS = "1 tea 3.75 2020-02-03 2 차 4.25 NULL";
 
@@ -50,7 +51,7 @@ export const ROWS: readonly Question[] = [
 
 /** The SQL servers of 3aa5dea had no tables, but had initialized their data directories with a password. */
 export const EMPTY_DATABASES: readonly Question[] = [
-  ["postgres-0", `${psql("postgres", "sample").replace("shop", "postgres")} 'create table t (n int)' -c 'select count(*) from t'`, "0"],
+  ["postgres-0", `${psql("postgres", "sample", "postgres")} 'create table t (n int)' -c 'select count(*) from t'`, "0"],
   ...["mysql", "mariadb"].map(
     (client): Question => [`${client}-0`, `${mysql(client)} 'create database shop; select 1'`, "1"],
   ),
@@ -69,7 +70,7 @@ export async function startAt({ stoppedAt }: SampleRecord, options: ClusterOptio
   return cluster;
 }
 
-export async function expectObjects(cluster: Cluster, { objects }: SampleRecord): Promise<void> {
+export async function expectObjects(cluster: Cluster, objects: SampleRecord["objects"]): Promise<void> {
   const { request } = libraryTarget(cluster);
   for (const [path, recorded] of Object.entries(objects))
     expect.soft((await request("GET", path)).body, path).toMatchObject(recorded);

@@ -46,7 +46,7 @@ describe("a state folder", () => {
     const { state, record } = await unpackState(release);
     const cluster = await startAt(record, { state });
     await cluster.time.advance(60_000);
-    await expectObjects(cluster, record);
+    await expectObjects(cluster, record.objects);
     await expectCredentials(cluster, record);
     await expectAnswers(cluster, questions);
     if ("/apis/batch/v1/namespaces/default/jobs/once" in record.objects) await expectLogOfJob(cluster);
@@ -76,7 +76,9 @@ it("restores the objects and data in a snapshot of 3aa5dea, which has no contain
   const cluster = await startAt(record, { state, nodes: 1 });
   await restoreSample(cluster, state, "snapshot-3aa5dea.tar.gz");
   await cluster.time.advance(60_000);
-  await expectObjects(cluster, record);
+  // A restore keeps the endpoints of the running API server.
+  const objects = Object.entries(record.objects).filter(([path]) => !/\/endpoint(slice)?s\/kubernetes$/.test(path));
+  await expectObjects(cluster, Object.fromEntries(objects));
   await expectAnswers(cluster, BEFORE_SQL);
   await expectLogOfJob(cluster);
   expect(await listUnhealthyPods(cluster)).toEqual([]);
