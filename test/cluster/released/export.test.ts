@@ -10,7 +10,9 @@ import { unpackSample, unpackState } from "./samples.js";
 function containing(value: unknown): unknown {
   if (Array.isArray(value)) return expect.arrayContaining(value.map(containing));
   if (typeof value !== "object" || value === null) return value;
-  return expect.objectContaining(Object.fromEntries(Object.entries(value).map(([key, item]) => [key, containing(item)])));
+  return expect.objectContaining(
+    Object.fromEntries(Object.entries(value).map(([key, item]) => [key, containing(item)])),
+  );
 }
 
 it.each([
@@ -27,11 +29,15 @@ it.each([
   for (const file of files) {
     const manifest = parse(readFileSync(path.join(from, file), "utf8"));
     const { name, namespace } = manifest.metadata;
-    expect.soft(await cluster.get(`${path.basename(path.dirname(file))}/${name}`, { namespace }), file).toEqual(containing(manifest));
+    expect
+      .soft(await cluster.get(`${path.basename(path.dirname(file))}/${name}`, { namespace }), file)
+      .toEqual(containing(manifest));
   }
 
   const claims = await cluster.list("persistentvolumeclaims");
-  expect(claims.filter(({ status }) => status?.phase !== "Bound").map(({ metadata }) => metadata.name)).toEqual(["classless"]);
+  expect(claims.filter(({ status }) => status?.phase !== "Bound").map(({ metadata }) => metadata.name)).toEqual([
+    "classless",
+  ]);
   expect(await cluster.list("persistentvolumes")).toHaveLength(8);
   // The Job has finished, and the quota for one pod is newer than the Deployment.
   expect(await cluster.list("pods", { labels: "job-name=once" })).toEqual([]);
