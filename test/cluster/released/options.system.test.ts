@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
+import { readContexts } from "../../../client/kubeconfig/contexts.js";
 import { readKubeconfig } from "../../../client/kubeconfig/server-access.js";
 import { readUpOptions, UP_OPTIONS_FILE } from "../../../cluster/state/up-options.js";
 import { mockube } from "../../cli/mockube.js";
@@ -35,8 +36,10 @@ it.each(["4cdf17e", "1.11.0"])("resumes a named cluster of %s with its options a
   });
   await up.shows(/export KUBECONFIG=/);
   // The context keeps its name, although the folder is now in another home.
-  const { url, ca = "", token = "" } = await readKubeconfig(path.join(state, "kubeconfig"), "mockube-shop");
-  const api = new HttpClient(url, { ca, token });
+  const kubeconfig = path.join(state, "kubeconfig");
+  expect(readContexts(kubeconfig).current).toBe("mockube-shop");
+  const { url, ca, token = "" } = await readKubeconfig(kubeconfig);
+  const api = new HttpClient(url, { ca: String(ca), token });
   onTestFinished(() => api.close());
   expect((await api.get(`${CORE}/pods/greeter:8080/proxy/`)).text).toBe("hello from the module");
 
