@@ -203,7 +203,10 @@ export class ProcessHistory {
 /** Only a container's command and its hooks have a history. */
 export function beginRootHistory(
   container: ContainerHistory,
-  { role, descriptors }: { readonly role?: "command" | "hook" | undefined; readonly descriptors: ReadonlyMap<number, Descriptor> },
+  {
+    role,
+    descriptors,
+  }: { readonly role?: "command" | "hook" | undefined; readonly descriptors: ReadonlyMap<number, Descriptor> },
   command: readonly string[],
   launch: ProgramLaunch,
 ): ProcessHistory | undefined {

@@ -405,11 +405,11 @@ export class Kernel implements ContainerMachine {
     const descriptors = start.descriptors ?? from.descriptors;
     const processGroup = identity?.group ?? (start.leads || !parent ? pid : parent.group);
     const command = identity?.command ?? start.args;
-    const history = start.isInternal
-      ? undefined
-      : from instanceof Task
-        ? from.history?.beginChild(command, describeLaunch(args, env, files), identity?.isOrphan)
-        : beginRootHistory(this.history, from, command, describeLaunch(args, env, files));
+    const launch = describeLaunch(args, env, files);
+    const history =
+      from instanceof Task
+        ? from.history?.beginChild(command, launch, identity?.isOrphan)
+        : beginRootHistory(this.history, from, command, launch);
     const task = new Task(this, pid, parent?.pid ?? 0, processGroup, {
       program,
       args,
@@ -422,7 +422,7 @@ export class Kernel implements ContainerMachine {
       onUnavailable: from.onUnavailable,
       onShellCommand: from.onShellCommand,
       supervisor: chooseSupervisor(start, from),
-      history,
+      history: start.isInternal ? undefined : history,
     });
     if (parent?.trace) task.trace?.inheritFrom(parent.trace);
     if (parent) task.spin.inheritFrom(parent.spin);
