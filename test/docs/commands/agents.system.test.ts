@@ -13,7 +13,7 @@ it.skipIf(!hasTool("kubectl"))("lets an agent tell a placeholder from a real res
   const [start, select, check, why, remove] = [...instructions.matchAll(/`(?:npx )?((?:mockube|export) .*?)`/g)].map(
     ([, command]) => command,
   );
-  const [inAnswers, inLog] = [...instructions.matchAll(/"(.*?)"/g)].map(([, words]) => words);
+  const [, words] = /"(.*?)"/.exec(instructions) ?? [];
   const home = mkdtempSync(path.join(os.tmpdir(), "mockube-agent-"));
   const env = { ...process.env, HOME: home, KUBECONFIG: undefined, PATH: `${buildOnce()}:${process.env.PATH}` };
   const run = async (command: string) => (await shell(`${select}; ${command}`, env)).join("\n");
@@ -27,8 +27,13 @@ it.skipIf(!hasTool("kubectl"))("lets an agent tell a placeholder from a real res
   expect(await run(check)).toMatch(/^passed: .* 0 notes$/);
 
   await run("kubectl create deployment shop --image=example.com/shop:1");
-  expect(await run(check)).toContain(inAnswers);
-  expect(await run(why)).toContain(inAnswers);
-  expect(await run("kubectl logs deployment/shop")).toContain(inLog);
+  expect(await run(check)).toContain(words);
+  expect(await run(why)).toContain(words);
+
+  await run("kubectl expose deployment shop --port=80");
+  await run("kubectl create job smoke --image=busybox -- wget -qO- http://shop/healthz");
+  expect(
+    await run(`kubectl wait --for=jsonpath={.status.failed} job/smoke --timeout=50s && ${check} --timeout 0`),
+  ).toMatch(/error: job\/smoke: .*placeholder/);
   expect(await run(remove)).toContain("deleted the cluster");
 });
