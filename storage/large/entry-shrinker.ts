@@ -2,6 +2,7 @@
  * Saves memory in large stores by "shrinking" entries: dropping their encoded bytes, and keeping only the parsed
  * object.
  */
+import { performance } from "node:perf_hooks";
 import { entrySize, isShrinkableEntry, type StoredEntry } from "../entry.js";
 import type { ChangeEvent } from "../event.js";
 import { resourcePrefix } from "../keys.js";

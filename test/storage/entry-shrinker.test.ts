@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { shareEqualSubtrees } from "../../server/pipeline/structural-sharing.js";
 import { StoredEntry } from "../../storage/entry.js";
 import { ChangeEvent } from "../../storage/event.js";
@@ -28,6 +28,13 @@ describe("EntryShrinker", () => {
     stopped.open.stop();
     await vi.waitFor(() => expect(going.searches).toBeGreaterThan(0), { timeout: 60_000 });
     expect(stopped.searches).toBe(0);
+  });
+
+  it("scans while a test fakes `performance`", async () => {
+    const waiting = waitingForPause();
+    vi.stubGlobal("performance", { now: Date.now, eventLoopUtilization: () => undefined });
+    onTestFinished(() => void vi.unstubAllGlobals());
+    await vi.waitFor(() => expect(waiting.searches).toBeGreaterThan(0), { timeout: 60_000 });
   });
 
   it("keeps the parsed value of an unwatched entry only if the entry is shrinkable", async () => {
