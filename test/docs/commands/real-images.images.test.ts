@@ -19,8 +19,9 @@ describe("the examples of real images", { timeout: 600_000 }, () => {
   });
 
   it("passes the README's test with the real Redis", () => {
-    const code =
-      marked(read("README.md"), "js vitest")?.replace("clusterOptions: {", '$& realImages: ["redis"],') ?? "";
+    const withRealRedis = `import { test as base } from "mockube/vitest";
+      const test = base.extend({ clusterOptions: { realImages: ["redis"] } });`;
+    const code = marked(read("README.md"), "js vitest")?.replace(/^import \{ test \}.*/, withRealRedis) ?? "";
     expect(code).toContain("realImages");
     const args = [...VITEST.slice(0, 2), "--testTimeout=120000", "--hookTimeout=120000", "--expect.poll.timeout=60000"];
     expect(project.run("cache.test.mjs", code, ...args)).toMatch(/Tests +1 passed/);
