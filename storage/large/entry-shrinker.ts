@@ -2,11 +2,13 @@
  * Saves memory in large stores by "shrinking" entries: dropping their encoded bytes, and keeping only the parsed
  * object.
  */
-import { performance } from "node:perf_hooks";
 import { entrySize, isShrinkableEntry, type StoredEntry } from "../entry.js";
 import type { ChangeEvent } from "../event.js";
 import { resourcePrefix } from "../keys.js";
 import type { KeyValue } from "../store.js";
+
+/** Taken now, because the idle timer can fire while a test fakes `performance`. */
+const { eventLoopUtilization } = performance;
 
 /** The next scan is due when the entries that could be shrunk have grown by this many bytes. */
 const STEP_BYTES = 4 * 1024 * 1024;
@@ -114,13 +116,13 @@ export class EntryShrinker {
 
   #scanWhenIdle(liveEntries: () => readonly KeyValue[]): void {
     const revisionAtStart = this.#newestRevision;
-    const utilizationAtStart = performance.eventLoopUtilization();
+    const utilizationAtStart = eventLoopUtilization();
     this.#idleTimer = setTimeout(() => {
       this.#idleTimer = undefined;
       const hasUnscannedWrites = this.#newestRevision > this.#scannedRevision;
       const isQuiet =
         this.#newestRevision === revisionAtStart &&
-        performance.eventLoopUtilization(utilizationAtStart).utilization < IDLE_UTILIZATION;
+        eventLoopUtilization(utilizationAtStart).utilization < IDLE_UTILIZATION;
       if (isQuiet) this.#scan(liveEntries());
       // A scan skips the entries written since the previous scan, so they need one more. Also try again if the store
       // was busy.
