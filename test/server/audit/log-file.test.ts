@@ -50,7 +50,7 @@ describe("audit log file", () => {
     log.write(line);
     const names = await pollUntil(
       () => readdirSync(folder),
-      (all) => !all.includes(old),
+      (all) => !all.includes(old) && all.includes("audit.log"),
     );
     log.write("next\n");
     await log.close();
