@@ -15,7 +15,8 @@ const withModulePath = (mod, module) => mod.toString().replace(/^module .*$/m, `
 
 /** The files of a Go module proxy: `files` by their path below the proxy's address. */
 export function makeModule({ go, license, modulePath, version }) {
-  const module = `${modulePath}/${FOLDER}`;
+  // Go requires the major version in the path, from version 2 on (go.dev/ref/mod#major-version-suffixes).
+  const module = `${modulePath}/${FOLDER}/v${version.split(".")[0]}`;
   const mod = withModulePath(go.get("go.mod"), module);
   const files = new Map([[`${module}@v${version}/LICENSE`, license]]);
   // the example is a separate module

@@ -18,7 +18,7 @@ const { jobs } = parse(read("examples/github-actions/mockube.yml")) as {
 };
 
 const REPOSITORY = "https://git.example.com/shop/mockube";
-const MODULE = "git.example.com/shop/mockube/languages/go";
+const MODULE = "git.example.com/shop/mockube/languages/go/v2";
 const SHOP = `
 apiVersion: apps/v1
 kind: Deployment
