@@ -13,8 +13,8 @@ export function parseDuration(text: string): number {
   return Number(digits) * SECONDS_PER_UNIT[unit] * 1000;
 }
 
-/** Ten years, the longest sleep in milliseconds. */
-const MAX_SLEEP_MS = 3.15e11;
+/** Ten years. A longer sleep takes several timers, because a timer needs a finite date. */
+const MAX_TIMER_MS = 3.15e11;
 
 export const sleep: Program = async (process) => {
   const words = process.args.slice(1).filter((word) => word !== "--");
@@ -25,7 +25,7 @@ export const sleep: Program = async (process) => {
     words.map(parseDuration).reduce((sum, ms) => sum + ms, 0),
   );
   // A loop of timers without a delay would keep a manual clock from ever moving.
-  if (totalMs > 0) await process.sleep(Math.min(totalMs, MAX_SLEEP_MS));
+  for (let leftMs = totalMs; leftMs > 0; leftMs -= MAX_TIMER_MS) await process.sleep(Math.min(leftMs, MAX_TIMER_MS));
   return 0;
 };
 

@@ -19,6 +19,18 @@ const cronJob = (name: string, spec = {}) => ({
   },
 });
 
+it.each(["infinity", "9000d"])("does not end `sleep %s` within twenty years", async (duration) => {
+  const clock = simulatedClock(EVENING);
+  const cluster = await startCluster({ clock, nodes: 1 });
+  onTestFinished(() => cluster.stop());
+  const spec = podSpec(`touch /started; sleep ${duration}`);
+  await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "box" }, spec });
+  await cluster.time.advance(10_000);
+  await clock.leap(clock.now() + 20 * 365 * 24 * HOUR, async () => {});
+  await cluster.time.advance(5000);
+  expect((await cluster.get("pod/box")).status?.containerStatuses).toMatchObject([{ restartCount: 0, ready: true }]);
+});
+
 describe.each(["counts", "does not count"])("five seconds after a sleep that monotonic time %s", (kind) => {
   async function afterNight(objects: object[]) {
     const clock = simulatedClock(EVENING);
