@@ -206,6 +206,7 @@ export const FINDINGS = {
   Assumed: finding(
     ["note"],
     listOf("The result rests on an assumption:", [
+      "The real server would have accepted what a placeholder accepted from a container that has succeeded.",
       "A host path exists, although not every node has it.",
       "An image's user is not root.",
       "A memory limit below 6Mi suffices.",

@@ -36,6 +36,8 @@ export const KOREAN_FINDINGS: Readonly<Record<string, string>> = {
     "컨테이너 {0}의 nginx가 {1} 없이 root로 실행되며, mockube는 그래도 워커의 사용자로 전환할 수 있다고 가정했습니다",
   "container {0} has a memory limit of only {1}; mockube does not know what its program needs":
     "컨테이너 {0}의 메모리 제한이 {1}뿐입니다. mockube는 프로그램에 필요한 양을 알지 못합니다",
+  "container {0} succeeded, but a placeholder answered it on port {1}, because the server was not really run":
+    "컨테이너 {0}은(는) 성공했지만, 서버가 실제로 실행되지 않아 포트 {1}에서 플레이스홀더가 응답했습니다",
   "container {0} is stopped with {1}; unless a script traps it, the real program may react differently":
     "컨테이너 {0}은(는) {1} 시그널로 중지됩니다. 스크립트가 이 시그널을 trap하지 않으면 실제 프로그램은 다르게 반응할 수 있습니다",
   "the stopSignal of container {0} has no effect: mockube does not simulate {1}, and sends the image's signal":

@@ -16,7 +16,7 @@ import { computeCapabilities, includesCapability } from "../../simulation/files/
 import type { CheckContext, CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
 import { findNamedVolume } from "../storage/lookup.js";
-import { containerStatusesOf, podSpecField, podsOf } from "../workloads.js";
+import { containerStatusesOf, isHelmTest, podSpecField, podsOf, topWorkloadOf } from "../workloads.js";
 
 type VolumeSources = Pick<Volume, "hostPath" | "nfs"> & { readonly local?: { readonly path: string } | undefined };
 
@@ -106,6 +106,15 @@ export function describeEndlessWork(
   return say`mockube stopped waiting for container ${name}, because its programs worked too long without a pause; they were not interrupted, but their progress depends on this machine's speed`;
 }
 
+/** An init container usually only waits for a server, and a Helm test gets a warning instead. */
+function describePlaceholderAnswer(context: CheckContext, pod: Pod, { name }: Container): Phrase | undefined {
+  const status = pod.status?.containerStatuses?.find((candidate) => candidate.name === name);
+  if (status?.state?.terminated?.exitCode !== 0) return undefined;
+  const answer = context.skippedCommands(pod.metadata.uid ?? "", name).find(({ source }) => source === "placeholder");
+  if (!answer || isHelmTest(topWorkloadOf(context.informers, pod).object)) return undefined;
+  return say`container ${name} succeeded, but a placeholder answered it on port ${answer.missing}, because the server was not really run`;
+}
+
 /** The containers of a pod share the folder, so only the first of them is named. */
 function findLargeSharedMemory(context: CheckContext, { metadata, spec }: Pod): [field: string, Phrase] | undefined {
   const [container, field] =
@@ -138,6 +147,7 @@ export const checkAssumptions: CheckRule = (context, subject) => {
         `${field}.command`,
         describeEndlessWork(context, pod, container) ?? describeSkippedRounds(context, pod, container),
       );
+      add(field, describePlaceholderAnswer(context, pod, container));
       add(`${field}.image`, describeUser(context, pod, container));
       add(`${field}.securityContext.capabilities`, describeCapabilities(pod, container));
     }

@@ -47,7 +47,7 @@ function toFinding(skipped: SkippedContainer): RawFinding {
   };
 }
 
-/** This matters only for a test. Many other commands just wait until a server accepts connections. */
+/** This is a warning only for a Helm test. Other containers get a note from assumptions.ts. */
 const isPlaceholderAnswer = ({ skip }: SkippedContainer): boolean => skip.source === "placeholder";
 
 const toTestWarning = (skipped: SkippedContainer): RawFinding => ({

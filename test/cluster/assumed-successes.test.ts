@@ -1,7 +1,8 @@
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { describeAllAssumptions } from "../../cluster/assumption-report.js";
 import { AssumedSuccesses } from "../../cluster/evidence/assumed-successes.js";
 import { ReadyPlaceholders } from "../../cluster/evidence/ready-placeholders.js";
+import type { Cluster } from "../../cluster/index.js";
 import {
   ANSWERED,
   type Command,
@@ -69,6 +70,35 @@ describe.each([false, true])("a Job, if failOnAssumption is %s", (failOnAssumpti
     expect(await runJob(cluster, { containers: [container(CURL, "curl -s stock; exit 3")] })).toBe("Failed");
     expect(await cluster.logs("job/verify")).not.toContain("instead of assuming");
     expect(takeReport(cluster)).toBeUndefined();
+  });
+});
+
+describe("a Job that has reached a placeholder", () => {
+  const NOTE = "container c succeeded, but a placeholder answered it on port 80";
+  const notesOf = async (cluster: Cluster) =>
+    (await cluster.check({ timeoutMs: 0 })).findings.filter(({ code }) => code === "Assumed");
+
+  it.each(["wget -qO- stock/missing", "nc -z stock 80"])("gets a note from check and why for %j", async (command) => {
+    const cluster = await start();
+    expect(await runJob(cluster, { containers: [container("busybox:1.36", command)] })).toBe("Succeeded");
+    const expected = [{ severity: "note", object: { name: "verify" }, message: expect.stringContaining(NOTE) }];
+    expect(await notesOf(cluster)).toMatchObject(expected);
+    expect((await cluster.why("job/verify")).text).toContain(NOTE);
+    const fork = await cluster.fork();
+    onTestFinished(() => fork.stop());
+    expect(await notesOf(fork)).toMatchObject(expected);
+  });
+
+  it.each([
+    ["it has failed", { containers: [container(CURL, "curl -s stock; exit 3")] }],
+    [
+      "only its init container has waited for it",
+      { initContainers: [container(CURL, "curl -s stock", "wait")], containers: [container(CURL, "true")] },
+    ],
+  ])("gets no such note if %s", async (_, podSpec) => {
+    const cluster = await start();
+    await runJob(cluster, podSpec);
+    expect(await notesOf(cluster)).toEqual([]);
   });
 });
 
