@@ -208,7 +208,7 @@ function createTokenCheck(
   hasTokens: NonNullable<SimulatedPodsOptions["hasTokens"]>,
 ): (pod: Pod, wake: () => void) => boolean {
   const runsImmediately = ({ image = "", command, args }: Container): boolean =>
-    containers.classifyCommand(resolveImage(image).canonicalName, command, args) === "acts";
+    containers.classifyCommand(resolveImage(image).taggedName, command, args) === "acts";
   return (pod, wake) => !pod.spec.containers.some(runsImmediately) || hasTokens(pod, wake);
 }
 

@@ -8,7 +8,7 @@ import type { Pod } from "../../client/api.js";
 import { LOWEST_PORT_SYSCTL } from "../../simulation/container.js";
 import { containerGPUs } from "../devices/claimed.js";
 import { computePodHostname, kernelHostname } from "../network/hostname.js";
-import { canonicalImage } from "../pod/identity.js";
+import { resolveImage } from "../pod/identity.js";
 import type { ContainerRecord } from "../pod/records.js";
 import type { StartSnapshot } from "../pod/start-inputs.js";
 import { buildEnvironment } from "./environment.js";
@@ -58,7 +58,7 @@ export function buildBaseConfig(start: ContainerStart): LaunchConfig {
   const sysctls = sysctlsOf(pod);
   const { command, args, workingDir, stdin, stdinOnce, tty, terminationMessagePath, ports } = container;
   return {
-    image: canonicalImage(container.image ?? ""),
+    image: resolveImage(container.image ?? "").taggedName,
     ...(command?.length ? { command: expandVariables(command) } : {}),
     ...(args?.length ? { args: expandVariables(args) } : {}),
     env,

@@ -27,6 +27,8 @@ export interface ResolvedImage {
   readonly name: string;
   /** The name with its registry and its tag or digest. */
   readonly canonicalName: string;
+  /** The same, but it keeps a tag that precedes the digest. Only the tag says which version to simulate. */
+  readonly taggedName: string;
   /** The name with a digest, as in the `imageID` of a container status. */
   readonly id: string;
 }
@@ -37,7 +39,9 @@ let lastResolved: ResolvedImage | undefined;
 export function resolveImage(name: string): ResolvedImage {
   if (lastResolved?.name !== name) {
     const canonical = canonicalImage(name);
-    lastResolved = { name, canonicalName: canonical, id: withDigest(canonical) };
+    const [tagBeforeDigest = "@"] = /:[^/:@]+@/.exec(name) ?? [];
+    const taggedName = canonical.replace(/(?::[^/:@]+)?@/, () => tagBeforeDigest);
+    lastResolved = { name, canonicalName: canonical, taggedName, id: withDigest(canonical) };
   }
   return lastResolved;
 }

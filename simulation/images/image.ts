@@ -75,8 +75,11 @@ export interface Image {
   readonly isUnknown?: true;
 }
 
-/** Maps each image name to a function that builds the image for a tag. */
-export type ImageCatalogue = Readonly<Record<string, (tag: string) => Image>>;
+/**
+ * Maps each image name to a function that builds the image for a tag. Beside a digest, the tag only says what the
+ * manifest's author has pinned, so `latest` is no known version.
+ */
+export type ImageCatalogue = Readonly<Record<string, (tag: string, hasDigest: boolean) => Image>>;
 
 /** The suffixes of an image name, used to match mirrors: `docker.io/library/nginx`, `library/nginx`, `nginx`. */
 export const nameSuffixes = (path: string): readonly string[] =>

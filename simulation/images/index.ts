@@ -93,7 +93,7 @@ function unknownImage(name: string): Image {
   const image = { entrypoint: [program], runsArguments: true, isUnknown: true } as const;
   if (SYSTEM_TOOLS.test(program)) return { ...image, layer: system };
   if (Object.hasOwn(CLIENTS, program)) {
-    const { layer, hasOwnWireProtocol } = CATALOGUE[CLIENTS[program]]("latest");
+    const { layer, hasOwnWireProtocol } = CATALOGUE[CLIENTS[program]]("latest", false);
     return { ...image, layer, ...(hasOwnWireProtocol && { hasOwnWireProtocol }) };
   }
   return {
@@ -108,11 +108,12 @@ function unknownImage(name: string): Image {
  * unknown.
  */
 function lookUp(fullName: string): Image | undefined {
-  const defaultTag = fullName.includes("@") ? UNKNOWN_TAG : "latest";
+  const hasDigest = fullName.includes("@");
+  const defaultTag = hasDigest ? UNKNOWN_TAG : "latest";
   // Split `path[:tag][@digest]`.
   const [, path = "", tag = defaultTag] = /^(.*?)(?::(\w[\w.-]*))?(?:@.*)?$/.exec(fullName) ?? [];
   const name = nameSuffixes(path).find((suffix) => Object.hasOwn(CATALOGUE, suffix));
-  if (name !== undefined) return withUnsimulatedPrograms(CATALOGUE[name](tag), name);
+  if (name !== undefined) return withUnsimulatedPrograms(CATALOGUE[name](tag, hasDigest), name);
   return path.includes("/distroless/") ? DISTROLESS : undefined;
 }
 

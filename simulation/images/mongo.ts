@@ -5,7 +5,7 @@ import type { ImageCatalogue } from "./image.js";
 import { mongod, runEntrypoint } from "./mongo/mongod.js";
 import { mongosh } from "./mongo/shell/index.js";
 import { createProgramLayer, mergeLayers } from "./system.js";
-import { resolveVersion, UNKNOWN_TAG } from "./versions.js";
+import { resolveVersion } from "./versions.js";
 
 const RELEASES = ["8.2.2", "8.0.16", "7.0.26", "6.0.26", "5.0.31", "4.4.29", "4.2.24", "4.0.28", "3.6.23", "3.4.24"];
 
@@ -13,7 +13,7 @@ const RELEASES = ["8.2.2", "8.0.16", "7.0.26", "6.0.26", "5.0.31", "4.4.29", "4.
 const PACKAGED_CONFIG = "storage:\n  dbPath: /var/lib/mongodb\nnet:\n  port: 27017\n  bindIp: 127.0.0.1\n";
 
 export const MONGO: ImageCatalogue = {
-  "library/mongo": (tag) => {
+  "library/mongo": (tag, hasDigest) => {
     const version = resolveVersion(tag, RELEASES);
     const major = Number.parseInt(version, 10);
     // Version 5.0 added `mongosh`, and 6.0 removed the older `mongo` shell.
@@ -21,7 +21,7 @@ export const MONGO: ImageCatalogue = {
       ...(major < 6 ? { mongo: mongosh(version, { isLegacy: true }) } : {}),
       ...(major >= 5 ? { mongosh: mongosh(version) } : {}),
     };
-    const server: Program = (process) => mongod(version, tag === UNKNOWN_TAG ? undefined : version)(process);
+    const server: Program = (process) => mongod(version, hasDigest ? undefined : version)(process);
     const programs = { mongod: server, ...shells };
     const dataFolder = folder({}, { uid: 999, gid: 999 });
     const layer = folder({

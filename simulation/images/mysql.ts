@@ -49,8 +49,7 @@ function isOracleLinux(tag: string, version: string): boolean {
   return tag.includes("oracle") || isAtLeast(version, version.startsWith("5.") ? "5.7.38" : "8.0.29");
 }
 
-function image(product: "MySQL" | "MariaDB", tag: string): Image {
-  const isVersionUnknown = tag === UNKNOWN_TAG;
+function image(product: "MySQL" | "MariaDB", tag: string, isVersionUnknown: boolean): Image {
   const dialect = {
     product,
     isPostgres: false,
@@ -84,7 +83,7 @@ function image(product: "MySQL" | "MariaDB", tag: string): Image {
     "curl",
   ]);
 
-  // In Oracle Linux and in Red Hat's UBI, sh is bash. An image without a tag gets it too, as it accepts more than dash.
+  // In Oracle Linux and in Red Hat's UBI, sh is bash. An image with a digest gets it too, as it accepts more than dash.
   const isShBash = isMariadb ? dialect.isUbi : isVersionUnknown || isOracleLinux(tag, dialect.version);
 
   const server = isMariadb ? "mariadbd" : "mysqld";
@@ -112,6 +111,6 @@ function image(product: "MySQL" | "MariaDB", tag: string): Image {
 }
 
 export const MYSQL: ImageCatalogue = {
-  "library/mysql": (tag) => image("MySQL", tag),
-  "library/mariadb": (tag) => image("MariaDB", tag),
+  "library/mysql": (tag, hasDigest) => image("MySQL", tag, hasDigest),
+  "library/mariadb": (tag, hasDigest) => image("MariaDB", tag, hasDigest),
 };

@@ -17,6 +17,7 @@ import {
   startupLog,
   TRUST_WARNING,
 } from "./postgres/messages.js";
+import { defaultDataFolderOf, migratePinnedData, POSTGRES_HOME } from "./postgres/pinned-data.js";
 import {
   dataFolderOf,
   describeAssumedVersion,
@@ -44,7 +45,7 @@ import { passesStartupRules } from "./sql/startup-rules.js";
 import { readSeed } from "./sql/store.js";
 import { isAtLeast } from "./sql/tokens.js";
 import { createProgramLayer, mergeLayers } from "./system.js";
-import { resolveVersion, UNKNOWN_TAG } from "./versions.js";
+import { resolveVersion } from "./versions.js";
 import { listFiles, makeFolders, writeAndReturn } from "./write.js";
 
 const RELEASES = [
@@ -61,7 +62,6 @@ const RELEASES = [
   "9.5.25",
   "9.4.26",
 ];
-const HOME = "/var/lib/postgresql";
 
 /** The PID of the temporary server that the entry point starts to initialize the database. */
 const TEMPORARY_SERVER_PID = 48;
@@ -80,7 +80,11 @@ function allowsNoPassword(version: string): boolean {
 
 /** Lists the default data directories of all versions that have a database. */
 function findDefaultData({ files }: Process): string[] {
-  const folders = [HOME, `${HOME}/data`, ...listFiles(files, HOME).map((path) => `${path}/docker`)];
+  const folders = [
+    POSTGRES_HOME,
+    `${POSTGRES_HOME}/data`,
+    ...listFiles(files, POSTGRES_HOME).map((path) => `${path}/docker`),
+  ];
   return folders.filter((candidate) => files.kind(`${candidate}/PG_VERSION`));
 }
 
@@ -89,10 +93,10 @@ function findDefaultData({ files }: Process): string[] {
  * directory if there are any.
  */
 function findOldData(process: Process, { version }: PostgresBuild, dataDir: string): string[] {
-  if (dataDir !== `${HOME}/${Number.parseInt(version, 10)}/docker`) return [];
+  if (dataDir !== `${POSTGRES_HOME}/${Number.parseInt(version, 10)}/docker`) return [];
   const found = findDefaultData(process);
-  const isMounted = process.files.mounts().some(({ path }) => path === `${HOME}/data`);
-  return found.length === 0 && isMounted ? [`${HOME}/data (unused mount/volume)`] : found;
+  const isMounted = process.files.mounts().some(({ path }) => path === `${POSTGRES_HOME}/data`);
+  return found.length === 0 && isMounted ? [`${POSTGRES_HOME}/data (unused mount/volume)`] : found;
 }
 
 /** Returns the error message if the entry point or initdb would refuse to initialize `dataDir`. */
@@ -196,6 +200,7 @@ const entrypoint =
 
     const dataDir = dataFolderOf(process, command);
     if (await refusesRealData(process, dataDir)) return 1;
+    await migratePinnedData(process, build, dataDir);
     assignDataOwner(process.files, dataDir, "postgres");
     ignoreSystemError(() => makeFolders(process.files, POSTGRES_SOCKET_DIR));
     if (readSeed(process, dataDir)?.checksMode) restrictDataFolder(process, dataDir);
@@ -220,10 +225,11 @@ const postgres =
     return runServer(process, build, process.args);
   };
 
-function buildPostgresImage(tag: string): Image {
+function buildPostgresImage(tag: string, hasDigest: boolean): Image {
   const version = resolveVersion(tag, RELEASES);
   const major = version.split(".")[0];
-  const build = { version, isAlpine: tag.includes("alpine"), isVersionUnknown: tag === UNKNOWN_TAG };
+  const isVersionUnknown = hasDigest && !/^\d/.test(tag);
+  const build = { version, isAlpine: tag.includes("alpine"), hasDigest, isVersionUnknown };
   const clients = {
     pg_basebackup: pgBasebackup(Number(major) >= 12),
     pg_isready: pgIsReady(version),
@@ -237,7 +243,7 @@ function buildPostgresImage(tag: string): Image {
   ];
 
   const uid = build.isAlpine ? 70 : 999;
-  const account = { users: [`postgres:x:${uid}:${uid}::${HOME}:/bin/bash`], groups: [`postgres:x:${uid}:`] };
+  const account = { users: [`postgres:x:${uid}:${uid}::${POSTGRES_HOME}:/bin/bash`], groups: [`postgres:x:${uid}:`] };
   const postgresOwnership = { mode: 0o777, uid, gid: uid };
   const layer = folder({
     "docker-entrypoint-initdb.d": folder({}),
@@ -253,7 +259,7 @@ function buildPostgresImage(tag: string): Image {
     env: {
       PG_MAJOR: major,
       PG_VERSION: version,
-      PGDATA: Number(major) < 18 ? "/var/lib/postgresql/data" : `/var/lib/postgresql/${major}/docker`,
+      PGDATA: defaultDataFolderOf(version),
     },
     // Source: the Dockerfiles and docker-entrypoint.sh in github.com/docker-library/postgres.
     omittedEnv:

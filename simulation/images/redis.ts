@@ -27,12 +27,13 @@ import { ClusterBus } from "./redis/cluster/bus.js";
 import { RedisConfig, RedisConfigError, UnknownDirectiveError } from "./redis/config.js";
 import { frontend, hostOf } from "./redis/guestbook.js";
 import { createLogger, type RedisLogLevel } from "./redis/log.js";
+import { FORMAT_FIELD } from "./redis/rdb.js";
 import { RedisServer } from "./redis/server.js";
 import { loadConfig, RedisStartError } from "./redis/startup.js";
 import { type RuntimeFilePlan, withRuntimeFiles } from "./runtime-files.js";
 import { createEntrypoint, createProgramLayer, mergeLayers } from "./system.js";
 import { resolveVersion } from "./versions.js";
-import { writeAndReturn } from "./write.js";
+import { listFiles, writeAndReturn } from "./write.js";
 
 const RELEASES = [
   "8.4.0",
@@ -261,8 +262,19 @@ async function reportConfigError(process: Process, version: string, error: unkno
   return 1;
 }
 
+/**
+ * Whether the working directory has an AOF that this version cannot read, because mockube 1.11.0 or earlier ignored the
+ * tag beside a digest. The server that wrote it did not know its version, and so recorded no format.
+ */
+function hasAofOfAssumedVersion({ files }: Process, config: RedisConfig, version: string): boolean {
+  if (Number.parseInt(version, 10) >= 7 || config.get("appendonly") !== "yes") return false;
+  if (files.kind(config.get("appendfilename"))) return false;
+  const base = listFiles(files, config.get("appenddirname")).find((path) => path.endsWith(".base.rdb"));
+  return base !== undefined && files.may(base, "read") && !Buffer.from(files.read(base)).includes(FORMAT_FIELD);
+}
+
 const redisServer =
-  (version: string, isVersionKnown: boolean): Program =>
+  (version: string, isVersionKnown: boolean, hasDigest: boolean): Program =>
   async (process) => {
     const { args } = process;
     if (args.some((arg) => arg === "-v" || arg === "--version"))
@@ -279,7 +291,15 @@ const redisServer =
       return reportConfigError(process, version, error);
     }
     await reportServer(process, config.report());
-    const program: Program = (self) => startServer(self, config, version, isVersionKnown);
+    const keepsAssumedVersion = hasDigest && hasAofOfAssumedVersion(process, config, version);
+    if (keepsAssumedVersion)
+      await process.stderr.write(
+        `mockube: warning: this server runs as Redis ${RELEASES[0]}, because an earlier release took the image for that version, and Redis ${version} cannot read its ${config.get("appenddirname")}\n`,
+      );
+    const program: Program = (self) =>
+      keepsAssumedVersion
+        ? startServer(self, config, RELEASES[0], false)
+        : startServer(self, config, version, isVersionKnown);
     if (config.get("daemonize") !== "yes") return program(process);
     process.run({ args, program, leads: true, descriptors: new Map([0, 1, 2].map((fd) => [fd, DEV_NULL])) });
     return 0;
@@ -291,12 +311,13 @@ const entrypoint = createEntrypoint(
   (word) => word.startsWith("-") || word.endsWith(".conf"),
 );
 
-function redisImage(tag: string): Image {
+function redisImage(tag: string, hasDigest = false): Image {
   const version = resolveVersion(tag, RELEASES);
+  const isVersionKnown = /^\d/.test(tag) || (!hasDigest && /^(?:latest|alpine)$/.test(tag));
   const programs = {
     "docker-entrypoint.sh": entrypoint,
     "redis-cli": redisCli(version),
-    "redis-server": redisServer(version, /^(?:\d|latest$|alpine$)/.test(tag)),
+    "redis-server": redisServer(version, isVersionKnown, hasDigest),
   };
   const layer = folder({ data: folder({}, { uid: 999, gid: 999 }) });
   const user = { users: ["redis:x:999:999::/data:/bin/sh"], groups: ["redis:x:999:"] };
@@ -335,8 +356,8 @@ const guestbookFrontend = (): Image => ({
   layer: mergeLayers(debianSystem(""), createProgramLayer({ "apache2-foreground": frontend })),
 });
 
-const bitnamiImage = (tag: string): Image => {
-  const base = redisImage(tag.replace("alpine", ""));
+const bitnamiImage = (tag: string, hasDigest: boolean): Image => {
+  const base = redisImage(tag.replace("alpine", ""), hasDigest);
   const bin = folder({
     "redis-cli": link("/usr/local/bin/redis-cli"),
     "redis-server": link("/usr/local/bin/redis-server"),
@@ -359,8 +380,8 @@ const bitnamiImage = (tag: string): Image => {
 };
 
 export const REDIS: ImageCatalogue = {
-  "library/redis": (tag) => ({
-    ...redisImage(tag),
+  "library/redis": (tag, hasDigest) => ({
+    ...redisImage(tag, hasDigest),
     // Source: the Dockerfiles in github.com/docker-library/redis.
     omittedEnv: ["GOSU_VERSION", "REDIS_DOWNLOAD_SHA", "REDIS_DOWNLOAD_SHA1", "REDIS_DOWNLOAD_URL"],
   }),

@@ -3,7 +3,7 @@
 import { posix } from "node:path";
 import { BoundedMap } from "../../../api/machinery/bounded-map.js";
 import type { ApiAttempt, Attempt, CommandEvent, Containers, NetworkAttempt } from "../../../simulation/container.js";
-import { canonicalImage } from "../../pod/identity.js";
+import { resolveImage } from "../../pod/identity.js";
 import { type ContainerRecord, isRunning, type PodRecord } from "../../pod/records.js";
 import type { ObservedRun, RefusalEntry, RefusalHistory } from "../../pod/refusals.js";
 import type { SkipSource } from "../../pod/skips.js";
@@ -110,7 +110,7 @@ export class RefusalRecorder {
   /** Adds what the program cannot know. */
   private complete({ spec }: ContainerRecord, attempt: Attempt): Attempt {
     if (attempt.kind === "file" && attempt.code === "ENOENT") {
-      const lookUp = (path: string) => this.containers.lookUpFolder(canonicalImage(spec.image ?? ""), path);
+      const lookUp = (path: string) => this.containers.lookUpFolder(resolveImage(spec.image ?? "").taggedName, path);
       const isInImage = lookUp(posix.dirname(attempt.target)) === "folder" && lookUp(attempt.target) !== "missing";
       return { ...attempt, isInImage };
     }
@@ -129,7 +129,7 @@ export class RefusalRecorder {
     const running = podRecord?.containers.filter(isRunning) ?? [];
     const c =
       running.find(({ program }) => program?.isSimulated === false) ??
-      running.find(({ spec }) => this.containers.hasUserProgram(canonicalImage(spec.image ?? "")));
+      running.find(({ spec }) => this.containers.hasUserProgram(resolveImage(spec.image ?? "").taggedName));
     if (!c || (isAllowed && !c.refusals)) return;
     const target = JSON.stringify({ ...request, user: undefined });
     this.record(c, "command", { kind: "api", target, denied: request, error: isAllowed ? undefined : "403 Forbidden" });

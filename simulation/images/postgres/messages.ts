@@ -4,11 +4,15 @@
  */
 
 export interface PostgresBuild {
-  /** Set if the image is referenced only by digest. */
+  readonly hasDigest?: boolean;
+  /** Set if the image has a digest, and no version in its tag. */
   readonly isVersionUnknown?: boolean;
   readonly version: string;
   readonly isAlpine: boolean;
 }
+
+/** The version of the data directory's format: `9.6`, `16`. */
+export const dataFormatVersionOf = ({ version }: PostgresBuild): string => version.replace(/\.\d+$/, "");
 
 const majorOf = ({ version }: PostgresBuild): number => Number.parseInt(version, 10);
 

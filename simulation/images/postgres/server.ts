@@ -34,6 +34,7 @@ import { initializeFolder, writeAndReturn } from "../write.js";
 import { authenticate, type HbaRules, isClientError, UNSIMULATED_SETTINGS } from "./access.js";
 import { formatDefaultRules, PASSWORD_METHODS, parseHba } from "./hba.js";
 import {
+  dataFormatVersionOf,
   fatalLog,
   fullVersion,
   logLine,
@@ -42,6 +43,7 @@ import {
   shutdownLog,
   startupLog,
 } from "./messages.js";
+import { migratePinnedData } from "./pinned-data.js";
 import { createReport, hbaFileOf, listenHostsOf, readConfiguration, readOptionalFile } from "./settings.js";
 import { asReplica, describeReplica, findReplicaFile, isStandbyFile } from "./standby.js";
 import { executePostgresSet } from "./variables.js";
@@ -60,9 +62,6 @@ export const socketFoldersOf = (settings: ReadonlyMap<string, string>): string[]
     .map((item) => item.trim().replaceAll('"', ""))
     .filter((item) => /^[^@]/.test(item));
 
-/** The version of the data directory's format: `9.6`, `16`. */
-const dataFormatVersionOf = ({ version }: PostgresBuild): string => version.replace(/\.\d+$/, "");
-
 export const dialectOf = ({ version, isVersionUnknown }: PostgresBuild): SqlDialect => ({
   product: "PostgreSQL",
   isPostgres: true,
@@ -70,10 +69,10 @@ export const dialectOf = ({ version, isVersionUnknown }: PostgresBuild): SqlDial
   isVersionUnknown,
 });
 
-/** What an image that is referenced only by digest adds to an error about versions. */
+/** What an image with a digest and no version in its tag adds to an error about versions. */
 export const describeAssumedVersion = ({ version, isVersionUnknown }: PostgresBuild): string =>
   isVersionUnknown
-    ? `mockube takes an image with a digest for PostgreSQL ${version}. Name the image by its tag instead.\n`
+    ? `mockube takes an image with a digest for PostgreSQL ${version}. Add a tag with its version, as in postgres:17@sha256:….\n`
     : "";
 
 const defaultEncryptionOf = ({ version }: PostgresBuild): string =>
@@ -285,6 +284,7 @@ export async function runServer(
   const folder = dataFolderOf(process, args);
   const dialect = dialectOf(build);
   if (await refusesRealData(process, folder)) return 1;
+  await migratePinnedData(process, build, folder);
   if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
   const abort = (text: string, level: string, followUp: string) =>
     writeAndReturn(stderr, fatalLog(process.now(), pid, text, level, followUp), 1);

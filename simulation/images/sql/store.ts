@@ -35,7 +35,7 @@ export interface SqlSeed {
   readonly enforcesStartupRules?: boolean;
   /** Whether the settings that restrict access or stop a server apply in full. mockube 1.11.0 and earlier left it unset. */
   readonly enforcesSettings?: boolean;
-  /** Set if `release` is only assumed, because the image had no tag. */
+  /** Set if `release` is only assumed, because the image had a digest. */
   readonly isVersionUnknown?: boolean | undefined;
   /** Whether PostgreSQL checks the directory's mode. Earlier releases kept the mode of the volume, such as 0777. */
   readonly checksMode?: boolean;

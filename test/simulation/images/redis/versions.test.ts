@@ -33,16 +33,21 @@ describe("a changed version of Redis", () => {
     expect(await (await start("redis:7.4", AOF)).sh("redis-cli get a")).toBe("1");
   });
 
-  it("says why Redis 6 starts empty beside the AOF of Redis 7, which stays intact", async () => {
-    const { start } = serverOnVolume("/data");
-    const first = await start("redis:7.4", AOF);
-    await first.sh("redis-cli set a 1");
-    expect(first.log()).not.toContain("mockube");
-    const downgraded = await start("redis:6.2", AOF);
-    expect(await downgraded.sh("redis-cli dbsize; redis-cli set b 2")).toBe("0\nOK");
-    expect(downgraded.log()).toContain("Redis 6.2.21 starts empty, as a real one does: it does not read appendonlydir");
-    expect(await (await start("redis:7.4", AOF)).sh("redis-cli keys '*'")).toBe("a");
-  });
+  it.each(["", `@sha256:${"0".repeat(64)}`])(
+    "says why Redis 6%s starts empty beside the intact AOF of Redis 7",
+    async (digest) => {
+      const { start } = serverOnVolume("/data");
+      const first = await start("redis:7.4", AOF);
+      await first.sh("redis-cli set a 1");
+      expect(first.log()).not.toContain("mockube");
+      const downgraded = await start(`redis:6.2${digest}`, AOF);
+      expect(await downgraded.sh("redis-cli dbsize; redis-cli set b 2")).toBe("0\nOK");
+      expect(downgraded.log()).toContain(
+        "Redis 6.2.21 starts empty, as a real one does: it does not read appendonlydir",
+      );
+      expect(await (await start("redis:7.4", AOF)).sh("redis-cli keys '*'")).toBe("a");
+    },
+  );
 
   it.each([
     ["6.2", "7.4"],

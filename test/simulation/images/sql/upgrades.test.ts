@@ -38,6 +38,8 @@ describe.each([
 
   it.each([
     ["postgres:16", "postgres:17", "initialized by PostgreSQL version 16"],
+    [`postgres:16${DIGEST}`, `postgres:17${DIGEST}`, "initialized by PostgreSQL version 16"],
+    ["postgres:17", `postgres:latest${DIGEST}`, "mockube takes an image with a digest for PostgreSQL 18"],
     ["postgres:17", "postgres:16", "initialized by PostgreSQL version 17"],
     ["postgres:9.5", "postgres:9.6", "initialized by PostgreSQL version 9.5"],
     ["postgres:17", "postgres:18", "there appears to be PostgreSQL data in"],
@@ -82,6 +84,29 @@ describe.each([
     expect(await container.exited).toBe(1);
     expect(await rollBack()).toBe("7");
   });
+});
+
+it.each([0, 999])("converts what 1.11.0 stored for PostgreSQL with a tag and a digest, as user %i", async (uid) => {
+  const { server } = databases();
+  const options = { volume: "data", path: "/var/lib/postgresql", uid };
+  const old = await server(`postgres${DIGEST}`, options);
+  await old.sql("CREATE TABLE t (n INT); INSERT INTO t VALUES (7)");
+  await old.sh(MAKE_DIRECTORY_1_11);
+  await old.stop();
+  const { sql, log, stop } = await server(`postgres:15${DIGEST}`, options);
+  expect(await sql("SELECT n FROM t")).toBe("7");
+  expect(log()).toContain("its data has been converted to version 15 in /var/lib/postgresql/data");
+  await stop();
+  expect((await server(`postgres:16${DIGEST}`, options)).log()).toContain("initialized by PostgreSQL version 15");
+});
+
+it("does not take this release's data of PostgreSQL 18 for that of a tag with a digest", async () => {
+  const { server } = databases();
+  const options = { volume: "data", env: { PGDATA: "/var/lib/postgresql/data/pg" } };
+  await (await server(`postgres:18${DIGEST}`, options)).stop();
+  const { container, log } = await server(`postgres:17${DIGEST}`, options);
+  expect(log()).toContain("initialized by PostgreSQL version 18");
+  expect(await container.exited).toBe(1);
 });
 
 describe("an account with mysql_native_password", () => {
