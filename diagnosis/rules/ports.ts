@@ -56,7 +56,9 @@ function hasPassedProbes({ informers, skippedCommands }: CheckContext, subject: 
       (pod) =>
         isPodReady(pod) &&
         pod.spec.containers.every(({ name }) =>
-          skippedCommands(pod.metadata.uid ?? "", name).every(({ source }) => source === "settings"),
+          skippedCommands(pod.metadata.uid ?? "", name).every(
+            ({ source }) => source === "settings" || source === "placeholder",
+          ),
         ),
     )
   );

@@ -64,7 +64,11 @@ describe("a Helm release", () => {
     await cluster.apply([client("plain"), annotated(client("test"), { "helm.sh/hook": "test" })]);
     await cluster.wait("pod/test", ({ status }) => status?.phase === "Succeeded");
     const message = expect.stringContaining("a placeholder answered it on port 80");
-    const expected = [{ code: "HelmTestNotRun", object: { name: "test" }, message }, { object: { name: "shop" } }];
+    const expected = [
+      { code: "HelmTestNotRun", object: { name: "test" }, message },
+      { code: "Assumed", severity: "note", object: { name: "plain" }, message },
+      { object: { name: "shop" } },
+    ];
     expect((await cluster.check()).findings).toMatchObject(expected);
     await cluster.delete("pod/test");
     expect((await cluster.check()).findings).toMatchObject(expected);

@@ -225,6 +225,7 @@ export abstract class Driver implements ContainerProgram {
     const { host, podRecord, record, mustExit } = this;
     const launchConfig = this.launchConfig();
     const pod = (): Pod => host.helper.podOf(podRecord);
+    const mayComplete = mustExit || pod().spec.restartPolicy !== "Always";
     this.mounts = launchConfig.mounts;
     return {
       ...launchConfig,
@@ -250,7 +251,7 @@ export abstract class Driver implements ContainerProgram {
       onWakeUp: (lateMs) => recordWakeUp(record, lateMs),
       onSkipped: this.createSkipRecorder("command"),
       onIgnored: this.createSkipRecorder("settings"),
-      onPlaceholderReached: mustExit ? this.createSkipRecorder("placeholder") : undefined,
+      onPlaceholderReached: mayComplete ? this.createSkipRecorder("placeholder") : undefined,
       onListen: () => this.onListen(),
     };
   }
