@@ -27,13 +27,13 @@ import { ClusterBus } from "./redis/cluster/bus.js";
 import { RedisConfig, RedisConfigError, UnknownDirectiveError } from "./redis/config.js";
 import { frontend, hostOf } from "./redis/guestbook.js";
 import { createLogger, type RedisLogLevel } from "./redis/log.js";
-import { FORMAT_FIELD } from "./redis/rdb.js";
+import { migratePinnedAof } from "./redis/pinned-data.js";
 import { RedisServer } from "./redis/server.js";
 import { loadConfig, RedisStartError } from "./redis/startup.js";
 import { type RuntimeFilePlan, withRuntimeFiles } from "./runtime-files.js";
 import { createEntrypoint, createProgramLayer, mergeLayers } from "./system.js";
 import { resolveVersion } from "./versions.js";
-import { listFiles, writeAndReturn } from "./write.js";
+import { writeAndReturn } from "./write.js";
 
 const RELEASES = [
   "8.4.0",
@@ -262,17 +262,6 @@ async function reportConfigError(process: Process, version: string, error: unkno
   return 1;
 }
 
-/**
- * Whether the working directory has an AOF that this version cannot read, because mockube 1.11.0 or earlier ignored the
- * tag beside a digest. The server that wrote it did not know its version, and so recorded no format.
- */
-function hasAofOfAssumedVersion({ files }: Process, config: RedisConfig, version: string): boolean {
-  if (Number.parseInt(version, 10) >= 7 || config.get("appendonly") !== "yes") return false;
-  if (files.kind(config.get("appendfilename"))) return false;
-  const base = listFiles(files, config.get("appenddirname")).find((path) => path.endsWith(".base.rdb"));
-  return base !== undefined && files.may(base, "read") && !Buffer.from(files.read(base)).includes(FORMAT_FIELD);
-}
-
 const redisServer =
   (version: string, isVersionKnown: boolean, hasDigest: boolean): Program =>
   async (process) => {
@@ -291,15 +280,8 @@ const redisServer =
       return reportConfigError(process, version, error);
     }
     await reportServer(process, config.report());
-    const keepsAssumedVersion = hasDigest && hasAofOfAssumedVersion(process, config, version);
-    if (keepsAssumedVersion)
-      await process.stderr.write(
-        `mockube: warning: this server runs as Redis ${RELEASES[0]}, because an earlier release took the image for that version, and Redis ${version} cannot read its ${config.get("appenddirname")}\n`,
-      );
-    const program: Program = (self) =>
-      keepsAssumedVersion
-        ? startServer(self, config, RELEASES[0], false)
-        : startServer(self, config, version, isVersionKnown);
+    if (hasDigest && Number.parseInt(version, 10) < 7) migratePinnedAof(process, config);
+    const program: Program = (self) => startServer(self, config, version, isVersionKnown);
     if (config.get("daemonize") !== "yes") return program(process);
     process.run({ args, program, leads: true, descriptors: new Map([0, 1, 2].map((fd) => [fd, DEV_NULL])) });
     return 0;

@@ -52,6 +52,8 @@ export function checkRelease({ release, isVersionUnknown }: SqlSeed, dialect: Sq
 /** Returns the seed of a data directory that this server has opened, or undefined if it stays as it is. */
 export function upgradeSeed(seed: SqlSeed, { product, version, isVersionUnknown }: SqlDialect): SqlSeed | undefined {
   const release = `${product} ${version}`;
+  // mockube 1.11.0 and earlier recorded the newest release for an image with a digest, without marking it as assumed.
+  if (isVersionUnknown && !seed.enforcesSettings && !seed.isVersionUnknown) return { ...seed, isVersionUnknown };
   if (isVersionUnknown || (seed.release === release && !seed.isVersionUnknown)) return undefined;
   const enforcesSettings = seed.enforcesSettings || seriesOf(seed.release) !== seriesOf(release);
   return { ...seed, release, enforcesSettings, isVersionUnknown: undefined };

@@ -12,11 +12,10 @@ const QUESTIONS: readonly Question[] = [
   ["mariadb", `${mysql("mariadb")} 'select n from d.t; select version()' | cut -d. -f1`, "7 10"],
   ["mongo", "mongo --quiet --eval 'print(db.t.findOne()._id); print(db.version())' | cut -d. -f1", "7 4"],
   ["redis-rdb", REDIS, "7 redis_version:6"],
-  // Redis 6 could not read these files.
-  ["redis-aof", REDIS, "7 redis_version:8"],
+  ["redis-aof", REDIS, "7 redis_version:6"],
 ];
 
-it("opens the data that 1.11.0 wrote for images with a tag and a digest", async () => {
+it("opens the data that 1.11.0 wrote for images with a tag and a digest, also after the digest is removed", async () => {
   const { state, record } = await unpackState("digests");
   const cluster = await startAt(record, { state });
   await cluster.time.advance(60_000);
@@ -31,9 +30,10 @@ it("opens the data that 1.11.0 wrote for images with a tag and a digest", async 
   await restarted.time.advance(120_000);
   await expectAnswers(restarted, QUESTIONS);
 
-  // A resumed container does not log its start again, but a new one does.
-  const { apiVersion, kind, spec } = await restarted.get("pod/redis-aof");
-  await restarted.apply({ apiVersion, kind, metadata: { name: "again" }, spec });
-  await restarted.time.advance(30_000);
-  expect(await restarted.logs("pod/again")).toMatch(/^mockube: warning: this server runs as Redis 8.*appendonlydir/m);
+  for (const [name] of QUESTIONS) {
+    const [{ image = "" }] = (await restarted.get(`pod/${name}`)).spec.containers;
+    await restarted.patch(`pod/${name}`, { spec: { containers: [{ name: "server", image: image.split("@")[0] }] } });
+  }
+  await restarted.time.advance(120_000);
+  await expectAnswers(restarted, QUESTIONS);
 });

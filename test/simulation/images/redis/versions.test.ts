@@ -33,6 +33,19 @@ describe("a changed version of Redis", () => {
     expect(await (await start("redis:7.4", AOF)).sh("redis-cli get a")).toBe("1");
   });
 
+  it("converts the AOF that an earlier release wrote for Redis 6 with a digest", async () => {
+    const { start, folder } = serverOnVolume("/data");
+    const digest = `@sha256:${"0".repeat(64)}`;
+    const old = await start(`redis${digest}`, AOF);
+    await old.sh("redis-cli set a 1; redis-cli bgrewriteaof; redis-cli set b 2 ex 1000");
+    // A restored container may turn the AOF on only after its start.
+    await start(`redis:6.0${digest}`);
+    expect(readdirSync(folder)).not.toContain("appendonlydir");
+    const unpinned = await start("redis:6.0", AOF);
+    expect(await unpinned.sh("redis-cli mget a b; redis-cli set c 3")).toBe("1\n2\nOK");
+    expect(await (await start("redis:7.4", AOF)).sh("redis-cli mget a b c")).toBe("1\n2\n3");
+  });
+
   it.each(["", `@sha256:${"0".repeat(64)}`])(
     "says why Redis 6%s starts empty beside the intact AOF of Redis 7",
     async (digest) => {
