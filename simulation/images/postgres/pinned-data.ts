@@ -5,6 +5,7 @@
 
 import { posix } from "node:path";
 import type { Process } from "../../program.js";
+import { readText } from "../sql/entrypoint.js";
 import { readSeed } from "../sql/store.js";
 import { makeFolders, replaceFile } from "../write.js";
 import { dataFormatVersionOf, type PostgresBuild } from "./messages.js";
@@ -18,9 +19,8 @@ export const defaultDataFolderOf = (version: string): string => {
 };
 
 function hasAssumedVersion(process: Process, folder: string): boolean {
-  const { files } = process;
   const path = `${folder}/PG_VERSION`;
-  if (!files.may(path, "read") || Buffer.from(files.read(path)).toString().trim() !== ASSUMED_VERSION) return false;
+  if (!process.files.may(path, "read") || readText(process, path).trim() !== ASSUMED_VERSION) return false;
   return !readSeed(process, folder)?.enforcesSettings;
 }
 
