@@ -50,7 +50,7 @@ const SHARED: ViteUserConfig = {
   plugins: [
     {
       name: "scripts-as-text",
-      transform: { filter: { id: /\.(sh|pl|md)$/ }, handler: (text) => `export default ${JSON.stringify(text)};` },
+      transform: { filter: { id: /\.(sh|pl|py|md)$/ }, handler: (text) => `export default ${JSON.stringify(text)};` },
     },
   ],
   resolve: {
@@ -73,7 +73,7 @@ const SHARED: ViteUserConfig = {
       MOCKUBE_WAIT_TIMEOUT_MS: "60000",
       // no test writes to ~/.cache
       MOCKUBE_CODE_CACHE: "off",
-      // no test writes to ~/.mockube-homes. Tests of the guards turn them on, and have a home folder of their own.
+      // the contributor's kubeconfig changes no result. Tests of the guards turn them on, and have a home folder of their own.
       MOCKUBE_OWN_CLUSTER: "allow",
       // no test reaches another machine, and every Node process would parse these certificates
       NODE_EXTRA_CA_CERTS: "",

@@ -2,5 +2,7 @@
 
 package mockube
 
-// guard only hides the user's kubeconfig, because Windows has neither exec nor a substitute home folder.
+// guard only hides the user's kubeconfig, because Windows has neither exec nor shims.
 func guard(hide func()) { hide() }
+
+func refuseHomeKubeconfig() {}

@@ -13,33 +13,61 @@ import (
 )
 
 // Package variables are initialized before the package's init function, like the client of an earlier package.
-var earlyKubeconfig, _ = os.ReadFile(filepath.Join(os.Getenv("HOME"), ".kube/config"))
+var earlyKubeconfig = os.Getenv("KUBECONFIG")
 
-// The test runs itself again, as a user who has a kubeconfig.
+func writeFiles(t *testing.T, files map[string]string) string {
+	folder := t.TempDir()
+	for name, text := range files {
+		file := filepath.Join(folder, name)
+		expect(t, os.MkdirAll(filepath.Dir(file), 0o700), nil)
+		expect(t, os.WriteFile(file, []byte(text), 0o600), nil)
+	}
+	return folder
+}
+
+// runAsUser runs a test binary for a user who has a kubeconfig, and returns its output and that user's home folder.
+func runAsUser(t *testing.T, runner *exec.Cmd, variables ...string) (output, home string) {
+	home = writeFiles(t, map[string]string{".kube/config": "server: https://work.example\n"})
+	inherited := slices.DeleteFunc(os.Environ(), func(pair string) bool { return strings.HasPrefix(pair, "MOCKUBE_GUARD_") })
+	runner.Env = slices.Concat(inherited, []string{"KUBECONFIG=", "MOCKUBE_URL=", "MOCKUBE_OWN_CLUSTER=", "HOME=" + home}, variables)
+	// This also waits for the guard, which shares the output.
+	bytes, _ := runner.CombinedOutput()
+	return string(bytes), home
+}
+
+// The test runs itself again.
 func TestAnEarlyClientDoesNotFindTheUsersCluster(t *testing.T) {
 	if os.Getenv("HAS_OWN_CLUSTER") != "" {
-		expect(t, os.WriteFile(filepath.Join(os.Getenv("HOME"), "new"), nil, 0o600), nil)
-		fmt.Printf("%s", earlyKubeconfig)
+		fmt.Printf("[%s] %s\n", earlyKubeconfig, os.Getenv("HOME"))
 		return
 	}
+	output, home := runAsUser(t, exec.Command(os.Args[0], "-test.run="+t.Name()), "HAS_OWN_CLUSTER=1")
+	expect(t, strings.Split(output, "\n")[0], "["+noCluster+"] "+home)
+	output, home = runAsUser(t, exec.Command(os.Args[0], "-test.run="+t.Name()), "HAS_OWN_CLUSTER=1", "MOCKUBE_OWN_CLUSTER=allow")
+	expect(t, strings.Split(output, "\n")[0], "[] "+home)
+}
 
-	home := t.TempDir()
-	const own = "server: https://work.example\n"
-	expect(t, os.Mkdir(filepath.Join(home, ".kube"), 0o700), nil)
-	expect(t, os.WriteFile(filepath.Join(home, ".kube/config"), []byte(own), 0o600), nil)
-	run := func(variables ...string) string {
-		runner := exec.Command(os.Args[0], "-test.run="+t.Name())
-		inherited := slices.DeleteFunc(os.Environ(), func(pair string) bool { return strings.HasPrefix(pair, guardVariable) })
-		runner.Env = slices.Concat(inherited, []string{"HAS_OWN_CLUSTER=1", "MOCKUBE_URL=", "MOCKUBE_OWN_CLUSTER=", "HOME=" + home}, variables)
-		// This also waits for the guard, which shares the output.
-		output, err := runner.CombinedOutput()
-		if err != nil {
+func TestNoTestRunsIfLinkedCodeNamesTheHomeKubeconfig(t *testing.T) {
+	here, _ := os.Getwd()
+	const names = "package shop\nimport \"os\"\n// \"~/.kube/config\"\nfunc File() string {\n\treturn %sos.Getenv(\"HOME\") + \"/.kube/config\"\n}\n"
+	for _, example := range []struct{ flag, prefers, call, want string }{
+		{"-trimpath=false", "", "t.Log(File())", "shop.go:5: return os.Getenv"},
+		{"-trimpath=true", "", "t.Log(File())", "shop.go:5: return os.Getenv"},
+		{"-trimpath=false", `os.Getenv("KUBECONFIG") + `, "t.Log(File())", "PASS"},
+		{"-trimpath=false", "", "", "PASS"},
+	} {
+		module := writeFiles(t, map[string]string{
+			"go.mod":       fmt.Sprintf("module example.test/shop\ngo 1.22\nrequire mockube v0.0.0\nreplace mockube => %q\n", here),
+			"shop.go":      fmt.Sprintf(names, example.prefers),
+			"shop_test.go": "package shop\nimport (\"testing\"; _ \"mockube\")\nfunc TestShop(t *testing.T) {" + example.call + "}\n",
+		})
+		if output, err := exec.Command("go", "test", "-C", module, "-c", "-vet=off", example.flag).CombinedOutput(); err != nil {
 			t.Fatal(string(output))
 		}
-		return string(output)
+		runner := exec.Command("./shop.test")
+		runner.Dir = module
+		if output, _ := runAsUser(t, runner); !strings.Contains(output, example.want) {
+			t.Errorf("%+v: %s", example, output)
+		}
 	}
-
-	expect(t, strings.Contains(run(), "mockube hides your own cluster (https://work.example)"), true)
-	expect(t, os.Remove(filepath.Join(home, "new")), nil)
-	expect(t, strings.HasPrefix(run("MOCKUBE_OWN_CLUSTER=allow"), own), true)
 }

@@ -1,12 +1,14 @@
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { hasTool } from "../support/tools.js";
+import { hasNamespaces, hasTool } from "../support/tools.js";
 import { buildOnce, mockube, run, type Started } from "./mockube.js";
+
+const executable = (): string => path.join(buildOnce(), "mockube");
 
 describe("a wrapped command, if the user has a cluster", () => {
   const home = mkdtempSync(path.join(os.tmpdir(), "mockube-own-"));
@@ -14,7 +16,13 @@ describe("a wrapped command, if the user has a cluster", () => {
   const kubeconfig = path.join(state, "kubeconfig");
   const env = { HOME: home, MOCKUBE_STATE: state, KUBECONFIG: kubeconfig, MOCKUBE_OWN_CLUSTER: undefined };
   const exec = (script: string, ...args: string[]) =>
-    run(["exec", "--nodes", "0", "--", "sh", "-c", script, path.join(buildOnce(), "mockube"), ...args], { env });
+    run(["exec", "--nodes", "0", "--", "sh", "-c", script, executable(), ...args], { env });
+  function write(name: string, text: string): string {
+    const file = path.join(home, name);
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, text);
+    return file;
+  }
   let own: Started;
   beforeAll(async () => {
     own = mockube(["up", "--port", "0", "--dns-port", "0", "--no-page", "--nodes", "0"], { env });
@@ -35,25 +43,99 @@ describe("a wrapped command, if the user has a cluster", () => {
     expect((await run(["exec", "--", "sh", "-c", "echo $HOME", kubeconfig], allowed)).stdout).toBe(`${home}\n`);
   });
 
-  it("can choose that cluster in a script, by setting KUBECONFIG to its absolute path", async () => {
-    const script = path.join(home, "choose.sh");
-    writeFileSync(script, `KUBECONFIG='${kubeconfig}'; grep -c "$MOCKUBE_URL" "$KUBECONFIG"`);
-    expect((await exec('sh "$1"', script)).stdout).toBe("0\n");
+  it("has the real home folder, so that emptying a copy keeps the original", async () => {
+    mkdirSync(path.join(home, "fixtures"));
+    const fixture = write("fixtures/orders", "precious");
+    const before = readdirSync(home);
+    const { stdout } = await exec('echo "$HOME"; cp -r ~/fixtures ~/copy; rm -rf ~/copy/*; rmdir ~/copy');
+    expect([stdout, readFileSync(fixture, "utf8"), readdirSync(home)]).toEqual([`${home}\n`, "precious", before]);
   });
 
-  it("finds the temporary cluster in ~/.kube/config", async () => {
-    expect((await exec('grep -c "$MOCKUBE_URL" ~/.kube/config')).stdout).toBe("1\n");
+  it.skipIf(!hasTool("kubectl"))("reaches that cluster in a script only as the refusal advises", async () => {
+    const command = `kubectl --kubeconfig '${kubeconfig}' get namespace default -o name`;
+    const { stdout, stderr } = await exec(
+      'sh "$1"',
+      write("choose.sh", `${command}; MOCKUBE_OWN_CLUSTER=allow ${command}`),
+    );
+    expect([stdout, stderr]).toEqual([
+      "namespace/default\n",
+      expect.stringMatching(/^mockube refused to run kubectl.*\n$/),
+    ]);
+  });
+
+  describe("in Node", () => {
+    const REQUEST = `const { env } = process, text = require("fs").readFileSync(env.HOME + "/state/kubeconfig", "utf8");
+      const request = () => new Promise((resolve) => require("https")
+        .get(/server: (.*)/.exec(text)[1] + "/api", { rejectUnauthorized: false }, (response) => resolve(response.resume().statusCode))
+        .on("error", (error) => resolve(error.message.split(",")[0])));`;
+    const node = async (script: string, start = "node") => {
+      const { stdout, stderr } = await exec(
+        'sh "$1"',
+        write("start.sh", `${start} '${write("main.cjs", REQUEST + script)}'`),
+      );
+      return stdout + stderr;
+    };
+
+    it("refuses requests to that cluster until the program chooses it", async () => {
+      const script = `request().then(console.log).then(() => { env.KUBECONFIG = env.HOME + "/state/kubeconfig"; return request(); }).then(console.log)`;
+      expect(await node(script)).toMatch(/^mockube refused a request to your own cluster\n40[13]\n$/);
+    });
+
+    it("does not take an inherited KUBECONFIG for a choice, and still starts other programs", async () => {
+      const script = `request().then((result) => console.log(result, String(require("child_process").execSync("echo $KUBECONFIG"))))`;
+      expect(await node(script, `KUBECONFIG='${kubeconfig}' node`)).toBe(
+        "mockube refused a request to your own cluster /dev/null/none-because-mockube-hides-your-own-cluster\n\n",
+      );
+    });
+
+    it("gives KUBECONFIG to a child that has only HOME and PATH", async () => {
+      const script = `const { HOME, PATH } = env; console.log(String(require("child_process").execSync("echo $KUBECONFIG", { env: { HOME, PATH } })).trim() === env.KUBECONFIG)`;
+      expect(await node(script)).toBe("true\n");
+    });
+
+    it("leaves NODE_OPTIONS unset for a script that gives it a default", async () =>
+      // biome-ignore lint/suspicious/noTemplateCurlyInString: this is the shell's syntax
+      expect((await exec('echo "${NODE_OPTIONS:-default}"')).stdout).toBe("default\n"));
+
+    it("lets mockube itself use the cluster that a flag selects", async () =>
+      expect(await exec('"$0" check --state "$1"', state)).toMatchObject({ code: 0, stderr: "" }));
+  });
+
+  for (const shell of ["bash", "zsh", "fish"] as const)
+    it.skipIf(shell !== "bash" && !hasTool(shell))(
+      `keeps KUBECONFIG after the startup file of ${shell} -i`,
+      async () => {
+        const [file, text] = {
+          bash: [".bashrc", `export KUBECONFIG=${kubeconfig} READ=yes`],
+          zsh: [".zshrc", `export KUBECONFIG=${kubeconfig} READ=yes`],
+          fish: [".config/fish/config.fish", `set -gx KUBECONFIG ${kubeconfig}; set -gx READ yes`],
+        }[shell];
+        write(file, text);
+        const commands = 'echo "read: $READ"; grep -c "$MOCKUBE_URL" "$KUBECONFIG"';
+        // fish cannot read from the socket that Node gives a child as its input.
+        const args = ["-c", 'echo "$1" | "$0" exec --nodes 0 -- "$2" -i', executable(), commands, shell];
+        const { stdout } = await promisify(execFile)("sh", args, { env: { ...process.env, ...env } });
+        expect(stdout).toContain("read: yes\n1\n");
+      },
+    );
+
+  it.skipIf(!hasNamespaces())("has shims even if the temporary folder is mounted with noexec", async () => {
+    const script = `mkdir noexec; mount -t tmpfs -o noexec none noexec; TMPDIR=$PWD/noexec "$0" exec --nodes 0 -- sh -c 'env -i HOME="$HOME" printenv KUBECONFIG'`;
+    const args = ["--map-root-user", "--mount", "sh", "-ec", script, executable()];
+    const { stdout } = await promisify(execFile)("unshare", args, { env: { ...process.env, ...env }, cwd: home });
+    expect(stdout).toContain("/noexec/");
+    expect(readdirSync(path.join(home, ".mockube")).join()).not.toContain("mockube-");
   });
 
   it.skipIf(!hasTool("kubectl"))(
-    "stays on a lab's cluster in a nested shell that reads the startup files",
+    "stops kubectl in a lab's nested shell whose startup file sets KUBECONFIG",
     async () => {
-      writeFileSync(path.join(home, ".bashrc"), `export KUBECONFIG=${kubeconfig}`);
-      const script = "bash -ic 'kubectl get nodes -o name' </dev/null";
-      const { stdout } = await run(["lab", "start", "first-pod", "--page-port", "0", "--", "sh", "-c", script], {
-        env,
-      });
+      write(".bashrc", `export KUBECONFIG=${kubeconfig}`);
+      const script = "kubectl get nodes -o name; bash -ic 'kubectl get nodes' </dev/null";
+      const args = ["lab", "start", "first-pod", "--page-port", "0", "--", "sh", "-c", script];
+      const { stdout, stderr } = await run(args, { env });
       expect(stdout).toContain("\nnode/");
+      expect(stderr).toContain("mockube refused to run kubectl with your own kubeconfig");
     },
   );
 
@@ -79,7 +161,7 @@ describe("a wrapped command, if the user has a cluster", () => {
         spawnSync(process.argv[1], args.split(" "), { stdio: "inherit" });
       console.log(process.env.KUBECONFIG);`;
     const register = pathToFileURL(path.join(buildOnce(), "../dist/runners/register.js")).href;
-    const args = ["--import", register, "--input-type=module", "-e", script, path.join(buildOnce(), "mockube")];
+    const args = ["--import", register, "--input-type=module", "-e", script, executable()];
     const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { env: { ...process.env, ...env } });
     const [printedPath, status, testKubeconfig] = stdout.split("\n");
     expect(stderr).toMatch(/^.*temporary cluster of a test, which stops.*\n.*this command reads.*cluster of a test/);

@@ -17,6 +17,7 @@ const TOOLS = [
   "zsh",
   "fish",
   "pwsh",
+  "python3",
   "redis-server",
   "postgres",
 ] as const;

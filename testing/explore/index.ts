@@ -63,7 +63,8 @@ function checkOptions(cluster: Cluster, options: ExploreOptions): void {
   if (cluster.time) throw new UserError("explore needs the real clock, because the operator runs in real time");
   if (options.fault && options.step === undefined) throw new UserError("to choose a fault, choose its step too");
   if (options.keep && !options.fault) throw new UserError("to keep a cluster, choose a fault");
-  refuseOwnKubeconfig(options.command.map(String));
+  // In the operator's scripts, `~` is a folder of its own.
+  refuseOwnKubeconfig(options.command.map(String), process.platform === "win32" ? undefined : "/dev/null");
 }
 
 /** A step's faults run while the next step makes its clean runs, which mostly wait. */

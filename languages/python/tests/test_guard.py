@@ -81,13 +81,13 @@ def test_in_a_forked_process():
     assert [request for request in cluster.requests() if request["requestURI"] != "/livez"] == []
 
 
-def test_guards_child_processes(run, pytester, cluster):
+def test_guards_child_processes(run, cluster):
     tests = f"""
-SCRIPT = 'echo "$KUBECONFIG"; grep -c "hides your own cluster" ~/.kube/config'
+SCRIPT = 'echo "$KUBECONFIG"; test -d "$MOCKUBE_GUARD_FOLDER"'
 
 def test_reduced_environment(cluster):
     env = {{name: os.environ[name] for name in ("HOME", "PATH")}}
-    assert subprocess.check_output(SCRIPT, shell=True, env=env, text=True) == cluster.kubeconfig + "\\n1\\n"
+    assert subprocess.check_output(SCRIPT, shell=True, env=env, text=True) == cluster.kubeconfig + "\\n"
     assert os.system(SCRIPT) == 0
 
 def test_named_file():
@@ -95,13 +95,14 @@ def test_named_file():
         with pytest.raises(MockubeError, match="your own kubeconfig.*{cluster.url}"):
             call()
 
-def test_shared_files():
-    subprocess.run("echo a >~/from-child; rm ~/app.py; echo b >~/app.py", shell=True, check=True)
-    assert open(os.path.expanduser("~/from-child")).read() == "a\\n"
+def test_real_home():
+    assert subprocess.check_output("echo $HOME", shell=True, text=True).strip() == os.environ["HOME"]
+
+def test_a_child_without_the_guards():
+    env = dict(os.environ, MOCKUBE_OWN_CLUSTER="allow", MOCKUBE_GUARD_FOLDER="/inherited")
+    subprocess.run(["sh", "-c", 'test -z "$MOCKUBE_GUARD_FOLDER"', app.FILE], env=env, check=True)
 """
-    result = run(tests)
-    result.assert_outcomes(passed=3)
-    result.stdout.fnmatch_lines(["*Yours is unchanged, and the new one is */app.py.mockube-1"])
+    run(tests).assert_outcomes(passed=4)
 
 
 @pytest.mark.parametrize("choice", ["KUBECONFIG", "MOCKUBE_OWN_CLUSTER", "deselection"])
@@ -113,7 +114,7 @@ def test_own(monkeypatch):
     if {choice == "KUBECONFIG"}:
         monkeypatch.setenv("KUBECONFIG", app.FILE)
     app.get("/api/v1/secrets")
-    subprocess.run(["cmp", app.FILE, app.FILE], check=True)
+    subprocess.run(["true", app.FILE], check=True)
 """
     if choice == "MOCKUBE_OWN_CLUSTER":
         monkeypatch.setenv(choice, "allow")

@@ -56,10 +56,10 @@ function removeExitListeners(): void {
   for (const signal of SIGNALS) process.off(signal, onSignal);
 }
 
-/** Creates a temporary folder. With a custom `prefix`, the folder is not cleaned up after the process is killed. */
-export function createTemporaryFolder(prefix = processPrefix()): string {
+/** Creates a temporary folder. With a custom `prefix` or `parent`, it stays if the process is killed. */
+export function createTemporaryFolder(prefix = processPrefix(), parent = os.tmpdir()): string {
   if (trackedFolders.size === 0) addExitListeners();
-  const folder = mkdtempSync(path.join(os.tmpdir(), prefix));
+  const folder = mkdtempSync(path.join(parent, prefix));
   trackedFolders.add(folder);
   if (!hasRemovedOrphans) void removeOrphaned();
   hasRemovedOrphans = true;

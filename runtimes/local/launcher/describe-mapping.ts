@@ -1,6 +1,8 @@
 /** Describes the process of a container whose image is mapped to a local program. */
+
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
+import { withoutGuardVariables } from "../../../client/kubeconfig/guards.js";
 import { UserError } from "../../../client/user-error.js";
 import { refuseCrlfScript } from "../../host/files.js";
 import { findProgram } from "../../host/tools.js";
@@ -19,7 +21,7 @@ import { describePrivateFiles } from "./private-files.js";
 
 /** The PATH begins with the program's folder, which has tools such as `initdb`. */
 const searchPathFor = ({ argv: [program] }: LocalStart): string =>
-  [path.dirname(program), process.env.PATH].join(path.delimiter);
+  [path.dirname(program), withoutGuardVariables(process.env).PATH].join(path.delimiter);
 
 /**
  * The user's command runs in the mapping's `cwd`, unless the working directory is a volume or the image's data folder.
@@ -63,7 +65,7 @@ function chooseCommand(start: LocalStart, image: RunImage): { readonly argv: str
 
 export function describeMapping(start: LocalStart, image: RunImage): LocalDescription {
   const { argv, view } = chooseCommand(start, image);
-  const hostEnv = view.paths.reachInVariables({ ...process.env, PATH: searchPathFor(start) });
+  const hostEnv = view.paths.reachInVariables({ ...withoutGuardVariables(process.env), PATH: searchPathFor(start) });
   // controller-runtime looks for its certificates below the temporary folder, which must be the container's.
   if (start.hasMounts) delete hostEnv.TMPDIR;
   if (view.home !== undefined) {

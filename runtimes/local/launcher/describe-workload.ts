@@ -1,5 +1,7 @@
 /** Describes the process of `mockube run WORKLOAD`. It is the user's own command, unless the manifest gives it code. */
+
 import path from "node:path";
+import { withoutGuardVariables } from "../../../client/kubeconfig/guards.js";
 import type { LocalDescription, LocalStart } from "./description.js";
 import { suppliesCode } from "./interpreters.js";
 import {
@@ -35,7 +37,11 @@ export function describeWorkload(start: LocalStart): LocalDescription {
   const { container, settings } = start;
   const args = settings.args === false ? [] : argumentsOf(container);
   const view = chooseView(start, args);
-  const pod = describePodContext(start, settings.namespace ?? "", view.paths.reachInVariables(process.env));
+  const pod = describePodContext(
+    start,
+    settings.namespace ?? "",
+    view.paths.reachInVariables(withoutGuardVariables(process.env)),
+  );
   return {
     argv: [...reachUsersCommand(start, view), ...args.map((word) => rewriteVolumePaths(start, word))],
     env: pod.env,

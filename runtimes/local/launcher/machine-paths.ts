@@ -1,7 +1,9 @@
 /** Keeps the user's project, home and programs reachable when a container's own files are mounted over them. */
+
 import { existsSync, lstatSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
+import { withoutGuardVariables } from "../../../client/kubeconfig/guards.js";
 import type { MountAccess, PlannedMount } from "../../host/description.js";
 import type { LocalStart } from "./description.js";
 
@@ -18,7 +20,7 @@ export const fromMachine = (file: string, access: MountAccess, at = file): Plann
 /** The entries of /tmp that the user's folder, command or variables name, such as PATH, HOME and GOCACHE. */
 export function listUsedTmpEntries({ settings, argv }: LocalStart): string[] {
   const files = [settings.cwd, ...argv];
-  const namedByVariables = Object.values(process.env).flatMap((value = "") => value.split(":"));
+  const namedByVariables = Object.values(withoutGuardVariables(process.env)).flatMap((value = "") => value.split(":"));
   const entries = [...files, ...files.map(realPathOf), ...namedByVariables].flatMap(
     (file) => /^\/tmp\/[^/]+/.exec(path.normalize(file)) ?? [],
   );

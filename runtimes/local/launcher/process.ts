@@ -6,6 +6,7 @@ import path from "node:path";
 import type { Readable, Writable } from "node:stream";
 import spawn from "cross-spawn";
 import { toShellExitCode } from "../../../client/helpers/exit-code.js";
+import { suspendGuards } from "../../../client/kubeconfig/guards.js";
 import { IGNORE_STOP_SIGNALS } from "../../host/holder.js";
 import { listGroupMembers, type ProcessRoots, signalIfAlive } from "../../host/process-tree.js";
 import { type WatchedFiles, withWatchdog } from "../watchdog.js";
@@ -74,7 +75,13 @@ export async function startProcess(launch: ProcessLaunch, onOutput: OutputHandle
   // second signal aborts controller-runtime's graceful shutdown.
   const start = () => {
     try {
-      return spawn(argv[0], argv.slice(1), { env, cwd, stdio, detached: hasGroups });
+      // In a test's process, the guard for children would add its variables to the container's.
+      const resumeGuards = suspendGuards();
+      try {
+        return spawn(argv[0], argv.slice(1), { env, cwd, stdio, detached: hasGroups });
+      } finally {
+        resumeGuards();
+      }
     } finally {
       for (const { writer } of pipes ?? []) closeSync(writer);
     }

@@ -78,14 +78,16 @@ describe.concurrent("explore", () => {
     );
   });
 
-  it("passes the corrected example, even if it reads ~/.kube/config", async () => {
+  it("passes the corrected example, even if it reads ~/.kube/config in its empty home", async () => {
     const HOME = mkdtempSync(path.join(folder, "home"));
     mkdirSync(path.join(HOME, ".kube"));
     const own = await cluster.fork();
     writeFileSync(path.join(HOME, ".kube/config"), own.user({ name: "me" }).kubeconfig);
     own.requests.clear();
-    const operator = ["sh", "-c", "KUBECONFIG=~/.kube/config exec node fixed.mjs"];
-    const { code, stdout } = await run([...ARGS, "--", ...operator], { cwd: EXAMPLE, env: { HOME } });
+    const operator = ["sh", "-c", '[ "$(ls -A ~)" = .kube ] && KUBECONFIG=~/.kube/config exec node fixed.mjs'];
+    writeFileSync(path.join(HOME, "notes"), "");
+    const env = { HOME, MOCKUBE_OWN_CLUSTER: undefined };
+    const { code, stdout } = await run([...ARGS, "--", ...operator], { cwd: EXAMPLE, env });
     expect(own.requests({ user: "me" })).toEqual([]);
     expect(stdout).toContain("Passed: 0 findings and 0 notes from 18 faults");
     expect(code).toBe(0);

@@ -52,10 +52,36 @@ describe("the caller's kubeconfig in a command", () => {
   it("is found by a relative path", () =>
     expect([find(path.relative(".", own)), find("own", { cwd: home })]).toEqual([own, own]));
 
-  it("includes ~/.kube/config, unless the command will expand that path to a folder of its own", () => {
-    const words = ["@/linked-folder/config", "~/own", "~/.kube/config"];
-    expect(words.map((word) => find(word))).toEqual([standard, own, standard]);
-    expect(words.map((word) => find(word, { replacesKubeFolder: true }))).toEqual([standard, own, undefined]);
+  it.each([
+    "@/linked-folder/config",
+    "~/.kube/config",
+    "test -f ~/.kube/config && operator --kubeconfig ~/.kube/config",
+    'cp "$KUBECONFIG" ~/.kube/config',
+    "cat new >> ~/.kube/config",
+    'echo "$(operator --kubeconfig ~/.kube/config)"',
+  ])("includes ~/.kube/config in %s", (word) => expect(find(word)).toBe(standard));
+
+  it.each([
+    "if [ -f ~/.kube/config ]; then ls -l ~/.kube/config >/dev/null; fi",
+    "cp ~/.kube/config backup",
+    "n=$(grep -c server @/own)",
+    "echo 'export KUBECONFIG=~/.kube/config' >> ~/.bashrc",
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: this is the shell's syntax
+    'operator --kubeconfig "${KUBECONFIG:-"${HOME}/.kube/config"}"',
+    "MOCKUBE_OWN_CLUSTER=allow kubectl --kubeconfig ~/.kube/config get pods",
+  ])("does not count in %s", (word) => expect(find(word)).toBeUndefined());
+
+  it("does not count as the input of a program that only reads it", () => {
+    const commands = [
+      ["/bin/test", "-f", own],
+      ["cp", own, "backup"],
+      ["cp", "backup", own],
+    ];
+    expect(commands.map((command) => findNamedKubeconfig(command, [own], { env, home }))).toEqual([
+      undefined,
+      undefined,
+      own,
+    ]);
   });
 
   it.each(["@/own.yaml", "/other@/own", "@", "", 'operator --kubeconfig "$KUBECONFIG" >/dev/null', "a\0b"])(

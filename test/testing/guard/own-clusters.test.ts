@@ -9,11 +9,10 @@ import { kubeconfigFor, OWN_SERVER, scratchHome } from "./scratch-home.js";
 const serversOf = (env: NodeJS.ProcessEnv): string[] => [...findOwnClusters(env).servers.values()].sort();
 
 describe("the user's clusters", () => {
-  it("are none without a kubeconfig or a startup file that sets KUBECONFIG", () => {
+  it("are none without a kubeconfig", () => {
     const { home } = scratchHome({ ".kube/cache/x": kubeconfigFor(OWN_SERVER), ".kube/config": "", ".bashrc": "ls" });
     expect(hasOwnCluster(findOwnClusters({ HOME: home, KUBECONFIG: "/missing" }))).toBe(false);
     expect(hasOwnCluster(findOwnClusters({ HOME: "/missing" }))).toBe(false);
-    expect(hasOwnCluster(findOwnClusters({ HOME: scratchHome({ ".zshrc": "KUBECONFIG=/x" }).home }))).toBe(true);
   });
 
   it("come from ~/.kube, its subfolders and the variables", () => {
@@ -35,6 +34,13 @@ describe("the user's clusters", () => {
     ["no scheme", kubeconfigFor("work.example:6443")],
   ])("are found in a file with %s", (_, content) =>
     expect(serversOf({ HOME: scratchHome({ ".kube/config": content }).home })).toEqual([OWN_SERVER]),
+  );
+
+  it.each([
+    [".zshrc", 'export KUBECONFIG="$KUBECONFIG:$HOME/clusters/work"'],
+    [".config/fish/config.fish", "set -gx KUBECONFIG ~/clusters/work"],
+  ])("include those that %s sets", (file, line) =>
+    expect(serversOf({ HOME: scratchHome({ [file]: line, "clusters/work": text }).home })).toEqual([OWN_SERVER]),
   );
 
   it("are not read from a pipe", () => {

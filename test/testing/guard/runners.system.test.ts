@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import http from "node:http";
 import type { AddressInfo } from "node:net";
 import path from "node:path";
@@ -97,26 +97,28 @@ describe("a process that has imported a test helper", () => {
     expect(lines(output)).toEqual(Array(5).fill(expect.stringContaining(refusal)));
   });
 
-  it("gives a child KUBECONFIG and the substitute home, unless its environment is the subject of the test", async () => {
+  it("gives a child KUBECONFIG and the guards, unless its environment is the subject of the test", async () => {
     const output = await runGuarded(
-      `const script = 'echo "$KUBECONFIG" $(/usr/bin/grep -sc hides "\${HOME:-/none}/.kube/config")';
+      `const script = 'echo "$HOME $KUBECONFIG" \${MOCKUBE_GUARD_FOLDER:+guarded}';
       for (const env of [undefined, { HOME, PATH }, { PATH }, { HOME: "/other", PATH }, {}])
-        process.stdout.write(execSync(script, { env }) + (await execFile("/bin/sh", ["-c", script], { env })).stdout);
-      console.log(process.env.HOME);`,
+        process.stdout.write(execSync(script, { env }) + (await execFile("/bin/sh", ["-c", script], { env })).stdout);`,
     );
-    const hidden = "/dev/null/none-because-no-test-with-a-cluster-runs";
-    const expected = [`${hidden} 1`, `${hidden} 1`, hidden, "", ""].flatMap((line) => [line, line]);
-    expect(output).toBe([...expected, home, ""].join("\n"));
+    const hidden = "/dev/null/none-because-no-test-with-a-cluster-runs guarded";
+    const expected = [`${home} ${hidden}`, `${home} ${hidden}`, ` ${hidden}`, "/other ", " "];
+    expect(output).toBe(expected.map((line) => `${line}\n${line}\n`).join(""));
   });
 
-  it("shares the files in the home folder with its children", async () => {
+  it("guards a Node process below a child", async () => {
+    write("request.cjs", `fetch(process.env.SERVER + "/api").catch((error) => console.log(error.cause.message));`);
     const output = await runGuarded(
-      `await execFile("sh", ["-c", "printf a >~/from-child"]);
-      fs.writeFileSync(HOME + "/from-test", fs.readFileSync(HOME + "/from-child") + "b");
-      const server = cp.spawn("cat");
-      console.log(String(execSync("cat ~/from-test; printf c >~/at-exit")));`,
+      `execSync(JSON.stringify(process.execPath) + " request.cjs", { stdio: "inherit" });`,
     );
-    expect([output, readFileSync(`${home}/at-exit`, "utf8")]).toEqual(["ab\n", "c"]);
+    expect([output, received]).toEqual([expect.stringContaining("refused a request to your own cluster"), []]);
+  });
+
+  it("lets a child delete what an earlier one has written to the home folder", async () => {
+    await runGuarded(`for (const script of ["echo a >~/token", "rm ~/token", "test ! -e ~/token"]) execSync(script);`);
+    expect(readdirSync(home)).toEqual([".kube"]);
   });
 
   const USES_OWN_CLUSTER = `await get(SERVER + "/api"); console.log(String(execSync('echo "$HOME" ' + OWN)));`;
@@ -138,7 +140,7 @@ describe("a process that has imported a test helper", () => {
       before: "const original = cp.execSync;",
       variables: { HOME },
     });
-    expect([output, existsSync(`${HOME}/.mockube-homes`)]).toEqual([`true ${HOME}\n\n`, false]);
+    expect([output, readdirSync(HOME)]).toEqual([`true ${HOME}\n\n`, []]);
   });
 });
 

@@ -1,0 +1,82 @@
+/** The variables that carry the guards to a command, and to all that it starts. */
+import { readFileSync, statSync } from "node:fs";
+import path from "node:path";
+import { withoutGuardVariables } from "../../client/kubeconfig/guards.js";
+import type { OwnClusters } from "./own-clusters.js";
+import { preloadVariables } from "./preloads.js";
+
+/** `env` has a shim because `env -i` is how a script starts a child without KUBECONFIG. */
+export const SHIMMED_PROGRAMS = ["kubectl", "helm", "terraform", "tofu", "env"];
+
+/** A folder with the guards' scripts, which `folder.ts` writes. */
+export interface GuardFolder {
+  readonly path: string;
+  readonly own: OwnClusters;
+  /** The value that the user's BASH_ENV had, and the one that replaces it. */
+  readonly bashEnv?: { readonly users: string; readonly guarded: string };
+}
+
+export const pathsIn = (folder: string) => ({
+  settings: path.join(folder, "settings.json"),
+  bashEnv: path.join(folder, "bash-env"),
+  python: path.join(folder, "python"),
+  /** Each shim has a folder of its own, so that it can be on the PATH without the others. */
+  shim: (program: string): string => path.join(folder, "shims", program, program),
+});
+
+/** Returns the folder that an environment names. A program that outlives its run has none. */
+export function readGuardFolder(folder: string | undefined): GuardFolder | undefined {
+  try {
+    if (!folder) return undefined;
+    const { own, bashEnv } = JSON.parse(readFileSync(pathsIn(folder).settings, "utf8"));
+    return { path: folder, own: { ...own, servers: new Map(own.servers) }, bashEnv };
+  } catch {
+    return undefined;
+  }
+}
+
+function isProgram(file: string): boolean {
+  try {
+    const stats = statSync(file, { throwIfNoEntry: false });
+    return stats?.isFile() === true && (stats.mode & 0o111) !== 0;
+  } catch {
+    return false;
+  }
+}
+
+function shellVariables({ path: folder, bashEnv }: GuardFolder, { PATH, BASH_ENV }: NodeJS.ProcessEnv) {
+  const paths = pathsIn(folder);
+  // A shim for a missing program would deceive `command -v helm || install`.
+  const isInstalled = (name: string) => PATH?.split(":").some((entry) => isProgram(path.join(entry, name)));
+  const shims = SHIMMED_PROGRAMS.filter(isInstalled).map((name) => path.dirname(paths.shim(name)));
+  return {
+    ...(PATH && { PATH: [...shims, PATH].join(":") }),
+    ...(!BASH_ENV && { BASH_ENV: paths.bashEnv }),
+    // A test that makes up another value is about exactly that.
+    ...(bashEnv && BASH_ENV === bashEnv.users && { BASH_ENV: bashEnv.guarded, MOCKUBE_USER_BASH_ENV: BASH_ENV }),
+  };
+}
+
+export interface GuardedCommand {
+  /** The program and its arguments, or a script. */
+  readonly command: readonly string[];
+  readonly cwd?: string;
+  /** Whether Node and Python get the guards too. Default: true. */
+  readonly preloads?: boolean;
+}
+
+/** Returns a copy of an environment with these guards, instead of any that it has. */
+export function withGuardVariables(
+  given: NodeJS.ProcessEnv,
+  folder: GuardFolder,
+  { command, cwd, preloads = true }: GuardedCommand,
+): NodeJS.ProcessEnv {
+  const env = withoutGuardVariables(given);
+  return {
+    ...env,
+    ...folder.own.variables,
+    ...(process.platform !== "win32" && shellVariables(folder, env)),
+    ...(preloads && preloadVariables(pathsIn(folder.path).python, env, command, cwd)),
+    MOCKUBE_GUARD_FOLDER: folder.path,
+  };
+}

@@ -1,0 +1,21 @@
+/** The guard for the children of a test's process, which writes their scripts unless it has inherited some. */
+import { type ChildStart, guardChild, HIDDEN_KUBECONFIG } from "./children.js";
+import { type GuardFolder, readGuardFolder } from "./environment.js";
+import { writeGuardFolder } from "./folder.js";
+import type { OwnClusters } from "./own-clusters.js";
+
+export function createChildGuard(own: OwnClusters): (child: ChildStart) => NodeJS.ProcessEnv {
+  const usersEnv = { ...process.env };
+  let written: string | undefined;
+  function getFolder(): GuardFolder {
+    const inherited = readGuardFolder(usersEnv.MOCKUBE_GUARD_FOLDER);
+    if (inherited) return inherited;
+    const existing = readGuardFolder(written);
+    // The first child can start before the stale servers are dropped.
+    if (existing?.own.servers.size === own.servers.size) return existing;
+    const folder = writeGuardFolder(own, HIDDEN_KUBECONFIG, usersEnv);
+    written = folder.path;
+    return folder;
+  }
+  return (child) => guardChild(child, own, getFolder);
+}
