@@ -50,18 +50,26 @@ func TestAnEarlyClientDoesNotFindTheUsersCluster(t *testing.T) {
 func TestNoTestRunsIfLinkedCodeNamesTheHomeKubeconfig(t *testing.T) {
 	here, _ := os.Getwd()
 	const names = "package shop\nimport \"os\"\n// \"~/.kube/config\"\nfunc File() string {\n\treturn %sos.Getenv(\"HOME\") + \"/.kube/config\"\n}\n"
-	for _, example := range []struct{ flag, prefers, call, want string }{
-		{"-trimpath=false", "", "t.Log(File())", "shop.go:5: return os.Getenv"},
-		{"-trimpath=true", "", "t.Log(File())", "shop.go:5: return os.Getenv"},
-		{"-trimpath=false", `os.Getenv("KUBECONFIG") + `, "t.Log(File())", "PASS"},
-		{"-trimpath=false", "", "", "PASS"},
+	for _, example := range []struct {
+		isTrimmed           bool
+		prefers, call, want string
+	}{
+		{false, "", "t.Log(File())", "shop.go:5: return os.Getenv"},
+		{true, "", "t.Log(File())", "shop.go:5: return os.Getenv"},
+		{false, `os.Getenv("KUBECONFIG") + `, "t.Log(File())", "PASS"},
+		{false, "", "", "PASS"},
 	} {
 		module := writeFiles(t, map[string]string{
 			"go.mod":       fmt.Sprintf("module example.test/shop\ngo 1.22\nrequire mockube v0.0.0\nreplace mockube => %q\n", here),
 			"shop.go":      fmt.Sprintf(names, example.prefers),
 			"shop_test.go": "package shop\nimport (\"testing\"; _ \"mockube\")\nfunc TestShop(t *testing.T) {" + example.call + "}\n",
 		})
-		if output, err := exec.Command("go", "test", "-C", module, "-c", "-vet=off", example.flag).CombinedOutput(); err != nil {
+		build := exec.Command("go", "test", "-C", module, "-c", "-vet=off")
+		if example.isTrimmed {
+			// This names the files as -trimpath does, without building the standard library again.
+			build.Args = append(build.Args, "-gcflags=-trimpath="+module+"=>example.test/shop")
+		}
+		if output, err := build.CombinedOutput(); err != nil {
 			t.Fatal(string(output))
 		}
 		runner := exec.Command("./shop.test")

@@ -97,6 +97,19 @@ describe("a wrapped command, if the user has a cluster", () => {
       // biome-ignore lint/suspicious/noTemplateCurlyInString: this is the shell's syntax
       expect((await exec('echo "${NODE_OPTIONS:-default}"')).stdout).toBe("default\n"));
 
+    it("gives a pod's local program none of the guards' variables", async () => {
+      const script = `require(${JSON.stringify(path.join(buildOnce(), "../dist/cluster/index.cjs"))})
+        .startCluster({ pace: "instant", run: [{ image: "app", command: ["printenv"], mounts: false }] }).then(async (cluster) => {
+          await cluster.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "app" }, spec: { restartPolicy: "Never", containers: [{ name: "app", image: "app" }] } });
+          await cluster.wait("pod/app", (pod) => pod.status.phase === "Succeeded");
+          console.log(await cluster.logs("pod/app"));
+          await cluster.stop();
+        })`;
+      const output = await node(script);
+      expect(output).toContain("KUBERNETES_SERVICE_HOST=");
+      expect(output).not.toMatch(/guard-|-guard|_GUARD_/);
+    });
+
     it("lets mockube itself use the cluster that a flag selects", async () =>
       expect(await exec('"$0" check --state "$1"', state)).toMatchObject({ code: 0, stderr: "" }));
   });

@@ -23,6 +23,10 @@ const WITH_EXAMPLE_VALUES: Readonly<Record<string, readonly [file: string, patte
   "cannot write …: permission denied": ["client/user-error.ts", "cannot write …: …permission denied"],
   "store.db is damaged": ["storage/sqlite/open.ts", "… is damaged"],
   "credentials.json is damaged": ["cluster/state/credentials.ts", "… is damaged"],
+  "mockube refused to run kubectl with your own kubeconfig": [
+    "testing/guard/scripts/shim.sh",
+    "mockube refused to run … with your own kubeconfig",
+  ],
   "wget: bad address 'example.com'": ["simulation/shell/system/wget.ts", "bad address '…'"],
 };
 

@@ -107,16 +107,16 @@ describe("the shim for env", () =>
 
 describe("the shim for Terraform", () => {
   const PROVIDER = 'provider "helm" {\n  config_path = "~/.kube/config"\n}';
-  const MODULES = JSON.stringify({ Modules: [{ Dir: "." }, { Key: "a.b", Dir: "../shared modules/b" }] });
+  const MODULES = JSON.stringify({ Modules: [{ Dir: "." }, { Key: "a.b", Dir: "../our modules/b" }] });
 
   it("refuses to apply a root or child module that names ~/.kube/config, and names the line", () => {
     const { run } = guardedUser({
       "root/main.tf": PROVIDER,
       "parent/.terraform/modules/modules.json": MODULES,
-      "shared modules/b/providers.tf": PROVIDER,
+      "our modules/b/providers.tf": PROVIDER,
     });
     expect(run("cd root; terraform apply")).toContain(".kube/config, which main.tf:2 names.");
-    expect(run("terraform -chdir=parent plan")).toContain("which ../shared modules/b/providers.tf:2 names.");
+    expect(run("terraform -chdir=parent plan")).toContain("which ../our modules/b/providers.tf:2 names.");
     expect(run("cd root; terraform init; terraform validate")).toBe("/test's\n/test's\n");
   });
 
