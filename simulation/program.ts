@@ -129,6 +129,11 @@ export interface Process {
    * only files outlive them. `save` returns the error that kept it from saving.
    */
   onCheckpoint(save: () => SystemError | undefined): void;
+  /**
+   * @internal Runs a server's final save, which may use part of the host disk's headroom. The user is told of the error
+   * that `save` returns, because the container's log may be dropped or deleted.
+   */
+  saveBeforeExit(save: () => SystemError | undefined): SystemError | undefined;
   /** @internal Calls `cleanup` when the process ends, unless the returned function has been called before. */
   onExit(cleanup: () => void): () => void;
   /** @internal Makes a setting part of forks and snapshots while this process runs. See `images/kept-settings.ts`. */

@@ -4,7 +4,7 @@ import type { RandomStream } from "../api/machinery/random-stream.js";
 import type { ContainerConfig, Containers } from "./container.js";
 import { FileSystemSetUpError } from "./errors.js";
 import type { DiskBudget } from "./files/disk-budget.js";
-import { Disks, type HasDiskRoom, type VolumeUse } from "./files/disks.js";
+import { Disks, type VolumeUse } from "./files/disks.js";
 import { emptyFolder } from "./files/empty-folder.js";
 import { changeVolumeGroup, folderVolume, resolveHostPath } from "./files/mounts.js";
 import { clusterFileLimits, FileQuota } from "./files/quota.js";
@@ -15,7 +15,7 @@ import { type Image, resolveCommand } from "./images/image.js";
 import { imageOf as ourImageOf } from "./images/index.js";
 import { laptopImage } from "./images/laptop.js";
 import type { OnDenied } from "./kernel/attempts.js";
-import type { CheckpointHandler } from "./kernel/checkpoint.js";
+import { type CheckpointHandler, FinalSaves, type UnsavedData } from "./kernel/checkpoint.js";
 import { type ClusterActivity, NO_ACTIVITY } from "./kernel/cluster-activity.js";
 import { Kernel, type KernelClock } from "./kernel/kernel.js";
 import { MemoryPool } from "./kernel/memory.js";
@@ -49,7 +49,9 @@ export interface ContainersOptions extends VirtualNetworkOptions {
   /** Default: a missing volume is created again. */
   readonly volumeUse?: VolumeUse;
   /** Whether pods may write this much to the host's disk. Default: until the disk is full. */
-  readonly hasDiskRoom?: HasDiskRoom;
+  readonly hasDiskRoom?: (path: string, bytes: number, isFinalSave: boolean) => boolean;
+  /** Called if a server that was told to exit cannot save its data, unless the whole cluster is stopping. */
+  readonly onUnsavedData?: (unsaved: UnsavedData) => void;
   /** Limits the files of all pods on the host's disk. */
   readonly diskBudget?: DiskBudget;
   /** Sends a DNS query to the cluster's name server on behalf of the client at `from`. */
@@ -80,6 +82,7 @@ export function createContainers({
   stateFolder,
   isFolderLost,
   hasDiskRoom,
+  onUnsavedData,
   diskBudget,
   flushFile,
   volumeOwners,
@@ -98,18 +101,20 @@ export function createContainers({
   ...network
 }: ContainersOptions): Containers {
   const podNetwork = new VirtualNetwork(network);
+  const finalSaves = new FinalSaves(onUnsavedData);
   const kernelOptions = {
     clock,
     turns: new TimeSlicer(activity),
     memory: new MemoryPool(memoryLimitBytes),
     checkpointHandlers: new Set<CheckpointHandler>(),
+    finalSaves,
     killsSingleProcess: laptopCommands !== undefined,
   };
 
   const openDisks = (): Disks =>
     new Disks(stateFolder, () => clock.now(), undefined, {
       isFolderLost,
-      hasDiskRoom,
+      hasDiskRoom: (path, bytes) => hasDiskRoom?.(path, bytes, finalSaves.isActive) ?? true,
       diskBudget,
       flushFile,
       volumeOwners,
@@ -197,7 +202,10 @@ export function createContainers({
     storeSharedFile: (source) => storeSharedFile(source, disks),
     hostPath: (folder, path) => disks.hostPath(folder, path),
     readStoredLink: (hostPath) => disks.readStoredLink(hostPath),
-    saveData: () => [...kernelOptions.checkpointHandlers].flatMap((save) => save() ?? []),
+    saveData(options) {
+      const saveAll = () => [...kernelOptions.checkpointHandlers].flatMap((save) => save() ?? []);
+      return options?.isFinal ? finalSaves.run(saveAll) : saveAll();
+    },
     forgetDisks() {
       disks = openDisks();
       diskBudget?.forget();

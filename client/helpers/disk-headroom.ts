@@ -13,9 +13,9 @@ const HEADROOM_INODES = 256;
 /**
  * Whether `bytes` of file content fit on the disk of `path`. Pass 0 for metadata, such as an empty file or an owner. It
  * may use half of the headroom, so that a pod can still be started to remove files. `entries` is the number of new
- * files, if there are many.
+ * files, if there are many. A server's final save may use half of it too, because its data would otherwise be lost.
  */
-export function hasDiskRoom(path: string, bytes: number, entries = 0): boolean {
+export function hasDiskRoom(path: string, bytes: number, entries = 0, isFinalSave = false): boolean {
   let stats: StatsFs;
   try {
     stats = statfsSync(path);
@@ -25,9 +25,10 @@ export function hasDiskRoom(path: string, bytes: number, entries = 0): boolean {
   }
   // A file system that does not count blocks or inodes reports a total of 0.
   const { blocks, bavail, bsize, files, ffree } = stats;
-  if (files > 0 && ffree - entries < Math.min(HEADROOM_INODES, files / 2) && (bytes === 0 || entries > 0)) return false;
+  const spareInodes = Math.min(HEADROOM_INODES, files / 2) / (isFinalSave ? 2 : 1);
+  if (files > 0 && ffree - entries < spareInodes && (bytes === 0 || entries > 0)) return false;
   const headroom = Math.min(HEADROOM_BYTES, (blocks * bsize) / 2);
-  return blocks === 0 || bavail * bsize - bytes >= (bytes === 0 ? headroom / 2 : headroom);
+  return blocks === 0 || bavail * bsize - bytes >= (bytes === 0 || isFinalSave ? headroom / 2 : headroom);
 }
 
 /** The error of a write that `hasDiskRoom` refuses, in the form of Node's own. */

@@ -9,6 +9,7 @@ import { DiskBudget } from "../../simulation/files/disk-budget.js";
 import { REAL_OWNERS, SIMULATED_OWNERS } from "../../simulation/files/volume-owners.js";
 import type { ImageInventory } from "../../simulation/images/real-image-advice.js";
 import { VOLUME_FOLDERS } from "../copies/fork/folder.js";
+import { describeUnsavedData } from "../copies/unsaved-data.js";
 import { createAssumptionHandler, isInHelmTest } from "../evidence/assumed-successes.js";
 import { failingAssumptionsOf } from "../evidence/assumption-policy.js";
 import { followPlaceholders } from "../evidence/follow-placeholders.js";
@@ -79,6 +80,7 @@ export function createClusterPods(
     journal,
     startupGate,
     onNotice: (notice) => notify(options, notice),
+    onUnsavedData: (unsaved) => notify(options, `${describeUnsavedData([unsaved])} when its server was told to exit`),
     folder,
     flushFile: store.fsync ? (file) => flushInVolume(folder, file) : undefined,
     // A temporary folder has no disk that could be missing.

@@ -109,6 +109,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "programRuntime"> {
   /** Returns the API server's listener for pods, or undefined before it has started. */
   apiListener(): InProcessListener | undefined;
   readonly findSubstituteServer?: ContainersOptions["findSubstituteServer"];
+  readonly onUnsavedData?: ContainersOptions["onUnsavedData"];
   /** How containers report what is not simulated. */
   readonly assumptions?: Pick<ContainersOptions, "listImages" | "onAssumption">;
   readonly gateways?: Pick<Gateways, "findServer" | "gatewayAt">;
@@ -170,7 +171,7 @@ export interface SimulatedPods {
    * Writes the containers' unsaved data and buffered output to the state folder, and returns the failures. Call it
    * before copying the folder.
    */
-  flush(): readonly UnsavedData[];
+  readonly flush: Containers["saveData"];
   /** Returns the last lines of a container's log, without starting a deferred program. */
   readonly logTail: ContainerLogs["tail"];
   /** The data that was lost when the kubelets last stopped. */
@@ -270,7 +271,8 @@ type DiskOptions = Pick<
 >;
 
 function diskGuardsOf({ isFolderLost, diskBudget, flushFile, volumeOwners, volumeUse }: DiskOptions) {
-  return { isFolderLost, hasDiskRoom, diskBudget, flushFile, volumeOwners, volumeUse };
+  const hasRoom = (path: string, bytes: number, isFinalSave: boolean) => hasDiskRoom(path, bytes, 0, isFinalSave);
+  return { isFolderLost, hasDiskRoom: hasRoom, diskBudget, flushFile, volumeOwners, volumeUse };
 }
 
 /**
@@ -333,6 +335,7 @@ export function createSimulatedPods({
     serveNames: createPodDnsFactory(dns),
     omittedDnsService: options.omitsKubeDns ? `kube-dns.kube-system.svc.${clusterDomain}` : undefined,
     ...diskGuardsOf(options),
+    onUnsavedData: options.onUnsavedData,
     activity,
     programs,
     memoryLimitBytes: programMemory,
@@ -461,8 +464,8 @@ export function createSimulatedPods({
     reportedCopyNotices: new Set(),
     diskBudget: options.diskBudget,
     forgetDisks: () => containers.forgetDisks(),
-    flush() {
-      const unsaved = containers.saveData();
+    flush(saveOptions) {
+      const unsaved = containers.saveData(saveOptions);
       logs.flush();
       return unsaved;
     },

@@ -39,7 +39,7 @@ async function stopComponents(
   let simulated: GracefulStopResult | undefined;
   const isSaving = (): boolean => plane.lifecycle.keepsData === true && !cutShort.signal.aborted;
   // SIGKILL may follow while the stop waits, as with `docker stop`. Later saves report what still fails.
-  if (isSaving()) pods?.flush();
+  if (isSaving()) pods?.flush({ isFinal: true });
   const limitMs = plane.config.options.shutdownSeconds * 1000;
   const heldExits = pods?.launchers.holdExits();
   if (pods) pods.probePauses.isClusterStopping = true;

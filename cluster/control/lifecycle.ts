@@ -23,7 +23,7 @@ function saveAndStopPods(
   // The data of a cluster in memory ends with it.
   if (plane.storage.kind === "memory") return Promise.resolve({});
   const graceful = query.get("force") !== "true";
-  const unsaved = graceful && describeUnsavedData(plane.components.pods?.flush());
+  const unsaved = graceful && describeUnsavedData(plane.components.pods?.flush({ isFinal: true }));
   if (unsaved) throw new UserError(`${unsaved}. Fix that and try again, or add --force to stop without this data`);
   if (query.get("delete") === "true") plane.lifecycle.keepsData = false;
   return stopPods(plane, { graceful }).then((stopped) => {

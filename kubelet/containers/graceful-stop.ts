@@ -187,7 +187,7 @@ export async function stopGracefully(host: StopHost, terms: GracefulStopTerms): 
   const unsaved: UnsavedData[] = [];
   for (let index = 0; pods.some(({ groups }) => index < groups.length) && !terms.cutShort.aborted; index++) {
     // A server whose shell does not forward the signal is killed without a chance to save.
-    unsaved.push(...host.containers.saveData());
+    unsaved.push(...host.containers.saveData({ isFinal: true }));
     await Promise.all(pods.map((pod) => pod.stopGroup(index)));
   }
   return { unsaved, problems: [...new Set(pods.flatMap(({ problems }) => problems))] };

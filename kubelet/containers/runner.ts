@@ -226,7 +226,7 @@ export class Runner {
   stopAll(): void {
     const { containers, pods, onStopped } = this.options;
     // The first access to `containers` loads all programs.
-    const unsaved = this.hasCreatedPrograms ? containers.saveData() : [];
+    const unsaved = this.hasCreatedPrograms ? containers.saveData({ isFinal: true }) : [];
     onStopped?.(unsaved);
     for (const podRecord of pods())
       for (const container of allContainers(podRecord))

@@ -108,9 +108,9 @@ export interface Containers extends ImageKnowledge, VolumeOperations, NetworkOpe
   start(config: ContainerConfig): RunningContainer;
   /**
    * Lets programs save the data that they hold in memory, and returns the failures. Call it before stopping or copying
-   * the cluster.
+   * the cluster. Before a stop, pass `isFinal`, so that they may use part of the host disk's headroom.
    */
-  saveData(): readonly UnsavedData[];
+  saveData(options?: { readonly isFinal: boolean }): readonly UnsavedData[];
   /**
    * Discards the shared PID namespaces, so that restarted containers get new ones. Call it only after all processes
    * have exited.

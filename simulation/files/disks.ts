@@ -14,7 +14,7 @@ const journalFileName = (disk: string): string => `.${disk}.owners`;
 const JOURNAL_FILE_NAME = /^\.(.+)\.owners$/;
 
 /** Whether `bytes` of file content, or metadata if it is 0, may be written to the host's disk at `path`. */
-export type HasDiskRoom = (path: string, bytes: number) => boolean;
+type HasDiskRoom = (path: string, bytes: number) => boolean;
 
 /** Remembers which folders in `volumes` have held files, so that a missing one is not replaced with an empty one. */
 export interface VolumeUse {

@@ -9,7 +9,6 @@ import { SystemError } from "../errors.js";
 import { folder, link, nested } from "../files/layer.js";
 import { DEV_NULL } from "../kernel/descriptor.js";
 import { markPlaceholder } from "../kernel/network.js";
-import type { Signal } from "../kernel/signals.js";
 import { runPausable } from "../kernel/turns.js";
 import type { Process, Program } from "../program.js";
 import { isConfigurationKnown, reportServer } from "../supervision/servers.js";
@@ -26,9 +25,10 @@ import { redisCli } from "./redis/cli.js";
 import { ClusterBus } from "./redis/cluster/bus.js";
 import { RedisConfig, RedisConfigError, UnknownDirectiveError } from "./redis/config.js";
 import { frontend, hostOf } from "./redis/guestbook.js";
-import { createLogger, type RedisLogLevel } from "./redis/log.js";
+import { createLogger } from "./redis/log.js";
 import { migratePinnedAof } from "./redis/pinned-data.js";
 import { RedisServer } from "./redis/server.js";
+import { shutDown } from "./redis/shutdown.js";
 import { loadConfig, RedisStartError } from "./redis/startup.js";
 import { type RuntimeFilePlan, withRuntimeFiles } from "./runtime-files.js";
 import { createEntrypoint, createProgramLayer, mergeLayers } from "./system.js";
@@ -49,37 +49,19 @@ const RELEASES = [
   "3.2.12",
 ];
 
-/** Waits until a signal or a command ends the server. */
-const waitForShutdown = (process: Process, server: RedisServer): Promise<Signal | undefined> =>
-  new Promise((resolve) => {
-    for (const signal of ["TERM", "INT"] as const) process.on(signal, () => resolve(signal));
-    server.shutDown = () => resolve(undefined);
-  });
-
-/**
- * Logs the shutdown and saves a final snapshot if `save` is configured. Returns the exit code. Source: server.c,
- * prepareForShutdown and finishShutdown.
- */
-async function shutDown(server: RedisServer, signal: Signal | undefined, logLevel: RedisLogLevel): Promise<number> {
-  const { process, log, replicas, replicationStream, persistence, config } = server;
-  if (signal)
-    await process.stdout.write(
-      `${process.pid}:signal-handler (${Math.floor(process.now() / 1000)}) Received SIG${signal} scheduling shutdown...\n`,
-    );
-  log(logLevel, "User requested shutdown...");
-
-  const connectedReplicas = replicas.list();
-  const inSync = connectedReplicas.filter(({ ackOffset }) => ackOffset === replicationStream.offset);
-  if (connectedReplicas.length > 0 && server.isVersionAtLeast(7))
-    log("*", `${inSync.length} of ${connectedReplicas.length} replicas are in sync when shutting down.`);
-
-  if (persistence.aof.isOpen) log("*", "Calling fsync() on the AOF file.");
-  if (config.get("save") !== "") {
-    log("*", "Saving the final RDB snapshot before exiting.");
-    if (!persistence.save()) log("#", "Error trying to save the DB, can't exit.");
-  }
-  log("#", "Redis is now ready to exit, bye bye...");
-  return 0;
+/** Resolves to the exit code once a signal, a command or an error has stopped the server. */
+function waitForStop(server: RedisServer): Promise<number> {
+  const { process, persistence } = server;
+  for (const signal of ["TERM", "INT"] as const)
+    process.on(signal, () => {
+      if (server.hasStopped) return;
+      // Data that is only partly loaded must not be saved.
+      if (!persistence.isLoaded) return server.stop(0);
+      const line = `${process.pid}:signal-handler (${Math.floor(process.now() / 1000)}) Received SIG${signal} scheduling shutdown...\n`;
+      process.descriptors.get(1)?.sink?.write(Buffer.from(line), () => {});
+      shutDown(server);
+    });
+  return new Promise((resolve) => (server.onStop = resolve));
 }
 
 /** Opens `tls-port` for TCP probes. TLS is not simulated, so a client that sends anything is disconnected. */
@@ -109,31 +91,19 @@ function keepUnsavedKeys(server: RedisServer): void {
 }
 
 /** Runs the cluster bus and the replication link until a shutdown is requested. Returns the exit code. */
-async function runUntilShutdown(
-  server: RedisServer,
-  shutdownRequested: Promise<Signal | undefined>,
-  logLevel: RedisLogLevel,
-): Promise<number> {
+async function runUntilShutdown(server: RedisServer, stopped: Promise<number>): Promise<number> {
   const { process, log, isVersionAtLeast } = server;
   process.onCheckpoint(() => server.persistence.checkpoint());
   // A replica gets its data from its master again.
   reportDataFolder(process, process.files.folder, () => server.dataSize > 0 && !server.masterLink.master);
   keepUnsavedKeys(server);
+  server.persistence.warnOfUnreadData();
   reportReplication(process, () => server.masterLink.master && server.masterLink.state === "connected");
   log("*", `Ready to accept connections${isVersionAtLeast(7, 2) ? " tcp" : ""}`);
   const closeTlsPort = openTlsPort(server);
   const closeClusterBus = server.cluster?.open();
-  const aofFailed = new Promise<"aofFailed">((resolve) => {
-    server.persistence.onFatalAofError = () => resolve("aofFailed");
-  });
   try {
-    const reason = await Promise.race([
-      process.until(Promise.race([shutdownRequested, aofFailed])),
-      server.masterLink.run(),
-    ]);
-    if (reason !== "aofFailed") return await shutDown(server, reason, logLevel);
-    log("#", "Can't recover from AOF write error when the AOF fsync policy is 'always'. Exiting...");
-    return 1;
+    return await Promise.race([process.until(stopped), server.masterLink.run()]);
   } finally {
     closeClusterBus?.();
     closeTlsPort?.();
@@ -162,13 +132,13 @@ function planRuntimeFiles({ process, config, log }: RedisServer): RuntimeFilePla
 function deferLoading(
   server: RedisServer,
   load: Pausable<boolean>,
-  shutdownRequested: Promise<unknown>,
+  stopped: Promise<number>,
 ): () => Promise<number | undefined> {
   let releaseClients = (): void => {};
   server.loading = new Promise((resolve) => (releaseClients = () => resolve(undefined)));
   return async () => {
-    const outcome = await Promise.race([runPausable(server.process, load), shutdownRequested.then(() => "stopped")]);
-    if (outcome !== true) return outcome === "stopped" ? 0 : 1;
+    const outcome = await Promise.race([runPausable(server.process, load), stopped]);
+    if (outcome !== true) return outcome === false ? 1 : outcome;
     server.loading = undefined;
     releaseClients();
     return undefined;
@@ -176,26 +146,26 @@ function deferLoading(
 }
 
 /** Loads the saved data and serves clients. Returns the exit code. */
-async function serve(server: RedisServer, logLevel: RedisLogLevel): Promise<number> {
+async function serve(server: RedisServer): Promise<number> {
   const { process, log, config, isVersionAtLeast } = server;
   const port = Number(config.get("port"));
-  const shutdownRequested = waitForShutdown(process, server);
+  const stopped = waitForStop(server);
 
   if (isVersionAtLeast(6, 2)) log("*", "monotonic clock: POSIX clock_gettime");
   const isCluster = config.get("cluster-enabled") === "yes";
   log("*", `Running mode=${isCluster ? "cluster" : "standalone"}, port=${port}.`);
   if (isCluster) server.cluster = new ClusterBus(server);
-  log(logLevel, "Server initialized");
+  log(server.lifecycleLogLevel, "Server initialized");
 
   const load = server.persistence.load();
   const firstSlice = load.next();
   if (firstSlice.done && !firstSlice.value) return 1;
-  const finishLoading = firstSlice.done ? undefined : deferLoading(server, load, shutdownRequested);
+  const finishLoading = firstSlice.done ? undefined : deferLoading(server, load, stopped);
 
   const accept = (connection: Duplex): void => server.serve(connection);
   const run = async (): Promise<number> => {
     const exitCode = finishLoading && (await finishLoading());
-    return exitCode ?? runUntilShutdown(server, shutdownRequested, logLevel);
+    return exitCode ?? runUntilShutdown(server, stopped);
   };
   try {
     return await listenWhile(
@@ -233,15 +203,14 @@ async function startServer(
   const log = createLogger(process, () => "C", config);
   keepRuntimeSettings(process, config);
   const server = new RedisServer(process, config, version, isVersionKnown);
-  // Versions up to 7.0 log the startup and shutdown messages as warnings (`#`), and later ones as notices (`*`).
-  const logLevel = server.isVersionAtLeast(7, 2) ? "*" : "#";
+  const logLevel = server.lifecycleLogLevel;
   log(logLevel, "oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo");
   log(logLevel, `Redis version=${version}, bits=64, commit=00000000, modified=0, pid=${process.pid}, just started`);
   const noConfigWarning =
     "Warning: no config file specified, using the default config. In order to specify a config file use redis-server /path/to/redis.conf";
   if (process.args.length > 1) log(logLevel, "Configuration loaded");
   else log("#", noConfigWarning);
-  return serve(server, logLevel);
+  return serve(server);
 }
 
 /** Prints why the configuration stops the server, and returns the exit code. Rethrows any other error. */

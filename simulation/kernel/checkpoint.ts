@@ -9,3 +9,20 @@ export interface UnsavedData {
 
 /** Runs a callback of `Process.onCheckpoint`. */
 export type CheckpointHandler = () => UnsavedData | undefined;
+
+/** Marks the saves after which a program's memory is gone. They may use more of the host's disk than other writes. */
+export class FinalSaves {
+  isActive = false;
+
+  constructor(readonly onFailure: (unsaved: UnsavedData) => void = () => {}) {}
+
+  /** `save` must be synchronous, so that no other program writes meanwhile. */
+  run<T>(save: () => T): T {
+    this.isActive = true;
+    try {
+      return save();
+    } finally {
+      this.isActive = false;
+    }
+  }
+}

@@ -10,7 +10,7 @@ import type { ContainerMachine, NetworkStack, ProcessInfo, ProcessStart } from "
 import type { Supervisor } from "../supervision/supervisor.js";
 import type { ContainerName, OnAttempt } from "./attempts.js";
 import { Backlog } from "./backlog.js";
-import type { CheckpointHandler } from "./checkpoint.js";
+import type { CheckpointHandler, FinalSaves } from "./checkpoint.js";
 import { ContainerConnections } from "./connections.js";
 import type { Descriptor } from "./descriptor.js";
 import { type Executable, findExecutableOrStub } from "./find.js";
@@ -60,6 +60,7 @@ export interface KernelOptions {
   readonly printsStackTraces?: boolean | undefined;
   /** The callbacks of `Process.onCheckpoint`, shared by all containers. */
   readonly checkpointHandlers?: Set<CheckpointHandler>;
+  readonly finalSaves?: FinalSaves;
   readonly settings?: ServerSettings | undefined;
   readonly dateLagMs?: (() => number) | undefined;
   /** The container's pod, as `namespace/name`. */
@@ -136,6 +137,7 @@ export class Kernel implements ContainerMachine {
   /** When a process last returned from `sleep`. */
   sleepEndedAt: number | undefined;
   isClusterStopping = false;
+  private hasReportedUnsavedData = false;
   /** The outgoing connections that are open or pending, and were requested while the cluster was stopping. */
   connectionsSinceStop = 0;
   /** The total bytes that the processes have reported with `allocate`. */
@@ -322,6 +324,17 @@ export class Kernel implements ContainerMachine {
     };
     checkpointHandlers?.add(handler);
     return () => checkpointHandlers?.delete(handler);
+  }
+
+  /** Implements `Process.saveBeforeExit`. A stopping cluster reports the failures of its checkpoints instead. */
+  saveBeforeExit(save: () => SystemError | undefined): SystemError | undefined {
+    const { finalSaves, pod = this.options.hostname } = this.options;
+    const error = finalSaves ? finalSaves.run(save) : save();
+    if (error && !this.isClusterStopping && !this.hasReportedUnsavedData) {
+      this.hasReportedUnsavedData = true;
+      finalSaves?.onFailure({ pod, error });
+    }
+    return error;
   }
 
   get work(): ContainerWork {

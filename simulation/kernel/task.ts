@@ -283,6 +283,10 @@ export class Task implements Process, Child {
     this.exitCleanups.add(this.kernel.onCheckpoint(saveGuarded));
   }
 
+  saveBeforeExit(save: () => SystemError | undefined): SystemError | undefined {
+    return this.kernel.saveBeforeExit(save);
+  }
+
   reportAttempt(attempt: Attempt): void {
     this.causes.onAttempt(attempt);
     if (!attempt.kind && attempt.port !== undefined && !attempt.refusal) this.history?.onConnect();

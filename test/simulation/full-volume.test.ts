@@ -249,6 +249,25 @@ describe("Redis on a full volume", () => {
     expect(log()).toContain(`# Write error while saving DB to the disk(fflush): ${NO_SPACE}`);
   });
 
+  it("stays up until it can save its keys", async () => {
+    const { run, fill } = volume();
+    const { container, sh, log } = await run("redis:8");
+    expect(await sh(`redis-cli set a 1; ${fill}; kill 1; redis-cli shutdown; redis-cli get a`)).toMatch(
+      /^OK\nERR Errors trying to SHUTDOWN. Check logs.\n+1$/,
+    );
+    expect(log()).toContain("# Error trying to save the DB, can't exit.");
+    await sh("rm /data/.fill; redis-cli shutdown");
+    expect(await container.exited).toBe(0);
+    expect(await (await run("redis:8")).sh("redis-cli get a")).toBe("1");
+  });
+
+  it.each(["force", "nosave"])("exits at SHUTDOWN %s", async (option) => {
+    const { run, fill } = volume();
+    const { container, sh } = await run("redis:8");
+    await sh(`redis-cli set a 1; ${fill}; redis-cli shutdown ${option}`);
+    expect(await container.exited).toBe(0);
+  });
+
   it("cannot create its append-only file", async () => {
     const { run, limit } = volume();
     limit.bytes = 10;

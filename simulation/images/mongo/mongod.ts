@@ -1,6 +1,7 @@
 /** The image's entry point, and the startup and shutdown of `mongod`. */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
+import { runUnobserved } from "../../files/observer.js";
 import { DEV_NULL } from "../../kernel/descriptor.js";
 import { resolveBindAddresses } from "../../kernel/network.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
@@ -13,6 +14,7 @@ import { loadOnce } from "../kept-settings.js";
 import { listenWhile } from "../listener.js";
 import { tryLockFile } from "../lock.js";
 import { refusesRealData } from "../real-data.js";
+import { refusesIncompleteData, requireFiles } from "../required-files.js";
 import { type RuntimeFilePlan, withRuntimeFiles } from "../runtime-files.js";
 import { trapStopSignals } from "../signals.js";
 import { reportInitScripts } from "../sql/entrypoint.js";
@@ -39,6 +41,10 @@ function socketPathOf(options: MongodOptions): string {
   if (applied?.has("nounixsocket") || isOff(options, "unixSocket")) return "";
   return `${applied?.get("unixSocketPrefix") ?? "/tmp"}/mongodb-${port}.sock`;
 }
+
+const OPLOG_FILE = "changes.json";
+/** With this code, a real mongod ends its fatal assertion about a missing file. */
+const INCOMPLETE_DATA_CODE = 14;
 
 /** The default ports of the roles in a sharded cluster. */
 const ROLE_PORTS: Readonly<Record<string, number>> = { shardsvr: 27018, configsvr: 27019 };
@@ -204,6 +210,14 @@ function lockFolder(process: Process, folder: string): void {
     );
 }
 
+/** An earlier release kept no record of its files, and could leave a lock file without any data. */
+async function warnOfMissingData({ files, stderr }: Process, folder: string): Promise<void> {
+  if (runUnobserved(files, () => files.kind(`${folder}/mongod.lock`) && !files.kind(`${folder}/${OPLOG_FILE}`)))
+    await stderr.write(
+      `mockube: warning: MongoDB starts empty: a server has used ${folder} before, but it has no ${OPLOG_FILE}\n`,
+    );
+}
+
 async function warnOfUnknownVersion(
   { stderr }: Process,
   store: MongoStore,
@@ -221,10 +235,12 @@ async function runServer(process: Process, launch: MongodLaunch, onReady: () => 
   const settings = planSettings(process, launch);
   const { folder, port, hosts } = settings;
   if (await refusesRealData(process, folder)) return 1;
+  if (await refusesIncompleteData(process, folder)) return INCOMPLETE_DATA_CODE;
   await reportServer(process, createReport(launch.options));
+  await warnOfMissingData(process, folder);
   lockFolder(process, folder);
 
-  const store = new MongoStore(process.files, `${folder}/changes.json`);
+  const store = new MongoStore(process.files, `${folder}/${OPLOG_FILE}`);
   const server = new MongoServer(process, store, settings);
   try {
     if (server.versionError) {
@@ -236,6 +252,7 @@ async function runServer(process: Process, launch: MongodLaunch, onReady: () => 
     await warnOfUnknownVersion(process, store, launch.knownVersion);
     const isNew = store.oplogLength === 0;
     const code = await initializeData(process, store, settings, launch.hasEntrypoint);
+    requireFiles(process, folder, [OPLOG_FILE]);
     if (code !== 0) return code;
     await reportInitScripts(process, folder, readDataRecord(store) ?? {});
     // A copy of the container initializes an empty directory in the same way.

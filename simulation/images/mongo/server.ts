@@ -7,6 +7,7 @@ import type { Process } from "../../program.js";
 import { describeSave } from "../data-volume.js";
 import { DecisionTimer } from "../decision-timer.js";
 import { type PeerHandler, PeerLinks, type SendValue } from "../peers.js";
+import { requireFiles } from "../required-files.js";
 import { replaceFile } from "../write.js";
 import { authorize } from "./access.js";
 import type { MongoRequest } from "./client.js";
@@ -74,6 +75,8 @@ const isMessage = (value: unknown): value is MemberMessage =>
 
 const FULL_VOLUME_WARNING =
   "mongod: No space left on device. The abort of the real server is not simulated by mockube, and is skipped: writes fail until there is room\n";
+
+const REPLICA_SET_FILE = "replset.json";
 
 export class MongoServer implements PeerHandler {
   /** Set from a write that the volume had no room for until the next that succeeds. */
@@ -145,7 +148,7 @@ export class MongoServer implements PeerHandler {
     return this.settings.folder;
   }
   private get replicaSetFile(): string {
-    return `${this.settings.folder}/replset.json`;
+    return `${this.settings.folder}/${REPLICA_SET_FILE}`;
   }
 
   acceptsKey(key: MongoValue): boolean {
@@ -341,6 +344,7 @@ export class MongoServer implements PeerHandler {
     const text = JSON.stringify({ config, host, term, vote });
     if (text === this.lastSaved) return;
     replaceFile(this.process, this.replicaSetFile, text);
+    if (!this.lastSaved) requireFiles(this.process, this.folder, [REPLICA_SET_FILE]);
     this.lastSaved = text;
   }
 

@@ -4,6 +4,7 @@ import { reportServer } from "../../supervision/servers.js";
 import { keepChanges, loadOnce } from "../kept-settings.js";
 import { tryLockFile } from "../lock.js";
 import { refusesRealData } from "../real-data.js";
+import { refusesIncompleteData, requireFiles } from "../required-files.js";
 import { trapStopSignals } from "../signals.js";
 import { createUser, DEFAULT_PLUGIN, MISSING_PLUGIN, type SqlUser, SUPERUSER, userKey } from "../sql/accounts.js";
 import { GREETING } from "../sql/channel.js";
@@ -11,9 +12,9 @@ import { readEnvSetting, readText, reportInitScripts } from "../sql/entrypoint.j
 import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
 import { type PasswordSource, watchPasswords } from "../sql/stale-passwords.js";
 import { passesStartupRules, predatesStartupRules, type SqlStartup } from "../sql/startup-rules.js";
-import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
+import { listLostFiles, readSeed, SEED_FILE, type SqlSeed, writeSeed } from "../sql/store.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
-import { initializeFolder, makeFolders, replaceFile, writeAndReturn } from "../write.js";
+import { initializeFolder, listFiles, makeFolders, replaceFile, writeAndReturn } from "../write.js";
 import { authenticate, UNSIMULATED_SETTINGS } from "./access.js";
 import { addGtidVariables } from "./gtids.js";
 import { fullVersion, logFormatOf, versionLine } from "./messages.js";
@@ -256,6 +257,7 @@ export async function runServer(
     writeAndReturn(stderr, logFormat.formatMessages(process.now(), [...texts, "Aborting"]), 1);
 
   if (await refusesRealData(process, folder)) return 1;
+  if (await refusesIncompleteData(process, folder, listLostFiles(process, folder))) return 1;
   const startup = { process, dialect, args, folder };
   if (!(await passesStartupRules("server", startup))) return 1;
   makeFolders(files, folder, 0o750);
@@ -272,6 +274,9 @@ export async function runServer(
   }
   const upgradedSeed = upgradeSeed(seed, dialect);
   if (upgradedSeed) writeSeed(process, folder, upgradedSeed);
+  // Some copies drop an empty folder.
+  const systemDatabase = listFiles(files, `${folder}/mysql`).length > 0 ? ["mysql"] : [];
+  requireFiles(process, folder, [SEED_FILE, "ibdata1", ...systemDatabase]);
 
   const flavor = createFlavor(() => replica);
   const server = new SqlServer(process, dialect, flavor, folder, seed);

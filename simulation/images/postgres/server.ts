@@ -8,6 +8,7 @@ import { commandLineKey, loadOnce } from "../kept-settings.js";
 import { tryLockFile } from "../lock.js";
 import { findOptionValue } from "../option.js";
 import { refusesRealData } from "../real-data.js";
+import { refusesIncompleteData, requireFiles } from "../required-files.js";
 import type { RuntimeFile } from "../runtime-files.js";
 import { trapStopSignals } from "../signals.js";
 import {
@@ -26,7 +27,7 @@ import type { SqlContext } from "../sql/expressions.js";
 import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
 import { watchPasswords } from "../sql/stale-passwords.js";
 import { formatToleratedError, passesStartupRules, predatesStartupRules } from "../sql/startup-rules.js";
-import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
+import { listLostFiles, readSeed, SEED_FILE, type SqlSeed, writeSeed } from "../sql/store.js";
 import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 import { formatType } from "../sql/types.js";
@@ -284,6 +285,7 @@ export async function runServer(
   const folder = dataFolderOf(process, args);
   const dialect = dialectOf(build);
   if (await refusesRealData(process, folder)) return 1;
+  if (await refusesIncompleteData(process, folder, listLostFiles(process, folder))) return 1;
   await migratePinnedData(process, build, folder);
   if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
   const abort = (text: string, level: string, followUp: string) =>
@@ -310,6 +312,7 @@ export async function runServer(
     process.trace?.supervisor.release();
     return abort('lock file "postmaster.pid" already exists', "HINT", SHARED_FOLDER_HINT);
   }
+  requireFiles(process, folder, [SEED_FILE, "PG_VERSION"]);
 
   const load = (): ReadonlyMap<string, string> => readConfiguration(process, args, folder).settings;
   const settings = runInitScripts ? load() : loadOnce(process, load);

@@ -67,7 +67,8 @@ export function findSettingError(startup: SqlStartup): string | undefined {
   const { process, dialect, args, folder } = startup;
   const { settings, missingFiles, mainFile } = readConfiguration(process, args, folder);
   const missing = missingFiles.find((path) => !mayDiffer(startup, path));
-  if (missing === mainFile && settings.has("config_file"))
+  // The server writes the default file along with a missing seed.
+  if (missing === mainFile && (settings.has("config_file") || readSeed(process, folder)))
     return `postgres: could not access the server configuration file "${missing}": ${NO_FILE}`;
   if (missing && missing !== mainFile)
     return `LOG:  could not open configuration file "${missing}": ${NO_FILE}\nFATAL:  configuration file "${mainFile}" contains errors`;

@@ -6,7 +6,7 @@
 import { posix } from "node:path";
 import type { Handle } from "../../files/files.js";
 import type { Process } from "../../program.js";
-import { appendRecord, replaceFile } from "../write.js";
+import { appendRecord, listFiles, replaceFile } from "../write.js";
 import { encode } from "./protocol.js";
 
 interface AppendOnlyPath {
@@ -18,6 +18,12 @@ interface AppendOnlyPath {
 
 const formatManifest = (base: string, incremental: string, sequence: number): string =>
   `file ${base} seq ${sequence} type b\nfile ${incremental} seq ${sequence} type i\n`;
+
+/**
+ * Ends the manifest of a migrated AOF. mockube 2.0.0 wrote it without this comment, and before the incremental file, so a
+ * crash could leave that file missing.
+ */
+const COMPLETE_MARK = "# all files exist\n";
 
 export class AppendOnlyFile {
   private handle: Handle | undefined;
@@ -67,9 +73,11 @@ export class AppendOnlyFile {
     const { folder, name } = location;
     if (!folder || files.kind(name) !== "file") return false;
     const basePath = this.pathWithSuffix("");
-    if (this.readManifest() && (!this.hasMigratedBase || files.kind(basePath))) return false;
+    if (this.readManifest() !== undefined && (!this.hasMigratedBase || files.kind(basePath))) return false;
     if (!files.kind(folder)) files.makeFolder(folder, 0o755);
-    replaceFile(process, this.pathWithSuffix(".manifest"), formatManifest(name, `${name}.1.incr.aof`, 1));
+    files.write(this.pathWithSuffix(".1.incr.aof"), "", { append: true, mode: 0o644 });
+    const manifest = formatManifest(name, `${name}.1.incr.aof`, 1) + COMPLETE_MARK;
+    replaceFile(process, this.pathWithSuffix(".manifest"), manifest);
     files.rename(name, basePath);
     files.flush(folder);
     return true;
@@ -78,21 +86,47 @@ export class AppendOnlyFile {
   /** Lists the files in the order in which they are loaded. Returns undefined if there is no AOF. Throws SystemError. */
   findFiles(): string[] | undefined {
     const { files } = this.process;
-    if (this.location.folder && !this.readManifest()) return undefined;
+    if (this.location.folder && this.readManifest() === undefined) return undefined;
     const paths = [...new Set(this.dataPaths())].filter((path) => files.kind(path) === "file");
     return this.location.folder || paths.length > 0 ? paths : undefined;
   }
 
-  /** Takes the sequence number from the manifest. Returns false if there is none. */
-  private readManifest(): boolean {
+  /** Returns the name of a file that the manifest lists, but that is gone. Throws SystemError. */
+  findLostFile(): string | undefined {
+    const { folder } = this.location;
+    const manifest = folder && this.readManifest();
+    if (!manifest) return undefined;
+    const listed = [...manifest.matchAll(/^file (.+) seq \d+ type [bi]/gm)].map(([, name]) => name);
+    const required = this.hasMigratedBase && !manifest.endsWith(COMPLETE_MARK) ? listed.slice(0, 1) : listed;
+    return required.find((name) => this.process.files.kind(`${folder}/${name}`) !== "file");
+  }
+
+  /** Lists the base and incremental files in the folder, whether or not a manifest names them. */
+  listDataFiles(): string[] {
+    const { folder } = this.location;
+    const prefix = this.pathWithSuffix("");
+    return (folder ? listFiles(this.process.files, folder) : []).filter(
+      (path) => path.startsWith(prefix) && /^(?:\.\d+\.(?:base|incr)\.(?:rdb|aof))?$/.test(path.slice(prefix.length)),
+    );
+  }
+
+  /** Returns the manifest if there is one, and takes the sequence number from it. */
+  private readManifest(): string | undefined {
     const { files } = this.process;
     const path = this.pathWithSuffix(".manifest");
-    if (files.kind(path) !== "file") return false;
+    if (files.kind(path) !== "file") return undefined;
     // The manifest lists the base file as `file NAME seq N type b`.
     const manifest = Buffer.from(files.read(path)).toString();
     this.sequence = Number(/ seq (\d+) type b/.exec(manifest)?.[1] ?? 1);
     this.hasMigratedBase = manifest.startsWith(`file ${this.location.name} seq `);
-    return true;
+    return manifest;
+  }
+
+  /** A server that started without its AOF may find an earlier one. Files that have lost their manifest must survive. */
+  private findNextSequence(): number {
+    if (!this.location.folder || this.sequence > 0 || this.readManifest() !== undefined) return this.sequence + 1;
+    const used = this.listDataFiles().map((path) => Number(/\.(\d+)\.\w+\.\w+$/.exec(path)?.[1] ?? 1));
+    return used.reduce((a, b) => Math.max(a, b), 0) + 1;
   }
 
   /** The start of the message with which Redis exits if it cannot open the AOF. */
@@ -139,9 +173,7 @@ export class AppendOnlyFile {
   rewrite(data: string): readonly string[] {
     const { process, location } = this;
     const { files } = process;
-    // A server that started without its AOF may still have the files of an earlier run.
-    if (location.folder && this.sequence === 0) this.readManifest();
-    const sequence = this.sequence + 1;
+    const sequence = this.findNextSequence();
     const [basePath, incrementalPath] = this.dataPaths(sequence);
     if (location.folder && !files.kind(location.folder)) files.makeFolder(location.folder, 0o755);
     replaceFile(process, basePath, Buffer.from(data, "latin1"));

@@ -5,6 +5,7 @@
 
 import type { Pausable } from "../../../api/machinery/work.js";
 import { SystemError, WriteError } from "../../errors.js";
+import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../program.js";
 import { tryCall } from "../../shell/complain.js";
 import { describeSave, isOnVolume } from "../data-volume.js";
@@ -25,6 +26,9 @@ const FORCED_REWRITE_BYTES = 64 * 1024 * 1024;
 const SAVE_RETRY_MS = 5000;
 const SNAPSHOT_ERROR =
   "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.";
+
+/** The message is the last line of the real server's log. */
+class LostAofError extends Error {}
 
 /** Parses the `save` setting, which lists pairs of seconds and changes, such as "3600 1 300 100". */
 function parseSaveRules(setting: string): { seconds: number; changes: number }[] {
@@ -51,11 +55,10 @@ export class RedisPersistence {
   lastSaveSucceeded = true;
   /** The error of the last write to the AOF, if it failed. */
   aofError: SystemError | undefined;
-  /** Called if a write to the AOF fails with `appendfsync always`, which ends the server. */
-  onFatalAofError = (): void => {};
   /** The earliest time at which a failed save is retried. */
   private nextRetryAt = 0;
   private lastCheckpoint: { readonly changeCount: number; readonly path: string } | undefined;
+  private unreadData: string | undefined;
   private readonly pathAtStart: string;
   /** The server's change count at the last save. */
   private savedChanges = 0;
@@ -143,10 +146,15 @@ export class RedisPersistence {
   *load(): Pausable<boolean> {
     const { log, process } = this.server;
     try {
+      this.unreadData = runUnobserved(process.files, () => this.findUnreadData());
       if (this.startsFromAof) yield* this.loadAof();
       else if (process.files.kind(this.path) === "file")
         this.loadRdb(Buffer.from(process.files.read(this.path)).toString("latin1"));
     } catch (error) {
+      if (error instanceof LostAofError) {
+        log("#", error.message);
+        return false;
+      }
       if (!(error instanceof RdbError || error instanceof SystemError || error instanceof RedisError)) throw error;
       if (error instanceof SystemError && this.startsFromAof) {
         const step =
@@ -164,7 +172,6 @@ export class RedisPersistence {
       return false;
     }
     this.isLoaded = true;
-    this.reportNewerAof();
     this.server.removeExpiredKeys();
     this.compactAofSize = Math.min(this.aof.totalSize, this.server.dataSize);
     this.rewriteAofIfGrown();
@@ -172,12 +179,26 @@ export class RedisPersistence {
     return true;
   }
 
-  /** A real Redis before 7 overlooks the folder without a word, which looks as if mockube had lost the keys. */
-  private reportNewerAof(): void {
-    const { process, config, version, dataSize, isVersionAtLeast } = this.server;
-    const folder = config.get("appenddirname");
-    if (isVersionAtLeast(7) || !this.startsFromAof || dataSize > 0 || !process.files.kind(folder)) return;
-    const warning = `Redis ${version} starts empty, as a real one does: it does not read ${folder}, which Redis 7 or later wrote`;
+  /** Returns the saved data that this start will not read, if the file that it would read is missing. */
+  private findUnreadData(): string | undefined {
+    const { process, config, isVersionAtLeast } = this.server;
+    const [name, folder] = [config.get("appendfilename"), config.get("appenddirname")];
+    const exists = (path: string): boolean => process.files.kind(path) !== undefined;
+    if (!this.startsFromAof) {
+      const aofPath = exists(this.path) ? undefined : [folder, name].find(exists);
+      return aofPath && `${aofPath} without appendonly yes, and there is no ${this.path}`;
+    }
+    if (!isVersionAtLeast(7) && exists(folder)) return `${folder}, which Redis 7 or later wrote`;
+    if (exists(name) || exists(`${folder}/${name}.manifest`)) return undefined;
+    if (this.aof.listDataFiles().length > 0) return `the files in ${folder}, because ${name}.manifest is missing`;
+    return exists(this.path) ? `${this.path} with appendonly yes, and there is no append-only file` : undefined;
+  }
+
+  /** A real Redis overlooks such files without a word, which looks as if mockube had lost the keys. */
+  warnOfUnreadData(): void {
+    const { process, version, dataSize } = this.server;
+    if (this.unreadData === undefined || dataSize > 0) return;
+    const warning = `Redis ${version} starts empty, as a real one does: it does not read ${this.unreadData}`;
     process.background(process.stderr.write(`mockube: warning: ${warning}\n`));
   }
 
@@ -196,10 +217,16 @@ export class RedisPersistence {
   }
 
   private *loadAof(): Pausable<void> {
-    const { log, config } = this.server;
+    const { log, config, process } = this.server;
     const [name, folder] = [config.get("appendfilename"), config.get("appenddirname")];
     if (this.aof.migrate())
       log("*", `Successfully migrated an old-style AOF file (${name}) into the AOF directory (${folder}).`);
+    const lostFile = this.aof.findLostFile();
+    if (lostFile) {
+      // A placeholder must not take over and become ready.
+      process.trace?.supervisor.release();
+      throw new LostAofError(`Unable to obtain the AOF file ${lostFile} length. stat: No such file or directory`);
+    }
     const paths = this.aof.findFiles();
     if (paths === undefined) {
       this.startAof(" on server start");
@@ -263,7 +290,10 @@ export class RedisPersistence {
       if (!this.aofError) this.server.log("#", `Error writing to the AOF file: ${error.message}`);
       this.aofError = error;
       this.reportSave(error);
-      if (this.server.config.get("appendfsync") === "always") this.onFatalAofError();
+      if (this.server.config.get("appendfsync") === "always" && !this.server.hasStopped) {
+        this.server.log("#", "Can't recover from AOF write error when the AOF fsync policy is 'always'. Exiting...");
+        this.server.stop(1);
+      }
     }
     this.scheduleSave();
   }
@@ -285,8 +315,8 @@ export class RedisPersistence {
 
     const isRetryDue = this.nextSave !== undefined && process.now() >= Math.max(this.nextSave.at, this.nextRetryAt);
     if (!isRetryDue) throw new RedisError(SNAPSHOT_ERROR);
-    const isSaved = this.save();
-    if (!isSaved) throw new RedisError(SNAPSHOT_ERROR);
+    const saveError = this.save();
+    if (saveError) throw new RedisError(SNAPSHOT_ERROR);
   }
 
   /**
@@ -294,8 +324,22 @@ export class RedisPersistence {
    * now lacks data.
    */
   checkpoint(): SystemError | undefined {
+    return this.findLoss(this.flushAof(), this.checkpointSnapshot());
+  }
+
+  /** The last writes before the server exits. Returns the error if a volume now lacks data. */
+  saveFinally(savesSnapshot: boolean): SystemError | undefined {
+    const { log } = this.server;
+    if (this.aof.isOpen) log("*", "Calling fsync() on the AOF file.");
     const aofError = this.flushAof();
-    const snapshotError = this.checkpointSnapshot();
+    if (!savesSnapshot) return this.findLoss(aofError, undefined);
+    log("*", "Saving the final RDB snapshot before exiting.");
+    const snapshotError = this.save();
+    return this.findLoss(aofError, this.isSnapshotOutdated ? snapshotError : undefined);
+  }
+
+  /** Only the file that the next start reads counts. */
+  private findLoss(aofError: SystemError | undefined, snapshotError: SystemError | undefined): SystemError | undefined {
     const error = this.startsFromAof && this.aof.isOpen ? aofError : snapshotError;
     const { process } = this.server;
     return error && isOnVolume(process, process.files.folder) ? error : undefined;
@@ -312,10 +356,15 @@ export class RedisPersistence {
     return this.unsavedChanges > 0 || hasLeftAof || this.path !== this.pathAtStart;
   }
 
+  /** Whether the RDB file lacks changes, even after the last checkpoint. */
+  private get isSnapshotOutdated(): boolean {
+    const { lastCheckpoint: last } = this;
+    return this.isSnapshotBehind && !(last?.changeCount === this.server.changeCount && last.path === this.path);
+  }
+
   private checkpointSnapshot(): SystemError | undefined {
     const { process, config, changeCount } = this.server;
-    if (!this.isSnapshotBehind || config.get("save") === "") return undefined;
-    if (this.lastCheckpoint?.changeCount === changeCount && this.lastCheckpoint.path === this.path) return undefined;
+    if (!this.isSnapshotOutdated || config.get("save") === "") return undefined;
     const error = this.writeSnapshot(process, this.snapshot());
     if (!error) this.lastCheckpoint = { changeCount, path: this.path };
     return error;
@@ -363,16 +412,16 @@ export class RedisPersistence {
     } else this.scheduleSave();
   }
 
-  /** Writes a snapshot. Logs an error and returns false if the folder is not writable. */
-  save(): boolean {
+  /** Writes a snapshot. On failure, logs the error and returns it. */
+  save(): SystemError | undefined {
     const { log, process } = this.server;
     const error = this.writeSnapshot(process, this.snapshot());
     this.reportSave(error);
-    if (error) return false;
+    if (error) return error;
     this.lastSaveSucceeded = true;
     log("*", "DB saved on disk");
     this.markSaved(this.server.changeCount);
-    return true;
+    return undefined;
   }
 
   /** A replica stores the snapshot of a full synchronization as its RDB file, even without `save` rules. */
@@ -454,6 +503,8 @@ export class RedisPersistence {
     const child = process.run({
       args: [name, `*:${config.get("port")}`],
       program: (self) => {
+        // Redis kills its children when it shuts down, so that their older data cannot replace its final snapshot.
+        if (this.server.hasStopped) return 0;
         work(self);
         this.logFromChild(self, FORK_MEMORY_MESSAGE);
         return 0;

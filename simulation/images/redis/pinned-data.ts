@@ -13,7 +13,10 @@ import { FORMAT_FIELD } from "./rdb.js";
 export function migratePinnedAof(process: Process, config: RedisConfig): void {
   const { files } = process;
   const [name, folder] = [config.get("appendfilename"), config.get("appenddirname")];
-  const parts = new AppendOnlyFile(process, { name, folder }).findFiles()?.map((path) => Buffer.from(files.read(path)));
+  const aof = new AppendOnlyFile(process, { name, folder });
+  // An incomplete folder is left as it is, so that it can be repaired.
+  if (aof.findLostFile()) return;
+  const parts = aof.findFiles()?.map((path) => Buffer.from(files.read(path)));
   if (!parts?.length || parts[0].includes(FORMAT_FIELD)) return;
   replaceFile(process, name, Buffer.concat(parts));
   files.remove(`${folder}/${name}.manifest`);

@@ -24,7 +24,7 @@ import type { RedisConfig } from "./config.js";
 import { RedisEviction } from "./eviction.js";
 import { type ExpiryPolicy, RedisKeyspace } from "./keyspace.js";
 import { callHandler } from "./large-commands.js";
-import { createLogger, type RedisLog } from "./log.js";
+import { createLogger, type RedisLog, type RedisLogLevel } from "./log.js";
 import { ReplicationLink } from "./master-link.js";
 import { RedisPersistence } from "./persistence.js";
 import { RedisError, StatusReply } from "./protocol.js";
@@ -136,8 +136,8 @@ export class RedisServer {
   lastHttpWarningAt = Number.NEGATIVE_INFINITY;
   /** Set when the server is a node of a Redis Cluster. */
   cluster: ClusterBus | undefined;
-  /** Called when a client asks the server to end. */
-  shutDown: () => void = () => {};
+  /** Is called with the exit code when the server stops itself. */
+  onStop: (code: number) => void = () => {};
 
   constructor(
     readonly process: Process,
@@ -166,6 +166,17 @@ export class RedisServer {
     this.blockedClients = new BlockedClients(process);
     this.masterLink = new ReplicationLink(this);
     this.persistence = new RedisPersistence(this);
+  }
+
+  /** Versions up to 7.0 log the startup and shutdown messages as warnings (`#`), and later ones as notices (`*`). */
+  get lifecycleLogLevel(): RedisLogLevel {
+    return this.isVersionAtLeast(7, 2) ? "*" : "#";
+  }
+
+  /** No command gets a reply from now on, because its changes would not be saved. */
+  stop(code: number): void {
+    this.hasStopped = true;
+    this.onStop(code);
   }
 
   /** Whether the server's version is at least `major.minor`. */

@@ -184,7 +184,7 @@ export class RedisSession {
 
   /** Processes requests in order. A blocking command delays the following ones. */
   private processRequests(): void {
-    if (this.isBlocked) return;
+    if (this.isBlocked || this.server.hasStopped) return;
     this.lastActiveAt = this.server.process.now();
     // A client that has hung up during a pause still gets the commands run that it had sent.
     const hasPaused = this.isPaused;
@@ -197,6 +197,7 @@ export class RedisSession {
       const pause = this.pauseBefore(name, count === 0);
       this.isPaused = pause !== undefined;
       const reply = pause ?? this.server.handleCommand(this, this.requests.shift() as readonly string[]);
+      if (this.server.hasStopped) break;
       if (reply instanceof Promise) {
         this.blockUntil(reply);
         break;

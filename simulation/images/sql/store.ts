@@ -3,7 +3,9 @@
  * definitions. All of these are in one SQLite file, so they change atomically. That file is created for the first
  * statement. Until then, the catalog is read from a JSON file, the seed.
  */
+import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../program.js";
+import { readRequiredFiles, requireFiles } from "../required-files.js";
 import { replaceFile } from "../write.js";
 import { SqlConnection, type SqlEvent } from "./connection.js";
 import { fail } from "./errors.js";
@@ -62,6 +64,22 @@ export function readSeed({ files }: Pick<Process, "files">, folder: string): Sql
 
 export const writeSeed = (process: Process, folder: string, seed: SqlSeed): void =>
   replaceFile(process, `${folder}/${SEED_FILE}`, `${JSON.stringify(seed)}\n`);
+
+/**
+ * Lists the files whose loss the others prove, even in a directory of an earlier release. Every release wrote the seed,
+ * then the database file, and then its journal.
+ */
+export function listLostFiles(process: Process, folder: string): string[] {
+  const { files } = process;
+  const exists = (name: string): boolean => files.kind(`${folder}/${name}`) !== undefined;
+  return runUnobserved(files, () => {
+    const hasData = exists(DATA_FILE) && files.stat(`${folder}/${DATA_FILE}`).size > 0;
+    if (hasData) return exists(SEED_FILE) ? [] : [SEED_FILE];
+    if (!exists(DATA_FILE)) return exists(`${DATA_FILE}-journal`) ? [DATA_FILE] : [];
+    // A full volume can leave the file empty, but only before its first commit.
+    return readRequiredFiles(process, folder).includes(DATA_FILE) ? [DATA_FILE] : [];
+  });
+}
 
 /** Builds the SQL that sets a catalog entry, or deletes it if `value` is undefined. */
 export const setCatalogEntrySql = (key: string, value?: unknown): string =>
@@ -123,6 +141,7 @@ export class SqlStore {
       file.detach();
       throw error;
     }
+    requireFiles(this.process, this.folder, [DATA_FILE]);
   }
 
   private createFromSeed(): void {

@@ -33,6 +33,7 @@ kind: Pod
 metadata: { name: cache }
 spec:
   securityContext: ${JSON.stringify(securityContext)}
+  terminationGracePeriodSeconds: 1
   volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]
   containers: [{ name: redis, image: "redis:7", args: ${JSON.stringify(args)}, volumeMounts: [{ name: data, mountPath: /data }] }]
 `;
@@ -135,6 +136,42 @@ describe.each([
     expect(messages).toEqual(
       new Set([`the snapshot was not saved: ${UNSAVED}`, "the snapshot was not saved: no space left on the device"]),
     );
+  });
+
+  it.each(["cluster.stop()", "a stop request", "the deletion of its pod"])(
+    "saves with 20 MiB free at %s",
+    async (way) => {
+      const state = stateFolder();
+      const lifecycle = { status: async () => ({}), stop: async (stopPods: () => void) => stopPods() };
+      const { cluster, post, redis, notices } = await start(state, { lifecycle });
+      await cluster.apply(cache(args));
+      await redis("ping");
+      const restore = reportFreeSpace(() => 20 * MIB);
+      await redis("set n 1");
+      await expect(cluster.snapshot()).rejects.toThrow(UNSAVED);
+      if (way === "a stop request") expect(await post("stop")).toMatchObject({ code: 200, body: {} });
+      if (way === "the deletion of its pod") await cluster.delete("pod/cache");
+      await cluster.stop();
+      restore();
+      expect(notices).toEqual([]);
+      const again = await start(state);
+      await again.cluster.apply(cache(args));
+      expect(await again.redis("get n")).toBe("1");
+    },
+  );
+
+  it("keeps its earlier save, and is named, if half of the headroom is too little for a deleted pod", async () => {
+    const { cluster, redis, notices } = await start(stateFolder());
+    await cluster.apply(cache(args));
+    await redis("set n 1");
+    await redis("save");
+    const restore = reportFreeSpace(() => 16 * MIB);
+    await redis("set n 2");
+    await cluster.delete("pod/cache");
+    expect(notices).toEqual([`${UNSAVED} when its server was told to exit`]);
+    restore();
+    await cluster.apply(cache(args));
+    expect(await redis("get n")).toBe("1");
   });
 
   it("keeps its keys through a stop, or is named", async () => {

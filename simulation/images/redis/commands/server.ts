@@ -3,6 +3,7 @@ import { type CommandGroup, parseCommandOptions, type RedisCall, syntaxError, to
 import { info } from "../info.js";
 import { mapReply, OK, RedisError, type RedisReply, StatusReply, verbatimReply } from "../protocol.js";
 import { planSettings, settingError } from "../settings.js";
+import { shutDown } from "../shutdown.js";
 import { unknownError, unsimulatedError } from "../unsimulated.js";
 
 function getConfig({ server }: RedisCall, patterns: readonly string[]): RedisReply {
@@ -95,17 +96,18 @@ export const SERVER: CommandGroup = {
     LASTSAVE: ({ server }) => server.persistence.lastSaveSeconds,
     SAVE: (call) => {
       assertNotSaving(call);
-      if (!call.server.persistence.save()) throw new RedisError("ERR");
+      const error = call.server.persistence.save();
+      if (error) throw new RedisError("ERR");
       return OK;
     },
     "SHUTDOWN ...": ({ server, session }, ...args) => {
       const options = parseCommandOptions(args, { ABORT: 0, SAVE: 0, NOSAVE: 0, NOW: 0, FORCE: 0 });
       if (options.has("ABORT") ? options.size > 1 : options.has("SAVE") && options.has("NOSAVE")) throw syntaxError();
       if (options.has("ABORT")) throw new RedisError("ERR No shutdown in progress.");
-      if (options.has("NOSAVE")) server.config.set("save", "");
-      else if (options.has("SAVE") && server.config.get("save") === "") server.config.set("save", "3600 1");
+      const savesSnapshot = options.has("NOSAVE") ? false : options.has("SAVE") || undefined;
+      if (!shutDown(server, { savesSnapshot, isForced: options.has("FORCE") }))
+        throw new RedisError("ERR Errors trying to SHUTDOWN. Check logs.");
       session.isQuitting = true;
-      server.shutDown();
       return undefined;
     },
     TIME: ({ server }) => {
