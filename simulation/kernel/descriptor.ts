@@ -10,7 +10,7 @@ export interface ByteSource {
    * cancels the read.
    */
   read(done: (bytes: Uint8Array | undefined) => void): () => void;
-  /** Pushes bytes back, to be read again. */
+  /** Pushes bytes back, to be read again. It ignores an empty chunk, because a read never returns one. */
   unread(bytes: Uint8Array): void;
 }
 

@@ -36,6 +36,7 @@ export function toByteSource(stream: Readable): ByteSource {
       return removeListeners;
     },
     unread(bytes) {
+      if (bytes.length === 0) return;
       pushedBack = pushedBack ? Buffer.concat([bytes, pushedBack]) : bytes;
     },
   };

@@ -23,6 +23,7 @@ function createFileDescriptor(handle: Handle, path: string, flags: Opening): Des
       return noop;
     },
     unread(bytes) {
+      if (bytes.length === 0) return;
       pushedBack = pushedBack ? Buffer.concat([bytes, pushedBack]) : bytes;
     },
   };

@@ -40,7 +40,7 @@ export function given(text: string | Uint8Array): Descriptor {
       done(left.shift());
       return () => {};
     },
-    unread: (bytes) => void left.unshift(bytes),
+    unread: (bytes) => void (bytes.length > 0 && left.unshift(bytes)),
   });
 }
 
@@ -55,6 +55,7 @@ export interface BootOptions {
   readonly queryDns?: (message: Uint8Array) => Promise<Uint8Array | undefined>;
   /** Resolves Service ports to endpoints. */
   readonly route?: VirtualNetworkOptions["route"];
+  readonly memoryLimitBytes?: number;
 }
 
 export interface Result {
@@ -72,6 +73,7 @@ export function boot({
   programs = {},
   queryDns = async () => new Uint8Array(),
   route,
+  memoryLimitBytes = Number.POSITIVE_INFINITY,
 }: BootOptions = {}) {
   const clock = manualClock(Date.parse("2026-01-02T03:04:05Z"));
   const bin = folder(
@@ -97,6 +99,7 @@ export function boot({
     hostname: "web-0",
     network: wires.createStack("10.244.1.2", queryDns),
     clock,
+    memoryLimit: () => memoryLimitBytes,
     turns: new TimeSlicer(),
     work: new ContainerWork(NO_ACTIVITY),
   });
