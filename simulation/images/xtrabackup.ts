@@ -1,7 +1,7 @@
 /** Percona XtraBackup, with which a new replica of MySQL copies the data of a running server. */
 import type { Process, Program } from "../program.js";
 import { CommandError, readOptions } from "../shell/options.js";
-import { takeBytes, takeLine } from "../shell/streams.js";
+import { readLine, takeBytes } from "../shell/streams.js";
 import { ncat } from "../shell/system/ncat.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
@@ -68,7 +68,7 @@ const MAX_HEADER_BYTES = 100;
 /** Extracts a backup stream, in which each file follows a header line with its name and size. */
 const xbstream: Program = async (process) => {
   const options = readOptions(process.args, "x,extract v,verbose C,directory: p,parallel:");
-  const readHeader = () => takeLine(process.stdin, MAX_HEADER_BYTES);
+  const readHeader = () => readLine(process, process.stdin, MAX_HEADER_BYTES);
   for (let line = await readHeader(); line; line = await readHeader()) {
     const [, name, size] = /^((?:mysql\/)?\w[\w.]*) (\d+)\n$/.exec(line.toString()) ?? [];
     if (!name) throw new CommandError("backups of real servers are not simulated by mockube");

@@ -63,10 +63,15 @@ export class CommandTransfer {
   }
 
   onUnread(source: ByteSource | undefined, length: number): void {
-    const last = this.input.at(-1);
-    if (!last || last.source !== source) return;
-    last.bytes = last.bytes.subarray(0, Math.max(0, last.bytes.length - length));
-    this.inputBytes -= length;
+    for (let left = length; left > 0; ) {
+      const last = this.input.at(-1);
+      if (!last || last.source !== source) return;
+      const count = Math.min(left, last.bytes.length);
+      if (count === last.bytes.length) this.input.pop();
+      else last.bytes = last.bytes.subarray(0, -count);
+      this.inputBytes -= count;
+      left -= count;
+    }
   }
 
   /** Returns the part of the bytes that is new. */
@@ -156,7 +161,7 @@ export class ProcessHistory {
 
   /** A program's own files are opened again when it starts again, so only inherited descriptors count. */
   onRead({ descriptors }: Process, source: ByteSource, bytes: Uint8Array | undefined): void {
-    if (!bytes || !this.transfer) return;
+    if (!bytes?.length || !this.transfer) return;
     if ([...descriptors.values()].some((descriptor) => descriptor.source === source))
       this.transfer.onRead(source, bytes);
   }

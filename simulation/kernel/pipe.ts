@@ -2,6 +2,9 @@ import { type ByteSink, type ByteSource, type Descriptor, refCounted } from "./d
 
 /** How many bytes a pipe holds before its writer waits, as on Linux. */
 const PIPE_CAPACITY = 65_536;
+/** In a pipe with this many chunks, small writes share a page as on Linux. A chunk takes far more heap than one byte. */
+const MAX_SEPARATE_CHUNKS = 64;
+const PAGE_BYTES = 4096;
 
 export class Pipe implements ByteSource, ByteSink {
   private readonly chunks: Uint8Array[] = [];
@@ -41,12 +44,20 @@ export class Pipe implements ByteSource, ByteSink {
       pendingRead(bytes);
       done(true);
     } else {
-      this.chunks.push(bytes);
-      this.size += bytes.length;
+      this.append(bytes);
       if (this.size < PIPE_CAPACITY) done(true);
       else this.pendingWrites.add(done);
     }
     return () => this.pendingWrites.delete(done);
+  }
+
+  private append(bytes: Uint8Array): void {
+    const { chunks } = this;
+    const last = chunks.length - 1;
+    if (chunks.length >= MAX_SEPARATE_CHUNKS && chunks[last].length + bytes.length <= PAGE_BYTES)
+      chunks[last] = Buffer.concat([chunks[last], bytes]);
+    else chunks.push(bytes);
+    this.size += bytes.length;
   }
 
   private wakeWriters(isOpen: boolean): void {

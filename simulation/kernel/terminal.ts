@@ -1,4 +1,5 @@
 /** A terminal between the raw bytes of a client and the standard streams of a container. */
+import { countWork, STEPS_PER_ITEM } from "../../api/machinery/work.js";
 import type { WindowSize } from "../container.js";
 import { type ByteSink, type ByteSource, type Descriptor, refCounted, type Terminal } from "./descriptor.js";
 import type { Signal } from "./signals.js";
@@ -74,7 +75,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   private isRaw = false;
   /** Input that is ready to be read. An undefined entry is an EOF typed with ^D. */
   private inputQueue: (Uint8Array | undefined)[] = [];
-  /** The number of bytes in `inputQueue`. */
+  /** The number of bytes in `inputQueue`. An EOF counts as one. */
   private queuedBytes = 0;
   /** The characters of the line being typed. */
   private line: string[] = [];
@@ -117,7 +118,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   read(done: (bytes: Uint8Array | undefined) => void): () => void {
     if (this.inputQueue.length > 0) {
       const bytes = this.inputQueue.shift();
-      this.queuedBytes -= bytes?.length ?? 0;
+      this.queuedBytes -= bytes?.length ?? 1;
       this.pump();
       done(bytes);
     } else if (this.hasEnded) done(undefined);
@@ -189,7 +190,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
       pendingRead(bytes);
     } else {
       this.inputQueue.push(bytes);
-      this.queuedBytes += bytes?.length ?? 0;
+      this.queuedBytes += bytes?.length ?? 1;
     }
   }
 
@@ -199,6 +200,7 @@ class LineDiscipline implements Terminal, ByteSource, ByteSink {
   }
 
   private handleTypedByte(byte: number): void {
+    countWork(STEPS_PER_ITEM);
     switch (byte) {
       case NEWLINE:
       case RETURN:

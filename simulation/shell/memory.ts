@@ -3,6 +3,8 @@ import type { Process } from "../program.js";
 
 /** V8's memory overhead per short string, in bytes. */
 export const STRING_OVERHEAD = 40;
+/** The overhead of a Uint8Array, whatever its length. */
+export const CHUNK_OVERHEAD = 120;
 /** The overhead of a Map entry, including its key and value. */
 export const ENTRY_OVERHEAD = 120;
 

@@ -1,12 +1,13 @@
 /** Streams for the files that commands read and write. */
 
-import { countWork } from "../../api/machinery/work.js";
+import { countWork, isYieldDue } from "../../api/machinery/work.js";
 import { type Errno, isOutputError, SystemError } from "../errors.js";
 import type { ByteSink, ByteSource, Descriptor } from "../kernel/descriptor.js";
 import { open } from "../kernel/open.js";
+import { STEP_COSTS } from "../kernel/work-budget.js";
 import type { Process, ProgramInput, ProgramOutput } from "../program.js";
+import { ChunkBuffer } from "./chunk-buffer.js";
 import { printError } from "./complain.js";
-import { Allocation } from "./memory.js";
 import { isGnu } from "./users.js";
 
 export const NEWLINE = 10;
@@ -22,30 +23,64 @@ function closeIfUnused(stream: Descriptor): void {
 }
 
 /**
- * Waits for the next chunk. If the process ends first, cancels the read, so that the bytes go to the next reader, such
- * as the shell after ^C.
+ * Counts a read as work, whatever it will return, and offers to yield if that is due. A source that is always ready
+ * would otherwise keep the thread.
  */
-export async function readNextChunk(process: Process, source: ByteSource): Promise<Uint8Array | undefined> {
+export const beforeRead = (process: Process): Promise<void> | undefined =>
+  isYieldDue(STEP_COSTS.turn) ? process.turn() : undefined;
+
+export const TIMED_OUT = Symbol("timed out");
+
+/**
+ * Waits for the next chunk, or for what `startAlternative` delivers. If the process ends first, cancels the read, so
+ * that the bytes go to the next reader, such as the shell after ^C.
+ */
+async function waitForChunk<T = never>(
+  process: Process,
+  source: ByteSource,
+  startAlternative?: (deliver: (value: T) => void) => () => void,
+): Promise<Uint8Array | undefined | T> {
+  const pause = beforeRead(process);
+  if (pause) await pause;
   let cancel = (): void => {};
-  const pendingRead = new Promise<Uint8Array | undefined>((resolve) => {
+  let cancelAlternative: (() => void) | undefined;
+  const pendingRead = new Promise<Uint8Array | undefined | T>((resolve) => {
     cancel = source.read(resolve);
+    cancelAlternative = startAlternative?.((value) => {
+      cancel();
+      resolve(value);
+    });
   });
   try {
-    const bytes = await process.until(pendingRead);
-    process.history?.onRead(process, source, bytes);
-    return bytes;
+    const result = await process.until(pendingRead);
+    if (result instanceof Uint8Array) {
+      countWork(result.length);
+      process.history?.onRead(process, source, result);
+    }
+    return result;
   } catch (error) {
     cancel();
     throw error;
+  } finally {
+    cancelAlternative?.();
   }
 }
+
+export const readNextChunk = (process: Process, source: ByteSource): Promise<Uint8Array | undefined> =>
+  waitForChunk(process, source);
+
+export const readChunkWithin = (
+  process: Process,
+  source: ByteSource,
+  ms: number,
+): Promise<Uint8Array | undefined | typeof TIMED_OUT> =>
+  waitForChunk<typeof TIMED_OUT>(process, source, (deliver) => process.after(ms, () => deliver(TIMED_OUT)));
 
 /** Adapts a byte source to a program's input. */
 export const toProgramInput = (process: Process, source: ByteSource): ProgramInput => ({
   read: () => readNextChunk(process, source),
   unread(bytes) {
-    // Never push back an empty chunk, which the next read would take for EOF.
-    if (bytes.length > 0) source.unread(bytes);
+    source.unread(bytes);
     process.history?.transfer?.onUnread(source, bytes.length);
   },
 });
@@ -67,9 +102,7 @@ export function openInput(process: Process, path: string): ProgramInput & { clos
   return {
     async read() {
       await process.turn();
-      const bytes = await read();
-      countWork(bytes?.length ?? 0);
-      return bytes;
+      return read();
     },
     unread,
     close: () => closeIfUnused(stream),
@@ -118,31 +151,26 @@ export async function* takeBytes(
  * Reads a line, including its newline if it has one. Stops early once more than `maxLength` bytes have been read.
  * Returns undefined at EOF.
  */
-export async function takeLine(input: ProgramInput, maxLength: number): Promise<Buffer | undefined> {
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-    // Take up to and including the newline, or the whole chunk if it has none.
-    const newlineIndex = bytes.indexOf(NEWLINE);
-    const end = newlineIndex < 0 ? bytes.length : newlineIndex + 1;
-    input.unread(bytes.subarray(end));
-    chunks.push(bytes.subarray(0, end));
-    size += end;
-    if (bytes[end - 1] === NEWLINE || size > maxLength) break;
+export async function readLine(
+  process: Process,
+  input: ProgramInput,
+  maxLength = Number.POSITIVE_INFINITY,
+): Promise<Buffer | undefined> {
+  const line = new ChunkBuffer(process);
+  try {
+    for (let bytes = await input.read(); bytes; bytes = await input.read()) {
+      const end = bytes.indexOf(NEWLINE) + 1;
+      if (end > 0) {
+        input.unread(bytes.subarray(end));
+        return line.take(bytes.subarray(0, end));
+      }
+      line.add(bytes);
+      if (line.length > maxLength) break;
+    }
+    return line.length === 0 ? undefined : line.take();
+  } finally {
+    line.clear();
   }
-  return size === 0 ? undefined : Buffer.concat(chunks);
-}
-
-/** Reads a line of any length, which counts toward the process's memory while it is read. */
-export async function readLine(process: Process, input: ProgramInput): Promise<Buffer | undefined> {
-  const memory = new Allocation(process);
-  const read = async (): Promise<Uint8Array | undefined> => {
-    const bytes = await input.read();
-    memory.grow(bytes?.length ?? 0);
-    return bytes;
-  };
-  const meteredInput: ProgramInput = { read, unread: (bytes) => input.unread(bytes) };
-  return takeLine(meteredInput, Number.POSITIVE_INFINITY).finally(() => memory.free());
 }
 
 /** Adapts a generator of chunks to a program's input. */
@@ -162,16 +190,12 @@ export function inputFromChunks(chunks: AsyncGenerator<Uint8Array, void>): Progr
 
 /** Reads an input to its end, charging the bytes to the process's memory while reading. */
 export async function readAll(process: Process, input: ProgramInput): Promise<Buffer> {
-  const chunks: Uint8Array[] = [];
-  const memory = new Allocation(process);
+  const buffer = new ChunkBuffer(process);
   try {
-    for await (const bytes of readChunks(input)) {
-      memory.grow(bytes.length);
-      chunks.push(bytes);
-    }
-    return Buffer.concat(chunks);
+    for await (const bytes of readChunks(input)) buffer.add(bytes);
+    return buffer.take();
   } finally {
-    memory.free();
+    buffer.clear();
   }
 }
 

@@ -28,6 +28,9 @@ describe("a program that buffers without bound", () => {
     "yes $(seq 1000) | mapfile lines",
     "sh < /dev/zero",
     ". /dev/zero",
+    "(echo 'cat <<END'; yes $(seq 100)) | bash",
+    `yes "$(seq -s, 100)"'\\' | read x`,
+    'x=$(seq 50000); f() { f <<<"$x"; }; f',
     "f() { f | f & }; f; sleep 1000",
   ])("is OOMKilled without a memory limit: %s", async (script) => {
     const { container } = cluster(undefined, { memoryLimitBytes: 2 * MIB }).start({ image: DEBIAN, ...idle });
@@ -69,6 +72,7 @@ describe("freed memory", () => {
     "for i in $(seq 8); do head -c 600000 /dev/zero | tail; done",
     'for i in $(seq 20); do x=$(printf %200000s); a=("$x"); unset a; done',
     "yes $(seq 1000) | head -c 5000000 | tail -n 1",
+    'x=$(seq 50000); for i in $(seq 20); do cat <<<"$x"; done',
     "yes $(seq 1000) | head -c 5000000 | grep -c -B 2 y | cat",
     "awk 'BEGIN { while (i++ < 40000) { a[i] = i; delete a[i - 1] } }'",
   ])("does not count towards the limit: %s", async (script) => {

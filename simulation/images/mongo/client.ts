@@ -7,7 +7,7 @@ import { traceCredentials } from "../../kernel/logins.js";
 import { isRelayed, reachesPlaceholder, serverOf } from "../../kernel/network.js";
 import { PLACEHOLDER_SERVER_MESSAGE, REAL_PROTOCOL_MESSAGE } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
-import { takeLine } from "../../shell/streams.js";
+import { readLine } from "../../shell/streams.js";
 import {
   type ClientConnection,
   connect,
@@ -43,7 +43,7 @@ export class MongoClient {
     const { input, output, stream } = this.connection;
     if (isRelayed(stream)) throw new MongoNetworkError(REAL_PROTOCOL_MESSAGE);
     await output.write(`${stringifyWithLimit({ db, command } satisfies MongoRequest)}\n`);
-    const line = await takeLine(input, Number.POSITIVE_INFINITY);
+    const line = await readLine(this.process, input);
     if (!line && reachesPlaceholder(stream)) throw new MongoNetworkError(PLACEHOLDER_SERVER_MESSAGE);
     if (!line) throw new MongoNetworkError("connection closed");
     const reply = JSON.parse(line.toString()) as MongoDocument;

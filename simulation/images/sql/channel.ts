@@ -12,7 +12,7 @@ import { connectToSocketFile } from "../../kernel/unix-sockets.js";
 import { REAL_PROTOCOL_MESSAGE, REAL_SERVER_ADVICE } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
-import { takeLine } from "../../shell/streams.js";
+import { readLine } from "../../shell/streams.js";
 import {
   awaitHandshake,
   type ClientConnection,
@@ -112,7 +112,7 @@ export class SqlChannel {
 
   /** Reads the next message. Returns undefined if the connection ends or the peer speaks another protocol. */
   async receive<T>(maxLength = MAX_LINE_LENGTH): Promise<T | undefined> {
-    const line = (await takeLine(this.connection.input, maxLength))?.toString() ?? "";
+    const line = (await readLine(this.process, this.connection.input, maxLength))?.toString() ?? "";
     this.memory.resize(line.length);
     return line.startsWith("{") && line.endsWith("\n") ? JSON.parse(line) : undefined;
   }
@@ -140,7 +140,7 @@ export class SqlChannel {
     }
     const cancelTimeout = this.process.after(GREETING_TIMEOUT_MS, () => this.close());
     await this.send(login);
-    const greeting = await takeLine(this.connection.input, MAX_GREETING_LENGTH).finally(cancelTimeout);
+    const greeting = await readLine(this.process, this.connection.input, MAX_GREETING_LENGTH).finally(cancelTimeout);
     this.isForeign = !greeting?.includes(GREETING);
     if (this.isForeign) return {};
 

@@ -2,7 +2,7 @@
 import type { Process, ProgramInput } from "../../program.js";
 import { Editor, INTERRUPTED } from "../../shell/language/interactive/editor.js";
 import { CommandError } from "../../shell/options.js";
-import { takeLine } from "../../shell/streams.js";
+import { readLine } from "../../shell/streams.js";
 import { findTerminal } from "../../shell/terminal/full-screen.js";
 import { readTextLines } from "../../shell/text/bytes.js";
 import { MAX_STATEMENT_LENGTH } from "./connection.js";
@@ -176,7 +176,7 @@ export async function askPassword(process: Process, prompt: string): Promise<str
   const terminal = process.descriptors.get(0)?.terminal;
   await process.stderr.write(prompt);
   if (terminal) terminal.echo = false;
-  const line = await takeLine(process.stdin, 1000).finally(() => {
+  const line = await readLine(process, process.stdin, 1000).finally(() => {
     if (terminal) terminal.echo = true;
   });
   await process.stderr.write("\n");

@@ -1,6 +1,7 @@
 import { SystemError, WriteError } from "../../errors.js";
 import type { Stat } from "../../files/files.js";
 import type { Process, Program } from "../../program.js";
+import { ChunkBuffer } from "../chunk-buffer.js";
 import { forEachOperand, reportWriteError } from "../complain.js";
 import { Allocation } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
@@ -41,22 +42,20 @@ function parseOperands(args: readonly string[]): ReadonlyMap<string, string> {
 /** Reads an input in blocks of `size` bytes. The last block may be shorter. */
 async function* readBlocks(process: Process, path: string, size: number): AsyncGenerator<Uint8Array, void> {
   const input = openInput(process, path);
-  let buffered: Uint8Array[] = [];
-  let length = 0;
+  const buffered = new ChunkBuffer(process);
   const memory = new Allocation(process);
   try {
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-      buffered.push(bytes);
-      length += bytes.length;
-      memory.resize(length);
-      if (length < size) continue;
-      const data = Buffer.concat(buffered);
+      buffered.add(bytes);
+      if (buffered.length < size) continue;
+      const data = buffered.take();
+      memory.resize(data.length);
       let index = 0;
       for (; index + size <= data.length; index += size) yield data.subarray(index, index + size);
-      buffered = [data.subarray(index)];
-      length = data.length - index;
+      memory.free();
+      buffered.add(data.subarray(index));
     }
-    if (length > 0) yield Buffer.concat(buffered);
+    if (buffered.length > 0) yield buffered.take();
   } finally {
     input.close();
   }

@@ -41,9 +41,13 @@ const textParts = (text: string, { isQuoted }: { isQuoted: boolean }): WordPart[
 export class ShellParser extends ShellLexer {
   /** Parses the next line of commands, or returns undefined at the end. Throws ShellSyntaxError. */
   next(): CommandList | undefined {
+    return withWorkLimit("expression", () => this.parseLine(), ShellError);
+  }
+
+  private parseLine(): CommandList | undefined {
     while (this.isSign("newline")) this.advanceToken();
     if (this.isSign("end")) return undefined;
-    const list = withWorkLimit("expression", () => this.parseList("line"), ShellError);
+    const list = this.parseList("line");
     if (!this.isSign("newline") && !this.isSign("end")) throw this.unexpectedTokenError();
     // Do not look ahead, because the current line must run before the next is read.
     this.advanceToken();

@@ -1,8 +1,9 @@
 import { SystemError } from "../../errors.js";
 import type { Opening } from "../../files/files.js";
-import type { Descriptor } from "../../kernel/descriptor.js";
+import { type Descriptor, refCounted } from "../../kernel/descriptor.js";
 import { open } from "../../kernel/open.js";
 import { pipe } from "../../kernel/pipe.js";
+import { Allocation } from "../memory.js";
 import { encode } from "./bytes.js";
 import { ShellError } from "./errors.js";
 import { expandToString } from "./expansion.js";
@@ -30,12 +31,20 @@ const OPEN_MODES: Readonly<Record<string, Opening>> = {
   "&>>": { write: true, create: true, append: true },
 };
 
-/** Creates a descriptor that reads from a string. */
-function textStream(text: string): Descriptor {
-  const { reader, writer } = pipe(text === "" ? [] : [encode(text)]);
+/** Creates a descriptor that reads from a string, which counts as the shell's memory until the descriptor is closed. */
+function textStream({ process }: Shell, text: string): Descriptor {
+  const bytes = encode(text);
+  const memory = new Allocation(process);
+  memory.grow(bytes.length);
+  const { reader, writer } = pipe([bytes]);
   writer.retain();
   writer.release();
-  return reader;
+  reader.retain();
+  const close = (): void => {
+    reader.release();
+    memory.free();
+  };
+  return { ...reader, ...refCounted(close) };
 }
 
 function openError(error: SystemError, path: string, flags: Opening): ShellError {
@@ -84,8 +93,8 @@ function* resolveRedirection(
 ): Steps<readonly DescriptorChange[]> {
   const targetFd = number ?? (operator.startsWith("<") ? 0 : 1);
   const text = yield* expandToString(shell, target);
-  if (operator === "<<") return [[targetFd, textStream(text)]];
-  if (operator === "<<<") return [[targetFd, textStream(`${text}\n`)]];
+  if (operator === "<<") return [[targetFd, textStream(shell, text)]];
+  if (operator === "<<<") return [[targetFd, textStream(shell, `${text}\n`)]];
   if (operator === "<&" || operator === ">&") {
     const changes = resolveDuplication(shell, targetFd, text);
     if (changes) return changes;

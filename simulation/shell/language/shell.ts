@@ -6,7 +6,7 @@ import { type Cause, waitForChild } from "../../kernel/causes.js";
 import type { Descriptor } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
 import type { Child, Process, ProcessStart } from "../../program.js";
-import { Allocation } from "../memory.js";
+import { ChunkBuffer } from "../chunk-buffer.js";
 import { readNextChunk } from "../streams.js";
 import { fromBytes, toBytes } from "../text/bytes.js";
 import type { CompletionRule } from "./builtins/complete.js";
@@ -395,21 +395,19 @@ export class Shell {
     const { children, descriptors, output: chunks } = journal.call(() => this.startSubstitution(list));
     const [child] = children;
     const reader = descriptors.get(0) as Descriptor;
-    const memory = new Allocation(this.process);
+    const buffer = new ChunkBuffer(this.process, chunks);
     try {
       this.process.causes.foreground = children;
-      for (const { length } of chunks) memory.grow(length);
       for (let bytes = await this.readChunk(reader); bytes; bytes = await this.readChunk(reader)) {
         const kept = withoutNulBytes(bytes);
-        memory.grow(kept.length);
-        if (memory.size > MAX_OUTPUT_BYTES) throw new OutOfMemory();
-        if (kept.length > 0) chunks.push(kept);
+        if (kept.length > 0) buffer.add(kept);
+        if (buffer.length > MAX_OUTPUT_BYTES) throw new OutOfMemory();
       }
       this.substitutionStatus = await waitForChild(this.process, child);
       this.causes.endSubstitution(child);
       return journal.finish(position, decodeSubstitutionOutput(chunks));
     } finally {
-      memory.free();
+      buffer.clear();
       reader.release();
     }
   }

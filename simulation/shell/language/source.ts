@@ -1,12 +1,9 @@
 /** Runs the text of scripts, command by command. */
 
-import type { Process, ProgramInput } from "../../program.js";
-import { Allocation } from "../memory.js";
-import { NEWLINE, readLine } from "../streams.js";
-import { decode, encode } from "./bytes.js";
 import { FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import { ShellParser } from "./parser.js";
 import { runList } from "./run.js";
+import { ScriptInput } from "./script-input.js";
 import type { Shell } from "./shell.js";
 import { runCoroutine } from "./steps.js";
 import { beforeScript } from "./supervised.js";
@@ -66,87 +63,33 @@ export async function importFunctions(shell: Shell): Promise<void> {
   }
 }
 
-async function readOneLine(process: Process, input: ProgramInput): Promise<string | undefined> {
-  const line = await readLine(process, input);
-  return line && decode(line);
-}
-
-/** Reads all complete lines that are available. */
-async function readAvailableLines(process: Process, input: ProgramInput): Promise<string | undefined> {
-  const bytes = await input.read();
-  if (!bytes || bytes.at(-1) === NEWLINE) return bytes && decode(bytes);
-  return decode(bytes) + ((await readOneLine(process, input)) ?? "");
-}
-
-/** The part of a script that has been read from stdin, but not parsed yet. */
-class ScriptBuffer {
-  private text = "";
-  private line = 1;
-  private readonly memory: Allocation;
-  isAtEof = false;
-
-  constructor(
-    private readonly shell: Shell,
-    private readonly input: ProgramInput,
-  ) {
-    this.memory = new Allocation(shell.process);
-  }
-
-  get isEmpty(): boolean {
-    return this.text === "";
-  }
-
-  /** Adds the result of a read, which is undefined at the end of the input. */
-  append(more: string | undefined): void {
-    if (more === undefined) this.isAtEof = true;
-    else this.text += more;
-    this.memory.resize(this.text.length);
-  }
-
-  /** Parses and removes the next command list. After a syntax error, the buffer is unchanged. */
-  takeCommands(): CommandList | undefined {
-    const parser = createParser(this.shell, this.text, this.line);
-    parser.mayHaveMoreInput = !this.isAtEof;
-    const list = parser.next();
-    const { rest } = parser;
-    this.line = parser.currentLine;
-    // Bash returns the unparsed text to stdin. Other shells keep it, and parse it before they read more.
-    if (this.shell.isBash) {
-      if (rest !== "") this.input.unread(encode(rest));
-      this.text = "";
-      this.isAtEof = false;
-    } else {
-      this.text = rest;
-    }
-    return list;
-  }
-}
-
 /**
  * Runs commands from stdin. Bash reads only to the end of each command, leaving the rest as its input. The other shells
  * read ahead.
  */
 export async function runFromStdin(shell: Shell): Promise<number> {
-  const readMore = shell.isBash ? readOneLine : readAvailableLines;
-  const { stdin } = shell.process;
-  const buffer = new ScriptBuffer(shell, stdin);
+  const input = new ScriptInput(shell.process, !shell.isBash);
   let status = 0;
-  let linesToRead = 1;
+  let line = 1;
+  let isUnfinished = false;
   for (;;) {
-    for (let lines = 0; !buffer.isAtEof && lines < linesToRead; lines++)
-      buffer.append(await readMore(shell.process, stdin));
-    if (buffer.isAtEof && buffer.isEmpty) return status;
+    if (!input.isAtEof && (isUnfinished || input.text === "")) await input.readMore();
+    if (input.text === "") return status;
 
+    const parser = createParser(shell, input.text, line);
+    parser.mayHaveMoreInput = !input.isAtEof;
+    let list: CommandList | undefined;
     try {
-      const list = buffer.takeCommands();
-      linesToRead = buffer.isEmpty ? 1 : 0;
-      if (list) status = await runLine(shell, list, false);
-      if (shell.pendingJump) return status;
+      list = parser.next();
     } catch (error) {
-      const needsMoreInput = error instanceof ShellSyntaxError && error.isUnfinished && !buffer.isAtEof;
-      if (!needsMoreInput) throw error;
-      // While a command is incomplete, read twice as many lines each time, to limit how often it is reparsed.
-      linesToRead = Math.max(1, linesToRead * 2);
+      isUnfinished = error instanceof ShellSyntaxError && error.isUnfinished && !input.isAtEof;
+      if (isUnfinished) continue;
+      throw error;
     }
+    isUnfinished = false;
+    line = parser.currentLine;
+    input.consume(parser.rest);
+    if (list) status = await runLine(shell, list, false);
+    if (shell.pendingJump) return status;
   }
 }

@@ -1,6 +1,7 @@
 /** The shell's lexer. It reads one token at a time, because a character's meaning depends on the parser's context. */
 
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
+import { TextBuilder } from "../text/builder.js";
 import type { Dialect } from "./dialect.js";
 import { ShellSyntaxError } from "./errors.js";
 import { createWord, ShellScanner } from "./scanner.js";
@@ -266,7 +267,7 @@ export abstract class ShellLexer extends ShellScanner {
 
   /** Reads lines up to the delimiter. `stripsTabs` stands for `<<-`, which removes leading tabs. */
   private readHereDocText(delimiter: string, { stripsTabs = false, isQuoted = false }): string {
-    let text = "";
+    const text = new TextBuilder();
     let isContinued = false;
     while (this.position < this.text.length) {
       const newlineIndex = this.text.indexOf("\n", this.position);
@@ -274,13 +275,13 @@ export abstract class ShellLexer extends ShellScanner {
       this.position = newlineIndex < 0 ? this.text.length : newlineIndex + 1;
       this.line++;
       if (stripsTabs && !isContinued) line = line.replace(/^\t+/, "");
-      if (line === delimiter && !isContinued) return text;
+      if (line === delimiter && !isContinued) return text.toString();
       isContinued = !isQuoted && endsInEscape(line);
-      text += newlineIndex < 0 ? line : `${line}\n`;
+      text.add(newlineIndex < 0 ? line : `${line}\n`);
     }
     // If no more text can follow, the end of the script also ends the here-document, as in real shells.
     if (this.mayHaveMoreInput) throw this.unterminatedError("end of file unexpected", "<<");
-    return text;
+    return text.toString();
   }
 
   /** Parses the body of a here-document with an unquoted delimiter. */

@@ -8,7 +8,7 @@ import { SystemError } from "../../errors.js";
 import { serverOf } from "../../kernel/network.js";
 import { connectTls, type TlsTrust } from "../../kernel/secure.js";
 import type { Process, ProgramInput } from "../../program.js";
-import { NEWLINE, readChunks, takeBytes, takeLine } from "../streams.js";
+import { NEWLINE, readChunks, readLine, takeBytes } from "../streams.js";
 import { dialHost, wrapConnection } from "./connection.js";
 
 export interface HttpRequest {
@@ -74,18 +74,23 @@ const MAX_LINE_LENGTH = 65_536;
 const MAX_HEADERS = 1000;
 
 /** Reads a line. Throws HttpProtocolError, or SystemError if the connection is lost. */
-async function readHttpLine(input: ProgramInput, encoding?: BufferEncoding): Promise<string> {
-  const line = (await takeLine(input, MAX_LINE_LENGTH)) ?? throwConnectionReset();
+async function readHttpLine(process: Process, input: ProgramInput, encoding?: BufferEncoding): Promise<string> {
+  const line = (await readLine(process, input, MAX_LINE_LENGTH)) ?? throwConnectionReset();
   if (line.length > MAX_LINE_LENGTH) throw new HttpProtocolError("a line without end");
   return line.at(-1) === NEWLINE ? line.toString(encoding).replace(/\r?\n$/, "") : throwConnectionReset();
 }
 
 async function readHeaders(
+  process: Process,
   input: ProgramInput,
   encoding?: BufferEncoding,
 ): Promise<readonly (readonly [string, string])[]> {
   const headers: (readonly [string, string])[] = [];
-  for (let line = await readHttpLine(input, encoding); line !== ""; line = await readHttpLine(input, encoding)) {
+  for (
+    let line = await readHttpLine(process, input, encoding);
+    line !== "";
+    line = await readHttpLine(process, input, encoding)
+  ) {
     const index = line.indexOf(":");
     if (index < 1 || headers.length === MAX_HEADERS) throw new HttpProtocolError(`no header: ${line.slice(0, 100)}`);
     // `trim` would also remove the byte 0xA0, in which many UTF-8 characters end.
@@ -95,17 +100,17 @@ async function readHeaders(
   return headers;
 }
 
-async function* readChunkedBody(input: ProgramInput): AsyncGenerator<Uint8Array, void> {
+async function* readChunkedBody(process: Process, input: ProgramInput): AsyncGenerator<Uint8Array, void> {
   for (;;) {
-    const [size] = (await readHttpLine(input)).split(";");
+    const [size] = (await readHttpLine(process, input)).split(";");
     if (!/^[\da-f]{1,12}\s*$/i.test(size)) throw new HttpProtocolError("no size of a chunk");
     const length = Number.parseInt(size, 16);
     if (length === 0) break;
     yield* takeBytes(input, length, throwConnectionReset);
-    await readHttpLine(input);
+    await readHttpLine(process, input);
   }
   // Discard the trailers.
-  await readHeaders(input);
+  await readHeaders(process, input);
 }
 
 function encodeRequest({
@@ -125,12 +130,17 @@ function encodeRequest({
 type ShellResponseHead = Omit<HttpResponse, "address" | "body">;
 
 /** Reads the status line and the headers. Skips interim responses, such as 100 Continue. */
-async function readResponseHead(input: ProgramInput, encoding?: BufferEncoding): Promise<ShellResponseHead> {
+async function readResponseHead(
+  process: Process,
+  input: ProgramInput,
+  encoding?: BufferEncoding,
+): Promise<ShellResponseHead> {
   for (;;) {
-    const [, version, digits, reason = ""] = /^HTTP\/(\d\.\d) (\d{3})(?: (.*))?$/.exec(await readHttpLine(input)) ?? [];
+    const [, version, digits, reason = ""] =
+      /^HTTP\/(\d\.\d) (\d{3})(?: (.*))?$/.exec(await readHttpLine(process, input)) ?? [];
     if (version === undefined) throw new HttpProtocolError("no status line");
     const status = Number(digits);
-    const headers = await readHeaders(input, encoding);
+    const headers = await readHeaders(process, input, encoding);
     const isInterim = status < 200 && status !== 101;
     if (isInterim) continue;
     const header = (name: string): string | undefined =>
@@ -141,13 +151,14 @@ async function readResponseHead(input: ProgramInput, encoding?: BufferEncoding):
 
 /** Returns the response's body. Without chunks or a Content-Length, the body ends when the connection closes. */
 function openBody(
+  process: Process,
   input: ProgramInput,
   method: string,
   { status, header }: ShellResponseHead,
 ): AsyncIterable<Uint8Array> {
   const isEmpty = method === "HEAD" || status === 204 || status === 304;
   if (isEmpty) return takeBytes(input, 0);
-  if (/\bchunked\b/i.test(header("transfer-encoding") ?? "")) return readChunkedBody(input);
+  if (/\bchunked\b/i.test(header("transfer-encoding") ?? "")) return readChunkedBody(process, input);
   const length = header("content-length");
   return length === undefined ? readChunks(input) : takeBytes(input, Number(length), throwConnectionReset);
 }
@@ -176,14 +187,14 @@ export async function sendRequest(
   const { input, output, end } = wrapConnection(process, wire, address);
   await output.write(encodeRequest(request));
 
-  const head = await readResponseHead(input, request.headerEncoding);
+  const head = await readResponseHead(process, input, request.headerEncoding);
   const error = head.status >= 400 ? `${head.status} ${head.reason}`.trim() : undefined;
   // The query is left out, because it often has a token.
   const target = `${method} ${url.origin}${url.pathname}`;
   process.reportAttempt({ kind: "http", target, error, by: serverOf(stream), auditId: head.header("audit-id") });
   const unsimulated = head.header(UNSIMULATED_HEADER);
   if (unsimulated) process.trace?.onUnsimulatedResponse(portOf(url), unsimulated);
-  const bytes = openBody(input, method, head);
+  const bytes = openBody(process, input, method, head);
   // Otherwise, the server would wait forever to send the rest of a large body.
   const keepOpen = process.onExit(() => wire.destroy());
   const readBody = async function* (): AsyncGenerator<Uint8Array, void> {

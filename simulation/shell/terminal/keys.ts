@@ -65,7 +65,7 @@ function parseEscapeSequence(bytes: Uint8Array, hasAlt: boolean): TerminalKey | 
       name: Object.hasOwn(KEYS_BY_SEQUENCE, sequence) ? KEYS_BY_SEQUENCE[sequence] : "",
     };
 
-  const isIncompleteSequence = /^(?:\[[0-9;?>]*|O)$/.test(text);
+  const isIncompleteSequence = bytes.length < MAX_SEQUENCE_BYTES && /^(?:\[[0-9;?>]*|O)$/.test(text);
   if (isIncompleteSequence) return undefined;
   if (!hasAlt) return { length: 1, name: "escape" };
   // Wait for the key that follows Escape.

@@ -5,6 +5,8 @@ import { readNextChunk } from "../streams.js";
 import { parseKey } from "./keys.js";
 
 const CTRL_C = 3;
+/** Further keys stay in the terminal, which then blocks the client. */
+const MAX_TYPED_AHEAD_BYTES = 4096;
 
 export class KeyReader {
   /** Input that has been read from the terminal but not yet consumed. */
@@ -64,7 +66,7 @@ export class KeyReader {
           resolve(undefined);
         } else {
           this.buffered = Buffer.concat([this.buffered, bytes]);
-          cancels.push(this.source.read(onInput));
+          if (this.buffered.length < MAX_TYPED_AHEAD_BYTES) cancels.push(this.source.read(onInput));
         }
       };
       cancels.push(this.source.read(onInput));

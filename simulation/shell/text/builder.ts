@@ -8,7 +8,7 @@ const CHUNK_LENGTH = 16_384;
 /** Builds a text of limited length from many parts. With `+=`, V8 would keep an object of 32 bytes for each part. */
 export class TextBuilder {
   private parts: string[] = [];
-  private length: number;
+  length: number;
 
   constructor(private joined = "") {
     this.length = joined.length;

@@ -4,6 +4,7 @@
  */
 import { OutOfMemory, SystemError } from "../../errors.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
+import { ChunkBuffer } from "../chunk-buffer.js";
 import { Allocation, STRING_OVERHEAD } from "../memory.js";
 import { type CommandOptions, UsageError } from "../options.js";
 import { eachInput, NEWLINE, openInput } from "../streams.js";
@@ -30,28 +31,22 @@ export interface Lines {
 
 /** Yields non-empty batches of lines as they arrive. */
 export async function* lineBatches(process: Process, input: ProgramInput, terminator = "\n"): AsyncGenerator<Lines> {
-  let partialLine: string[] = [];
-  const memory = new Allocation(process);
+  const partialLine = new ChunkBuffer(process);
   try {
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
       const text = fromBytes(bytes);
       const lastTerminator = text.lastIndexOf(terminator);
       if (lastTerminator >= 0) {
-        const lines = (partialLine.join("") + text.slice(0, lastTerminator)).split(terminator);
-        partialLine = [];
-        memory.free();
+        const lines = (fromBytes(partialLine.take()) + text.slice(0, lastTerminator)).split(terminator);
         yield { lines, endsWithNewline: true };
+        if (lastTerminator === text.length - 1) continue;
       }
-
-      const rest = text.slice(lastTerminator + 1);
-      if (rest === "") continue;
-      partialLine.push(rest);
-      memory.grow(rest.length);
-      if (memory.size > MAX_VALUE_LENGTH) throw new OutOfMemory();
+      partialLine.add(bytes.subarray(lastTerminator + 1));
+      if (partialLine.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
     }
-    if (partialLine.length > 0) yield { lines: [partialLine.join("")], endsWithNewline: false };
+    if (partialLine.length > 0) yield { lines: [fromBytes(partialLine.take())], endsWithNewline: false };
   } finally {
-    memory.free();
+    partialLine.clear();
   }
 }
 
@@ -72,7 +67,10 @@ export async function* eachLine(process: Process, input: ProgramInput, terminato
 }
 
 /** Yields the lines of an input, as normal strings without their newlines. */
-export async function* readTextLines(process: Process, input: ProgramInput): AsyncGenerator<{ readonly line: string }> {
+export async function* readTextLines(
+  process: Process,
+  input: ProgramInput,
+): AsyncGenerator<{ readonly line: string }, undefined> {
   for await (const { lines } of lineBatches(process, input)) {
     for (const line of lines) yield { line: fromBinaryString(line) };
   }

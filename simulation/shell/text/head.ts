@@ -1,5 +1,5 @@
 import type { Process, Program, ProgramInput } from "../../program.js";
-import { Allocation } from "../memory.js";
+import { Allocation, CHUNK_OVERHEAD } from "../memory.js";
 import { readOptions } from "../options.js";
 import { NEWLINE } from "../streams.js";
 import { countLines, eachFile } from "./bytes.js";
@@ -43,7 +43,7 @@ async function printAllButLast(process: Process, input: ProgramInput, amount: nu
   let heldBackAmount = 0;
   let lacksFinalNewline = false;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-    memory.grow(bytes.length);
+    memory.grow(bytes.length + CHUNK_OVERHEAD);
     heldBack.push(Uint8Array.from(bytes));
     heldBackAmount += amountIn(bytes);
     lacksFinalNewline = bytes[bytes.length - 1] !== NEWLINE;
@@ -51,7 +51,7 @@ async function printAllButLast(process: Process, input: ProgramInput, amount: nu
     while (heldBack.length > 1 && heldBackAmount - amountIn(heldBack[0]) > amount) {
       const oldest = heldBack.shift() as Uint8Array;
       heldBackAmount -= amountIn(oldest);
-      memory.grow(-oldest.length);
+      memory.grow(-oldest.length - CHUNK_OVERHEAD);
       await process.stdout.write(oldest);
     }
   }

@@ -3,7 +3,7 @@ import type { Handle } from "../../files/files.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { Process, Program, ProgramInput } from "../../program.js";
 import { printError, tryCall } from "../complain.js";
-import { Allocation } from "../memory.js";
+import { Allocation, CHUNK_OVERHEAD } from "../memory.js";
 import { type CommandOptions, readOptions } from "../options.js";
 import { NEWLINE, openInput, readingError } from "../streams.js";
 import { isGnu } from "../users.js";
@@ -49,7 +49,7 @@ async function printLast(input: ProgramInput, process: Process, { amount, inByte
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     if (amount === 0) continue;
     const size = inBytes ? bytes.length : countLines(bytes);
-    memory.grow(bytes.length);
+    memory.grow(bytes.length + CHUNK_OVERHEAD);
     chunks.push({ bytes: Uint8Array.from(bytes), size });
     total += size;
     // Drop the oldest chunk only if the others hold more than `amount`. When counting lines, the extra newline marks
@@ -57,7 +57,7 @@ async function printLast(input: ProgramInput, process: Process, { amount, inByte
     while (total - chunks[0].size > amount) {
       const [oldest] = chunks.splice(0, 1);
       total -= oldest.size;
-      memory.grow(-oldest.bytes.length);
+      memory.grow(-oldest.bytes.length - CHUNK_OVERHEAD);
     }
   }
   memory.free();

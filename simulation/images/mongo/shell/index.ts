@@ -5,9 +5,10 @@ import type { Descriptor, Terminal } from "../../../kernel/descriptor.js";
 import { notSimulatedMessage, unsimulatedOrUnknown, warnOfIgnored } from "../../../kernel/unsimulated.js";
 import type { Process, Program } from "../../../program.js";
 import { Editor, INTERRUPTED } from "../../../shell/language/interactive/editor.js";
-import { readAll } from "../../../shell/streams.js";
+import { Allocation } from "../../../shell/memory.js";
 import { HostUnreachableError, NameResolutionError } from "../../../shell/system/connection.js";
 import { queryRecords } from "../../../shell/system/dns/resolver.js";
+import { readTextLines } from "../../../shell/text/bytes.js";
 import { writeAndReturn } from "../../write.js";
 import { MongoClient, MongoNetworkError } from "../client.js";
 import { splitHost } from "../config.js";
@@ -218,8 +219,11 @@ class Mongosh implements ShellServer {
   /** Runs input line by line. An incomplete statement continues on the next line. */
   async runLines(readLine: (isContinuation: boolean) => Promise<string | undefined>): Promise<void> {
     let text = "";
+    const memory = new Allocation(this.process);
     for (let line = await readLine(false); line !== undefined; line = await readLine(text !== "")) {
       text += `${line}\n`;
+      memory.resize(text.length);
+      await this.process.turn();
       if (/^\s*(?:exit|quit)\s*;?\s*$/.test(text)) return;
       try {
         if (text.trim() !== "") await this.run(text);
@@ -261,8 +265,8 @@ async function runShell(process: Process, options: MongoshOptions, client: Mongo
   const input = process.descriptors.get(0);
   if (input?.terminal) await shell.runInteractive(input as Descriptor & { readonly terminal: Terminal });
   else {
-    const lines = (await readAll(process, process.stdin)).toString().split("\n");
-    await shell.runLines(async () => lines.shift());
+    const lines = readTextLines(process, process.stdin);
+    await shell.runLines(async () => (await lines.next()).value?.line);
   }
   return 0;
 }

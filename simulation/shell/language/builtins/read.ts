@@ -1,12 +1,16 @@
+import { countWork } from "../../../../api/machinery/work.js";
 import { OutOfMemory } from "../../../errors.js";
 import type { ByteSource } from "../../../kernel/descriptor.js";
 import type { Child } from "../../../program.js";
+import { ChunkBuffer } from "../../chunk-buffer.js";
 import { Allocation } from "../../memory.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
-import { NEWLINE } from "../../streams.js";
+import { beforeRead, NEWLINE } from "../../streams.js";
+import { TextBuilder } from "../../text/builder.js";
 import { decode } from "../bytes.js";
 import { ShellError } from "../errors.js";
 import type { Shell } from "../shell.js";
+import { endsInEscape } from "../tokens.js";
 import { isVariableName } from "../variables.js";
 import type { ShellBuiltin } from "./index.js";
 import { setElement } from "./variables.js";
@@ -16,8 +20,6 @@ const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 /** The exit status after a timeout: 128 plus SIGALRM. */
 const TIMED_OUT = 128 + 14;
 const NO_DELIMITER = -1;
-/** Matches a line that ends with an unescaped backslash. */
-const LINE_CONTINUATION = /(?:^|[^\\])(?:\\\\)*\\$/;
 
 interface InputLine {
   readonly text: string;
@@ -52,39 +54,55 @@ function takeFromChunk(
   return { taken, hasDelimiter };
 }
 
+/** Waits for the next chunk. Without one, returns the exit status: at EOF, the timeout or a trapped signal. */
+async function waitForInput({ traps }: Shell, source: ByteSource, timer?: Child): Promise<Uint8Array | number> {
+  let cancelRead = (): void => {};
+  let unusedBytes: Uint8Array | undefined;
+  const pendingRead = new Promise<{ readonly bytes: Uint8Array | undefined }>((resolve) => {
+    cancelRead = source.read((bytes) => {
+      unusedBytes = bytes;
+      resolve({ bytes });
+    });
+  });
+  try {
+    const next = await traps.interruptible(timer ? Promise.race([pendingRead, timer.exited]) : pendingRead);
+    if (next === undefined) return traps.interruptStatus;
+    if (typeof next === "number") return TIMED_OUT;
+    unusedBytes = undefined;
+    return next.bytes ?? 1;
+  } finally {
+    // If the wait has ended otherwise, the input belongs to the next reader.
+    cancelRead();
+    if (unusedBytes) source.unread(unusedBytes);
+  }
+}
+
 /** Reads up to the delimiter or the byte limit, and leaves the rest for other readers. */
 export async function readUpTo(
   shell: Shell,
   source: ByteSource,
   { delimiterByte, maxBytes, timer }: ReadLimits,
 ): Promise<InputLine> {
-  const chunks: Uint8Array[] = [];
-  const memory = new Allocation(shell.process);
-  const finish = (status: number): InputLine => {
-    memory.free();
-    return { text: decode(Buffer.concat(chunks)), status };
-  };
-  while (memory.size < maxBytes) {
-    let cancelRead = (): void => {};
-    const pendingRead = new Promise<{ readonly bytes: Uint8Array | undefined }>((resolve) => {
-      cancelRead = source.read((bytes) => resolve({ bytes }));
-    });
-    const next = await shell.traps.interruptible(timer ? Promise.race([pendingRead, timer.exited]) : pendingRead);
-    // `next` is undefined if a trapped signal interrupted the read, and a number if the timer exited.
-    if (typeof next !== "object") {
-      cancelRead();
-      return finish(next === undefined ? shell.traps.interruptStatus : TIMED_OUT);
-    }
-    if (!next.bytes) return finish(1);
+  const { process } = shell;
+  const line = new ChunkBuffer(process);
+  try {
+    while (line.length < maxBytes) {
+      const pause = beforeRead(process);
+      if (pause) await pause;
+      const next = await waitForInput(shell, source, timer);
+      if (typeof next === "number") return { text: decode(line.take()), status: next };
 
-    const { taken, hasDelimiter } = takeFromChunk(source, next.bytes, delimiterByte, maxBytes - memory.size);
-    chunks.push(taken);
-    shell.process.history?.onRead(shell.process, source, next.bytes.subarray(0, taken.length + Number(hasDelimiter)));
-    if (hasDelimiter) return finish(0);
-    memory.grow(taken.length);
-    if (memory.size > MAX_LINE_LENGTH) throw new OutOfMemory();
+      const { taken, hasDelimiter } = takeFromChunk(source, next, delimiterByte, maxBytes - line.length);
+      countWork(taken.length);
+      process.history?.onRead(process, source, next.subarray(0, taken.length + Number(hasDelimiter)));
+      if (hasDelimiter) return { text: decode(line.take(taken)), status: 0 };
+      line.add(taken);
+      if (line.length > MAX_LINE_LENGTH) throw new OutOfMemory();
+    }
+    return { text: decode(line.take()), status: 0 };
+  } finally {
+    line.clear();
   }
-  return finish(0);
 }
 
 const isBlankSeparator = (char: string, separators: string): boolean =>
@@ -175,13 +193,19 @@ async function readLogicalLine(
   const limits = { delimiterByte: options.has("N") ? NO_DELIMITER : delimiterByte, maxBytes, timer };
   const allowsContinuation = !options.has("r") && delimiterByte === NEWLINE;
 
-  let text = "";
-  for (;;) {
-    const next = await readUpTo(shell, source, limits);
-    text += next.text;
-    const isContinued = allowsContinuation && next.status === 0 && LINE_CONTINUATION.test(text);
-    if (!isContinued) return { text, status: next.status };
-    text = text.slice(0, -1);
+  const text = new TextBuilder();
+  const memory = new Allocation(shell.process);
+  try {
+    for (;;) {
+      const next = await readUpTo(shell, source, limits);
+      const isContinued = allowsContinuation && next.status === 0 && endsInEscape(next.text);
+      if (!isContinued) return { text: text.toString() + next.text, status: next.status };
+      if (next.text.length > 1) text.add(next.text.slice(0, -1));
+      memory.resize(text.length);
+      if (text.length > MAX_LINE_LENGTH) throw new OutOfMemory();
+    }
+  } finally {
+    memory.free();
   }
 }
 

@@ -1,5 +1,7 @@
 /** An interactive shell. */
+import { countWork } from "../../../../api/machinery/work.js";
 import { tryCall } from "../../complain.js";
+import { Allocation } from "../../memory.js";
 import { decode, encode } from "../bytes.js";
 import { Interrupted, ShellError, ShellSyntaxError } from "../errors.js";
 import { describeJobState, formatJobLine } from "../jobs.js";
@@ -101,7 +103,9 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
   // The lines typed so far of a command that is not yet complete.
   let text = "";
   let linesTyped = 0;
+  const memory = new Allocation(shell.process);
   for (;;) {
+    memory.resize(text.length);
     await reportFinishedJobs(shell);
     if (text === "") await runPromptCommand(shell);
     const input = await editor.read(await expandPrompt(shell, text === "" ? "PS1" : "PS2"));
@@ -124,6 +128,7 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     const line = await expandInput(shell, history, text, input);
     if (line === undefined) continue;
     text += `${line}\n`;
+    countWork(text.length);
     linesTyped += line.split("\n").length;
     text = await runTypedCommand(shell, history, text, linesTyped);
   }

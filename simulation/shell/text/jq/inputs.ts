@@ -1,11 +1,10 @@
-import { OutOfMemory } from "../../../errors.js";
 import type { Process, ProgramInput } from "../../../program.js";
 import { Allocation } from "../../memory.js";
-import { MAX_VALUE_LENGTH } from "../bytes.js";
+import { TextBuilder } from "../builder.js";
 
 /** Collects text, and tracks its strings and brackets to find where JSON values end. */
 class JsonStreamBuffer {
-  text = "";
+  text = new TextBuilder();
   /** Where scanning continues in the next chunk. It is 1 after a backslash at the end. */
   private position = 0;
   private depth = 0;
@@ -23,8 +22,9 @@ class JsonStreamBuffer {
       else if (char === "\n" && this.depth <= 0) end = this.position + 1;
     }
     this.position -= text.length;
-    const lines = end === 0 ? "" : this.text + text.slice(0, end);
-    this.text = end === 0 ? this.text + text : text.slice(end);
+    const lines = end === 0 ? "" : this.text.toString() + text.slice(0, end);
+    if (end > 0) this.text = new TextBuilder();
+    this.text.add(text.slice(end));
     return lines;
   }
 
@@ -43,11 +43,10 @@ export async function* splitJsonStream(process: Process, input: ProgramInput): A
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     const lines = buffer.takeCompleteLines(decoder.decode(bytes, { stream: true }));
     memory.resize(lines.length + buffer.text.length);
-    if (buffer.text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
     if (lines !== "") yield lines;
   }
   memory.free();
 
-  const rest = buffer.text + decoder.decode();
+  const rest = buffer.text.toString() + decoder.decode();
   if (rest !== "") yield rest;
 }

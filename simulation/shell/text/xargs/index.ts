@@ -7,10 +7,8 @@ import { openInput } from "../../streams.js";
 import { fromBinaryString, requireInput, toBinaryString } from "../bytes.js";
 import { parseCount } from "../numbers.js";
 import { decodeSedEscapes } from "../sed/replace.js";
-import { splitAtDelimiter, splitWords, type XargsWord } from "./split.js";
+import { MAX_COMMAND_LENGTH, splitAtDelimiter, splitWords, type XargsWord } from "./split.js";
 
-/** The longest command line, as in busybox. */
-const MAX_COMMAND_LENGTH = 32 * 1024;
 const EXIT_CODES = { commandFailed: 123, commandAborted: 124, commandKilled: 125, cannotRun: 126, notFound: 127 };
 
 /** Thrown to make xargs print a message and exit with `code`. */

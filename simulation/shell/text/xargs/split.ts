@@ -2,6 +2,9 @@ import type { Process, ProgramInput } from "../../../program.js";
 import { UsageError } from "../../options.js";
 import { lineBatches } from "../bytes.js";
 
+/** The longest command line, as in busybox. */
+export const MAX_COMMAND_LENGTH = 32 * 1024;
+
 export interface XargsWord {
   readonly text: string;
   /** The word is the last one on its line. */
@@ -12,15 +15,20 @@ class XargsWordSplitter {
   /** The word that is being read. It outlasts a line only if a backslash escapes the line break. */
   unfinishedWord: string | undefined;
 
-  /** Returns the words that end in this line. */
-  splitLine(line: string): string[] {
-    const words: string[] = [];
+  /** Yields the words that end in this line. */
+  *splitLine(line: string): Generator<XargsWord> {
+    // Only the next word tells that this one is not the last of its line.
+    let previous: string | undefined;
     for (let index = 0; index < line.length; index++) {
       const char = line[index];
+      if (char === " " || char === "\t") {
+        previous = this.takeWord() ?? previous;
+        continue;
+      }
+      if (previous !== undefined) yield { text: previous, endsLine: false };
+      previous = undefined;
       if (char === '"' || char === "'") {
         index = this.appendQuoted(line, index);
-      } else if (char === " " || char === "\t") {
-        this.finishWord(words);
       } else if (char !== "\\") {
         this.append(char);
       } else if (index + 1 < line.length) {
@@ -29,15 +37,16 @@ class XargsWordSplitter {
       } else {
         // The line ends with a backslash, so the word continues on the next line.
         this.append("\n");
-        return words;
+        return;
       }
     }
-    this.finishWord(words);
-    return words;
+    const text = this.takeWord() ?? previous;
+    if (text !== undefined) yield { text, endsLine: true };
   }
 
   private append(text: string): void {
     this.unfinishedWord = (this.unfinishedWord ?? "") + text;
+    if (this.unfinishedWord.length > MAX_COMMAND_LENGTH) throw new UsageError("argument line too long");
   }
 
   /** Appends the text between a pair of quotes, and returns the index of the closing quote. */
@@ -49,9 +58,10 @@ class XargsWordSplitter {
     return closingIndex;
   }
 
-  private finishWord(words: string[]): void {
-    if (this.unfinishedWord !== undefined) words.push(this.unfinishedWord);
+  private takeWord(): string | undefined {
+    const word = this.unfinishedWord;
     this.unfinishedWord = undefined;
+    return word;
   }
 }
 
@@ -59,12 +69,7 @@ class XargsWordSplitter {
 export async function* splitWords(process: Process, input: ProgramInput): AsyncGenerator<XargsWord> {
   const splitter = new XargsWordSplitter();
   for await (const { lines } of lineBatches(process, input)) {
-    for (const line of lines) {
-      const words = splitter.splitLine(line);
-      const continuesOnNextLine = splitter.unfinishedWord !== undefined;
-      for (const [i, word] of words.entries())
-        yield { text: word, endsLine: i === words.length - 1 && !continuesOnNextLine };
-    }
+    for (const line of lines) yield* splitter.splitLine(line);
   }
   if (splitter.unfinishedWord !== undefined) yield { text: splitter.unfinishedWord, endsLine: true };
 }
