@@ -48,12 +48,18 @@ export class ServerProcess {
   }
 
   /** Resolves when the cluster is ready. */
-  async ready(): Promise<HttpClient> {
+  async credentials(): Promise<{ readonly url: string; readonly ca: string; readonly token: string }> {
     await this.summaryValue("export KUBECONFIG=");
     const url = await this.summaryValue("API");
     const text = await readFile(path.join(this.state, "kubeconfig"), "utf8");
     const token = /token: "?([^"\s]+)/.exec(text)?.[1] ?? "";
     const ca = Buffer.from(/certificate-authority-data: "?([^"\s]+)/.exec(text)?.[1] ?? "", "base64").toString();
-    return new HttpClient(url, { ca, token });
+    return { url, ca, token };
+  }
+
+  /** Resolves when the cluster is ready. */
+  async ready(): Promise<HttpClient> {
+    const credentials = await this.credentials();
+    return new HttpClient(credentials.url, credentials);
   }
 }

@@ -9,7 +9,11 @@ export interface ExecResult {
 }
 
 export interface ExecSession {
-  type(text: string): void;
+  type(text: string | Uint8Array): void;
+  /** Ends the command's standard input. */
+  endInput(): void;
+  /** Drops the connection, as a killed kubectl does. `ended` then rejects. */
+  disconnect(): void;
   /** Resolves when the output contains this text. */
   waitForOutput(text: string): Promise<void>;
   readonly ended: Promise<ExecResult>;
@@ -64,6 +68,8 @@ export function exec(
   return {
     ended,
     type: (typed) => void opened.then(() => socket.send(Buffer.concat([Buffer.of(0), Buffer.from(typed)]))),
+    endInput: () => void opened.then(() => socket.send(Buffer.of(255, 0))),
+    disconnect: () => void opened.then(() => socket.terminate()),
     waitForOutput: (awaited) =>
       new Promise((resolve) => {
         onOutput = () => text.includes(awaited) && resolve();

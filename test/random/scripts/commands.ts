@@ -41,6 +41,12 @@ const shell = (size: number): string[] => [
   `x=$(${longLine(size, " ")}); read a b <<<"a b$x."; echo -e "$x"`,
   `x=$(head -c ${size * 10} /dev/urandom); echo "$x"`,
   "read x </dev/zero",
+  "yes 'a\\' | read x",
+  "mapfile -s 99999999999 </dev/urandom",
+  "(echo 'cat <<END'; yes) | bash",
+  "while printf x; do :; done | bash",
+  `x=$(${longLine(size)}); f() { f <<<"$x"; }; f`,
+  `${longLine(size)} | xargs`,
 ];
 
 const sed = (size: number): string[] => [

@@ -22,6 +22,21 @@ const COMBINATIONS: readonly ((inner: () => string) => string)[] = [
 ];
 const MAX_DEPTH = 2;
 
+/** Cuts a text at random bytes, which include those inside a character and those at the end of a line. */
+export function cutIntoChunks(seed: number, text: string): Buffer[] {
+  const random = seededRandom(seed);
+  const bytes = Buffer.from(text);
+  const maxLength = [1, 8, 64, bytes.length][Math.floor(random() * 4)];
+  const chunks: Buffer[] = [];
+  for (let start = 0; start < bytes.length; ) {
+    const lineEnd = bytes.indexOf("\n", start) + 1;
+    const end = lineEnd > 0 && random() < 0.2 ? lineEnd : start + 1 + Math.floor(random() * maxLength);
+    chunks.push(bytes.subarray(start, end));
+    start = end;
+  }
+  return chunks;
+}
+
 export function generateScript(seed: number, sizes: readonly number[]): { image: string; script: string } {
   const random = seededRandom(seed);
   const choose = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)];
