@@ -8,7 +8,7 @@ import { FINDING_CODES, FINDINGS, type Severity } from "../diagnosis/codes.js";
 import { formatTarget } from "../diagnosis/finding.js";
 import { formatReport } from "../diagnosis/report.js";
 import { green, print, printJson, printProgress, printStderr, red, warn } from "./print.js";
-import { targetSuggestedCommands } from "./suggested-commands.js";
+import { kubeconfigParameter } from "./suggested-commands.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig } from "./target.js";
 
 interface CheckFlags extends ListFlags {
@@ -76,10 +76,14 @@ Examples:
 const LONG_WAIT_MS = 5000;
 
 /** Says once, on standard error, what a long wait is for. Returns the function that cancels this. */
-function reportLongWait(api: Awaited<ReturnType<typeof connect>>, { namespace = "", timeout }: CheckFlags): () => void {
+function reportLongWait(
+  api: Awaited<ReturnType<typeof connect>>,
+  { namespace = "", timeout }: CheckFlags,
+  kubeconfig: string,
+): () => void {
   let isWaiting = true;
   const report = async (): Promise<void> => {
-    const query = new URLSearchParams({ namespace, within: "0" });
+    const query = new URLSearchParams({ namespace, within: "0", kubeconfig });
     const { findings }: CheckReport = await requireSuccess(api.request("POST", `/mockube/check?${query}`));
     const error = findings.find(({ severity, causedBy }) => severity === "error" && !causedBy);
     if (!error || !isWaiting) return;
@@ -104,23 +108,24 @@ async function check(flags: CheckFlags, command: Command): Promise<void> {
   }
   const kubeconfigs = resolveKubeconfig(command, flags);
   const api = await connect(kubeconfigs);
+  const kubeconfig = await kubeconfigParameter(api, kubeconfigs);
   const query = new URLSearchParams({
+    kubeconfig,
     namespace: flags.namespace ?? "",
     within: flags.timeout,
     minUptime: flags.minUptime,
   });
 
   printProgress(`Waiting up to ${flags.timeout} for rollouts`);
-  const stopReporting = reportLongWait(api, flags);
+  const stopReporting = reportLongWait(api, flags, kubeconfig);
   const clearProgress = (): void => {
     stopReporting();
     printProgress();
   };
   // The server's `text` and `passed` do not follow the flags.
-  const { text: _, ...response }: CheckReport & { readonly text?: string } = await requireSuccess(
+  const { text: _, ...report }: CheckReport & { readonly text?: string } = await requireSuccess(
     api.request("POST", `/mockube/check?${query}`),
   ).finally(clearProgress);
-  const report = targetSuggestedCommands(response, kubeconfigs);
 
   const passed = !report.findings.some(
     ({ severity, code }) =>

@@ -4,6 +4,7 @@ import { readContexts } from "../client/kubeconfig/contexts.js";
 import { namedClusterFolder } from "../client/named-clusters.js";
 import { UserError } from "../client/user-error.js";
 import { readConfigFile } from "../cluster/options/config-file/read.js";
+import { suggestCommand } from "./suggested-commands.js";
 
 /** Sets the command's `--state`, or its `--kubeconfig` for a cluster in memory. */
 export async function selectFromConfig(command: Command, file: string, selectsByKubeconfig: boolean): Promise<void> {
@@ -26,7 +27,7 @@ export async function selectFromConfig(command: Command, file: string, selectsBy
   const currentCluster = contexts.find((context) => context.name === current)?.cluster;
   if (currentCluster !== undefined && !contexts.some(({ cluster, owner }) => cluster === currentCluster && owner?.pid))
     throw new UserError(
-      `${subject}, but the current context of ${kubeconfig}, ${current}, points to another cluster: switch with \`kubectl config use-context\``,
+      `${subject}, but the current context of ${kubeconfig}, ${current}, points to another cluster: switch with \`${suggestCommand(kubeconfig, "kubectl", "config", "use-context")}\``,
     );
   // Turn off --delete, which would delete the default state folder. Stopping an in-memory cluster already deletes it.
   command.setOptionValue("kubeconfig", kubeconfig).setOptionValue("delete", false);

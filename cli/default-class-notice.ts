@@ -1,6 +1,8 @@
 /** Tells the user of `up` or `exec`, once, that a claim waits for a default StorageClass. */
+
 import { keyOf } from "../client/api.js";
 import type { Informers } from "../client/index.js";
+import type { Cluster } from "../cluster/index.js";
 import {
   CLASSES,
   PERSISTENT_VOLUME_CLAIMS,
@@ -9,16 +11,27 @@ import {
   type PersistentVolumeClaim,
   type StorageClass,
 } from "../controllers/volume/api.js";
-import { defaultClassCommand, needsDefaultClass } from "../controllers/volume/default-class.js";
+import {
+  defaultClassCommand,
+  needsDefaultClass,
+  START_CLUSTER_WITH_STORAGE,
+} from "../controllers/volume/default-class.js";
+import { suggestCommand } from "./suggested-commands.js";
 
 /** The delay before warning. It lets the claim bind, or a StorageClass later in the same manifest be created. */
 const GRACE_MS = 1000;
 
-function suggestFix(command: "up" | "exec", classes: readonly StorageClass[]): string {
-  const fixCommand = defaultClassCommand(classes);
-  if (command === "up") return `Run: ${fixCommand}`;
-  const alternative = fixCommand.startsWith("kubectl") ? `, or run: ${fixCommand}` : "";
-  return `Use mockube exec --environment kind${alternative}`;
+type NoticeCluster = Pick<Cluster, "informers" | "kubeconfigFile">;
+
+/** Returns the command that gives this cluster a default StorageClass, if one of its classes can be that. */
+export function suggestDefaultClass(cluster: NoticeCluster, classes: readonly StorageClass[]): string | undefined {
+  const words = defaultClassCommand(classes);
+  return words && suggestCommand(cluster.kubeconfigFile, ...words);
+}
+
+function suggestFix(command: "up" | "exec", annotate: string | undefined): string {
+  if (command === "up") return `Run: ${annotate ?? START_CLUSTER_WITH_STORAGE}`;
+  return `Use mockube exec --environment kind${annotate ? `, or run: ${annotate}` : ""}`;
 }
 
 /** A claim may be meant for such a volume, and `mockube why` says why the two do not match. */
@@ -33,10 +46,11 @@ const hasSpareVolume = (informers: Informers): boolean =>
  * runs a final check and stops the watch.
  */
 export function watchForMissingDefaultClass(
-  informers: Informers,
+  cluster: NoticeCluster,
   command: "up" | "exec",
   warn: (line: string) => void,
 ): () => void {
+  const { informers } = cluster;
   const claims = informers.informer<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS);
   /** The claims without a class that were created since the last check. */
   const candidates: PersistentVolumeClaim[] = [];
@@ -55,7 +69,7 @@ export function watchForMissingDefaultClass(
     if (!waitingClaim || hasSpareVolume(informers)) return;
 
     unwatch();
-    const fix = suggestFix(command, classes);
+    const fix = suggestFix(command, suggestDefaultClass(cluster, classes));
     warn(`claim ${keyOf(waitingClaim)} is waiting, because this cluster has no default StorageClass. ${fix}`);
   };
 

@@ -1,21 +1,30 @@
-/** Makes the commands in a report act on the cluster that the report is about, and not on kubectl's current one. */
-import { quoteForHostShell } from "../testing/process/shell-quote.js";
+/** Decides which kubeconfig the commands in a report name, so that they act on the cluster that it is about. */
+import { type ClusterCommandWords, clusterCommandLine } from "../client/component/commands.js";
+import { translatorFor } from "../client/component/usage.js";
+import type { ClusterApi } from "../client/remote/cluster-api.js";
+import { setVariableCommands } from "../testing/process/shell-quote.js";
+import { findTemporaryCluster } from "./lifecycle/find.js";
+import { warn } from "./print.js";
 import { isKubectlDefault } from "./target.js";
 
 /**
- * Matches a command up to where a flag can follow. Without backticks the verb decides, because "kubectl" is also a
- * common name of containers and skipped programs.
+ * Returns "" if kubectl uses these files anyway. Under `mockube exec` and in a test, that holds only for this process,
+ * and not for the shell into which the user pastes a command.
  */
-const COMMAND_START =
-  /(?<=`)kubectl(?= )|(?<=^|[ (])kubectl(?= (?:annotate|apply|auth|certificate|create|debug|delete|get|patch|replace|rollout|scale|set|uncordon) )|(?<=^|[ (`])mockube (?:clock|image|node) [a-z]+/g;
+export const kubeconfigToName = async (files: readonly string[]): Promise<string> =>
+  isKubectlDefault(files) && !(await findTemporaryCluster()) ? "" : files[0];
 
-/** Adds `--kubeconfig` to each suggested command, unless kubectl uses these files anyway. Logs stay unchanged. */
-export function targetSuggestedCommands<T extends object>(report: T, kubeconfigs: readonly string[]): T {
-  if (isKubectlDefault(kubeconfigs)) return report;
-  const flag = `--kubeconfig ${quoteForHostShell(kubeconfigs[0])}`;
-  return JSON.parse(JSON.stringify(report), function (this: unknown, _key, value: unknown) {
-    // Lists of strings hold only what containers printed or ran.
-    if (typeof value !== "string" || Array.isArray(this)) return value;
-    return value.replace(COMMAND_START, (start) => `${start} ${flag}`);
-  });
+/** Returns the parameter `kubeconfig` for a request whose answer has advice. */
+export async function kubeconfigParameter(api: ClusterApi, files: readonly string[]): Promise<string> {
+  const kubeconfig = await kubeconfigToName(files);
+  // A cluster keeps running while mockube is upgraded, and an older one ignores the parameter.
+  if (kubeconfig && (await api.request("GET", "/mockube/why/flag?kubeconfig=")).code === 404) {
+    const [select] = setVariableCommands("KUBECONFIG", kubeconfig);
+    warn(`this cluster's commands name no kubeconfig until you restart it. Before you use one, run: ${select}`);
+  }
+  return kubeconfig;
 }
+
+/** Formats a command for a message of the command line itself. */
+export const suggestCommand = (kubeconfig: string, ...words: ClusterCommandWords): string =>
+  translatorFor({ caller: "cli", kubeconfig: () => kubeconfig })(clusterCommandLine(...words));

@@ -3,7 +3,7 @@ import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
 import type { Explanation } from "../cluster/index.js";
 import { linesOf, print, warn } from "./print.js";
-import { targetSuggestedCommands } from "./suggested-commands.js";
+import { kubeconfigParameter } from "./suggested-commands.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface UrlFlags extends TargetFlags {
@@ -35,9 +35,10 @@ async function printUrls(first: string, name: string | undefined, flags: UrlFlag
   const object = reference.includes("/") ? reference : `service/${reference}`;
   const file = resolveKubeconfig(command, flags);
   const api = await connect(file);
-  const query = new URLSearchParams({ object, namespace: flags.namespace || api.namespace });
+  const kubeconfig = await kubeconfigParameter(api, file);
+  const query = new URLSearchParams({ object, namespace: flags.namespace || api.namespace, kubeconfig });
   const explanation = (await requireSuccess(api.request("GET", `/mockube/why?${query}`))) as Explanation;
-  const { urls, unpublished, causes, findings } = targetSuggestedCommands(explanation, file);
+  const { urls, unpublished, causes, findings } = explanation;
   if (!urls) throw new UserError(`${object} has no URL: ${unpublished ?? "only Services and Ingresses have URLs"}`);
   const problem = causes?.[0] ?? findings?.find(({ severity }) => severity === "error");
   if (problem) warn(`${object} may not answer: ${linesOf(problem.message)[0]}`);

@@ -9,6 +9,7 @@ import { UserError } from "../client/user-error.js";
 import type { UserCredential } from "../cluster/identity/users.js";
 import { quoteForHostShell } from "../testing/process/shell-quote.js";
 import { print, printFile, printStderr, warn } from "./print.js";
+import { kubeconfigToName, suggestCommand } from "./suggested-commands.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface AddFlags extends TargetFlags {
@@ -75,7 +76,8 @@ async function addUser(name: string, flags: AddFlags, command: Command): Promise
   const until = user.expires.slice(0, "YYYY-MM-DDThh:mm".length).replace("T", " ");
   // If the kubeconfig went to stdout, keep the report out of it.
   const report = output === "-" && !flags.merge ? printStderr : print;
-  report(`${name} can log in until ${until} UTC: ${usageHint}`, await describePermissions(api, user));
+  const permissions = await describePermissions(api, user, await kubeconfigToName(files));
+  report(`${name} can log in until ${until} UTC: ${usageHint}`, permissions);
 }
 
 const RBAC = "/apis/rbac.authorization.k8s.io/v1";
@@ -141,7 +143,11 @@ async function mergeIntoKubeconfig(files: readonly string[], user: UserCredentia
 }
 
 /** Describes the user's roles, apart from those that every user has. If there are none, suggests how to grant one. */
-async function describePermissions(api: ClusterApi, { name, groups }: UserCredential): Promise<string> {
+async function describePermissions(
+  api: ClusterApi,
+  { name, groups }: UserCredential,
+  kubeconfig: string,
+): Promise<string> {
   const spec = {
     user: name,
     groups: [...groups, "system:authenticated"],
@@ -165,5 +171,7 @@ async function describePermissions(api: ClusterApi, { name, groups }: UserCreden
 
   const subjectName = groups[0] ?? name;
   const kind = groups.length > 0 ? "group" : "user";
-  return `${name} has no permissions yet. To grant some: kubectl create rolebinding ${quoteForHostShell(bindingName(subjectName))} --clusterrole=edit --${kind}=${quoteForHostShell(subjectName)}`;
+  const binding = [bindingName(subjectName), "--clusterrole=edit", `--${kind}=${subjectName}`];
+  const grant = suggestCommand(kubeconfig, "kubectl", "create", "rolebinding", ...binding);
+  return `${name} has no permissions yet. To grant some: ${grant}`;
 }

@@ -4,7 +4,7 @@ import { parseTargetArguments } from "../cluster/calls/target-arguments.js";
 import type { Explanation } from "../cluster/index.js";
 import { languageOption } from "./language.js";
 import { linesOf, print, printJson } from "./print.js";
-import { targetSuggestedCommands } from "./suggested-commands.js";
+import { kubeconfigParameter } from "./suggested-commands.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface WhyFlags extends TargetFlags {
@@ -49,15 +49,17 @@ async function why(args: readonly string[], flags: WhyFlags, command: Command): 
   const language =
     flags.output === "json" && command.getOptionValueSource("language") === "default" ? "en" : flags.language;
 
+  const kubeconfig = await kubeconfigParameter(api, file);
+
   const explanations: Explanation[] = [];
   for (const object of objects) {
-    const query = new URLSearchParams({ object, namespace, language });
+    const query = new URLSearchParams({ object, namespace, language, kubeconfig });
     // POST also quotes logs. GET works with an older server, and for a user who may only read.
     const path = `/mockube/why?${query}`;
     const explanation = (await requireSuccess(api.request("POST", path)).catch(() =>
       requireSuccess(api.request("GET", path)),
     )) as Explanation;
-    explanations.push(targetSuggestedCommands(explanation, file));
+    explanations.push(explanation);
   }
 
   if (flags.output === "text") {

@@ -351,6 +351,10 @@ export function createClusterHandle(
     rest.context,
     forkShutdown,
   );
+  // The file of the option may be the user's own, where another context becomes current as soon as this cluster stops.
+  plane.evidence.useKubeconfig(
+    config.options.kubeconfig ? lazyKubeconfigFile(kubeconfig, forkShutdown) : getKubeconfigFile,
+  );
   const hostAccess = createHostAccess(plane);
 
   const cluster: Cluster = {

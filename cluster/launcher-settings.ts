@@ -18,6 +18,8 @@ interface LauncherSettings {
   readonly savesExecChanges?: boolean;
   /** Leaves out the notices about Jobs, init containers and what a copy loses. A lab takes its own snapshots. */
   readonly omitsInterruptedWork?: boolean;
+  /** Whether advice is read in terminals that reach only this cluster, so that its commands name no kubeconfig. */
+  readonly hasOwnTerminals?: boolean;
   /** Whether Ingresses are served at ports 80 and 443 of the simulated nodes. */
   readonly servesIngressOnNodes?: boolean;
   /** Whether Ingresses are served on the ports of the environment `local`, unless `publishIngress` names others. */

@@ -4,7 +4,7 @@ import type { Kind } from "../api/kinds/kind.js";
 import type { ApiObject } from "../api/kinds/object.js";
 import type { Service } from "../api/kinds/schema/api/core.v1.js";
 import { type NamedObject, refOf } from "../client/component/journal.js";
-import { inEnglish } from "../client/component/phrase.js";
+import { translatorFor } from "../client/component/usage.js";
 import { isControllerImage } from "../client/helpers/ingress-nginx.js";
 import { findImageProfile } from "../kubelet/images/index.js";
 import { parseReference } from "../kubelet/pod/image-reference.js";
@@ -101,7 +101,7 @@ async function warnOfClosedNodePorts(
 
 async function warnOfAssumedUsage(evidence: ClusterEvidence, autoscaler: NamedObject): Promise<string[]> {
   const { describeAssumedUsage } = await import("../diagnosis/assumed-usage.js");
-  return describeAssumedUsage(evidence.checkContext, autoscaler).map(inEnglish);
+  return describeAssumedUsage(evidence.checkContext, autoscaler).map(translatorFor(evidence.checkContext));
 }
 
 export const createLocalWarnings =

@@ -3,8 +3,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { formatDuration } from "../api/kinds/time.js";
 import { NAMESPACES } from "../client/api.js";
-import { inEnglish, say } from "../client/component/phrase.js";
-import { addressedTo } from "../client/component/usage.js";
+import { say } from "../client/component/phrase.js";
+import { translatorFor } from "../client/component/usage.js";
 import { activeContainersOf } from "./causes/advice.js";
 import type { CheckContext } from "./context.js";
 import { findDataProblems } from "./data/index.js";
@@ -58,7 +58,7 @@ function checkQuietTime(context: CheckContext, subjects: readonly CheckSubject[]
 export async function checkCluster(context: CheckContext, namespace?: string, minUptimeMs = 0): Promise<CheckReport> {
   const { informers } = context;
   const checkContext = withNameCache(context);
-  const translate = addressedTo(context.caller, inEnglish);
+  const translate = translatorFor(context);
   const rawFindings = [...checkUnusedMappings(context), ...checkUnmatchedRealImages(context)];
   const subjects = [...listSubjects(informers, namespace), ...listCustomSubjects(context, namespace)];
   for (const [i, subject] of subjects.entries()) {

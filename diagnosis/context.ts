@@ -5,7 +5,7 @@ import type { Kind, KindHook } from "../api/kinds/kind.js";
 import type { Service, ServicePort } from "../api/kinds/schema/api/core.v1.js";
 import type { Event, PersistentVolume } from "../client/api.js";
 import type { DecisionJournal } from "../client/component/journal.js";
-import type { Caller } from "../client/component/phrase.js";
+import type { Reader } from "../client/component/usage.js";
 import type { Client, Informers } from "../client/index.js";
 import type { ClusterNames } from "../dns/corefile/cluster-names.js";
 import type { ContainerAccess } from "../kubelet/containers/container-access.js";
@@ -49,8 +49,8 @@ export interface VolumeFiles {
   usedBytes(volume: PersistentVolume): number | undefined;
 }
 
-/** All that the diagnosis knows of a cluster. */
-export interface CheckContext extends ContainerFacts {
+/** All that the diagnosis knows of a cluster, and of who asks. */
+export interface CheckContext extends ContainerFacts, Reader {
   readonly kinds: KindCatalogue;
   readonly client: Client;
   readonly informers: Informers;
@@ -71,8 +71,6 @@ export interface CheckContext extends ContainerFacts {
   readonly clusterDomain: string;
   /** Set if the cluster serves Gateways. */
   readonly gateways?: { serves(gateway: Gateway): boolean; gatewayAt(address: string): Gateway | undefined };
-  /** Who asks. Advice names calls and options as they would write them. */
-  readonly caller: Caller;
   /** Set only during a pass over many objects: see `withNameCache`. */
   readonly nameSearches?: Map<string, SimilarNameSearch>;
   /** Set only while an answer is being written: see `withErasureWarnings`. */

@@ -8,7 +8,7 @@ import type { ApiObject } from "../api/kinds/object.js";
 import { escapeControlCharacters } from "../api/kinds/text.js";
 import type { NamedObject } from "../client/component/journal.js";
 import { inEnglish, type Phrase, say, verbatim } from "../client/component/phrase.js";
-import { addressedTo } from "../client/component/usage.js";
+import { translatorFor } from "../client/component/usage.js";
 import { ApiError, isNotFound } from "../server/errors.js";
 import { explainAbsentAddon } from "./built-ins/absent-addons.js";
 import { explainMissingBuiltIn } from "./built-ins/objects.js";
@@ -83,7 +83,7 @@ async function ask(
   { kind, namespace, name }: ExplainTarget,
   { language, withLogs }: ExplainOptions,
 ): Promise<Question> {
-  const translate = addressedTo(context.caller, await loadTranslator(language));
+  const translate = translatorFor(context, await loadTranslator(language));
   const ref: NamedObject = { kind: kind.kind, ...(namespace ? { namespace } : {}), name };
   // The journal knows objects only by the names of their kinds.
   const ownChains = findChains(context, ref).filter(

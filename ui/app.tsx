@@ -29,6 +29,7 @@ import { loadView, saveView } from "./saved-view.js";
 import { type DnsLookup, namespaceFilter, type PageState } from "./state.js";
 import { textsFor } from "./texts/index.js";
 import { throttle } from "./throttle.js";
+import { KubeconfigFlag } from "./views/kubeconfig-flag.js";
 import { Notice } from "./views/notice.js";
 import { Page } from "./views/page.js";
 import { createWaitPoller } from "./waits.js";
@@ -112,6 +113,7 @@ class PageStateStore {
 interface PageRefresher {
   refresh(): void;
   refreshReasons(): void;
+  loadKubeconfigFlag(): void;
   updateDetails(key: string): Promise<void>;
 }
 
@@ -148,7 +150,11 @@ function startRefresher(store: PageStateStore, server: PageApi, signal: AbortSig
     if (!document.hidden && (recordedReasonsAt(state.reasonLog).size > 0 || state.details)) refresh();
   }, REFRESH_MS);
   signal.addEventListener("abort", () => clearInterval(timer));
-  return { refresh, refreshReasons, updateDetails };
+  const loadKubeconfigFlag = (): void =>
+    void server
+      .request<{ flag: string }>("/mockube/why/flag")
+      .then(({ flag }) => store.setState({ kubeconfigFlag: flag }), ignore);
+  return { refresh, refreshReasons, loadKubeconfigFlag, updateDetails };
 }
 
 /** Creates the action that opens the details panel for an object, or closes the panel if it gets no key. */
@@ -192,11 +198,16 @@ function addSelectionListeners(root: HTMLElement, store: PageStateStore, actions
   });
 }
 
-function createHistoryListener(store: PageStateStore, { refresh }: PageRefresher, token: string): HistoryListener {
+function createHistoryListener(
+  store: PageStateStore,
+  { refresh, loadKubeconfigFlag }: PageRefresher,
+  token: string,
+): HistoryListener {
   return {
     onConnect(history) {
       store.isTokenRejected = false;
       store.setState({ history, isConnected: true });
+      loadKubeconfigFlag();
       refresh();
     },
     onChange() {
@@ -221,7 +232,12 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   function draw(): void {
     const { state, isTokenRejected } = store;
     const page = isTokenRejected ? <Notice text={state.texts.noToken} /> : <Page state={state} actions={actions} />;
-    render(<ImageLoader.Provider value={loadImage}>{page}</ImageLoader.Provider>, root);
+    render(
+      <ImageLoader.Provider value={loadImage}>
+        <KubeconfigFlag.Provider value={state.kubeconfigFlag}>{page}</KubeconfigFlag.Provider>
+      </ImageLoader.Provider>,
+      root,
+    );
   }
   const loadImage = async (name: string): Promise<string> =>
     (await server.request<{ url: string }>(`/lab/image?${new URLSearchParams({ name })}`)).url;

@@ -54,6 +54,8 @@ export interface PageState extends LabPanelState {
   readonly history: ClusterHistory;
   /** Whether the page is connected to the server. */
   readonly isConnected: boolean;
+  /** The value of `KubeconfigFlag`. */
+  readonly kubeconfigFlag?: string;
   /** The moment that is shown; undefined means now. */
   readonly moment: number | undefined;
   /** The moment that was shown until it left the recording, as after a restart. */

@@ -2,6 +2,7 @@ import { Command } from "commander";
 import { connect } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import { print, warn } from "../print.js";
+import { kubeconfigToName, suggestCommand } from "../suggested-commands.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
 import { assertMockube } from "./mockube-only.js";
 import { formatCount } from "./summary.js";
@@ -28,8 +29,9 @@ Examples:
 }
 
 async function importCluster(paths: readonly string[], flags: ImportFlags, command: Command): Promise<void> {
-  const api = await connect(resolveKubeconfig(command, flags));
-  await assertMockube(api, `kubectl apply -R -f ${paths[0]}`);
+  const files = resolveKubeconfig(command, flags);
+  const api = await connect(files);
+  await assertMockube(api, suggestCommand(await kubeconfigToName(files), "kubectl", "apply", "-R", "-f", paths[0]));
   const { importInto, parseManifests, readManifestsAtPath, createJsonApiClient } = await import(
     "../../cluster/copies/import-export/index.js"
   );

@@ -2,6 +2,7 @@ import { Command } from "commander";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import type { DnsQueryResult } from "../../cluster/control/dns-query.js";
 import { dim, print, printJson } from "../print.js";
+import { kubeconfigToName } from "../suggested-commands.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
 
 interface QueryFlags extends TargetFlags {
@@ -35,8 +36,10 @@ Examples:
 }
 
 async function doQuery(name: string, type: string, flags: QueryFlags, command: Command): Promise<void> {
-  const api = await connect(resolveKubeconfig(command, flags));
-  const query = new URLSearchParams({ name, type, from: flags.from ?? api.namespace });
+  const files = resolveKubeconfig(command, flags);
+  const api = await connect(files);
+  const kubeconfig = await kubeconfigToName(files);
+  const query = new URLSearchParams({ name, type, from: flags.from ?? api.namespace, kubeconfig });
   const result = (await requireSuccess(api.request("GET", `/mockube/dns/query?${query}`))) as DnsQueryResult;
   if (flags.output === "json") printJson(JSON.stringify(result, undefined, 2));
   else print(...formatDnsQuery(result));

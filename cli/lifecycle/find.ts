@@ -84,9 +84,13 @@ export async function findSurroundingCluster(
   command: Command,
   flags: LifecycleFlags,
 ): Promise<SurroundingCluster | undefined> {
+  return hasSelection(command, flags) ? undefined : findTemporaryCluster();
+}
+
+export async function findTemporaryCluster(): Promise<SurroundingCluster | undefined> {
   const { MOCKUBE_EXEC_PATH: execPath, MOCKUBE_URL: execUrl, KUBECONFIG: files } = process.env;
   const [kubeconfig] = kubeconfigFiles(files);
-  if (hasSelection(command, flags) || !kubeconfig) return undefined;
+  if (!kubeconfig) return undefined;
   const isTestProcess = selectsTestProcess(await readFile(kubeconfig, "utf8").catch(() => ""));
   const access = isTestProcess || execPath ? await readKubeconfig(kubeconfig).catch(() => undefined) : undefined;
   if (!access || (!isTestProcess && access.url !== execUrl)) return undefined;

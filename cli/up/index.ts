@@ -295,7 +295,7 @@ async function createRequiredFolders(flags: UpFlags): Promise<string[]> {
 async function warnAboutStorageClasses(plan: UpPlan, cluster: Cluster, options: ClusterOptions): Promise<void> {
   if (plan.flags.from !== undefined) warn(...(await findMissingClasses(cluster)));
   const isControllerEnabled = createControllerFilter(options.controllers ?? true);
-  if (isControllerEnabled("persistentvolume")) watchForMissingDefaultClass(cluster.informers, "up", warn);
+  if (isControllerEnabled("persistentvolume")) watchForMissingDefaultClass(cluster, "up", warn);
 }
 
 /**

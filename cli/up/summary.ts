@@ -9,11 +9,12 @@ import type { Cluster } from "../../cluster/index.js";
 import { describeHeldPort, heldPortsOf } from "../../cluster/network/held-ports.js";
 import { resolveRelease } from "../../cluster/state/version-file.js";
 import type { StorageClass } from "../../controllers/volume/api.js";
-import { defaultClassCommand } from "../../controllers/volume/default-class.js";
+import { START_CLUSTER_WITH_STORAGE } from "../../controllers/volume/default-class.js";
 import { sqliteDriverName } from "../../storage/index.js";
 import { quoteForHostShell, setVariableCommands } from "../../testing/process/shell-quote.js";
 import type { ClusterPage } from "../../ui/server/index.js";
 import { advisedCommand } from "../advised-command.js";
+import { suggestDefaultClass } from "../default-class-notice.js";
 import { formatStateFlag } from "../flags.js";
 import type { ClusterStatus } from "../lifecycle/types.js";
 import { dim } from "../print.js";
@@ -82,7 +83,7 @@ async function defaultClassLines(cluster: Cluster): Promise<string[]> {
   if (items.some(isDefaultClass)) return [];
   return [
     line("storage", "no default StorageClass, so claims that name no class are not provisioned. To get one:"),
-    line("", defaultClassCommand(items as readonly StorageClass[])),
+    line("", suggestDefaultClass(cluster, items as readonly StorageClass[]) ?? START_CLUSTER_WITH_STORAGE),
   ];
 }
 

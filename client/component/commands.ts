@@ -1,10 +1,13 @@
-/** Formats the commands that messages suggest, so that they can be pasted into the user's shell. */
+/**
+ * Formats the commands that messages suggest, so that they can be pasted into the user's shell. A command for a cluster
+ * is a phrase with a place for `--kubeconfig`, which `translatorFor` fills in for each reader.
+ */
 
 import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { singleQuote } from "../../api/machinery/single-quote.js";
 import { quoteForWindows } from "../helpers/windows-quote.js";
 import type { NamedObject } from "./journal.js";
-import { type Phrase, verbatim, withEffect } from "./phrase.js";
+import { type Phrase, say, verbatim, withEffect } from "./phrase.js";
 
 /** A shell expands a tilde only at the start of a word. */
 export const shellQuote = (word: string): string => (/^(?!~)[\w./:=@%+,~-]+$/.test(word) ? word : singleQuote(word));
@@ -23,11 +26,34 @@ function quoteOnOneLine(word: string): string {
 export const commandLine = (...words: readonly string[]): string =>
   words.map(process.platform === "win32" ? quoteForWindows : quoteOnOneLine).join(" ");
 
-/** Formats a command in backticks, which show where it ends in a sentence. */
-export const command = (...words: readonly string[]): string => `\`${commandLine(...words)}\``;
+/** Formats a command that acts on no running cluster. Backticks show where it ends in a sentence. */
+export const localCommand = (...words: readonly string[]): string => `\`${commandLine(...words)}\``;
+
+/** Stands for a kubeconfig that is not known. With it, a command fails instead of reaching the user's own cluster. */
+export const UNKNOWN_KUBECONFIG = "CLUSTER_KUBECONFIG";
+
+/** Formats the flag, after a space. The empty path means that the reader's shell selects the cluster without one. */
+export const formatKubeconfigFlag = (file: string): string => file && ` ${commandLine("--kubeconfig", file)}`;
+
+const CLUSTER_FLAG: Phrase = { ...verbatim(` --kubeconfig ${UNKNOWN_KUBECONFIG}`), selectsCluster: true };
+
+/** mockube takes flags only after a command and its subcommand, which must be the first two arguments. */
+export type ClusterCommandWords = readonly [program: "kubectl" | "helm" | "mockube", ...args: string[]];
+
+/** Formats a command that acts on the cluster. The flag comes early, so that it survives if the line is cut short. */
+export function clusterCommandLine(...words: ClusterCommandWords): Phrase {
+  const flagAt = words[0] === "mockube" ? 3 : 1;
+  const rest = commandLine(...words.slice(flagAt));
+  return say`${commandLine(...words.slice(0, flagAt))}${CLUSTER_FLAG}${rest && ` ${rest}`}`;
+}
+
+const inBackticks = (line: Phrase): Phrase => say`${"`"}${line}${"`"}`;
+
+/** Like `clusterCommandLine`, in backticks. */
+export const command = (...words: ClusterCommandWords): Phrase => inBackticks(clusterCommandLine(...words));
 
 /** Formats `kubectl VERB TYPE/NAME`. It names even the default namespace, because the user's context may have another. */
-export function kubectl(verb: string, { kind, namespace, name }: NamedObject, ...args: readonly string[]): string {
+export function kubectl(verb: string, { kind, namespace, name }: NamedObject, ...args: readonly string[]): Phrase {
   const target = `${kind.toLowerCase()}/${name}`;
   return command("kubectl", ...verb.split(" "), target, ...(namespace ? ["-n", namespace] : []), ...args);
 }
@@ -47,7 +73,7 @@ function toFlowYaml(value: unknown): string {
   return `{${entries.join(", ")}}`;
 }
 
-export const kubectlPatch = (object: NamedObject, patch: object, ...args: readonly string[]): string =>
+export const kubectlPatch = (object: NamedObject, patch: object, ...args: readonly string[]): Phrase =>
   kubectl("patch", object, ...args, "--type=merge", "-p", formatPatch(patch));
 
 /** The `echo` of dash and zsh interprets backslashes. */
@@ -57,10 +83,10 @@ const printText = (text: string): string => `${text.includes("\\") ? "printf %s"
  * The `echo` of cmd.exe prints its quotes, so on Windows kubectl itself prints the manifest, as a template. Its only
  * action ends the line of the document marker.
  */
-export function kubectlWithManifest(verb: string, manifest: object): string {
+export function kubectlWithManifest(verb: string, manifest: object): Phrase {
   const print =
     process.platform === "win32"
-      ? commandLine(
+      ? clusterCommandLine(
           "kubectl",
           "create",
           "namespace",
@@ -70,23 +96,25 @@ export function kubectlWithManifest(verb: string, manifest: object): string {
           `go-template=---{{println}}${toFlowYaml(JSON.parse(JSON.stringify(manifest)))}`,
         )
       : printText(JSON.stringify(manifest));
-  return `\`${print} | kubectl ${verb} -f -\``;
+  return inBackticks(say`${print} | ${clusterCommandLine("kubectl", ...verb.split(" "), "-f", "-")}`);
 }
 
-export const kubectlCreate = (manifest: object): string => kubectlWithManifest("create", manifest);
+export const kubectlCreate = (manifest: object): Phrase => kubectlWithManifest("create", manifest);
 
 /** Only the deletion of pods and Jobs is ever suggested as a command. The objects must be in one namespace. */
 export function kubectlDelete(kind: "Pod" | "Job", objects: readonly Omit<NamedObject, "kind">[]): Phrase {
   const [{ namespace = "" }] = objects;
   const targets = objects.map(({ name }) => `${kind.toLowerCase()}/${name}`);
   const deletes = objects.map(({ name }) => ({ kind, namespace, name }));
-  return withEffect({ deletes, isCommand: true }, verbatim(command("kubectl", "delete", ...targets, "-n", namespace)));
+  return withEffect({ deletes, isCommand: true }, command("kubectl", "delete", ...targets, "-n", namespace));
 }
 
 /** The mkdir of PowerShell and cmd.exe creates the parents without a flag. */
 export const mkdirCommand = (folder: string): string =>
-  command("mkdir", ...(process.platform === "win32" ? [] : ["-p"]), folder);
+  localCommand("mkdir", ...(process.platform === "win32" ? [] : ["-p"]), folder);
 
 /** PowerShell and cmd.exe both have `del`. */
 export const removeFilesCommand = (files: readonly string[]): string =>
-  process.platform === "win32" ? files.map((file) => command("del", file)).join(" and ") : command("rm", ...files);
+  process.platform === "win32"
+    ? files.map((file) => localCommand("del", file)).join(" and ")
+    : localCommand("rm", ...files);

@@ -11,8 +11,10 @@ export interface Phrase {
   readonly values: readonly PhraseValue[];
   /** Set if the phrase does not distinguish one cause from another. */
   readonly isIncidental?: true;
-  /** Set if the phrase is a call or an option from `usage.ts`, which each caller writes differently. */
-  readonly spellings?: Readonly<Record<Caller, string>>;
+  /** Set if the phrase is a call or an option from `usage.ts`, which other callers write unlike the command line. */
+  readonly spellings?: Readonly<Record<Exclude<Caller, "cli">, string>>;
+  /** Set if the phrase is the place in a command for the flag that selects its cluster. */
+  readonly selectsCluster?: true;
   /** Set if the phrase is a step that can cost data. The gate in `diagnosis/storage` decides whether it is shown. */
   readonly effect?: FixEffect;
   /** Set if the phrase's two values are parts of a fix, which a report prints apart. */

@@ -1,7 +1,14 @@
 /** Calls and options as each kind of caller writes them. A message that names one takes it from here. */
-import { type Caller, type Phrase, verbatim } from "./phrase.js";
+import { clusterCommandLine, formatKubeconfigFlag } from "./commands.js";
+import { type Caller, inEnglish, type Phrase, verbatim } from "./phrase.js";
 
-const spelled = (spellings: Readonly<Record<Caller, string>>): Phrase => ({ ...verbatim(spellings.cli), spellings });
+const spelled = ({
+  cli,
+  ...spellings
+}: NonNullable<Phrase["spellings"]> & { readonly cli: string | Phrase }): Phrase => ({
+  ...(typeof cli === "string" ? verbatim(cli) : cli),
+  spellings,
+});
 
 /** The options of the pytest marker and the Java annotation. Other flags go in their `args`. */
 const MARKER_OPTIONS = ["clock", "environment"];
@@ -24,13 +31,13 @@ function option(
   });
 }
 
-const call = (cli: string, javascript: string, python: string, go: string, java: string): Phrase =>
+const call = (cli: string | Phrase, javascript: string, python: string, go: string, java: string): Phrase =>
   spelled({ cli, javascript, python, pytest: python, go, java });
 
 export const USAGE = {
   advanceClock: (seconds: number): Phrase =>
     call(
-      `mockube clock advance ${seconds}s`,
+      clusterCommandLine("mockube", "clock", "advance", `${seconds}s`),
       `await cluster.time.advance(${seconds}_000)`,
       `cluster.clock.advance(${seconds})`,
       `cluster.Advance(${seconds} * time.Second)`,
@@ -69,13 +76,29 @@ export const USAGE = {
   publishIngress: option(["publish-ingress", "PORT"], "publishIngress: { port: PORT }"),
 };
 
-const respell = (phrase: Phrase, caller: Caller): Phrase =>
-  phrase.spellings
-    ? verbatim(phrase.spellings[caller])
-    : { ...phrase, values: phrase.values.map((value) => (typeof value === "object" ? respell(value, caller) : value)) };
+/** Who reads a message about a cluster. */
+export interface Reader {
+  /** Advice names calls and options as this caller would write them. */
+  readonly caller: Caller;
+  /** The file that commands must name to reach the cluster, or "" if they need none. It may be written on demand. */
+  kubeconfig(): string;
+}
+
+function address(phrase: Phrase, caller: Caller, kubeconfig?: Reader["kubeconfig"]): Phrase {
+  if (phrase.spellings && caller !== "cli") return verbatim(phrase.spellings[caller]);
+  if (phrase.selectsCluster && kubeconfig) return verbatim(formatKubeconfigFlag(kubeconfig()));
+  const values = phrase.values.map((value) => (typeof value === "object" ? address(value, caller, kubeconfig) : value));
+  return { ...phrase, values };
+}
 
 /** Makes a translator write calls and options as the caller would. Without this, they are the command line's. */
 export const addressedTo =
   (caller: Caller, translate: (phrase: Phrase) => string) =>
   (phrase: Phrase): string =>
-    translate(respell(phrase, caller));
+    translate(address(phrase, caller));
+
+/** Like `addressedTo`, and makes commands select the cluster. No text is searched, so what users wrote stays as it is. */
+export const translatorFor =
+  ({ caller, kubeconfig }: Reader, translate = inEnglish) =>
+  (phrase: Phrase): string =>
+    translate(address(phrase, caller, kubeconfig));

@@ -2,6 +2,7 @@ import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { OutsideClients } from "../../client/component/outside-clients.js";
 import type { Caller } from "../../client/component/phrase.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
+import type { Reader } from "../../client/component/usage.js";
 import type { Client, Informers } from "../../client/index.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import type { ExplainOptions, Explanation } from "../../diagnosis/why.js";
@@ -17,9 +18,16 @@ import type { ObjectTarget } from "./targets.js";
 /** What differs between the callers of one cluster. */
 export interface CallerSettings {
   readonly caller: Caller;
+  /** The file that commands in advice name, or "" for none. Default: a kubeconfig that the cluster has written. */
+  readonly kubeconfigFile?: string | undefined;
   /** The timeout of a wait that sets none. */
   defaultTimeoutMs(): number;
 }
+
+export const readerOf = ({ caller, kubeconfigFile }: CallerSettings, cluster: Reader): Reader => ({
+  caller,
+  kubeconfig: kubeconfigFile === undefined ? cluster.kubeconfig : () => kubeconfigFile,
+});
 
 /** The dependencies of library methods such as `cluster.get`. */
 export interface CallContext extends Stoppable, CallerSettings {

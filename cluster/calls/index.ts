@@ -8,7 +8,7 @@ import { waitForIdle } from "../waiting/idle.js";
 import { delayingClient } from "../waiting/pod-requests.js";
 import { type Apply, createApplyCall } from "./apply.js";
 import { type Check, createCheckCall } from "./check.js";
-import type { CallContext, CallerSettings } from "./context.js";
+import { type CallContext, type CallerSettings, readerOf } from "./context.js";
 import { createDeleteCall, type DeleteCall } from "./delete.js";
 import { createEventsCall, type Events } from "./events.js";
 import { createExecCall, type Exec } from "./exec.js";
@@ -175,7 +175,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
   const { libraryClient, informers, server } = plane.api;
   const { clock } = plane.time;
   const { pods } = plane.components;
-  const checkContext = { ...plane.evidence.checkContext, caller: settings.caller };
+  const checkContext = { ...plane.evidence.checkContext, ...readerOf(settings, plane.evidence.checkContext) };
   const callContext: CallContext = {
     ...settings,
     kinds: server.services.kinds,

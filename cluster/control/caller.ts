@@ -1,7 +1,9 @@
 /** What a client says about itself, so that a call behaves as it does in the library, and advises in its language. */
+
 import { CALLERS } from "../../client/component/phrase.js";
+import type { Reader } from "../../client/component/usage.js";
 import { badRequest } from "../../server/errors.js";
-import type { CallerSettings } from "../calls/context.js";
+import { type CallerSettings, readerOf } from "../calls/context.js";
 import { defaultWaitTimeoutMs } from "../calls/wait-timeout.js";
 
 /** `waitTimeoutMs` is the client's MOCKUBE_WAIT_TIMEOUT_MS. Under `mockube exec`, it may differ from the server's. */
@@ -16,5 +18,8 @@ export function readCallerSettings(query: URLSearchParams): CallerSettings {
       throw badRequest((error as Error).message);
     }
   };
-  return { caller, defaultTimeoutMs };
+  return { caller, kubeconfigFile: query.get("kubeconfig") ?? undefined, defaultTimeoutMs };
 }
+
+export const readReader = (query: URLSearchParams, cluster: Reader): Reader =>
+  readerOf(readCallerSettings(query), cluster);

@@ -3,6 +3,7 @@ import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discove
 import { ENDPOINT_SLICES, PODS, type Pod, SERVICES } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { inEnglish } from "../../client/component/phrase.js";
+import { translatorFor } from "../../client/component/usage.js";
 import { explainPodLookup } from "../../diagnosis/network/host-connections.js";
 import { explainPolicies } from "../../diagnosis/network/policies.js";
 import { toPodAnswer } from "../../dns/blocks.js";
@@ -20,6 +21,7 @@ import { badRequest } from "../../server/errors.js";
 import type { FaultPreview } from "../../server/faults/faults.js";
 import { failureOf, isOutage, type QueryOutcome, searchName } from "../../simulation/shell/system/dns/search.js";
 import type { PlaneWith } from "../types.js";
+import { readReader } from "./caller.js";
 
 /** The response of `GET /mockube/dns/query`. */
 export interface DnsQueryResult {
@@ -233,6 +235,7 @@ export async function runDnsQuery(
   if (typeof answer === "string") return { ...result, rule: answer };
 
   const { rule, target: serviceTarget } = explainAnswer(reported.name, type, answer, dns.zone, domain);
+  const { checkContext } = plane.evidence;
   const asker: Pod = source ?? { metadata: { namespace }, spec: { containers: [] } };
   const whyExternal = answer.answers.length === 0 && reported.name === intended.name ? intended.whyExternal : undefined;
   return {
@@ -243,7 +246,7 @@ export async function runDnsQuery(
     rule: whyExternal ? `${whyExternal}; as an external name, ${rule}` : rule,
     cause:
       serviceTarget && reported.rcode === "NXDOMAIN"
-        ? explainPodLookup(plane.evidence.checkContext, name, asker, inEnglish)
+        ? explainPodLookup(checkContext, name, asker, translatorFor(readReader(query, checkContext)))
         : [],
     objects: serviceTarget ? await describeBackingObjects(client, serviceTarget) : [],
   };

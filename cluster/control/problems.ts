@@ -1,7 +1,7 @@
 /** The routes from which the web UI learns which objects have problems. They quote no logs. */
 
 import { PODS, type Pod } from "../../client/api.js";
-import { addressedTo } from "../../client/component/usage.js";
+import { translatorFor } from "../../client/component/usage.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import { describeFault } from "../../diagnosis/faults.js";
@@ -10,6 +10,7 @@ import { loadTranslator } from "../../diagnosis/why.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
 import type { PlaneWith } from "../types.js";
+import { readReader } from "./caller.js";
 
 /** A skip that names what is `missing` is only a part of a command, whose other parts have run. */
 function listPlaceholderImages({ skippedCommands }: CheckContext, { metadata, spec }: Pod): string[] {
@@ -29,7 +30,10 @@ export const problemRoutes = ({
     isOpenToPage: true,
     async handle(query) {
       await startupGate.wait();
-      const translate = addressedTo("cli", await loadTranslator(query.get("language") ?? undefined));
+      const translate = translatorFor(
+        readReader(query, checkContext),
+        await loadTranslator(query.get("language") ?? undefined),
+      );
       return { problems: await listProblems(checkContext, translate) };
     },
   },

@@ -1,17 +1,23 @@
+import { formatKubeconfigFlag } from "../../client/component/commands.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
-import type { Why } from "../calls/why.js";
 import type { ClusterEvidence } from "../types.js";
-import { readCallerSettings } from "./caller.js";
+import { readReader } from "./caller.js";
 
-const route = (why: Why) => (query: URLSearchParams) =>
-  why(requiredParameter(query, "object"), {
-    namespace: query.get("namespace") || undefined,
-    language: query.get("language") || undefined,
-    caller: readCallerSettings(query).caller,
-  });
-
-/** Only POST quotes logs, so that the permission to read `/mockube/` does not expose them. */
-export const whyRoutes = ({ why, whyWithoutLogs }: ClusterEvidence): ControlEndpoints => ({
-  "GET why": { namesCauses: "always", isOpenToPage: true, handle: route(whyWithoutLogs) },
-  "POST why": { namesCauses: "always", handle: route(why) },
-});
+export function whyRoutes({ whyFor, checkContext }: ClusterEvidence): ControlEndpoints {
+  const route = (withLogs: boolean) => (query: URLSearchParams) =>
+    whyFor(readReader(query, checkContext), withLogs)(requiredParameter(query, "object"), {
+      namespace: query.get("namespace") || undefined,
+      language: query.get("language") || undefined,
+    });
+  return {
+    // Only POST quotes logs, so that the permission to read `/mockube/` does not expose them.
+    "GET why": { namesCauses: "always", isOpenToPage: true, handle: route(false) },
+    "POST why": { namesCauses: "always", handle: route(true) },
+    // What the commands in advice have after `kubectl`. The web UI adds it to its own.
+    "GET why/flag": {
+      namesCauses: "never",
+      isOpenToPage: true,
+      handle: (query) => ({ flag: formatKubeconfigFlag(readReader(query, checkContext).kubeconfig()) }),
+    },
+  };
+}

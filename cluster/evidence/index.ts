@@ -3,6 +3,7 @@
 import path from "node:path";
 import { BoundedMap } from "../../api/machinery/bounded-map.js";
 import { STORAGE_CLASSES } from "../../client/api.js";
+import { UNKNOWN_KUBECONFIG } from "../../client/component/commands.js";
 import { createJournal } from "../../client/component/journal.js";
 import type { BuiltInObject } from "../../diagnosis/built-ins/objects.js";
 import type { CheckContext } from "../../diagnosis/context.js";
@@ -13,6 +14,7 @@ import type { SimulatedPods } from "../assembly/simulated-pods.js";
 import { listUnrestoredClasses, listUnrestoredObjects } from "../built-in-objects/unrestored.js";
 import { createReadyCheck } from "../calls/conditions.js";
 import { createWhy, type Why } from "../calls/why.js";
+import { launcherSettings } from "../launcher-settings.js";
 import { isManualClock } from "../time/skipping/clock.js";
 import type { ClusterEvidence, PlaneBasis, PlaneWith } from "../types.js";
 import { lazyContainerEvidence } from "./container-evidence.js";
@@ -47,6 +49,7 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
   const logFolder = path.join(storage.folder, "logs");
   const skipHistory = new SkipHistory({ folder: logFolder, informers, authorizer: services.authorizer, log });
   let builtInObjects: readonly BuiltInObject[] | undefined;
+  let getKubeconfigFile = (): string => UNKNOWN_KUBECONFIG;
   const checkContext: CheckContext = {
     kinds: services.kinds,
     client,
@@ -61,6 +64,15 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     formerAddresses: new BoundedMap(MAX_FORMER_ADDRESSES),
     workingRevisions: new Set(),
     caller: "javascript",
+    kubeconfig() {
+      if (launcherSettings(config.options).hasOwnTerminals) return "";
+      try {
+        return getKubeconfigFile();
+      } catch {
+        // A full disk must not cost the report.
+        return UNKNOWN_KUBECONFIG;
+      }
+    },
     gateways: parts.gateways,
     clusterDomain: config.clusterDomain,
     now: () => clock.now(),
@@ -93,15 +105,18 @@ export function createClusterEvidence({ config, storage }: PlaneBasis, parts: Ev
     skippedCommands: checkContext.skippedCommands,
     getPrograms: () => getPods()?.programs,
   });
-  const createGatedWhy = (withLogs: boolean): Why => {
-    const explain = createWhy(checkContext, withLogs);
+  const createGatedWhy = (context: CheckContext, withLogs: boolean): Why => {
+    const explain = createWhy(context, withLogs);
     return (...args) => startupGate.wait().then(() => explain(...args));
   };
   return {
     checkContext,
     simulatedImages,
-    why: createGatedWhy(true),
-    whyWithoutLogs: createGatedWhy(false),
+    why: createGatedWhy(checkContext, true),
+    whyFor: (reader, withLogs) => createGatedWhy({ ...checkContext, ...reader }, withLogs),
+    useKubeconfig(getFile) {
+      getKubeconfigFile = getFile;
+    },
     pendingWaits: new Set(),
     failedConnections: new BoundedMap(MAX_FAILED_CONNECTIONS),
   };

@@ -1,6 +1,6 @@
 /** Explains to `mockube why` what a CronJob is waiting for. */
 import type { CronJob } from "../../client/api.js";
-import { kubectlPatch } from "../../client/component/commands.js";
+import { clusterCommandLine, kubectlPatch } from "../../client/component/commands.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { advise, say, verbatim } from "../../client/component/phrase.js";
 import { explainRejectedWrite } from "../runtime/explanations.js";
@@ -18,7 +18,15 @@ export function explainCronJob(
   if (metadata.deletionTimestamp) return [];
   const { namespace, name = "" } = metadata;
   const about: NamedObject = { kind: "CronJob", namespace, name };
-  const createJobCommand = `kubectl create job ${name}-now -n ${namespace} --from=cronjob/${name}`;
+  const createJobCommand = clusterCommandLine(
+    "kubectl",
+    "create",
+    "job",
+    `${name}-now`,
+    "-n",
+    namespace ?? "",
+    `--from=cronjob/${name}`,
+  );
   const rule = `schedule ${spec.schedule}`;
 
   if (spec.suspend)

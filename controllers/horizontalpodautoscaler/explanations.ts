@@ -1,4 +1,5 @@
 /** Explains, for `mockube why`, an autoscaler that does not scale. */
+import { clusterCommandLine } from "../../client/component/commands.js";
 import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import type { Autoscaler } from "./plan.js";
@@ -28,10 +29,18 @@ function explainMetricsFailure(autoscaler: Autoscaler, reason: string, message: 
   const { metadata, spec } = autoscaler;
   const { kind, name } = spec.scaleTargetRef;
   const { minReplicas = 1, maxReplicas } = spec;
+  const scale = clusterCommandLine(
+    "kubectl",
+    "scale",
+    `${kind.toLowerCase()}/${name}`,
+    "-n",
+    metadata.namespace ?? "",
+    `--replicas=${maxReplicas}`,
+  );
   return {
     because: say`nothing in this cluster serves metrics, so it only keeps ${target} between ${minReplicas} and ${maxReplicas} replicas`,
     rule: reason,
-    unblocks: say`its metrics are served; until then scale by hand: kubectl scale ${kind.toLowerCase()}/${name} -n ${metadata.namespace} --replicas=${maxReplicas}`,
+    unblocks: say`its metrics are served; until then scale by hand: ${scale}`,
   };
 }
 

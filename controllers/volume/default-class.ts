@@ -1,6 +1,7 @@
 /** Suggests a fix for a claim that is pending because the cluster has no default StorageClass. */
 
-import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
+import { DEFAULT_CLASS_ANNOTATION, isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
+import type { ClusterCommandWords } from "../../client/component/commands.js";
 import type { PersistentVolumeClaim, StorageClass } from "./api.js";
 
 /**
@@ -19,13 +20,12 @@ export const needsDefaultClass = (
 export const findProvisioningClass = (classes: readonly StorageClass[]): StorageClass | undefined =>
   classes.find(({ provisioner }) => provisioner !== "kubernetes.io/no-provisioner");
 
-/**
- * Returns a command that makes an existing StorageClass the default, which also applies to pending claims. If no class
- * can provision volumes, the command starts a new cluster instead.
- */
-export function defaultClassCommand(classes: readonly StorageClass[]): string {
-  const usable = findProvisioningClass(classes);
-  return usable
-    ? `kubectl annotate --overwrite storageclass ${usable.metadata.name} storageclass.kubernetes.io/is-default-class=true`
-    : "mockube up --environment kind --name with-storage";
+/** Returns the command that makes an existing StorageClass the default, which also applies to pending claims. */
+export function defaultClassCommand(classes: readonly StorageClass[]): ClusterCommandWords | undefined {
+  const name = findProvisioningClass(classes)?.metadata.name;
+  if (name === undefined) return undefined;
+  return ["kubectl", "annotate", "--overwrite", "storageclass", name, `${DEFAULT_CLASS_ANNOTATION}=true`];
 }
+
+/** The way out if no class can provision volumes. */
+export const START_CLUSTER_WITH_STORAGE = "mockube up --environment kind --name with-storage";

@@ -18,15 +18,20 @@ import {
   splitKey,
 } from "./api.js";
 import type { ClaimAction, VolumeAction } from "./binder/plan.js";
-import { defaultClassCommand, findProvisioningClass, needsDefaultClass } from "./default-class.js";
+import {
+  defaultClassCommand,
+  findProvisioningClass,
+  needsDefaultClass,
+  START_CLUSTER_WITH_STORAGE,
+} from "./default-class.js";
 
 /** The user has then set up storage by hand, and neither a default class nor another cluster is sure to be wanted. */
 const hasOnlyStaticClasses = (classes: readonly StorageClass[]): boolean =>
   classes.length > 0 && !findProvisioningClass(classes);
 
 function setDefaultClass(classes: readonly StorageClass[]): PhraseValue {
-  const text = command(...defaultClassCommand(classes).split(" "));
-  return findProvisioningClass(classes) ? text : USAGE.kindEnvironment(text);
+  const words = defaultClassCommand(classes);
+  return words ? command(...words) : USAGE.kindEnvironment(`\`${START_CLUSTER_WITH_STORAGE}\``);
 }
 
 /** Converts a claim's `namespace/name` key to a reference. */

@@ -37,7 +37,7 @@ export const describeDamage = (context: CheckContext, builtIn: BuiltInObject): P
     ? say`the built-in ${nameOfBuiltIn(builtIn)} has been changed, and nothing restores it while the cluster runs`
     : say`the built-in ${nameOfBuiltIn(builtIn)} does not exist, and nothing restores it while the cluster runs`;
 
-export const restoreWith = (builtIn: BuiltInObject, command: string): Fix =>
+export const restoreWith = (builtIn: BuiltInObject, command: Phrase): Fix =>
   advise`restore ${nameOfBuiltIn(builtIn)}: ${command}`;
 
 /** `auth reconcile` only adds to a role or binding. Other objects have immutable fields, such as a cluster IP. */

@@ -45,7 +45,7 @@ const rollBack = (workload: NamedObject, { number }: WorkingRevision): Fix =>
   advise`roll back: ${kubectl("rollout undo", workload, `--to-revision=${number}`)}`;
 
 /** The command that makes a Deployment stop its old pods before it starts new pods. */
-export const setRecreateStrategy = (deployment: NamedObject): string =>
+export const setRecreateStrategy = (deployment: NamedObject): Phrase =>
   kubectlPatch(deployment, { spec: { strategy: { type: "Recreate", rollingUpdate: null } } });
 
 /** Ends a rolling update whose new pod waits for something that the old pod holds. */

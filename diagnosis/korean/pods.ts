@@ -150,7 +150,7 @@ export const KOREAN_PODS: Readonly<Record<string, string>> = {
   "{0} is ready now, but had this Event {1}: {2}": "{0}은(는) 지금은 준비되었지만 {1} 다음 이벤트가 있었습니다: {2}",
   "the timeout ended when it had been ready for less than {0}, the minimum uptime":
     "준비된 뒤 최소 가동 시간인 {0}이(가) 지나기 전에 제한 시간이 끝났습니다",
-  "the node is started again (mockube node start {0})": "노드를 다시 시작하면 (mockube node start {0})",
+  "the node is started again ({0})": "노드를 다시 시작하면 ({0})",
   "it exited with code {0}": "종료 코드는 {0}입니다",
   "that volume hides whatever the image has in that folder": "그 볼륨은 이미지의 해당 폴더에 있는 내용을 모두 가립니다",
 };

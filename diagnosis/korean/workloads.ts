@@ -88,8 +88,7 @@ export const KOREAN_WORKLOADS: Readonly<Record<string, string>> = {
   "metrics are available for the pods of {0}": "{0}의 파드에 대한 메트릭이 있으면",
   "nothing in this cluster serves metrics, so it only keeps {0} between {1} and {2} replicas":
     "이 클러스터에는 메트릭을 제공하는 것이 없어서, {0}의 레플리카를 {1}개에서 {2}개 사이로 유지하기만 합니다",
-  "its metrics are served; until then scale by hand: kubectl scale {0}/{1} -n {2} --replicas={3}":
-    "직접 스케일하거나 (kubectl scale {0}/{1} -n {2} --replicas={3}) 메트릭이 제공되면",
+  "its metrics are served; until then scale by hand: {0}": "직접 스케일하거나 ({0}) 메트릭이 제공되면",
   "allows no evictions": "축출을 허용하지 않습니다",
   "no pod matches its selector": "셀렉터와 일치하는 파드가 없습니다",
   "{0} of its {1} pods {2} healthy, and {3} must be": "파드 {1}개 중 {0}개가 정상이고, {3}개는 정상이어야 합니다",

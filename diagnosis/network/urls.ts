@@ -30,7 +30,7 @@ function schemeOf({ protocol, appProtocol, name, port }: ServicePort): string {
 }
 
 /** kubectl forwards only TCP, and only to the pods that a selector finds. */
-function portForwardCommand(service: Service, heldPorts: readonly number[]): string | undefined {
+function portForwardCommand(service: Service, heldPorts: readonly number[]): Phrase | undefined {
   const port = service.spec?.ports?.find(({ protocol }) => protocol === "TCP")?.port;
   if (!port || !service.spec?.selector) return undefined;
   // The port of a load balancer may be taken, so kubectl then picks a free port.

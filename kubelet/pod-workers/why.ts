@@ -1,6 +1,6 @@
 /** Explains for `mockube why` why a pod is not Ready or not yet deleted, based on the kubelet's state. */
 import { type Node, type Pod, splitKey } from "../../client/api.js";
-import { command, mkdirCommand, removeFilesCommand } from "../../client/component/commands.js";
+import { clusterCommandLine, command, mkdirCommand, removeFilesCommand } from "../../client/component/commands.js";
 import { type DecisionStatement, podRef } from "../../client/component/journal.js";
 import { advise, deleting, incidental, type Phrase, say, verbatim, withError } from "../../client/component/phrase.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
@@ -263,7 +263,7 @@ function whyTerminating({ pod, podRecord, node }: PodDiagnostics): DecisionState
 
 function explainUnreachableNode(pod: Pod, node: Node, state: Phrase): DecisionStatement {
   const name = node.metadata.name ?? "";
-  const unblocks = say`the node is started again (mockube node start ${name})`;
+  const unblocks = say`the node is started again (${clusterCommandLine("mockube", "node", "start", name)})`;
   return podStatement(pod, state, {
     because: say`its node ${name} is not responding`,
     waitsFor: [{ kind: "Node", name }],

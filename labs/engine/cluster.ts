@@ -12,6 +12,7 @@ export const clusterOptionsOf = (
   [LAUNCHER_SETTINGS]: {
     savesExecChanges: true,
     omitsInterruptedWork: true,
+    hasOwnTerminals: true,
     servesIngressOnNodes: nodeNetwork,
     controlPlaneNodes: controlPlanePods ? nodes?.slice(0, 1) : undefined,
     keepsMetrics: metrics,

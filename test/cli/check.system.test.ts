@@ -125,7 +125,7 @@ describe("a claim that waits for a default StorageClass", () => {
   ] as const)("$outcome, for a claim created after the start", async ({ environment, spec, fixes }) => {
     const cluster = await start({ environment });
     const lines: string[] = [];
-    const end = watchForMissingDefaultClass(cluster.informers, "up", (line) => lines.push(line));
+    const end = watchForMissingDefaultClass(cluster, "up", (line) => lines.push(line));
     await cluster.apply(claim(spec));
     end();
     expect(lines).toEqual(fixes.map((fix) => expect.stringContaining(fix)));

@@ -3,7 +3,8 @@ import path from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { DEFAULT_STATE_FOLDER } from "../../cli/flags.js";
 import { helpForHost } from "../../cli/host-examples.js";
-import { command, formatPatch, kubectl, kubectlCreate, kubectlPatch } from "../../client/component/commands.js";
+import { formatPatch, kubectl, kubectlCreate, kubectlPatch, localCommand } from "../../client/component/commands.js";
+import { translatorFor } from "../../client/component/usage.js";
 import { startCluster } from "../../cluster/index.js";
 import { ARGUMENT_MODES, canRunPowerShell, createPowerShell } from "../support/powershell.js";
 
@@ -29,7 +30,7 @@ describe.skipIf(!canRunPowerShell).each(ARGUMENT_MODES)("advice in PowerShell, w
       ...["--", "-n", "-a.b", "-a:b", "--a=b.c:d", "a=b,c=d", "1.30", "007", "1kb", "@a", "#a", "a;b", "{a}", "(a)"],
       ...["C:\\Users\\김 민수", "O'Neil", "$HOME's", "a`b", "\u201ca\u201d", "a&b|c"],
     ];
-    expect(await printArguments(onWindows(() => [command("mockube", ...words)]))).toEqual(words);
+    expect(await printArguments(onWindows(() => [localCommand("mockube", ...words)]))).toEqual(words);
   });
 
   it("runs the examples of the help", async () => {
@@ -48,12 +49,15 @@ describe.skipIf(!canRunPowerShell).each(ARGUMENT_MODES)("advice in PowerShell, w
     onTestFinished(() => cluster.stop());
     const object = { kind: "ConfigMap", namespace: "default", name: "app" };
     const data = { "a.conf": "it's: #1", on: "no", port: "80", empty: "" };
-    const lines = onWindows(() => [
-      kubectlCreate({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "app" }, data: { old: "x" } }),
-      kubectlPatch(object, { data: { ...data, old: null } }),
-      kubectl("patch", object, "--type=json", "-p", formatPatch([{ op: "add", path: "/immutable", value: true }])),
-    ]);
-    await createPowerShell("").run(lines, { mode, env: { KUBECONFIG: cluster.kubeconfigFile } });
+    const translate = translatorFor({ caller: "cli", kubeconfig: () => cluster.kubeconfigFile });
+    const lines = onWindows(() =>
+      [
+        kubectlCreate({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "app" }, data: { old: "x" } }),
+        kubectlPatch(object, { data: { ...data, old: null } }),
+        kubectl("patch", object, "--type=json", "-p", formatPatch([{ op: "add", path: "/immutable", value: true }])),
+      ].map(translate),
+    );
+    await createPowerShell("").run(lines, { mode });
     expect(await cluster.get("configmap/app")).toEqual(expect.objectContaining({ data, immutable: true }));
   });
 });

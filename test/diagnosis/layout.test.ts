@@ -1,5 +1,4 @@
 import { describe, expect, it } from "vitest";
-import { targetSuggestedCommands } from "../../cli/suggested-commands.js";
 import { apply, edited, startWith } from "./data/support.js";
 import { deployment, manifest, service, statefulSet } from "./support.js";
 
@@ -35,12 +34,6 @@ describe("a fix", () => {
     expect(fixLinesOf((await cluster.check({ timeoutMs: 0 })).text)).toEqual(lines);
     expect(explanation.causes?.[0].fix).toMatch(
       /^correct .*`; or roll back: `.*`; then delete .*`kubectl delete [^`]*`$/,
-    );
-
-    const targeted = targetSuggestedCommands(explanation, ["/tmp/other"]);
-    expect(targeted.text.match(/kubectl --kubeconfig/g)).toHaveLength(3);
-    expect(targeted.causes?.[0].steps?.map(({ command }) => command?.split(" ")[1])).toEqual(
-      Array(3).fill("--kubeconfig"),
     );
   });
 

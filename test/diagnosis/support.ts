@@ -1,16 +1,24 @@
 import { onTestFinished } from "vitest";
 import type { Cluster, ClusterOptions, Finding } from "../../cluster/index.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/launcher-settings.js";
 import type { CheckReport } from "../../diagnosis/check.js";
 import { freshCluster } from "../support/fresh-cluster.js";
 import { HttpClient } from "../support/http.js";
 
 export const OPTIONS: ClusterOptions = { nodes: 1, environment: "kind", clock: "manual", dnsPort: false };
 
-export async function start(options: ClusterOptions = {}): Promise<Cluster> {
-  const cluster = await freshCluster({ ...OPTIONS, ...options });
+/** As in a lab, commands name no kubeconfig, whose path would differ in each run. */
+export const SHORT_COMMANDS: LauncherOptions = { [LAUNCHER_SETTINGS]: { hasOwnTerminals: true } };
+
+export async function start(options: LauncherOptions = {}): Promise<Cluster> {
+  const cluster = await freshCluster({ ...OPTIONS, ...SHORT_COMMANDS, ...options });
   onTestFinished(() => cluster.stop());
   return cluster;
 }
+
+/** Starts a cluster whose commands name its kubeconfig, as they do for users. */
+export const startWithFullCommands = (options: ClusterOptions = {}): Promise<Cluster> =>
+  start({ ...options, [LAUNCHER_SETTINGS]: {} });
 
 export async function check(cluster: Cluster, query = "within=20s"): Promise<CheckReport> {
   const api = new HttpClient(cluster.url, cluster);

@@ -1,4 +1,6 @@
+import type { InternalForkOptions } from "../../cluster/copies/fork/options.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/launcher-settings.js";
 import { origins } from "./origins.js";
 
 /** Options that mean the same in a fork. Others, such as `state` and `kubeconfig`, would apply only to its origin. */
@@ -15,8 +17,8 @@ async function startOrigin(options: ClusterOptions): Promise<Cluster> {
 }
 
 /** A fork would otherwise start its components at the test's first write, and their writes would mix with the test's. */
-export async function settledFork(origin: Cluster): Promise<Cluster> {
-  const fork = await origin.fork();
+export async function settledFork(origin: Cluster, options?: InternalForkOptions): Promise<Cluster> {
+  const fork = await origin.fork(options);
   await fork.settle();
   return fork;
 }
@@ -25,10 +27,11 @@ export async function settledFork(origin: Cluster): Promise<Cluster> {
  * Returns a cluster that no test has used, which the caller stops. Where the options allow, it is a fork, which is much
  * cheaper than a start. A test of the start itself calls `startCluster`.
  */
-export async function freshCluster(options: ClusterOptions = {}): Promise<Cluster> {
-  if (!canShareOrigin(options)) return startCluster(options);
+export async function freshCluster(launcherOptions: LauncherOptions = {}): Promise<Cluster> {
+  const { [LAUNCHER_SETTINGS]: settings, ...options } = launcherOptions;
+  if (!canShareOrigin(options)) return startCluster(launcherOptions);
   const key = JSON.stringify(options);
   const origin = origins.get(key) ?? startOrigin(options);
   origins.set(key, origin);
-  return settledFork(await origin);
+  return settledFork(await origin, { [LAUNCHER_SETTINGS]: settings });
 }

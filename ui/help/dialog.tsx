@@ -1,10 +1,11 @@
 import { render } from "preact";
-import { useState } from "preact/hooks";
+import { useContext, useState } from "preact/hooks";
 import { CodeButton } from "../lab/code-button.js";
 import { Markdown } from "../lab/markdown.js";
 import { type Texts, textsFor } from "../texts/index.js";
 import { Mention } from "../views/inline-code.js";
-import type { HelpTopic } from "./topics.js";
+import { KubeconfigFlag } from "../views/kubeconfig-flag.js";
+import { type HelpTopic, topicTextFor } from "./topics.js";
 import {
   type RecipeMention,
   suggestVariables,
@@ -20,8 +21,9 @@ interface RecipeProps {
 }
 
 /** Renders a recipe, with a field for each of its variables. */
-function Recipe({ topic: { name: topic, text }, choices, texts }: RecipeProps) {
-  const variables = variablesOfRecipe(text);
+function Recipe({ topic, choices, texts }: RecipeProps) {
+  const text = topicTextFor(topic, useContext(KubeconfigFlag) ?? "");
+  const variables = variablesOfRecipe(topic.text);
   const [values, setValues] = useState(() =>
     Object.fromEntries(variables.map((name) => [name, choices[name]?.length === 1 ? choices[name][0] : ""])),
   );
@@ -34,14 +36,14 @@ function Recipe({ topic: { name: topic, text }, choices, texts }: RecipeProps) {
             <label key={name}>
               <code>{name}=</code>
               <input
-                list={`${topic}-${name}`}
+                list={`${topic.name}-${name}`}
                 autocomplete="off"
                 autocapitalize="off"
                 spellcheck={false}
                 value={values[name]}
                 onInput={(event) => setValues({ ...values, [name]: event.currentTarget.value })}
               />
-              <datalist id={`${topic}-${name}`}>
+              <datalist id={`${topic.name}-${name}`}>
                 {choices[name]?.map((choice) => (
                   <option key={choice} value={choice} />
                 ))}
@@ -61,7 +63,7 @@ function Recipe({ topic: { name: topic, text }, choices, texts }: RecipeProps) {
 }
 
 /** Shows what `mockube help TOPIC` prints. A topic that it names opens on top, so the reader keeps their place. */
-export function showHelpTopic(topic: HelpTopic, mention: RecipeMention | undefined): void {
+export function showHelpTopic(topic: HelpTopic, mention: RecipeMention | undefined, flag: string): void {
   const texts = textsFor(document.documentElement.lang);
   const dialog = document.body.appendChild(document.createElement("dialog"));
   dialog.className = "modal help-topic";
@@ -72,7 +74,9 @@ export function showHelpTopic(topic: HelpTopic, mention: RecipeMention | undefin
       <button type="button" class="close-help" onClick={() => dialog.close()}>
         {texts.close}
       </button>
-      <Recipe topic={topic} choices={mention ? suggestVariables(mention, topic.name) : {}} texts={texts} />
+      <KubeconfigFlag.Provider value={flag}>
+        <Recipe topic={topic} choices={mention ? suggestVariables(mention, topic.name) : {}} texts={texts} />
+      </KubeconfigFlag.Provider>
     </Mention.Provider>,
     dialog,
   );

@@ -26,6 +26,19 @@ export const HELP_TOPICS: readonly HelpTopic[] = sections.map((section) => {
 export const findHelpTopic = (name: string | undefined): HelpTopic | undefined =>
   HELP_TOPICS.find((topic) => topic.name === name);
 
+const CODE = /```.*?```|`[^`]+`/gs;
+/** In the page's code, these words always start a command. */
+const PROGRAM = /\b(?:kubectl|helm|mockube help [\w-]+)(?=[ `])/g;
+const ABOUT_CURRENT_CLUSTER = /^\*\*These commands act on.*?`kubectl config current-context`\./s;
+
+/** Returns the text of a topic for one cluster. `flag` is empty, or selects it and begins with a space. */
+export function topicTextFor({ text }: HelpTopic, flag: string): string {
+  if (!flag) return text;
+  return text
+    .replace(ABOUT_CURRENT_CLUSTER, "**These commands act on the cluster whose kubeconfig they name.**")
+    .replace(CODE, (code) => code.replace(PROGRAM, (program) => program + flag));
+}
+
 /** Returns a heading, and a line for each topic. */
 export function listHelpTopics(): string[] {
   const width = Math.max(...HELP_TOPICS.map(({ name }) => name.length));

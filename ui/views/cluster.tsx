@@ -19,6 +19,7 @@ import { Events, filterEvents, latestEvents } from "./events.js";
 import { FoundObjects } from "./found.js";
 import { HiddenCauses } from "./hidden-causes.js";
 import { InjectedFaults, ShownFaults, useInjectedFaults } from "./injected-faults.js";
+import { KubeconfigFlag } from "./kubeconfig-flag.js";
 import { NamespaceMaps } from "./map/map.js";
 import { useRevealSubject } from "./map/reveal.js";
 import { Nodes } from "./nodes.js";
@@ -168,6 +169,7 @@ interface EmptyProps {
 
 /** Replaces a view that has nothing to show. If a filter is set, offers to clear it. */
 function Empty({ view, state: { texts, lab, moment }, filter, onClear }: EmptyProps) {
+  const flag = useContext(KubeconfigFlag);
   const query = filter.query.trim();
   if (query || filter.problemsOnly) {
     const queryText = filter.problemsOnly ? texts.noProblemsFor(query) : texts.noResults(query);
@@ -193,7 +195,9 @@ function Empty({ view, state: { texts, lab, moment }, filter, onClear }: EmptyPr
   return (
     <div class="nothing">
       <p>{isPodView ? texts.noWorkloads : emptyMessages[view]}</p>
-      {isPodView && !lab && isLive && <Code text="kubectl create deployment web --image nginx --replicas 3" />}
+      {isPodView && !lab && isLive && flag !== undefined && (
+        <Code text={`kubectl${flag} create deployment web --image nginx --replicas 3`} />
+      )}
     </div>
   );
 }

@@ -1,11 +1,13 @@
 /** Lists the injected faults above a view. They are polled, because partitions and freezes are in no API object. */
 import { createContext } from "preact";
+import { useContext } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import { keyOf } from "../history/summary.js";
 import { hidesCauses } from "../model/causes.js";
 import type { ShownFault } from "../model/injected-faults.js";
 import type { PageState } from "../state.js";
 import type { Texts } from "../texts/index.js";
+import { KubeconfigFlag } from "./kubeconfig-flag.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 import { usePolledList } from "./problems.js";
@@ -18,12 +20,16 @@ export const useInjectedFaults = (state: PageState, actions: Actions): readonly 
   usePolledList(state.moment === undefined && !hidesCauses(state), () => actions.loadFaults(), [state.texts]);
 
 export function InjectedFaults({ of: faults, texts }: { readonly of: readonly ShownFault[]; readonly texts: Texts }) {
+  const flag = useContext(KubeconfigFlag);
   if (faults.length === 0) return null;
   return (
     <List class="faults injected" label={texts.injectedFaults}>
       {faults.slice(0, MAX_LISTED).map(({ id, text, targets: [{ kind, namespace = "", name }] }) => (
         <li key={id}>
-          <ObjectButton objectKey={keyOf(kind, namespace, name)} title={`mockube fault remove ${id}`}>
+          <ObjectButton
+            objectKey={keyOf(kind, namespace, name)}
+            title={flag === undefined ? undefined : `mockube fault remove${flag} ${id}`}
+          >
             <span aria-hidden="true">↯</span> {text}
           </ObjectButton>
         </li>

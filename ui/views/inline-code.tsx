@@ -4,6 +4,7 @@ import { findHelpTopic, type HelpTopic } from "../help/topics.js";
 import type { RecipeMention } from "../help/variables.js";
 import type { Texts } from "../texts/index.js";
 import { Copyable } from "./copyable.js";
+import { KubeconfigFlag } from "./kubeconfig-flag.js";
 
 /** Each word gets an element, because a browser would break the line after its hyphens and slashes. */
 const Words = ({ text }: { readonly text: string }) => (
@@ -11,14 +12,16 @@ const Words = ({ text }: { readonly text: string }) => (
 );
 
 const helpTopicOf = (command: string): HelpTopic | undefined =>
-  findHelpTopic(/^mockube help (\S+)$/.exec(command)?.[1]);
+  findHelpTopic(/^mockube help (\S+)(?: --kubeconfig .+)?$/.exec(command)?.[1]);
 
 /** Provides the text around a link to a recipe, if that text is about an object. */
 export const Mention = createContext<RecipeMention | undefined>(undefined);
 
 function HelpLink({ topic, text }: { readonly topic: HelpTopic; readonly text: string }) {
   const mention = useContext(Mention);
-  const show = async () => (await import("../help/dialog.js")).showHelpTopic(topic, mention);
+  // The flag in the text is not used, because a message can quote anyone's text.
+  const flag = useContext(KubeconfigFlag) ?? "";
+  const show = async () => (await import("../help/dialog.js")).showHelpTopic(topic, mention, flag);
   return (
     <button type="button" class="help-link" aria-haspopup="dialog" onClick={() => void show()}>
       <code>{text}</code>

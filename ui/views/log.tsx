@@ -1,11 +1,12 @@
 import type { ComponentChildren } from "preact";
-import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import { type ContainerSummary, type PodSummary, summaryKey } from "../history/summary.js";
 import type { ShownLog } from "../log/follow.js";
 import type { LogLine } from "../log/tail.js";
 import type { Texts } from "../texts/index.js";
 import { WithCode } from "./inline-code.js";
+import { KubeconfigFlag } from "./kubeconfig-flag.js";
 
 interface LogProps {
   readonly pod: PodSummary;
@@ -140,7 +141,8 @@ function useLog({ pod, container: { name, state, restarts }, isPrevious, follow 
 
 /** Renders the lines, and says which are missing before and after them. */
 function LogFrame({ pod, container, isPrevious, texts, log, showEarlier }: LogSource & FollowedLog) {
-  const command = `kubectl logs ${pod.name} --namespace ${pod.namespace} --container ${container.name}`;
+  const flag = useContext(KubeconfigFlag);
+  const command = `kubectl${flag} logs ${pod.name} --namespace ${pod.namespace} --container ${container.name}`;
   return (
     <div class="log-frame">
       {log?.cutBy && (
@@ -151,7 +153,9 @@ function LogFrame({ pod, container, isPrevious, texts, log, showEarlier }: LogSo
               {texts.earlierLines}
             </button>
           ) : (
-            <WithCode text={texts.restOfLog(isPrevious ? `${command} --previous` : command)} copyTexts={texts} />
+            flag !== undefined && (
+              <WithCode text={texts.restOfLog(isPrevious ? `${command} --previous` : command)} copyTexts={texts} />
+            )
           )}
         </p>
       )}

@@ -1,5 +1,5 @@
 import { inEnglish } from "../../../client/component/phrase.js";
-import { addressedTo } from "../../../client/component/usage.js";
+import { translatorFor } from "../../../client/component/usage.js";
 import { isAddon } from "../../../client/helpers/addons.js";
 import type { CheckContext } from "../../../diagnosis/context.js";
 import { listErasureWarnings, withErasureWarnings } from "../../../diagnosis/erasures/warnings.js";
@@ -14,15 +14,13 @@ import { type CheckSubject, podsOf } from "../../../diagnosis/workloads.js";
 import { findWriteLoops } from "../../../diagnosis/write-loop-findings.js";
 import type { CallContext } from "../context.js";
 
-const translatorOf = ({ caller }: CheckContext) => addressedTo(caller, inEnglish);
-
 /** The fixes of these findings can remove what keeps a volume's files, so the warnings about those come first. */
 function formatAll(context: CheckContext, findings: readonly RawFinding[]): string[] {
   if (findings.length === 0) return [];
   const warned = withErasureWarnings(context);
   const warnings = new Set(findings.flatMap(({ object }) => listErasureWarnings(warned, object.namespace)));
   return [...warnings, ...findings].map((raw) =>
-    formatFinding(completeFinding(warned, raw, translatorOf(context)), inEnglish).join("\n"),
+    formatFinding(completeFinding(warned, raw, translatorFor(context)), inEnglish).join("\n"),
   );
 }
 
@@ -34,7 +32,7 @@ const listReady = (context: CheckContext): CheckSubject[] =>
 export function describeOtherErrors({ checkContext }: CallContext): string[] {
   const context = withNameCache(checkContext);
   const errors = listReady(context)
-    .flatMap((subject) => runCheckRules(context, subject, translatorOf(context)))
+    .flatMap((subject) => runCheckRules(context, subject, translatorFor(context)))
     .filter(({ severity }) => severity === "error");
   return formatAll(context, errors);
 }
@@ -43,8 +41,8 @@ export function describeOtherErrors({ checkContext }: CallContext): string[] {
 export const describeSkippedCommands = ({ checkContext: context }: CallContext): string[] =>
   listReady(context)
     .filter((subject) => !podsOf(context.informers, subject).some(isAddon))
-    .flatMap((subject) => runCheckRules(context, subject, translatorOf(context)))
-    .flatMap((raw) => (raw.code === NOT_RUN ? completeFinding(context, raw, translatorOf(context)).message : []));
+    .flatMap((subject) => runCheckRules(context, subject, translatorFor(context)))
+    .flatMap((raw) => (raw.code === NOT_RUN ? completeFinding(context, raw, translatorFor(context)).message : []));
 
 export const describeWriteLoops = async ({ checkContext }: CallContext, afterFailure: boolean): Promise<string[]> =>
   formatAll(checkContext, await findWriteLoops(checkContext, () => true, afterFailure));

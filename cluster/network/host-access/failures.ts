@@ -1,14 +1,11 @@
 /** Adds the cause to a failed lookup or connection, and remembers it for the report of a failed test. */
 import { escapeControlCharacters } from "../../../api/kinds/text.js";
-import { inEnglish } from "../../../client/component/phrase.js";
-import { addressedTo } from "../../../client/component/usage.js";
+import { translatorFor } from "../../../client/component/usage.js";
 import type { CheckContext } from "../../../diagnosis/context.js";
 import { explainHostConnection, explainHostLookup } from "../../../diagnosis/network/host-connections.js";
 import { ConnectError } from "../../../simulation/kernel/attempts.js";
 import { API_ADDRESS } from "../../built-in-objects/loops/kubernetes-service.js";
 import { networkError } from "./resolve.js";
-
-const translatorOf = ({ caller }: CheckContext) => addressedTo(caller, inEnglish);
 
 const withCause = (code: string, summary: string, lines: readonly string[]): Error =>
   networkError(code, `${summary}: ${lines.map(escapeControlCharacters).join("\n  ")}`);
@@ -19,7 +16,7 @@ export function explainLookupError(
   host: string,
   namespace: string,
 ): Error {
-  const lines = error.code === "ENOTFOUND" ? explainHostLookup(context, host, namespace, translatorOf(context)) : [];
+  const lines = error.code === "ENOTFOUND" ? explainHostLookup(context, host, namespace, translatorFor(context)) : [];
   return lines.length > 0 ? withCause("ENOTFOUND", error.message, lines) : error;
 }
 
@@ -35,7 +32,7 @@ export function explainConnectError(
   return withCause(
     code,
     `connect ${code} ${host}:${port}`,
-    explainHostConnection(context, attempt, translatorOf(context)),
+    explainHostConnection(context, attempt, translatorFor(context)),
   );
 }
 

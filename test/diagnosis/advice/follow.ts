@@ -5,10 +5,10 @@ import type { Cluster, ClusterOptions, Finding } from "../../../cluster/index.js
 import type { Json } from "../../support/http.js";
 import { hasTool } from "../../support/tools.js";
 import { findLostMarkers, namesVolume, plantMarkers } from "../data/markers.js";
-import { check, type Manifest, manifest, start } from "../support.js";
+import { check, type Manifest, manifest, startWithFullCommands } from "../support.js";
 import { templatesOf } from "../templates.js";
 import { RecipeReader } from "./recipes.js";
-import { IN_NAMESPACE, type Step, shell } from "./shell.js";
+import { IN_NAMESPACE, type Step, shell, withoutFlags } from "./shell.js";
 
 export { IN_NAMESPACE, type Step, shell };
 
@@ -70,7 +70,7 @@ export const stepsOf = (fix: string): string[] => fix.split("; then ");
 export const run =
   (prefix: string, value = ""): Step =>
   (cluster, fix) => {
-    const command = commandsOf(fix).find((line) => line.startsWith(prefix));
+    const command = commandsOf(fix).find((line) => withoutFlags(line).startsWith(prefix));
     if (!command) throw new Error(`no "${prefix}" in: ${fix}`);
     return shell(command.replace(/\b(IMAGE|VALUE|SIZE|NODE|PASSWORD|FILE)\b/g, value))(cluster, fix);
   };
@@ -91,7 +91,7 @@ export const inPod =
 export const says =
   (words: string): Step =>
   async (_, fix) =>
-    expect(fix).toContain(words);
+    expect(withoutFlags(fix)).toContain(words);
 
 export const FIX_TEMPLATES = templatesOf("advise");
 
@@ -123,6 +123,11 @@ async function explainGone(
 
 const COMMAND_LINE = /(?<=^ +)(kubectl|mockube|echo|printf) .*/gm;
 
+/** `mockube up` starts another cluster. */
+function expectFlags(command: string): void {
+  expect(command).not.toMatch(/(^|[|(&;] ?)(kubectl|helm|mockube (?!up )\S+ \S+)( (?!--kubeconfig \/)|$)/);
+}
+
 /** One step stays on its line. Of several steps, each command is alone on a line. */
 function expectPrinted(text: string, { fix = "", steps }: Partial<Pick<Finding, "fix" | "steps">> = {}): void {
   if (!steps) return void expect(text).toContain(`fix: ${fix}`);
@@ -132,7 +137,7 @@ function expectPrinted(text: string, { fix = "", steps }: Partial<Pick<Finding, 
 
 export async function followAdvice(failure: Failure): Promise<void> {
   const { options, breakWith, object, code = "NotReady", cause, facts, proves = [], follow } = failure;
-  const cluster = await start(options);
+  const cluster = await startWithFullCommands(options);
   const play = async (steps: readonly Step[], fix = "", text = ""): Promise<void> => {
     for (const step of steps) {
       await step(cluster, fix, text);
@@ -153,8 +158,8 @@ export async function followAdvice(failure: Failure): Promise<void> {
   );
   expect(finding?.code ?? null, text).toBe(code);
   const [first, ...others] = (finding && finding.severity !== "error" ? finding.message : text).split("\n");
-  expect(first).toMatch(cause);
-  if (facts) expect(others.join("\n")).toMatch(facts);
+  expect(withoutFlags(first)).toMatch(cause);
+  if (facts) expect(withoutFlags(others.join("\n"))).toMatch(facts);
   const fix = finding?.fix ?? causes?.[0].fix;
   if (!follow) return expect([finding?.hasFix ?? false, causes?.[0].fix], text).toEqual([false, undefined]);
   // `why` gives only one line to a finding about an add-on, whose fix is then in the report of `check`.
@@ -167,7 +172,8 @@ export async function followAdvice(failure: Failure): Promise<void> {
   const english = isElsewhere ? await printFix("en") : text;
   expectPrinted(english, finding ?? causes?.[0]);
   expect(fix).not.toMatch(PROMISE);
-  expect(fix).not.toMatch(FORBIDDEN_COMMAND);
+  expect(withoutFlags(fix ?? "")).not.toMatch(FORBIDDEN_COMMAND);
+  for (const command of commandsOf(fix ?? "")) expectFlags(command);
   for (const words of proves) expect(fix).toMatch(patternOf(findTemplate(words)));
   const korean = await printFix("ko");
   for (const command of commandsOf(fix ?? "")) expect(korean).toContain(command);

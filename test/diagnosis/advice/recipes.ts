@@ -110,7 +110,7 @@ export class RecipeReader {
 export const recipe =
   (topic: string, follow: (reader: RecipeReader, text: string, cluster: Cluster) => Promise<unknown>): Step =>
   (cluster, fix, text = "") => {
-    expect(fix).toContain(`\`mockube help ${topic}\``);
+    expect(fix).toContain(`\`mockube help ${topic} --kubeconfig `);
     return follow(new RecipeReader(cluster), text, cluster);
   };
 
