@@ -12,11 +12,16 @@ interface AdvisedCluster {
   readonly context?: string | undefined;
 }
 
-/** `down` needs a flag even for the default folder, while kubectl uses another mockube. */
+/**
+ * Even the default folder needs a flag while kubectl uses another mockube. Commands other than `up` and `down` also
+ * follow KUBECONFIG to a cluster that is not mockube.
+ */
 function needsStateFlag(words: string, state: string): boolean {
   if (state !== DEFAULT_STATE_FOLDER) return true;
-  const context = words.startsWith("down") ? findCurrentContext(kubectlFiles()) : undefined;
-  return context?.isMockube === true && (context.folder === undefined || !isSameFolder(context.folder, state));
+  if (words.startsWith("up")) return false;
+  const context = findCurrentContext(kubectlFiles());
+  if (context?.isMockube) return context.folder === undefined || !isSameFolder(context.folder, state);
+  return !words.startsWith("down") && context !== undefined && Boolean(process.env.KUBECONFIG);
 }
 
 /** `words` and `options` are already quoted for the user's shell. */

@@ -5,7 +5,7 @@
 
 import type { OutsideClients } from "../client/component/outside-clients.js";
 import type { ActivityTracker, Clock, ControllerContext } from "../client/component/types.js";
-import type { Reader } from "../client/component/usage.js";
+import type { AdviceReader } from "../client/component/usage.js";
 import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
 import type { Client, Informers } from "../client/index.js";
 import type { Limiter } from "../client/limiter.js";
@@ -138,7 +138,7 @@ export interface ClusterEvidence {
   /** Explains what an object is waiting for, as `mockube why` does. */
   readonly why: Why;
   /** Explains for a client of the control API. */
-  whyFor(reader: Reader, withLogs: boolean): Why;
+  whyFor(reader: AdviceReader, withLogs: boolean): Why;
   /** Provides the kubeconfig that commands name for a reader who has named none. */
   useKubeconfig(getFile: () => string): void;
   /** One function for each `wait` call in progress. Each describes its call for the report of a failed test. */

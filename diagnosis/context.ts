@@ -5,7 +5,7 @@ import type { Kind, KindHook } from "../api/kinds/kind.js";
 import type { Service, ServicePort } from "../api/kinds/schema/api/core.v1.js";
 import type { Event, PersistentVolume } from "../client/api.js";
 import type { DecisionJournal } from "../client/component/journal.js";
-import type { Reader } from "../client/component/usage.js";
+import type { AdviceReader } from "../client/component/usage.js";
 import type { Client, Informers } from "../client/index.js";
 import type { ClusterNames } from "../dns/corefile/cluster-names.js";
 import type { ContainerAccess } from "../kubelet/containers/container-access.js";
@@ -50,7 +50,7 @@ export interface VolumeFiles {
 }
 
 /** All that the diagnosis knows of a cluster, and of who asks. */
-export interface CheckContext extends ContainerFacts, Reader {
+export interface CheckContext extends ContainerFacts, AdviceReader {
   readonly kinds: KindCatalogue;
   readonly client: Client;
   readonly informers: Informers;

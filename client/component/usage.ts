@@ -77,14 +77,14 @@ export const USAGE = {
 };
 
 /** Who reads a message about a cluster. */
-export interface Reader {
+export interface AdviceReader {
   /** Advice names calls and options as this caller would write them. */
   readonly caller: Caller;
   /** The file that commands must name to reach the cluster, or "" if they need none. It may be written on demand. */
   kubeconfig(): string;
 }
 
-function address(phrase: Phrase, caller: Caller, kubeconfig?: Reader["kubeconfig"]): Phrase {
+function address(phrase: Phrase, caller: Caller, kubeconfig?: AdviceReader["kubeconfig"]): Phrase {
   if (phrase.spellings && caller !== "cli") return verbatim(phrase.spellings[caller]);
   if (phrase.selectsCluster && kubeconfig) return verbatim(formatKubeconfigFlag(kubeconfig()));
   const values = phrase.values.map((value) => (typeof value === "object" ? address(value, caller, kubeconfig) : value));
@@ -99,6 +99,6 @@ export const addressedTo =
 
 /** Like `addressedTo`, and makes commands select the cluster. No text is searched, so what users wrote stays as it is. */
 export const translatorFor =
-  ({ caller, kubeconfig }: Reader, translate = inEnglish) =>
+  ({ caller, kubeconfig }: AdviceReader, translate = inEnglish) =>
   (phrase: Phrase): string =>
     translate(address(phrase, caller, kubeconfig));

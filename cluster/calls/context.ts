@@ -2,7 +2,7 @@ import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { OutsideClients } from "../../client/component/outside-clients.js";
 import type { Caller } from "../../client/component/phrase.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
-import type { Reader } from "../../client/component/usage.js";
+import type { AdviceReader } from "../../client/component/usage.js";
 import type { Client, Informers } from "../../client/index.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import type { ExplainOptions, Explanation } from "../../diagnosis/why.js";
@@ -24,7 +24,7 @@ export interface CallerSettings {
   defaultTimeoutMs(): number;
 }
 
-export const readerOf = ({ caller, kubeconfigFile }: CallerSettings, cluster: Reader): Reader => ({
+export const readerOf = ({ caller, kubeconfigFile }: CallerSettings, cluster: AdviceReader): AdviceReader => ({
   caller,
   kubeconfig: kubeconfigFile === undefined ? cluster.kubeconfig : () => kubeconfigFile,
 });

@@ -1,7 +1,7 @@
 /** What a client says about itself, so that a call behaves as it does in the library, and advises in its language. */
 
 import { CALLERS } from "../../client/component/phrase.js";
-import type { Reader } from "../../client/component/usage.js";
+import type { AdviceReader } from "../../client/component/usage.js";
 import { badRequest } from "../../server/errors.js";
 import { type CallerSettings, readerOf } from "../calls/context.js";
 import { defaultWaitTimeoutMs } from "../calls/wait-timeout.js";
@@ -21,5 +21,5 @@ export function readCallerSettings(query: URLSearchParams): CallerSettings {
   return { caller, kubeconfigFile: query.get("kubeconfig") ?? undefined, defaultTimeoutMs };
 }
 
-export const readReader = (query: URLSearchParams, cluster: Reader): Reader =>
+export const readReader = (query: URLSearchParams, cluster: AdviceReader): AdviceReader =>
   readerOf(readCallerSettings(query), cluster);

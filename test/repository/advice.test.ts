@@ -112,7 +112,9 @@ const SKIPPED_LINES = /^\s*(\/\/|\/?\*|\$ |requirePosixShell).*$/gm;
 
 it("lists every source file that prints a mockube command", () => {
   const names = [...read("cli/commands.ts").matchAll(/^ +"?([a-z-]+)"?: async/gm)].map(([, name]) => name);
-  const command = new RegExp(`mockube ((${names.join("|")})\\b|with --|\\$\\{)|advisedCommand\\(|command\\("mockube"`);
+  const command = new RegExp(
+    `mockube ((${names.join("|")})\\b|with --|\\$\\{)|advisedCommand\\(|(command|clusterCommandLine)\\("mockube"`,
+  );
   const files = projectFiles();
   const sources = files.filter((file) => /\.tsx?$/.test(file) && !SKIPPED_FILES.test(file));
   const found = sources.filter((file) => command.test(read(file).replace(SKIPPED_LINES, "")));
