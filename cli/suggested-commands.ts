@@ -18,7 +18,7 @@ export const kubeconfigToName = async (files: readonly string[]): Promise<string
 export async function kubeconfigParameter(api: ClusterApi, files: readonly string[]): Promise<string> {
   const kubeconfig = await kubeconfigToName(files);
   // A cluster keeps running while mockube is upgraded, and an older one ignores the parameter.
-  if (kubeconfig && (await api.request("GET", "/mockube/why/flag?kubeconfig=")).code === 404) {
+  if (kubeconfig && (await api.request("GET", "/mockube/problems/kubeconfig-flag?kubeconfig=")).code === 404) {
     const [select] = setVariableCommands("KUBECONFIG", kubeconfig);
     warn(`this cluster's commands name no kubeconfig until you restart it. Before you use one, run: ${select}`);
   }

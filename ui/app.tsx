@@ -152,7 +152,7 @@ function startRefresher(store: PageStateStore, server: PageApi, signal: AbortSig
   signal.addEventListener("abort", () => clearInterval(timer));
   const loadKubeconfigFlag = (): void =>
     void server
-      .request<{ flag: string }>("/mockube/why/flag")
+      .request<{ flag: string }>("/mockube/problems/kubeconfig-flag")
       .then(({ flag }) => store.setState({ kubeconfigFlag: flag }), ignore);
   return { refresh, refreshReasons, loadKubeconfigFlag, updateDetails };
 }

@@ -1,6 +1,7 @@
 /** The routes from which the web UI learns which objects have problems. They quote no logs. */
 
 import { PODS, type Pod } from "../../client/api.js";
+import { formatKubeconfigFlag } from "../../client/component/commands.js";
 import { translatorFor } from "../../client/component/usage.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import type { CheckContext } from "../../diagnosis/context.js";
@@ -36,6 +37,12 @@ export const problemRoutes = ({
       );
       return { problems: await listProblems(checkContext, translate) };
     },
+  },
+  // What the commands in advice have after `kubectl`. The web UI adds it to its own.
+  "GET problems/kubeconfig-flag": {
+    namesCauses: "never",
+    isOpenToPage: true,
+    handle: (query) => ({ flag: formatKubeconfigFlag(readReader(query, checkContext).kubeconfig()) }),
   },
   "GET problems/usage": {
     namesCauses: "always",

@@ -1,4 +1,3 @@
-import { formatKubeconfigFlag } from "../../client/component/commands.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
 import type { ClusterEvidence } from "../types.js";
 import { readReader } from "./caller.js";
@@ -13,11 +12,5 @@ export function whyRoutes({ whyFor, checkContext }: ClusterEvidence): ControlEnd
     // Only POST quotes logs, so that the permission to read `/mockube/` does not expose them.
     "GET why": { namesCauses: "always", isOpenToPage: true, handle: route(false) },
     "POST why": { namesCauses: "always", handle: route(true) },
-    // What the commands in advice have after `kubectl`. The web UI adds it to its own.
-    "GET why/flag": {
-      namesCauses: "never",
-      isOpenToPage: true,
-      handle: (query) => ({ flag: formatKubeconfigFlag(readReader(query, checkContext).kubeconfig()) }),
-    },
   };
 }

@@ -84,7 +84,7 @@ describe("mockube check", () => {
 });
 
 describe("a claim that waits for a default StorageClass", () => {
-  const NOTICE = /^mockube: claim default\/data.* no default StorageClass.*kubectl annotate .* gp2 /gm;
+  const NOTICE = /^mockube: claim default\/data.* no default StorageClass.*kubectl --kubeconfig .+ annotate .* gp2 /gm;
   const EKS = ["--environment", "eks"];
 
   it("gets one line from exec, and fails check", async () => {
@@ -113,7 +113,12 @@ describe("a claim that waits for a default StorageClass", () => {
   });
 
   it.each([
-    { environment: "eks", spec: {}, fixes: ["kubectl annotate"], outcome: "suggests marking a default class" },
+    {
+      environment: "eks",
+      spec: {},
+      fixes: [" annotate --overwrite storageclass gp2"],
+      outcome: "suggests marking a default class",
+    },
     { environment: "none", spec: {}, fixes: ["--environment kind"], outcome: "suggests another environment" },
     {
       environment: "eks",

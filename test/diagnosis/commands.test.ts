@@ -54,7 +54,7 @@ describe("the commands in a cluster's reports", () => {
     ];
     const flag = ` --kubeconfig ${cluster.kubeconfigFile}`;
     for (const report of reports) expect(report).toContain(`kubectl${flag} label namespace default`);
-    expect(await get("why/flag")).toEqual({ flag });
+    expect(await get("problems/kubeconfig-flag")).toEqual({ flag });
     expect(JSON.stringify(await cluster.events("deployment/shop"))).not.toContain("kubeconfig");
   });
 

@@ -8,7 +8,7 @@ import { HttpClient } from "../support/http.js";
 export const OPTIONS: ClusterOptions = { nodes: 1, environment: "kind", clock: "manual", dnsPort: false };
 
 /** As in a lab, commands name no kubeconfig, whose path would differ in each run. */
-export const SHORT_COMMANDS: LauncherOptions = { [LAUNCHER_SETTINGS]: { hasOwnTerminals: true } };
+const SHORT_COMMANDS: LauncherOptions = { [LAUNCHER_SETTINGS]: { hasOwnTerminals: true } };
 
 export async function start(options: LauncherOptions = {}): Promise<Cluster> {
   const cluster = await freshCluster({ ...OPTIONS, ...SHORT_COMMANDS, ...options });

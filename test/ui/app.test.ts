@@ -595,6 +595,7 @@ describe("untrusted text from objects and labs", () => {
       "/lab/files",
       "/mockube/problems",
       "/mockube/problems/faults",
+      "/mockube/problems/kubeconfig-flag",
       "/mockube/problems/placeholders",
       "/mockube/why",
     ]);

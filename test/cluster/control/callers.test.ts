@@ -13,13 +13,13 @@ const post = (path: string) => server.api.request("POST", `/mockube/${path}`);
 
 describe("the caller parameter", () => {
   it.each([
-    ["", "mockube clock advance Ns"],
+    ["", "mockube clock advance --kubeconfig /a Ns"],
     ["javascript", "await cluster.time.advance(N_000)"],
     ["python", "cluster.clock.advance(N)"],
     ["go", "cluster.Advance(N * time.Second)"],
     ["java", "cluster.advance(Duration.ofSeconds(N))"],
   ])("words the advice for %j in waits, explanations and reports", async (caller, advice) => {
-    const query = `object=pod/far&caller=${caller}`;
+    const query = `object=pod/far&caller=${caller}&kubeconfig=/a`;
     const texts = [
       (await post(`wait?${query}&for=ready&within=1ms`)).body.message,
       (await post(`diagnose?${query}`)).body.text,

@@ -69,7 +69,9 @@ describe("the environment local", () => {
     await serve(cluster, "web", port, BALANCER);
     expect(cluster.ingress).toBeUndefined();
     await expect(fetch(`http://127.0.0.1:${port}`)).rejects.toThrow();
-    expect((await cluster.why("service/web")).text).toMatch(/publishNodePorts.*kubectl port-forward service\/web/);
+    expect((await cluster.why("service/web")).text).toMatch(
+      /publishNodePorts.*kubectl --kubeconfig \S+ port-forward service\/web/,
+    );
   });
 
   it("leaves a pod its own loopback address", async () => {
@@ -286,7 +288,7 @@ describe("an autoscaler", () => {
 
   it("says that other usage is assumed, until its advice is followed", async () => {
     const { cluster, warning, replicasAfter, annotate } = await autoscale("nginx");
-    const advice = "kubectl annotate service/shop -n default simulate.mockube.dev/cpu=700m";
+    const advice = `kubectl --kubeconfig ${cluster.kubeconfigFile} annotate service/shop -n default simulate.mockube.dev/cpu=700m`;
     expect(warning).toContain(advice);
     expect((await cluster.why("hpa/shop")).text).toContain(advice);
     await annotate();

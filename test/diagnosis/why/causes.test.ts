@@ -73,7 +73,9 @@ describe("mockube why: root causes", () => {
     expect(effect).toMatch(
       /^ {2}effect: pull is not Ready: its container is in (ErrImagePull|ImagePullBackOff), and secret regcred for pulling it does not exist, next try in \d+ s \(imagePullSecrets\)$/,
     );
-    expect(await explain("pod/never")).toContain("  fix: load the image: `mockube image load other:1.0`");
+    expect(await explain("pod/never")).toContain(
+      `  fix: load the image: \`mockube image load --kubeconfig ${stage.cluster.kubeconfigFile} other:1.0\``,
+    );
   });
 
   it("names the missing PV when a pod and its claim wait for each other", async () => {
@@ -155,7 +157,10 @@ describe("mockube why: root causes", () => {
     await cluster.delete("ingressclass/ngnix");
     const status = { status: { loadBalancer: { ingress: [{ ip: "192.0.2.1" }] } } };
     await stage.patch("Service", "web", status, "status");
-    expect(await explain("svc/web")).toEqual(["service web is ready", expect.stringContaining("kubectl port-forward")]);
+    expect(await explain("svc/web")).toEqual([
+      "service web is ready",
+      expect.stringContaining(" port-forward service/web "),
+    ]);
   });
 
   it("explains an HPA without metrics or without a target", async () => {
@@ -168,7 +173,9 @@ describe("mockube why: root causes", () => {
     expect(web).toBe(
       "horizontalpodautoscaler web does not scale: nothing in this cluster serves metrics, so it only keeps deployment web between 1 and 5 replicas (FailedGetResourceMetric)",
     );
-    expect(way).toContain("kubectl scale deployment/web -n NAMESPACE --replicas=5");
+    expect(way).toContain(
+      `kubectl --kubeconfig ${stage.cluster.kubeconfigFile} scale deployment/web -n NAMESPACE --replicas=5`,
+    );
     expect((await explain("hpa/gone"))[0]).toContain('deployments.apps "gone" not found (FailedGetScale)');
   });
 

@@ -67,10 +67,11 @@ describe.runIf(CHROMIUM)("a help topic in a browser", () => {
     const dialog = await openTopic(page.locator(".details"), "deleted-claim");
     // The text names no claim, so only the namespace is known.
     const blocks = blocksOf("deleted-claim").map(
-      (block) => `${block.includes("$NS") ? "NS=default\n" : ""}${block.trimEnd()}`,
+      (block) =>
+        `${block.includes("$NS") ? "NS=default\n" : ""}${block.trimEnd().replaceAll("kubectl ", `kubectl --kubeconfig ${cluster.kubeconfigFile} `)}`,
     );
     expect(await dialog.locator(".markdown p").first().innerText()).toMatch(
-      /^These commands act on kubectl's current cluster/,
+      /^These commands act on the cluster whose kubeconfig they name/,
     );
     expect(await dialog.locator("pre").allTextContents()).toEqual(blocks);
     await dialog.getByRole("button", { name: "Copy" }).first().click();

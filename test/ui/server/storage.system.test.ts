@@ -114,7 +114,7 @@ describe.runIf(CHROMIUM)("claims and volumes in a browser", () => {
     expect(await rowOf(page, "data-healthy-0").locator(".why").count()).toBe(0);
     await inspect(page, "claim", "data-full-0");
     expect(await statementsAbout(page, "data-full-0")).toEqual([expect.stringMatching(/^claim data-full-0 is full/)]);
-    expect((await page.locator(".details").innerText()).match(/kubectl patch pvc/g)).toHaveLength(1);
+    expect((await page.locator(".details").innerText()).match(/kubectl --kubeconfig \S+ patch pvc/g)).toHaveLength(1);
     expect(await page.getByRole("meter").getAttribute("aria-valuetext")).toBe("100 %");
     await page.close();
   });

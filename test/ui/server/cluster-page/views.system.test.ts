@@ -94,7 +94,9 @@ describe.runIf(CHROMIUM)("the views in a browser", () => {
       await dialog.getByRole("button", { name: /^Cop/ }).first().click();
       return page.evaluate("navigator.clipboard.readText()");
     };
-    expect(await copyFirstBlock()).toMatch(/^NS=recipe CLAIM=files POD=app\nkubectl -n \$NS get pvc \$CLAIM/);
+    expect(await copyFirstBlock()).toMatch(
+      /^NS=recipe CLAIM=files POD=app\nkubectl --kubeconfig \S+ -n \$NS get pvc \$CLAIM/,
+    );
     await dialog.getByLabel("POD").fill("other");
     expect(await copyFirstBlock()).toMatch(/^NS=recipe CLAIM=files POD=other\n/);
     expect(await accessibilityViolations(page)).toEqual([]);
