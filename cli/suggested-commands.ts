@@ -2,26 +2,35 @@
 import { type ClusterCommandWords, clusterCommandLine } from "../client/component/commands.js";
 import { translatorFor } from "../client/component/usage.js";
 import type { ClusterApi } from "../client/remote/cluster-api.js";
-import { setVariableCommands } from "../testing/process/shell-quote.js";
+import { UserError } from "../client/user-error.js";
+import { areGuardsOff, findOwnClusters, serversIn } from "../testing/guard/own-clusters.js";
+import { isMockube } from "./data/mockube-only.js";
 import { findTemporaryCluster } from "./lifecycle/find.js";
-import { warn } from "./print.js";
 import { isKubectlDefault } from "./target.js";
+
+/** After `KUBECONFIG=FILE mockube why`, the user's shell still leads to one of their other clusters, if they have any. */
+function mayShellUseOtherCluster(files: readonly string[]): boolean {
+  const { env } = process;
+  if (!env.KUBECONFIG || files.length > 1 || env.MOCKUBE_LAB_KUBECONFIG || areGuardsOff(env)) return false;
+  const addresses = serversIn(files[0]).map(([address]) => address);
+  return [...findOwnClusters({ HOME: env.HOME }).servers.keys()].some((address) => !addresses.includes(address));
+}
 
 /**
  * Returns "" if kubectl uses these files anyway. Under `mockube exec` and in a test, that holds only for this process,
  * and not for the shell into which the user pastes a command.
  */
 export const kubeconfigToName = async (files: readonly string[]): Promise<string> =>
-  isKubectlDefault(files) && !(await findTemporaryCluster()) ? "" : files[0];
+  isKubectlDefault(files) && !mayShellUseOtherCluster(files) && !(await findTemporaryCluster()) ? "" : files[0];
 
 /** Returns the parameter `kubeconfig` for a request whose answer has advice. */
 export async function kubeconfigParameter(api: ClusterApi, files: readonly string[]): Promise<string> {
   const kubeconfig = await kubeconfigToName(files);
+  if (!kubeconfig) return kubeconfig;
   // A cluster keeps running while mockube is upgraded, and an older one ignores the parameter.
-  if (kubeconfig && (await api.request("GET", "/mockube/problems/kubeconfig-flag?kubeconfig=")).code === 404) {
-    const [select] = setVariableCommands("KUBECONFIG", kubeconfig);
-    warn(`this cluster's commands name no kubeconfig until you restart it. Before you use one, run: ${select}`);
-  }
+  const { code } = await api.request("GET", "/mockube/problems/kubeconfig-flag?kubeconfig=");
+  if (code === 404 && (await isMockube(api)))
+    throw new UserError("this cluster runs an older mockube, whose advice could act on another cluster. Restart it");
   return kubeconfig;
 }
 

@@ -5,6 +5,8 @@ import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { kubeconfigParameter } from "../../cli/suggested-commands.js";
+import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import { deployment, pod, statefulSet } from "../diagnosis/support.js";
 import { hasTool } from "../support/tools.js";
@@ -40,6 +42,19 @@ describe.skipIf(!hasTool("kubectl"))("suggested commands", () => {
     const { causes } = JSON.parse(await paste("mockube why deployment/shop -n agent --kubeconfig demo -o json"));
     await paste(/`(kubectl [^`]+)`/.exec(causes[0].fix)?.[1]);
     expect(Object.values((await cluster.get("namespace/agent")).metadata.labels ?? {})).toContain("privileged");
+  });
+
+  it("name a kubeconfig that was set for one command, if the user has another cluster", async () => {
+    const user = "HOME=$PWD/user MOCKUBE_OWN_CLUSTER= KUBECONFIG=demo";
+    await paste("mkdir -p user/.kube; echo 'server: https://work.example' >user/.kube/config");
+    expect(await paste(`${user} mockube user add kim`)).toMatch(/kubectl --kubeconfig \S.* create rolebinding/);
+  });
+
+  it("are not taken from a cluster that cannot name a kubeconfig", async () => {
+    const serving = (...paths: string[]) =>
+      ({ request: async (_: string, path: string) => ({ code: paths.includes(path) ? 200 : 404 }) }) as ClusterApi;
+    await expect(kubeconfigParameter(serving("/mockube/clock"), ["/demo"])).rejects.toThrow("an older mockube");
+    expect(await kubeconfigParameter(serving(), ["/demo"])).toBe("/demo");
   });
 
   it("leave a container's output alone", async () => {
