@@ -200,10 +200,13 @@ export class LogStore implements OpenedStore {
   async #close(): Promise<void> {
     // Wait one event loop turn, because a commit may be in progress.
     await new Promise<void>((resolve) => setImmediate(resolve));
-    while (this.#queue.length > 0) this.#commit();
-    this.#watchers.clear();
-    this.#shrinker.stop();
-    this.#log.close();
+    try {
+      while (this.#queue.length > 0) this.#commit();
+    } finally {
+      this.#watchers.clear();
+      this.#shrinker.stop();
+      this.#log.close();
+    }
   }
 
   /**

@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import { StorageError } from "../errors.js";
-import { type Libsql, openLibsql, openLibsqlReadOnly } from "./libsql.js";
+import { type Libsql, openLibsql } from "./libsql.js";
 import { type NodeSqlite, openNodeSqlite } from "./node-sqlite.js";
 
 /** The subset of better-sqlite3's Statement API that the store uses. */
@@ -91,8 +91,7 @@ function loadBetterSqlite3(): SqliteDriver["open"] {
 
 function loadLibsql(): SqliteDriver["open"] {
   const DatabaseClass = createRequire(import.meta.url)("libsql") as Libsql;
-  return (file, options) =>
-    options?.readOnly ? openLibsqlReadOnly(DatabaseClass, file) : openLibsql(DatabaseClass, file);
+  return (file, options) => openLibsql(DatabaseClass, file, options);
 }
 
 /**

@@ -1,6 +1,5 @@
 import { pathToFileURL } from "node:url";
-import type { Database, SqliteStatement } from "./driver.js";
-import { fileIdentity } from "./file.js";
+import type { ConnectionOptions, Database, SqliteStatement } from "./driver.js";
 import type { RowMapper } from "./node-sqlite.js";
 
 /**
@@ -23,89 +22,51 @@ interface LibsqlStatement {
   raw(): unknown;
 }
 
-/** Opens a database with libsql, and adapts it to the interface of better-sqlite3. */
-export function openLibsql(DatabaseClass: Libsql, file: string): Database {
-  const db = openConnection(DatabaseClass, file);
-  const identity = file === ":memory:" ? undefined : fileIdentity(file);
-  const prepare = (sql: string): SqliteStatement => new LibsqlStatementAdapter(db.prepare(sql));
-  const pragma: Database["pragma"] = (text, options) => {
-    const statement = db.prepare(`PRAGMA ${text}`);
-    // Use exec(), which runs a statement to completion. run() performs only one step, so incremental_vacuum would free
-    // only one page.
-    if (!statement.reader) return db.exec(`PRAGMA ${text}`);
-    statement.raw();
-    const rows = statement.all([]) as unknown[][];
-    return options?.simple ? rows[0]?.[0] : rows;
-  };
-  return {
-    get inTransaction() {
-      return db.inTransaction;
-    },
-    prepare,
-    exec: (sql) => db.exec(sql),
-    pragma,
-    close() {
-      // `releaseLock` deletes the WAL by its path. Skip it if the file was replaced, because that WAL may then belong
-      // to another database.
-      if (identity !== undefined && fileIdentity(file) === identity) releaseLock(db, pragma);
-      db.close();
-    },
-  };
-}
+/** The places in a statement where SQLite assumes the main database, unless another one is named. */
+const SCHEMA_POSITIONS = /\b(?:PRAGMA|CREATE (?:TABLE|INDEX|TRIGGER)) |\b(?=sqlite_schema\b)/g;
+
+const forAttached = (sql: string): string =>
+  sql.replace(SCHEMA_POSITIONS, "$&attached.").replace(/\bVACUUM\b/g, "VACUUM attached");
 
 /**
- * Opens a database read-only by attaching it to an in-memory database. libsql has no read-only option, and only DETACH
- * closes a file immediately.
+ * Opens a database with libsql, and adapts it to the interface of better-sqlite3. libsql keeps its main database open
+ * and locked until the last statement is garbage-collected. So the file is attached to an empty database in memory,
+ * because DETACH closes it at once, even if the disk is full.
  */
-export function openLibsqlReadOnly(DatabaseClass: Libsql, file: string): Database {
-  const db = openLibsql(DatabaseClass, ":memory:");
+export function openLibsql(DatabaseClass: Libsql, file: string, { readOnly }: ConnectionOptions = {}): Database {
+  const db = new DatabaseClass(":memory:", { timeout: 0 });
   try {
-    db.pragma("locking_mode = EXCLUSIVE");
-    db.prepare("ATTACH ? AS attached").run(`${pathToFileURL(file)}?mode=ro`);
+    // With this limit, a statement that `forAttached` has missed fails instead of storing its data in memory.
+    db.exec("PRAGMA max_page_count = 1");
+    // ATTACH already reads the file, so its locking mode cannot be set afterwards.
+    db.exec("PRAGMA locking_mode = EXCLUSIVE");
+    db.prepare("ATTACH ? AS attached").run([readOnly ? `${pathToFileURL(file)}?mode=ro` : file]);
   } catch (error) {
     db.close();
     throw error;
   }
+  const exec = (sql: string): void => db.exec(forAttached(sql));
   return {
-    ...db,
+    get inTransaction() {
+      return db.inTransaction;
+    },
+    prepare: (sql) => new LibsqlStatementAdapter(db.prepare(forAttached(sql))),
+    exec,
+    pragma(text, options) {
+      const statement = db.prepare(forAttached(`PRAGMA ${text}`));
+      // Use exec(), which runs a statement to completion. run() performs only one step, so incremental_vacuum would free
+      // only one page.
+      if (!statement.reader) return exec(`PRAGMA ${text}`);
+      statement.raw();
+      const rows = statement.all([]) as unknown[][];
+      return options?.simple ? rows[0]?.[0] : rows;
+    },
     close() {
+      if (db.inTransaction) db.exec("ROLLBACK");
       db.exec("DETACH attached");
       db.close();
     },
   };
-}
-
-function openConnection(DatabaseClass: Libsql, file: string): LibsqlDatabase {
-  try {
-    return new DatabaseClass(file, { timeout: 0 });
-  } catch (error) {
-    // libsql reports SQLite's result code only at the end of the message, as in `…: 14")`.
-    const errcode = /: (\d+)"\)$/.exec((error as Error).message)?.[1];
-    throw errcode ? Object.assign(error as Error, { errcode: Number(errcode) }) : error;
-  }
-}
-
-/**
- * Releases the lock before closing, because libsql keeps a file open until its last statement is garbage-collected.
- * With a WAL, SQLite would keep the lock, so the WAL is first copied into the file and switched off.
- */
-function releaseLock(db: LibsqlDatabase, pragma: Database["pragma"]): void {
-  const steps = [
-    () => {
-      if (db.inTransaction) db.exec("ROLLBACK");
-    },
-    () => pragma("journal_mode = DELETE"),
-    () => pragma("locking_mode = NORMAL"),
-    // SQLite releases the lock at the end of the next read.
-    () => pragma("schema_version"),
-  ];
-  for (const step of steps) {
-    try {
-      step();
-    } catch {
-      // Another process is using the file, or the disk is full. Either way the data is safe in the WAL.
-    }
-  }
 }
 
 class LibsqlStatementAdapter implements SqliteStatement {

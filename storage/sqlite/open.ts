@@ -115,7 +115,7 @@ function retryAfterFreeingReserve(file: string, open: () => OpenDatabase): OpenD
   }
 }
 
-/** libsql leaves a closed file without WAL mode (libsql.ts), and switching needs space for a rollback journal. */
+/** A copy such as a snapshot is not in WAL mode, and switching needs space for a rollback journal. */
 function enableWal(db: Database): void {
   try {
     db.pragma("journal_mode = WAL");
@@ -174,24 +174,29 @@ function openFile(
     const notices = checkCopiedFile(db, file, walStatus);
     vacuumIfMostlyFree(db);
 
-    const stopReadAhead = readAhead(file, readAheadFrom);
-    const unmarkOpen = markFileOpen(file);
     const opened = db;
     const walFile = walPath(file);
     const monitor = new FileMonitor(file, walFile, onLost);
     const wal = new Wal(db, { walFile, monitor, fsync, preallocates, sealId: walStatus.seal?.id });
     for (const notice of notices) onNotice?.(notice);
+    // These come last, so that a failed attempt does not leave the file marked as open.
+    const stopReadAhead = readAhead(file, readAheadFrom);
+    const unmarkOpen = markFileOpen(file);
     return {
       db,
       wal,
       reserve: new FileReserve(file, wal, monitor),
       monitor,
       close() {
-        wal.close();
-        monitor.stop();
-        opened.close();
-        stopReadAhead();
-        unmarkOpen();
+        try {
+          // This can call `onLost`, which may throw.
+          wal.close();
+        } finally {
+          monitor.stop();
+          opened.close();
+          stopReadAhead();
+          unmarkOpen();
+        }
       },
     };
   } catch (error) {

@@ -44,6 +44,30 @@ describe.each(findDrivers())("a store on $name", (sqlite) => {
     fs.cpSync(folder, copy, { recursive: true });
     return path.join(copy, "store.db");
   }
+
+  it.skipIf(process.platform === "win32")("releases its lock if its WAL does not fit into its file", async () => {
+    const store = open();
+    await put(store, "/first", "x".repeat(400_000));
+    await store.close();
+    // As on a full disk, the last checkpoint fails, because no file may exceed 512 KiB.
+    const limited = ["-c", 'ulimit -f 512; exec "$@"', "bash", process.execPath, other, file, "grow", sqlite.name];
+    expect(execFileSync("bash", limited, { encoding: "utf8" })).toBe("free\n");
+    expect(fs.existsSync(`${file}-wal`)).toBe(true);
+    expect(open().count("/")).toBe(2);
+  });
+
+  it("releases its lock if the handler of a notice throws", async () => {
+    await put(open(), "/a", "1");
+    const copy = copyFolder();
+    const replacement = path.join(folder, "replacement.db");
+    await openStore({ file: replacement, sqlite }).close();
+    fs.renameSync(replacement, copy);
+    const onNotice = (): never => {
+      throw new Error("the handler failed");
+    };
+    expect(() => openStore({ file: copy, sqlite, onNotice })).toThrow("the handler failed");
+    expect(isStoreLocked(copy, sqlite)).toBe(false);
+  });
   const keysIn = (at: string) =>
     open(at)
       .list("")
