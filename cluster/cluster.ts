@@ -314,7 +314,10 @@ function createTimeHandle(callable: Callable, { controls }: ClusterTime): Manual
   if (!controls) return undefined;
   return {
     now: guardSync(callable, controls.now),
-    ...abortedByStop(callable, { advance: controls.advance, settle: controls.settle }),
+    ...abortedByStop(callable, {
+      advance: (ms: number) => controls.advance(ms),
+      settle: (withinMs?: number) => controls.settle(withinMs),
+    }),
   };
 }
 

@@ -1,8 +1,15 @@
 import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
-import { badRequest } from "../server/errors.js";
+import { badRequest, customError } from "../server/errors.js";
 
 export const clusterStoppedError = (cause?: Error) =>
   badRequest(`this cluster has stopped${cause ? `, because ${cause.message}` : ""}`);
+
+/** Ends the work of a control request whose client has left. Nobody receives it. The code is nginx's for that case. */
+export const clientLeftError = () => customError(499, "ClientClosedRequest", "the client has closed the request");
+
+export function assertClientWaits(signal: AbortSignal | undefined): void {
+  if (signal?.aborted) throw clientLeftError();
+}
 
 /** Whether a cluster or fork still runs, and what stops with it. */
 export class ClusterLifecycle {

@@ -91,6 +91,13 @@ export function assertMilliseconds(call: string, ms: unknown): void {
   throw new TypeError(`${call} takes milliseconds, such as 3_600_000 for an hour, not ${given}`);
 }
 
+/** The end of the year 9999. RFC 3339, the format of the API's timestamps, has no later date. */
+export const LATEST_TIME = Date.UTC(10_000, 0) - 1;
+
+/** Returns why a clock cannot advance by `ms`, or undefined if it can. */
+export const refuseAdvance = (now: number, ms: number): string | undefined =>
+  ms > 0 && now + ms > LATEST_TIME ? "the clock cannot advance past the year 9999" : undefined;
+
 /** Creates a manual clock that starts at `start`, in milliseconds since the epoch. */
 export function manualClock(start: number): ManualClock {
   let now = start;
@@ -106,6 +113,10 @@ export function manualClock(start: number): ManualClock {
     oneShotTimers.delete(timer);
     scheduledTimers.delete(timer);
     backgroundTimers.delete(timer);
+  };
+  const assertReachable = (ms: number): void => {
+    const refusal = refuseAdvance(now, ms);
+    if (refusal) throw new RangeError(refusal);
   };
   /** Removes and returns the earliest timer, if it is due by `time`. */
   const takeDue = (time: number): ManualTimer | undefined => {
@@ -135,6 +146,7 @@ export function manualClock(start: number): ManualClock {
     },
     advance(ms) {
       assertMilliseconds("clock.advance", ms);
+      assertReachable(ms);
       const until = now + Math.max(ms, 0);
       for (let timer = takeDue(until); timer; timer = takeDue(until)) {
         now = Math.max(now, timer.due);
@@ -144,6 +156,7 @@ export function manualClock(start: number): ManualClock {
     },
     async leap(to, rest) {
       assertMilliseconds("clock.leap", to);
+      assertReachable(to - now);
       now = Math.max(now, to);
       for (let timer = takeDue(to); timer; timer = takeDue(to)) {
         timer.run();

@@ -46,7 +46,7 @@ export function createControlPlane(basis: PlaneBasis, options: ControlPlaneOptio
 
   const lifecycle = new ClusterLifecycle(shutdown);
   const random = seededRandom(seeds.names);
-  const time = createClusterTime(basis, clock, getPods);
+  const time = createClusterTime(basis, clock, lifecycle, getPods);
 
   // The API server shares these with later parts.
   const usage = createClusterUsage(config, () => api.informers, getPods);

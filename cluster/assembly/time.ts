@@ -5,6 +5,7 @@ import { createActivity } from "../../client/component/activity.js";
 import { OutsideClients } from "../../client/component/outside-clients.js";
 import type { Clock } from "../../client/component/types.js";
 import { CallOrder } from "../calls/order.js";
+import type { ClusterLifecycle } from "../lifecycle.js";
 import { watchRelevantChanges } from "../time/changes.js";
 import { createManualTime } from "../time/settle.js";
 import { isManualClock } from "../time/skipping/clock.js";
@@ -15,6 +16,7 @@ import type { SimulatedPods } from "./simulated-pods.js";
 export function createClusterTime(
   { start, storage }: PlaneBasis,
   clock: Clock,
+  lifecycle: ClusterLifecycle,
   getPods: () => SimulatedPods | undefined,
 ): ClusterTime {
   const { store } = storage;
@@ -37,5 +39,10 @@ export function createClusterTime(
         subscribeToChanges: (onChange) => watchRelevantChanges(store, onChange),
       })
     : undefined;
+  if (controls)
+    lifecycle.onStop(() => {
+      const saved = controls.stop();
+      lifecycle.shutdown.add(() => saved);
+    });
   return { clock, controls, activity, outsideClients, callOrder: new CallOrder(activity), startupGate };
 }

@@ -7,6 +7,7 @@ import { type CheckReport, checkCluster } from "../../diagnosis/check.js";
 import { formatReport } from "../../diagnosis/report.js";
 import { canWaitingHelp, isSettled } from "../../diagnosis/settle.js";
 import { withNameCache } from "../../diagnosis/similar-names.js";
+import { assertClientWaits } from "../lifecycle.js";
 import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import type { TimeControls } from "../time/settle.js";
 import { isSkipping } from "../time/skipping/clock.js";
@@ -27,6 +28,7 @@ const MANUAL_CLOCK_STEP_MS = 1000;
 async function awaitRollouts(
   plane: PlaneWith<"time" | "evidence" | "lifecycle">,
   { namespace, timeoutMs = 0, minUptimeMs = 0 }: CheckOptions,
+  signal: AbortSignal | undefined,
 ): Promise<boolean> {
   const { clock, activity, outsideClients } = plane.time;
   const manualTime = isSkipping(clock) ? undefined : plane.time.controls;
@@ -40,6 +42,7 @@ async function awaitRollouts(
   for (;;) {
     await activity.whenIdleWithin();
     assertRunning(plane);
+    assertClientWaits(signal);
     const isOverdue = performance.now() > yieldsUntil && outsideClients.isProlongedByProgress;
     // A controller may be about to create the workloads.
     if (timeoutMs > 0 && !isOverdue && outsideClients.isReacting() && now() < deadline) {
@@ -92,7 +95,7 @@ const MANUAL_CLOCK_TIMEOUT_MS = 60_000;
 export const createCheckCall =
   (
     plane: PlaneWith<"api" | "time" | "evidence" | "lifecycle">,
-    { checkContext, caller, defaultTimeoutMs }: CallContext,
+    { checkContext, caller, defaultTimeoutMs, signal }: CallContext,
   ): Check =>
   async (options = {}) => {
     validateCallOptions("check", options, OPTIONS);
@@ -100,7 +103,7 @@ export const createCheckCall =
     // Throw if the namespace does not exist. Otherwise, a misspelt namespace would have no findings, and pass the check.
     if (namespace) await plane.api.client.resource(NAMESPACES).get("", namespace);
     const timeoutMs = options.timeoutMs ?? (checkContext.hasManualClock ? MANUAL_CLOCK_TIMEOUT_MS : defaultTimeoutMs());
-    const hasTimedOut = await awaitRollouts(plane, { ...options, timeoutMs });
+    const hasTimedOut = await awaitRollouts(plane, { ...options, timeoutMs }, signal);
     const timeoutHint = `the wait for pending objects timed out; ${describeTimeoutOption(caller, timeoutMs, "--timeout")}`;
     const report = {
       ...(await checkCluster(checkContext, namespace, timeoutMs > 0 ? Number(options.minUptimeMs ?? 0) : 0)),

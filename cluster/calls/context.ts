@@ -22,6 +22,8 @@ export interface CallerSettings {
   readonly kubeconfigFile?: string | undefined;
   /** The timeout of a wait that sets none. */
   defaultTimeoutMs(): number;
+  /** Aborted when a client of the control API has left. */
+  readonly signal?: AbortSignal;
 }
 
 export const readerOf = ({ caller, kubeconfigFile }: CallerSettings, cluster: AdviceReader): AdviceReader => ({

@@ -4,10 +4,12 @@ import { ContainerNotFoundError } from "../../kubelet/server/streaming.js";
 import { badRequest } from "../../server/errors.js";
 import { isRunning } from "../../server/streams/containers.js";
 import { collectOutput } from "../../server/streams/output.js";
+import { assertClientWaits } from "../lifecycle.js";
 import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import { assertKubeletResponds, explainLostNode, findContainer } from "./container.js";
 import type { CallContext } from "./context.js";
 import { CONTAINER_RULE, NAMESPACE_RULES } from "./options.js";
+import { onClientLeft } from "./stopped.js";
 import type { NamespacedOptions, ObjectLike } from "./types.js";
 
 /** The options of `cluster.exec`. */
@@ -56,9 +58,9 @@ export const createExecCall = (context: CallContext): Exec =>
       );
     if (!isRunning(pod, target.container)) throw notRunning();
 
-    const overflow = createDeferred();
-    const stdout = collectOutput(MAX_OUTPUT_BYTES, overflow.fulfill);
-    const stderr = collectOutput(MAX_OUTPUT_BYTES, overflow.fulfill);
+    const abandoned = createDeferred();
+    const stdout = collectOutput(MAX_OUTPUT_BYTES, abandoned.fulfill);
+    const stderr = collectOutput(MAX_OUTPUT_BYTES, abandoned.fulfill);
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);
     const streams = { stdin, stdout: stdout.stream, stderr: stderr.stream };
     const terminalSize = undefined;
@@ -73,10 +75,13 @@ export const createExecCall = (context: CallContext): Exec =>
         `exec: the command was lost, because node ${pod.spec?.nodeName} of pod ${target.pod} was powered off`,
       );
     });
-    // If the output overflows before the command exits, there is no exit code.
-    const code = await Promise.race([overflow.promise, ...(poweredOff ? [poweredOff] : []), session.exited]);
+    const forgetClient = onClientLeft(context.signal, abandoned.fulfill);
+    // If the output overflows or the client leaves before the command exits, there is no exit code.
+    const outcomes = [abandoned.promise, ...(poweredOff ? [poweredOff] : []), session.exited];
+    const code = await Promise.race(outcomes).finally(forgetClient);
     if (typeof code !== "number") {
       session.disconnect();
+      assertClientWaits(context.signal);
       throw badRequest(`exec: the command wrote more than ${MAX_OUTPUT_BYTES / 1024 / 1024} MiB of output`);
     }
     return {

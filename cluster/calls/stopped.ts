@@ -21,6 +21,13 @@ export function assertRunning({ lifecycle }: Stoppable): void {
   if (lifecycle.isStopping) throw clusterStoppedError(lifecycle.stopCause);
 }
 
+/** Calls `listener` when the client of a control request has left. Returns a function that unsubscribes. */
+export function onClientLeft(signal: AbortSignal | undefined, listener: () => void): () => void {
+  if (signal?.aborted) queueMicrotask(listener);
+  signal?.addEventListener("abort", listener);
+  return () => signal?.removeEventListener("abort", listener);
+}
+
 /**
  * Runs a call, and rejects with "this cluster has stopped" if a shutdown prevents it. A call that is in progress when
  * the shutdown begins has `graceMs` to succeed.

@@ -21,7 +21,7 @@ export class WaitClock {
 
   /** Goes from timer to timer. Real processes start and pass their probes in real time, so with them it goes no faster. */
   async run(awaitsProcess: boolean, isFinished: () => Promise<boolean>): Promise<void> {
-    const { clock, manualTime, hasMappedProcesses } = this.context;
+    const { clock, manualTime, hasMappedProcesses, signal } = this.context;
     if (isSkipping(clock) && !awaitsProcess) return this.keepSkipping(clock, isFinished);
     if (!manualTime) return;
     await manualTime.advance(0);
@@ -32,7 +32,7 @@ export class WaitClock {
       if (followsRealTime) await manualTime.advance(REAL_TIME_STEP_MS).then(() => sleep(REAL_TIME_STEP_MS));
       // A client may yet cause a timer.
       else if (this.hasRunOutOfTimers) await sleep(REACTION_POLL_MS, undefined, { ref: false });
-      else await manualTime.advanceUnlessReacting(Math.max(0, nextTimerAt - clock.now()));
+      else await manualTime.advanceUnlessReacting(Math.max(0, nextTimerAt - clock.now()), signal);
     }
   }
 

@@ -10,6 +10,7 @@ import { canWaitingHelp } from "../../diagnosis/settle.js";
 import { withNameCache } from "../../diagnosis/similar-names.js";
 import { WORKLOADS } from "../../diagnosis/workloads.js";
 import { badRequest } from "../../server/errors.js";
+import { clientLeftError } from "../lifecycle.js";
 import { isNonNegativeInteger, type OptionRule, validateCallOptions } from "../options/rules.js";
 import { concernsPods } from "../waiting/pod-requests.js";
 import { createReadyCheck, createWaitCheck, type WaitCondition } from "./conditions.js";
@@ -18,7 +19,7 @@ import { createLocalReadyCheck, isLocalReadyState } from "./local-ready.js";
 import { NAMESPACE_RULES, SELECTOR_RULE, TIMEOUT_RULE } from "./options.js";
 import { watchRolloutPods } from "./rollout.js";
 import { resolveSelection, type SelectorInput, selectedObjects } from "./selection.js";
-import { assertRunning } from "./stopped.js";
+import { assertRunning, onClientLeft } from "./stopped.js";
 import type { AnyObject, NamespacedOptions, ObjectForKind, ObjectForName, ObjectLike } from "./types.js";
 import { WaitClock } from "./wait-clock.js";
 import { WaitError } from "./wait-error.js";
@@ -231,11 +232,13 @@ function watchUntil(
       removeHandler();
       removePodHandler();
       unsubscribe();
+      forgetClient();
       settlePromise();
     };
     // The wait fails if the cluster stops.
     const unsubscribe = context.lifecycle.onStop(() => finish(() => resolve("failed")));
     const fail = (error: unknown): void => finish(() => reject(error));
+    const forgetClient = onClientLeft(context.signal, () => fail(clientLeftError()));
     const finishIfDecided = (): void => {
       const { outcome } = progress;
       if (outcome) finish(() => resolve(outcome === "reached" ? progress.objects : outcome));

@@ -2,7 +2,7 @@ import { inEnglish } from "../../client/component/phrase.js";
 import { addressedTo, USAGE } from "../../client/component/usage.js";
 import { badRequest } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
-import type { ManualTime } from "../time/settle.js";
+import type { TimeControls } from "../time/settle.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import type { ClusterTime } from "../types.js";
 import { readCallerSettings } from "./caller.js";
@@ -17,7 +17,7 @@ function clockKind({ clock, controls }: ClusterTime): "skipping" | "manual" | "r
 export function clockRoutes(time: ClusterTime): ControlEndpoints {
   const { clock, controls } = time;
   const kind = clockKind(time);
-  const requireManualTime = (query: URLSearchParams): ManualTime => {
+  const requireManualTime = (query: URLSearchParams): TimeControls => {
     if (controls) return controls;
     const option = addressedTo(readCallerSettings(query).caller, inEnglish)(USAGE.manualClock);
     throw badRequest(`this cluster uses the real clock: start it with ${option} to advance time`);
@@ -31,14 +31,15 @@ export function clockRoutes(time: ClusterTime): ControlEndpoints {
     "GET clock": { namesCauses: "never", handle: () => clockState() },
     "POST clock/advance": {
       namesCauses: "inErrors",
-      handle: async (query) => {
-        await requireManualTime(query).advance(parseDurationMs(requiredParameter(query, "by")));
+      handle: async (query, _body, { signal }) => {
+        await requireManualTime(query).advance(parseDurationMs(requiredParameter(query, "by")), signal);
         return clockState();
       },
     },
     "POST clock/settle": {
       namesCauses: "inErrors",
-      handle: async (query) => clockState(await requireManualTime(query).settle(durationParameter(query, "within"))),
+      handle: async (query, _body, { signal }) =>
+        clockState(await requireManualTime(query).settle(durationParameter(query, "within"), signal)),
     },
   };
 }

@@ -58,11 +58,13 @@ export const faultRoutes = (faults: ClusterFaults): ControlEndpoints => ({
   },
   "POST faults/wait": {
     namesCauses: "never",
-    handle: async (query) => {
+    handle: async (query, _body, { signal }) => {
       const fault = requireFault(faults, query);
       const { caller, defaultTimeoutMs } = readCallerSettings(query);
       const timeoutMs = withinParameter(query) ?? defaultTimeoutMs();
-      await fault.waitForHits(integerParameter(query, "hits"), { timeoutMs }, caller).catch(rethrowAsTimeout);
+      await fault
+        .waitForHits(integerParameter(query, "hits"), { timeoutMs }, { caller, signal })
+        .catch(rethrowAsTimeout);
       return { hits: fault.hits };
     },
   },

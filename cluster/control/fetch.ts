@@ -44,15 +44,16 @@ async function readResponse({ status, url, headers, body }: Response): Promise<o
 export const fetchRoutes = (fetch: FetchCall): ControlEndpoints => ({
   "POST fetch": {
     namesCauses: "inErrors",
-    async handle(query, body) {
+    async handle(query, body, client) {
       const request = parseRequest(query, body);
       const timeoutMs = timeoutParameter(query, "within") ?? DEFAULT_TIMEOUT_MS;
-      const signal = AbortSignal.timeout(timeoutMs);
+      const timeout = AbortSignal.timeout(timeoutMs);
+      const signal = AbortSignal.any([timeout, client.signal]);
       const options = { signal, namespace: query.get("namespace") || undefined, ca: query.get("ca") || undefined };
       try {
         return await readResponse(await fetch(request, options));
       } catch (error) {
-        if (signal.aborted)
+        if (timeout.aborted)
           throw customError(504, "Timeout", `no response from ${request.url} within ${timeoutMs / 1000} s`);
         const { cause = error, message } = error as Error;
         throw customError(502, String((cause as NodeJS.ErrnoException).code ?? "BadGateway"), message);

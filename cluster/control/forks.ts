@@ -6,7 +6,7 @@ import { badRequest, customError, notFound } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
 import { createFork, type Fork } from "../copies/fork/index.js";
 import type { ForkInfo } from "../copies/fork/types.js";
-import { clusterStoppedError } from "../lifecycle.js";
+import { assertClientWaits, clusterStoppedError } from "../lifecycle.js";
 import type { SharedClusterConfig } from "../resolved-config.js";
 import { forkLeaseOf } from "../start-mode.js";
 import type { ControlPlane } from "../types.js";
@@ -62,7 +62,12 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
    * Creates a fork that expires when idle. `via` is this cluster's URL, for clients that cannot reach the fork's own
    * port.
    */
-  const createLeasedFork = async (idleMs: number, via: string | undefined, seed?: number): Promise<ForkInfo> => {
+  const createLeasedFork = async (
+    idleMs: number,
+    via: string | undefined,
+    seed: number | undefined,
+    signal: AbortSignal,
+  ): Promise<ForkInfo> => {
     const shutdown = createShutdownStack();
     const stopFork = (): Promise<void> => shutdown.unwind();
     forkCounter.size++;
@@ -86,6 +91,8 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
       const id = `fork-${lastId}`;
       const info = describeFork(plane.config, fork, id, via);
       if (plane.lifecycle.isStopping) throw clusterStoppedError();
+      // Nobody would know the fork's ID.
+      assertClientWaits(signal);
       leasedForks.set(id, { info, end: stopFork, server: fork.server, hold: lease.hold });
       shutdown.add(() => leasedForks.delete(id));
       return info;
@@ -99,7 +106,7 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
     "GET forks": { namesCauses: "never", handle: () => ({ forks: [...leasedForks.values()].map(({ info }) => info) }) },
     "POST forks": {
       namesCauses: "never",
-      async handle(query) {
+      async handle(query, _body, { signal }) {
         const idleMs = durationParameter(query, "idle") ?? IDLE_MS;
         if (idleMs === 0) throw badRequest("a fork's lifetime must be greater than zero");
         const seed = integerParameter(query, "seed");
@@ -107,7 +114,7 @@ export function forkRoutes(plane: ControlPlane): ControlEndpoints {
           const message = `the limit of ${forkCounter.size} forks has been reached: delete some with DELETE /mockube/forks?id=ID`;
           throw customError(429, "TooManyRequests", message);
         }
-        return createLeasedFork(idleMs, parseViaParameter(query), seed);
+        return createLeasedFork(idleMs, parseViaParameter(query), seed, signal);
       },
     },
     "DELETE forks": {

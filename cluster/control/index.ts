@@ -62,11 +62,11 @@ export function createControlRoutes(plane: ControlPlane): ControlEndpoints {
   // Forks do not inherit the web UI or the lifecycle routes.
   const { page, lifecycle }: ClusterOptions = plane.start.kind === "fork" ? {} : config.options;
   // These routes have no state, so each request gets its own, with the library's methods for its caller.
-  const routesFor = (query: URLSearchParams): ControlEndpoints =>
-    callRoutes(plane, createClusterMethods(plane, hostAccess, readCallerSettings(query)));
+  const routesFor = (query: URLSearchParams, signal: AbortSignal): ControlEndpoints =>
+    callRoutes(plane, createClusterMethods(plane, hostAccess, { ...readCallerSettings(query), signal }));
   const perCaller = Object.entries(callRoutes(plane, calls)).map(([key, route]): [string, ControlEndpoints[string]] => [
     key,
-    { ...route, handle: (query, body) => routesFor(query)[key].handle(query, body) },
+    { ...route, handle: (query, body, client) => routesFor(query, client.signal)[key].handle(query, body, client) },
   ]);
   const routes = {
     ...forkRoutes(plane),

@@ -8,11 +8,11 @@ const MAX_WAIT_MS = 60_000;
 export const settleRoutes = (plane: PlaneWith<"storage" | "time">): ControlEndpoints => ({
   "POST settle": {
     namesCauses: "inErrors",
-    async handle(query) {
+    async handle(query, _body, { signal }) {
       const withinMs = Math.min(durationParameter(query, "within") ?? 0, MAX_WAIT_MS);
       // The client has chosen this limit in real time, and the response says whether it was reached.
       const deadline = performance.now() + withinMs;
-      const until = (): boolean => performance.now() >= deadline;
+      const until = (): boolean => signal.aborted || performance.now() >= deadline;
       const idle = await plane.time.activity.whenIdleWithin({
         maxTasks: Number.POSITIVE_INFINITY,
         outsideMs: withinMs,

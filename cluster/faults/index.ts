@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
-import type { Caller } from "../../client/component/phrase.js";
 import type { VolumeDriver, VolumeDriverLookup } from "../../controllers/volume/driver/driver.js";
 import { DriverError } from "../../controllers/volume/driver/errors.js";
 import type { InjectedFault } from "../../diagnosis/faults.js";
@@ -23,7 +22,7 @@ import type { AppliedFault, MachineContext } from "./machines/context.js";
 import { applyMachineFault, checkMachineFault, endMachineFault } from "./machines/index.js";
 import { listStoredFaults } from "./machines/nodes.js";
 import { isMachineFault, type MachineFault } from "./machines/options.js";
-import { waitForHits } from "./wait.js";
+import { type WaitingClient, waitForHits } from "./wait.js";
 
 /** An injected fault, returned by `cluster.fault`. */
 export interface Fault {
@@ -36,8 +35,8 @@ export interface Fault {
    * first, or after `timeoutMs`, which has the same default as in `cluster.wait`.
    */
   waitForHits(count?: number, options?: { readonly timeoutMs?: number }): Promise<void>;
-  /** @internal The control API names its client, for the advice of a timeout. */
-  waitForHits(count: number | undefined, options: { readonly timeoutMs: number }, caller: Caller): Promise<void>;
+  /** @internal The control API describes its client, for the advice of a timeout, and to end the wait with it. */
+  waitForHits(count: number | undefined, options: { readonly timeoutMs: number }, client: WaitingClient): Promise<void>;
   /** Removes the fault. The watch events and responses that it held back are sent. */
   end(): Promise<void>;
   /** Removes the fault at the end of the block in which it was declared with `await using`. */
@@ -152,7 +151,7 @@ export function createFaults(
       get hits() {
         return count.hits;
       },
-      waitForHits: (count, options, caller?: Caller) => waitForHits(fault, isActive, count, options, caller),
+      waitForHits: (count, options, client?: WaitingClient) => waitForHits(fault, isActive, count, options, client),
       async end() {
         const wasActive = activeFaults.delete(id);
         if (wasActive) await remove();

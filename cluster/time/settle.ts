@@ -7,10 +7,12 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { BUDGETS } from "../../api/machinery/budgets.js";
-import { assertMilliseconds, type ManualClock } from "../../client/clock/clock.js";
+import { assertMilliseconds, LATEST_TIME, type ManualClock, refuseAdvance } from "../../client/clock/clock.js";
 import { REACTION_POLL_MS } from "../../client/component/outside-clients.js";
 import type { ActivityTracker } from "../../client/component/types.js";
 import { createLimiter } from "../../client/limiter.js";
+import { badRequest } from "../../server/errors.js";
+import { assertClientWaits, clusterStoppedError } from "../lifecycle.js";
 
 /** The result of `cluster.time.settle`. */
 interface SettleResult {
@@ -26,7 +28,10 @@ interface SettleResult {
 export interface ManualTime {
   /** Returns the cluster's time in milliseconds since the epoch. */
   now(): number;
-  /** Advances the clock by `ms`, one timer at a time. After each timer, it waits until the control plane is idle. */
+  /**
+   * Advances the clock by `ms`, one timer at a time. After each timer, it waits until the control plane is idle. It
+   * refuses a date after the year 9999.
+   */
   advance(ms: number): Promise<void>;
   /**
    * Advances the clock until the cluster has no queued work or pending timers. Recurring work (leases, resyncs, CronJob
@@ -35,12 +40,17 @@ export interface ManualTime {
   settle(withinMs?: number): Promise<SettleResult>;
 }
 
+/** Once `signal` is aborted, a call leaves the clock at the time that it has reached, and rejects. */
 export interface TimeControls extends ManualTime {
+  advance(ms: number, signal?: AbortSignal): Promise<void>;
+  settle(withinMs?: number, signal?: AbortSignal): Promise<SettleResult>;
   /**
    * For `wait` and `check`. Like `advance`, but if an outside client is reacting, it stops early and pauses briefly. The
    * caller then looks at the cluster again.
    */
-  advanceUnlessReacting(ms: number): Promise<void>;
+  advanceUnlessReacting(ms: number, signal?: AbortSignal): Promise<void>;
+  /** Ends all calls. Resolves when the time that they have reached is saved. Nothing is saved later. */
+  stop(): Promise<void>;
 }
 
 /** How far `settle` moves the clock by default: an hour. */
@@ -132,6 +142,9 @@ export function createManualTime(
   { onMoved = async () => {}, subscribeToChanges, isClientReacting }: ManualTimeOptions = {},
 ): TimeControls {
   const serialize = createLimiter();
+  let isStopped = false;
+  let isMoving = false;
+  let saving: Promise<void> | undefined;
 
   /**
    * Moves the clock from timer to timer up to `until`, while `shouldContinue` returns true. If nothing has changed for
@@ -169,37 +182,65 @@ export function createManualTime(
     }
   };
 
-  /** Resolves to whether `mustStop` has ended the advance early. */
-  const advance = (ms: number, mustStop?: () => boolean): Promise<boolean> =>
+  const assertWanted = (signal: AbortSignal | undefined): void => {
+    if (isStopped) throw clusterStoppedError();
+    assertClientWaits(signal);
+  };
+
+  /** Runs one call in its turn. An interrupted call saves its time too, because objects already have that time. */
+  const move = <T>(signal: AbortSignal | undefined, work: (from: number) => Promise<T>): Promise<T> =>
     serialize(async () => {
-      assertMilliseconds("time.advance", ms);
+      assertWanted(signal);
       const from = clock.now();
-      let isStopped = false;
-      await advanceUntil(from + ms, () => {
-        isStopped = mustStop?.() === true;
-        return !isStopped;
-      });
-      if (!isStopped) {
-        clock.advance(from + ms - clock.now());
-        await activity.whenIdle();
+      isMoving = true;
+      try {
+        return await work(from);
+      } finally {
+        isMoving = false;
+        if (!isStopped && clock.now() > from) {
+          saving = onMoved(clock.now());
+          await saving;
+        }
       }
-      if (!isStopped || clock.now() > from) await onMoved(clock.now());
-      return isStopped;
+    });
+
+  /** Resolves to whether `mustPause` has ended the advance early. */
+  const advance = (ms: number, signal?: AbortSignal, mustPause?: () => boolean): Promise<boolean> =>
+    move(signal, async (from) => {
+      assertMilliseconds("time.advance", ms);
+      const refusal = refuseAdvance(from, ms);
+      if (refusal) throw badRequest(refusal);
+      let isPaused = false;
+      await advanceUntil(from + ms, () => {
+        assertWanted(signal);
+        isPaused = mustPause?.() === true;
+        return !isPaused;
+      });
+      if (isPaused) return true;
+      clock.advance(from + ms - clock.now());
+      await activity.whenIdle();
+      return false;
     });
 
   return {
     now: () => clock.now(),
-    advance: async (ms) => void (await advance(ms)),
-    async advanceUnlessReacting(ms) {
-      if (await advance(ms, isClientReacting)) await sleep(REACTION_POLL_MS, undefined, { ref: false });
+    advance: async (ms, signal) => void (await advance(ms, signal)),
+    async advanceUnlessReacting(ms, signal) {
+      if (await advance(ms, signal, isClientReacting)) await sleep(REACTION_POLL_MS, undefined, { ref: false });
     },
-    settle: (withinMs = SETTLE_WITHIN_MS) =>
-      serialize(async () => {
+    settle: (withinMs = SETTLE_WITHIN_MS, signal = undefined) =>
+      move(signal, async (from) => {
         assertMilliseconds("time.settle", withinMs);
-        const from = clock.now();
-        await advanceUntil(from + withinMs, () => clock.pending);
-        await onMoved(clock.now());
+        await advanceUntil(Math.min(from + withinMs, LATEST_TIME), () => {
+          assertWanted(signal);
+          return clock.pending;
+        });
         return { movedMs: clock.now() - from, pending: clock.pending };
       }),
+    async stop() {
+      isStopped = true;
+      // A full disk must not fail the cluster's stop.
+      await (isMoving ? onMoved(clock.now()) : saving)?.catch(() => {});
+    },
   };
 }

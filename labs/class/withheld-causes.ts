@@ -36,12 +36,12 @@ export function guardCauses(lesson: Lesson, rules: Withholding) {
 
   const guard =
     ({ namesCauses, handle }: ControlEndpoints[string]): typeof handle =>
-    async (query, body, headers) => {
-      if (headers?.[DIAGNOSIS_KEY_HEADER] === diagnosisKey) return handle(query, body);
+    async (query, body, client) => {
+      if (client.headers?.[DIAGNOSIS_KEY_HEADER] === diagnosisKey) return handle(query, body, client);
       const message = phrasesFor({ language: requestedLanguage(query) ?? language }).causesWithheld;
       if (isWithheld() && namesCauses === "always") throw customError(403, "Forbidden", message);
       try {
-        return await handle(query, body);
+        return await handle(query, body, client);
       } catch (error) {
         if (!isWithheld() || namesCauses === "never") throw error;
         throw withMessage(error, message);

@@ -43,7 +43,20 @@ interface ControlEndpoint {
   readonly namesCauses: "never" | "inErrors" | "always";
   /** Whether anyone with a link to the web UI may call it. Even a GET can return the administrator's token. */
   readonly isOpenToPage?: true;
-  readonly handle: (query: URLSearchParams, body: Buffer, headers?: IncomingHttpHeaders) => ReturnType<ControlRoute>;
+  readonly handle: (query: URLSearchParams, body: Buffer, client: ControlCaller) => ReturnType<ControlRoute>;
+}
+
+interface ControlCaller {
+  readonly headers?: IncomingHttpHeaders;
+  /** Aborted if the client leaves before it has the response. A route that can take long must then end. */
+  readonly signal: AbortSignal;
+}
+
+function signalDeparture({ raw }: NonResourceRequest["reply"]): AbortSignal {
+  if (raw.destroyed) return AbortSignal.abort();
+  const controller = new AbortController();
+  raw.once("close", () => raw.writableEnded || controller.abort());
+  return controller.signal;
 }
 
 /** The control API, keyed by method and path. */
@@ -62,7 +75,8 @@ export async function serveControl(routes: ControlEndpoints, call: NonResourceRe
   const routeKey = `${request.method} ${name}`;
   const route = Object.hasOwn(routes, routeKey) ? routes[routeKey] : undefined;
   if (request.headers[FROM_PAGE_HEADER] && !route?.isOpenToPage) throw unknownResource();
-  const response = await route?.handle(query, (request.body as Buffer | undefined) ?? Buffer.alloc(0), request.headers);
+  const body = (request.body as Buffer | undefined) ?? Buffer.alloc(0);
+  const response = await route?.handle(query, body, { headers: request.headers, signal: signalDeparture(reply) });
   if (response instanceof ConnectionHijack) return hijackConnection(response, call);
   if (response instanceof Readable) return void reply.header("content-type", "application/x-ndjson").send(response);
   // It is not indented, because indentation grows with the square of an object's depth.

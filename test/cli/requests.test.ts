@@ -103,6 +103,7 @@ describe("mockube requests", () => {
     const lines = requestRoutes(audience, () => 0, new KindCatalogue())["GET requests"].handle(
       new URLSearchParams(),
       Buffer.alloc(0),
+      { signal: new AbortController().signal },
     ) as import("node:stream").Readable;
     expect(audience.isEmpty).toBe(false);
     const attributes = { user: { name: "jane", groups: [] }, verb: "get", path: "/version" };

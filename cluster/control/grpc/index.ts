@@ -54,8 +54,9 @@ const createMethodHandler =
       query.set("within", `${Math.max(deadline - Date.now() - BEFORE_DEADLINE_MS, 0)}ms`);
 
     const request = { route, query, headers: headers as IncomingHttpHeaders, address };
+    const body = Buffer.from(String(fields[bodyField] ?? ""));
     const result = await runAuthorized(plane.api, request, () =>
-      plane.listeners.controlRoutes()[route].handle(query, Buffer.from(String(fields[bodyField] ?? ""))),
+      plane.listeners.controlRoutes()[route].handle(query, body, { signal: cancelSignal }),
     );
     return result instanceof Readable
       ? streamRequestMessages(addAbortSignal(cancelSignal, result))

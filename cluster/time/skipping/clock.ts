@@ -1,4 +1,10 @@
-import { assertMilliseconds, canAdvance, type ManualClock, manualClock } from "../../../client/clock/clock.js";
+import {
+  assertMilliseconds,
+  canAdvance,
+  LATEST_TIME,
+  type ManualClock,
+  manualClock,
+} from "../../../client/clock/clock.js";
 import { steadyClock } from "../../../client/clock/steady-clock.js";
 import type { Clock, Timer } from "../../../client/component/types.js";
 import { type ClientTracker, createClientTracker } from "./client-tracker.js";
@@ -31,7 +37,7 @@ export function skippingClock(start: number): SkippingClock {
   /** The real timer that fires when this clock's next timer is due. */
   let wakeUp: { readonly due: number; readonly timer: Timer } | undefined;
 
-  const now = (): number => Math.max(timers.now(), realClock.now() + offsetMs);
+  const now = (): number => Math.max(timers.now(), Math.min(realClock.now() + offsetMs, LATEST_TIME));
   const runDueTimers = (): void => {
     wakeUp = undefined;
     if (activeJumps > 0) return;
@@ -82,7 +88,11 @@ export function skippingClock(start: number): SkippingClock {
       rescheduleWakeUp();
     },
     next: () => timers.next(),
-    wanted: () => timers.wanted(),
+    wanted() {
+      const due = timers.wanted();
+      // A later timer never fires, so nothing may skip to it.
+      return due !== undefined && due <= LATEST_TIME ? due : undefined;
+    },
     background: timers.background,
     get pending() {
       return timers.pending;

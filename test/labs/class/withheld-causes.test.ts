@@ -16,7 +16,10 @@ const routes = wrapControlRoutes({
   users: { namesCauses: "never", handle: fail },
 });
 const call = async (name: string) =>
-  routes[name].handle(new URLSearchParams(), Buffer.alloc(0), diagnosisKeyHeaders(`/mockube/${name}`));
+  routes[name].handle(new URLSearchParams(), Buffer.alloc(0), {
+    headers: diagnosisKeyHeaders(`/mockube/${name}`),
+    signal: new AbortController().signal,
+  });
 
 it("withholds the diagnosis from the learner while an exam's commands run", async () => {
   for (const limiter of [lesson.checkLimiter, lesson.setupLimiter])
