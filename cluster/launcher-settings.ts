@@ -39,6 +39,8 @@ interface LauncherSettings {
   readonly kind?: KindSettings;
   /** Set if the launcher itself writes the kubeconfig that a config file names. */
   readonly writesKubeconfig?: boolean;
+  /** Set if the launcher has locked the state folder, and keeps the lock until the cluster has stopped. */
+  readonly holdsFolderLock?: boolean;
   /** Warnings for the API server to send once, as `Warning` response headers. */
   readonly warnings?: readonly string[];
 }

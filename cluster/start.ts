@@ -52,6 +52,7 @@ import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
 import { readClusterDomain, writeClusterDomain } from "./state/domain-file.js";
 import { recordEnvironment } from "./state/environment-file.js";
+import { lockFolder } from "./state/folder-lock.js";
 import { createFullDiskRetry } from "./state/full-disk-retry.js";
 import { refreshKubeconfigs, rememberKubeconfigs } from "./state/kubeconfig-list.js";
 import { adviseOnMissingVolumes, recordFilledVolumes } from "./state/missing-volumes.js";
@@ -140,6 +141,8 @@ class ClusterStartup {
   private upgrade: Upgrade | undefined;
   /** Removes a new cluster's files after a failed start. */
   private removeNewFiles: (() => void) | undefined;
+  private unlockFolder: (() => void) | undefined;
+  private isRollingBack = false;
 
   constructor(
     private readonly settings: ClusterSettings,
@@ -166,7 +169,7 @@ class ClusterStartup {
       await this.importObjects(server);
       return await this.finish(state, server);
     } catch (error) {
-      await this.rollBack();
+      await this.rollBack().finally(this.unlockFolder);
       // Losing the state folder also fails the writes in progress, whose errors do not name the cause.
       throw this.lostFolderError ?? error;
     }
@@ -201,13 +204,21 @@ class ClusterStartup {
     return folder;
   }
 
+  private async lockStateFolder(folder: string): Promise<void> {
+    await mkdir(folder, { recursive: true });
+    if (launcherSettings(this.options).holdsFolderLock) return;
+    this.unlockFolder = lockFolder(folder);
+    // A rollback still writes after the shutdown.
+    this.shutdown.add(() => this.isRollingBack || this.unlockFolder?.());
+  }
+
   private async openState(): Promise<OpenedClusterState> {
     const { options, shutdown } = this;
     const replayed = readReplayVariable(process.env);
     this.onProgress("Opening the store");
     const folder = options.state === undefined ? undefined : path.resolve(options.state);
     const removeNewFiles = folder === undefined ? undefined : prepareStateCleanup(folder);
-    if (folder) await mkdir(folder, { recursive: true });
+    if (folder) await this.lockStateFolder(folder);
     const savedClock = folder === undefined ? undefined : clockFile(folder);
     const isNew = folder === undefined || !hasCluster(folder);
     // The time of an existing cluster must not go backwards.
@@ -476,9 +487,12 @@ class ClusterStartup {
     const wait = graceful && !plane.components.running?.stopping && describeShutdownWait(plane);
     if (wait) this.onNotice(wait);
     // The pods do not wait for the forks, because the kubelets would record the exits that a signal to all processes causes.
-    await Promise.all([plane.lifecycle.beginStop(), stopPods(plane, { graceful }).catch(() => {})]);
+    const stopping = [plane.lifecycle.beginStop(), stopPods(plane, { graceful }).catch(() => {})];
+    // A fork that fails to stop must not keep the store open.
+    await Promise.allSettled(stopping);
     // This reports a failure of `stopPods`.
     await this.shutdown.unwind();
+    await Promise.all(stopping);
   }
 
   private async reportDataLoss(plane: ControlPlane): Promise<void> {
@@ -523,6 +537,7 @@ class ClusterStartup {
 
   private async rollBack(): Promise<void> {
     const { version } = this.settings.release;
+    this.isRollingBack = true;
     await this.shutdown.unwind();
     this.removeNewFiles?.();
     await this.upgrade

@@ -12,7 +12,9 @@ import type { OpenedStore } from "./store.js";
 
 export { type Compaction, type CompactionClock, type CompactionOptions, startCompaction } from "./compact.js";
 export { hasStorageCode, StorageError, type StorageErrorCode } from "./errors.js";
+export { fileIdentity } from "./sqlite/file.js";
 export { tryLockName } from "./sqlite/guard.js";
+export { retryWhileLocked } from "./sqlite/lock.js";
 export { isDiskFullError, removeReserve } from "./sqlite/reserve.js";
 export * from "./store.js";
 

@@ -24,7 +24,7 @@ import { findInFolder } from "../lifecycle/find.js";
 import { listFolder, unregisterCluster } from "../lifecycle/registry.js";
 import { warn } from "../print.js";
 import { acquireStartLock } from "../up/start-lock.js";
-import type { KindUpConfig } from "./marker.js";
+import { assertFreeForKind, type KindUpConfig } from "./marker.js";
 import type { KindCreateRequest } from "./plan.js";
 import { IGNORE_VARIABLE } from "./translate/report.js";
 
@@ -75,7 +75,10 @@ export async function createKindCluster(
 
   const config: KindUpConfig = { ...flags, kindSettings, kubeconfig: kubeconfigToWrite(kubeconfigFlag) };
   const args = ["up", "--detach", "--for-kind", "--name", request.name];
-  const result = await startDetached(namedClusterFolder(request.name), config, () => {}, args);
+  const state = namedClusterFolder(request.name);
+  // Check before the log is created. The background process checks again, under the start lock.
+  assertFreeForKind(state);
+  const result = await startDetached(state, config, () => {}, args);
   // The cause has already been printed.
   if (typeof result === "number") throw new UserError(`failed to create cluster "${request.name}"`, result);
 }

@@ -19,8 +19,8 @@ export interface KindUpConfig extends FlagValues {
   readonly kindSettings?: KindSettings;
 }
 
-/** Marks the folder of a cluster that is about to be created. Hold the start lock, so that only one creation succeeds. */
-export function markForKind(state: string, { kindSettings }: KindUpConfig = {}): void {
+/** Throws if the folder has a cluster. */
+export function assertFreeForKind(state: string): void {
   const name = path.basename(state);
   if (hasCluster(state))
     throw new UserError(
@@ -28,6 +28,10 @@ export function markForKind(state: string, { kindSettings }: KindUpConfig = {}):
         ? `node(s) already exist for a cluster with the name "${name}"`
         : `\`mockube up\` has already created a cluster with the name "${name}": choose another name`,
     );
+}
+
+/** Marks the folder of a cluster that is about to be created. Hold the start lock, so that only one creation succeeds. */
+export function markForKind(state: string, { kindSettings }: KindUpConfig = {}): void {
   replaceFileSync(path.join(state, KIND_MARKER_FILE), JSON.stringify(kindSettings) ?? "", { flush: true });
 }
 

@@ -15,11 +15,12 @@ import { clusterNameOf } from "../../client/named-clusters.js";
 import { describeDateError } from "../../client/remote/certificate-dates.js";
 import { prefixError, UserError } from "../../client/user-error.js";
 import { readAdminCredentials } from "../../cluster/state/credentials.js";
+import { isFolderInUse } from "../../cluster/state/folder-lock.js";
 import { readProcessFile } from "../../cluster/state/process-file.js";
 import { resolveKubeconfig } from "../target.js";
 import { type ControlResponse, controlRequest } from "./control-request.js";
 import { hasSelection, type LifecycleFlags } from "./flags.js";
-import { isFolderInUse, reportsFolder } from "./ownership.js";
+import { reportsFolder } from "./ownership.js";
 import type { ClusterStatus, StatusResponse } from "./types.js";
 
 const STATUS_TIMEOUT_MS = 10_000;

@@ -5,17 +5,15 @@
 import path from "node:path";
 import { readKubeconfig } from "../../client/kubeconfig/server-access.js";
 import { isSameFolder } from "../../client/local-machine.js";
+import { isFolderInUse } from "../../cluster/state/folder-lock.js";
 import { readProcessFile } from "../../cluster/state/process-file.js";
 import { hasCluster } from "../../cluster/state/up-options.js";
-import { isStoreLocked } from "../../storage/index.js";
 import { formatStateFlag } from "../flags.js";
 import { controlRequest } from "./control-request.js";
 import type { ClusterStatus } from "./types.js";
 
 /** A slower server is verified through the folder's lock instead. */
 const STATUS_TIMEOUT_MS = 2000;
-
-export const isFolderInUse = (state: string): boolean => isStoreLocked(path.join(state, "store.db"));
 
 export const reportsFolder = (status: ClusterStatus | undefined, state: string): boolean =>
   status?.state !== undefined && isSameFolder(status.state, state);

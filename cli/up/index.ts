@@ -17,6 +17,7 @@ import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { shortestStopFor } from "../../cluster/options/index.js";
 import { unsupportedNodeMessage } from "../../cluster/options/node-version.js";
+import { folderInUseError, isFolderInUse } from "../../cluster/state/folder-lock.js";
 import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
 import { describeLockHolder } from "../../cluster/state/process-file.js";
 import { SimulatedOwnersError } from "../../cluster/state/real-images-file.js";
@@ -28,7 +29,7 @@ import { probePipe } from "../broken-pipe.js";
 import { anonymousAccessWarning } from "../cluster-flags.js";
 import { findMissingClasses } from "../data/storage-classes.js";
 import { watchForMissingDefaultClass } from "../default-class-notice.js";
-import { markForKind, removeStaleKindMarker, withKindSettings } from "../kind/marker.js";
+import { assertFreeForKind, markForKind, removeStaleKindMarker, withKindSettings } from "../kind/marker.js";
 import { findLauncher, type Launcher, startDetached } from "../lifecycle/detach.js";
 import { recordIdentity } from "../lifecycle/process-identity.js";
 import { pruneRegistry, registerCluster, unregisterCluster } from "../lifecycle/registry.js";
@@ -63,6 +64,11 @@ async function up(command: Command, launcher: Launcher | undefined): Promise<voi
   if (flags.internalKubeconfig && !flags.san?.length)
     throw new UserError("--internal-kubeconfig requires --san NAME, the name by which other containers reach this one");
   if (await reuseRunning(plan, launcher)) return;
+  const { forKind } = command.opts();
+  if (forKind) assertFreeForKind(flags.state);
+  // Refuse before a log or a folder is created. The start lock keeps other commands out until the cluster has the folder's lock.
+  if (!flags.memory && isFolderInUse(flags.state))
+    return reuseRunningOrThrow(folderInUseError(flags.state), plan, launcher);
   if (flags.detach && !launcher) {
     // The background process takes the lock itself, because it can outlive this one.
     releaseStartLock();
@@ -73,7 +79,6 @@ async function up(command: Command, launcher: Launcher | undefined): Promise<voi
     return rerunInUserNamespace(flags, inputs.config, RELAYED_SIGTERM);
   }
 
-  const { forKind } = command.opts();
   if (forKind) markForKind(flags.state, inputs.config);
   else if (flags.name) removeStaleKindMarker(flags.state);
   try {
@@ -92,7 +97,7 @@ async function reuseRunningOrThrow(error: unknown, plan: UpPlan, launcher: Launc
   const { flags } = plan;
   const isLocked = error instanceof StorageError && error.code === "locked";
   const isPortTaken = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
-  if ((isLocked || isPortTaken) && (await reuseRunning(plan, launcher, isLocked))) return;
+  if ((isLocked || isPortTaken) && (await reuseRunning(plan, launcher))) return;
 
   if (isLocked) throw new UserError(ignoredEnvironment(plan)[0] ?? describeLocked(plan));
   if (error instanceof SimulatedOwnersError)
@@ -131,10 +136,10 @@ function describeLocked(plan: UpPlan): string {
 }
 
 /** With --if-not-running, reports the cluster and returns true if it is already running. */
-async function reuseRunning(plan: UpPlan, launcher?: Launcher, wasLocked?: boolean): Promise<boolean> {
+async function reuseRunning(plan: UpPlan, launcher?: Launcher): Promise<boolean> {
   if (!plan.flags.ifNotRunning) return false;
   const { reportIfRunning } = await import("./running.js");
-  const report = await reportIfRunning(plan, wasLocked);
+  const report = await reportIfRunning(plan);
   if (!report) return false;
   if (launcher) launcher.reportReady(report);
   else printReport(report, plan.flags);

@@ -4,9 +4,9 @@ import { useContext } from "../../client/kubeconfig/contexts.js";
 import { writeKubeconfig } from "../../client/kubeconfig/index.js";
 import { UserError } from "../../client/user-error.js";
 import { readAdminConnection } from "../../cluster/state/admin-connection.js";
+import { isFolderInUse } from "../../cluster/state/folder-lock.js";
 import { rememberKubeconfigs } from "../../cluster/state/kubeconfig-list.js";
 import { type FoundCluster, findInFolder, findInMemory } from "../lifecycle/find.js";
-import { isFolderInUse } from "../lifecycle/ownership.js";
 import { describeStatus } from "../lifecycle/status.js";
 import type { StartReport } from "../lifecycle/types.js";
 import { LIFECYCLE_TIMEOUT_MS, waitUntil } from "../lifecycle/wait.js";
@@ -15,13 +15,10 @@ import { describeDifferences } from "./difference-warnings.js";
 import { ignoredEnvironment } from "./ignored-flags.js";
 import type { UpFlags, UpPlan } from "./plan.js";
 
-/**
- * Returns the report of a running cluster, first waiting for a start or stop to finish. `wasLocked` means that another
- * process has locked the state folder, even if it has not written its status yet.
- */
-export async function reportIfRunning(plan: UpPlan, wasLocked = false): Promise<StartReport | undefined> {
+/** Returns the report of a running cluster, first waiting for a start or stop to finish. */
+export async function reportIfRunning(plan: UpPlan): Promise<StartReport | undefined> {
   const { flags } = plan;
-  const cluster = flags.memory ? await reuseInMemory(flags) : await reuseInFolder(flags, wasLocked);
+  const cluster = flags.memory ? await reuseInMemory(flags) : await reuseInFolder(flags);
   if (!cluster) return undefined;
   warn(...ignoredEnvironment(plan), ...(await describeDifferences(plan, cluster)));
   const { status } = cluster;
@@ -36,7 +33,7 @@ async function reuseInMemory({ kubeconfig }: UpFlags): Promise<FoundCluster | un
   return cluster;
 }
 
-async function reuseInFolder(flags: UpFlags, wasLocked: boolean): Promise<FoundCluster | undefined> {
+async function reuseInFolder(flags: UpFlags): Promise<FoundCluster | undefined> {
   const state = path.resolve(flags.state);
   let cluster = await findInFolder(state);
   // Whether the cluster is neither starting nor stopping.
@@ -44,8 +41,8 @@ async function reuseInFolder(flags: UpFlags, wasLocked: boolean): Promise<FoundC
     const { status } = cluster;
     if (status.status === "running") return true;
     if (status.status !== "stopped" && status.status !== "absent") return false;
-    const isStillLocked = wasLocked && isFolderInUse(state);
-    return !isStillLocked;
+    // A process holds the lock before it has written its status, and after it has removed it.
+    return !isFolderInUse(state);
   };
   await waitUntil(async () => {
     if (!isSettled()) cluster = await findInFolder(state);

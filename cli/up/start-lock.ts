@@ -1,5 +1,5 @@
 /**
- * Makes the commands that start one cluster take turns, so that each finds it either ready or not running. The store's
+ * Makes the commands that start one cluster take turns, so that each finds it either ready or not running. The folder's
  * lock cannot do that: it is taken after the options were decided, and a cluster in memory has none.
  */
 import { createHash } from "node:crypto";

@@ -12,6 +12,7 @@ import { hasStorageCode, isDiskFullError, lockStore, openStore, type Store } fro
 import { removeStagingFolders } from "../copies/snapshots/staging.js";
 import { isClusterFile, isStoreFile, removeStoreFiles } from "./cleanup.js";
 import { clusterEntryPredicates } from "./entries.js";
+import { lockFolder } from "./folder-lock.js";
 import { KUBECONFIG_LIST, rememberedKubeconfigs } from "./kubeconfig-list.js";
 import { removeEmptyFolders } from "./make-folder.js";
 import { hasRealOwners } from "./real-images-file.js";
@@ -29,9 +30,11 @@ export interface ClusterDeletion {
  * StorageError before changing anything if the store is in use, or if this version of mockube cannot lock it.
  */
 export async function deleteCluster(folder: string, kubeconfigs: readonly string[]): Promise<ClusterDeletion> {
-  const releaseLock = lockStore(path.join(folder, "store.db"));
+  const unlockFolder = lockFolder(folder);
+  let unlockStore: (() => void) | undefined;
   let cleaned: ClusterDeletion["kubeconfigs"];
   try {
+    unlockStore = lockStore(path.join(folder, "store.db"));
     if (hasRealOwners(folder) && process.platform === "linux" && process.getuid?.() !== 0) {
       const { takeOwnership } = await import("../../runtimes/oci/user-namespace.js");
       await takeOwnership(
@@ -42,7 +45,8 @@ export async function deleteCluster(folder: string, kubeconfigs: readonly string
     // Remove the store's files only now that it is closed, because Windows cannot remove a file that SQLite has open.
     removeStoreFiles(folder, readdirSync(folder));
   } finally {
-    releaseLock();
+    unlockStore?.();
+    unlockFolder();
   }
 
   const keptEntries = readdirSync(folder).sort();

@@ -1,7 +1,7 @@
 /**
  * Records which process has a state folder open, and where its API server listens. The file is only a hint, because it
- * stays behind when the process is killed. To find out whether the folder is in use, mockube checks the lock on the
- * store. The recorded process is signalled only if its `identity` is verified.
+ * stays behind when the process is killed. To find out whether the folder is in use, mockube checks its lock
+ * (folder-lock.ts). The recorded process is signalled only if its `identity` is verified.
  */
 import { readFileSync, unlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";

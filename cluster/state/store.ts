@@ -1,18 +1,11 @@
-/** Opens a cluster's store, which also makes this process the owner of the state folder. */
+/** Opens a cluster's store, and records this process as the owner of the state folder. */
 import path from "node:path";
 import { event } from "../../api/kinds/core/event/index.js";
 import { storagePrefix } from "../../api/kinds/kind.js";
 import { removeFileSync } from "../../client/helpers/remove-tree.js";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
-import {
-  hasStorageCode,
-  type OpenedStore,
-  openStore,
-  StorageError,
-  type Store,
-  type StoreOptions,
-} from "../../storage/index.js";
-import { describeLockHolder, readProcessFile, removeProcessFile, writeProcessFile } from "./process-file.js";
+import { type OpenedStore, openStore, type Store, type StoreOptions } from "../../storage/index.js";
+import { readProcessFile, removeProcessFile, writeProcessFile } from "./process-file.js";
 
 /**
  * How often an idle cluster checks that its store's files have not been removed or replaced. Each write also checks
@@ -27,14 +20,7 @@ export function openClusterStore(
   shutdown: ShutdownStack,
 ): OpenedStore {
   const file = folder ? path.join(folder, "store.db") : ":memory:";
-  let store: OpenedStore;
-  try {
-    store = openStore({ file, seldomReadPrefix: storagePrefix(event), ...options });
-  } catch (error) {
-    if (!(folder && hasStorageCode(error, "locked"))) throw error;
-    const message = `${file} is in use by ${describeLockHolder(folder)}: stop that one or choose another folder`;
-    throw new StorageError("locked", message, error);
-  }
+  const store = openStore({ file, seldomReadPrefix: storagePrefix(event), ...options });
   shutdown.add(() => store.close());
   if (folder) {
     // A process file is left only by an owner that was killed, possibly while it held the lock on its own kubeconfig.

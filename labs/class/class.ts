@@ -9,7 +9,8 @@ import { createLimiter } from "../../client/limiter.js";
 import { UserError } from "../../client/user-error.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import type { ClusterOptions } from "../../cluster/index.js";
-import { makeFolder } from "../../cluster/state/make-folder.js";
+import { lockFolder } from "../../cluster/state/folder-lock.js";
+import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
 import type { DiskLimit } from "../../simulation/files/disk-budget.js";
 import { boardToken } from "../../ui/class/tokens.js";
 import { type PageServer, startPageServer } from "../../ui/server/server.js";
@@ -23,14 +24,21 @@ import { createClassroom } from "./classroom.js";
 import { deriveJoinCodes } from "./codes.js";
 import { migrateNames } from "./earlier-names.js";
 import { type ClassRound, type Enrollment, enroll, type LearnerAccess } from "./enrollment.js";
-import { describeLeftOut, findLeftOut, learnerFolder, readKnownLearners, recordOwner } from "./known-learners.js";
+import {
+  describeLeftOut,
+  findLeftOut,
+  learnerFolder,
+  listLearnerIds,
+  readKnownLearners,
+  recordOwner,
+} from "./known-learners.js";
 import type { ClassCourse, ClassRules, LearnerSeat } from "./learner.js";
 import type { Lesson } from "./lesson.js";
 import { createCheckLimiter, DEFAULT_DISK_LIMIT } from "./limits.js";
 import type { NameCells } from "./list/index.js";
 import { describeLostFiles } from "./lost-files.js";
 import { assignLearnerIds, describeRenames, type KnownLearner, type LearnerName } from "./names.js";
-import { assignPorts } from "./ports.js";
+import { assertPortsUsable, assignPorts } from "./ports.js";
 import { resumeRequest } from "./request.js";
 import { type Roster, readRoster, writeRoster } from "./roster.js";
 import type { OpenSandbox } from "./sandbox/types.js";
@@ -204,10 +212,24 @@ function enrollAll(
   );
 }
 
-/** Starts a class. Throws UserError for invalid settings, or a system error for a port or folder. */
+/** Starts a class. Throws UserError for invalid settings, StorageError for a folder in use, or a system error. */
 export async function openClass(settings: ClassSettings): Promise<LabClass> {
+  const { folder } = settings;
+  const createdFolders = await makeFolder(folder);
+  const learnerFolders = (await listLearnerIds(folder)).map((id) => learnerFolder(folder, id));
+  const unlock = lockFolder(folder, [folder, ...learnerFolders]);
+  try {
+    const labClass = await openLockedClass(settings);
+    return { ...labClass, stop: () => labClass.stop().finally(unlock) };
+  } catch (error) {
+    await removeEmptyFolders(createdFolders);
+    unlock();
+    throw error;
+  }
+}
+
+async function openLockedClass(settings: ClassSettings): Promise<LabClass> {
   const { folder, address, publicUrl, language, isLanguageSet, again = false } = settings;
-  await makeFolder(folder);
   const roster = await readRoster(folder);
   const { names, studentIds, learnerNames, leftOut, listChanges, toKnown } = await readLearners(settings, roster);
   const chosen = await chooseLabs(settings, roster).catch((error: unknown) => {
@@ -217,6 +239,8 @@ export async function openClass(settings: ClassSettings): Promise<LabClass> {
   const { lab, entries } = chosen;
   const { labs, problems } = keepRunnableLabs(settings, chosen);
   const ports = await assignPorts(learnerNames, settings.port, roster, address.bindAddress);
+  // This is the last refusal. Nothing may be written before it.
+  await assertPortsUsable(learnerNames, ports, address.bindAddress);
 
   const limiters = { checkLimiter: createCheckLimiter(), setupLimiter: createLimiter(MAX_CONCURRENT_SETUPS) };
   const { onSetupWarning, onSetupProgress } = settings;

@@ -14,6 +14,9 @@ export const OWNER_FILE = "learner.json";
 
 export const learnerFolder = (classFolder: string, id: string): string => path.join(classFolder, "learners", id);
 
+export const listLearnerIds = (classFolder: string): Promise<string[]> =>
+  readdir(path.join(classFolder, "learners")).catch(() => []);
+
 const readOwnerFile = (folder: string): Promise<string> =>
   readFile(path.join(folder, OWNER_FILE), "utf8").catch(() => "");
 
@@ -28,7 +31,7 @@ export async function recordOwner(classFolder: string, { id, name, listed, isNam
 /** Returns the learners of earlier runs, the most recent last. */
 export async function readKnownLearners(classFolder: string, roster: Roster | undefined): Promise<KnownLearner[]> {
   const inRoster = roster?.ports ?? [];
-  const ids = await readdir(path.join(classFolder, "learners")).catch((): string[] => []);
+  const ids = await listLearnerIds(classFolder);
   const others: KnownLearner[] = [];
   for (const id of ids.filter((id) => !inRoster.some((learner) => learner.id === id))) {
     const { name, listed, isNameExact } =

@@ -125,8 +125,11 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
     const isWithheld = lesson.lab.exam && course.isExamWithheld && hasNotBegun(notebook.current);
     return await (isWithheld ? withholdExam : attachLab)(cluster, token, { ...seat, lesson });
   } catch (error) {
-    await seat.laptops?.close(seat.learner);
-    await cluster.stop();
+    try {
+      await seat.laptops?.close(seat.learner);
+    } finally {
+      await cluster.stop();
+    }
     throw error;
   }
 }

@@ -1,5 +1,5 @@
 import { UserError } from "../../client/user-error.js";
-import { listenTcp } from "../../cluster/network/tcp-listener.js";
+import { assertPortFree } from "../../ui/server/index.js";
 import type { LearnerName } from "./names.js";
 import type { Roster } from "./roster.js";
 
@@ -15,13 +15,22 @@ interface ClassPorts {
 }
 
 const isFree = (host: string, port: number): Promise<boolean> =>
-  listenTcp(host, port, (socket) => socket.destroy()).then(
-    (listener) => {
-      listener.close();
-      return true;
-    },
+  assertPortFree({ host, port }).then(
+    () => true,
     () => false,
   );
+
+/** Throws if the class could not start on these ports. It can start without some of its clusters, but needs one. */
+export async function assertPortsUsable(
+  learners: readonly LearnerName[],
+  { pages, clusters }: ClassPorts,
+  host: string,
+): Promise<void> {
+  const owner = pages === 0 ? undefined : learners[clusters.indexOf(pages)];
+  if (owner) throw new UserError(`port ${pages} belongs to the cluster of ${owner.name}: choose another with --port`);
+  for (const port of clusters.slice(1)) if (await isFree(host, port)) return;
+  await assertPortFree({ host, port: clusters[0] });
+}
 
 /**
  * Assigns ports. Returning learners keep their ports, and new ports are close together so that a firewall can open them
@@ -35,9 +44,7 @@ export async function assignPorts(
 ): Promise<ClassPorts> {
   const pagePort = requestedPort ?? roster?.port ?? DEFAULT_PORT;
   if (pagePort !== 0 && !(await isFree(host, pagePort)))
-    throw new UserError(
-      `port ${pagePort} is in use: this class may already be running. Otherwise choose another with --port (0 picks a free port)`,
-    );
+    throw new UserError(`port ${pagePort} is in use: choose another with --port (0 picks a free port)`);
 
   const savedPortsById = new Map(roster?.ports.map(({ id, port }) => [id, port]));
   if (pagePort === 0) return { pages: 0, clusters: learners.map(({ id }) => savedPortsById.get(id) ?? 0) };

@@ -6,7 +6,7 @@ import { describeError, UserError } from "../../client/user-error.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { hasStorageCode } from "../../storage/index.js";
 import { courseToken, isCourseToken } from "../../ui/course/tokens.js";
-import { servePage } from "../../ui/server/index.js";
+import { assertPortFree, servePage } from "../../ui/server/index.js";
 import { type Catalog, readCatalog } from "../engine/catalog.js";
 import { readStanding } from "../engine/done.js";
 import type { Lab } from "../engine/format.js";
@@ -52,6 +52,8 @@ export async function openCourse({
   ...options
 }: CourseOptions): Promise<OpenCourse> {
   const { labs, problems } = await readCatalog(entries);
+  // Check the port before writing anything. The course locks only the folder of the lab that it runs.
+  if (port !== undefined) await assertPortFree({ host: address, port });
   await recordMissingOwners();
   const token = await loadToken();
   let supervisor: LabSupervisor<StartedLab> | undefined;
