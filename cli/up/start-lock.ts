@@ -3,22 +3,12 @@
  * lock cannot do that: it is taken after the options were decided, and a cluster in memory has none.
  */
 import { createHash } from "node:crypto";
-import { realpathSync } from "node:fs";
 import path from "node:path";
 import { UserError } from "../../client/user-error.js";
+import { canonicalPath } from "../../cluster/state/folder-lock.js";
 import { tryLockName } from "../../storage/index.js";
 import type { Launcher } from "../lifecycle/detach.js";
 import { LIFECYCLE_TIMEOUT_MS, waitUntil } from "../lifecycle/wait.js";
-
-/** Resolves the symbolic links in an absolute path that may not exist yet. */
-function canonicalPath(file: string): string {
-  try {
-    return realpathSync.native(file);
-  } catch {
-    const parent = path.dirname(file);
-    return parent === file ? file : path.join(canonicalPath(parent), path.basename(file));
-  }
-}
 
 /**
  * Waits for the lock of a state folder, or of the kubeconfig of a cluster in memory. Returns a function that releases

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Caller } from "../../client/component/phrase.js";
 import { checkInteger } from "../../server/faults/check.js";
 import type { HitCount } from "../../server/faults/faults.js";
-import type { CallerSettings } from "../calls/context.js";
 import { TIMEOUT_RULE } from "../calls/options.js";
 import { WaitError } from "../calls/wait-error.js";
 import { defaultWaitTimeoutMs, describeTimeoutOption } from "../calls/wait-timeout.js";
@@ -10,7 +10,10 @@ import { validateCallOptions } from "../options/rules.js";
 
 const POLL_INTERVAL_MS = 5;
 
-export type WaitingClient = Pick<CallerSettings, "caller" | "signal">;
+export interface WaitingClient {
+  readonly caller: Caller;
+  readonly signal?: AbortSignal;
+}
 
 /** Implements `Fault.waitForHits`. `isActive` throws if the cluster has stopped. */
 export async function waitForHits(

@@ -21,9 +21,19 @@ export const folderInUseError = (folder: string): StorageError =>
     `${folder} is in use by ${describeLockHolder(folder)}: stop that one or choose another folder`,
   );
 
+/** Resolves the symbolic links in an absolute path that may not exist yet. */
+export function canonicalPath(file: string): string {
+  try {
+    return realpathSync.native(file);
+  } catch {
+    const parent = path.dirname(file);
+    return parent === file ? file : path.join(canonicalPath(parent), path.basename(file));
+  }
+}
+
 function lockName(folder: string): () => void {
   // A path can lead to a new folder after a deletion, and so can an inode. The name therefore has both.
-  const hash = createHash("sha256").update(`${fileIdentity(folder)} ${realpathSync.native(folder)}`);
+  const hash = createHash("sha256").update(`${fileIdentity(folder)} ${canonicalPath(path.resolve(folder))}`);
   const name = `mockube-folder-${hash.digest("hex").slice(0, 32)}`;
   return retryWhileLocked(() => {
     const release = tryLockName(name);
@@ -59,12 +69,13 @@ export function lockFolder(folder: string, clusterFolders: readonly string[] = [
 }
 
 export function isFolderInUse(folder: string): boolean {
+  if (!existsSync(folder)) return false;
   try {
     // Release the name at once, so that this test does not make a start fail.
     lockName(folder)();
   } catch (error) {
     if (hasStorageCode(error, "locked")) return true;
-    if (existsSync(folder)) throw error;
+    throw error;
   }
   return hasLockedStore(folder);
 }
