@@ -92,6 +92,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "ui/server/routes.ts": "mockube ui, mockube ui",
   },
   "It is no command": {
+    "testing/guard/environment.ts": '"kubectl"',
     "cli/class/start.ts": '"kubectl"',
     "cli/help-topic.ts": "mockube help",
     "cli/lab/start.ts": "mockube ui, mockube ui",

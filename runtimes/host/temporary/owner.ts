@@ -11,7 +11,7 @@ import { isProcessRunning } from "../../../client/local-machine.js";
  * Identifies this process's PID namespace. Containers can share a temporary folder, but a process ID from one container
  * is meaningless in another.
  */
-export function pidNamespaceId(): string {
+function pidNamespaceId(): string {
   let namespace = os.hostname();
   try {
     namespace = readlinkSync("/proc/self/ns/pid");
