@@ -76,9 +76,16 @@ describe("a wrapped command, if the user has a cluster", () => {
       return stdout + stderr;
     };
 
-    it("refuses requests to that cluster until the program chooses it", async () => {
-      const script = `request().then(console.log).then(() => { env.KUBECONFIG = env.HOME + "/state/kubeconfig"; return request(); }).then(console.log)`;
+    it("refuses requests to that cluster, even if the program sets KUBECONFIG, until it turns the guards off", async () => {
+      const script = `env.KUBECONFIG = env.HOME + "/state/kubeconfig";
+        request().then(console.log).then(() => { env.MOCKUBE_OWN_CLUSTER = "allow"; return request(); }).then(console.log)`;
       expect(await node(script)).toMatch(/^mockube refused a request to your own cluster\n40[13]\n$/);
+    });
+
+    it("gives a child the run's cluster after the program has deleted KUBECONFIG", async () => {
+      const script = `const { KUBECONFIG } = env; delete env.KUBECONFIG;
+        console.log(String(require("child_process").execSync("echo $KUBECONFIG")).trim() === KUBECONFIG)`;
+      expect(await node(script)).toBe("true\n");
     });
 
     it("does not take an inherited KUBECONFIG for a choice, and still starts other programs", async () => {

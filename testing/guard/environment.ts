@@ -12,6 +12,8 @@ export const SHIMMED_PROGRAMS = ["kubectl", "helm", "terraform", "tofu", "env"];
 export interface GuardFolder {
   readonly path: string;
   readonly own: OwnClusters;
+  /** What a program gets if it has lost KUBECONFIG. */
+  readonly kubeconfig: string;
   /** The value that the user's BASH_ENV had, and the one that replaces it. */
   readonly bashEnv?: { readonly users: string; readonly guarded: string };
 }
@@ -28,8 +30,8 @@ export const pathsIn = (folder: string) => ({
 export function readGuardFolder(folder: string | undefined): GuardFolder | undefined {
   try {
     if (!folder) return undefined;
-    const { own, bashEnv } = JSON.parse(readFileSync(pathsIn(folder).settings, "utf8"));
-    return { path: folder, own: { ...own, servers: new Map(own.servers) }, bashEnv };
+    const { own, kubeconfig, bashEnv } = JSON.parse(readFileSync(pathsIn(folder).settings, "utf8"));
+    return { path: folder, own: { ...own, servers: new Map(own.servers) }, kubeconfig, bashEnv };
   } catch {
     return undefined;
   }

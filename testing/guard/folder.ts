@@ -83,7 +83,7 @@ function writeShellScripts(folder: string, own: OwnClusters, kubeconfig: string)
   write(paths.bashEnv, [`{ _mockube_last_word=$_ ${preloads}; } 2>/dev/null`, FIND_OWN, BASH_ENV].join("\n"));
 }
 
-/** A program that has lost KUBECONFIG gets `kubeconfig`. `env` is the environment of the user. */
+/** `env` is the environment of the user. */
 export function writeGuardFolder(own: OwnClusters, kubeconfig: string, env: NodeJS.ProcessEnv): GuardFolder {
   const folder = createFolderForPrograms();
   const paths = pathsIn(folder);
@@ -93,6 +93,6 @@ export function writeGuardFolder(own: OwnClusters, kubeconfig: string, env: Node
   const bashEnv = hasShell && users ? { users, guarded: replaceBashEnv(folder, users) } : undefined;
   const constants = `# coding: utf-8\nHOME, KUBECONFIG = ${JSON.stringify([own.home, kubeconfig])}\n`;
   write(path.join(paths.python, "sitecustomize.py"), constants + SITE_CUSTOMIZE);
-  write(paths.settings, JSON.stringify({ own: { ...own, servers: [...own.servers] }, bashEnv }));
-  return { path: folder, own, bashEnv };
+  write(paths.settings, JSON.stringify({ own: { ...own, servers: [...own.servers] }, kubeconfig, bashEnv }));
+  return { path: folder, own, kubeconfig, bashEnv };
 }

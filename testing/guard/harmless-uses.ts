@@ -1,12 +1,14 @@
 /** Recognizes the parts of a command that can name a kubeconfig without reaching its cluster or changing it. */
 import path from "node:path";
 
-/** These only read the files that they are given. */
+/** These cannot reach a cluster, and do not put another one into the files that they are given. */
 const READERS = new Set(
-  `[ [[ test cat cksum cmp diff du echo file grep head ls md5sum printf sha1sum sha256sum shasum stat tail wc`.split(
-    " ",
-  ),
+  `[ [[ test awk base64 cat chmod cksum cmp cut diff du echo file git grep head jq ls md5sum printf sha1sum sha256sum
+  shasum sort stat tail tar wc zip`.split(/\s+/),
 );
+/** These only read, unless they have the flag below. */
+const EDITORS = new Set(["sed", "yq"]);
+const IN_PLACE = /^(-[a-z]*i|--in-?place)/i;
 /** These write only to their last argument. */
 const COPIERS = new Set(["cp", "rsync", "scp"]);
 /** The program runs without the guards, or has the variable and so never takes the default. */
@@ -17,7 +19,7 @@ const REDIRECTION = />+\s*\S+/g;
 
 function withoutInputs(words: readonly string[]): readonly string[] {
   const program = path.basename(words[0] ?? "");
-  if (READERS.has(program)) return [];
+  if (READERS.has(program) || (EDITORS.has(program) && !words.some((word) => IN_PLACE.test(word)))) return [];
   return COPIERS.has(program) ? words.slice(-1) : words;
 }
 

@@ -7,13 +7,18 @@ import { threadScript } from "../runners/package-files.js";
 const MAX_SCRIPT_BYTES = 256 * 1024;
 /** A script is the program, or follows it and a few options. */
 const MAX_SCRIPT_POSITION = 4;
+const MAX_SCRIPTS = 32;
+const SCRIPT_EXTENSIONS = ["", ".sh", ".py", ".js", ".mjs", ".cjs"];
+/** Matches what a shell script or a makefile may run in turn. */
+const NESTED_SCRIPT = /(?<![\w./-])(?:[\w./-]+\.sh|\.\/[\w./-]+|make)(?![\w./-])/g;
 
-/** Matches text for a shell or for make that gives a variable a default. JavaScript and bash read it alike. */
-const defaultFor = (name: string): string => `[$][{]${name}:?[-=][^}]|-z "?[$][{]?${name}|${name} *[?]=`;
+/** Matches a default for a variable in a shell, make, Python or JavaScript. JavaScript and bash read the pattern alike. */
+const defaultFor = (name: string): string =>
+  `[$][{]${name}:?[-=][^}]|-z "?[$][{]?${name}|${name} *([?]+|[|][|])=|setdefault[(].${name}`;
 
 /** A script that matches would behave differently with the variable. Node 20 lacks the permission to read a preload. */
 export const CONFLICTS = {
-  NODE_OPTIONS: `${defaultFor("NODE_OPTIONS")}|--(experimental-)?permission`,
+  NODE_OPTIONS: `${defaultFor("NODE_OPTIONS")}|--(experimental-)?permission([^-a-z]|$)`,
   PYTHONPATH: defaultFor("PYTHONPATH"),
 };
 
@@ -32,12 +37,20 @@ function readScript(file: string): string {
   }
 }
 
-/** Returns the command's words, and the text of the shell scripts and the makefile that it runs. */
+/** Returns the command's words, and the text of the scripts and the makefile that it runs. */
 function textOf(command: readonly string[], cwd: string): string {
+  const texts = [command.join("\n")];
   const words = command.flatMap((word) => word.split(/\s+/, MAX_SCRIPT_POSITION)).slice(0, MAX_SCRIPT_POSITION);
-  const files = words.map((word) => (path.basename(word) === "make" ? "Makefile" : word));
-  const scripts = files.filter((file) => ["", ".sh"].includes(path.extname(file)));
-  return [...command, ...scripts.map((file) => readScript(path.resolve(cwd, file)))].join("\n");
+  // The loop also visits the names that it adds.
+  const names = new Set([...words, ...(texts[0].match(NESTED_SCRIPT) ?? [])]);
+  for (const name of names) {
+    const extension = path.extname(name);
+    if (!SCRIPT_EXTENSIONS.includes(extension)) continue;
+    const text = readScript(path.resolve(cwd, path.basename(name) === "make" ? "Makefile" : name));
+    if (texts.push(text) > MAX_SCRIPTS) break;
+    if (extension === "" || extension === ".sh") for (const [nested] of text.matchAll(NESTED_SCRIPT)) names.add(nested);
+  }
+  return texts.join("\n");
 }
 
 /** Returns the variables to set for a command. `pythonFolder` has the guards' `sitecustomize.py`. */

@@ -1,8 +1,11 @@
 /** The guard for the children of a test's process, which writes their scripts unless it has inherited some. */
+import { withoutGuardVariables } from "../../client/kubeconfig/guards.js";
 import { type ChildStart, guardChild, HIDDEN_KUBECONFIG } from "./children.js";
 import { type GuardFolder, readGuardFolder } from "./environment.js";
 import { writeGuardFolder } from "./folder.js";
-import type { OwnClusters } from "./own-clusters.js";
+import { chosenServers, HOW_TO_ALLOW, type OwnClusters } from "./own-clusters.js";
+
+const ADVICE = `To reach the test's cluster, pass on the KUBECONFIG that the test has while it runs. ${HOW_TO_ALLOW}`;
 
 export function createChildGuard(own: OwnClusters): (child: ChildStart) => NodeJS.ProcessEnv {
   const usersEnv = { ...process.env };
@@ -17,5 +20,8 @@ export function createChildGuard(own: OwnClusters): (child: ChildStart) => NodeJ
     written = folder.path;
     return folder;
   }
-  return (child) => guardChild(child, own, getFolder);
+  return (child) =>
+    chosenServers(own, child.testEnv.KUBECONFIG).length > 0
+      ? withoutGuardVariables(child.env)
+      : guardChild(child, own, getFolder, ADVICE);
 }

@@ -1,6 +1,6 @@
 /** Makes a cluster the one that the code under test finds, through `mockube/register` or else through `KUBECONFIG`. */
 import type { Endpoint, StallNotice } from "../redirect/messages.js";
-import { pushKubeconfig } from "./kubeconfig-env.js";
+import { endChoiceOfOwnCluster, pushKubeconfig } from "./kubeconfig-env.js";
 import { currentRedirect, type RedirectScope, updateSelection } from "./redirect.js";
 
 const STALL_SECONDS = 10;
@@ -24,15 +24,21 @@ export async function exposeCluster<C extends Endpoint & { readonly kubeconfigFi
   start: () => Promise<C>,
   owner?: unknown,
 ): Promise<ExposedCluster<C>> {
+  endChoiceOfOwnCluster();
   const redirect = currentRedirect();
   if (!redirect) {
     const cluster = await start();
     const popKubeconfig = pushKubeconfig(cluster.kubeconfigFile, owner);
-    return { cluster, release: async () => popKubeconfig() };
+    const release = async (): Promise<void> => {
+      endChoiceOfOwnCluster();
+      popKubeconfig();
+    };
+    return { cluster, release };
   }
 
   const scope: RedirectScope = { level };
   const release = async (): Promise<void> => {
+    endChoiceOfOwnCluster();
     if (redirect.scopes.delete(scope)) await updateSelection(redirect, { hasScopeEnded: true });
   };
   redirect.scopes.add(scope);

@@ -153,16 +153,17 @@ function tour(document: string, stages: Stages): void {
       // kubectl says nothing of what is gone before it begins to wait, which can be any of the objects
       if (command.includes("wait --for=delete")) expect(output.map(normal)).toEqual(expect.arrayContaining(lines));
       // how often it waits depends on the machine's speed
-      else if (command.includes("rollout status"))
-        expect(lines.filter((line) => !line.startsWith("Waiting for"))).toEqual(
-          output.map(normal).filter((line) => !line.startsWith("Waiting for")),
-        );
+      else if (/rollout status|mockube check/.test(command))
+        expect(withoutProgress(lines)).toEqual(withoutProgress(output.map(normal)));
       else if (/^dig .*\+short|delete pod -l/.test(command))
         expect([...new Set(lines)].sort()).toEqual([...new Set(output.map(normal))].sort());
       else expect(lines).toEqual(output.map(normal));
     });
   }
 }
+
+const withoutProgress = (lines: readonly string[]): string[] =>
+  lines.filter((line) => !/^Waiting (for|up to) /.test(line));
 
 const isWatch = (command: string): boolean => command.includes("--watch");
 

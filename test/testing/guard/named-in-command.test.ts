@@ -58,12 +58,16 @@ describe("the caller's kubeconfig in a command", () => {
     "test -f ~/.kube/config && operator --kubeconfig ~/.kube/config",
     'cp "$KUBECONFIG" ~/.kube/config',
     "cat new >> ~/.kube/config",
+    "sed -Ei s/a/b/ ~/.kube/config",
+    "yq --inplace .a=1 ~/.kube/config",
     'echo "$(operator --kubeconfig ~/.kube/config)"',
   ])("includes ~/.kube/config in %s", (word) => expect(find(word)).toBe(standard));
 
   it.each([
     "if [ -f ~/.kube/config ]; then ls -l ~/.kube/config >/dev/null; fi",
     "cp ~/.kube/config backup",
+    "chmod 600 ~/.kube/config && tar cf backup.tar ~/.kube/config",
+    "sed -n 1p ~/.kube/config",
     "n=$(grep -c server @/own)",
     "echo 'export KUBECONFIG=~/.kube/config' >> ~/.bashrc",
     // biome-ignore lint/suspicious/noTemplateCurlyInString: this is the shell's syntax

@@ -144,6 +144,29 @@ describe("a process that has imported a test helper", () => {
   });
 });
 
+describe("a test's choice of the user's cluster", () =>
+  it.each([[[]], [["--import", "mockube/register"]]])(
+    "does not reach the next test, with the flags %j",
+    async (flags) => {
+      write(
+        "choice.mjs",
+        `import { describe, it } from "node:test";
+      import { clusterPerTest } from "mockube/node-test";
+      const request = (name) => fetch(process.env.SERVER + "/api/" + name).catch(() => {});
+      const choose = () => void (process.env.KUBECONFIG = process.env.OWN);
+      it("chooses without a cluster", () => (choose(), request("first")));
+      describe("with clusters", () => {
+        clusterPerTest({ nodes: 0 });
+        it("does not choose", () => request("second"));
+        it("chooses", () => (choose(), request("third")));
+      });
+      it("does not choose", () => request("fourth"));`,
+      );
+      await run([...flags, "choice.mjs"]);
+      expect(received).toEqual(["/api/first", "/api/third"]);
+    },
+  ));
+
 describe("a later file in the same worker, which does not use mockube", () => {
   const LATER = `test("chooses", async () => {
     await expect(fetch(process.env.SERVER + "/api/unchosen")).rejects.toThrow();

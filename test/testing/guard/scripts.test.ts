@@ -182,6 +182,25 @@ describe("the preload for Python", () => {
     expect(run("echo $PYTHONPATH", ["bash", "-c"])).toMatch(/python\n$/);
   });
 
+  it("is left out if such a default is in a script that another one starts, or in a Python program", () => {
+    const { guard } = guardedUser({
+      "ci.sh": "make test",
+      Makefile: "test:\n\t./scripts/run",
+      "scripts/run": ". scripts/env.sh; sh ci.sh",
+      "scripts/env.sh": DEFAULTS,
+      "main.py": "os.environ.setdefault('PYTHONPATH', 'src')",
+      "loop.sh": "sh loop.sh",
+    });
+    expect(guard(["sh", "ci.sh"])).not.toHaveProperty("PYTHONPATH");
+    expect(guard(["python3", "main.py"])).not.toHaveProperty("PYTHONPATH");
+    expect(guard(["sh", "loop.sh"])).toHaveProperty("PYTHONPATH");
+  });
+
+  it.skipIf(!hasTool("python3"))("supplies KUBECONFIG to a child after the program has removed it", () => {
+    const script = `import os, subprocess; del os.environ["KUBECONFIG"]; subprocess.run(["printenv", "KUBECONFIG"])`;
+    expect(guardedUser({}, () => ({ PATH: process.env.PATH })).run(script, ["python3", "-c"])).toBe("/test's\n");
+  });
+
   it.skipIf(!hasTool("python3"))("supplies a missing KUBECONFIG, and runs the module that it hides", () => {
     const { run, write } = guardedUser({ "lib/sitecustomize.py": "print('own')" }, (home) => ({
       PATH: process.env.PATH,

@@ -18,7 +18,10 @@ def guard_children(subprocess):
     @functools.wraps(init)
     def guarded_init(self, *args, **kwargs):
         env = kwargs.get("env")
-        if env and needs_kubeconfig(env):
+        if env is None:
+            env = os.environ
+        # The eleventh positional argument is env.
+        if len(args) < 11 and needs_kubeconfig(env):
             kwargs["env"] = dict(env, KUBECONFIG=os.environ.get("KUBECONFIG") or KUBECONFIG)
         init(self, *args, **kwargs)
 
