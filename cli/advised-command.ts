@@ -1,7 +1,7 @@
 /** Builds the commands that messages advise, so that they act on the cluster that the message is about. */
 import { findCurrentContext } from "../client/kubeconfig/contexts.js";
 import { kubectlFiles } from "../client/kubeconfig/locations.js";
-import { isSameFolder } from "../client/local-machine.js";
+import { isSameFolder } from "../host/local-machine.js";
 import { quoteForHostShell } from "../testing/process/shell-quote.js";
 import { DEFAULT_STATE_FOLDER, formatStateFlag } from "./flags.js";
 

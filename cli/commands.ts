@@ -3,7 +3,7 @@
  * on demand, to keep startup fast.
  */
 import { Command } from "commander";
-import { UserError } from "../client/user-error.js";
+import { UserError } from "../host/user-error.js";
 import manifest from "../package.json" with { type: "json" };
 import { HELP_LAYOUT } from "./help.js";
 import { exampleForHost } from "./host-examples.js";

@@ -1,9 +1,9 @@
 /** Selects the cluster that `mockube up --config FILE` starts. */
 import type { Command } from "commander";
 import { readContexts } from "../client/kubeconfig/contexts.js";
-import { namedClusterFolder } from "../client/named-clusters.js";
-import { UserError } from "../client/user-error.js";
 import { readConfigFile } from "../cluster/options/config-file/read.js";
+import { namedClusterFolder } from "../host/named-clusters.js";
+import { UserError } from "../host/user-error.js";
 import { suggestCommand } from "./suggested-commands.js";
 
 /** Sets the command's `--state`, or its `--kubeconfig` for a cluster in memory. */

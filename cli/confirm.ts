@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline/promises";
-import { UserError } from "../client/user-error.js";
+import { UserError } from "../host/user-error.js";
 import { sanitizeLine } from "./print.js";
 
 /** Whether there is a terminal where the user can answer. */

@@ -1,6 +1,5 @@
 import { Command } from "commander";
 import { parseDuration } from "../api/kinds/time.js";
-import { UserError } from "../client/user-error.js";
 import { openAuditLog } from "../cluster/audit/flags.js";
 import { toClusterOptions } from "../cluster/options/flags/cluster-options.js";
 import { type DefaultedFlags, FLAG_DEFAULTS } from "../cluster/options/flags/definitions.js";
@@ -8,6 +7,7 @@ import type { FlagValues } from "../cluster/options/flags/types.js";
 import { duration } from "../cluster/options/flags/value-types.js";
 import { overrideFlags } from "../cluster/options/flags/values.js";
 import { defaultNodeCount, shortestStopFor } from "../cluster/options/index.js";
+import { UserError } from "../host/user-error.js";
 import { formatExploreFinding, formatExploreSummary, formatStepProgress } from "../testing/explore/format.js";
 import type { ExploredStep, ExploreFinding, ExploreOptions, ExploreReport } from "../testing/explore/types.js";
 import { quoteForHostShell, setVariableCommands } from "../testing/process/shell-quote.js";

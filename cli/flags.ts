@@ -1,7 +1,7 @@
 /** Argument parsers and flags that several commands share. */
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { clusterNameOf, mockubeHome, namedClusterFolder } from "../client/named-clusters.js";
 import { clusterName, parseHostName, parseInteger } from "../cluster/options/flags/value-types.js";
+import { clusterNameOf, mockubeHome, namedClusterFolder } from "../host/named-clusters.js";
 import { quoteForHostShell } from "../testing/process/shell-quote.js";
 
 export { parseNameList } from "../cluster/options/flags/value-types.js";

@@ -2,7 +2,7 @@
 import { Command } from "commander";
 import { findClosestWord } from "../api/kinds/nearest.js";
 import { formatKubeconfigFlag } from "../client/component/commands.js";
-import { UserError } from "../client/user-error.js";
+import { UserError } from "../host/user-error.js";
 import { markdownLines, plainStyle } from "../labs/engine/terminal-text.js";
 import { findHelpTopic, HELP_TOPICS, topicTextFor } from "../ui/help/topics.js";
 import { COMMAND_NAMES } from "./commands.js";

@@ -1,6 +1,6 @@
 /** The fixed examples of the help are written for a POSIX shell. On Windows, they are shown in PowerShell's form. */
 import path from "node:path";
-import { powerShellQuote, quoteForWindows } from "../client/helpers/windows-quote.js";
+import { powerShellQuote, quoteForWindows } from "../host/processes/windows-quote.js";
 import { DEFAULT_STATE_FOLDER } from "./flags.js";
 
 export function exampleForHost(

@@ -2,7 +2,7 @@ import { Command } from "commander";
 import type { Node, Pod } from "../api/kinds/schema/api/core.v1.js";
 import { isAddon } from "../client/helpers/addons.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
-import { UserError } from "../client/user-error.js";
+import { UserError } from "../host/user-error.js";
 import { canonicalImage, imageID, imageSize } from "../kubelet/pod/identity.js";
 import { parseReference } from "../kubelet/pod/image-reference.js";
 import { matchesImage } from "../runtimes/host/image-names.js";

@@ -6,8 +6,8 @@ import { chmodSync, statSync } from "node:fs";
 import { readContexts } from "../client/kubeconfig/contexts.js";
 import { hasOnlyOurEntries } from "../client/kubeconfig/edit.js";
 import { modifyKubeconfig } from "../client/kubeconfig/file.js";
-import { UserError } from "../client/user-error.js";
 import { urlHost } from "../cluster/identity/certificate-names.js";
+import { UserError } from "../host/user-error.js";
 
 /** Matches the host in a `server:` line: an IPv6 address in brackets, or else everything up to the port. */
 const SERVER_HOST = /(?<=^ +server: https:\/\/)(\[.*\]|[^:\s]+)/m;

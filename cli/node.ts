@@ -2,7 +2,7 @@ import { Command } from "commander";
 import type { Node } from "../api/kinds/schema/api/core.v1.js";
 import { objectPath } from "../client/paths.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
-import { UserError } from "../client/user-error.js";
+import { UserError } from "../host/user-error.js";
 import { isStopped, POWERED_OFF_ANNOTATION, STOPPED_ANNOTATION } from "../kubelet/node/status.js";
 import { nodeAddCommand } from "./node-add.js";
 import { print, printStderr } from "./print.js";

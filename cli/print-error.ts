@@ -1,7 +1,7 @@
 /** Error messages of commands, on standard error. */
 import { fileURLToPath } from "node:url";
 import { MultilineError } from "../api/kinds/text.js";
-import { describeError } from "../client/user-error.js";
+import { describeError } from "../host/user-error.js";
 import { linesOf, printStderr, warn } from "./print.js";
 
 /** Prints the error that ended a command. */

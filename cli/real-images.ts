@@ -3,9 +3,9 @@
 import { once } from "node:events";
 import { readFileSync, unlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { toShellExitCode } from "../client/helpers/exit-code.js";
 import type { FlagValues } from "../cluster/options/flags/types.js";
-import { createTemporaryFolder } from "../runtimes/host/temporary/index.js";
+import { toShellExitCode } from "../host/processes/exit-code.js";
+import { createTemporaryFolder } from "../host/temporary/index.js";
 import { whenOrphaned } from "../testing/envtest/parent.js";
 import { forwardSignals } from "./forward-signals.js";
 import { warn } from "./print.js";

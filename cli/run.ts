@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import { UserError } from "../client/user-error.js";
+import { UserError } from "../host/user-error.js";
 import { CWD_ACCESS_MODES } from "../runtimes/local/mapping.js";
 import { findNamedKubeconfig } from "../testing/guard/named-in-command.js";
 import { findOwnClusters } from "../testing/guard/own-clusters.js";

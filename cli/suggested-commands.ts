@@ -2,7 +2,7 @@
 import { type ClusterCommandWords, clusterCommandLine } from "../client/component/commands.js";
 import { translatorFor } from "../client/component/usage.js";
 import type { ClusterApi } from "../client/remote/cluster-api.js";
-import { UserError } from "../client/user-error.js";
+import { UserError } from "../host/user-error.js";
 import { areGuardsOff, findOwnClusters, serversIn } from "../testing/guard/own-clusters.js";
 import { isMockube } from "./data/mockube-only.js";
 import { findTemporaryCluster } from "./lifecycle/find.js";

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
-import { UserError } from "../client/user-error.js";
 import type { Explanation } from "../cluster/index.js";
+import { UserError } from "../host/user-error.js";
 import { linesOf, print, warn } from "./print.js";
 import { kubeconfigParameter } from "./suggested-commands.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";

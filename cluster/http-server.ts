@@ -2,9 +2,9 @@
 
 import type { AddressInfo } from "node:net";
 import { systemClock } from "../client/clock/clock.js";
-import { assertNoListener } from "../client/helpers/host-ports.js";
-import { holdIpv6Loopback } from "../client/helpers/ipv6-loopback.js";
 import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
+import { assertNoListener } from "../host/ports/host-ports.js";
+import { holdIpv6Loopback } from "../host/ports/ipv6-loopback.js";
 import type { HttpOptions } from "../server/apiserver.js";
 import { PRIVILEGED_GROUP } from "../server/auth/authorizer.js";
 import type { KeyAndCert } from "../server/auth/ca.js";

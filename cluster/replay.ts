@@ -1,5 +1,5 @@
 /** MOCKUBE_REPLAY, which gives a cluster with a manual clock the seed and the start time of a failed test. */
-import { UserError } from "../client/user-error.js";
+import { UserError } from "../host/user-error.js";
 
 export interface ReplayPoint {
   readonly seed: number;

@@ -12,10 +12,10 @@ import {
   forgetKubeconfig,
   writeKubeconfig,
 } from "../client/kubeconfig/index.js";
-import { UserError } from "../client/user-error.js";
 import { defaultCorefile } from "../dns/corefile/default.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "../dns/domain.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../host/temporary/index.js";
+import { UserError } from "../host/user-error.js";
 import type { OpenedStore, Store } from "../storage/index.js";
 import { startClusterCompaction } from "./assembly/compaction.js";
 import { createControlPlane } from "./assembly/control-plane.js";

@@ -3,13 +3,8 @@ import type { RemoteInfo } from "node:dgram";
 import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import dns2 from "dns2";
-import {
-  allowLargeDatagrams,
-  assertNoListener,
-  IPV6_LOOPBACK,
-  isPortUnavailable,
-} from "../client/helpers/host-ports.js";
-import { bindIpv6Loopback, holdIpv6Loopback } from "../client/helpers/ipv6-loopback.js";
+import { allowLargeDatagrams, assertNoListener, IPV6_LOOPBACK, isPortUnavailable } from "../host/ports/host-ports.js";
+import { bindIpv6Loopback, holdIpv6Loopback } from "../host/ports/ipv6-loopback.js";
 import type { DnsExchange } from "./exchange.js";
 import { addLengthPrefix, createFrameReader } from "./wire/frames.js";
 

@@ -3,7 +3,7 @@
  * optimise mockube anew. With this file, the tests get the one copy that Node itself has loaded.
  */
 import { runInThisContext } from "node:vm";
-import { realProcess } from "../client/helpers/real-process.js";
+import { realProcess } from "../host/processes/real-process.js";
 import { bridgeLibrary } from "./context-bridge.js";
 import { type Library, provideLibrary } from "./provided-library.js";
 

@@ -8,8 +8,8 @@ import { CodeCache } from "./code-cache.js";
 import { type Bundle, type Chunk, instantiate } from "./instantiate.js";
 
 // The build, which cannot import TypeScript, takes these functions from here.
-export { removeTreeSync } from "../client/helpers/remove-tree.js";
-export { renameWithRetries } from "../client/helpers/rename.js";
+export { removeTreeSync } from "../host/files/remove-tree.js";
+export { renameWithRetries } from "../host/files/rename.js";
 export { packArchive } from "./archive.js";
 
 const BUNDLE_URL = new URL("./mockube.cjs", import.meta.url).href;

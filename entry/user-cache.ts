@@ -18,7 +18,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { cachedDataVersionTag } from "node:v8";
-import { removeFileSync } from "../client/helpers/remove-tree.js";
+import { removeFileSync } from "../host/files/remove-tree.js";
 import { type Archive, openArchive, packArchive, readSections, type Sections } from "./archive.js";
 import { isPrivate, resolvePrivateFolder } from "./private-folder.js";
 

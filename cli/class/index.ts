@@ -1,8 +1,8 @@
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { isQuantity, quantityValue } from "../../api/machinery/quantity.js";
-import { mockubeHome } from "../../client/named-clusters.js";
 import { PACES } from "../../cluster/options/index.js";
+import { mockubeHome } from "../../host/named-clusters.js";
 import { integerParser, parseHost, parseNameList } from "../flags.js";
 import { labsOption } from "../lab/labs-option.js";
 import { languageOption } from "../language.js";

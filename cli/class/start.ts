@@ -1,10 +1,10 @@
 /** Implements `mockube class`. Loaded on demand, to keep other commands fast. */
 
 import path from "node:path";
-import { describeError, UserError } from "../../client/user-error.js";
 import { releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { ClusterOptions } from "../../cluster/index.js";
 import { readUserFile } from "../../cluster/options/text-file.js";
+import { describeError, UserError } from "../../host/user-error.js";
 import { externalAddresses, isLocal, resolveClassAddress } from "../../labs/class/address.js";
 import { type LabClass, openClass } from "../../labs/class/class.js";
 import { formatLinksTable, type Handouts, writeHandouts } from "../../labs/class/handouts.js";

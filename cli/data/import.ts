@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { connect } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { print, warn } from "../print.js";
 import { kubeconfigToName, suggestCommand } from "../suggested-commands.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";

@@ -1,5 +1,5 @@
 import { type ClusterApi, UnreachableError } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 
 /** Whether the server is mockube. Throws a UserError if it does not respond. */
 export async function isMockube(api: ClusterApi): Promise<boolean> {

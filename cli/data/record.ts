@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { kubectlFiles } from "../../client/kubeconfig/locations.js";
-import { prefixError } from "../../client/user-error.js";
+import { prefixError } from "../../host/user-error.js";
 import { parseNameList } from "../flags.js";
 import { print } from "../print.js";
 import { describeExport } from "./summary.js";

@@ -1,8 +1,8 @@
 import path from "node:path";
 import { Command, Option } from "commander";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "../../dns/domain.js";
+import { UserError } from "../../host/user-error.js";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import { flagOption } from "../cluster-flags.js";
 import { integerParser } from "../flags.js";

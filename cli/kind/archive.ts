@@ -5,7 +5,7 @@ import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { createTarDecoder, createTarPacker } from "modern-tar";
-import { describeError, UserError } from "../../client/user-error.js";
+import { describeError, UserError } from "../../host/user-error.js";
 
 const MAX_INDEX_BYTES = 16 * 1024 * 1024;
 const GZIP_MAGIC = 0x1f8b;

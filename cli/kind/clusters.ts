@@ -4,20 +4,20 @@ import path from "node:path";
 import type { Node } from "../../api/kinds/schema/api/core.v1.js";
 import { renderKubeconfig, writeKubeconfig } from "../../client/kubeconfig/index.js";
 import { kubectlFiles } from "../../client/kubeconfig/locations.js";
-import {
-  CLUSTER_NAME_PATTERN,
-  hasKindMarker,
-  namedClusterFolder,
-  namedClustersFolder,
-} from "../../client/named-clusters.js";
 import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cluster-api.js";
-import { prefixError, UserError } from "../../client/user-error.js";
 import { readConfigFile } from "../../cluster/options/config-file/read.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { readNodePools } from "../../cluster/options/node-pools.js";
 import { readAdminConnection } from "../../cluster/state/admin-connection.js";
 import { rememberKubeconfigs } from "../../cluster/state/kubeconfig-list.js";
 import { hasCluster } from "../../cluster/state/up-options.js";
+import {
+  CLUSTER_NAME_PATTERN,
+  hasKindMarker,
+  namedClusterFolder,
+  namedClustersFolder,
+} from "../../host/named-clusters.js";
+import { prefixError, UserError } from "../../host/user-error.js";
 import { startDetached } from "../lifecycle/detach.js";
 import { stopCluster } from "../lifecycle/down.js";
 import { findInFolder } from "../lifecycle/find.js";

@@ -6,7 +6,6 @@ import { parse } from "yaml";
 import { textOfFile } from "../../api/kinds/text.js";
 import { validateLabels } from "../../api/kinds/validation/metadata.js";
 import { isRecord } from "../../api/machinery/exact.js";
-import { UserError } from "../../client/user-error.js";
 import { parseDocument, splitDocuments } from "../../cluster/manifests/documents.js";
 import {
   findOptionProblems,
@@ -18,6 +17,7 @@ import {
   text,
 } from "../../cluster/options/rules.js";
 import { readTextFile } from "../../cluster/options/text-file.js";
+import { UserError } from "../../host/user-error.js";
 
 const API_VERSION = "kind.x-k8s.io/v1alpha4";
 const MAX_PROBLEMS = 10;

@@ -3,9 +3,9 @@
 import { createReadStream, createWriteStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
-import { namedClusterFolder } from "../../client/named-clusters.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { readUpOptions } from "../../cluster/state/up-options.js";
+import { namedClusterFolder } from "../../host/named-clusters.js";
 import { assertImageNames, fetchReplacements, loadImagesOntoNodes } from "../image.js";
 import { warn } from "../print.js";
 import { readArchive } from "./archive.js";

@@ -4,15 +4,15 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { removeFileSync, removeTreeSync } from "../../client/helpers/remove-tree.js";
-import { replaceFileSync } from "../../client/helpers/replace-file.js";
-import { hasKindMarker, KIND_AUDIT_FOLDER, KIND_MARKER_FILE } from "../../client/named-clusters.js";
-import { UserError } from "../../client/user-error.js";
 import type { KindSettings } from "../../cluster/kind/settings.js";
 import { LAUNCHER_SETTINGS, type LauncherOptions, launcherSettings } from "../../cluster/launcher-settings.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import type { ClusterOptions } from "../../cluster/options/index.js";
 import { hasCluster } from "../../cluster/state/up-options.js";
+import { removeFileSync, removeTreeSync } from "../../host/files/remove-tree.js";
+import { replaceFileSync } from "../../host/files/replace-file.js";
+import { hasKindMarker, KIND_AUDIT_FOLDER, KIND_MARKER_FILE } from "../../host/named-clusters.js";
+import { UserError } from "../../host/user-error.js";
 
 /** What the stand-in sends to the cluster's process. */
 export interface KindUpConfig extends FlagValues {

@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { symlink } from "node:fs/promises";
 import path from "node:path";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { canonicalImage } from "../../kubelet/pod/identity.js";
 import { matchesImage } from "../../runtimes/host/image-names.js";
 import { searchTool } from "../../runtimes/host/tool-search.js";

@@ -1,5 +1,5 @@
 import path from "node:path";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 
 /** Calls `use` with the path for an archive, which is removed afterwards. */
 export async function withTemporaryArchive<T>(use: (file: string) => Promise<T>): Promise<T> {

@@ -1,7 +1,7 @@
 /** Implements the `mockube lab` subcommands. Loaded on demand, to keep other commands fast. */
 import type { Command } from "commander";
 import { connect } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { readCatalog } from "../../labs/engine/catalog.js";
 import {
   checkStep,

@@ -1,6 +1,6 @@
 /** Tells whether a command runs in a lab's terminal, from the variables that `runLab` sets. */
 import { connect } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
 
 export const isOnCoursePage = (): boolean => Boolean(process.env.MOCKUBE_COURSE);

@@ -1,5 +1,5 @@
 /** Implements `mockube lab test`. Loaded on demand, to keep other commands fast. */
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { BUILT_IN, readEntry } from "../../labs/engine/catalog.js";
 import { isBuiltIn, type Lab } from "../../labs/engine/format.js";
 import { imagesOf, readImage } from "../../labs/engine/images.js";

@@ -9,11 +9,11 @@ import { closeSync, existsSync, openSync, readFileSync, renameSync, writeSync } 
 import os from "node:os";
 import path from "node:path";
 import { createDeferred } from "../../client/helpers/deferred.js";
-import { removeFileSync } from "../../client/helpers/remove-tree.js";
-import { UserError } from "../../client/user-error.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { LOG_FILE } from "../../cluster/state/cleanup.js";
 import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
+import { removeFileSync } from "../../host/files/remove-tree.js";
+import { UserError } from "../../host/user-error.js";
 import { linesOf, printStderr, sanitizeLine, warn } from "../print.js";
 import { errorLines } from "../print-error.js";
 import { needsUserNamespace } from "../real-images.js";

@@ -1,10 +1,10 @@
 import path from "node:path";
 import { Command, Option } from "commander";
 import { homeKubeconfig, kubeconfigFiles, kubectlFiles } from "../../client/kubeconfig/locations.js";
-import { isSameFolder } from "../../client/local-machine.js";
-import { UserError } from "../../client/user-error.js";
 import { isFolderInUse } from "../../cluster/state/folder-lock.js";
 import { readProcessFile } from "../../cluster/state/process-file.js";
+import { isSameFolder } from "../../host/local-machine.js";
+import { UserError } from "../../host/user-error.js";
 import { confirm, isInteractive } from "../confirm.js";
 import { formatStateFlag } from "../flags.js";
 import { print, printStderr, warn, warnInLines } from "../print.js";

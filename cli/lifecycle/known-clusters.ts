@@ -1,8 +1,8 @@
 /** Finds the clusters of `mockube up` without contacting them. */
 import path from "node:path";
-import { isSameFolder } from "../../client/local-machine.js";
-import { mockubeHome, namedClustersFolder } from "../../client/named-clusters.js";
 import { hasCluster } from "../../cluster/state/up-options.js";
+import { isSameFolder } from "../../host/local-machine.js";
+import { mockubeHome, namedClustersFolder } from "../../host/named-clusters.js";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 import { DEFAULT_STATE_FOLDER, formatStateFlag } from "../flags.js";
 import { listFolder, pruneRegistry } from "./registry.js";

@@ -1,6 +1,6 @@
 import { Command } from "commander";
-import { clusterNameOf } from "../../client/named-clusters.js";
 import { resolveRelease } from "../../cluster/state/version-file.js";
+import { clusterNameOf } from "../../host/named-clusters.js";
 import { print, printJson, printStderr, warn } from "../print.js";
 import { formatTable } from "../table.js";
 import { findInFolder, findInMemory } from "./find.js";

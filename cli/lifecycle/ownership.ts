@@ -4,10 +4,10 @@
  */
 import path from "node:path";
 import { readKubeconfig } from "../../client/kubeconfig/server-access.js";
-import { isSameFolder } from "../../client/local-machine.js";
 import { isFolderInUse } from "../../cluster/state/folder-lock.js";
 import { readProcessFile } from "../../cluster/state/process-file.js";
 import { hasCluster } from "../../cluster/state/up-options.js";
+import { isSameFolder } from "../../host/local-machine.js";
 import { formatStateFlag } from "../flags.js";
 import { controlRequest } from "./control-request.js";
 import type { ClusterStatus } from "./types.js";

@@ -15,9 +15,9 @@ import {
   writeFileSync,
 } from "node:fs";
 import path from "node:path";
-import { homeFolder, isProcessRunning, isSameFolder } from "../../client/local-machine.js";
-import { clusterNameOf, mockubeHome, namedClustersFolder } from "../../client/named-clusters.js";
 import { hasCluster } from "../../cluster/state/up-options.js";
+import { homeFolder, isProcessRunning, isSameFolder } from "../../host/local-machine.js";
+import { clusterNameOf, mockubeHome, namedClustersFolder } from "../../host/named-clusters.js";
 
 /** A state folder, or the kubeconfig and process of an in-memory cluster. */
 interface ClusterLocation {

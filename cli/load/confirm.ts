@@ -1,5 +1,5 @@
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { confirm, isInteractive } from "../confirm.js";
 import { isMockube } from "../data/mockube-only.js";
 

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError } from "commander";
 import { type ClusterApi, connect } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import type { LoadSource, LoadTarget } from "../../testing/load/source.js";
 import { formatCount } from "../data/summary.js";
 import { print, printJson, printProgress, printStderr } from "../print.js";

@@ -3,12 +3,12 @@
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
-import { mockubeHome } from "../../client/named-clusters.js";
 import { releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { NodePool } from "../../cluster/index.js";
 import { createPrograms } from "../../cluster/options/flags/image-modules.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/index.js";
+import { mockubeHome } from "../../host/named-clusters.js";
 import { advisedCommand } from "../advised-command.js";
 import { flagOption } from "../cluster-flags.js";
 import { integerParser } from "../flags.js";

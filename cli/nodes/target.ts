@@ -4,7 +4,7 @@ import path from "node:path";
 import type { Node } from "../../client/api.js";
 import { kubectlFiles } from "../../client/kubeconfig/locations.js";
 import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { confirm, isInteractive } from "../confirm.js";
 
 interface NodesTarget extends ClusterApi {

@@ -6,7 +6,6 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import type { Command } from "commander";
-import { describeError, UserError } from "../../client/user-error.js";
 import { describeAllAssumptions } from "../../cluster/assumption-report.js";
 import { openAuditLog } from "../../cluster/audit/flags.js";
 import { limitHeapGrowth, releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
@@ -22,6 +21,7 @@ import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.
 import { describeLockHolder } from "../../cluster/state/process-file.js";
 import { SimulatedOwnersError } from "../../cluster/state/real-images-file.js";
 import { type StartSettings, writeUpOptions } from "../../cluster/state/up-options.js";
+import { describeError, UserError } from "../../host/user-error.js";
 import { SLOW_PODMAN_NOTICE } from "../../runtimes/oci/slow-podman.js";
 import { StorageError } from "../../storage/index.js";
 import { assertPortFree, type ClusterPage, serveClusterPage } from "../../ui/server/index.js";

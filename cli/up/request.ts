@@ -2,13 +2,13 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import type { Command } from "commander";
-import { clusterNameOf, namedClusterFolder } from "../../client/named-clusters.js";
-import { UserError } from "../../client/user-error.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { overrideFlags } from "../../cluster/options/flags/values.js";
 import { isLocalCluster } from "../../cluster/state/environment-file.js";
 import { hasPendingSnapshot } from "../../cluster/state/pending-snapshot.js";
 import { hasCluster, readUpOptions, UP_OPTIONS_FILE } from "../../cluster/state/up-options.js";
+import { clusterNameOf, namedClusterFolder } from "../../host/named-clusters.js";
+import { UserError } from "../../host/user-error.js";
 import { commandLineFlags } from "../cluster-flags.js";
 import { DEFAULT_STATE_FOLDER } from "../flags.js";
 import type { Launcher } from "../lifecycle/detach.js";

@@ -2,10 +2,10 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { findCurrentContext } from "../../client/kubeconfig/contexts.js";
-import { clusterNameOf } from "../../client/named-clusters.js";
 import { filterFlags } from "../../cluster/options/flags/values.js";
 import { isFolderInUse } from "../../cluster/state/folder-lock.js";
 import { readUpOptions } from "../../cluster/state/up-options.js";
+import { clusterNameOf } from "../../host/named-clusters.js";
 import { advisedCommand } from "../advised-command.js";
 import { FREE_PORTS, savedFlagsOf } from "./plan.js";
 import { describeOmitted, formatPastableFlags, withoutSharedResources } from "./separate-cluster.js";

@@ -2,10 +2,10 @@
 import path from "node:path";
 import { useContext } from "../../client/kubeconfig/contexts.js";
 import { writeKubeconfig } from "../../client/kubeconfig/index.js";
-import { UserError } from "../../client/user-error.js";
 import { readAdminConnection } from "../../cluster/state/admin-connection.js";
 import { isFolderInUse } from "../../cluster/state/folder-lock.js";
 import { rememberKubeconfigs } from "../../cluster/state/kubeconfig-list.js";
+import { UserError } from "../../host/user-error.js";
 import { type FoundCluster, findInFolder, findInMemory } from "../lifecycle/find.js";
 import { describeStatus } from "../lifecycle/status.js";
 import type { StartReport } from "../lifecycle/types.js";

@@ -1,9 +1,9 @@
 /** Builds the command that starts another cluster with the options that the user has asked for. */
 import { existsSync } from "node:fs";
-import { namedClusterFolder } from "../../client/named-clusters.js";
 import { FLAG_DEFAULTS, FLAGS } from "../../cluster/options/flags/definitions.js";
 import type { FlagKey, FlagValues } from "../../cluster/options/flags/types.js";
 import { filterFlags, overrideFlags } from "../../cluster/options/flags/values.js";
+import { namedClusterFolder } from "../../host/named-clusters.js";
 import { advisedCommand } from "../advised-command.js";
 import { FREE_PORTS, formatFlags, type UpPlan } from "./plan.js";
 

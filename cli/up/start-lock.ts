@@ -4,8 +4,8 @@
  */
 import { createHash } from "node:crypto";
 import path from "node:path";
-import { UserError } from "../../client/user-error.js";
 import { canonicalPath } from "../../cluster/state/folder-lock.js";
+import { UserError } from "../../host/user-error.js";
 import { tryLockName } from "../../storage/index.js";
 import type { Launcher } from "../lifecycle/detach.js";
 import { LIFECYCLE_TIMEOUT_MS, waitUntil } from "../lifecycle/wait.js";

@@ -5,7 +5,7 @@
 
 import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { singleQuote } from "../../api/machinery/single-quote.js";
-import { quoteForWindows } from "../helpers/windows-quote.js";
+import { quoteForWindows } from "../../host/processes/windows-quote.js";
 import type { NamedObject } from "./journal.js";
 import { type Phrase, say, verbatim, withEffect } from "./phrase.js";
 

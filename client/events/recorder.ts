@@ -1,9 +1,9 @@
+import { describeError } from "../../host/user-error.js";
 import { type ApiObject, EVENTS, type Event } from "../api.js";
 import type { Client, ResourceClient } from "../client.js";
 import type { ActivityTracker, Clock, EventRecorder, Logger } from "../component/types.js";
 import { isNamespaceTerminating, isNotFound } from "../errors.js";
 import { formatTimestamp } from "../helpers/time.js";
-import { describeError } from "../user-error.js";
 import { type EventCorrelateResult, EventCorrelator } from "./correlator.js";
 import type { Digest } from "./digest-lru-cache.js";
 import { createEvent, type EventNameGenerator } from "./names.js";

@@ -4,12 +4,12 @@
  * when the series ends. Source: client-go tools/events.
  */
 
+import { describeError } from "../../host/user-error.js";
 import { type ApiObject, EVENTS, type Event } from "../api.js";
 import type { Client, ResourceClient } from "../client.js";
 import type { ControllerContext, Timer } from "../component/types.js";
 import { isNotFound } from "../errors.js";
 import { formatMicroTimestamp } from "../helpers/time.js";
-import { describeError } from "../user-error.js";
 import { type Digest, digest } from "./digest-lru-cache.js";
 import { createEvent } from "./names.js";
 

@@ -11,9 +11,9 @@
  */
 import { existsSync, mkdirSync, opendirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { removeFileSync } from "../../host/files/remove-tree.js";
 import type { PersistentVolume } from "../api.js";
 import { type DiskIdentity, hasUserPath, identifyDisk, sha256Hex } from "./disk-identity.js";
-import { removeFileSync } from "./remove-tree.js";
 import {
   adviseOnLostFiles,
   describeMissingVolume,

@@ -10,9 +10,9 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { removeFileSync } from "../../host/files/remove-tree.js";
+import { replaceFileSync } from "../../host/files/replace-file.js";
 import { removeFilesCommand } from "../component/commands.js";
-import { removeFileSync } from "./remove-tree.js";
-import { replaceFileSync } from "./replace-file.js";
 
 export const USED_VOLUMES = ".used-volumes";
 export const usedVolumesFolder = (root: string): string => join(dirname(root), "nodes", USED_VOLUMES);

@@ -4,8 +4,8 @@
  */
 import { X509Certificate } from "node:crypto";
 import path from "node:path";
-import { isKindContextName, kindContextName } from "../named-clusters.js";
-import { UserError } from "../user-error.js";
+import { isKindContextName, kindContextName } from "../../host/named-clusters.js";
+import { UserError } from "../../host/user-error.js";
 import {
   adminUserName,
   type KubeconfigOwner,

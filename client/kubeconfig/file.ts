@@ -3,8 +3,8 @@ import fs from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { decodeText } from "../../api/kinds/text.js";
-import { removeFileSync } from "../helpers/remove-tree.js";
-import { renameWithRetries } from "../helpers/rename.js";
+import { removeFileSync } from "../../host/files/remove-tree.js";
+import { renameWithRetries } from "../../host/files/rename.js";
 import { KubeconfigError } from "./error.js";
 
 /** How long to wait for the lock, which kubectl holds for milliseconds. */

@@ -1,6 +1,6 @@
 /** Takes the guards for the user's own cluster (`testing/guard`) off a process that must not have them. */
 import path from "node:path";
-import { realProcess } from "../helpers/real-process.js";
+import { realProcess } from "../../host/processes/real-process.js";
 
 const PRELOAD_OPTION = /--require "[^"]*[\\/]mockube-guard\.cjs" ?/g;
 const SUSPENDED = Symbol.for("mockube.guards-suspended");

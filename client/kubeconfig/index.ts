@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { isProcessRunning, isSameFolder } from "../local-machine.js";
+import { isProcessRunning, isSameFolder } from "../../host/local-machine.js";
 import type { ContextChange, RemovedContexts } from "./edit.js";
 import type { IsClusterGone } from "./entries.js";
 import { KubeconfigError } from "./error.js";

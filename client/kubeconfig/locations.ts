@@ -1,6 +1,6 @@
 /** Where kubectl looks for its configuration. */
 import path from "node:path";
-import { homeFolder } from "../local-machine.js";
+import { homeFolder } from "../../host/local-machine.js";
 
 /**
  * Splits a `KUBECONFIG` value into distinct, non-empty paths. Source: client-go tools/clientcmd/loader.go

@@ -1,4 +1,4 @@
-import { isSameFolder } from "../local-machine.js";
+import { isSameFolder } from "../../host/local-machine.js";
 import { isOutOfDate, parseCertificateData } from "./certificates.js";
 import { openKubeconfig } from "./document.js";
 import { findByName, itemFields, readOwnerExtension } from "./entries.js";

@@ -1,4 +1,4 @@
-import { clusterNameOf, hasKindMarker, isKindContextName, kindContextName } from "../named-clusters.js";
+import { clusterNameOf, hasKindMarker, isKindContextName, kindContextName } from "../../host/named-clusters.js";
 
 /** A cluster's URL and its administrator's credentials. */
 export interface AdminConnection {

@@ -1,8 +1,8 @@
 /** A small JSON client for a running cluster, whose errors are worded for users. Commands and labs use it. */
 import { text as readText } from "node:stream/consumers";
 import { MultilineError } from "../../api/kinds/text.js";
+import { prefixError, UserError } from "../../host/user-error.js";
 import type { ServerAccess } from "../kubeconfig/server-access.js";
-import { prefixError, UserError } from "../user-error.js";
 import { diagnosisKeyHeaders } from "./diagnosis-key.js";
 import type { RestTransport } from "./transport.js";
 

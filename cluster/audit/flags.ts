@@ -1,5 +1,5 @@
 /** Turns kube-apiserver's `--audit-*` flags into a cluster's audit settings. */
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import type { AuditPolicy } from "../../server/audit/index.js";
 import { openLogFile } from "../../server/audit/log-file.js";
 import type { AuditSettings } from "./log.js";

@@ -1,4 +1,4 @@
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 
 /**
  * Normalizes `TYPE NAME...` or `TYPE/NAME...` to a list of `TYPE/NAME`, with kubectl's error messages. A single name

@@ -1,4 +1,4 @@
-import { describeError, UserError } from "../../client/user-error.js";
+import { describeError, UserError } from "../../host/user-error.js";
 import { bareInternalError } from "../../server/errors.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
 import { describeDataLoss, describeShutdownWait, stopPods } from "../assembly/stop-components.js";

@@ -7,7 +7,7 @@ import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, writeFileSyn
 import path from "node:path";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import type { ContextChange } from "../../client/kubeconfig/edit.js";
-import { processTempFolder } from "../../runtimes/host/temporary/index.js";
+import { processTempFolder } from "../../host/temporary/index.js";
 
 /**
  * Returns the kubeconfig files to which a cluster with these options is written. A state folder always has one, for

@@ -5,8 +5,8 @@
 import type { Server, Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { NODES, SERVICES } from "../../client/api.js";
-import { explainListenCode, FIRST_UNPRIVILEGED_PORT } from "../../client/helpers/host-ports.js";
-import { describeError } from "../../client/user-error.js";
+import { explainListenCode, FIRST_UNPRIVILEGED_PORT } from "../../host/ports/host-ports.js";
+import { describeError } from "../../host/user-error.js";
 import { internalAddress } from "../../kubelet/network/address-owners.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
 import { API_ADDRESS } from "../built-in-objects/loops/kubernetes-service.js";

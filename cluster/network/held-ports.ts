@@ -1,6 +1,6 @@
 /** Tells the command and the web UI which ports of this machine lead to Services. This is not part of the library. */
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
-import { LOOPBACK } from "../../client/helpers/host-ports.js";
+import { LOOPBACK } from "../../host/ports/host-ports.js";
 
 export interface HeldPort {
   readonly port: number;

@@ -9,7 +9,7 @@ import type { Pod, Service, ServicePort } from "../../api/kinds/schema/api/core.
 import { compareValues } from "../../api/machinery/compare.js";
 import { keyOf, NODES, type Node, SERVICES } from "../../client/api.js";
 import type { Informer, Informers } from "../../client/client.js";
-import { explainListenCode, LOOPBACK } from "../../client/helpers/host-ports.js";
+import { explainListenCode, LOOPBACK } from "../../host/ports/host-ports.js";
 import { internalAddress } from "../../kubelet/network/address-owners.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { assertNoListener } from "../../client/helpers/host-ports.js";
-import { holdIpv6Loopback, LoopbackListener } from "../../client/helpers/ipv6-loopback.js";
+import { assertNoListener } from "../../host/ports/host-ports.js";
+import { holdIpv6Loopback, LoopbackListener } from "../../host/ports/ipv6-loopback.js";
 
 /** A port whose connections are passed to a server. */
 export interface ListeningPort {

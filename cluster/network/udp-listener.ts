@@ -1,8 +1,8 @@
 /** UDP ports of this machine that forward to the cluster. */
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
-import { allowLargeDatagrams } from "../../client/helpers/host-ports.js";
-import { bindIpv6Loopback } from "../../client/helpers/ipv6-loopback.js";
+import { allowLargeDatagrams } from "../../host/ports/host-ports.js";
+import { bindIpv6Loopback } from "../../host/ports/ipv6-loopback.js";
 import type { ListeningPort } from "./tcp-listener.js";
 
 /** The idle timeout of a flow. Source: nf_conntrack_udp_timeout_stream, which kube-proxy does not change. */

@@ -10,7 +10,7 @@ import type { SubjectAccessReview } from "../../api/kinds/schema/api/authorizati
 import type { Client } from "../../client/client.js";
 import type { Clock, Logger, Timer } from "../../client/component/types.js";
 import { hasServerStatus } from "../../client/remote/index.js";
-import { describeError } from "../../client/user-error.js";
+import { describeError } from "../../host/user-error.js";
 import {
   type Authenticator,
   createAuthenticator,

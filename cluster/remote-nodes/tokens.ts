@@ -9,7 +9,7 @@ import { SERVICE_ACCOUNTS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Clock, Logger, Timer } from "../../client/component/types.js";
 import { hasServerStatus, isRejectedByServer } from "../../client/remote/index.js";
-import { describeError } from "../../client/user-error.js";
+import { describeError } from "../../host/user-error.js";
 import type { IssueToken } from "../../kubelet/launch-config/tokens.js";
 
 interface RemoteTokensOptions {

@@ -2,7 +2,7 @@ import path from "node:path";
 import { readContexts } from "../../client/kubeconfig/contexts.js";
 import type { AdminConnection } from "../../client/kubeconfig/index.js";
 import { readKubeconfig } from "../../client/kubeconfig/server-access.js";
-import { isSameFolder } from "../../client/local-machine.js";
+import { isSameFolder } from "../../host/local-machine.js";
 
 /** Reads the administrator's connection from a state folder's kubeconfig, whose current context may be another user's. */
 export async function readAdminConnection(folder: string): Promise<AdminConnection> {

@@ -1,6 +1,6 @@
 import { mkdir, open } from "node:fs/promises";
 import path from "node:path";
-import { replaceFile, syncFile } from "../../client/helpers/replace-file.js";
+import { replaceFile, syncFile } from "../../host/files/replace-file.js";
 
 /** Writes a private file and flushes its folder, so that it is whole even after a power failure. */
 export async function writeFileAtomic(file: string, text: string): Promise<void> {

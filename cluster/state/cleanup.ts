@@ -1,7 +1,7 @@
 import { readdirSync, rmdirSync } from "node:fs";
 import path from "node:path";
-import { removeTreeSync } from "../../client/helpers/remove-tree.js";
-import { KIND_AUDIT_FOLDER, KIND_MARKER_FILE } from "../../client/named-clusters.js";
+import { removeTreeSync } from "../../host/files/remove-tree.js";
+import { KIND_AUDIT_FOLDER, KIND_MARKER_FILE } from "../../host/named-clusters.js";
 import { isWorkFolder } from "../../runtimes/oci/names.js";
 import { lockStore } from "../../storage/index.js";
 import { isStagingFolder } from "../copies/snapshots/staging.js";

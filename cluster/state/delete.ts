@@ -3,11 +3,11 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import path from "node:path";
-import { removeFileSync, removeTree } from "../../client/helpers/remove-tree.js";
 import { hasOnlyOurEntries } from "../../client/kubeconfig/edit.js";
 import { readRegularFile } from "../../client/kubeconfig/file.js";
 import { cleanKubeconfig } from "../../client/kubeconfig/index.js";
-import { isSameFolder } from "../../client/local-machine.js";
+import { removeFileSync, removeTree } from "../../host/files/remove-tree.js";
+import { isSameFolder } from "../../host/local-machine.js";
 import { hasStorageCode, isDiskFullError, lockStore, openStore, type Store } from "../../storage/index.js";
 import { removeStagingFolders } from "../copies/snapshots/staging.js";
 import { isClusterFile, isStoreFile, removeStoreFiles } from "./cleanup.js";

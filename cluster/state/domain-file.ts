@@ -1,9 +1,9 @@
 /** Records the cluster domain of a state folder. A folder without the file has the default domain. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { removeFileSync } from "../../client/helpers/remove-tree.js";
-import { UserError } from "../../client/user-error.js";
 import { DEFAULT_CLUSTER_DOMAIN, isClusterDomain } from "../../dns/domain.js";
+import { removeFileSync } from "../../host/files/remove-tree.js";
+import { UserError } from "../../host/user-error.js";
 
 export const DOMAIN_FILE = "cluster-domain";
 

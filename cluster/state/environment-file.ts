@@ -4,7 +4,7 @@
  */
 import { existsSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { removeFileSync } from "../../client/helpers/remove-tree.js";
+import { removeFileSync } from "../../host/files/remove-tree.js";
 import { hasCluster } from "./up-options.js";
 
 export const LOCAL_ENVIRONMENT_FILE = "local-environment";

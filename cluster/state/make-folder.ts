@@ -1,6 +1,6 @@
 import { mkdir, rmdir, stat } from "node:fs/promises";
 import path from "node:path";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 
 /**
  * Creates a folder and its missing parents one by one, because Node's recursive mkdir never returns in folders such as

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { removeFileSync } from "../../client/helpers/remove-tree.js";
+import { removeFileSync } from "../../host/files/remove-tree.js";
 
 export const PENDING_SNAPSHOT_FILE = "pending-snapshot";
 

@@ -1,7 +1,7 @@
 /** Records the load balancers' claims to ports of this machine, so that each keeps its place after a restart or restore. */
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { replaceFileSync } from "../../client/helpers/replace-file.js";
+import { replaceFileSync } from "../../host/files/replace-file.js";
 
 export const PORT_CLAIMS_FILE = "port-claims.json";
 

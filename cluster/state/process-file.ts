@@ -5,7 +5,7 @@
  */
 import { readFileSync, unlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { isProcessRunning } from "../../client/local-machine.js";
+import { isProcessRunning } from "../../host/local-machine.js";
 
 export const PROCESS_FILE = "process.json";
 

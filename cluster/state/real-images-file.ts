@@ -4,8 +4,8 @@
  */
 import { existsSync, readFileSync, unlinkSync } from "node:fs";
 import path from "node:path";
-import { replaceFileSync } from "../../client/helpers/replace-file.js";
-import { UserError } from "../../client/user-error.js";
+import { replaceFileSync } from "../../host/files/replace-file.js";
+import { UserError } from "../../host/user-error.js";
 
 export const REAL_IMAGES_FILE = "real-images";
 

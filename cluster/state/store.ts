@@ -2,8 +2,8 @@
 import path from "node:path";
 import { event } from "../../api/kinds/core/event/index.js";
 import { storagePrefix } from "../../api/kinds/kind.js";
-import { removeFileSync } from "../../client/helpers/remove-tree.js";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
+import { removeFileSync } from "../../host/files/remove-tree.js";
 import { type OpenedStore, openStore, type Store, type StoreOptions } from "../../storage/index.js";
 import { readProcessFile, removeProcessFile, writeProcessFile } from "./process-file.js";
 

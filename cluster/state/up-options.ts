@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { replaceFileSync } from "../../client/helpers/replace-file.js";
+import { replaceFileSync } from "../../host/files/replace-file.js";
 import type { FlagKey, FlagValues } from "../options/flags/types.js";
 import { isObject } from "../options/rules.js";
 

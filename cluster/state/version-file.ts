@@ -11,7 +11,7 @@ import {
 } from "../../api/kinds/releases/gate-overrides.js";
 import { getRelease, isOlderVersion, parseKubernetesVersion } from "../../api/kinds/releases/index.js";
 import type { KubernetesVersion, Release } from "../../api/kinds/releases/types.js";
-import { replaceFileSync } from "../../client/helpers/replace-file.js";
+import { replaceFileSync } from "../../host/files/replace-file.js";
 import type { ClusterOptions } from "../options/index.js";
 
 /**

@@ -5,7 +5,7 @@
  */
 import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { clusterStoppedError } from "../lifecycle.js";
 import {
   type CallbackHandle,

@@ -9,8 +9,8 @@ import type { Controller, ControllerContext } from "../../client/component/types
 import { isConflict, isNotFound } from "../../client/errors.js";
 import { indexByNode, isPodTerminal, withPodCondition } from "../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
-import { describeError } from "../../client/user-error.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
+import { describeError } from "../../host/user-error.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { isTerminatedOrTerminating, type PodToCollect, planCollection } from "./plan.js";
 

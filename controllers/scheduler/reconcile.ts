@@ -15,8 +15,8 @@ import {
   type ResourceClaim,
   usesClaims,
 } from "../../client/helpers/resource-claims.js";
-import { describeError } from "../../client/user-error.js";
 import { canStartWork } from "../../client/workqueue/work-queue.js";
+import { describeError } from "../../host/user-error.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { claimKeysOf, keyOf, PODS, PODS_BY_CLAIM, type Pod, splitKey } from "../volume/api.js";
 import { AllocationError } from "./allocator/requests.js";

@@ -1,8 +1,8 @@
 /** A bounded map that is saved as lines of JSON, so that a change costs only its own line. */
 import { appendFileSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { assertDiskRoom } from "../../client/helpers/disk-headroom.js";
-import { replaceFileSync } from "../../client/helpers/replace-file.js";
+import { assertDiskRoom } from "../../host/files/disk-headroom.js";
+import { replaceFileSync } from "../../host/files/replace-file.js";
 
 /** The entry that was changed longest ago is dropped first. */
 export const MAX_RECORDS = 1000;

@@ -5,8 +5,8 @@
 import path from "node:path";
 import { NAMESPACES, type PersistentVolume } from "../../client/api.js";
 import type { Logger } from "../../client/component/types.js";
-import { removeTreeSync } from "../../client/helpers/remove-tree.js";
 import type { Informers } from "../../client/index.js";
+import { removeTreeSync } from "../../host/files/remove-tree.js";
 import { isPodFolder } from "../../kubelet/folders/index.js";
 import type { Store } from "../../storage/store.js";
 import { diskIdOf, storageIdOf } from "./identity.js";

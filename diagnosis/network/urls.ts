@@ -6,13 +6,13 @@ import { kubectl } from "../../client/component/commands.js";
 import { refOf } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
 import { USAGE } from "../../client/component/usage.js";
-import { FIRST_UNPRIVILEGED_PORT, LOOPBACK } from "../../client/helpers/host-ports.js";
 import {
   ANNOTATION_PREFIX,
   ingressClassOf,
   isServedByProxy,
   LOOPBACK_SUFFIX,
 } from "../../client/helpers/ingress-nginx.js";
+import { FIRST_UNPRIVILEGED_PORT, LOOPBACK } from "../../host/ports/host-ports.js";
 import type { CheckContext } from "../context.js";
 import type { CheckSubject } from "../workloads.js";
 

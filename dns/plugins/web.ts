@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import { isIP } from "node:net";
 import { isLoopbackHost } from "../../api/machinery/addresses.js";
-import { assertNoListener } from "../../client/helpers/host-ports.js";
-import { holdIpv6Loopback, type LoopbackListener } from "../../client/helpers/ipv6-loopback.js";
+import { assertNoListener } from "../../host/ports/host-ports.js";
+import { holdIpv6Loopback, type LoopbackListener } from "../../host/ports/ipv6-loopback.js";
 import { CorefileError } from "../corefile/directive.js";
 import type { DnsPlugin } from "../plugin.js";
 

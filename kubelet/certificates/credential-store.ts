@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { replaceFileSync } from "../../client/helpers/replace-file.js";
+import { replaceFileSync } from "../../host/files/replace-file.js";
 import type { Folders } from "../folders/index.js";
 import type { CredentialState } from "./plan.js";
 

@@ -1,7 +1,7 @@
 /** The folders in which containers save the changes of exec and attach (simulation/files/saved). */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { removeTreeSync } from "../../client/helpers/remove-tree.js";
+import { removeTreeSync } from "../../host/files/remove-tree.js";
 import type { ContainerAttempt } from "../pod/program-state.js";
 import type { Folders } from "./index.js";
 

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import type { PersistentVolume } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 import { hasUserPath } from "../../client/helpers/disk-identity.js";
-import { removeFileSync } from "../../client/helpers/remove-tree.js";
+import { removeFileSync } from "../../host/files/remove-tree.js";
 import type { Folders } from "./index.js";
 
 /** Removes the disk unless a PersistentVolume is on it, because nodes that come and go would fill the state folder. */

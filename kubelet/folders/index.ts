@@ -8,9 +8,9 @@ import { join } from "node:path";
 import type { PersistentVolume } from "../../client/api.js";
 import { createDiskFolders, type DiskLocation, hasFiles } from "../../client/helpers/disk-folders.js";
 import { hasUserPath, identifyDisk } from "../../client/helpers/disk-identity.js";
-import { removeFileSync, removeTree, removeTreeSync } from "../../client/helpers/remove-tree.js";
-import { moveToTrash } from "../../client/helpers/trash.js";
 import type { MissingVolume } from "../../client/helpers/used-volumes.js";
+import { removeFileSync, removeTree, removeTreeSync } from "../../host/files/remove-tree.js";
+import { moveToTrash } from "../../host/files/trash.js";
 import { type DiskLayout, type FileKind, fileKindAt, type HostPathOf, isWithinFolder, normalizePath } from "./links.js";
 
 type FolderOwner = "pod" | "node";

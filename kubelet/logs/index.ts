@@ -6,7 +6,7 @@
 import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readSync, statSync } from "node:fs";
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
-import { removeTreeSync } from "../../client/helpers/remove-tree.js";
+import { removeTreeSync } from "../../host/files/remove-tree.js";
 import type { Sink } from "../../simulation/container.js";
 import { isPodFolder } from "../folders/index.js";
 import type { ContainerAttempt, LogWriter } from "../pod/program-state.js";

@@ -13,8 +13,8 @@ import {
   writevSync,
 } from "node:fs";
 import path from "node:path";
-import { assertDiskRoom } from "../../client/helpers/disk-headroom.js";
-import { removeFileSync } from "../../client/helpers/remove-tree.js";
+import { assertDiskRoom } from "../../host/files/disk-headroom.js";
+import { removeFileSync } from "../../host/files/remove-tree.js";
 
 /** The default of the kubelet's containerLogMaxSize. */
 const MAX_SEGMENT_BYTES = 10 * 1024 * 1024;

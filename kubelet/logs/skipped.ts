@@ -5,8 +5,8 @@
 
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { removeFileSync } from "../../client/helpers/remove-tree.js";
-import { replaceFileSync } from "../../client/helpers/replace-file.js";
+import { removeFileSync } from "../../host/files/remove-tree.js";
+import { replaceFileSync } from "../../host/files/replace-file.js";
 import { INCOMPLETE_DATA_PREFIX } from "../../simulation/container.js";
 import { SKIP_SOURCES, type SkippedCommand } from "../pod/skips.js";
 

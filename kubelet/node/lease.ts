@@ -10,8 +10,8 @@ import type { ControllerContext, RunningController, Timer } from "../../client/c
 import { isForbidden, isNotFound } from "../../client/errors.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { formatMicroTimestamp } from "../../client/helpers/time.js";
-import { describeError } from "../../client/user-error.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
+import { describeError } from "../../host/user-error.js";
 import { kubeletClientFor } from "./clients.js";
 import { PerNode } from "./per-node.js";
 import { isOffline } from "./status.js";

@@ -9,7 +9,7 @@ import type { Clock, Logger } from "../../client/component/types.js";
 import { forEachConcurrently } from "../../client/concurrently.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
 import { createLimiter } from "../../client/limiter.js";
-import { describeError } from "../../client/user-error.js";
+import { describeError } from "../../host/user-error.js";
 import { LEASE_NAMESPACE, LEASES, type NodeLease } from "../node/lease.js";
 import { isStopped } from "../node/status.js";
 import { LeaseExpiryTracker } from "./expiry.js";

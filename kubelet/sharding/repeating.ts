@@ -1,5 +1,5 @@
 import type { Clock, Logger, Timer } from "../../client/component/types.js";
-import { describeError } from "../../client/user-error.js";
+import { describeError } from "../../host/user-error.js";
 
 /** Periodic work whose runs never overlap. */
 export interface RepeatingWork {

@@ -3,8 +3,8 @@
 import { isIP } from "node:net";
 import os from "node:os";
 import { isLoopbackHost } from "../../api/machinery/addresses.js";
-import { UserError } from "../../client/user-error.js";
 import { isUnspecifiedAddress } from "../../cluster/identity/certificate-names.js";
+import { UserError } from "../../host/user-error.js";
 
 export interface ClassAddress {
   /** An address of this machine, or a wildcard address. */

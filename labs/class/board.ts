@@ -1,6 +1,6 @@
 /** The routes of the board, the page on which the teacher sees every learner's progress and starts the next lab. */
 
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { Board, ResultsFile } from "../../ui/class/state.js";
 import { textsFor } from "../../ui/class/texts.js";

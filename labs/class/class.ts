@@ -6,11 +6,11 @@
 import { randomBytes } from "node:crypto";
 import path from "node:path";
 import { createLimiter } from "../../client/limiter.js";
-import { UserError } from "../../client/user-error.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import type { ClusterOptions } from "../../cluster/index.js";
 import { lockFolder } from "../../cluster/state/folder-lock.js";
 import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
+import { UserError } from "../../host/user-error.js";
 import type { DiskLimit } from "../../simulation/files/disk-budget.js";
 import { boardToken } from "../../ui/class/tokens.js";
 import { type PageServer, startPageServer } from "../../ui/server/server.js";

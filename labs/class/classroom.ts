@@ -1,6 +1,6 @@
 /** Takes the learners of a class from one lab to the next. */
 import { createLimiter } from "../../client/limiter.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import type { Withholding } from "../../ui/class/state.js";
 import type { Lab } from "../engine/format.js";
 import type { ClassRound, Enrollment } from "./enrollment.js";

@@ -2,7 +2,7 @@
  * Migrates the learners that were saved without `isNameExact`. Such a name may come from only some of its columns or
  * from the wrong column, and from another Latin code page that was read as Windows-1252. Pure.
  */
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import type { NameCells } from "./list/index.js";
 import { type KnownLearner, numberOf, slugify, slugOf } from "./names.js";
 

@@ -1,7 +1,7 @@
 /** A learner's enrollment, which preserves their link, port and results from one lab to the next. */
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import { describeError, UserError } from "../../client/user-error.js";
+import { describeError, UserError } from "../../host/user-error.js";
 import type { LearnerRow } from "../../ui/class/state.js";
 import type { LabRun } from "../../ui/course/state.js";
 import type { PageSite } from "../../ui/server/site.js";

@@ -1,6 +1,6 @@
 /** The page of an exam in a class: what starts its clock, and what it refuses or withholds. */
 import type { WebSocket } from "ws";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { ExamSummary, LabCourse } from "../../ui/lab/state.js";
 import type { PageSite } from "../../ui/server/site.js";

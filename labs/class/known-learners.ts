@@ -5,8 +5,8 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile } from "node:fs/promises";
 import path from "node:path";
-import { parseJsonRecord } from "../../client/helpers/json-record.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
+import { parseJsonRecord } from "../../host/files/json-record.js";
 import { describeLearner, type KnownLearner, type LearnerName } from "./names.js";
 import type { Roster } from "./roster.js";
 

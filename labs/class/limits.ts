@@ -1,8 +1,8 @@
 /** The limits that let many learners share one process. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLimiter, type Limiter } from "../../client/limiter.js";
-import { UserError } from "../../client/user-error.js";
 import { HEAP_SIZE } from "../../cluster/options/heap-limits.js";
+import { UserError } from "../../host/user-error.js";
 
 const MIB = 1024 * 1024;
 

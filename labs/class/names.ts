@@ -1,5 +1,5 @@
 /** Matches the entries of a class list with the learners of earlier runs. Pure. */
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 
 export interface LearnerName {
   /** The name to show. It includes the student number if another learner has the same name. */

@@ -4,10 +4,10 @@
  */
 import { readFile } from "node:fs/promises";
 import { isRecord } from "../../api/machinery/exact.js";
-import { parseJsonRecord } from "../../client/helpers/json-record.js";
 import { createLimiter } from "../../client/limiter.js";
-import { UserError } from "../../client/user-error.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
+import { parseJsonRecord } from "../../host/files/json-record.js";
+import { UserError } from "../../host/user-error.js";
 import type { LearnerRow } from "../../ui/class/state.js";
 import { completionOf } from "../../ui/lab/completion.js";
 import type { ExamSummary } from "../../ui/lab/state.js";

@@ -1,4 +1,4 @@
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { assertPortFree } from "../../ui/server/index.js";
 import type { LearnerName } from "./names.js";
 import type { Roster } from "./roster.js";

@@ -2,8 +2,9 @@
  * Runs one learner's exam in a class. The clock and the result are in the learner's notes, because the learner can edit
  * the progress in the cluster. The clock runs from the first visit, and only while the class is served.
  */
-import { describeError } from "../../client/user-error.js";
+
 import type { Cluster } from "../../cluster/index.js";
+import { describeError } from "../../host/user-error.js";
 import type { ExamClock } from "../../ui/class/state.js";
 import { computeExamResult, timeLimitMs, toMinutes } from "../engine/exam.js";
 import type { Lab } from "../engine/format.js";

@@ -4,9 +4,9 @@
  */
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { parseJsonRecord } from "../../client/helpers/json-record.js";
-import { UserError } from "../../client/user-error.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
+import { parseJsonRecord } from "../../host/files/json-record.js";
+import { UserError } from "../../host/user-error.js";
 import type { Withholding } from "../../ui/class/state.js";
 import type { KnownLearner } from "./names.js";
 

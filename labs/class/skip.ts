@@ -1,5 +1,5 @@
 /** Lets the teacher move a learner past a step, which then does not count as passed. */
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { textsFor } from "../../ui/class/texts.js";
 import { runHostScript } from "../engine/commands.js";
 import { nextStep } from "../engine/course.js";

@@ -1,7 +1,7 @@
 /** Scores an exam whose cluster is not running, before its work is deleted. */
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { describeError, UserError } from "../../client/user-error.js";
+import { describeError, UserError } from "../../host/user-error.js";
 import { findSavedLab } from "../engine/catalog.js";
 import type { Lab } from "../engine/format.js";
 import { type LearnerSeat, startLearner } from "./learner.js";

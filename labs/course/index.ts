@@ -2,8 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { describeError, UserError } from "../../client/user-error.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
+import { describeError, UserError } from "../../host/user-error.js";
 import { hasStorageCode } from "../../storage/index.js";
 import { courseToken, isCourseToken } from "../../ui/course/tokens.js";
 import { assertPortFree, servePage } from "../../ui/server/index.js";

@@ -1,5 +1,5 @@
 /** The routes with which a page lists the labs and moves between them, for one learner or for a learner in a class. */
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { Course, LabRun, LabStanding } from "../../ui/course/state.js";
 import type { PageSite } from "../../ui/server/site.js";

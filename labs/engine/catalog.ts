@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { MultilineError } from "../../api/kinds/text.js";
-import { describeError, UserError } from "../../client/user-error.js";
+import { describeError, UserError } from "../../host/user-error.js";
 import {
   findByReference,
   findLab,

@@ -1,6 +1,6 @@
 /** The learner's actions in a lab, shared by the CLI and the web page. */
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { completionOf } from "../../ui/lab/completion.js";
 import type { ExamSummary } from "../../ui/lab/state.js";
 import { readCatalog } from "./catalog.js";

@@ -7,7 +7,7 @@ import path from "node:path";
 import { adminUserName, MOCKUBE_ENTRY_NAME, userFields } from "../../client/kubeconfig/render.js";
 import { connect } from "../../client/remote/cluster-api.js";
 import type { Cluster } from "../../cluster/index.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { ADMIN } from "../../server/auth/tokens.js";
 import { withLimit } from "./commands.js";
 import type { LearnerHome } from "./home.js";

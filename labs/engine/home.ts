@@ -4,7 +4,7 @@
  */
 import { lstat, readdir, readFile } from "node:fs/promises";
 import path from "node:path";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import type { LabFolder } from "../editor/folder.js";
 import type { ScriptResult } from "./commands.js";
 import type { Lab, LabCheck } from "./format.js";

@@ -2,7 +2,7 @@
 import { readFile, realpath, stat } from "node:fs/promises";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { imageFileOf, type MarkdownNode, parseMarkdown } from "../../ui/lab/markdown-tree.js";
 import type { Lab } from "./format.js";
 import { withSlashes } from "./scripts.js";

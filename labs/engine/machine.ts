@@ -1,6 +1,6 @@
 /** The sandboxed machine of a single learner, outside a class. It works like those in a class. */
 import path from "node:path";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import type { OpenSandbox } from "../class/sandbox/types.js";
 import type { LaptopOwner } from "../class/terminal/laptop.js";
 import type { OpenLaptop } from "../class/terminal/laptops.js";

@@ -4,7 +4,7 @@
  * fenced block of the language `FOLD`. Pure.
  */
 import { posix } from "node:path";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { BREAK_TAG, FOLD } from "../../ui/lab/markdown-tree.js";
 
 /** Each open block costs another pass over the rest of the text. */

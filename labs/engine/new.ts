@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 
 /** The starter files of a new lab. They form a working lab that its author can then edit. */
 const FILES: Readonly<Record<string, string>> = {

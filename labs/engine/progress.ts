@@ -3,8 +3,8 @@
 import { CONFIG_MAPS } from "../../api/kinds/resources.js";
 import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
 import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
 import type { Cluster } from "../../cluster/index.js";
+import { UserError } from "../../host/user-error.js";
 import { type Lab, labReference } from "./format.js";
 
 export interface Progress {

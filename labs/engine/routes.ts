@@ -1,7 +1,7 @@
 /** The HTTP routes that a lab's web page calls. */
 
 import { createLimiter, type Limiter } from "../../client/limiter.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { CheckResult, ExamSummary, LabCourse, ShownSolution, StepChange } from "../../ui/lab/state.js";
 import { nameButtons, withButtonNames } from "./buttons.js";

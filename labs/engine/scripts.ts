@@ -2,8 +2,8 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import { describeCrlfScript } from "../../client/helpers/crlf.js";
-import { UserError } from "../../client/user-error.js";
+import { describeCrlfScript } from "../../host/files/crlf.js";
+import { UserError } from "../../host/user-error.js";
 import type { VolumeFile } from "../../simulation/container.js";
 import { quoteForSh } from "./commands.js";
 

@@ -2,8 +2,8 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
-import { mockubeHome } from "../../client/named-clusters.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
+import { mockubeHome } from "../../host/named-clusters.js";
 import { findByReference, isBuiltIn, type Lab, LESSONS } from "./format.js";
 import { identityOf, isAtSamePlace, type LabIdentity, resembles } from "./identity.js";
 import { PROGRESS_KEY, stepProgressOf } from "./progress.js";

@@ -1,5 +1,5 @@
 /** Prepares, starts and checks the steps of a lab, independently of the user interface. */
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import {
   type CheckFailure,
   isUnchecked,

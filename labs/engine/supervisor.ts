@@ -4,7 +4,7 @@
  */
 import { silentLog } from "../../client/component/context.js";
 import type { Logger } from "../../client/component/types.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { adoptConnection, type ErrorBoundary, runInBoundary } from "../../server/error-boundary.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { PageSite } from "../../ui/server/site.js";

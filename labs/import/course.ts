@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import { describeError, UserError } from "../../client/user-error.js";
+import { describeError, UserError } from "../../host/user-error.js";
 import { createNewFolder, importScenario } from "./index.js";
 import type { ImportPhrases } from "./phrases.js";
 import { formatLeftOut, type ImportedLab, type ImportedLabs, summarizeLeftOut } from "./report.js";

@@ -3,7 +3,7 @@ import { readdir, readFile, realpath, stat } from "node:fs/promises";
 import path, { posix } from "node:path";
 import { decodeText } from "../../api/kinds/text.js";
 import { isWithin } from "../../api/machinery/paths.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { isStrayFile } from "../engine/format.js";
 import { MAX_FOLDER_MIB } from "../engine/scripts.js";
 import type { ImportCause, ImportPhrases } from "./phrases.js";

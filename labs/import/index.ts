@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { readLab } from "../engine/format.js";
 import { convertScenario } from "./convert.js";
 import { readScenarioFolder, textIn } from "./folder.js";

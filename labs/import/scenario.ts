@@ -1,7 +1,7 @@
 /** Parses a Killercoda scenario's index.json, with the older field names of Katacoda. Pure. */
 import { posix } from "node:path";
 import { isRecord } from "../../api/machinery/exact.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { type ImportNote, type ScenarioFiles, textIn } from "./folder.js";
 import type { ImportPhrases } from "./phrases.js";
 

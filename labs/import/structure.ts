@@ -4,7 +4,7 @@ import { readdir, readFile, realpath } from "node:fs/promises";
 import path from "node:path";
 import { decodeText } from "../../api/kinds/text.js";
 import { isRecord } from "../../api/machinery/exact.js";
-import { describeError, UserError } from "../../client/user-error.js";
+import { describeError, UserError } from "../../host/user-error.js";
 import { resolveWithin } from "./folder.js";
 import type { ImportPhrases } from "./phrases.js";
 import type { LeftOutScenario } from "./report.js";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { connect } from "../../client/remote/cluster-api.js";
 import { childProcessEnv } from "../../cluster/identity/environment.js";
 import { startCluster } from "../../cluster/index.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { LEARNER_LIMITS } from "../class/limits.js";
 import type { OpenSandbox } from "../class/sandbox/types.js";
 import { clusterOptionsOf } from "../engine/cluster.js";

@@ -1,5 +1,5 @@
 /** The tests of one step. Each returns the problems that it finds. */
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { parseScript } from "../../simulation/syntax.js";
 import { allChecksPass, type CheckFailure } from "../engine/check.js";
 import { type ScriptResult, shellOf } from "../engine/commands.js";

@@ -1,4 +1,4 @@
-import { readHead } from "../../client/helpers/read-head.js";
+import { readHead } from "../../host/files/read-head.js";
 
 /** Whether AppArmor forbids unprivileged user namespaces, which is Ubuntu's default since 24.04. */
 export const areUserNamespacesRestricted = (): boolean =>

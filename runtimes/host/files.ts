@@ -1,9 +1,9 @@
 /** Creates and reads the files in the temporary folder that each start of a process gets. */
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { describeCrlfScript } from "../../client/helpers/crlf.js";
-import { readHead, readTail } from "../../client/helpers/read-head.js";
-import { UserError } from "../../client/user-error.js";
+import { describeCrlfScript } from "../../host/files/crlf.js";
+import { readHead, readTail } from "../../host/files/read-head.js";
+import { UserError } from "../../host/user-error.js";
 import { MAX_TERMINATION_MESSAGE_BYTES } from "../../simulation/container.js";
 import type { GeneratedFile } from "./description.js";
 

@@ -4,7 +4,7 @@
 import { readlinkSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import type { PlannedMount } from "./description.js";
 
 /** Source: path_resolution(7). */

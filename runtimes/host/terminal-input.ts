@@ -1,6 +1,6 @@
 /** Passes input to a terminal as fast as the terminal takes it, and never blocks the event loop. */
 import { closeSync, constants, openSync, readSync, writeSync } from "node:fs";
-import type { IPty } from "../../client/pty.js";
+import type { IPty } from "../../host/processes/pty.js";
 
 /** Gives a terminal as many of the bytes as it has room for. Returns their number. */
 export type OfferInput = (bytes: Uint8Array) => number;

@@ -17,8 +17,8 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import { removeFileSync, removeTreeSync } from "../../client/helpers/remove-tree.js";
-import { UserError } from "../../client/user-error.js";
+import { removeFileSync, removeTreeSync } from "../../host/files/remove-tree.js";
+import { UserError } from "../../host/user-error.js";
 import type { Mount, VolumeFile } from "../../simulation/container.js";
 import { fsGroupMode } from "../../simulation/files/group.js";
 import { type HostFileSystem, LOCAL_FILE_SYSTEM } from "../../simulation/files/host.js";

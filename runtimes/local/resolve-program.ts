@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { findProgram } from "../host/tools.js";
 
 /** Returns the command with its program resolved to a path. */

@@ -1,6 +1,6 @@
 /** Chooses the user and groups of a real container. Sources: the OCI image specification, config.md; PodSecurityContext. Pure. */
 
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import type { ContainerUser } from "../../kubelet/pod/real-runtime.js";
 import type { ContainerConfig } from "../../simulation/container.js";
 

@@ -5,7 +5,7 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { computeLimits } from "../../kubelet/launch-config/limits.js";
 import { SIGKILL_EXIT_CODE } from "../../kubelet/pod/prediction.js";
 import type {

@@ -5,8 +5,8 @@
 import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import { readHead } from "../../client/helpers/read-head.js";
-import { UserError } from "../../client/user-error.js";
+import { readHead } from "../../host/files/read-head.js";
+import { UserError } from "../../host/user-error.js";
 import type { PlannedMount } from "../host/description.js";
 import { findMount, resolveInContainer, toHostPath } from "../host/resolve-path.js";
 import { scriptPath } from "../host/tools.js";

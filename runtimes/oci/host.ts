@@ -3,7 +3,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { shellQuote } from "../../client/component/commands.js";
 import type { Logger } from "../../client/component/types.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { type SearchOptions, searchTool, searchTools, type ToolSearch } from "../host/tool-search.js";
 import { findProgram, type NamespaceTools, TOOL_PATH } from "../host/tools.js";
 import { announceSlowPodman } from "./slow-podman.js";

@@ -1,7 +1,7 @@
 /** Volumes of the type `image`: read-only mounts of images in Podman's store. */
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import type { RealContainerRequest } from "../../kubelet/pod/real-runtime.js";
 import type { PlannedMount } from "../host/description.js";
 import { resolveInImage } from "./describe.js";

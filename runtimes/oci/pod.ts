@@ -3,7 +3,7 @@
 import { PODS, type Pod } from "../../client/api.js";
 import { isPodReady, isPodTerminal } from "../../client/helpers/pod-util.js";
 import { createShutdownStack, type ShutdownStack } from "../../client/helpers/shutdown-stack.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { computeLimits } from "../../kubelet/launch-config/limits.js";
 import type { RealContainerRequest } from "../../kubelet/pod/real-runtime.js";
 import type { OnAttempt } from "../../simulation/container.js";

@@ -1,5 +1,5 @@
 /** One pull, which all containers that need the image share. The pull is aborted if it makes no progress. */
-import { readHead } from "../../client/helpers/read-head.js";
+import { readHead } from "../../host/files/read-head.js";
 import type { OnPullRetry } from "../../kubelet/pod/real-runtime.js";
 import type { CommandRunOptions } from "../host/commands.js";
 

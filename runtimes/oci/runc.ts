@@ -5,7 +5,7 @@ import { existsSync, readFileSync, rm, writeFileSync } from "node:fs";
 import path from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readTail } from "../../client/helpers/read-head.js";
+import { readTail } from "../../host/files/read-head.js";
 import type { WindowSize } from "../../simulation/container.js";
 import { COMMAND_TIMEOUT_MS, logCommand } from "../host/commands.js";
 import { IGNORE_STOP_SIGNALS } from "../host/holder.js";

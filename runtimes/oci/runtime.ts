@@ -4,7 +4,7 @@ import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { createDeferred } from "../../client/helpers/deferred.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import type { ComputeUsage } from "../../kubelet/metrics/usage.js";
 import type { RealContainer, RealContainerRequest, RealRuntime } from "../../kubelet/pod/real-runtime.js";
 import { waitAtMost } from "../../kubelet/pod/real-time.js";

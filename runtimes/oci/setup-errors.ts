@@ -1,7 +1,7 @@
 /** Explains why a machine cannot run real images, and what to change. */
 import { existsSync } from "node:fs";
-import { readHead } from "../../client/helpers/read-head.js";
-import { UserError } from "../../client/user-error.js";
+import { readHead } from "../../host/files/read-head.js";
+import { UserError } from "../../host/user-error.js";
 import { APPARMOR_REMEDY, areUserNamespacesRestricted } from "../host/apparmor.js";
 import type { ImageTools } from "./host.js";
 

@@ -1,6 +1,6 @@
 /** Signal numbers, and what a container's process 1 does with a signal. */
 import { constants } from "node:os";
-import { readHead } from "../../client/helpers/read-head.js";
+import { readHead } from "../../host/files/read-head.js";
 
 /** Source: signal(7), with glibc. */
 const REAL_TIME_SIGNALS = { MIN: 34, MAX: 64 };

@@ -3,8 +3,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { PassThrough, type Readable, Writable } from "node:stream";
-import { toShellExitCode } from "../../client/helpers/exit-code.js";
-import { loadPty } from "../../client/pty.js";
+import { toShellExitCode } from "../../host/processes/exit-code.js";
+import { loadPty } from "../../host/processes/pty.js";
 import type { WindowSize } from "../../simulation/container.js";
 import { commandEnv } from "../host/commands.js";
 import { InputQueue, isPtyOpen, offerToPty } from "../host/terminal-input.js";

@@ -6,7 +6,7 @@
 import { existsSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Pod } from "../../client/api.js";
-import { readHead } from "../../client/helpers/read-head.js";
+import { readHead } from "../../host/files/read-head.js";
 import type { NodeSysctls, PrivateSysctl } from "../../kubelet/pod/real-runtime.js";
 import type { ContainerConfig } from "../../simulation/container.js";
 import type { PlannedMount } from "../host/description.js";

@@ -4,7 +4,7 @@ import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from "node:chi
 import { readFileSync } from "node:fs";
 import { readlink } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { type NamespaceHolder, startNamespaceHolder } from "../host/holder.js";
 import { searchTool } from "../host/tool-search.js";
 import { listPrograms, TOOL_PATH } from "../host/tools.js";

@@ -4,7 +4,7 @@
  */
 import os from "node:os";
 import path from "node:path";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { type FolderHolder, startFolderHolder } from "../host/holder.js";
 import HOLD_FOLDER from "./hold-work-folder.sh" with { type: "text" };
 import type { ImageHost } from "./host.js";

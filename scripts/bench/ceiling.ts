@@ -2,7 +2,7 @@ import { mkdtempSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import Fastify from "fastify";
-import { removeTreeSync } from "../../client/helpers/remove-tree.js";
+import { removeTreeSync } from "../../host/files/remove-tree.js";
 import { generateCertificates } from "../../server/auth/ca.js";
 import { defaultSqliteDriver } from "../../storage/sqlite/driver.js";
 

@@ -5,13 +5,13 @@ import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { commandsFor } from "../../cli/commands.js";
 import { warn } from "../../cli/print.js";
-import { describeError } from "../../client/user-error.js";
 import { openAuditLog } from "../../cluster/audit/flags.js";
 import { createClientCaProvider } from "../../cluster/identity/client-ca.js";
 import { loadTokenSettings } from "../../cluster/identity/service-accounts.js";
 import { startCluster } from "../../cluster/index.js";
 import { loadAdmissionSettings } from "../../cluster/options/admission-config.js";
 import { readNodePools } from "../../cluster/options/node-pools.js";
+import { describeError } from "../../host/user-error.js";
 import { generateCertificates } from "../../server/auth/ca.js";
 import { readDescription } from "../../testing/load/description.js";
 

@@ -3,8 +3,8 @@ import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
 import { openInBrowser } from "../../cli/ui.js";
-import { mockubeHome } from "../../client/named-clusters.js";
-import { describeError } from "../../client/user-error.js";
+import { mockubeHome } from "../../host/named-clusters.js";
+import { describeError } from "../../host/user-error.js";
 import { scratch } from "../storage/helpers.js";
 
 const folder = scratch();

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { describeError } from "../../client/user-error.js";
+import { describeError } from "../../host/user-error.js";
 import { WAIT_MS } from "../support/wait-for.js";
 import { buildOnce, mockube, run, type Started } from "./mockube.js";
 

@@ -7,14 +7,14 @@ import { Server } from "node:net";
 import path from "node:path";
 import { afterEach, describe, expect, inject, it, vi } from "vitest";
 import { forwardSignals } from "../../cli/forward-signals.js";
-import { renameWithRetries } from "../../client/helpers/rename.js";
-import { replaceFileSync } from "../../client/helpers/replace-file.js";
-import { moveToTrash } from "../../client/helpers/trash.js";
-import { describeError } from "../../client/user-error.js";
 import { moveTree } from "../../cluster/copies/snapshots/move-tree.js";
 import { describeListenError } from "../../cluster/kind/port-mappings.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { listen } from "../../dns/responder.js";
+import { renameWithRetries } from "../../host/files/rename.js";
+import { replaceFileSync } from "../../host/files/replace-file.js";
+import { moveToTrash } from "../../host/files/trash.js";
+import { describeError } from "../../host/user-error.js";
 import { servePage } from "../../ui/server/index.js";
 
 const systemError = (code: string): Error => Object.assign(new Error(code), { code });

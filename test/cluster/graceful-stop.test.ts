@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import request from "supertest";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { pod } from "../runtimes/fixtures.js";
 
 const volumeMounts = [{ name: "data", mountPath: "/data" }];

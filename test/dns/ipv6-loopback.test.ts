@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { expect, it } from "vitest";
-import { assertNoListener } from "../../client/helpers/host-ports.js";
 import { pagePlugin } from "../../dns/plugins/web.js";
 import { listen } from "../../dns/responder.js";
 import { addLengthPrefix } from "../../dns/wire/frames.js";
+import { assertNoListener } from "../../host/ports/host-ports.js";
 import { freePort, hasIpv6 } from "../support/ports.js";
 
 const HOST = "127.0.0.1";

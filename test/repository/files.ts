@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -24,7 +24,9 @@ export const read = (file: string): string => readFileSync(path.join(ROOT, file)
  */
 export function importsOf(file: string): string[] {
   const specifiers = [...read(file).matchAll(/(?:\bfrom\s*|\bimport\s*\(\s*|^import\s+)"([^"]+)"/gm)].map((m) => m[1]);
-  return specifiers.map((s) =>
-    s.startsWith(".") ? path.posix.normalize(path.posix.join(path.posix.dirname(file), s)).replace(/\.js$/, ".ts") : s,
-  );
+  return specifiers.map((specifier) => {
+    if (!specifier.startsWith(".")) return specifier;
+    const target = path.posix.join(path.posix.dirname(file), specifier).replace(/\.js$/, ".ts");
+    return existsSync(path.join(ROOT, `${target}x`)) ? `${target}x` : target;
+  });
 }

@@ -1,6 +1,7 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { importsOf, projectFiles, read } from "./files.js";
+import { checkPage, cyclesIn, hasFolderTable } from "./folder-pages.js";
 
 /** A folder imports only from the layers below its own. ARCHITECTURE.md has the same table. */
 const LAYERS = [
@@ -13,7 +14,7 @@ const LAYERS = [
   ["controllers", "kubelet", "dns"],
   ["client"],
   ["server", "simulation"],
-  ["storage"],
+  ["storage", "host"],
   ["api"],
 ];
 
@@ -23,15 +24,16 @@ const KNOWLEDGE = ["api/kinds", "api/cel", "api/regexp", "api/machinery"];
 const ONLY: Readonly<Record<string, readonly string[]>> = {
   "ui/server": LAYERS.flat(),
   ui: ["api/kinds/labels.ts", "api/kinds/schema/api"],
-  "controllers/scheduler": ["controllers/volume", "controllers/runtime", "client", ...KNOWLEDGE],
+  "controllers/scheduler": ["controllers/volume", "controllers/runtime", "client", "host", ...KNOWLEDGE],
   "controllers/statefulset": ["controllers/history", "controllers/runtime", "client", ...KNOWLEDGE],
   "controllers/daemonset": ["controllers/history", "controllers/runtime", "client", ...KNOWLEDGE],
-  "controllers/*": ["controllers/runtime", "client", ...KNOWLEDGE],
-  kubelet: ["client", "api/http", "simulation/container.ts", "simulation/syntax.ts", ...KNOWLEDGE],
-  dns: ["client", "api"],
+  "controllers/*": ["controllers/runtime", "client", "host", ...KNOWLEDGE],
+  kubelet: ["client", "host", "api/http", "simulation/container.ts", "simulation/syntax.ts", ...KNOWLEDGE],
+  dns: ["client", "host", "api"],
   simulation: ["api/http", ...KNOWLEDGE],
   "storage/etcd": ["storage", "api/grpc", "api/machinery"],
   storage: [],
+  host: KNOWLEDGE,
   "api/kinds": KNOWLEDGE,
   "api/cel": ["api/regexp", "api/machinery"],
   "api/http": ["api/machinery"],
@@ -51,44 +53,9 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   pino: ["cli", "server/audit/log-file.ts"],
   picocolors: ["cli"],
   "yocto-spinner": ["cli"],
-  "@lydell/node-pty": ["client/pty.ts", "labs", "ui/server"],
+  "@lydell/node-pty": ["host/processes/pty.ts", "labs", "ui/server"],
   preact: ["ui"],
   "@xterm/xterm": ["ui"],
-};
-
-const inFolder = (folder: string, ...names: string[]): string[] => names.map((name) => `${folder}/${name}.ts`);
-
-/** Files that import each other at run time, because what they implement is recursive. The keys are the reasons. */
-const INHERENT_CYCLES: Readonly<Record<string, readonly string[]>> = {
-  "the alternatives of a schema are schemas": inFolder(
-    "api/kinds/apiextensions/objects/openapi",
-    "validator",
-    "alternatives",
-  ),
-  "a shell word contains parameters, whose operands are words": inFolder(
-    "simulation/shell/language",
-    "expansion",
-    "parameters",
-  ),
-  "the shell runs builtins, and eval, source and command run the shell or other builtins": inFolder(
-    "simulation/shell/language",
-    "run",
-    "simple",
-    "source",
-    "builtins/index",
-    "builtins/flow",
-    "builtins/names",
-  ),
-  "SQL's expressions contain operators, calls, casts and queries, which contain expressions": inFolder(
-    "simulation/images/sql",
-    "expressions",
-    "operators",
-    "functions",
-    "coercion",
-    "queries",
-    "grouping",
-    "tables",
-  ),
 };
 
 const within = (file: string, folder: string): boolean => file === folder || file.startsWith(`${folder}/`);
@@ -98,9 +65,14 @@ const files = projectFiles();
 const TOP_FOLDERS = new Set(files.filter((file) => file.includes("/")).map(topFolder));
 const sources = files.filter((file) => /\.tsx?$/.test(file) && layerOf(file) >= 0);
 
-const KUBELET_IMPORTS = sources
-  .filter((file) => within(file, "kubelet"))
-  .flatMap((file) => importsOf(file).flatMap((target) => (within(target, "kubelet") ? [[file, target]] : [])));
+const IMPORTS = new Map(sources.map((file) => [file, importsOf(file)]));
+/** Every top-level folder has a page. A subfolder may have one too. */
+const FOLDERS_WITH_PAGES = [
+  ...LAYERS.flat(),
+  ...files
+    .filter((file) => /\/.*\/README\.md$/.test(file) && layerOf(file) >= 0 && hasFolderTable(read(file)))
+    .map(path.posix.dirname),
+];
 
 function isAllowed(file: string, target: string): boolean {
   // the text of `mockube help`
@@ -113,25 +85,6 @@ function isAllowed(file: string, target: string): boolean {
     if (within(file, own)) return [own, ...others].some((folder) => within(target, folder));
   }
   return true;
-}
-
-/** One import cycle among the files, type imports included. */
-function findCycle(graph: ReadonlyMap<string, readonly string[]>): string[] | undefined {
-  const finished = new Set<string>();
-  const visit = (file: string, trail: readonly string[]): string[] | undefined => {
-    if (trail.includes(file)) return [...trail.slice(trail.indexOf(file)), file];
-    if (finished.has(file)) return undefined;
-    finished.add(file);
-    return visitAll(graph.get(file) ?? [], [...trail, file]);
-  };
-  const visitAll = (next: Iterable<string>, trail: readonly string[]): string[] | undefined => {
-    for (const file of next) {
-      const cycle = visit(file, trail);
-      if (cycle) return cycle;
-    }
-    return undefined;
-  };
-  return visitAll(graph.keys(), []);
 }
 
 /** The modules that a file loads itself: no types, and no dynamic imports. */
@@ -152,18 +105,6 @@ function loadedWith(file: string, loaded = new Set<string>()): Set<string> {
   loaded.add(file);
   for (const target of RUN_TIME_IMPORTS.get(file) ?? []) loadedWith(target, loaded);
   return loaded;
-}
-
-/** Treats the files of each inherent cycle as one, so that a cycle through any other file remains. */
-function mergeInherentCycles(graph: ReadonlyMap<string, readonly string[]>): Map<string, string[]> {
-  const nodeOf = (file: string): string =>
-    Object.values(INHERENT_CYCLES).find((cycle) => cycle.includes(file))?.[0] ?? file;
-  const merged = new Map<string, string[]>();
-  for (const [file, targets] of graph) {
-    const node = nodeOf(file);
-    merged.set(node, [...(merged.get(node) ?? []), ...targets.map(nodeOf).filter((target) => target !== node)]);
-  }
-  return merged;
 }
 
 describe("the import check", () => {
@@ -194,48 +135,19 @@ describe("the import check", () => {
     expect(rows.map((row) => row.match(/\w+/g))).toEqual(LAYERS);
   });
 
-  it.each([
-    ["cluster", "cluster/start.ts"],
-    ["kubelet", "kubelet/pod/records.ts"],
-  ])("finds no import cycle in %s/", (folder, inner) => {
-    const graph = new Map(sources.filter((file) => within(file, folder)).map((file) => [file, importsOf(file)]));
-    expect(findCycle(graph)).toBeUndefined();
-    expect(findCycle(graph.set(inner, [`${folder}/index.ts`]))).toContain(inner);
-  });
+  it.each(FOLDERS_WITH_PAGES)("finds the order and the cycles of %s/ in its README", (folder) =>
+    expect(checkPage(folder, read(`${folder}/README.md`), IMPORTS)).toEqual([]),
+  );
 
   it("finds no cycle between the kubelet's folders, at any depth", () => {
     const graph = new Map<string, string[]>();
-    for (const [file, target] of KUBELET_IMPORTS) {
-      const [from, to] = [file, target].map(path.posix.dirname);
-      if (from !== to) graph.set(from, [...(graph.get(from) ?? []), to]);
+    for (const [file, targets] of IMPORTS) {
+      const folder = path.posix.dirname(file);
+      if (within(file, "kubelet"))
+        graph.set(folder, [...(graph.get(folder) ?? []), ...targets.map(path.posix.dirname)]);
     }
-    expect(findCycle(graph)).toBeUndefined();
-    expect(findCycle(graph.set("kubelet/pod", ["kubelet/prober"]))).toContain("kubelet/pod");
-  });
-
-  it("finds the kubelet's folders in its README, each above those that it imports", () => {
-    const listed = [...read("kubelet/README.md").matchAll(/^\| `([\w-]+)\/`/gm)].map(([, folder]) => folder);
-    const partOf = (file: string): string => file.split("/")[1];
-    const parts = new Set(sources.filter((file) => within(file, "kubelet")).map(partOf));
-    expect([...parts].sort()).toEqual(["index.ts", "kubelet.ts", ...listed].sort());
-    const upward = KUBELET_IMPORTS.filter(([file, to]) => listed.indexOf(partOf(to)) < listed.indexOf(partOf(file)));
-    expect(upward).toEqual([]);
-  });
-
-  it("finds no run-time import cycle, apart from the inherent cycles", () => {
-    expect(findCycle(mergeInherentCycles(RUN_TIME_IMPORTS))).toBeUndefined();
-  });
-
-  it.each([
-    ["simulation/kernel/datagrams.ts", "simulation/kernel/network.ts"],
-    // this file would join an inherent cycle
-    ["simulation/shell/streams.ts", "simulation/shell/language/run.ts"],
-  ])("detects the cycle if %s loads %s", (file, target) => {
-    expect(findCycle(mergeInherentCycles(new Map(RUN_TIME_IMPORTS).set(file, [target])))).toContain(file);
-  });
-
-  it.each(Object.entries(INHERENT_CYCLES))("lists only files that load each other because %s", (_, cycle) => {
-    for (const file of cycle) expect([...loadedWith(file)]).toEqual(expect.arrayContaining([...cycle]));
+    expect(cyclesIn(graph)).toEqual([]);
+    expect(cyclesIn(graph.set("kubelet/pod", ["kubelet/prober"]))[0]).toContain("kubelet/pod");
   });
 
   it("requires commands to load the API server lazily", () => {

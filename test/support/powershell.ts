@@ -5,8 +5,8 @@ import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
 import { onTestFinished } from "vitest";
-import { removeTree } from "../../client/helpers/remove-tree.js";
-import { powerShellQuote } from "../../client/helpers/windows-quote.js";
+import { removeTree } from "../../host/files/remove-tree.js";
+import { powerShellQuote } from "../../host/processes/windows-quote.js";
 import { findProgram } from "../../scripts/bench/program.js";
 import { hasTool } from "./tools.js";
 

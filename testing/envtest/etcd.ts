@@ -6,8 +6,8 @@ import { writeSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import path from "node:path";
-import { assertNoListener } from "../../client/helpers/host-ports.js";
-import { holdIpv6Loopback } from "../../client/helpers/ipv6-loopback.js";
+import { assertNoListener } from "../../host/ports/host-ports.js";
+import { holdIpv6Loopback } from "../../host/ports/ipv6-loopback.js";
 
 /** The name of the protocol between `kube-apiserver` and `etcd`, for the HTTP upgrade. */
 export const UPGRADE_PROTOCOL = "mockube-apiserver";

@@ -1,5 +1,5 @@
 /** Detects that the parent process has exited. */
-import { isProcessRunning } from "../../client/local-machine.js";
+import { isProcessRunning } from "../../host/local-machine.js";
 
 /**
  * The environment variable in which the scripts pass the parent's PID. The shell records it, because the parent may

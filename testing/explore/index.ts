@@ -6,11 +6,11 @@
  * Nothing passes by default: a step that has not reached the state "done" is reported as unexplored.
  */
 
-import { UserError } from "../../client/user-error.js";
 import type { InternalForkOptions } from "../../cluster/copies/fork/options.js";
 import type { Cluster } from "../../cluster/index.js";
 import { LAUNCHER_SETTINGS } from "../../cluster/launcher-settings.js";
 import { type OptionRule, validateCallOptions } from "../../cluster/options/rules.js";
+import { UserError } from "../../host/user-error.js";
 import { refuseOwnKubeconfig } from "../guard/wrapped-command.js";
 import { requirePosixShell } from "../process/posix-shell.js";
 import type { StepStart } from "./clean-runs.js";

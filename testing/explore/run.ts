@@ -1,8 +1,8 @@
 /** One run of a step: a fork, the operator's process, and at most one fault. */
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { UserError } from "../../client/user-error.js";
 import type { Cluster, InterceptedWrite } from "../../cluster/index.js";
+import { UserError } from "../../host/user-error.js";
 import { type ChildGroup, startChildGroup } from "./child.js";
 import type { RunOutcome } from "./outcome.js";
 import type { PlannedFault } from "./plan.js";

@@ -1,9 +1,9 @@
 /** Reads the folder of steps. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
-import { describeCrlfScript } from "../../client/helpers/crlf.js";
-import { UserError } from "../../client/user-error.js";
 import { readManifestsAtPath } from "../../cluster/manifests/read.js";
+import { describeCrlfScript } from "../../host/files/crlf.js";
+import { UserError } from "../../host/user-error.js";
 
 export interface StepFile {
   readonly name: string;

@@ -4,7 +4,7 @@
  */
 import type { ClientRequest } from "node:http";
 import type { Socket } from "node:net";
-import { realProcess } from "../../client/helpers/real-process.js";
+import { realProcess } from "../../host/processes/real-process.js";
 
 interface UndiciMessage {
   readonly request: { readonly origin: string | URL; readonly path: string };

@@ -1,6 +1,7 @@
 /** Passes the requests and the child processes of a Node process through one set of guards. */
-import { realProcess } from "../../client/helpers/real-process.js";
+
 import { areGuardsSuspended } from "../../client/kubeconfig/guards.js";
+import { realProcess } from "../../host/processes/real-process.js";
 import { oncePerProcess } from "../runners/per-process.js";
 import { guardNodeChildren, type NodeChildStart } from "./node-children.js";
 import { fenceNodeRequests } from "./node-fence.js";

@@ -4,10 +4,10 @@ import { isKind } from "../../api/kinds/conventions.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { parseDuration } from "../../api/kinds/time.js";
 import { isRecord } from "../../api/machinery/exact.js";
-import { prefixError } from "../../client/user-error.js";
 import { createClusterLookup } from "../../cluster/copies/import-export/lookup.js";
 import { toPortable } from "../../cluster/copies/import-export/portable.js";
 import { readYamlFile } from "../../cluster/manifests/documents.js";
+import { prefixError } from "../../host/user-error.js";
 import type { LoadRamp, LoadRate } from "./rate.js";
 import { type CompiledLoadTemplate, compileTemplate } from "./template.js";
 

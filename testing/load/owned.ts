@@ -1,8 +1,8 @@
 /** Finds and deletes only the objects that `mockube load` has created. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
 import { collectionPath, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
+import { UserError } from "../../host/user-error.js";
 import { LOAD_LABEL } from "./description.js";
 
 /** An object that this run or an earlier one has created. */

@@ -2,8 +2,8 @@
 import type { Event as AuditEvent } from "../../api/kinds/schema/api/audit.v1.js";
 import { serializeJson } from "../../api/machinery/exact.js";
 import { parseJson } from "../../api/machinery/json.js";
-import { UserError } from "../../client/user-error.js";
 import { isBuiltIn } from "../../cluster/manifests/groups.js";
+import { UserError } from "../../host/user-error.js";
 import { MAX_LINE_LENGTH, readLines } from "./log-lines.js";
 import { type LoadRequest, MERGE_PATCH, STRATEGIC_PATCH } from "./request.js";
 

@@ -1,8 +1,8 @@
 /** Request sources for a load run, with the cluster setup that each needs. */
 
 import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
 import { discoverResources, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
+import { UserError } from "../../host/user-error.js";
 import type { LoadDescription } from "./description.js";
 import { createNamespace, listOwnedObjects, NAMESPACES, type OwnedObject, removeOwned } from "./owned.js";
 import { planLoad } from "./plan.js";

@@ -1,8 +1,8 @@
 /** Builds and writes the shell scripts that stand in for other programs, such as kube-apiserver and kind. */
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import path from "node:path";
-import { replaceFileSync } from "../../client/helpers/replace-file.js";
-import { UserError } from "../../client/user-error.js";
+import { replaceFileSync } from "../../host/files/replace-file.js";
+import { UserError } from "../../host/user-error.js";
 import { quoteForHostShell } from "./shell-quote.js";
 
 /** The mockube command that writes a script. */

@@ -1,4 +1,4 @@
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 
 /**
  * Throws on Windows, for commands that run shell scripts on the host. Git for Windows is not enough, because the

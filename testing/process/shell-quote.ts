@@ -1,6 +1,6 @@
 import { singleQuote } from "../../api/machinery/single-quote.js";
 import { shellQuote } from "../../client/component/commands.js";
-import { powerShellQuote, quoteForWindows } from "../../client/helpers/windows-quote.js";
+import { powerShellQuote, quoteForWindows } from "../../host/processes/windows-quote.js";
 
 /** Quotes a word for the platform's shell if it needs it. */
 export function quoteForHostShell(word: string, platform = process.platform): string {

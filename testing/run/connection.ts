@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
 import { requireSuccess } from "../../client/remote/cluster-api.js";
 import { createTransport } from "../../client/remote/transport.js";
-import { UserError } from "../../client/user-error.js";
+import { UserError } from "../../host/user-error.js";
 import { OWN_VERSION } from "../../runtimes/local/version.js";
 import { CLUSTER_URL_HEADER } from "../redirect/messages.js";
 

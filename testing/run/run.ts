@@ -3,8 +3,8 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
-import { UserError } from "../../client/user-error.js";
 import type { HeldPort } from "../../cluster/network/held-ports.js";
+import { UserError } from "../../host/user-error.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
 import type { RunSettings } from "../../runtimes/local/launcher/description.js";
 import { type LaunchObserver, ProcessLauncher } from "../../runtimes/local/launcher/index.js";

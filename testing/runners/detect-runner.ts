@@ -1,7 +1,7 @@
 /** Finds out where `mockube/register` was loaded. A test's child processes and threads may inherit the preload. */
 import { existsSync, realpathSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
-import { realProcess } from "../../client/helpers/real-process.js";
+import { realProcess } from "../../host/processes/real-process.js";
 
 type TestRunner = "vitest" | "jest" | "mocha" | "node:test";
 

@@ -1,4 +1,4 @@
-import { realProcess } from "../../client/helpers/real-process.js";
+import { realProcess } from "../../host/processes/real-process.js";
 
 /**
  * Creates a value once for the process or worker thread, although Jest and Vitest load a module anew for each test file.

@@ -11,8 +11,8 @@
  * default cluster if no suite has one. `testing/redirect/router.ts` describes how the forwarder treats each selection.
  */
 
-import { realProcess } from "../../client/helpers/real-process.js";
 import { pointToKubeconfig } from "../../client/kubeconfig/variables.js";
+import { realProcess } from "../../host/processes/real-process.js";
 import type { ServedEndpoint, StallNotice, TargetSelection } from "../redirect/messages.js";
 import { type ForwarderThread, selectInThread } from "../redirect/thread.js";
 

@@ -9,7 +9,7 @@ import {
   type ThreadCluster,
 } from "mockube";
 import { afterAll, test as base, beforeAll, type TestAPI, type TestContext } from "vitest";
-import { removeProcessTempFolder } from "../../runtimes/host/temporary/process-folder.js";
+import { removeProcessTempFolder } from "../../host/temporary/process-folder.js";
 import { printAssumptions } from "./assumptions.js";
 import { createBaseClusterCache } from "./base-clusters.js";
 import { createHookLayers, requestedFixture, type Suite, THREAD_ADVICE } from "./before-all.js";

@@ -1,8 +1,8 @@
 /** Serves the web UI of one cluster. */
 import { createHmac } from "node:crypto";
-import { isPortUnavailable } from "../../client/helpers/host-ports.js";
 import type { Cluster } from "../../cluster/index.js";
 import { listenTcp } from "../../cluster/network/tcp-listener.js";
+import { isPortUnavailable } from "../../host/ports/host-ports.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { NoCourse } from "../lab/state.js";
 import { type HistoryStream, recordHistory } from "./history.js";

@@ -11,7 +11,7 @@ import Fastify, {
   type FastifyRequest,
   type RouteShorthandOptionsWithHandler,
 } from "fastify";
-import { describeError, UserError } from "../../client/user-error.js";
+import { describeError, UserError } from "../../host/user-error.js";
 import { ApiError } from "../../server/errors.js";
 import { type ControlRoutes, FROM_PAGE_HEADER } from "../../server/http/control.js";
 import type { LateFailure } from "../api.js";

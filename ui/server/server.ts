@@ -2,10 +2,10 @@
 import { createHash } from "node:crypto";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { assertNoListener } from "../../client/helpers/host-ports.js";
-import { holdIpv6Loopback } from "../../client/helpers/ipv6-loopback.js";
-import { describeError } from "../../client/user-error.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
+import { assertNoListener } from "../../host/ports/host-ports.js";
+import { holdIpv6Loopback } from "../../host/ports/ipv6-loopback.js";
+import { describeError } from "../../host/user-error.js";
 import { loadOnce } from "../../server/codec/lazy.js";
 import { splitRunToken } from "../course/tokens.js";
 import type { PageSite, SiteFinder } from "./site.js";

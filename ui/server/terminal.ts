@@ -1,8 +1,8 @@
 /** Connects the page's terminal to a shell. A local shell has the permissions of the user who started mockube. */
 import type { IPty } from "@lydell/node-pty";
 import type { WebSocket } from "ws";
-import { loadPty } from "../../client/pty.js";
-import { describeError } from "../../client/user-error.js";
+import { loadPty } from "../../host/processes/pty.js";
+import { describeError } from "../../host/user-error.js";
 import { discardPtyInput, InputQueue, type OfferInput, offerToPty } from "../../runtimes/host/terminal-input.js";
 import { MAX_INPUT_BYTES, type TerminalMessage, type TerminalProblem } from "../terminal/protocol.js";
 

@@ -2,7 +2,7 @@
 import { KINDS } from "../../../api/kinds/registry.js";
 import { type GateSettings, parseGateSettings, validateGate } from "../../../api/kinds/releases/gate-overrides.js";
 import { type Release, servesResource } from "../../../api/kinds/releases/index.js";
-import { prefixError } from "../../../client/user-error.js";
+import { prefixError } from "../../../host/user-error.js";
 import type { KubeadmSettings } from "./kubeadm.js";
 import type { TranslationReport } from "./report.js";
 

@@ -1,8 +1,8 @@
 /** Applies kind's kubeadm patches, and lists the settings that result for a node. */
 import { parse } from "yaml";
 import { isRecord } from "../../../api/machinery/exact.js";
-import { describeError, UserError } from "../../../client/user-error.js";
 import { splitDocuments } from "../../../cluster/manifests/documents.js";
+import { describeError, UserError } from "../../../host/user-error.js";
 import { applyJsonPatch } from "../../../server/pipeline/patch/json-patch.js";
 import { applyMergePatch } from "../../../server/pipeline/patch/merge-patch.js";
 import type { KubeadmPatches } from "../config.js";

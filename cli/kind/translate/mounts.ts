@@ -2,7 +2,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { isRecord } from "../../../api/machinery/exact.js";
-import { UserError } from "../../../client/user-error.js";
+import { UserError } from "../../../host/user-error.js";
 import type { KindMount } from "../config.js";
 import type { TranslationReport } from "./report.js";
 

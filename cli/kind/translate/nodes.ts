@@ -1,9 +1,9 @@
 /** Translates a node of a kind configuration to a node pool and port mappings. */
 import type { Taint } from "../../../api/kinds/schema/api/core.v1.js";
-import { UserError } from "../../../client/user-error.js";
 import type { NodePortMapping } from "../../../cluster/kind/settings.js";
 import { parseNameList } from "../../../cluster/options/flags/value-types.js";
 import { MAX_NODE_NAME_LENGTH } from "../../../cluster/options/node-pools.js";
+import { UserError } from "../../../host/user-error.js";
 import type { NodePool } from "../../../kubelet/index.js";
 import { type KindNode, labelsOfKindNode } from "../config.js";
 import type { KubeadmSettings } from "./kubeadm.js";

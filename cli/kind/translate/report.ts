@@ -1,4 +1,4 @@
-import { UserError } from "../../../client/user-error.js";
+import { UserError } from "../../../host/user-error.js";
 
 export const IGNORE_VARIABLE = "MOCKUBE_KIND_IGNORE_UNSUPPORTED";
 const MAX_LISTED = 20;

@@ -9,8 +9,8 @@ import type { Controller, ControllerContext, Timer } from "../../../client/compo
 import { ignoreErrors } from "../../../client/errors.js";
 import { formatMicroTimestamp } from "../../../client/helpers/time.js";
 import { CHANGES_ONLY, type Client, isNotFound } from "../../../client/index.js";
-import { describeError } from "../../../client/user-error.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
+import { describeError } from "../../../host/user-error.js";
 import type { MaintainedObject } from "./maintained-object.js";
 
 const NAMESPACE = "kube-system";

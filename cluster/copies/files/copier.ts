@@ -17,9 +17,9 @@ import {
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Logger } from "../../../client/component/types.js";
-import { copyTree } from "../../../client/helpers/copy-tree.js";
-import { assertDiskRoom, hasDiskRoom, noSpaceError } from "../../../client/helpers/disk-headroom.js";
-import { removeTree, removeTreeSync } from "../../../client/helpers/remove-tree.js";
+import { copyTree } from "../../../host/files/copy-tree.js";
+import { assertDiskRoom, hasDiskRoom, noSpaceError } from "../../../host/files/disk-headroom.js";
+import { removeTree, removeTreeSync } from "../../../host/files/remove-tree.js";
 import { isDiskFullError } from "../../../storage/index.js";
 import { StalledCopyError } from "./commands.js";
 import { parentOf, planReuse, type Reuse } from "./reuse.js";

@@ -3,7 +3,7 @@
  * create a named pipe, and takes several times the CPU time for each file.
  */
 import type { Logger } from "../../../client/component/types.js";
-import { noSpaceError } from "../../../client/helpers/disk-headroom.js";
+import { noSpaceError } from "../../../host/files/disk-headroom.js";
 import { type CommandResult, run, runSync } from "./commands.js";
 import type { TreeChanges } from "./reuse.js";
 

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
-import { type CopyTree, copyTree } from "../../../client/helpers/copy-tree.js";
-import { removeTemporaryFolder, reserveTempPath } from "../../../runtimes/host/temporary/index.js";
+import { type CopyTree, copyTree } from "../../../host/files/copy-tree.js";
+import { removeTemporaryFolder, reserveTempPath } from "../../../host/temporary/index.js";
 
 /** The folders with the volumes of pods, including the disks of nodes. */
 export const VOLUME_FOLDERS = ["nodes", "pods", "volumes"];

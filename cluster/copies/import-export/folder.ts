@@ -3,7 +3,7 @@ import { chmod, mkdir, readFile, rm, rmdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { decodeText } from "../../../api/kinds/text.js";
 import { byEntryKey } from "../../../api/machinery/compare.js";
-import { replaceFileSync } from "../../../client/helpers/replace-file.js";
+import { replaceFileSync } from "../../../host/files/replace-file.js";
 
 /** The file that lists the exported files with their hashes. A later export removes only these, and finds edits by them. */
 export const EXPORT_INDEX_FILE = ".mockube-export";

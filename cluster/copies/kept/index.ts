@@ -4,8 +4,8 @@
 import { existsSync, mkdirSync } from "node:fs";
 import path from "node:path";
 import { commandLine } from "../../../client/component/commands.js";
-import { removeTree } from "../../../client/helpers/remove-tree.js";
-import { mockubeHome } from "../../../client/named-clusters.js";
+import { removeTree } from "../../../host/files/remove-tree.js";
+import { mockubeHome } from "../../../host/named-clusters.js";
 import type { ControlPlane } from "../../types.js";
 import { MAX_COPIES, removeOldCopies } from "./old-copies.js";
 import { saveAsStateFolder } from "./state-folder.js";

@@ -1,7 +1,7 @@
 /** Keeps the saved clusters of failed runs from piling up. */
 import { lstatSync, readdirSync } from "node:fs";
 import path from "node:path";
-import { removeTree } from "../../../client/helpers/remove-tree.js";
+import { removeTree } from "../../../host/files/remove-tree.js";
 import { readProcessFile } from "../../state/process-file.js";
 
 export const MAX_COPIES = 20;

@@ -1,7 +1,7 @@
 /** Saves a cluster that is in memory as a state folder, with a config file that starts it. */
 import { mkdtempSync } from "node:fs";
 import path from "node:path";
-import { assertDiskRoom } from "../../../client/helpers/disk-headroom.js";
+import { assertDiskRoom } from "../../../host/files/disk-headroom.js";
 import { openStore } from "../../../storage/index.js";
 import { BEHAVIOUR_KEYS } from "../../options/flags/saved.js";
 import { DIRECT_FLAGS, type FlagValues } from "../../options/flags/types.js";

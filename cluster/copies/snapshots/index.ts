@@ -2,8 +2,8 @@
 
 import path from "node:path";
 import { isDNS1123Label } from "../../../api/machinery/names.js";
-import type { CopyTree } from "../../../client/helpers/copy-tree.js";
 import { createLimiter } from "../../../client/limiter.js";
+import type { CopyTree } from "../../../host/files/copy-tree.js";
 import { alreadyExists, badRequest, bareInternalError, notFound } from "../../../server/errors.js";
 import { isDiskFullError } from "../../../storage/index.js";
 import { launcherSettings } from "../../launcher-settings.js";

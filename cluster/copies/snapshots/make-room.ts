@@ -4,7 +4,7 @@
  */
 import { chmodSync, lstatSync, readdirSync, realpathSync, type Stats, statfsSync, truncateSync } from "node:fs";
 import path from "node:path";
-import { type FileSteps, runInSlices } from "../../../client/helpers/steps.js";
+import { type FileSteps, runInSlices } from "../../../host/files/steps.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { removeReserve } from "../../../storage/index.js";
 import { POD_DATA_FOLDERS } from "../fork/folder.js";

@@ -1,7 +1,7 @@
 import { chmodSync, lstatSync, mkdirSync, readdirSync, rmdirSync, utimesSync } from "node:fs";
 import path from "node:path";
-import { copyOwner } from "../../../client/helpers/copy-tree.js";
-import { renameWithRetries } from "../../../client/helpers/rename.js";
+import { copyOwner } from "../../../host/files/copy-tree.js";
+import { renameWithRetries } from "../../../host/files/rename.js";
 
 /** Names are bytes, because they may not be valid UTF-8. */
 const childPath = (folder: string | Buffer, name: Buffer): Buffer =>

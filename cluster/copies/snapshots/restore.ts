@@ -1,6 +1,6 @@
 import { storageKey } from "../../../api/kinds/kind.js";
-import type { CopyTree } from "../../../client/helpers/copy-tree.js";
 import { createDeferred } from "../../../client/helpers/deferred.js";
+import type { CopyTree } from "../../../host/files/copy-tree.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { startComponents } from "../../assembly/start-components.js";
 import { describeDataLoss, stopPods } from "../../assembly/stop-components.js";

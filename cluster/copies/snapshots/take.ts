@@ -1,8 +1,8 @@
 /** Takes snapshots of a cluster. `cluster/copies/snapshots/restore.ts` restores them. */
 
-import type { CopyTree } from "../../../client/helpers/copy-tree.js";
+import type { CopyTree } from "../../../host/files/copy-tree.js";
+import { removeTemporaryFolder } from "../../../host/temporary/index.js";
 import type { Checkpoint } from "../../../kubelet/restore/checkpoint.js";
-import { removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
 import type { ClusterComponents, ControlPlane, PlaneWith } from "../../types.js";
 import { whenCopyable } from "../files/index.js";
 import { copyPodDataToTemp } from "../fork/folder.js";

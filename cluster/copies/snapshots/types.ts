@@ -1,5 +1,5 @@
 import type { Kind } from "../../../api/kinds/kind.js";
-import type { CopyTree } from "../../../client/helpers/copy-tree.js";
+import type { CopyTree } from "../../../host/files/copy-tree.js";
 import type { Checkpoint } from "../../../kubelet/restore/checkpoint.js";
 import type { Store } from "../../../storage/index.js";
 

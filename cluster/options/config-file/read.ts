@@ -4,7 +4,7 @@ import path from "node:path";
 import { buffer } from "node:stream/consumers";
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 import { textOfFile } from "../../../api/kinds/text.js";
-import { describeError, prefixError, UserError } from "../../../client/user-error.js";
+import { describeError, prefixError, UserError } from "../../../host/user-error.js";
 import { splitDocuments } from "../../manifests/documents.js";
 import { FLAGS } from "../flags/definitions.js";
 import type { FlagValues } from "../flags/types.js";

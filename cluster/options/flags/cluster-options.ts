@@ -2,7 +2,7 @@
 
 import { getRelease } from "../../../api/kinds/releases/index.js";
 import { parseDuration } from "../../../api/kinds/time.js";
-import { UserError } from "../../../client/user-error.js";
+import { UserError } from "../../../host/user-error.js";
 import { readTokenFile } from "../../../server/auth/token-file.js";
 import { validatePluginFlags } from "../../../server/pipeline/admission/plugin-flags.js";
 import { loadAdmissionSettings } from "../admission-config.js";

@@ -10,10 +10,10 @@ import { KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../../api/kinds/
 import { parseDuration } from "../../../api/kinds/time.js";
 import { cidrText, parseCIDRSloppy } from "../../../api/machinery/ip.js";
 import { commandLine } from "../../../client/component/commands.js";
-import { readHead } from "../../../client/helpers/read-head.js";
-import { CLUSTER_NAME_PATTERN } from "../../../client/named-clusters.js";
 import { EXPECTED_CLUSTER_DOMAIN, isClusterDomain } from "../../../dns/domain.js";
 import { PODS_MODES } from "../../../dns/plugins/kubernetes/answer.js";
+import { readHead } from "../../../host/files/read-head.js";
+import { CLUSTER_NAME_PATTERN } from "../../../host/named-clusters.js";
 import { ADMISSION_PLUGIN_NAMES } from "../../../server/pipeline/admission/plugin-flags.js";
 import { normalizeHost } from "../../identity/certificate-names.js";
 import { parsePublishedListener } from "../../network/gateway/published-ports.js";

@@ -4,8 +4,8 @@ import { join, sep } from "node:path";
 import { canAdvance } from "../../../client/clock/clock.js";
 import type { ControllerContext } from "../../../client/component/types.js";
 import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../client/helpers/disk-folders.js";
-import { removeFileSync, removeTree, removeTreeSync } from "../../../client/helpers/remove-tree.js";
-import { moveToTrash } from "../../../client/helpers/trash.js";
+import { removeFileSync, removeTree, removeTreeSync } from "../../../host/files/remove-tree.js";
+import { moveToTrash } from "../../../host/files/trash.js";
 import type { PersistentVolume } from "../api.js";
 import { createSnapshotFolders, type SnapshotFolders, type VolumeCopier } from "./snapshot-folders.js";
 

@@ -5,11 +5,11 @@
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type CopyTree, copyTree } from "../../../client/helpers/copy-tree.js";
-import { parseJsonRecord } from "../../../client/helpers/json-record.js";
-import { removeTreeSync } from "../../../client/helpers/remove-tree.js";
-import { renameWithRetries } from "../../../client/helpers/rename.js";
 import { lacksFiles } from "../../../client/helpers/used-volumes.js";
+import { type CopyTree, copyTree } from "../../../host/files/copy-tree.js";
+import { parseJsonRecord } from "../../../host/files/json-record.js";
+import { removeTreeSync } from "../../../host/files/remove-tree.js";
+import { renameWithRetries } from "../../../host/files/rename.js";
 import { DriverError } from "../driver/errors.js";
 
 /** How the cluster copies folders (cluster/copies/files). */

@@ -1,8 +1,8 @@
 /** Stores a pod's prerequisites in its folder, so that forks, snapshots and restarts keep them. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { parseJsonRecord } from "../../../client/helpers/json-record.js";
-import { replaceFileSync } from "../../../client/helpers/replace-file.js";
+import { parseJsonRecord } from "../../../host/files/json-record.js";
+import { replaceFileSync } from "../../../host/files/replace-file.js";
 import type { Folders } from "../../folders/index.js";
 import type { Prerequisites } from "./order.js";
 

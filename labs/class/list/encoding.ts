@@ -1,6 +1,6 @@
 /** Decodes a class list. Pure. */
 import { compressionOf, textOfFile } from "../../../api/kinds/text.js";
-import { describeError, UserError } from "../../../client/user-error.js";
+import { describeError, UserError } from "../../../host/user-error.js";
 
 /** The first bytes of an .xls file. Newer workbooks are zip archives. */
 const XLS_SIGNATURE = "d0cf11e0";

@@ -1,5 +1,5 @@
 /** Reads the names in a class list: one on each line, or a table that a spreadsheet has saved. Pure. */
-import { UserError } from "../../../client/user-error.js";
+import { UserError } from "../../../host/user-error.js";
 import { findByContent, findByHeading, findChosenColumns, hasLetters, type NameColumns } from "./columns.js";
 import { normalizeHeading } from "./headings.js";
 import { cellsOf, findIdColumn, findUnreadNameParts, type ListTable, looksLikeNumber } from "./other-columns.js";

@@ -1,6 +1,6 @@
 /** Splits a class list into rows and cells. Pure. */
 import { parse } from "csv-parse/sync";
-import { UserError } from "../../../client/user-error.js";
+import { UserError } from "../../../host/user-error.js";
 
 export type ListRow = readonly string[];
 

@@ -6,9 +6,9 @@
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { text } from "node:stream/consumers";
-import { loadPty } from "../../../client/pty.js";
+import { loadPty } from "../../../host/processes/pty.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { APPARMOR_REMEDY, areUserNamespacesRestricted } from "../../../runtimes/host/apparmor.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
 import { findTools } from "../../../runtimes/host/tool-search.js";
 import { findProgram, type SandboxTools, TOOL_PATH } from "../../../runtimes/host/tools.js";
 import { createCommandSlots } from "./command-slots.js";

@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import type { Writable } from "node:stream";
-import { toShellExitCode } from "../../../client/helpers/exit-code.js";
+import { toShellExitCode } from "../../../host/processes/exit-code.js";
 import { childrenOf, createProcessControls, lowerPriority, type SandboxStart } from "./start.js";
 import type { SandboxedProcess } from "./types.js";
 

@@ -2,7 +2,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { constants, getPriority, setPriority } from "node:os";
-import { toShellExitCode } from "../../../client/helpers/exit-code.js";
+import { toShellExitCode } from "../../../host/processes/exit-code.js";
 import type { SandboxedProcess } from "./types.js";
 
 const { priority } = constants;

@@ -2,7 +2,7 @@
 
 import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
-import { toShellExitCode } from "../../../client/helpers/exit-code.js";
+import { toShellExitCode } from "../../../host/processes/exit-code.js";
 import { InputQueue, offerToPty } from "../../../runtimes/host/terminal-input.js";
 import type { WindowSize } from "../../../simulation/container.js";
 import { createEndFinder } from "./end-mark.js";

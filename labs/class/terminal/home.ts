@@ -1,8 +1,8 @@
 /** The home folder of a learner: the files of the lab, and a kubeconfig. */
 import { cp, mkdir, rm, stat } from "node:fs/promises";
 import path from "node:path";
-import { renameWithRetries } from "../../../client/helpers/rename.js";
 import { writeFileAtomic } from "../../../cluster/state/atomic-write.js";
+import { renameWithRetries } from "../../../host/files/rename.js";
 import { isStrayFile } from "../../engine/format.js";
 
 interface NewHome {

@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { renameWithRetries } from "../../../client/helpers/rename.js";
+import { renameWithRetries } from "../../../host/files/rename.js";
 import type { ContainerConfig, FolderSource, Mount } from "../../../simulation/container.js";
 import { ignoreSystemError } from "../../../simulation/errors.js";
 import type { ProcessFiles } from "../../../simulation/files/files.js";

@@ -5,7 +5,7 @@
 import path from "node:path";
 import { systemClock } from "../../../client/clock/clock.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { listPrograms } from "../../../simulation/images/classify.js";
 import { laptopImage } from "../../../simulation/images/laptop.js";
 import { isNotSimulatedError, unsimulatedStub } from "../../../simulation/kernel/unsimulated.js";

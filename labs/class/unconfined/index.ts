@@ -7,9 +7,9 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import path from "node:path";
 import type { Duplex } from "node:stream";
-import { removeTree } from "../../../client/helpers/remove-tree.js";
-import { describeError } from "../../../client/user-error.js";
 import { type ListeningPort, listenTcp } from "../../../cluster/network/tcp-listener.js";
+import { removeTree } from "../../../host/files/remove-tree.js";
+import { describeError } from "../../../host/user-error.js";
 import { programsOnPath } from "../../../testing/process/programs-on-path.js";
 import {
   BRIDGE_PORT,

@@ -3,7 +3,7 @@ import { type ChildProcess, execFile, type SpawnOptions, spawn } from "node:chil
 import { once } from "node:events";
 import path from "node:path";
 import { Transform } from "node:stream";
-import { toShellExitCode } from "../../../client/helpers/exit-code.js";
+import { toShellExitCode } from "../../../host/processes/exit-code.js";
 import { pipedInput } from "../sandbox/piped.js";
 import type { SandboxedProcess } from "../sandbox/types.js";
 

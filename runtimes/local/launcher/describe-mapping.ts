@@ -3,7 +3,7 @@
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { withoutGuardVariables } from "../../../client/kubeconfig/guards.js";
-import { UserError } from "../../../client/user-error.js";
+import { UserError } from "../../../host/user-error.js";
 import { refuseCrlfScript } from "../../host/files.js";
 import { findProgram } from "../../host/tools.js";
 import { DATA_VARIABLES, type RunImage } from "../messages.js";

@@ -1,7 +1,7 @@
 /** Creates the Linux namespaces of a local process, and makes its mounts in them. */
 import { mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { UserError } from "../../../client/user-error.js";
+import { UserError } from "../../../host/user-error.js";
 import type { PlannedMount } from "../../host/description.js";
 import HOLD_AS_INIT from "../../host/hold-as-init.sh" with { type: "text" };
 import { type NamespaceHolder, startNamespaceHolder } from "../../host/holder.js";

@@ -19,7 +19,7 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
-import { UserError } from "../../../client/user-error.js";
+import { UserError } from "../../../host/user-error.js";
 import type { MountAccess, PlannedMount } from "../../host/description.js";
 import { fstabLine, HostMounts } from "../../host/host-mounts.js";
 import { findMount, resolveInContainer } from "../../host/resolve-path.js";

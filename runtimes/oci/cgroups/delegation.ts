@@ -7,7 +7,7 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Logger } from "../../../client/component/types.js";
 import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
-import { UserError } from "../../../client/user-error.js";
+import { UserError } from "../../../host/user-error.js";
 import { runCommand } from "../../host/commands.js";
 import { startFolderHolder } from "../../host/holder.js";
 import { CGROUP_ROOT, CONTROLLERS, enableControllers, readCgroupFile } from "./files.js";

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { Logger } from "../../../client/component/types.js";
-import { readHead } from "../../../client/helpers/read-head.js";
+import { readHead } from "../../../host/files/read-head.js";
 import type { Limits } from "../../../simulation/container.js";
 import { sharesToWeight } from "../../../simulation/files/cgroup.js";
 import { runCommand } from "../../host/commands.js";

@@ -9,7 +9,7 @@ import { createRequire } from "node:module";
 import os from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
-import { removeTreeSync } from "../../../client/helpers/remove-tree.js";
+import { removeTreeSync } from "../../../host/files/remove-tree.js";
 import manifest from "../../../package.json" with { type: "json" };
 import { median } from "../load.js";
 import { statefulSet } from "../objects.js";

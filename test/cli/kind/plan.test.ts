@@ -4,7 +4,7 @@ import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { parseKindConfig } from "../../../cli/kind/config.js";
 import { type KindCreateRequest, planKindCluster } from "../../../cli/kind/plan.js";
-import { namedClusterFolder } from "../../../client/named-clusters.js";
+import { namedClusterFolder } from "../../../host/named-clusters.js";
 
 const HEADER = "kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n";
 const ROLE = "node-role.kubernetes.io/control-plane";

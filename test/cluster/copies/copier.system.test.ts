@@ -5,7 +5,7 @@ import { createServer } from "node:net";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { Copier } from "../../../cluster/copies/files/copier.js";
 import { hasTools } from "../../../cluster/copies/files/tools.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { reportFreeSpace } from "../../support/full-disk.js";
 import { canSetAttributes, DEFINE_SETATTR, describeTree, replaceCp } from "./attributes.js";
 

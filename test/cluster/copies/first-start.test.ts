@@ -1,7 +1,7 @@
 import request from "supertest";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { pod } from "../../runtimes/fixtures.js";
 
 const POSTGRES = { image: "postgres:17", folder: "/var/lib/postgresql/data", client: "psql -U postgres -tAc" };

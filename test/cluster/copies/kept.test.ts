@@ -2,10 +2,10 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { removeTree } from "../../../client/helpers/remove-tree.js";
 import { MAX_COPIES, removeOldCopies } from "../../../cluster/copies/kept/old-copies.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
 import { writeProcessFile } from "../../../cluster/state/process-file.js";
+import { removeTree } from "../../../host/files/remove-tree.js";
 import { ROOT } from "../../repository/files.js";
 import { reportFreeSpace } from "../../support/full-disk.js";
 

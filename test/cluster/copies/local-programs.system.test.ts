@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { mockube } from "../../cli/mockube.js";
 import { container, DATA_MOUNT, DATA_VOLUME, script, start, startPod, workload } from "../../runtimes/fixtures.js";
 import { hasNamespaces } from "../../support/tools.js";

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { Cluster, ClusterOptions } from "../../../cluster/index.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { DATA_MOUNT, pod, script } from "../../runtimes/fixtures.js";
 import { replaceCp } from "./attributes.js";
 

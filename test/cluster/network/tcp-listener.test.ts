@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { assertNoListener } from "../../../client/helpers/host-ports.js";
 import { listenTcp } from "../../../cluster/network/tcp-listener.js";
+import { assertNoListener } from "../../../host/ports/host-ports.js";
 
 it("finds another program's listener on macOS, where binding beside it would succeed", async () => {
   const other = await listenTcp("127.0.0.1", 0, (socket) => socket.destroy());

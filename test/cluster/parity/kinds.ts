@@ -2,7 +2,7 @@
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Cluster, type ClusterOptions, startCluster, type ThreadCluster } from "../../../cluster/index.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { buildPackage } from "../../support/built.js";
 import { libraryTarget, must, remoteTarget, type Target } from "./target.js";
 

@@ -1,7 +1,7 @@
 import { readdirSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { hasNamespaces } from "../../support/tools.js";
 import { DATA_MOUNT, DATA_VOLUME, ONCE, pod, script, start, startPod } from "../fixtures.js";
 

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, writeFil
 import path from "node:path";
 import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { removeTreeSync } from "../../../client/helpers/remove-tree.js";
+import { removeTreeSync } from "../../../host/files/remove-tree.js";
 import { buildOnce } from "../../cli/mockube.js";
 import { hasNamespaces, hasTool } from "../../support/tools.js";
 import { container, DATA_MOUNT, DATA_VOLUME, exitOf, ONCE, pod, script, start, startPod } from "../fixtures.js";

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import request from "supertest";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { replaceCp } from "../../cluster/copies/attributes.js";
 import { testVolumeSnapshots } from "../../cluster/copies/volume-snapshots.js";
 import { container, countProcesses, DATA_MOUNT, DATA_VOLUME, script, startPod } from "../fixtures.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { Pauses } from "../../../runtimes/oci/pausing.js";
 import { ipOf, statusOf } from "../../cluster/faults/machines.js";
 import { DATA_MOUNT, DATA_VOLUME, script, startPod } from "../fixtures.js";

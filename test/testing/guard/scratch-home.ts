@@ -2,7 +2,7 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { onTestFinished } from "vitest";
-import { removeTreeSync } from "../../../client/helpers/remove-tree.js";
+import { removeTreeSync } from "../../../host/files/remove-tree.js";
 
 export const OWN_SERVER = "https://work.example:6443";
 export const kubeconfigFor = (server: string): string => `clusters:\n- cluster:\n    server: ${server}\n  name: work\n`;

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { describeError } from "../../../client/user-error.js";
+import { describeError } from "../../../host/user-error.js";
 import { sourceFromAuditLog } from "../../../testing/load/source.js";
 
 let folder = "";

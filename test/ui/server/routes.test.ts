@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { Readable } from "node:stream";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { UserError } from "../../../client/user-error.js";
+import { UserError } from "../../../host/user-error.js";
 import { badRequest } from "../../../server/errors.js";
 import { createPageApi } from "../../../ui/api.js";
 import { createSiteLookup, type PageServer, startPageServer } from "../../../ui/server/server.js";

@@ -11,7 +11,7 @@ from pathlib import Path
 
 
 def make_folder() -> Path:
-    """Create a directory whose name identifies its owner, as in ``runtimes/host/temporary/owner.ts``."""
+    """Create a directory whose name identifies its owner, as in ``host/temporary/owner.ts``."""
     try:
         where = os.readlink("/proc/self/ns/pid")
     except OSError:

@@ -6,8 +6,8 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { PODS, type Pod } from "../../../../client/api.js";
 import { isPodReady } from "../../../../client/helpers/pod-util.js";
 import { type Cluster, type ClusterOptions, type PodProgram, startCluster } from "../../../../cluster/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../../host/temporary/index.js";
 import { moduleLimitMs } from "../../../../kubelet/restore/simulated/index.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../../runtimes/host/temporary/index.js";
 import { serviceFor } from "../../parity/scenario.js";
 import { CORE, libraryTarget, must } from "../../parity/target.js";
 

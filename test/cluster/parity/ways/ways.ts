@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { createShutdownStack } from "../../../../client/helpers/shutdown-stack.js";
 import { createJsonApiClient, exportTo } from "../../../../cluster/copies/import-export/index.js";
 import { startCluster, type ThreadCluster, type ThreadOptions } from "../../../../cluster/index.js";
-import { createTemporaryFolder, removeTemporaryFolder } from "../../../../runtimes/host/temporary/index.js";
+import { createTemporaryFolder, removeTemporaryFolder } from "../../../../host/temporary/index.js";
 import { buildPackage } from "../../../support/built.js";
 
 /** What clusters in this thread and in others have in common. */

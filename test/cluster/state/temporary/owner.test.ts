@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { isOrphaned, processPrefix } from "../../../../runtimes/host/temporary/owner.js";
+import { isOrphaned, processPrefix } from "../../../../host/temporary/owner.js";
 
 describe("isOrphaned", () => {
   const { pid: ended } = spawnSync(process.execPath, ["--version"]);

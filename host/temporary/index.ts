@@ -6,7 +6,7 @@ import { mkdtempSync, rmdirSync } from "node:fs";
 import { lstat, readdir } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { removeTree, removeTreeSync } from "../../../client/helpers/remove-tree.js";
+import { removeTree, removeTreeSync } from "../files/remove-tree.js";
 import { isOrphaned, processPrefix } from "./owner.js";
 import { getProcessTempFolder, setProcessTempFolder } from "./process-folder.js";
 

@@ -2,7 +2,7 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { replaceFileSync } from "../../../client/helpers/replace-file.js";
+import { replaceFileSync } from "../../../host/files/replace-file.js";
 
 let folder: string;
 let file: string;

@@ -1,7 +1,7 @@
 import { MultilineError } from "../api/kinds/text.js";
-import { explainListenCode } from "./helpers/host-ports.js";
 import { homeFolder } from "./local-machine.js";
 import { mockubeHome } from "./named-clusters.js";
+import { explainListenCode } from "./ports/host-ports.js";
 
 /** An error that the user can fix, shown without a stack trace. `code` is the process's exit code. */
 export class UserError extends MultilineError {

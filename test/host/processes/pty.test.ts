@@ -1,7 +1,7 @@
 import { mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, it } from "vitest";
-import { loadPty } from "../../client/pty.js";
+import { loadPty } from "../../../host/processes/pty.js";
 
 /** Writes the memory map of a process that has loaded a library. */
 function mapsWith(library: string): string {

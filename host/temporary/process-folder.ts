@@ -1,7 +1,7 @@
 /** The process-wide temporary folder. It outlives individual clusters, and is removed when the process exits. */
 import { runInThisContext } from "node:vm";
-import { realProcess } from "../../../client/helpers/real-process.js";
-import { FILE_CALLS, removeEntryByEntry, removeTreeSync } from "../../../client/helpers/remove-tree.js";
+import { FILE_CALLS, removeEntryByEntry, removeTreeSync } from "../files/remove-tree.js";
+import { realProcess } from "../processes/real-process.js";
 
 /**
  * The folder's path is stored on `process` under this symbol. Test runners load this module several times, and all

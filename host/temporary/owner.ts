@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { readlinkSync } from "node:fs";
 import os from "node:os";
-import { isProcessRunning } from "../../../client/local-machine.js";
+import { isProcessRunning } from "../local-machine.js";
 
 /**
  * Identifies this process's PID namespace. Containers can share a temporary folder, but a process ID from one container

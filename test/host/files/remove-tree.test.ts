@@ -4,7 +4,7 @@ import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { removeFileSync, removeTreeSync } from "../../../client/helpers/remove-tree.js";
+import { removeFileSync, removeTreeSync } from "../../../host/files/remove-tree.js";
 
 describe("removal on Windows, where rmSync does nothing", () => {
   let home: string;
