@@ -24,6 +24,7 @@ export const MADE_OF = [
     "kubelet",
     "labs",
     "proto",
+    "host",
     "runtimes",
     "scripts",
     "server",

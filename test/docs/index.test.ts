@@ -93,6 +93,7 @@ describe("files and folders", () => {
     "diagnosis",
     "entry",
     "labs",
+    "host",
     "runtimes",
     "server",
     "test",
