@@ -7,9 +7,9 @@ import { canonicalImage, imageID, imageSize } from "../kubelet/pod/identity.js";
 import { parseReference } from "../kubelet/pod/image-reference.js";
 import { matchesImage } from "../runtimes/host/image-names.js";
 import { describeMapping } from "../runtimes/local/mapping.js";
-import type { MappingSummary } from "../simulation/container.js";
+import type { MappingSummary } from "../simulation/container/index.js";
 import type { ImageInventory } from "../simulation/images/real-image-advice.js";
-import { findImageName } from "../simulation/own/names.js";
+import { findImageName } from "../simulation/modules/names.js";
 import { print, printJson, printStderr, warn } from "./print.js";
 import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 

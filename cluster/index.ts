@@ -14,8 +14,8 @@ export type { FaultFrequency } from "../server/faults/check.js";
 export type { DnsFaultOptions } from "../server/faults/dns-and-claims.js";
 export type { RequestSelection } from "../server/faults/selection.js";
 export type { InterceptedWrite, WriteInterceptor } from "../server/faults/writes.js";
-export type { PodProgram, ProgramContext, Programs, WebProgram } from "../simulation/own/types.js";
-export type { Process as PodProcess } from "../simulation/program.js";
+export type { Process as PodProcess } from "../simulation/kernel/program.js";
+export type { PodProgram, ProgramContext, Programs, WebProgram } from "../simulation/modules/types.js";
 export type { AuditSettings } from "./audit/log.js";
 export type { RecordedRequests, RequestRecordingOptions } from "./audit/request-recorder.js";
 export {

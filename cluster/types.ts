@@ -17,7 +17,7 @@ import type { ApiServer } from "../server/apiserver.js";
 import type { AuditBroadcaster, AuditSink } from "../server/audit/index.js";
 import type { ServiceAccountTokens } from "../server/auth/serviceaccounts/index.js";
 import type { ControlEndpoints } from "../server/http/control.js";
-import type { UnsavedData } from "../simulation/container.js";
+import type { UnsavedData } from "../simulation/container/index.js";
 import type { OpenedStore, Store } from "../storage/index.js";
 import type { SimulatedPods } from "./assembly/simulated-pods.js";
 import type { RequestRecorder } from "./audit/request-recorder.js";

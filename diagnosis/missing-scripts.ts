@@ -9,7 +9,7 @@ import { isWithin } from "../api/machinery/paths.js";
 import { CONFIG_MAPS, type Pod } from "../client/api.js";
 import type { Informers } from "../client/index.js";
 import { affectsCommand, type SkippedCommand, type SkipSource } from "../kubelet/pod/skips.js";
-import { inlineScriptOf } from "../simulation/syntax.js";
+import { inlineScriptOf } from "../simulation/shell/syntax/index.js";
 
 export interface MissingScript {
   readonly source: SkipSource;

@@ -6,7 +6,7 @@ import type { Volume, VolumeMount } from "../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../client/api.js";
 import { incidental, type Phrase, say } from "../client/component/phrase.js";
 import { TOKEN_MOUNT } from "../kubelet/placeholder/ports.js";
-import type { Place } from "../simulation/container.js";
+import type { Place } from "../simulation/container/index.js";
 import { nameOf } from "./cause-id.js";
 import { containersOf, type InspectedContainer } from "./causes/advice.js";
 import type { CheckContext } from "./context.js";

@@ -13,7 +13,7 @@ import type { Folders } from "../../kubelet/folders/index.js";
 import { nodeFolder } from "../../kubelet/folders/paths.js";
 import { findProvisionedFolder } from "../../kubelet/folders/provisioned-paths.js";
 import { findInProvisioned } from "../../kubelet/volume-manager/folder-sources.js";
-import type { Containers } from "../../simulation/container.js";
+import type { Containers } from "../../simulation/container/index.js";
 
 interface ScrubberDeps {
   readonly stateFolder: string;

@@ -19,7 +19,7 @@ import { typeName, typeNumber } from "../../dns/wire/types.js";
 import { NAME_SERVER } from "../../kubelet/network/policies/index.js";
 import { badRequest } from "../../server/errors.js";
 import type { FaultPreview } from "../../server/faults/faults.js";
-import { failureOf, isOutage, type QueryOutcome, searchName } from "../../simulation/shell/system/dns/search.js";
+import { failureOf, isOutage, type QueryOutcome, searchName } from "../../simulation/lib/dns/search.js";
 import type { PlaneWith } from "../types.js";
 import { readReader } from "./caller.js";
 

@@ -1,7 +1,7 @@
 /** Reports the pods whose programs could not save their data before the cluster was stopped or copied. */
 
 import { bareInternalError } from "../../server/errors.js";
-import type { UnsavedData } from "../../simulation/container.js";
+import type { UnsavedData } from "../../simulation/container/index.js";
 import { notify } from "../notify.js";
 import type { PlaneWith } from "../types.js";
 

@@ -14,7 +14,7 @@ import { maskSecretsInSkip } from "../../diagnosis/secret-masking.js";
 import { isHelmTest, topWorkloadOf } from "../../diagnosis/workloads.js";
 import { toRecordField } from "../../kubelet/logs/skipped.js";
 import { parseExit, readContainerAnnotation, readSpecificAnnotation } from "../../kubelet/placeholder/annotations.js";
-import type { Assumption, OnAssumption } from "../../simulation/container.js";
+import type { Assumption, OnAssumption } from "../../simulation/container/index.js";
 import { adviseRealImages, explainDatabases, type ImageInventory } from "../../simulation/images/real-image-advice.js";
 import { type FailingAssumptions, judgeAssumptions } from "./assumption-policy.js";
 import { ReadyPlaceholders } from "./ready-placeholders.js";

@@ -9,7 +9,7 @@ import { volumeFitsNode } from "../../controllers/volume/match.js";
 import type { VolumeFiles } from "../../diagnosis/context.js";
 import type { Folders } from "../../kubelet/folders/index.js";
 import { normalizePath } from "../../kubelet/folders/links.js";
-import type { Containers } from "../../simulation/container.js";
+import type { Containers } from "../../simulation/container/index.js";
 
 interface VolumeFilesDeps {
   readonly stateFolder: string;

@@ -3,7 +3,7 @@
 import { CorefileError } from "../../dns/corefile/directive.js";
 import type { DnsResponder } from "../../dns/index.js";
 import type { PodDnsOptions, PodDnsServer } from "../../dns/pod-server.js";
-import type { ContainersOptions } from "../../simulation/runtime.js";
+import type { ContainersOptions } from "../../simulation/runtime/index.js";
 import { serveDnsOverTcp } from "./pod-network.js";
 
 /**

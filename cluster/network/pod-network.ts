@@ -11,8 +11,8 @@ import { type AddressIndex, createAddressIndex } from "../../kubelet/network/add
 import { createPolicies, NAME_SERVER, type Policies, PROXY_PODS } from "../../kubelet/network/policies/index.js";
 import type { ClusterRouting } from "../../runtimes/oci/network/state.js";
 import type { InProcessConnection } from "../../server/http/tls-terminator.js";
-import type { PathFaults } from "../../simulation/container.js";
-import type { ContainersOptions } from "../../simulation/runtime.js";
+import type { PathFaults } from "../../simulation/container/index.js";
+import type { ContainersOptions } from "../../simulation/runtime/index.js";
 import { API_ADDRESS } from "../built-in-objects/loops/kubernetes-service.js";
 import { serveProxyPorts } from "./proxy-servers.js";
 

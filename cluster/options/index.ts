@@ -5,7 +5,7 @@ import type { ContainerMode, Images, NodePool, Pace } from "../../kubelet/index.
 import type { ImageMapping } from "../../runtimes/local/mapping.js";
 import type { AdmissionSettings } from "../../server/pipeline/admission/plugin-flags.js";
 import type { UserInfo } from "../../server/pipeline/types.js";
-import type { Programs } from "../../simulation/own/types.js";
+import type { Programs } from "../../simulation/modules/types.js";
 import type { AuditSettings } from "../audit/log.js";
 import type { RequestRecordingOptions } from "../audit/request-recorder.js";
 import type { ServiceAccountOptions } from "../identity/service-accounts.js";

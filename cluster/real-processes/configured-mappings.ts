@@ -6,8 +6,8 @@ import { findOuterIds } from "../../runtimes/host/user-ids.js";
 import type { ProcessLauncher } from "../../runtimes/local/launcher/index.js";
 import type { ImageMapping } from "../../runtimes/local/mapping.js";
 import { resolveProgram } from "../../runtimes/local/resolve-program.js";
-import { findImageName } from "../../simulation/own/names.js";
-import type { Programs } from "../../simulation/own/types.js";
+import { findImageName } from "../../simulation/modules/names.js";
+import type { Programs } from "../../simulation/modules/types.js";
 import { notify } from "../notify.js";
 import type { PlaneWith } from "../types.js";
 

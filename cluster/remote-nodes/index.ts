@@ -29,7 +29,7 @@ import { createUsageProvider } from "../../kubelet/metrics/usage.js";
 import { LEASES, type NodeLease } from "../../kubelet/node/lease.js";
 import { type Sharing, shareByLeases } from "../../kubelet/sharding/index.js";
 import { createOwnNodes, type OwnNodes } from "../../kubelet/sharding/own-nodes.js";
-import type { Programs } from "../../simulation/own/types.js";
+import type { Programs } from "../../simulation/modules/types.js";
 import { createSimulatedPods } from "../assembly/simulated-pods.js";
 import { reachableAddress } from "./address.js";
 import { apiEndpoints, createApiServerProxy } from "./api-server-proxy.js";

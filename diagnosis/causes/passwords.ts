@@ -2,7 +2,7 @@
 
 import { type Phrase, say } from "../../client/component/phrase.js";
 import type { ContainerEvidence, ProbeFailure } from "../../kubelet/pod/evidence.js";
-import type { StalePassword } from "../../simulation/container.js";
+import type { StalePassword } from "../../simulation/container/index.js";
 import type { CheckContext } from "../context.js";
 import { findInnermostMount } from "../data/server-directory.js";
 import { currentConfig, environmentOf } from "../settings.js";

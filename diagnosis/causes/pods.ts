@@ -8,7 +8,7 @@ import type { ControllerDecision } from "../../client/component/journal.js";
 import { advise, incidental, type Phrase, say, withError } from "../../client/component/phrase.js";
 import { createErrorMessage, runcErrorMessage, startErrorMessage } from "../../kubelet/pod/runtime-errors.js";
 import { findTokenOverflows, isMemoryLimitTooLow } from "../../kubelet/volume-manager/memory.js";
-import { LAUNCHER_PREFIX } from "../../simulation/container.js";
+import { LAUNCHER_PREFIX } from "../../simulation/container/index.js";
 import { nameOf } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
 import { findInnermostMount } from "../data/server-directory.js";

@@ -7,7 +7,7 @@ import { formatPatch } from "../../client/component/commands.js";
 import { advise, type Fix, say } from "../../client/component/phrase.js";
 import type { ProbeFailure } from "../../kubelet/pod/evidence.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
-import type { Place } from "../../simulation/container.js";
+import type { Place } from "../../simulation/container/index.js";
 import { isLoopback } from "../../simulation/kernel/loopback.js";
 import type { CheckContext } from "../context.js";
 import { formatList, formatObject } from "../finding.js";

@@ -11,7 +11,7 @@ import { advise, type Fix, incidental, type Phrase, type PhraseValue, say } from
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import { SERVICE_NAME_LABEL } from "../../controllers/endpointslice/slices.js";
 import { explainUnavailablePods } from "../../controllers/runtime/explanations.js";
-import type { Place } from "../../simulation/container.js";
+import type { Place } from "../../simulation/container/index.js";
 import { isLoopback } from "../../simulation/kernel/loopback.js";
 import { explainAbsentAddon } from "../built-ins/absent-addons.js";
 import { nameFrom } from "../cause-id.js";

@@ -8,7 +8,7 @@ import { isPodReady } from "../../client/helpers/pod-util.js";
 import { servicesAt } from "../../kubelet/kube-proxy/index.js";
 import { createAddressIndex } from "../../kubelet/network/address-owners.js";
 import type { NetworkFailure } from "../../kubelet/pod/refusals.js";
-import type { NetworkRefusal } from "../../simulation/container.js";
+import type { NetworkRefusal } from "../../simulation/container/index.js";
 import { findServiceLinks } from "../causes/injected.js";
 import { formatList } from "../finding.js";
 import { describeRealSockets } from "../real-containers.js";

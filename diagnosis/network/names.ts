@@ -12,7 +12,7 @@ import { advise, type Fix, type Phrase, say } from "../../client/component/phras
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { isOrdinalInRange, ordinalOf, parentAndOrdinal, replicasOf } from "../../controllers/statefulset/identity.js";
-import type { NetworkRefusal } from "../../simulation/container.js";
+import type { NetworkRefusal } from "../../simulation/container/index.js";
 import { explainCorefile } from "../built-ins/corefile.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";
 import { objectRef } from "../causes/advice.js";

@@ -19,7 +19,7 @@ import {
   remotePeerOf,
   rulesOf,
 } from "../../kubelet/network/policies/plan.js";
-import type { PolicyRefusal, Protocol } from "../../simulation/container.js";
+import type { PolicyRefusal, Protocol } from "../../simulation/container/index.js";
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
 import { formatList } from "../finding.js";

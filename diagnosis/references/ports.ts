@@ -5,7 +5,7 @@ import { say } from "../../client/component/phrase.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
-import type { Place } from "../../simulation/container.js";
+import type { Place } from "../../simulation/container/index.js";
 import type { CheckContext } from "../context.js";
 import { formatList, formatObject } from "../finding.js";
 import { describeClosedPort, isClosed } from "../network/endpoints.js";

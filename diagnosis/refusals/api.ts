@@ -7,7 +7,7 @@ import type { PolicyRule, Role, RoleBinding, Subject } from "../../api/kinds/sch
 import { refOf } from "../../client/component/journal.js";
 import { type Fix, type Phrase, say } from "../../client/component/phrase.js";
 import { appliesTo } from "../../server/auth/rbac/resolver.js";
-import type { ApiAttempt } from "../../simulation/container.js";
+import type { ApiAttempt } from "../../simulation/container/index.js";
 import { explainDamagedDefaults } from "../built-ins/roles.js";
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";

@@ -3,7 +3,7 @@
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { incidental, type Phrase, say } from "../../client/component/phrase.js";
 import { TOKEN_MOUNT } from "../../kubelet/placeholder/ports.js";
-import type { FilePermissions, MissingCapability, Operation } from "../../simulation/container.js";
+import type { FilePermissions, MissingCapability, Operation } from "../../simulation/container/index.js";
 import { nameFrom } from "../cause-id.js";
 import type { InspectedContainer } from "../causes/advice.js";
 import type { CheckContext } from "../context.js";

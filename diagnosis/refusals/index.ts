@@ -3,7 +3,7 @@ import { PODS, splitKey } from "../../client/api.js";
 import { incidental, type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { servicesAt } from "../../kubelet/kube-proxy/index.js";
 import type { OperationFailure, RefusalEntry } from "../../kubelet/pod/refusals.js";
-import type { ContainerName } from "../../simulation/container.js";
+import type { ContainerName } from "../../simulation/container/index.js";
 import { nameFrom, nameOf } from "../cause-id.js";
 import { containersOf, type InspectedContainer } from "../causes/advice.js";
 import type { CheckContext } from "../context.js";

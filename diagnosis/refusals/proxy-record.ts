@@ -3,7 +3,7 @@
 import type { ServiceBackendPort } from "../../api/kinds/schema/api/networking.v1.js";
 import { BoundedMap } from "../../api/machinery/bounded-map.js";
 import { MAX_PER_KIND } from "../../kubelet/containers/drivers/refusals.js";
-import type { NetworkRefusal } from "../../simulation/container.js";
+import type { NetworkRefusal } from "../../simulation/container/index.js";
 import type { AttemptHistory } from "./history.js";
 
 export interface ProxyConnectionFailure {

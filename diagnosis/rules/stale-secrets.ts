@@ -1,5 +1,5 @@
 import { advise, type Fix, say } from "../../client/component/phrase.js";
-import type { StalePassword } from "../../simulation/container.js";
+import type { StalePassword } from "../../simulation/container/index.js";
 import { causeIdOf } from "../cause-id.js";
 import { activeContainersOf, type InspectedContainer } from "../causes/advice.js";
 import { evidenceOf } from "../causes/containers.js";

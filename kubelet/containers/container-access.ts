@@ -1,6 +1,6 @@
 /** Lets code outside the kubelet's sync loop, such as exec, logs and the diagnosis, reach running containers. */
 
-import type { ApiAttempt, ContainerLoss, Place, RunningContainer, StandIn } from "../../simulation/container.js";
+import type { ApiAttempt, ContainerLoss, Place, RunningContainer, StandIn } from "../../simulation/container/index.js";
 import type { ContainerEvidence } from "../pod/evidence.js";
 import type { FirstStart } from "../pod/first-start.js";
 import type { RealRun } from "../pod/real-runtime.js";

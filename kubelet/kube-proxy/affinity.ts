@@ -1,5 +1,5 @@
 import { BoundedMap } from "../../api/machinery/bounded-map.js";
-import type { Place } from "../../simulation/container.js";
+import type { Place } from "../../simulation/container/index.js";
 
 const MAX_SESSIONS = 10_000;
 

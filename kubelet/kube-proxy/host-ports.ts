@@ -3,7 +3,7 @@
 import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import type { Place, Protocol } from "../../simulation/container.js";
+import type { Place, Protocol } from "../../simulation/container/index.js";
 import { ANY_ADDRESS, hostPorts } from "../allocation/node-capacity.js";
 
 const BY_HOST_PORT = "hostports/port";

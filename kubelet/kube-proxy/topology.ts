@@ -1,6 +1,6 @@
 /** Selects the endpoints of a service that a connection may use. Pure. Source: pkg/proxy/topology.go. */
 import type { Endpoint } from "../../api/kinds/schema/api/discovery.v1.js";
-import type { Place } from "../../simulation/container.js";
+import type { Place } from "../../simulation/container/index.js";
 
 export interface ServiceEndpoint extends Endpoint {
   /** The endpoint's address and port. */

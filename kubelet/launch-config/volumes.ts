@@ -2,7 +2,7 @@
 
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { VolumeSource } from "../../simulation/container.js";
+import type { VolumeSource } from "../../simulation/container/index.js";
 import { canonicalImage } from "../pod/identity.js";
 import { groupOf, resolveFolderSource } from "../volume-manager/folder-sources.js";
 import { type DependencyReader, liveFiles } from "./live-files.js";

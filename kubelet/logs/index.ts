@@ -7,7 +7,7 @@ import { closeSync, type Dirent, fstatSync, openSync, readdirSync, readSync, sta
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import { removeTreeSync } from "../../host/files/remove-tree.js";
-import type { Sink } from "../../simulation/container.js";
+import type { Sink } from "../../simulation/container/index.js";
 import { isPodFolder } from "../folders/index.js";
 import type { ContainerAttempt, LogWriter } from "../pod/program-state.js";
 import { LogFollower } from "./follower.js";

@@ -2,7 +2,7 @@
  * Estimates a command's duration and exit code without running it. The estimate decides the exit only of a container
  * that has no simulated program.
  */
-import { inlineScriptOf } from "../../simulation/syntax.js";
+import { inlineScriptOf } from "../../simulation/shell/syntax/index.js";
 import { predictScript, type ScriptOutcome, SUCCESS_OUTCOME, UNKNOWN_OUTCOME } from "./script-outcome.js";
 
 const SHELLS = new Set(["sh", "bash", "ash", "dash", "zsh"]);

@@ -1,5 +1,10 @@
 /** Estimates when and how a simple script ends, such as `sleep 5 && exit 3`. */
-import { type CommandList, type Pipeline, parseScript, type ShellCommand } from "../../simulation/syntax.js";
+import {
+  type CommandList,
+  type Pipeline,
+  parseScript,
+  type ShellCommand,
+} from "../../simulation/shell/syntax/index.js";
 
 /** How a command or script ends. */
 export interface ScriptOutcome {

@@ -2,7 +2,7 @@
  * What the kubelet saw of a container and the API does not show. It is only for the diagnosis, and is lost after a restart. A
  * fork keeps only why a container with a back-off has failed.
  */
-import type { Place, RunEvidence, StalePassword } from "../../simulation/container.js";
+import type { Place, RunEvidence, StalePassword } from "../../simulation/container/index.js";
 import type { RefusalEntry } from "./refusals.js";
 
 type ProbeField = "startupProbe" | "readinessProbe" | "livenessProbe";

@@ -9,7 +9,7 @@
  * `exited` can follow any state, and is final. A simulated program passes through `starting` within one call. A local
  * program or a real container stays there until its process runs.
  */
-import type { RunningContainer, Sink } from "../../simulation/container.js";
+import type { RunningContainer, Sink } from "../../simulation/container/index.js";
 
 /** One run of a container; each restart begins a new one. */
 export interface ContainerAttempt {

@@ -4,7 +4,7 @@ import type {
   OnSkipped,
   RunningContainer,
   SimulatedContainer,
-} from "../../simulation/container.js";
+} from "../../simulation/container/index.js";
 import type { FirstStart } from "./first-start.js";
 import type { ProgramExit, ProgramState } from "./program-state.js";
 import type { RealContainer, ShutdownTerms } from "./real-runtime.js";

@@ -2,7 +2,7 @@
 
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import type { ContainerConfig, Place, RunningContainer, SharedSysctls } from "../../simulation/container.js";
+import type { ContainerConfig, Place, RunningContainer, SharedSysctls } from "../../simulation/container/index.js";
 
 export interface StoredImage {
   /** The name with its digest, as in the `imageID` of a container status. */

@@ -19,7 +19,7 @@ import {
 import type { Client, Informer, Informers } from "../../client/client.js";
 import type { ControllerContext, EventRecorder, RunningController } from "../../client/component/types.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
-import type { Containers } from "../../simulation/container.js";
+import type { Containers } from "../../simulation/container/index.js";
 import type { CertificateProjections } from "../certificates/index.js";
 import type { Folders } from "../folders/index.js";
 import { PerNode } from "../node/per-node.js";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { describeCrlfScript } from "../../host/files/crlf.js";
 import { UserError } from "../../host/user-error.js";
-import type { VolumeFile } from "../../simulation/container.js";
+import type { VolumeFile } from "../../simulation/container/index.js";
 import { quoteForSh } from "./commands.js";
 
 export const MAX_FOLDER_MIB = 32;

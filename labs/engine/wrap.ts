@@ -1,6 +1,6 @@
 /** Wraps lines at word boundaries, because terminals would break them mid-word. */
 
-import { textWidth } from "../../simulation/shell/terminal/width.js";
+import { textWidth } from "../../simulation/lib/terminal/width.js";
 
 /** Returns a string's width in terminal columns. Backticks do not count, because they are not printed. */
 export const displayWidth = (word: string): number => textWidth(word.replaceAll("`", ""));

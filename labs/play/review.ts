@@ -1,7 +1,7 @@
 /** What `mockube lab test` tells an author from reading a lab: what runs on the host, and what may give answers away. */
 import path from "node:path";
-import type { WordPart } from "../../simulation/shell/language/tree.js";
-import { parseScript } from "../../simulation/syntax.js";
+import { parseScript } from "../../simulation/shell/syntax/index.js";
+import type { WordPart } from "../../simulation/shell/syntax/tree.js";
 import { type MarkdownNode, parseMarkdown } from "../../ui/lab/markdown-tree.js";
 import { commandsIn, findUnsupported } from "../class/terminal/unsupported.js";
 import type { Lab, LabCheck } from "../engine/format.js";

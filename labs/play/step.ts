@@ -1,6 +1,6 @@
 /** The tests of one step. Each returns the problems that it finds. */
 import { UserError } from "../../host/user-error.js";
-import { parseScript } from "../../simulation/syntax.js";
+import { parseScript } from "../../simulation/shell/syntax/index.js";
 import { allChecksPass, type CheckFailure } from "../engine/check.js";
 import { type ScriptResult, shellOf } from "../engine/commands.js";
 import { compareOutput, firstError, lastOutputLines } from "../engine/evidence.js";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { describeCrlfScript } from "../../host/files/crlf.js";
 import { readHead, readTail } from "../../host/files/read-head.js";
 import { UserError } from "../../host/user-error.js";
-import { MAX_TERMINATION_MESSAGE_BYTES } from "../../simulation/container.js";
+import { MAX_TERMINATION_MESSAGE_BYTES } from "../../simulation/container/index.js";
 import type { GeneratedFile } from "./description.js";
 
 /** Linux reads at most this much of a script's `#!` line. */

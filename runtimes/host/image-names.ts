@@ -1,5 +1,5 @@
 import { canonicalImage } from "../../kubelet/pod/identity.js";
-import { findImageName } from "../../simulation/own/names.js";
+import { findImageName } from "../../simulation/modules/names.js";
 
 /** Whether any of the names matches the image. */
 export const matchesImage = (names: readonly string[], image: string): boolean =>

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ProcessSample } from "../../simulation/container.js";
+import type { ProcessSample } from "../../simulation/container/index.js";
 
 /** Where the processes of one container are found. */
 export interface ProcessRoots {

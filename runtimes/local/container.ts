@@ -4,10 +4,10 @@ import { posix } from "node:path";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { ownProbePort } from "../../kubelet/placeholder/ports.js";
-import type { ContainerConfig, StandInImage, VolumeFile } from "../../simulation/container.js";
+import type { ContainerConfig, StandInImage, VolumeFile } from "../../simulation/container/index.js";
+import { readUsers } from "../../simulation/files/users.js";
 import { DEFAULT_PATH } from "../../simulation/kernel/find.js";
-import type { Process } from "../../simulation/program.js";
-import { readUsers } from "../../simulation/shell/users.js";
+import type { Process } from "../../simulation/kernel/program.js";
 import { toVolumeMount, type VolumeMount } from "../host/volumes.js";
 import { DATA_VARIABLES, type RunContainer, type RunFile, type RunImage, type RunMount } from "./messages.js";
 

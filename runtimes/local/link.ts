@@ -6,7 +6,7 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { createDeferred } from "../../client/helpers/deferred.js";
-import type { ProcessSample } from "../../simulation/container.js";
+import type { ProcessSample } from "../../simulation/container/index.js";
 import { hasVolumeIn } from "../host/copy-pauses.js";
 import type { FromProcess, ProcessExit, RequestedPort, RunContainer, ToProcess } from "./messages.js";
 

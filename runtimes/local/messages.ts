@@ -2,7 +2,7 @@
 
 import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
-import type { ProcessSample, VolumeFile } from "../../simulation/container.js";
+import type { ProcessSample, VolumeFile } from "../../simulation/container/index.js";
 import type { VolumeMount } from "../host/volumes.js";
 
 /** A file of a volume. `content` is in base64. */

@@ -7,7 +7,7 @@
 
 import type { Duplex } from "node:stream";
 import type { Pod } from "../../client/api.js";
-import type { ContainerConfig, ProcessSample, Signal } from "../../simulation/container.js";
+import type { ContainerConfig, ProcessSample, Signal } from "../../simulation/container/index.js";
 import { SystemError } from "../../simulation/errors.js";
 import { pipeBothWays } from "../host/pipe.js";
 import { recordConnection } from "../host/record-connection.js";

@@ -2,7 +2,7 @@
 
 import { UserError } from "../../host/user-error.js";
 import type { ContainerUser } from "../../kubelet/pod/real-runtime.js";
-import type { ContainerConfig } from "../../simulation/container.js";
+import type { ContainerConfig } from "../../simulation/container/index.js";
 
 /** The image's USER, /etc/passwd and /etc/group. */
 interface ImageAccounts {

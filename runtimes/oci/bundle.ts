@@ -2,7 +2,7 @@
 
 import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
-import type { ContainerConfig } from "../../simulation/container.js";
+import type { ContainerConfig } from "../../simulation/container/index.js";
 import type { PlannedMount } from "../host/description.js";
 import { createFiles } from "../host/files.js";
 import { fstabLine, HostMounts } from "../host/host-mounts.js";

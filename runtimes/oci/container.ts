@@ -22,7 +22,7 @@ import type {
   ProcessStreams,
   Signal,
   WindowSize,
-} from "../../simulation/container.js";
+} from "../../simulation/container/index.js";
 import { SystemError } from "../../simulation/errors.js";
 import { ANY_ADDRESS } from "../../simulation/kernel/network.js";
 import { runCommand } from "../host/commands.js";

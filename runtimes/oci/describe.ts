@@ -8,7 +8,7 @@ import type { Pod } from "../../client/api.js";
 import { readHead } from "../../host/files/read-head.js";
 import { UserError } from "../../host/user-error.js";
 import type { ContainerUser } from "../../kubelet/pod/real-runtime.js";
-import type { ContainerConfig } from "../../simulation/container.js";
+import type { ContainerConfig } from "../../simulation/container/index.js";
 import { DEFAULT_PATH } from "../../simulation/kernel/find.js";
 import type { GeneratedFile, PlannedMount, ProcessDescription } from "../host/description.js";
 import { terminationLogIn } from "../host/files.js";

@@ -6,7 +6,7 @@ import { createShutdownStack, type ShutdownStack } from "../../client/helpers/sh
 import { UserError } from "../../host/user-error.js";
 import { computeLimits } from "../../kubelet/launch-config/limits.js";
 import type { RealContainerRequest } from "../../kubelet/pod/real-runtime.js";
-import type { OnAttempt } from "../../simulation/container.js";
+import type { OnAttempt } from "../../simulation/container/index.js";
 import { listProcessIds, type ProcessRoots } from "../host/process-tree.js";
 import { readResolvConf } from "../host/resolv-conf.js";
 import type { VolumeMount } from "../host/volumes.js";

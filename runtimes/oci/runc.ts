@@ -6,7 +6,7 @@ import path from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { readTail } from "../../host/files/read-head.js";
-import type { WindowSize } from "../../simulation/container.js";
+import type { WindowSize } from "../../simulation/container/index.js";
 import { COMMAND_TIMEOUT_MS, logCommand } from "../host/commands.js";
 import { IGNORE_STOP_SIGNALS } from "../host/holder.js";
 import { listChildren, listTrees, signalIfAlive } from "../host/process-tree.js";

@@ -7,7 +7,7 @@ import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { UserError } from "../../host/user-error.js";
 import type { CompletedInit, RealContainerRequest } from "../../kubelet/pod/real-runtime.js";
-import type { Sink } from "../../simulation/container.js";
+import type { Sink } from "../../simulation/container/index.js";
 import type { RuntimeContext } from "./context.js";
 import REPLACE_FOLDER from "./replace-folder.sh" with { type: "text" };
 

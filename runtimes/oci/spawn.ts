@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { PassThrough, type Readable, Writable } from "node:stream";
 import { toShellExitCode } from "../../host/processes/exit-code.js";
 import { loadPty } from "../../host/processes/pty.js";
-import type { WindowSize } from "../../simulation/container.js";
+import type { WindowSize } from "../../simulation/container/index.js";
 import { commandEnv } from "../host/commands.js";
 import { InputQueue, isPtyOpen, offerToPty } from "../host/terminal-input.js";
 

@@ -2,7 +2,7 @@
 import type { Readable, Writable } from "node:stream";
 import type { Clock } from "../../client/component/types.js";
 import { createDeferred } from "../../client/helpers/deferred.js";
-import type { ContainerConfig, ProcessSession, ProcessStreams, WindowSize } from "../../simulation/container.js";
+import type { ContainerConfig, ProcessSession, ProcessStreams, WindowSize } from "../../simulation/container/index.js";
 import { ContainerInput } from "../../simulation/runtime/input.js";
 import { ContainerOutput } from "../../simulation/runtime/output.js";
 import type { RuncProcess } from "./runc.js";

@@ -8,7 +8,7 @@ import path from "node:path";
 import type { Pod } from "../../client/api.js";
 import { readHead } from "../../host/files/read-head.js";
 import type { NodeSysctls, PrivateSysctl } from "../../kubelet/pod/real-runtime.js";
-import type { ContainerConfig } from "../../simulation/container.js";
+import type { ContainerConfig } from "../../simulation/container/index.js";
 import type { PlannedMount } from "../host/description.js";
 import { createFiles } from "../host/files.js";
 import type { ClusterServices } from "./context.js";

@@ -1,5 +1,5 @@
 /** Generates changes to the httpd image's configuration. */
-import { DEFAULT_HTTPD_CONF } from "../../simulation/images/httpd/defaults.js";
+import { DEFAULT_HTTPD_CONF } from "../../simulation/servers/httpd/defaults.js";
 import type { SeededChoices } from "../compare/random.js";
 
 const section = (name: string, argument: string, ...lines: string[]): string =>

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { DEFAULT_HTTPD_CONF } from "../../simulation/images/httpd/defaults.js";
-import { DEFAULT_NGINX_CONF, DEFAULT_SITE_CONF, ERROR_PAGE } from "../../simulation/images/nginx/messages.js";
-import { MIME_TYPES_CONF } from "../../simulation/images/nginx/mime-types.js";
+import { DEFAULT_HTTPD_CONF } from "../../simulation/servers/httpd/defaults.js";
+import { DEFAULT_NGINX_CONF, DEFAULT_SITE_CONF, ERROR_PAGE } from "../../simulation/servers/nginx/messages.js";
+import { MIME_TYPES_CONF } from "../../simulation/servers/nginx/mime-types.js";
 import { startRealServer } from "../compare/real-server.js";
 import { describeExit, exchange, STARTED, type WebCase } from "./outcome.js";
 

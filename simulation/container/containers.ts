@@ -1,7 +1,7 @@
 import type { UnsavedData } from "../kernel/checkpoint.js";
 import type { RelayedUdp, UdpRelay } from "../kernel/datagrams.js";
 import type { Connected, NetworkAddress } from "../kernel/network.js";
-import type { Datagrams, NetworkStack } from "../program.js";
+import type { Datagrams, NetworkStack } from "../kernel/program.js";
 import type { CommandContext, ProgramActivity } from "./classification.js";
 import type { ContainerConfig, FileSystemConfig } from "./config.js";
 import type { RunningContainer } from "./running.js";

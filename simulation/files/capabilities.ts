@@ -1,6 +1,6 @@
 /** The capabilities of a container's processes, as `/proc/self/status` shows them. */
 
-import type { Process } from "../program.js";
+import type { Process } from "../kernel/program.js";
 import type { ProcessFiles } from "./files.js";
 
 /** Capability names, ordered by bit number. Source: Linux, include/uapi/linux/capability.h. */

@@ -2,8 +2,8 @@
  * `/sys/fs/cgroup`: the resource limits of a container, as programs read them. Source of the formats: Linux,
  * Documentation/admin-guide/cgroup-v2.rst.
  */
-import type { Limits } from "../container.js";
-import type { ContainerMachine } from "../program.js";
+import type { Limits } from "../container/index.js";
+import type { ContainerMachine } from "../kernel/program.js";
 import { generatedFile, generatedFolder } from "./generated.js";
 import type { ContainerVolume } from "./node.js";
 

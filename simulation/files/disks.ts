@@ -23,7 +23,7 @@ export interface VolumeUse {
   recordIfFilled(name: string): void;
 }
 
-/** How a cluster protects its state folder. The options of `simulation/runtime.ts` describe them. */
+/** How a cluster protects its state folder. The options of `simulation/runtime/index.ts` describe them. */
 interface DiskGuards {
   readonly isFolderLost?: () => boolean;
   readonly hasDiskRoom?: HasDiskRoom;

@@ -1,4 +1,4 @@
-import type { Program } from "../program.js";
+import type { Program } from "../kernel/program.js";
 import type { ContainerVolume, FileOwner } from "./node.js";
 import type { FileObserver } from "./observer.js";
 import type { ChangeSaving } from "./saved/client-changes.js";

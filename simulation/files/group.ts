@@ -1,4 +1,4 @@
-import type { GroupChangePolicy } from "../container.js";
+import type { GroupChangePolicy } from "../container/index.js";
 import type { FileTreeNode } from "./node.js";
 
 const SETGID = 0o2000;

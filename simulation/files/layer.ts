@@ -2,7 +2,7 @@
  * Describes the files of an image. All containers share these entries, and each creates its own node for a file on
  * first access.
  */
-import type { Program } from "../program.js";
+import type { Program } from "../kernel/program.js";
 
 export interface FileEntry {
   readonly kind: "file";

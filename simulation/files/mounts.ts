@@ -1,6 +1,6 @@
 /** Builds a container's mount table from its configuration. */
 import { posix } from "node:path";
-import type { FolderSource, GroupChangePolicy, InitialFile, Mount, VolumeSource } from "../container.js";
+import type { FolderSource, GroupChangePolicy, InitialFile, Mount, VolumeSource } from "../container/index.js";
 import { SystemError, withSetUpError } from "../errors.js";
 import type { DiskFolder } from "./disk-nodes.js";
 import type { Disks } from "./disks.js";

@@ -1,4 +1,4 @@
-import type { Mount } from "../container.js";
+import type { Mount } from "../container/index.js";
 import type { FullFile } from "../errors.js";
 import type { FilePermissions, MissingCapability } from "../kernel/attempts.js";
 import type { ProcessFiles } from "./files.js";

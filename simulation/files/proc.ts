@@ -1,8 +1,8 @@
 /**
  * The parts of `/proc` and `/sys` that scripts read. Source of the formats: Linux, Documentation/filesystems/proc.rst.
  */
-import type { Limits, SharedSysctls } from "../container.js";
-import type { ContainerMachine, ProcessInfo } from "../program.js";
+import type { Limits, SharedSysctls } from "../container/index.js";
+import type { ContainerMachine, ProcessInfo } from "../kernel/program.js";
 import type { MountInfo } from "./files.js";
 import { type FolderContents, generatedFile, generatedFolder, generatedLink } from "./generated.js";
 import type { ContainerVolume, FolderNode } from "./node.js";

@@ -3,7 +3,7 @@
  * is in memory until its first change. Then it moves to the pod's folder, where restarts and forks find it.
  */
 import { posix } from "node:path";
-import type { FileSource } from "../container.js";
+import type { FileSource } from "../container/index.js";
 import { SystemError } from "../errors.js";
 import type { Disks } from "./disks.js";
 import { file, folder } from "./layer.js";

@@ -1,6 +1,6 @@
 /** `/proc/sys`: the kernel settings that scripts and programs read. */
 import type { RandomStream } from "../../api/machinery/random-stream.js";
-import type { SharedSysctls } from "../container.js";
+import type { SharedSysctls } from "../container/index.js";
 import { generatedFile, generatedFolder } from "./generated.js";
 import type { FileTreeNode, FolderNode } from "./node.js";
 

@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import type { Mount, MountPropagation } from "../container.js";
+import type { Mount, MountPropagation } from "../container/index.js";
 import { type Errno, SystemError } from "../errors.js";
 import type { MountInfo, ProcessUser } from "./files.js";
 import {

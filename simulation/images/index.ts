@@ -1,36 +1,36 @@
 /** Finds mockube's description of an image. */
 
+import { COMMANDS } from "../commands/index.js";
 import type { FolderEntry } from "../files/layer.js";
-import { COMMANDS } from "../shell/commands.js";
-import { memoizeRecent } from "../shell/memoize.js";
-import { AGNHOST } from "./agnhost.js";
-import { ALPINE, alpineSystem } from "./alpine.js";
-import { BARE_IMAGES, DISTROLESS } from "./bare.js";
-import { BUSYBOX } from "./busybox.js";
-import { CERTGEN } from "./certgen.js";
-import { DEBIAN, debianSystem } from "./debian.js";
-import { DEMOS } from "./demos.js";
-import { GATEWAY_ECHO } from "./gateway-echo.js";
-import { HELLO_WORLD } from "./hello-world.js";
-import { HTTPD } from "./httpd.js";
+import { memoizeRecent } from "../lib/text/memoize.js";
+import { SAMPLE_API_SERVER } from "../servers/sample-apiserver/index.js";
+import { UNKNOWN_TAG } from "../servers/versions.js";
+import { ALPINE, alpineSystem } from "./base/alpine.js";
+import { BUSYBOX } from "./base/busybox.js";
+import { DEBIAN, debianSystem } from "./base/debian.js";
+import { ALL_PACKAGES } from "./base/packages.js";
+import { unknownImageProgram } from "./base/stand-ins.js";
+import { createProgramLayer, mergeLayers } from "./base/system.js";
+import { UBUNTU } from "./base/ubuntu.js";
+import { AGNHOST } from "./catalogue/agnhost.js";
+import { BARE_IMAGES, DISTROLESS } from "./catalogue/bare.js";
+import { CERTGEN } from "./catalogue/certgen.js";
+import { DEMOS } from "./catalogue/demos.js";
+import { GATEWAY_ECHO } from "./catalogue/gateway-echo.js";
+import { HELLO_WORLD } from "./catalogue/hello-world.js";
+import { HTTPD } from "./catalogue/httpd.js";
+import { LANGUAGE_IMAGES } from "./catalogue/languages.js";
+import { MONGO } from "./catalogue/mongo.js";
+import { MYSQL } from "./catalogue/mysql.js";
+import { NGINX } from "./catalogue/nginx.js";
+import { PAUSE } from "./catalogue/pause.js";
+import { POSTGRES } from "./catalogue/postgres.js";
+import { markIncomplete, withUnsimulatedPrograms } from "./catalogue/present.js";
+import { REDIS } from "./catalogue/redis.js";
+import { STRESS } from "./catalogue/stress.js";
+import { TOOLS } from "./catalogue/tools.js";
+import { XTRABACKUP } from "./catalogue/xtrabackup.js";
 import { type Image, type ImageCatalogue, nameSuffixes } from "./image.js";
-import { LANGUAGE_IMAGES } from "./languages.js";
-import { MONGO } from "./mongo.js";
-import { MYSQL } from "./mysql.js";
-import { NGINX } from "./nginx.js";
-import { ALL_PACKAGES } from "./packages.js";
-import { PAUSE } from "./pause.js";
-import { POSTGRES } from "./postgres.js";
-import { markIncomplete, withUnsimulatedPrograms } from "./present.js";
-import { REDIS } from "./redis.js";
-import { SAMPLE_API_SERVER } from "./sample-apiserver/index.js";
-import { unknownImageProgram } from "./simulated.js";
-import { STRESS } from "./stress.js";
-import { createProgramLayer, mergeLayers } from "./system.js";
-import { TOOLS } from "./tools.js";
-import { UBUNTU } from "./ubuntu.js";
-import { UNKNOWN_TAG } from "./versions.js";
-import { XTRABACKUP } from "./xtrabackup.js";
 
 const CATALOGUE: ImageCatalogue = {
   // Operating systems

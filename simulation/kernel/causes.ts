@@ -1,6 +1,7 @@
 /** Ties a refused attempt to the exit status that it causes, so that the diagnosis need not guess. */
-import type { Child, Process } from "../program.js";
+
 import type { Attempt } from "./attempts.js";
+import type { Child, Process } from "./program.js";
 
 export interface Cause {
   readonly attempt: Attempt;

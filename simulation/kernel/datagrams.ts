@@ -1,10 +1,10 @@
 /** UDP between the cluster's pods. */
 import { BoundedMap } from "../../api/machinery/bounded-map.js";
 import { SystemError } from "../errors.js";
-import type { Datagrams } from "../program.js";
 import { isLoopback } from "./loopback.js";
 import type { NetworkAddress, VirtualNetworkOptions } from "./network.js";
 import { isBroken } from "./paths.js";
+import type { Datagrams } from "./program.js";
 
 type DatagramListener = (bytes: Uint8Array, from: NetworkAddress) => void;
 

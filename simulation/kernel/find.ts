@@ -2,7 +2,7 @@
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import { runUnobserved } from "../files/observer.js";
-import type { Program } from "../program.js";
+import type { Program } from "./program.js";
 import { unknownCommandStub, unsimulatedStub } from "./unsimulated.js";
 
 export interface Executable {

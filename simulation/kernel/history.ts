@@ -3,8 +3,8 @@
  * progress and continues from there, or starts again. `runtime/continuation/` saves and restores the processes.
  */
 import type { ProcessFiles } from "../files/files.js";
-import type { Child, Process } from "../program.js";
 import type { ByteSource, Descriptor } from "./descriptor.js";
+import type { Child, Process } from "./program.js";
 import type { EndedChild, ProgramLaunch, SavedChild, SavedDescriptor, SavedTransfer } from "./saved-process.js";
 
 /** docs/reference/pods.md states it. */

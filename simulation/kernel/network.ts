@@ -2,12 +2,12 @@
 
 import { Duplex, type DuplexOptions } from "node:stream";
 import { SystemError } from "../errors.js";
-import type { Datagrams, NetworkStack } from "../program.js";
 import { ConnectError, type ContainerName, type NetworkRefusal, type OnDenied } from "./attempts.js";
 import { type Backlog, deliverThrough } from "./backlog.js";
 import { type RelayedUdp, UdpNetwork, type UdpRelay } from "./datagrams.js";
 import { isLoopback } from "./loopback.js";
 import { isBroken, OpenPaths, type PathFaults } from "./paths.js";
+import type { Datagrams, NetworkStack } from "./program.js";
 import type { StallableEnd } from "./stalls.js";
 import type { ContainerWork } from "./work.js";
 import { STEP_COSTS } from "./work-budget.js";

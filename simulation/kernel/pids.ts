@@ -1,6 +1,7 @@
 /** PID namespaces. Each container has its own, unless its pod shares one. */
-import type { ProcessInfo } from "../program.js";
+
 import type { Kernel } from "./kernel.js";
+import type { ProcessInfo } from "./program.js";
 
 export class PidAllocator {
   lastPid = 0;

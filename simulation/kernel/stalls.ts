@@ -1,7 +1,7 @@
 /** Connections that carry nothing for a while, because their packets are dropped or their reader is frozen. */
 import type { Duplex } from "node:stream";
-import type { Process } from "../program.js";
 import { Backlog } from "./backlog.js";
+import type { Process } from "./program.js";
 
 /** One end of a connection in the simulated network. */
 export interface StallableEnd extends Duplex {

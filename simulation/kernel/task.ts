@@ -1,15 +1,6 @@
 import { countWork } from "../../api/machinery/work.js";
 import { OutOfMemory, ProcessEnded, SystemError, WriteError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
-import type {
-  Child,
-  ContainerMachine,
-  Process,
-  ProcessStart,
-  Program,
-  ProgramInput,
-  ProgramOutput,
-} from "../program.js";
 import type { Supervisor } from "../supervision/supervisor.js";
 import { ProcessTrace } from "../supervision/trace.js";
 import type { Attempt, CommandEvent, OnAttempt } from "./attempts.js";
@@ -21,6 +12,15 @@ import { callGuarded, markHandled } from "./guard.js";
 import type { ProcessHistory } from "./history.js";
 import type { Kernel } from "./kernel.js";
 import type { DeclaredUsage } from "./memory.js";
+import type {
+  Child,
+  ContainerMachine,
+  Process,
+  ProcessStart,
+  Program,
+  ProgramInput,
+  ProgramOutput,
+} from "./program.js";
 import type { DescribeSetting } from "./server-settings.js";
 import { NON_FATAL_SIGNALS, SIGNALS, type Signal } from "./signals.js";
 import { SpinDetector } from "./spinning.js";

@@ -1,6 +1,6 @@
 /** A terminal between the raw bytes of a client and the standard streams of a container. */
 import { countWork, STEPS_PER_ITEM } from "../../api/machinery/work.js";
-import type { WindowSize } from "../container.js";
+import type { WindowSize } from "../container/index.js";
 import { type ByteSink, type ByteSource, type Descriptor, refCounted, type Terminal } from "./descriptor.js";
 import type { Signal } from "./signals.js";
 

@@ -8,8 +8,8 @@ import {
   takeCountedSteps,
   takePauseMs,
 } from "../../api/machinery/work.js";
-import type { Process } from "../program.js";
 import { type ClusterActivity, NO_ACTIVITY } from "./cluster-activity.js";
+import type { Process } from "./program.js";
 import { ContainerWork } from "./work.js";
 import { STEP_COSTS } from "./work-budget.js";
 

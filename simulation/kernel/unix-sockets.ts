@@ -4,8 +4,8 @@
  */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
-import type { Process } from "../program.js";
 import { unixSocketPort } from "./network.js";
+import type { Process } from "./program.js";
 
 /** The lower numbers stand for TCP ports. */
 const FIRST_FILE_PORT = unixSocketPort(2 ** 16);

@@ -1,6 +1,6 @@
 /** Reports features of real programs that are not simulated. */
 
-import type { Process, Program } from "../program.js";
+import type { Process, Program } from "./program.js";
 import { runWrappedCommand } from "./wrappers.js";
 
 export const notSimulatedMessage = (what: string): string => `${what} is not simulated by mockube`;

@@ -5,9 +5,9 @@
 import { posix } from "node:path";
 import { SystemError } from "../errors.js";
 import type { ProcessUser } from "../files/files.js";
-import type { Process, ProcessStart } from "../program.js";
-import { findMemberGroups, readGroups, readUsers } from "../shell/users.js";
+import { findMemberGroups, readGroups, readUsers } from "../files/users.js";
 import { waitForChild } from "./causes.js";
+import type { Process, ProcessStart } from "./program.js";
 
 const USER_AND_GROUP = /^(?<user>\w[\w.-]*)(?::(?<group>\S+))? /;
 /** Matches each wrapper's own arguments, when each is followed by a space. */

@@ -1,7 +1,7 @@
 /** The user account of a container's programs. */
-import type { ContainerConfig } from "../container.js";
+import type { ContainerConfig } from "../container/index.js";
 import type { ProcessFiles, ProcessUser } from "../files/files.js";
-import { findMemberGroups, readUsers } from "../shell/users.js";
+import { findMemberGroups, readUsers } from "../files/users.js";
 
 interface ProcessAccount {
   readonly user: ProcessUser;

@@ -4,19 +4,19 @@
  * replaces it: a process that only idles, or exits at once if the container is expected to end.
  */
 
-import type { ContainerConfig, ContainerProcesses, SavedCommand, StandInImage } from "../container.js";
+import type { ContainerConfig, ContainerProcesses, SavedCommand, StandInImage } from "../container/index.js";
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
+import { answerOtherPorts, createPlaceholder, unsimulatedProgram } from "../images/base/stand-ins.js";
 import { type Image, resolveCommand } from "../images/image.js";
-import { answerOtherPorts, createPlaceholder, unsimulatedProgram } from "../images/simulated.js";
-import { writeAndReturn } from "../images/write.js";
 import { findExecutable } from "../kernel/find.js";
 import { isSameCommand } from "../kernel/history.js";
 import type { Kernel, RootProcessState } from "../kernel/kernel.js";
+import type { Program } from "../kernel/program.js";
 import type { Signal } from "../kernel/signals.js";
 import type { Task } from "../kernel/task.js";
 import { runWrappedCommand } from "../kernel/wrappers.js";
-import type { Program } from "../program.js";
+import { writeAndReturn } from "../lib/io/write.js";
 import { findAssumptions } from "../supervision/assumption.js";
 import { ContainerKnowledge } from "../supervision/knowledge.js";
 import { type Gap, Supervisor } from "../supervision/supervisor.js";

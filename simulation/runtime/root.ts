@@ -1,5 +1,7 @@
 /** Builds a container's file system from its image, a writable layer and its mounts. */
-import type { ContainerConfig, FileSystemConfig } from "../container.js";
+
+import { createNvidiaSmi } from "../commands/system/nvidia.js";
+import type { ContainerConfig, FileSystemConfig } from "../container/index.js";
 import { withSetUpError } from "../errors.js";
 import { cgroupVolume } from "../files/cgroup.js";
 import { devVolume } from "../files/dev.js";
@@ -14,9 +16,8 @@ import type { FileQuota } from "../files/quota.js";
 import { FileTree, type TreeMount } from "../files/tree.js";
 import { FileTreeView } from "../files/view.js";
 import type { Image } from "../images/image.js";
-import { makeFolders } from "../images/write.js";
 import type { Kernel } from "../kernel/kernel.js";
-import { createNvidiaSmi } from "../shell/system/nvidia.js";
+import { makeFolders } from "../lib/io/write.js";
 
 const WRITABLE_LAYER_BYTES = 256 * 1024 * 1024;
 /** The capacity of the termination log, which is more than the kubelet reads. */

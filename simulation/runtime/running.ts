@@ -17,8 +17,8 @@ import type {
   Signal,
   SimulatedContainer,
   WindowSize,
-} from "../container.js";
-import { MAX_TERMINATION_MESSAGE_BYTES } from "../container.js";
+} from "../container/index.js";
+import { MAX_TERMINATION_MESSAGE_BYTES } from "../container/index.js";
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { CarriedChanges } from "../files/saved/carried.js";

@@ -1,4 +1,4 @@
-import { type ContainerConfig, LOWEST_PORT_SYSCTL, type RunningContainer } from "../container.js";
+import { type ContainerConfig, LOWEST_PORT_SYSCTL, type RunningContainer } from "../container/index.js";
 import { computeCapabilities, includesCapability } from "../files/capabilities.js";
 import { resolveHostPath } from "../files/mounts.js";
 import type { FileOwner } from "../files/node.js";

@@ -1,5 +1,5 @@
 /** Connects a process's standard streams to a client or terminal. */
-import type { ProcessStreams, WindowSize } from "../container.js";
+import type { ProcessStreams, WindowSize } from "../container/index.js";
 import {
   type ByteSink,
   type ByteSource,

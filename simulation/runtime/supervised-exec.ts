@@ -1,4 +1,4 @@
-import type { OnSkipped } from "../container.js";
+import type { OnSkipped } from "../container/index.js";
 import { SystemError } from "../errors.js";
 import { findExecutable } from "../kernel/find.js";
 import type { Kernel, RootProcessState } from "../kernel/kernel.js";

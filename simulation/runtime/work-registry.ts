@@ -1,4 +1,4 @@
-import type { ContainerConfig, RunningContainer } from "../container.js";
+import type { ContainerConfig, RunningContainer } from "../container/index.js";
 import type { ClusterActivity } from "../kernel/cluster-activity.js";
 import { ContainerWork } from "../kernel/work.js";
 import { RESUME_BUDGET, type WorkBudget } from "../kernel/work-budget.js";

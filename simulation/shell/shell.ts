@@ -1,158 +1,450 @@
 /**
- * The shell program: `sh`, `ash`, `dash` or `bash`. It runs the string after `-c`, a script file, or standard input,
- * which is interactive on a terminal.
+ * A running shell: its state, and its subshells. Every subshell, and every part of a pipeline, is a process of its own.
  */
-import { SystemError } from "../errors.js";
-import { DEV_NULL } from "../kernel/descriptor.js";
-import type { Program } from "../program.js";
-import { logicalWorkingDir } from "./language/builtins/folders.js";
-import { setOptions } from "./language/builtins/settings.js";
-import { decode } from "./language/bytes.js";
-import { beginScript, restoreScript, type SavedShell } from "./language/continuation.js";
-import { type Dialect, forDialect } from "./language/dialect.js";
-import { ShellError, ShellExit } from "./language/errors.js";
-import { runInteractive } from "./language/interactive/session.js";
-import { runStartupFiles, type StartupOptions } from "./language/interactive/startup.js";
-import { Shell } from "./language/shell.js";
-import { importFunctions, runFromStdin, runScriptText } from "./language/source.js";
-import { runSubshellBody } from "./language/subshell.js";
+import { OutOfMemory, SystemError } from "../errors.js";
+import { type Cause, waitForChild } from "../kernel/causes.js";
+import type { Descriptor } from "../kernel/descriptor.js";
+import { pipe } from "../kernel/pipe.js";
+import type { Child, Process, ProcessStart } from "../kernel/program.js";
+import { fromBytes, toBytes } from "../lib/io/bytes.js";
+import { ChunkBuffer } from "../lib/io/chunk-buffer.js";
+import { readNextChunk } from "../lib/io/streams.js";
+import { decode } from "../lib/text/encoding.js";
+import type { CompletionRule } from "./builtins/complete.js";
+import { ShellCauses } from "./causes.js";
+import { beginScript } from "./continuation.js";
+import { ExecRequest, ShellError, ShellExit, ShellSyntaxError, UnsetVariableError } from "./errors.js";
+import type { CommandHistory } from "./interactive/history.js";
+import { Jobs } from "./jobs.js";
+import { Journal, Resources } from "./journal.js";
+import { runScriptText } from "./source.js";
+import { specialParameter } from "./special.js";
+import { runCoroutine, type Steps } from "./steps.js";
+import { runSubshellBody, type SubshellBody } from "./subshell.js";
+import { type Dialect, forDialect, type PerDialect } from "./syntax/dialect.js";
+import type { CommandList, ShellCommand, ShellFunction, WordPart } from "./syntax/tree.js";
+import { Traps } from "./traps.js";
+import { ShellVariables } from "./variables.js";
 
-export const createShellProgram =
-  (dialect: Dialect): Program =>
-  (process) => {
-    const shell = new Shell(process, dialect);
-    return shell.runMain(() => runShell(shell));
+export type ShellOption =
+  | "allexport"
+  | "errexit"
+  | "ignoreeof"
+  | "monitor"
+  | "noclobber"
+  | "noexec"
+  | "noglob"
+  | "notify"
+  | "nounset"
+  | "pipefail"
+  | "verbose"
+  | "vi"
+  | "xtrace";
+
+/** A pending `break`, `continue` or `return`. */
+interface ControlTransfer {
+  readonly kind: "break" | "continue" | "return";
+  /** The number of enclosing loops that `break` or `continue` applies to. */
+  levels: number;
+}
+
+interface SubshellOptions {
+  readonly descriptors?: ReadonlyMap<number, Descriptor>;
+  readonly isGroupLeader?: boolean;
+  prepare?(subshell: Shell): void;
+}
+
+/** The maximum output size of a command substitution. */
+const MAX_OUTPUT_BYTES = 32 * 1024 * 1024;
+/** The maximum nesting depth of functions, sourced files and `eval`. */
+const MAX_DEPTH = 1000;
+const STACK_UNWIND_INTERVAL = 16;
+/** A process substitution gets the highest free descriptor up to this one. */
+const MAX_SUBSTITUTION_FD = 63;
+
+const withoutNulBytes = (bytes: Uint8Array): Uint8Array =>
+  bytes.includes(0) ? toBytes(fromBytes(bytes).replace(/\0+/g, "")) : bytes;
+
+/** Decodes the output of a command substitution, without its trailing newlines. */
+function decodeSubstitutionOutput(chunks: readonly Uint8Array[]): string {
+  const text = decode(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks));
+  let end = text.length;
+  while (text[end - 1] === "\n") end--;
+  return text.slice(0, end);
+}
+
+/** Rewrites bash's `$(<file)` as `$(cat <file)`. */
+function rewriteFileRead(list: CommandList): CommandList {
+  const [chain] = list;
+  const [command] = chain?.first.commands ?? [];
+  if (command?.kind !== "simple") return list;
+
+  const { words, assignments, redirections } = command;
+  const isOnlyCommand = list.length === 1 && chain.rest.length === 0 && chain.first.commands.length === 1;
+  const isLoneRedirection = words.length === 0 && assignments.length === 0 && redirections.length === 1;
+  if (!isOnlyCommand || !isLoneRedirection || redirections[0].operator !== "<") return list;
+
+  const cat: ShellCommand = {
+    ...command,
+    words: [{ parts: [{ kind: "text", text: "cat", isQuoted: false }], plain: "cat" }],
   };
+  return [{ ...chain, first: { ...chain.first, commands: [cat] } }];
+}
 
-/** Runs in a fork or a restored snapshot, in place of a shell or a subshell that was running a script. */
-export const continueScript: Program = (process) => {
-  const resumed = process.history?.takeProgress<SavedShell>();
-  if (!resumed) throw new Error("the script has no saved state");
-  const { dialect, body } = resumed.progress;
-  const shell = new Shell(process, dialect);
-  restoreScript(shell, resumed.progress, resumed.references);
-  // The journal has the rest of the script's text.
-  return shell.runMain(() => (body ? runSubshellBody(shell, body) : runScriptText(shell, "", true)));
-};
+export class Shell {
+  readonly variables: ShellVariables;
+  readonly functions: Map<string, ShellFunction>;
+  readonly aliases: Map<string, string>;
+  readonly options: Set<ShellOption>;
+  /** The options of bash's `shopt`. */
+  readonly shoptOptions: Set<string>;
+  readonly jobs = new Jobs();
+  readonly journal = new Journal();
+  readonly traps: Traps;
+  readonly causes: ShellCauses;
+  positional: readonly string[] = [];
+  /** The script or shell name (`$0`). */
+  name: string;
+  /** Whether the shell runs a script file or was given a name. If so, errors include the line number. */
+  hasScriptName = false;
+  isInteractive = false;
+  /** Set in an interactive shell and its subshells, whose errors have no line number. */
+  isInInteractiveSession = false;
+  /** The text of the running command line. */
+  currentCommandText = "";
+  /** What bash's syntax errors call the running code if it does not come from a file: `-c` or `eval`. */
+  inlineSourceName: string | undefined;
+  /** The file that is being sourced with `.`. Bash includes it in error messages. */
+  sourcedFileName: string | undefined;
+  /** Whether a sourced file is running. */
+  isSourcing = false;
+  /** The exit status of the last command (`$?`). */
+  status = 0;
+  /** The exit status of the last `$(…)`. A command with only assignments, such as `a=$(false)`, returns this status. */
+  substitutionStatus = 0;
+  /** `$$`: the top-level shell's PID, even in subshells. */
+  readonly pid: number;
+  line = 0;
+  pendingJump: ControlTransfer | undefined;
+  /** How many loops surround the running command. */
+  loopDepth = 0;
+  functionDepth = 0;
+  /** The call stack, innermost function first. In bash it also includes sourced files and the script. */
+  callStack: readonly string[] = [];
+  /** Descriptors of process substitutions, closed after the current command. */
+  substitutionFds: number[] = [];
+  /** The exit codes of the last pipeline. */
+  pipeStatus: readonly number[] = [];
+  /** The position of `getopts`: the value that it last gave OPTIND, and the offset within that word. */
+  getoptsPosition = { index: 1, offset: 1 };
+  /** Greater than 0 while a condition runs, which suspends `set -e`. */
+  conditionDepth = 0;
+  /** The name of the running builtin, which prefixes error messages. */
+  currentBuiltin: string | undefined;
+  /** The current nesting depth of functions, sourced files and `eval`. */
+  depth = 0;
+  /** Set while a DEBUG or RETURN trap is running. */
+  isInDebugOrReturnTrap = false;
+  /** The command history of an interactive shell. */
+  history: CommandHistory | undefined;
+  /** The tab completion rules, by command name. */
+  readonly completions: Map<string, CompletionRule>;
+  /** The directory stack, most recent first. */
+  directoryStack: readonly string[] = [];
+  startedAt: number;
+  /** Set once the EXIT trap runs, with the status of the script. */
+  exitTrap: { readonly text: string; readonly status: number } | undefined;
 
-async function runShell(shell: Shell): Promise<number> {
-  const { process } = shell;
-  if (shell.isBash && process.args[1] === "--version") {
-    await process.stdout.write(`GNU bash, version ${shell.get("BASH_VERSION")} (x86_64-pc-linux-gnu)\n`);
-    return 0;
+  constructor(
+    public process: Process,
+    readonly dialect: Dialect,
+    parent?: Shell,
+  ) {
+    this.variables = parent ? parent.variables.fork() : new ShellVariables(process.env);
+    this.variables.onMemoryChange = (bytes) => this.process.allocate(bytes);
+    this.causes = new ShellCauses(this, parent?.causes);
+    this.variables.findCause = () => this.causes.ofOperand;
+    this.functions = new Map(parent?.functions);
+    this.aliases = new Map(parent?.aliases);
+    this.options = new Set(parent?.options);
+    this.shoptOptions = new Set(parent?.shoptOptions);
+    this.completions = new Map(parent?.completions);
+    this.traps = new Traps(process, parent?.traps, this.shoptOptions.has("errtrace"));
+    this.name = process.args[0];
+    this.pid = process.pid;
+    this.startedAt = process.dateNow();
+    if (!parent) return;
+
+    this.positional = parent.positional;
+    this.name = parent.name;
+    this.hasScriptName = parent.hasScriptName;
+    this.inlineSourceName = parent.inlineSourceName;
+    this.sourcedFileName = parent.sourcedFileName;
+    this.isSourcing = parent.isSourcing;
+    this.callStack = parent.callStack;
+    this.currentBuiltin = parent.currentBuiltin;
+    this.status = parent.status;
+    this.pid = parent.pid;
+    this.line = parent.line;
+    this.depth = parent.depth;
+    this.functionDepth = parent.functionDepth;
+    this.startedAt = parent.startedAt;
+    this.directoryStack = parent.directoryStack;
+    this.jobs.lastPid = parent.jobs.lastPid;
+    this.history = parent.history;
+    this.isInInteractiveSession = parent.isInInteractiveSession;
   }
 
-  const { args, startup } = extractStartupOptions(process.args);
-  // Besides the options of `set`, the command line accepts -c, -i, -l, -s, -h and, except in dash, -E.
-  const { nextIndex, extraFlags: flags } = setOptions(shell, args, 1, "cilsh");
-  const operands = args.slice(args[nextIndex] === "--" || args[nextIndex] === "-" ? nextIndex + 1 : nextIndex);
-  initializeVariables(shell);
-  if (shell.isBash) await importFunctions(shell);
-
-  const isLogin = startup.isLogin || flags.includes("l");
-  // An interactive session reads its startup files itself.
-  if (isLogin && operands.length > 0 && !flags.includes("s")) await runStartupFiles(shell, { ...startup, isLogin });
-  if (flags.includes("c")) return runCommandString(shell, operands, flags.includes("i"));
-  const [path, ...positional] = operands;
-  if (path === undefined || flags.includes("s")) {
-    shell.positional = operands;
-    return runStandardInput(shell, { ...startup, isLogin }, flags.includes("i"));
+  get isBash(): boolean {
+    return this.dialect === "bash";
   }
-  shell.name = path;
-  shell.hasScriptName = true;
-  shell.positional = positional;
-  const text = await readScriptFile(shell, path);
-  beginScript(shell);
-  return runScriptText(shell, text, true);
-}
 
-/** Runs `sh -c text [name [argument…]]`. */
-function runCommandString(shell: Shell, operands: readonly string[], hasInteractiveFlag: boolean): Promise<number> {
-  if (shell.isBash) shell.inlineSourceName = "-c";
-  const [text, name, ...positional] = operands;
-  if (text === undefined) throw new ShellError("-c requires an argument");
-  if (name !== undefined) {
-    shell.name = name;
-    shell.hasScriptName = true;
+  get isDash(): boolean {
+    return this.dialect === "dash";
   }
-  shell.positional = positional;
 
-  // `sh -c` handles SIGINT. Without a handler, a shell that runs as PID 1 would ignore ^C.
-  const { pid, descriptors } = shell.process;
-  if (hasInteractiveFlag) shell.traps.set("INT", "exit 130");
-  else if (pid === 1 && descriptors.get(0)?.terminal) shell.traps.exitOnInterrupt();
-  // ash counts the lines of `-c` from 0, unless a name for `$0` follows.
-  const firstLine = shell.dialect !== "ash" || shell.hasScriptName ? 1 : 0;
-  beginScript(shell);
-  return runScriptText(shell, text, true, firstLine);
-}
+  /** The value of a scalar parameter. */
+  get(name: string): string | undefined {
+    const variable = this.variables.find(name);
+    this.causes.ofOperand ??= name === "?" ? this.causes.ofStatus : variable?.cause;
+    if (variable) return variable.items ? variable.items.get("0") : variable.value;
+    if (/^\d/.test(name)) return Number(name) === 0 ? this.name : this.positional[Number(name) - 1];
+    return specialParameter(this, name);
+  }
 
-function runStandardInput(shell: Shell, startup: StartupOptions, hasInteractiveFlag: boolean): Promise<number> {
-  const { process } = shell;
-  const input = process.descriptors.get(0);
-  const stderr = process.descriptors.get(2);
-  const { terminal } = input ?? {};
-  // If the commands come from an attached user, end supervision, so that the user sees errors as under `kubectl
-  // exec`.
-  const supervisor = process.trace?.supervisor;
-  if (input !== DEV_NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
-
-  const isInteractive = input && terminal && (stderr?.terminal || hasInteractiveFlag);
-  return isInteractive ? runInteractive(shell, { ...input, terminal }, startup) : runFromStdin(shell);
-}
-
-/** Takes bash's long options out of the command line. */
-function extractStartupOptions(words: readonly string[]): {
-  readonly args: readonly string[];
-  readonly startup: StartupOptions;
-} {
-  const args = [...words];
-  // After the first operand, a word is an argument of the script rather than an option.
-  const isOptionAt = (index: number): boolean => index > 0 && args.slice(1, index).every((arg) => arg.startsWith("-"));
-  const consumeFlag = (name: string): boolean => {
-    const index = args.indexOf(name, 1);
-    const isOption = isOptionAt(index);
-    if (isOption) args.splice(index, 1);
-    return isOption;
-  };
-
-  const isPosix = consumeFlag("--posix");
-  const index = args.findIndex((arg, i) => i > 0 && /^--(?:rc|init-)file$/.test(arg));
-  let rcFile: string | undefined;
-  if (isOptionAt(index)) [, rcFile] = args.splice(index, 2);
-  const [isLogin, hasNoProfile, hasNoRc] = ["--login", "--noprofile", "--norc"].map(consumeFlag);
-  if (isPosix) args.splice(1, 0, "-o", "posix");
-  if (hasNoRc) rcFile = "";
-  return { args, startup: { isLogin, hasNoProfile, ...(rcFile === undefined ? {} : { rcFile }) } };
-}
-
-function initializeVariables(shell: Shell): void {
-  const { variables, isDash } = shell;
-  // The environment must not change IFS.
-  variables.set("IFS", " \t\n");
-  variables.set("PWD", logicalWorkingDir(shell));
-  variables.export("PWD");
-  if (isDash) return;
-  const level = Number(variables.find("SHLVL")?.value ?? 0);
-  variables.set("SHLVL", String(Number.isInteger(level) ? level + 1 : 1));
-  variables.export("SHLVL");
-}
-
-async function readScriptFile(shell: Shell, path: string): Promise<string> {
-  try {
-    return decode(shell.process.files.read(path));
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    const name = shell.process.args[0];
-    // The messages and exit codes are those of dash, ash and bash, in that order.
-    const messages = [
-      `${name}: 0: cannot open ${path}: No such file\n`,
-      `${name}: can't open '${path}': ${error.message}\n`,
-      `${name}: ${path}: ${error.message}\n`,
-    ] as const;
-    await shell.printStderr(forDialect(messages, shell.dialect));
-    throw new ShellExit(
-      error.code === "ENOENT" ? forDialect([2, 2, 127], shell.dialect) : forDialect([2, 2, 126], shell.dialect),
+  /** Prints an error with the script name and line. */
+  async printError(message: PerDialect<string>, line = this.line, name = this.currentBuiltin): Promise<void> {
+    const command = name === undefined ? "" : `${name}: `;
+    const linePrefix = this.isInInteractiveSession ? "" : `line ${line}: `;
+    const dashPrefix = `${line}: ${command}`;
+    const ashPrefix = this.hasScriptName || command ? `${command}${linePrefix}` : "";
+    const bashPrefix = `${linePrefix}${command}`;
+    const prefixes = [dashPrefix, ashPrefix, bashPrefix] as const;
+    const scriptName = this.isInInteractiveSession ? this.name : (this.sourcedFileName ?? this.name);
+    await this.printStderr(
+      `${scriptName}: ${forDialect(prefixes, this.dialect)}${forDialect(message, this.dialect)}\n`,
     );
+  }
+
+  private async printSyntaxError({
+    messages,
+    line,
+    sourceLine,
+    file,
+    command = this.currentBuiltin,
+  }: ShellSyntaxError): Promise<void> {
+    if (!this.isBash) return this.printError(messages, line, command);
+    const isTypedAtPrompt = this.isInInteractiveSession && file === undefined;
+    const isSourcedAtPrompt = this.isInInteractiveSession && file !== undefined;
+    const name = isSourcedAtPrompt ? `${this.name}: ${file}` : (this.sourcedFileName ?? this.name);
+    const sourcePrefix = this.inlineSourceName === undefined ? "" : `${this.inlineSourceName}: `;
+    const linePrefix = isTypedAtPrompt ? "" : `line ${line}: `;
+    const location = `${name}: ${sourcePrefix}${linePrefix}`;
+    const quotedSource = sourceLine === undefined || isTypedAtPrompt ? "" : `${location}\`${sourceLine}'\n`;
+    await this.printStderr(`${location}${forDialect(messages, "bash")}\n${quotedSource}`);
+  }
+
+  /** Prints an error, and returns the status. */
+  async reportError(error: ShellSyntaxError | ShellError): Promise<number> {
+    if (error instanceof ShellSyntaxError) {
+      this.causes.current = undefined;
+      await this.printSyntaxError(error);
+      if (error.isCertain !== undefined) this.process.trace?.onScriptError(error.isCertain);
+      return 2;
+    }
+    await this.printError(error.messages, this.line, error.command ?? this.currentBuiltin);
+    if (error instanceof UnsetVariableError) this.process.trace?.onScriptError(false);
+    return forDialect(error.status, this.dialect);
+  }
+
+  /** Prints an error of a builtin that busybox implements as an applet. In ash, such an error has no line number. */
+  async printAppletError(message: PerDialect<string>): Promise<void> {
+    if (this.dialect === "ash")
+      await this.printStderr(`${this.name.slice(this.name.lastIndexOf("/") + 1)}: ${forDialect(message, "ash")}\n`);
+    else await this.printError(message);
+  }
+
+  /** Writes to standard error, if it is open. */
+  async printStderr(text: string): Promise<void> {
+    try {
+      await this.process.stderr.write(text);
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+    }
+  }
+
+  /** Runs the shell's main body, and returns the process's exit code. */
+  async runMain(run: () => Promise<number>): Promise<number> {
+    try {
+      if (!this.exitTrap) {
+        await this.runUntilExit(run);
+        this.reset();
+        const text = this.traps.take("EXIT");
+        if (text === undefined) return this.status;
+        this.exitTrap = { text, status: this.status };
+        this.journal.rewind(0);
+      }
+      const { text, status } = this.exitTrap;
+      this.status = status;
+      await this.runUntilExit(() => this.runPreservingStatus(text));
+      return this.status;
+    } catch (error) {
+      if (error instanceof ExecRequest) return this.process.become(error.args, error.env);
+      throw error;
+    }
+  }
+
+  /** Runs `run` until it returns or calls `exit`, and stores the status. */
+  private async runUntilExit(run: () => Promise<number>): Promise<void> {
+    try {
+      this.status = await this.runGuarded(run);
+    } catch (error) {
+      if (!(error instanceof ShellExit)) throw error;
+      this.status = error.status;
+    }
+    this.process.trace?.reportFileFailure(this.status);
+    this.causes.ofStatus = this.causes.current;
+  }
+
+  /** Calls `run`. If it throws a shell error, prints the error and exits the shell. */
+  async runGuarded(run: () => Promise<number>): Promise<number> {
+    try {
+      return await run();
+    } catch (error) {
+      if (!(error instanceof ShellSyntaxError || error instanceof ShellError)) throw error;
+      throw new ShellExit(await this.reportError(error));
+    }
+  }
+
+  /** Runs a trap's code in this shell, preserving `$?`. */
+  async runPreservingStatus(text: string, selectedBy?: Cause): Promise<number> {
+    const { status } = this;
+    const supervisor = this.process.trace?.supervisor;
+    if (!this.journal.isReplaying) supervisor?.recordBranch(supervisor.hasFixedFailure);
+    const restoreFailure = supervisor?.saveFailure();
+    await this.causes.inTrap(selectedBy, () => runScriptText(this, text, false, this.line)).finally(restoreFailure);
+    this.status = status;
+    return status;
+  }
+
+  /** Prepares an interactive shell to continue after an error. */
+  reset(): void {
+    this.pendingJump = undefined;
+    this.currentBuiltin = undefined;
+    this.substitutionFds = [];
+  }
+
+  /**
+   * Runs a function, a sourced file or `eval` under a depth limit. Every `STACK_UNWIND_INTERVAL` levels, it continues
+   * in a microtask, so that the JavaScript stack does not overflow.
+   */
+  *withNestingLimit<T>(run: () => Steps<T>): Steps<T> {
+    if (this.depth >= MAX_DEPTH) throw new ShellError("maximum nesting level exceeded");
+    this.depth++;
+    try {
+      if (this.depth % STACK_UNWIND_INTERVAL === 0) return yield Promise.resolve().then(() => runCoroutine(run()));
+      return yield* run();
+    } finally {
+      this.depth--;
+    }
+  }
+
+  /** Starts a child that the shell waits for. A shell that continues in a copy gets the child of its origin. */
+  startOnce(start: () => Child): Child {
+    return this.journal.call(() => new Resources([start()])).children[0];
+  }
+
+  /** Starts a subshell. `prepare` is called in it before its body. */
+  fork(body: SubshellBody, { descriptors, isGroupLeader, prepare }: SubshellOptions = {}): Child {
+    // Copy the state now, because the parent may change it before the subshell starts.
+    const shell = new Shell(this.process, this.dialect, this);
+    return this.start({
+      args: this.process.args,
+      program: (process) => {
+        shell.process = process;
+        shell.traps.process = process;
+        process.allocate(shell.variables.bytesPerCopy);
+        prepare?.(shell);
+        beginScript(shell, body);
+        return shell.runMain(() => runSubshellBody(shell, body));
+      },
+      env: this.process.env,
+      ...(descriptors ? { descriptors } : {}),
+      ...(isGroupLeader ? { leads: isGroupLeader } : {}),
+    });
+  }
+
+  /**
+   * Starts a child process. Throws SystemError if the program no longer exists, and ShellError at the process limit.
+   */
+  start(start: ProcessStart): Child {
+    try {
+      return this.process.run(start);
+    } catch (error) {
+      if (!(error instanceof SystemError) || error.code !== "EAGAIN") throw error;
+      throw new ShellError(["Cannot fork", `can't fork: ${error.message}`, `fork: ${error.message}`], [2, 2, 254]);
+    }
+  }
+
+  /** Runs a command substitution, `$(…)`. */
+  async substituteCommand(list: CommandList): Promise<string> {
+    const { journal } = this;
+    const { position } = journal;
+    const output = journal.begin<string>();
+    if (output !== undefined) return output;
+    const { children, descriptors, output: chunks } = journal.call(() => this.startSubstitution(list));
+    const [child] = children;
+    const reader = descriptors.get(0) as Descriptor;
+    const buffer = new ChunkBuffer(this.process, chunks);
+    try {
+      this.process.causes.foreground = children;
+      for (let bytes = await this.readChunk(reader); bytes; bytes = await this.readChunk(reader)) {
+        const kept = withoutNulBytes(bytes);
+        if (kept.length > 0) buffer.add(kept);
+        if (buffer.length > MAX_OUTPUT_BYTES) throw new OutOfMemory();
+      }
+      this.substitutionStatus = await waitForChild(this.process, child);
+      this.causes.endSubstitution(child);
+      return journal.finish(position, decodeSubstitutionOutput(chunks));
+    } finally {
+      buffer.clear();
+      reader.release();
+    }
+  }
+
+  private startSubstitution(list: CommandList): Resources {
+    const { reader, writer } = pipe();
+    const child = this.fork(
+      { kind: "list", list: this.isBash ? rewriteFileRead(list) : list },
+      {
+        descriptors: new Map([...this.process.descriptors, [1, writer]]),
+        prepare({ isDash, shoptOptions, options }) {
+          if (!isDash && !shoptOptions.has("inherit_errexit")) options.delete("errexit");
+        },
+      },
+    );
+    reader.retain();
+    return new Resources([child], new Map([[0, reader]]));
+  }
+
+  /** Reads the next bytes of a stream; undefined at its end. */
+  async readChunk({ source }: Descriptor): Promise<Uint8Array | undefined> {
+    if (!source) throw new SystemError("EBADF");
+    await this.process.turn();
+    return readNextChunk(this.process, source);
+  }
+
+  /** Starts a process substitution, `<(…)` or `>(…)`, and returns its path. */
+  substituteProcess({ isRead, body }: WordPart & { readonly kind: "stream" }): string {
+    const { reader, writer } = pipe();
+    let fd = MAX_SUBSTITUTION_FD;
+    while (this.process.descriptors.has(fd)) fd--;
+
+    // The subshell gets one end of the pipe as its standard output or input, and this shell gets the other end.
+    const subshellDescriptors = new Map([...this.process.descriptors, isRead ? [1, writer] : [0, reader]]);
+    this.fork({ kind: "list", list: body }, { descriptors: subshellDescriptors });
+    this.process.assign(fd, isRead ? reader : writer);
+    this.substitutionFds.push(fd);
+    return `/dev/fd/${fd}`;
   }
 }

@@ -1,6 +1,6 @@
 /** Decides whether the success of a container's command rests on a result that mockube does not know. Pure. */
 import { posix } from "node:path";
-import type { Assumption } from "../container.js";
+import type { Assumption } from "../container/index.js";
 import type { Gap, Supervisor } from "./supervisor.js";
 
 const SHELLS = ["sh", "ash", "bash", "dash"];

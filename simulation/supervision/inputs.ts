@@ -1,5 +1,5 @@
 /** Remembers what a container's programs have read, so that the diagnosis mentions nothing that they have not. */
-import type { ProgramInputs } from "../container.js";
+import type { ProgramInputs } from "../container/index.js";
 
 const MAX_VARIABLES = 256;
 const MAX_PATHS = 32;

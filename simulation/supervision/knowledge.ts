@@ -5,7 +5,7 @@
  */
 
 import { posix } from "node:path";
-import type { ContainerConfig, Mount } from "../container.js";
+import type { ContainerConfig, Mount } from "../container/index.js";
 import type { ProcessFiles } from "../files/files.js";
 import { isHostSocket } from "../files/host-sockets.js";
 import type { FileAccess } from "../files/observer.js";

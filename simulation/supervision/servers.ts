@@ -3,11 +3,11 @@
  * error response is unknown. No other file knows which settings or paths matter to a server.
  */
 import { posix } from "node:path";
-import type { ServerUnknowns, StalePassword } from "../container.js";
+import type { ServerUnknowns, StalePassword } from "../container/index.js";
 import { runUnobserved } from "../files/observer.js";
+import type { Process } from "../kernel/program.js";
 import { warnOfIgnored } from "../kernel/unsimulated.js";
-import type { Process } from "../program.js";
-import { tryCall } from "../shell/complain.js";
+import { tryCall } from "../lib/command-line/complain.js";
 
 export interface ServerReport {
   /** The names of the flags, settings, variables, files and inputs that the server did not apply. Never their values. */

@@ -10,7 +10,7 @@
  * message is reported.
  */
 import { DEV_NULL, type Descriptor } from "../kernel/descriptor.js";
-import type { Process } from "../program.js";
+import type { Process } from "../kernel/program.js";
 import type { ContainerKnowledge } from "./knowledge.js";
 
 export interface Gap {

@@ -27,7 +27,7 @@ const WITH_EXAMPLE_VALUES: Readonly<Record<string, readonly [file: string, patte
     "testing/guard/scripts/shim.sh",
     "mockube refused to run … with your own kubeconfig",
   ],
-  "wget: bad address 'example.com'": ["simulation/shell/system/wget.ts", "bad address '…'"],
+  "wget: bad address 'example.com'": ["simulation/commands/network/wget.ts", "bad address '…'"],
 };
 
 /** The code spans in the first column of the tables of messages. */

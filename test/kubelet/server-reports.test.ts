@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { withRefusalNote } from "../../simulation/images/web/refusal.js";
+import { withRefusalNote } from "../../simulation/servers/web/refusal.js";
 import { runContainer, sh } from "./simulated-node.js";
 
 const env = ["MYSQL_ROOT_PASSWORD", "POSTGRES_PASSWORD"].map((name) => ({ name, value: "secret" }));

@@ -24,15 +24,15 @@ const RULES = {
         "kubelet/restore/real/tracker.ts",
         "kubelet/runtime-manager/starting.ts",
       ],
-      "waits for users' modules": ["kubelet/containers/drivers/simulated.ts", "simulation/own/real-time.ts"],
+      "waits for users' modules": ["kubelet/containers/drivers/simulated.ts", "simulation/modules/real-time.ts"],
       "only yields the thread": ["simulation/kernel/turns.ts", "simulation/kernel/throttle.ts"],
-      "only names them, as globals that are not simulated": ["simulation/images/mongo/shell/scope.ts"],
+      "only names them, as globals that are not simulated": ["simulation/servers/mongo/shell/scope.ts"],
       "raises an error at a limit of CPU time": [
-        "simulation/images/sql/connection.ts",
-        "simulation/images/sql/preupdate.ts",
+        "simulation/servers/sql/connection.ts",
+        "simulation/servers/sql/preupdate.ts",
       ],
       "only saves calls to the host's file system": ["simulation/files/disk.ts", "simulation/files/host-names.ts"],
-      "checks certificates as Node's TLS does": ["simulation/images/agnhost/mtls.ts"],
+      "checks certificates as Node's TLS does": ["simulation/servers/agnhost/mtls.ts"],
     },
   },
   "unseeded randomness": {
@@ -41,7 +41,7 @@ const RULES = {
       "generates keys, which never come from the seed": [
         "controllers/cert-manager/keys.ts",
         "kubelet/certificates/keys.ts",
-        "simulation/images/agnhost/self-signed.ts",
+        "simulation/servers/agnhost/self-signed.ts",
       ],
       "names a host file that no pod sees": [
         "controllers/volume/provisioner/snapshot-folders.ts",

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Containers } from "../../simulation/container.js";
+import type { Containers } from "../../simulation/container/index.js";
 import { VirtualNetwork } from "../../simulation/kernel/network.js";
 import { cluster, execute } from "./containers.js";
-import { databases } from "./images/sql/servers.js";
+import { databases } from "./servers/sql/servers.js";
 
 const POD = "10.244.1.2";
 const PEER = "10.244.1.9";

@@ -1,5 +1,6 @@
 /** Test containers with in-memory files and a manual clock. */
 import { manualClock } from "../../client/clock/clock.js";
+import { COMMANDS } from "../../simulation/commands/index.js";
 import type { ProcessUser } from "../../simulation/files/files.js";
 import { executable, type FolderEntry, folder, mergeFolders } from "../../simulation/files/layer.js";
 import { memoryVolume } from "../../simulation/files/memory.js";
@@ -9,10 +10,9 @@ import { NO_ACTIVITY } from "../../simulation/kernel/cluster-activity.js";
 import { type Descriptor, readableDescriptor, writableDescriptor } from "../../simulation/kernel/descriptor.js";
 import { Kernel } from "../../simulation/kernel/kernel.js";
 import { VirtualNetwork, type VirtualNetworkOptions } from "../../simulation/kernel/network.js";
+import type { Child, Program } from "../../simulation/kernel/program.js";
 import { TimeSlicer } from "../../simulation/kernel/turns.js";
 import { ContainerWork } from "../../simulation/kernel/work.js";
-import type { Child, Program } from "../../simulation/program.js";
-import { COMMANDS } from "../../simulation/shell/commands.js";
 
 export const ROOT: ProcessUser = { uid: 0, gid: 0, groups: [] };
 

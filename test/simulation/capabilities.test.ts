@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ContainerConfig } from "../../simulation/container.js";
+import type { ContainerConfig } from "../../simulation/container/index.js";
 import { cluster, execute } from "./containers.js";
 
 const idle = (config: Partial<Omit<ContainerConfig, "env">>) =>

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { ContainerConfig, Mount } from "../../simulation/container.js";
+import type { ContainerConfig, Mount } from "../../simulation/container/index.js";
 import { cluster } from "./containers.js";
 
 type Settings = Partial<Omit<ContainerConfig, "env">> & { readonly hasVolume?: boolean };

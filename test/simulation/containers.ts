@@ -3,8 +3,8 @@
 import { request } from "node:http";
 import { PassThrough } from "node:stream";
 import { manualClock } from "../../client/clock/clock.js";
-import type { ContainerConfig, RunningContainer } from "../../simulation/container.js";
-import { createContainers } from "../../simulation/runtime.js";
+import type { ContainerConfig, RunningContainer } from "../../simulation/container/index.js";
+import { createContainers } from "../../simulation/runtime/index.js";
 import { readBuffered } from "../support/streams.js";
 import { collector } from "./boot.js";
 

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, inject } from "vitest";
-import type { FolderSource, Mount } from "../../simulation/container.js";
+import type { FolderSource, Mount } from "../../simulation/container/index.js";
 import { Disks } from "../../simulation/files/disks.js";
 import type { ProcessUser } from "../../simulation/files/files.js";
 import { type FolderEntry, folder } from "../../simulation/files/layer.js";

@@ -3,7 +3,7 @@ import { RandomStream } from "../../api/machinery/random-stream.js";
 import { devVolume } from "../../simulation/files/dev.js";
 import { folder } from "../../simulation/files/layer.js";
 import { type ProcContext, procVolume, sysVolume } from "../../simulation/files/proc.js";
-import type { Program } from "../../simulation/program.js";
+import type { Program } from "../../simulation/kernel/program.js";
 import { boot } from "./boot.js";
 import { at, text } from "./files-mounted.js";
 

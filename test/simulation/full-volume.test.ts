@@ -1,9 +1,9 @@
 /** The messages were recorded from the real programs on a small tmpfs, apart from those of MySQL. */
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Attempt, ContainerConfig } from "../../simulation/container.js";
+import type { Attempt, ContainerConfig } from "../../simulation/container/index.js";
 import { execute } from "./containers.js";
-import { databases } from "./images/sql/servers.js";
+import { databases } from "./servers/sql/servers.js";
 
 const NO_SPACE = "No space left on device";
 const CAPACITY = 100_000;

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { executable, folder } from "../../simulation/files/layer.js";
 import { DEV_NULL } from "../../simulation/kernel/descriptor.js";
 import { Pipe, pipe } from "../../simulation/kernel/pipe.js";
-import type { Program } from "../../simulation/program.js";
+import type { Program } from "../../simulation/kernel/program.js";
 import { boot, collector } from "./boot.js";
 
 const sleeper: Program = async (process) => {

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are shell scripts
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { decode, encode } from "../../simulation/shell/language/bytes.js";
+import { decode, encode } from "../../simulation/lib/text/encoding.js";
 import { cluster, execute } from "./containers.js";
 
 function start(script: string, image = "docker.io/nicolaka/netshoot:latest", memoryLimitBytes = 32 * 1024 * 1024) {

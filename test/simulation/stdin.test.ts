@@ -6,9 +6,9 @@ import { type ByteSource, DEV_NULL, readableDescriptor } from "../../simulation/
 import { CommandTransfer } from "../../simulation/kernel/history.js";
 import { Pipe } from "../../simulation/kernel/pipe.js";
 import { createTerminal } from "../../simulation/kernel/terminal.js";
-import { ChunkBuffer } from "../../simulation/shell/chunk-buffer.js";
-import { toProgramInput } from "../../simulation/shell/streams.js";
-import { parseKey } from "../../simulation/shell/terminal/keys.js";
+import { ChunkBuffer } from "../../simulation/lib/io/chunk-buffer.js";
+import { toProgramInput } from "../../simulation/lib/io/streams.js";
+import { parseKey } from "../../simulation/lib/terminal/keys.js";
 import { readBuffered } from "../support/streams.js";
 import { type BootOptions, boot } from "./boot.js";
 import { cluster, execute } from "./containers.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { ContainerConfig, Mount, RunningContainer } from "../../simulation/container.js";
+import type { ContainerConfig, Mount, RunningContainer } from "../../simulation/container/index.js";
 import { cluster, execute } from "./containers.js";
 
 const UNKNOWN = "example.com/shop:2";

@@ -21,7 +21,7 @@ const LONG_SUITES = [
   "test/packaging/",
   "test/random/",
   "test/scripts/bench/",
-  "test/simulation/images/full-disk.system.test.ts",
+  "test/simulation/servers/full-disk.system.test.ts",
   "test/storage/store.test.ts",
   "test/testing/explore/",
   "test/testing/runners/",

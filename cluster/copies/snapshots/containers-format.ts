@@ -6,7 +6,7 @@
 import type { ResourceList } from "../../../api/kinds/resource-list.js";
 import type * as core from "../../../api/kinds/schema/api/core.v1.js";
 import type { ObjectMeta } from "../../../client/api.js";
-import type { ContainerProcesses } from "../../../simulation/container.js";
+import type { ContainerProcesses } from "../../../simulation/container/index.js";
 
 /** ConfigMaps and Secrets, by `kind/name`. */
 type StoredConfigObjects = ReadonlyMap<string, core.ConfigMap>;

@@ -5,7 +5,7 @@ import { escapePath } from "../../../api/machinery/url.js";
 import { goRegExp, RegExpError, regExpError } from "../../../api/regexp/index.js";
 import { failAtPatternLimit } from "../../../api/regexp/limit.js";
 import { LOOPBACK_SUFFIX } from "../../../client/helpers/ingress-nginx.js";
-import { escapeCapture } from "../../../simulation/images/nginx/captures.js";
+import { escapeCapture } from "../../../simulation/servers/nginx/captures.js";
 import { ANY_HOST, type IngressHost, type IngressPath, type IngressUpstream, toWildcard } from "./table.js";
 
 /** Finds a host's rules: exact match, then wildcard, then both without `.localhost`, then catch-all. */

@@ -4,7 +4,7 @@
  * stack traces.
  */
 import { fileURLToPath } from "node:url";
-import type { PodProgram, Programs, WebProgram } from "../../../simulation/own/types.js";
+import type { PodProgram, Programs, WebProgram } from "../../../simulation/modules/types.js";
 import type { FlagValues } from "./types.js";
 
 /**
@@ -70,7 +70,7 @@ function createModuleProgram(file: string): PodProgram {
       if (typeof exported === "function") return (exported as PodProgram)(process, pod);
       if (isWebProgram(exported)) {
         // Import the wrapper lazily, so that it does not slow down `--help`.
-        const { wrapWebProgram } = await import("../../../simulation/own/run.js");
+        const { wrapWebProgram } = await import("../../../simulation/modules/run.js");
         return wrapWebProgram(exported)(process, pod);
       }
       throw new TypeError(

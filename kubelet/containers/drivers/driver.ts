@@ -7,7 +7,7 @@ import type {
   OnSkipped,
   RunningContainer,
   SimulatedContainer,
-} from "../../../simulation/container.js";
+} from "../../../simulation/container/index.js";
 import { isForeignVolume, secretsMountedAt } from "../../launch-config/foreign-volumes.js";
 import type { LaunchConfig } from "../../launch-config/pod-environment.js";
 import type { RuntimeHelper } from "../../launch-config/runtime-helper.js";

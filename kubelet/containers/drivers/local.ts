@@ -3,7 +3,7 @@ import {
   LAUNCHER_PREFIX,
   type RunningContainer,
   type StandIn,
-} from "../../../simulation/container.js";
+} from "../../../simulation/container/index.js";
 import type { DriverTarget } from "./driver.js";
 import { ProcessDriver } from "./process.js";
 

@@ -1,5 +1,5 @@
 import type { Pod } from "../../../client/api.js";
-import type { ContainerConfig, RunningContainer } from "../../../simulation/container.js";
+import type { ContainerConfig, RunningContainer } from "../../../simulation/container/index.js";
 import type { FirstStart } from "../../pod/first-start.js";
 import type { CompletedInit, RealContainer, RealRun, RealRuntime, ShutdownTerms } from "../../pod/real-runtime.js";
 import type { ContainerRecord } from "../../pod/records.js";

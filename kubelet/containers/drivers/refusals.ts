@@ -2,7 +2,13 @@
 
 import { posix } from "node:path";
 import { BoundedMap } from "../../../api/machinery/bounded-map.js";
-import type { ApiAttempt, Attempt, CommandEvent, Containers, NetworkAttempt } from "../../../simulation/container.js";
+import type {
+  ApiAttempt,
+  Attempt,
+  CommandEvent,
+  Containers,
+  NetworkAttempt,
+} from "../../../simulation/container/index.js";
 import { resolveImage } from "../../pod/identity.js";
 import { type ContainerRecord, isRunning, type PodRecord } from "../../pod/records.js";
 import type { ObservedRun, RefusalEntry, RefusalHistory } from "../../pod/refusals.js";

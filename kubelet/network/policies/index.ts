@@ -6,7 +6,7 @@ import { NAMESPACES, NETWORK_POLICIES, type Pod } from "../../../client/api.js";
 import type { Informer, Informers } from "../../../client/client.js";
 import type { DecisionJournal } from "../../../client/component/journal.js";
 import type { BlockedConnection } from "../../../client/component/refusals.js";
-import type { OnDenied, Place } from "../../../simulation/container.js";
+import type { OnDenied, Place } from "../../../simulation/container/index.js";
 import { type AddressIndex, internalAddress } from "../address-owners.js";
 import {
   type ConnectionAttempt,

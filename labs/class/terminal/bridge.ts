@@ -8,7 +8,7 @@ import { createServer, type IncomingMessage } from "node:http";
 import { posix } from "node:path";
 import type { Duplex } from "node:stream";
 import { ignoreSystemError } from "../../../simulation/errors.js";
-import type { Process } from "../../../simulation/program.js";
+import type { Process } from "../../../simulation/kernel/program.js";
 import { BRIDGE_PORT, DIFF_LAUNCHER } from "../sandbox/types.js";
 
 /** One run of kubectl. */

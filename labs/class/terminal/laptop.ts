@@ -8,10 +8,16 @@ import type { Duplex } from "node:stream";
 import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
 import type { Cluster } from "../../../cluster/index.js";
 import { UserError } from "../../../host/user-error.js";
-import type { ContainerConfig, Containers, RunningContainer, Sink, VolumeFile } from "../../../simulation/container.js";
+import type {
+  ContainerConfig,
+  Containers,
+  RunningContainer,
+  Sink,
+  VolumeFile,
+} from "../../../simulation/container/index.js";
 import { ignoreSystemError } from "../../../simulation/errors.js";
 import type { ProcessFiles } from "../../../simulation/files/files.js";
-import { LAB_SCRIPTS_PATH } from "../../../simulation/images/laptop.js";
+import { LAB_SCRIPTS_PATH } from "../../../simulation/images/catalogue/laptop.js";
 import type { FullStorage } from "../../../ui/lab/state.js";
 import type { LabFolder } from "../../editor/folder.js";
 import { quoteForSh } from "../../engine/commands.js";

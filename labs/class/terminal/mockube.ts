@@ -7,7 +7,7 @@ import { decodeKubeconfig } from "../../../client/kubeconfig/fields.js";
 import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
 import { POWERED_OFF_ANNOTATION, STOPPED_ANNOTATION } from "../../../kubelet/node/status.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
-import type { Process, Program } from "../../../simulation/program.js";
+import type { Process, Program } from "../../../simulation/kernel/program.js";
 import { findHelpTopic, listHelpTopics } from "../../../ui/help/topics.js";
 import { type Texts, textsFor } from "../../../ui/texts/index.js";
 import { phrasesFor } from "../../engine/phrases.js";

@@ -4,7 +4,7 @@ import { posix } from "node:path";
 import type { Readable } from "node:stream";
 import type { ProcessFiles } from "../../../simulation/files/files.js";
 import type { Descriptor } from "../../../simulation/kernel/descriptor.js";
-import type { Process, Program, ProgramOutput } from "../../../simulation/program.js";
+import type { Process, Program, ProgramOutput } from "../../../simulation/kernel/program.js";
 import {
   type Sandbox,
   SandboxBusy,

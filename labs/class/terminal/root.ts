@@ -6,11 +6,11 @@ import { existsSync } from "node:fs";
 import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { renameWithRetries } from "../../../host/files/rename.js";
-import type { ContainerConfig, FolderSource, Mount } from "../../../simulation/container.js";
+import type { ContainerConfig, FolderSource, Mount } from "../../../simulation/container/index.js";
 import { ignoreSystemError } from "../../../simulation/errors.js";
 import type { ProcessFiles } from "../../../simulation/files/files.js";
 import type { LayerEntry } from "../../../simulation/files/layer.js";
-import { laptopImage } from "../../../simulation/images/laptop.js";
+import { laptopImage } from "../../../simulation/images/catalogue/laptop.js";
 import { PACKAGE_FOLDER } from "../../../simulation/kernel/find.js";
 
 export const MAX_ROOT_BYTES = 256 * 1024 * 1024;

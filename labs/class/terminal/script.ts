@@ -1,6 +1,6 @@
 import { Readable, Writable } from "node:stream";
-import type { RunningContainer } from "../../../simulation/container.js";
-import type { Process } from "../../../simulation/program.js";
+import type { RunningContainer } from "../../../simulation/container/index.js";
+import type { Process } from "../../../simulation/kernel/program.js";
 import { SCRIPT_TIMEOUT_MS, type ScriptResult, TOO_MUCH_OUTPUT, timeoutMessage } from "../../engine/commands.js";
 
 /** The limit on captured output, far above what any check compares. */

@@ -2,7 +2,7 @@
 import type { Socket } from "node:net";
 import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
 import { createLimiter, type Limiter } from "../../../client/limiter.js";
-import type { ProcessSample } from "../../../simulation/container.js";
+import type { ProcessSample } from "../../../simulation/container/index.js";
 import { listProcessIds, type ProcessRoots, sampleProcesses } from "../../host/process-tree.js";
 import { SIGKILL_EXIT_CODE } from "../link.js";
 import type { ProcessExit, RequestedPort, RunContainer } from "../messages.js";

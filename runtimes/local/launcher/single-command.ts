@@ -1,5 +1,10 @@
 /** Recognises a `sh -c` script that does nothing but start one program. Pure. */
-import { type CommandList, inlineScriptOf, parseScript, type WordPart } from "../../../simulation/syntax.js";
+import {
+  type CommandList,
+  inlineScriptOf,
+  parseScript,
+  type WordPart,
+} from "../../../simulation/shell/syntax/index.js";
 
 type Variables = Readonly<Record<string, string | undefined>>;
 

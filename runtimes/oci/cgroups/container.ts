@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import type { ComputeUsage } from "../../../kubelet/metrics/usage.js";
-import type { Limits } from "../../../simulation/container.js";
+import type { Limits } from "../../../simulation/container/index.js";
 import {
   CGROUP_ROOT,
   createParentCgroup,

@@ -1,6 +1,6 @@
 /** Reads where a real pod listens, for `mockube why`. Source: proc(5). */
 import { readFileSync } from "node:fs";
-import type { Place } from "../../../simulation/container.js";
+import type { Place } from "../../../simulation/container/index.js";
 import { ANY_ADDRESS } from "../../../simulation/kernel/network.js";
 import { parseTcpSockets } from "../../host/tcp-sockets.js";
 

@@ -9,8 +9,8 @@ import { BoundedMap } from "../../../api/machinery/bounded-map.js";
 import { readMessage } from "../../../dns/wire/read.js";
 import { FLAG, TYPE } from "../../../dns/wire/records.js";
 import type { NetworkAttempt, NetworkRefusal, OnDenied } from "../../../simulation/kernel/attempts.js";
-import { toLookupRefusal } from "../../../simulation/shell/system/dns/resolver.js";
-import { type DnsFailure, failureOf, isOutage } from "../../../simulation/shell/system/dns/search.js";
+import { toLookupRefusal } from "../../../simulation/lib/dns/resolver.js";
+import { type DnsFailure, failureOf, isOutage } from "../../../simulation/lib/dns/search.js";
 
 /** Queries that are further apart than this, in real time, belong to different lookups. */
 const LOOKUP_MS = 10_000;

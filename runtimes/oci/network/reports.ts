@@ -1,5 +1,5 @@
 /** Parses what `nft monitor trace` prints for the `report_` chains of `table.ts`. nft has no JSON output for traces. */
-import type { Place, Protocol } from "../../../simulation/container.js";
+import type { Place, Protocol } from "../../../simulation/container/index.js";
 import type { Outcome } from "./table.js";
 
 export interface PacketReport {

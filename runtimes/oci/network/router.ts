@@ -4,7 +4,7 @@ import type { Socket as DatagramSocket } from "node:dgram";
 import { PODS, type Pod } from "../../../client/api.js";
 import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import type { Frontend } from "../../../kubelet/kube-proxy/index.js";
-import type { Place } from "../../../simulation/container.js";
+import type { Place } from "../../../simulation/container/index.js";
 import type { RelayedUdp } from "../../../simulation/kernel/datagrams.js";
 import LINK_POD from "../../host/link-pod.sh" with { type: "text" };
 import type { NamespaceFiles } from "../../host/namespace-files.js";

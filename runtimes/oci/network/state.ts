@@ -19,8 +19,8 @@ import { createAddressIndex, nodeIPs, ownedPodIPs } from "../../../kubelet/netwo
 import { type Policies, toPolicyPod } from "../../../kubelet/network/policies/index.js";
 import { type Allowance, listAllowances, type NetworkPolicy } from "../../../kubelet/network/policies/plan.js";
 import { KUBELET_PORT } from "../../../kubelet/node/status.js";
-import type { PathFaults, Place } from "../../../simulation/container.js";
-import type { ContainersOptions } from "../../../simulation/runtime.js";
+import type { PathFaults, Place } from "../../../simulation/container/index.js";
+import type { ContainersOptions } from "../../../simulation/runtime/index.js";
 import { LOOPBACK_ADDRESS, toAlias } from "./node-ports.js";
 
 export type ClusterRouting = Pick<ServiceProxy, "plan" | "listFrontends"> &

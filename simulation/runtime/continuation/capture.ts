@@ -1,6 +1,6 @@
 /** Describes the processes of a container's command and of its running hook, for a fork or a snapshot. */
 import { posix } from "node:path";
-import type { ContainerLoss } from "../../container.js";
+import type { ContainerLoss } from "../../container/index.js";
 import { isSameCommand, type ProcessHistory, type ReferenceSaver } from "../../kernel/history.js";
 import type { SavedProcess, SavedTransfer } from "../../kernel/saved-process.js";
 import type { Task } from "../../kernel/task.js";

@@ -6,7 +6,7 @@ import { heldLock, tryLock } from "../../kernel/locks.js";
 import { type Opener, open } from "../../kernel/open.js";
 import { type Pipe, pipe } from "../../kernel/pipe.js";
 import type { SavedDescriptor } from "../../kernel/saved-process.js";
-import { tryCall } from "../../shell/complain.js";
+import { tryCall } from "../../lib/command-line/complain.js";
 
 type Streams = ReadonlyMap<number, Descriptor>;
 

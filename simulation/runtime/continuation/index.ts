@@ -1,5 +1,5 @@
 /** Decides whether a fork or a snapshot continues a container's processes, or runs its command again. */
-import type { ContainerConfig, ContainerLoss, ContainerProcesses, RerunReason } from "../../container.js";
+import type { ContainerConfig, ContainerLoss, ContainerProcesses, RerunReason } from "../../container/index.js";
 import type { ProcessFiles } from "../../files/files.js";
 import type { CarriedChanges } from "../../files/saved/carried.js";
 import { isSameCommand } from "../../kernel/history.js";

@@ -3,10 +3,10 @@ import type { ProcessFiles } from "../../files/files.js";
 import { ProcessCauses } from "../../kernel/causes.js";
 import { CommandTransfer, type ReferenceResolver } from "../../kernel/history.js";
 import type { Kernel, RootProcessState } from "../../kernel/kernel.js";
+import type { Child, Program } from "../../kernel/program.js";
 import type { SavedChild, SavedProcess } from "../../kernel/saved-process.js";
 import type { Task } from "../../kernel/task.js";
-import type { Child, Program } from "../../program.js";
-import { continueScript } from "../../shell/shell.js";
+import { continueScript } from "../../shell/main.js";
 import { DescriptorRestorer } from "./descriptors.js";
 
 const startAgain: Program = (process) => process.become(process.args);

@@ -1,7 +1,7 @@
 import { connect as connectTls } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import type { ProgramContext } from "../../../simulation/own/types.js";
+import type { ProgramContext } from "../../../simulation/modules/types.js";
 import { SpdyClient, upgrade } from "../../server/streams/spdy/client.js";
 import { pollUntil, startTestServer, type TestServer } from "../../support/cluster.js";
 

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import type { PodProgram } from "../../../simulation/own/types.js";
+import type { PodProgram } from "../../../simulation/modules/types.js";
 import { pollUntil } from "../../support/cluster.js";
 import { HttpClient } from "../../support/http.js";
 import { issueCertificate } from "../../support/pki.js";

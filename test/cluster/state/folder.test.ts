@@ -7,7 +7,7 @@ import { connect, requireSuccess } from "../../../client/remote/cluster-api.js";
 import { removeStaging, rollBackFiles, stageFiles } from "../../../cluster/copies/snapshots/staging.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
 import { deleteCluster } from "../../../cluster/state/delete.js";
-import type { Process } from "../../../simulation/program.js";
+import type { Process } from "../../../simulation/kernel/program.js";
 import { openStore } from "../../../storage/index.js";
 import { defaultSqliteDriver } from "../../../storage/sqlite/driver.js";
 import { hashFiles } from "../../support/hash-files.js";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
 import { type ContainerLogs, createLogs, type LogChunks } from "../../../kubelet/logs/index.js";
-import type { Sink } from "../../../simulation/container.js";
+import type { Sink } from "../../../simulation/container/index.js";
 
 const START = Date.parse("2026-01-02T03:04:05Z");
 const ATTEMPT = { uid: "u1", container: "web", restartCount: 0 };

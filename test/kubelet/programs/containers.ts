@@ -7,7 +7,7 @@ import type {
   IdleProgram,
   RunningContainer,
   SimulatedContainer,
-} from "../../../simulation/container.js";
+} from "../../../simulation/container/index.js";
 import { SystemError } from "../../../simulation/errors.js";
 import { executable, file, folder } from "../../../simulation/files/layer.js";
 import { memoryVolume } from "../../../simulation/files/memory.js";
@@ -18,9 +18,9 @@ import { DEV_NULL, type Descriptor, writableDescriptor } from "../../../simulati
 import { Kernel } from "../../../simulation/kernel/kernel.js";
 import { VirtualNetwork } from "../../../simulation/kernel/network.js";
 import { toByteSink } from "../../../simulation/kernel/node-streams.js";
+import type { Program } from "../../../simulation/kernel/program.js";
 import { TimeSlicer } from "../../../simulation/kernel/turns.js";
 import { ContainerWork } from "../../../simulation/kernel/work.js";
-import type { Program } from "../../../simulation/program.js";
 import type { StartTime } from "../../simulation/start-time.js";
 
 const IDLE_SERVER: IdleProgram = { seconds: Number.POSITIVE_INFINITY, ports: [80], servesRoot: true, stopCode: 0 };

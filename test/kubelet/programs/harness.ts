@@ -5,7 +5,7 @@ import type { LogStorage } from "../../../kubelet/containers/drivers/options.js"
 import type { Folders } from "../../../kubelet/folders/index.js";
 import { createKubelet, defaultNodes, type Kubelet, type Pace } from "../../../kubelet/index.js";
 import type { ContainerAttempt } from "../../../kubelet/pod/program-state.js";
-import type { Program } from "../../../simulation/program.js";
+import type { Program } from "../../../simulation/kernel/program.js";
 import type { StartTime } from "../../simulation/start-time.js";
 import { FakeControlPlane } from "../fake-control-plane.js";
 import { PODS } from "../one-pod.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import type { Program } from "../../../simulation/program.js";
+import type { Program } from "../../../simulation/kernel/program.js";
 import type { Fixture } from "../../support/fixture.js";
 import { PODS, statusOf } from "../one-pod.js";
 import { type KubeletHarness, type KubeletHarnessOptions, startKubeletHarness } from "./harness.js";

@@ -1,6 +1,6 @@
 /** Small programs for containers of tests. */
 import { createServer } from "node:http";
-import type { Process, Program } from "../../../simulation/program.js";
+import type { Process, Program } from "../../../simulation/kernel/program.js";
 
 const forEver = (process: Process): Promise<never> => process.until(new Promise<never>(() => {}));
 

@@ -4,7 +4,7 @@ import type { ProgramOptions } from "../../../kubelet/containers/drivers/options
 import { findStorageExcess, hasStorageLimit } from "../../../kubelet/containers/ephemeral-storage.js";
 import type { KubeletEnvironment } from "../../../kubelet/launch-config/pod-environment.js";
 import { newPodRecord } from "../../../kubelet/pod/records.js";
-import type { Program } from "../../../simulation/program.js";
+import type { Program } from "../../../simulation/kernel/program.js";
 import { statusOf } from "../one-pod.js";
 import { startKubeletHarness } from "./harness.js";
 import { PROGRAMS } from "./programs.js";

@@ -10,7 +10,7 @@ import { takeStartSnapshot } from "../../../kubelet/launch-config/start.js";
 import type { StoredService } from "../../../kubelet/network/endpoints.js";
 import type { ContainerRecord } from "../../../kubelet/pod/records.js";
 import type { ConfigObject } from "../../../kubelet/pod/start-inputs.js";
-import type { Mount, VolumeFile } from "../../../simulation/container.js";
+import type { Mount, VolumeFile } from "../../../simulation/container/index.js";
 
 const POD: Pod = {
   metadata: {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isDue, readCrontab } from "../../../simulation/shell/system/cron/schedule.js";
+import { isDue, readCrontab } from "../../../simulation/commands/system/cron/schedule.js";
 import { boot } from "../boot.js";
 import { cluster, execute, START } from "../containers.js";
 import { server } from "./names.js";

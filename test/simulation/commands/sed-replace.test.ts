@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { Regex } from "../../../simulation/shell/text/regex.js";
-import { replace } from "../../../simulation/shell/text/sed/replace.js";
+import { replace } from "../../../simulation/commands/text/sed/replace.js";
+import { Regex } from "../../../simulation/lib/regex/index.js";
 
 describe("sed: substitution", () => {
   it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type DnsFailure, type ResolverKind, searchName } from "../../../simulation/shell/system/dns/search.js";
+import { type DnsFailure, type ResolverKind, searchName } from "../../../simulation/lib/dns/search.js";
 
 /** The response to a query. `a` stands for an address. */
 const FAILURES: Readonly<Record<string, DnsFailure>> = {

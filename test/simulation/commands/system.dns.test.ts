@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { bindNslookup } from "../../../simulation/commands/network/dig.js";
+import { nslookup128 } from "../../../simulation/commands/network/nslookup.js";
 import { file, folder } from "../../../simulation/files/layer.js";
 import { DEV_NULL } from "../../../simulation/kernel/descriptor.js";
-import { bindNslookup } from "../../../simulation/shell/system/dig.js";
-import { decodeAnswer, encodeQuestion, ipv6Text, reverseName } from "../../../simulation/shell/system/dns/message.js";
-import { nslookup128 } from "../../../simulation/shell/system/nslookup.js";
+import { decodeAnswer, encodeQuestion, ipv6Text, reverseName } from "../../../simulation/lib/dns/message.js";
 import { boot, collector } from "../boot.js";
 import { RESOLV, server } from "./names.js";
 import { type Step, steps } from "./steps.js";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { COMMANDS } from "../../../simulation/commands/index.js";
 import { executable, folder } from "../../../simulation/files/layer.js";
 import { memoryVolume } from "../../../simulation/files/memory.js";
 import { DEV_NULL } from "../../../simulation/kernel/descriptor.js";
-import { COMMANDS } from "../../../simulation/shell/commands.js";
 import { boot } from "../boot.js";
 import { type Step, steps } from "./steps.js";
 

@@ -1,7 +1,7 @@
 /** Tables of commands and what they answer. */
 import { expect, it } from "vitest";
 import { file, folder } from "../../../simulation/files/layer.js";
-import type { Program } from "../../../simulation/program.js";
+import type { Program } from "../../../simulation/kernel/program.js";
 import { boot } from "../boot.js";
 
 export interface Case {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DEV_NULL } from "../../../simulation/kernel/descriptor.js";
 import { pipe } from "../../../simulation/kernel/pipe.js";
-import { Regex } from "../../../simulation/shell/text/regex.js";
+import { Regex } from "../../../simulation/lib/regex/index.js";
 import { boot, given } from "../boot.js";
 import { answers } from "./text.cases.js";
 

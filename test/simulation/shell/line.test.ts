@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { LineEditor } from "../../../simulation/shell/terminal/line.js";
+import { LineEditor } from "../../../simulation/lib/terminal/line.js";
 import { random } from "../random.js";
 import { Screen } from "../screen.js";
 

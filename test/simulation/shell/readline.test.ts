@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { file, folder } from "../../../simulation/files/layer.js";
-import type { Program } from "../../../simulation/program.js";
+import type { Program } from "../../../simulation/kernel/program.js";
 import { typed } from "./typing.js";
 
 const names = (count: number) =>

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { COMMANDS } from "../../../simulation/commands/index.js";
 import { file, folder, link } from "../../../simulation/files/layer.js";
-import { COMMANDS } from "../../../simulation/shell/commands.js";
 import { boot, collector, given } from "../boot.js";
 
 /**

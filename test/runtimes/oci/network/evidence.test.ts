@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parseListeners } from "../../../../runtimes/oci/network/listeners.js";
 import { LookupRecorder } from "../../../../runtimes/oci/network/lookups.js";
 import type { NetworkAttempt } from "../../../../simulation/kernel/attempts.js";
-import { encodeQuestion } from "../../../../simulation/shell/system/dns/message.js";
+import { encodeQuestion } from "../../../../simulation/lib/dns/message.js";
 
 const SEARCH = { searchDomains: ["shop.svc.cluster.local", "svc.cluster.local", "cluster.local"], ndots: 5 };
 const EXISTING = "db.shop.svc.cluster.local";

@@ -10,8 +10,8 @@ import type { Frontend } from "../../../../kubelet/kube-proxy/index.js";
 import * as commands from "../../../../runtimes/host/commands.js";
 import { RuleUpdater } from "../../../../runtimes/oci/network/updater.js";
 import type { SocketPeer } from "../../../../simulation/kernel/network.js";
-import type { PodProgram } from "../../../../simulation/own/types.js";
-import type { NetworkStack } from "../../../../simulation/program.js";
+import type { NetworkStack } from "../../../../simulation/kernel/program.js";
+import type { PodProgram } from "../../../../simulation/modules/types.js";
 import { pod } from "../../fixtures.js";
 import { SMALL, startWithImages } from "../fixtures.js";
 

@@ -1,0 +1,44 @@
+/** The busybox multi-call binary. */
+import { SystemError } from "../errors.js";
+import type { Program } from "../kernel/program.js";
+import { baseName } from "./files/copying.js";
+
+const FOLDERS = ["/bin", "/sbin", "/usr/bin", "/usr/sbin"];
+const EXIT_CANNOT_EXECUTE = 126;
+const EXIT_NOT_FOUND = 127;
+
+export const busybox: Program = async (process) => {
+  const [, name, ...args] = process.args;
+  const { files, stdout, stderr } = process;
+  if (name === undefined || name === "--help") {
+    await stdout.write(
+      "BusyBox v1.37.0 () multi-call binary.\n\nUsage: busybox [function [arguments]...]\n   or: busybox --list[-full]\n",
+    );
+    return 0;
+  }
+
+  const folders = FOLDERS.filter((folder) => files.kind(folder));
+  if (name === "--list") {
+    const names = folders.flatMap((folder) =>
+      files.names(folder).filter((applet) => files.stat(`${folder}/${applet}`).program),
+    );
+    const sortedNames = [...new Set(names)].sort();
+    await stdout.write(sortedNames.map((applet) => `${applet}\n`).join(""));
+    return 0;
+  }
+
+  const path = folders
+    .map((folder) => `${folder}/${baseName(name)}`)
+    .find((candidate) => files.kind(candidate) === "file");
+  if (path === undefined) {
+    await stderr.write(`${name}: applet not found\n`);
+    return EXIT_NOT_FOUND;
+  }
+  try {
+    return await process.become([path, ...args]);
+  } catch (error) {
+    if (!(error instanceof SystemError) || process.args[0] === path) throw error;
+    await stderr.write(`${name}: ${error.message}\n`);
+    return EXIT_CANNOT_EXECUTE;
+  }
+};

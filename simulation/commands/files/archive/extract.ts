@@ -1,0 +1,98 @@
+import { SystemError, WriteError } from "../../../errors.js";
+import { mayChangeOwners } from "../../../files/capabilities.js";
+import type { ProcessFiles } from "../../../files/files.js";
+import { isGnu, lookUpId, readGroups, readUsers } from "../../../files/users.js";
+import type { Process } from "../../../kernel/program.js";
+import { tryOrReport } from "../../../lib/command-line/complain.js";
+import { lstatIfExists } from "../copying.js";
+import { makeFolders } from "../mkdir.js";
+import type { TarMember } from "./member.js";
+
+interface ExtractOptions {
+  /** How many leading parts of each name to remove. */
+  readonly stripComponents: number;
+  readonly keepTime: boolean;
+  readonly keepOwner: boolean;
+  readonly keepMode: boolean;
+  /** Does not replace existing files. */
+  readonly keepOld: boolean;
+}
+
+type Bytes = AsyncIterable<Uint8Array>;
+
+const stripComponents = (name: string, strip: number): string =>
+  name
+    .split("/")
+    .filter((part) => part !== "" && part !== ".")
+    .slice(strip)
+    .join("/");
+
+async function createMember(files: ProcessFiles, path: string, member: TarMember, bytes: Bytes): Promise<void> {
+  const existing = lstatIfExists(files, path);
+  if (member.kind === "directory") {
+    if (existing?.kind !== "directory" && files.kind(path) !== "directory") makeFolders(files, path);
+    return;
+  }
+  if (existing?.kind === "directory") throw new SystemError("EISDIR");
+  // Remove the existing file first, so that the write does not follow a symlink or change other hard links.
+  if (existing) files.remove(path);
+  // The kind "link" is a symbolic link.
+  if (member.kind === "link") return files.makeLink(path, member.linkTarget);
+  const handle = files.open(path, { write: true, create: true, exclusive: true, mode: member.mode & 0o777 });
+  try {
+    for await (const piece of bytes) handle.write(piece);
+  } finally {
+    handle.close();
+  }
+}
+
+/**
+ * Returns a function that extracts one member into the working directory. On failure, that function prints the error
+ * and returns false.
+ */
+export function createExtractor(
+  process: Process,
+  options: ExtractOptions,
+): (member: TarMember, bytes: Bytes) => Promise<boolean> {
+  const { files } = process;
+  const users = readUsers(files);
+  const groups = readGroups(files);
+  const restoreAttributes = (path: string, member: TarMember): void => {
+    // Symbolic links ("link") and hard links ("join") are left as they were created.
+    if (member.kind === "link" || member.kind === "join") return;
+    if (mayChangeOwners(files) && options.keepOwner)
+      files.setOwner(path, lookUpId(users, member.user) ?? member.uid, lookUpId(groups, member.group) ?? member.gid);
+    files.setMode(path, options.keepMode ? member.mode : member.mode & 0o777 & ~files.umask);
+    if (options.keepTime) files.setTime(path, member.mtimeMs);
+  };
+
+  const extractTo = async (path: string, member: TarMember, bytes: Bytes): Promise<true> => {
+    if (path.split("/").includes("..")) throw new SystemError("EINVAL");
+    if (path.includes("/")) {
+      const parentFolder = path.replace(/\/[^/]*$/, "");
+      makeFolders(files, parentFolder);
+    }
+    if (member.kind === "join") {
+      if (lstatIfExists(files, path)) files.remove(path);
+      files.hardLink(path, stripComponents(member.linkTarget, options.stripComponents));
+    } else await createMember(files, path, member, bytes);
+    restoreAttributes(path, member);
+    return true;
+  };
+
+  return async (member, bytes) => {
+    const path = stripComponents(member.name, options.stripComponents);
+    if (path === "" || (options.keepOld && lstatIfExists(files, path))) return true;
+    // The kind "join" is a hard link.
+    const noun = member.kind === "join" ? "link" : member.kind;
+    try {
+      const done = await tryOrReport(process, `can't create ${noun} '${path}'`, () => extractTo(path, member, bytes));
+      return done ?? false;
+    } catch (error) {
+      // GNU tar goes on with the next member, and BusyBox ends.
+      if (!(error instanceof WriteError && isGnu(files))) throw error;
+      await process.stderr.write(`tar: ${path}: Cannot write: ${error.message}\n`);
+      return false;
+    }
+  };
+}

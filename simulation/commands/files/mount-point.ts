@@ -1,0 +1,25 @@
+import { SystemError } from "../../errors.js";
+import { isGnu } from "../../files/users.js";
+import type { Program } from "../../kernel/program.js";
+import { printError } from "../../lib/command-line/complain.js";
+import { readOptions, UsageError } from "../../lib/command-line/options.js";
+
+export const mountpoint: Program = async (process) => {
+  const options = readOptions(process.args, "q,quiet");
+  const [path] = options.operands;
+  if (path === undefined) throw new UsageError("missing operand");
+  const { files } = process;
+  try {
+    files.stat(path);
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    if (!options.has("q")) await printError(process, `${path}: ${error.message}`);
+    return 1;
+  }
+  const real = files.real(path);
+  const isMounted = files.mounts().some((mount) => mount.path === real);
+  if (!options.has("q")) await process.stdout.write(`${path} is ${isMounted ? "" : "not "}a mountpoint\n`);
+  if (isMounted) return 0;
+  // The exit code for "not a mountpoint" is 32 in GNU images, and 1 in busybox.
+  return isGnu(files) ? 32 : 1;
+};

@@ -1,0 +1,76 @@
+/** Commands that show and change mounts. */
+
+import { SystemError } from "../../errors.js";
+import { checkCapability } from "../../files/capabilities.js";
+import { memoryVolume } from "../../files/memory.js";
+import type { Process, Program } from "../../kernel/program.js";
+import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
+import { printError } from "../../lib/command-line/complain.js";
+import { CommandError, readOptions } from "../../lib/command-line/options.js";
+
+/** The default size of a tmpfs. It stands for half of the machine's memory, which is Linux's default. */
+const DEFAULT_TMPFS_SIZE = 4 * 1024 ** 3;
+const UNITS: Readonly<Record<string, number>> = { "": 1, k: 1024, m: 1024 ** 2, g: 1024 ** 3 };
+
+/** Parses the size in tmpfs mount options, such as `size=64m`. */
+function parseTmpfsSize(options: string): number {
+  const [, number, unit = ""] = /(?:^|,)size=(\d+)([kmg]?)/i.exec(options) ?? [];
+  return number === undefined ? DEFAULT_TMPFS_SIZE : Number(number) * UNITS[unit.toLowerCase()];
+}
+
+const formatMounts = (process: Process, type: string | undefined): string =>
+  process.files
+    .mounts()
+    .filter((entry) => type === undefined || entry.type === type)
+    .map((entry) => `${entry.device} on ${entry.path} type ${entry.type} (${entry.readOnly ? "ro" : "rw"},relatime)\n`)
+    .join("");
+
+/** Busybox's exit code when mount(2) fails. */
+const EXIT_MOUNT_FAILED = 255;
+
+export const mount: Program = async (process) => {
+  const options = readOptions(process.args, "art:o:B,bind");
+  const [device, path] = options.operands;
+  const type = options.value("t");
+  const mountOptions = options.value("o") ?? "";
+  if (device === undefined) {
+    await process.stdout.write(formatMounts(process, type));
+    return 0;
+  }
+  if (!checkCapability(process, "SYS_ADMIN", "mount")) throw new CommandError("permission denied (are you root?)");
+  if (path === undefined) throw new CommandError(`can't find ${device} in /etc/fstab`);
+
+  const isBindMount = options.has("B") || mountOptions.split(",").some((word) => word === "bind" || word === "rbind");
+  try {
+    if (!isBindMount && type !== "tmpfs") throw new SystemError("ENODEV", notSimulatedMessage("this file system"));
+    if (options.has("r") || mountOptions.split(",").includes("ro")) await warnOfIgnored(process, ["ro"]);
+    process.files.mount(
+      path,
+      isBindMount
+        ? { from: device }
+        : memoryVolume({ capacityBytes: parseTmpfsSize(mountOptions), device, now: () => process.now() }),
+    );
+    return 0;
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    await printError(process, `mounting ${device} on ${path} failed: ${error.message}`);
+    return EXIT_MOUNT_FAILED;
+  }
+};
+
+export const umount: Program = async (process) => {
+  const { operands } = readOptions(process.args, "rlfdt:");
+  const mayChange = checkCapability(process, "SYS_ADMIN", "umount");
+  let code = 0;
+  for (const path of operands) {
+    try {
+      if (!mayChange) throw new SystemError("EPERM");
+      process.files.unmount(path);
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      await printError(process, `can't unmount ${path}: ${error.message}`);
+      code = 1;
+    }
+  }
+  return operands.length === 0 ? 1 : code;
+};

@@ -1,0 +1,31 @@
+import { SystemError } from "../../errors.js";
+import type { Program } from "../../kernel/program.js";
+import { forEachOperand } from "../../lib/command-line/complain.js";
+import { readOptions, UsageError } from "../../lib/command-line/options.js";
+
+/** Removes trailing slashes, but leaves the path `/` unchanged. */
+const trimTrailingSlashes = (path: string): string => path.replace(/(?<=.)\/+$/, "");
+const removeLastComponent = (path: string): string => path.replace(/\/+[^/]*$/, "");
+
+export const rmdir: Program = async (process) => {
+  const options = readOptions(process.args, "p,parents i,ignore-fail-on-non-empty");
+  if (options.operands.length === 0) throw new UsageError("missing operand");
+  return forEachOperand(
+    process,
+    options.operands,
+    (path) => {
+      let current = trimTrailingSlashes(path);
+      try {
+        process.files.removeFolder(current);
+        while (options.has("p") && current.includes("/")) {
+          current = removeLastComponent(current);
+          if (current !== "") process.files.removeFolder(current);
+        }
+      } catch (error) {
+        const isIgnored = options.has("i") && error instanceof SystemError && error.code === "ENOTEMPTY";
+        if (!isIgnored) throw error;
+      }
+    },
+    (path, text) => `'${path}': ${text}`,
+  );
+};

@@ -1,0 +1,163 @@
+/** The `stat` and `file` commands. */
+import { isWithin } from "../../../api/machinery/paths.js";
+import type { MountInfo, Stat } from "../../files/files.js";
+import { lookUpName, readGroups, readUsers } from "../../files/users.js";
+import type { Process, Program } from "../../kernel/program.js";
+import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
+import { forEachOperand } from "../../lib/command-line/complain.js";
+import { checkedWidth } from "../../lib/command-line/numbers.js";
+import { CommandError, readOptions, UsageError } from "../../lib/command-line/options.js";
+import { parseTimeZone, strftime } from "../../lib/text/dates.js";
+import { formatMode } from "../../lib/text/modes.js";
+import { roundUpToBlocks } from "../../lib/text/sizes.js";
+import { decodeSedEscapes } from "../text/sed/replace.js";
+
+const KINDS = { file: "regular file", directory: "directory", link: "symbolic link", socket: "socket" } as const;
+const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000, socket: 0o140000 } as const;
+const typeOf = ({ kind, isSocket }: Stat): keyof typeof KINDS => (isSocket ? "socket" : kind);
+/** The device number reported for all files. Inode numbers are unique across file systems. */
+const DEVICE = 0x39;
+
+/** The innermost mount that contains a path. */
+export function findMount(mounts: readonly MountInfo[], realPath: string): MountInfo {
+  const enclosingMounts = mounts.filter(({ path }) => path === "/" || isWithin(realPath, path));
+  return enclosingMounts.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
+}
+
+/** Returns the value of each format directive, by its letter: `s` for `%s`, and so on. */
+function fileDirectives(process: Process, path: string, stat: Stat): Readonly<Record<string, () => string | number>> {
+  const { files } = process;
+  const zone = parseTimeZone(process.env.get("TZ"));
+  const time = (): string => strftime("%Y-%m-%d %H:%M:%S.%N %z", stat.modified, zone);
+  const seconds = (): number => Math.floor(stat.modified / 1000);
+  const linkSuffix = (): string => (stat.kind === "link" ? ` -> ${files.readLink(path)}` : "");
+  return {
+    n: () => path,
+    N: () => (stat.kind === "link" ? `'${path}' -> '${files.readLink(path)}'` : `'${path}'`),
+    L: () => `${path}${linkSuffix()}`,
+    s: () => stat.size,
+    b: () => (stat.kind === "link" ? 0 : roundUpToBlocks(stat.size) / 512),
+    B: () => 512,
+    o: () => 4096,
+    a: () => stat.mode.toString(8),
+    A: () => formatMode(stat),
+    f: () => (stat.mode | TYPE_BITS[typeOf(stat)]).toString(16),
+    F: () => (typeOf(stat) === "file" && stat.size === 0 ? "regular empty file" : KINDS[typeOf(stat)]),
+    u: () => stat.uid,
+    g: () => stat.gid,
+    U: () => lookUpName(readUsers(files), stat.uid) ?? "UNKNOWN",
+    G: () => lookUpName(readGroups(files), stat.gid) ?? "UNKNOWN",
+    i: () => stat.inode,
+    h: () => stat.links,
+    d: () => DEVICE,
+    D: () => DEVICE.toString(16),
+    m: () => findMount(files.mounts(), files.real(path)).path,
+    t: () => 0,
+    T: () => 0,
+    x: time,
+    y: time,
+    z: time,
+    X: seconds,
+    Y: seconds,
+    Z: seconds,
+    w: () => "-",
+    W: () => 0,
+    "%": () => "%",
+  };
+}
+
+const DEFAULT_FORMAT = [
+  "  File: %L",
+  "  Size: %-10s\tBlocks: %-10b IO Block: %-6o %F",
+  "Device: %Dh/%dd\tInode: %-10i  Links: %h",
+  "Access: (%04a/%A)  Uid: (%5u/%8U)   Gid: (%5g/%8G)",
+  "Access: %x",
+  "Modify: %y",
+  "Change: %z",
+  "",
+].join("\n");
+
+/** Expands directives such as `%s`, `%-10s` (left-aligned) and `%04a` (zero-padded). */
+function applyFormat(format: string, values: Readonly<Record<string, () => string | number>>): string {
+  return format.replace(
+    /%(-?)(0?)(\d*)([a-zA-Z%])/g,
+    (match, left: string, zero: string, width: string, letter: string) => {
+      if (!Object.hasOwn(values, letter)) throw new CommandError(unsimulatedOrUnknown(`the directive ${match}`));
+      const text = String(values[letter]());
+      return left ? text.padEnd(checkedWidth(Number(width))) : text.padStart(checkedWidth(Number(width)), zero || " ");
+    },
+  );
+}
+
+function formatFileSystem(process: Process, path: string, format: string | undefined): string {
+  const { type, size, used } = findMount(process.files.mounts(), process.files.real(path));
+  const blocks = (bytes: number): number => Math.floor(bytes / 4096);
+  const values = {
+    n: () => path,
+    T: () => type,
+    s: () => 4096,
+    S: () => 4096,
+    b: () => blocks(size),
+    f: () => blocks(size - used),
+    a: () => blocks(size - used),
+  };
+  return applyFormat(
+    format ??
+      '  File: "%n"\n    ID: 0        Namelen: 255     Type: %T\nBlock size: %s\nBlocks: Total: %b Free: %f Available: %a',
+    values,
+  );
+}
+
+export const stat: Program = async (process) => {
+  const options = readOptions(process.args, "c,format: L,dereference f,file-system t,terse --printf:");
+  if (options.operands.length === 0) throw new UsageError("missing operand");
+  const { files } = process;
+  const format =
+    options.value("printf") ??
+    options.value("c") ??
+    (options.has("t") ? "%n %s %b %f %u %g %D %i %h %t %T %X %Y %Z %W %o" : undefined);
+  return forEachOperand(
+    process,
+    options.operands,
+    async (path) => {
+      if (options.has("f")) return process.stdout.write(`${formatFileSystem(process, path, format)}\n`);
+      const found = options.has("L") ? files.stat(path) : files.lstat(path);
+      const text = applyFormat(format ?? DEFAULT_FORMAT, fileDirectives(process, path, found));
+      if (options.has("printf")) await process.stdout.write(decodeSedEscapes(text));
+      else await process.stdout.write(format === undefined ? text : `${text}\n`);
+    },
+    (path, text) => `can't stat '${path}': ${text}`,
+  );
+};
+
+/** Detects a file's type from its first bytes, and returns the description that `file` prints. */
+function describeContents(bytes: Uint8Array): string {
+  const text = Buffer.from(bytes);
+  const magic = text.toString("latin1", 0, 8);
+  const shebang = /^#!\s*(\S+)/.exec(text.toString("latin1", 0, 80));
+  if (bytes.length === 0) return "empty";
+  if (shebang)
+    return `${/\b(ba|da|a)?sh$/.test(shebang[1]) ? "POSIX shell" : `a ${shebang[1]}`} script, ASCII text executable`;
+  if (magic.startsWith("\x7fELF")) return "ELF 64-bit LSB executable";
+  if (magic.startsWith("\x1f\x8b")) return "gzip compressed data";
+  if (magic.startsWith("\x89PNG")) return "PNG image data";
+  if (magic.startsWith("PK\x03\x04")) return "Zip archive data";
+  if (text.toString("latin1", 257, 262) === "ustar") return "POSIX tar archive";
+  if (text.includes(0)) return "data";
+  if (text.every((byte) => byte < 128)) return /^\s*[[{]/.test(text.toString()) ? "JSON text data" : "ASCII text";
+  return text.toString().includes("\ufffd") ? "data" : "Unicode text, UTF-8 text";
+}
+
+export const file: Program = async (process) => {
+  const options = readOptions(process.args, "b,brief L,dereference");
+  const { files } = process;
+  const describeFile = (path: string): string => {
+    const found = options.has("L") ? files.stat(path) : files.lstat(path);
+    if (found.kind === "link") return `symbolic link to ${files.readLink(path)}`;
+    return found.kind === "directory" ? "directory" : describeContents(files.read(path, 4096));
+  };
+  const printType = (path: string): Promise<void> =>
+    process.stdout.write(`${options.has("b") ? "" : `${path}: `}${describeFile(path)}\n`);
+  await forEachOperand(process, options.operands, printType, (path, text) => `cannot open '${path}' (${text})`);
+  return 0;
+};

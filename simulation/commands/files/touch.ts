@@ -1,0 +1,38 @@
+import type { Program } from "../../kernel/program.js";
+import { warnOfIgnored } from "../../kernel/unsimulated.js";
+import { forEachOperand } from "../../lib/command-line/complain.js";
+import { readOptions, UsageError } from "../../lib/command-line/options.js";
+import { parseTimeZone } from "../../lib/text/dates.js";
+import { type DateParser, parseDate } from "../../lib/text/parse-date.js";
+
+/** Moves the year of `touch -t [[CC]YY]MMDDhhmm[.ss]` after the minutes, which gives the format that `date` accepts. */
+const yearLast = (dateText: string): string => dateText.replace(/^((?:\d\d)?\d\d)(\d{8})(\.\d\d)?$/, "$2$1$3");
+
+export const createTouch =
+  (parse: DateParser): Program =>
+  async (process) => {
+    const options = readOptions(process.args, "c,no-create h,no-dereference d,date: r,reference: amt:");
+    const { files } = process;
+    if (options.operands.length === 0) throw new UsageError("missing file operand");
+
+    const [date, stamp, reference] = ["d", "t", "r"].map(options.value);
+    const dateText = date ?? (stamp === undefined ? undefined : yearLast(stamp));
+    let time: number | undefined;
+    if (reference !== undefined) time = files.stat(reference).modified;
+    else if (dateText === undefined) time = process.now();
+    else time = parse(dateText, process.now(), parseTimeZone(process.env.get("TZ")));
+    if (time === undefined) throw new UsageError(`invalid date '${date ?? stamp}'`);
+
+    if (options.has("h")) await warnOfIgnored(process, ["-h"]);
+    // Files have no access time.
+    const keepsTime = options.has("a") && !options.has("m");
+    return forEachOperand(process, options.operands, (path) => {
+      if (!files.kind(path)) {
+        if (options.has("c")) return;
+        files.open(path, { write: true, create: true }).close();
+      }
+      files.setTime(path, keepsTime ? files.stat(path).modified : time);
+    });
+  };
+
+export const touch = createTouch(parseDate);

@@ -1,0 +1,65 @@
+import { SystemError } from "../../errors.js";
+import type { Process, Program } from "../../kernel/program.js";
+import { printingProgram } from "../../lib/command-line/complain.js";
+import { CommandError, type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
+import { parseTimeZone, strftime, UTC } from "../../lib/text/dates.js";
+import { type DateParser, parseDate } from "../../lib/text/parse-date.js";
+
+const ISO_FORMATS: Readonly<Record<string, string>> = {
+  date: "%Y-%m-%d",
+  hours: "%Y-%m-%dT%H%:z",
+  minutes: "%Y-%m-%dT%H:%M%:z",
+  seconds: "%Y-%m-%dT%H:%M:%S%:z",
+  ns: "%Y-%m-%dT%H:%M:%S,%N%:z",
+};
+
+/** Matches the operand that sets the date, `MMDDhhmm[[CC]YY][.ss]`. */
+const SET_OPERAND = /^(?:\d\d){4,6}(?:\.\d\d)?$/;
+
+/** A precision may be abbreviated. An empty one selects the first, `date`. */
+function findIsoFormat(precision: string, option: string): string {
+  const name = Object.keys(ISO_FORMATS).find((candidate) => candidate.startsWith(precision));
+  if (!name) throw new UsageError(`invalid argument '${precision}' to '${option}'`);
+  return ISO_FORMATS[name];
+}
+
+/** Returns the output format that `--rfc-3339`, `-I` or `-R` selects, in that order of precedence. */
+function formatFromOptions(options: CommandOptions): string | undefined {
+  const rfcPrecision = options.value("rfc-3339");
+  if (rfcPrecision !== undefined) return findIsoFormat(rfcPrecision, "--rfc-3339").replace("T", " ").replace(",", ".");
+  const isoPrecision = options.value("I");
+  if (isoPrecision !== undefined) return findIsoFormat(isoPrecision, "-I");
+  return options.has("R") ? "%a, %d %b %Y %H:%M:%S %z" : undefined;
+}
+
+function formatRequestedDate(process: Process, parse: DateParser): string {
+  const options = readOptions(
+    process.args,
+    "u,utc,universal R,rfc-2822,rfc-email d,date: r,reference: s,set: I,iso-8601:: --rfc-3339:",
+  );
+  const { files, env } = process;
+  const zone = options.has("u") ? UTC : parseTimeZone(env.get("TZ"));
+  const text = options.value("d");
+  const reference = options.value("r");
+  const [format = "+%a %b %e %H:%M:%S %Z %Y", ...others] = options.operands;
+
+  const newDate = options.value("s") ?? (format.startsWith("+") ? undefined : format);
+  if (newDate !== undefined) {
+    const isValid = SET_OPERAND.test(newDate) || parse(newDate, process.now(), zone) !== undefined;
+    throw new CommandError(isValid ? "can't set date: Operation not permitted" : `invalid date '${newDate}'`);
+  }
+  if (others.length > 0) throw new UsageError(`extra operand '${others[0]}'`);
+  if (reference !== undefined && !files.kind(reference))
+    throw new UsageError(`can't stat '${reference}': ${new SystemError("ENOENT").message}`);
+
+  let ms: number | undefined = process.dateNow();
+  if (reference !== undefined) ms = files.stat(reference).modified;
+  else if (text !== undefined) ms = parse(text, ms, zone);
+  if (ms === undefined) throw new UsageError(`invalid date '${text}'`);
+  const outputFormat = formatFromOptions(options) ?? format.slice("+".length);
+  return `${strftime(outputFormat, ms, zone)}\n`;
+}
+
+export const createDate = (parse: DateParser): Program =>
+  printingProgram((process) => formatRequestedDate(process, parse));
+export const date = createDate(parseDate);

@@ -1,0 +1,123 @@
+/** `kill`, `killall` and `pidof`. */
+
+import type { ContainerMachine, Process, ProcessInfo, Program } from "../../kernel/program.js";
+import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
+import { printError } from "../../lib/command-line/complain.js";
+import { UsageError } from "../../lib/command-line/options.js";
+import { shortName } from "./ps.js";
+
+const NAMES = Object.keys(SIGNALS) as Signal[];
+
+interface SignalArguments {
+  /** Undefined for `-0`, which only checks whether a process exists. */
+  readonly signal: Signal | undefined;
+  readonly rest: readonly string[];
+}
+
+/** Splits off a leading signal option, such as `-9`, `-TERM` or `-s TERM`. */
+export function splitSignal(words: readonly string[]): { readonly name: string; readonly rest: readonly string[] } {
+  const [first = "", second = ""] = words;
+  const operandsFrom = (index: number): readonly string[] => words.slice(words[index] === "--" ? index + 1 : index);
+  if (first === "-s" || first === "-n") return { name: second, rest: operandsFrom(2) };
+  if (/^-[^-]/.test(first)) return { name: first.slice(1), rest: operandsFrom(1) };
+  return { name: "TERM", rest: operandsFrom(0) };
+}
+
+/** Parses the signal option and the remaining arguments. Throws UsageError. */
+function parseSignalArgs(words: readonly string[]): SignalArguments {
+  const { name, rest } = splitSignal(words);
+  const signal = parseSignal(name);
+  if (!signal && name !== "0") throw new UsageError(`bad signal name '${name}'`);
+  return { signal, rest };
+}
+
+/**
+ * Sends a signal, and returns whether the process exists. A negative `pid` names a process group. If `signal` is
+ * undefined, nothing is sent.
+ */
+export const sendSignal = (machine: ContainerMachine, pid: number, signal: Signal | undefined): boolean =>
+  signal
+    ? machine.signal(pid, signal)
+    : machine.processes().some((info) => (pid < 0 ? info.group === -pid : info.pid === pid));
+
+/** Implements `kill -l`. Lists all signals, or converts between signal names and numbers. */
+function listSignals(words: readonly string[]): string {
+  if (words.length === 0) return NAMES.map((name) => `${String(SIGNALS[name]).padStart(2)}) ${name}\n`).join("");
+  return words
+    .map((word) => {
+      // The number can also be the exit code of a killed process, which is 128 plus the signal number.
+      const signal = parseSignal(/^\d+$/.test(word) ? String(Number(word) % 128) : word);
+      if (!signal) throw new UsageError(`unknown signal '${word}'`);
+      return `${/^\d+$/.test(word) ? signal : SIGNALS[signal]}\n`;
+    })
+    .join("");
+}
+
+/** Implements the `kill` program, and `killall -l`. */
+async function runKill(process: Process, words: readonly string[]): Promise<number> {
+  if (words[0] === "-l") {
+    await process.stdout.write(listSignals(words.slice(1)));
+    return 0;
+  }
+  const { signal, rest } = parseSignalArgs(words);
+  if (rest.length === 0) throw new UsageError("you need to specify whom to kill");
+  let code = 0;
+  for (const word of rest) {
+    const pid = /^-?\d+$/.test(word) ? Number(word) : undefined;
+    if (pid !== undefined && sendSignal(process.machine, pid, signal)) continue;
+    await printError(
+      process,
+      pid === undefined ? `invalid number '${word}'` : `can't kill pid ${pid}: No such process`,
+    );
+    code = 1;
+  }
+  return code;
+}
+
+export const kill: Program = (process) => runKill(process, process.args.slice(1));
+
+const findByName = (process: Process, names: readonly string[]): readonly ProcessInfo[] =>
+  process.machine
+    .processes()
+    .filter(
+      (info) => info.pid !== process.pid && names.some((name) => name === shortName(info) || name === info.args[0]),
+    );
+
+export const killall: Program = async (process) => {
+  const words = process.args.slice(1);
+  if (words[0] === "-l") return runKill(process, words);
+  const isQuiet = words[0] === "-q";
+  const { signal, rest } = parseSignalArgs(isQuiet ? words.slice(1) : words);
+  if (rest.length === 0) throw new UsageError("you need to specify whom to kill");
+  let code = 0;
+  for (const name of rest) {
+    const found = findByName(process, [name]);
+    if (signal) {
+      for (const { pid } of found) process.machine.signal(pid, signal);
+    }
+    if (found.length > 0) continue;
+    if (!isQuiet) await printError(process, `${name}: no process killed`);
+    code = 1;
+  }
+  return code;
+};
+
+/** Finds processes by name in the node's `/proc`. Returns undefined unless the command runs on the node. */
+function findNodePids({ files }: Process, names: readonly string[]): number[] | undefined {
+  if (files.kind("/proc/self") || !files.kind("/proc/1/comm")) return undefined;
+  const nameOf = (pid: string): string =>
+    Buffer.from(files.read(`/proc/${pid}/comm`))
+      .toString()
+      .trim();
+  const pids = files.names("/proc").filter((name) => /^\d+$/.test(name) && names.includes(nameOf(name)));
+  return pids.map(Number).sort((a, b) => a - b);
+}
+
+export const pidof: Program = async (process) => {
+  const words = process.args.slice(1);
+  const names = words.filter((word) => !word.startsWith("-"));
+  const found = findNodePids(process, names) ?? findByName(process, names).map(({ pid }) => pid);
+  const shown = (words.includes("-s") ? found.slice(0, 1) : found).reverse();
+  if (shown.length > 0) await process.stdout.write(`${shown.join(" ")}\n`);
+  return shown.length > 0 ? 0 : 1;
+};

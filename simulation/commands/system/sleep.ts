@@ -1,0 +1,37 @@
+import { keepDeadline } from "../../kernel/history.js";
+import type { Program } from "../../kernel/program.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
+import { UsageError } from "../../lib/command-line/options.js";
+
+const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
+
+/** Parses a duration such as `1.5`, `10m` or `infinity` into milliseconds. Throws UsageError. */
+export function parseDuration(text: string): number {
+  if (/^inf(inity)?$/i.test(text)) return Number.POSITIVE_INFINITY;
+  const [, digits, unit = ""] = /^(\d+\.?\d*|\.\d+)([smhd]?)$/.exec(text) ?? [];
+  if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
+  return Number(digits) * SECONDS_PER_UNIT[unit] * 1000;
+}
+
+/** Ten years. A longer sleep takes several timers, because a timer needs a finite date. */
+const MAX_TIMER_MS = 3.15e11;
+
+export const sleep: Program = async (process) => {
+  const words = process.args.slice(1).filter((word) => word !== "--");
+  if (words.length === 0) throw new UsageError("missing operand");
+  if (/^--(help|version)$/.test(words[0])) throw new UsageError(notSimulatedMessage(`option ${words[0]}`));
+  const totalMs = keepDeadline(
+    process,
+    words.map(parseDuration).reduce((sum, ms) => sum + ms, 0),
+  );
+  // A loop of timers without a delay would keep a manual clock from ever moving.
+  for (let leftMs = totalMs; leftMs > 0; leftMs -= MAX_TIMER_MS) await process.sleep(Math.min(leftMs, MAX_TIMER_MS));
+  return 0;
+};
+
+export const usleep: Program = async (process) => {
+  // The argument is in microseconds, but `parseDuration` reads it as seconds.
+  const ms = keepDeadline(process, parseDuration(process.args[1] ?? "") / 1e6);
+  if (ms > 0) await process.sleep(ms);
+  return 0;
+};

@@ -1,0 +1,121 @@
+/** Commands that run other commands. */
+import { SystemError } from "../../errors.js";
+import type { ProcessFiles } from "../../files/files.js";
+import { isGnu } from "../../files/users.js";
+import { waitForChild } from "../../kernel/causes.js";
+import { keepDeadline } from "../../kernel/history.js";
+import type { Child, Process, Program } from "../../kernel/program.js";
+import { parseSignal } from "../../kernel/signals.js";
+import { printError, tryOrReport } from "../../lib/command-line/complain.js";
+import { readOptions, UsageError } from "../../lib/command-line/options.js";
+import { execProgram } from "./env.js";
+import { parseDuration } from "./sleep.js";
+
+const TIMED_OUT_EXIT_CODE = 124;
+const NOT_EXECUTABLE_EXIT_CODE = 126;
+const NOT_FOUND_EXIT_CODE = 127;
+const SIGKILL_EXIT_CODE = 137;
+
+/** Starts a command; when that fails, prints the reason and returns the exit code. */
+export async function startOrReport(
+  process: Process,
+  args: readonly string[],
+  files?: ProcessFiles,
+): Promise<Child | number> {
+  try {
+    return process.run({ args, files });
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    await printError(process, `can't execute '${args[0]}': ${error.message}`);
+    return error.code === "ENOENT" ? NOT_FOUND_EXIT_CODE : NOT_EXECUTABLE_EXIT_CODE;
+  }
+}
+
+/** Returns the command that follows the options. A leading `+` in the spec ends the options at the first operand. */
+const requireCommand = (process: Process, optionSpec: string): readonly string[] => {
+  const { operands } = readOptions(process.args, `+${optionSpec}`);
+  if (operands.length === 0) throw new UsageError("missing operand");
+  return operands;
+};
+
+export const timeout: Program = async (process) => {
+  const options = readOptions(process.args, "+ s,signal: k,kill-after: v,verbose p,preserve-status f,foreground");
+  const [duration = "", ...args] = options.operands;
+  if (args.length === 0) throw new UsageError("missing operand");
+  const signal = parseSignal(options.value("s") ?? "TERM");
+  if (!signal) throw new UsageError(`bad signal name '${options.value("s")}'`);
+  const totalMs = parseDuration(duration);
+  const ms = keepDeadline(process, totalMs);
+
+  const child = await startOrReport(process, args);
+  if (typeof child === "number") return child;
+
+  let hasTimedOut = false;
+  const killAfter = options.value("k");
+  const signalAfterTimeout: Program = async (timerProcess) => {
+    await timerProcess.sleep(ms);
+    hasTimedOut = true;
+    child.signal(signal);
+    if (killAfter !== undefined) {
+      await timerProcess.sleep(parseDuration(killAfter));
+      child.signal("KILL");
+    }
+    return 0;
+  };
+  const timer =
+    totalMs > 0 ? process.run({ args: ["timeout"], program: signalAfterTimeout, isInternal: true }) : undefined;
+
+  for (const name of ["TERM", "INT", "HUP"] as const) process.on(name, () => child.signal(name));
+  const code = await waitForChild(process, child);
+  timer?.signal("KILL");
+  if (!hasTimedOut) return code;
+
+  // After a timeout, GNU exits with 124 unless the command got SIGKILL. Busybox always passes on the command's exit
+  // code.
+  const preservesCode = !isGnu(process.files) || options.has("p") || code === SIGKILL_EXIT_CODE;
+  return preservesCode ? code : TIMED_OUT_EXIT_CODE;
+};
+
+export const time: Program = async (process) => {
+  const options = readOptions(process.args, "+p");
+  if (options.operands.length === 0) throw new UsageError("missing operand");
+  const startTime = process.now();
+  const child = await startOrReport(process, options.operands);
+  if (typeof child === "number") return child;
+  const code = await waitForChild(process, child);
+  const seconds = (process.now() - startTime) / 1000;
+
+  const report = options.has("p")
+    ? `real ${seconds.toFixed(2)}\nuser 0.00\nsys 0.00\n`
+    : `real\t${Math.floor(seconds / 60)}m ${(seconds % 60).toFixed(2)}s\nuser\t0m 0.00s\nsys\t0m 0.00s\n`;
+  await process.stderr.write(report);
+  return code;
+};
+
+export const nice: Program = async (process) => {
+  const options = readOptions(process.args, "+n:");
+  if (options.operands.length > 0) return execProgram(process, options.operands);
+  // Without a command, `nice` prints the current niceness.
+  await process.stdout.write("0\n");
+  return 0;
+};
+
+export const nohup: Program = async (process) => {
+  process.on("HUP", "ignore");
+  return execProgram(process, requireCommand(process, ""));
+};
+
+export const setsid: Program = async (process) => {
+  const child = process.run({ args: requireCommand(process, "c"), leads: true });
+  return waitForChild(process, child);
+};
+
+export const chroot: Program = async (process) => {
+  const [path, ...command] = readOptions(process.args, "+").operands;
+  if (path === undefined) throw new UsageError("missing operand");
+  const files = await tryOrReport(process, `can't change root directory to '${path}'`, () => process.files.below(path));
+  if (!files) return 1;
+  const args = command.length > 0 ? command : [process.env.get("SHELL") || "/bin/sh", "-i"];
+  const child = await startOrReport(process, args, files);
+  return typeof child === "number" ? child : waitForChild(process, child);
+};

@@ -1,0 +1,140 @@
+/** awk's built-in functions that modify variables, or take arrays or regular expressions. */
+
+import { isYieldDue, type Pausable } from "../../../../api/machinery/work.js";
+import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
+import { CommandError } from "../../../lib/command-line/options.js";
+import { Regex } from "../../../lib/regex/index.js";
+import { replaceInSteps } from "../sed/replace.js";
+import type { ReplacementPart } from "../sed/script.js";
+import type { ExpressionCompiler } from "./compiler.js";
+import { BUILTINS } from "./functions.js";
+import type { AwkMachine } from "./machine.js";
+import { splitFields } from "./record.js";
+import type { AwkExpression, AwkTarget } from "./tree.js";
+import { type AwkValue, InputText, requireArray, requireScalar } from "./values.js";
+
+type AwkCall = Extract<AwkExpression, { kind: "call" }>;
+/** `$0`, the default operand. */
+const RECORD: AwkTarget = { kind: "field", operand: { kind: "constant", value: 0 } };
+
+/**
+ * Parses the replacement string of `sub` or `gsub`. `&` stands for the matched text, and `\&` for a literal ampersand.
+ */
+function parseReplacement(text: string): ReplacementPart[] {
+  const pieces = text.match(/\\[\\&]|&|[^\\&]+|\\/g) ?? [];
+  return pieces.map((piece): ReplacementPart => {
+    if (piece === "&") return { group: 0 };
+    const isEscape = /^\\./.test(piece);
+    return isEscape ? piece[1] : piece;
+  });
+}
+
+interface SpecialCall {
+  /** The minimum number of arguments. */
+  readonly minArgs: number;
+  /** The maximum number of arguments. */
+  readonly maxArgs: number;
+  compile(compiler: ExpressionCompiler, args: readonly AwkExpression[]): void;
+}
+const SPECIAL_CALLS: Readonly<Record<string, SpecialCall>> = {
+  length: { minArgs: 0, maxArgs: 1, compile: compileLength },
+  split: { minArgs: 2, maxArgs: 3, compile: compileSplit },
+  match: { minArgs: 2, maxArgs: 2, compile: compileMatch },
+  sub: { minArgs: 2, maxArgs: 3, compile: (compiler, args) => compileSubstitute(compiler, args, { isGlobal: false }) },
+  gsub: { minArgs: 2, maxArgs: 3, compile: (compiler, args) => compileSubstitute(compiler, args, { isGlobal: true }) },
+};
+
+export function compileCall(compiler: ExpressionCompiler, { name, args, line }: AwkCall): void {
+  const special = Object.hasOwn(SPECIAL_CALLS, name) ? SPECIAL_CALLS[name] : undefined;
+  const arity = special ?? (Object.hasOwn(BUILTINS, name) ? BUILTINS[name] : undefined);
+  if (!arity) throw new CommandError(`cmd. line:${line}: ${unsimulatedOrUnknown(`the function ${name}`)}`);
+  if (args.length < arity.minArgs) throw new CommandError(`cmd. line:${line}: Too few arguments`);
+  if (args.length > arity.maxArgs) throw new CommandError(`cmd. line:${line}: Too many arguments`);
+  if (special) {
+    special.compile(compiler, args);
+    return;
+  }
+
+  const { run } = BUILTINS[name];
+  compiler.compileExpressions(args);
+  const count = args.length;
+  compiler.emit((machine) => {
+    const result = run(machine, count > 0 ? (machine.stack.splice(-count) as AwkValue[]) : []);
+    if (!(result instanceof Promise)) return machine.push(result);
+    return result.then((value) => machine.push(value));
+  });
+}
+
+function compileLength(compiler: ExpressionCompiler, [operand = RECORD]: readonly AwkExpression[]): void {
+  if (operand.kind === "name") {
+    const getVariable = compiler.resolveVariable(operand.name);
+    compiler.emit((machine) => {
+      const variable = getVariable(machine);
+      machine.push(
+        variable.value instanceof Map ? variable.value.size : machine.toText(requireScalar(variable)).length,
+      );
+    });
+    return;
+  }
+  compiler.compileExpression(operand);
+  compiler.emit((machine) => machine.push(machine.popText().length));
+}
+
+function compileSplit(compiler: ExpressionCompiler, [text, target, separator]: readonly AwkExpression[]): void {
+  if (target.kind !== "name") throw new CommandError("split: second argument is no array");
+  const getVariable = compiler.resolveVariable(target.name);
+  compiler.compileExpression(text);
+  if (separator) compiler.compilePattern(separator);
+  function* split(machine: AwkMachine): Pausable<void> {
+    const fieldSeparator = separator ? machine.stack.pop() : machine.globalVariable("FS").value;
+    const parts = splitFields(
+      machine.popText(),
+      fieldSeparator instanceof Regex ? fieldSeparator : machine.toText(fieldSeparator as AwkValue),
+    );
+    const array = requireArray(getVariable(machine));
+    array.clear();
+    for (const [i, part] of parts.entries()) {
+      machine.setElement(array, String(i + 1), new InputText(part));
+      if (isYieldDue()) yield;
+    }
+    machine.push(parts.length);
+  }
+  compiler.emit((machine) => machine.finish(split(machine)));
+}
+
+function compileMatch(compiler: ExpressionCompiler, [text, pattern]: readonly AwkExpression[]): void {
+  compiler.compileExpression(text);
+  compiler.compilePattern(pattern);
+  compiler.emit((machine) => {
+    const regex = machine.regex(machine.stack.pop());
+    const match = regex.find(machine.popText());
+    machine.globalVariable("RSTART").value = match ? match.start + 1 : 0;
+    machine.globalVariable("RLENGTH").value = match ? match.end - match.start : -1;
+    machine.push(match ? match.start + 1 : 0);
+  });
+}
+
+function compileSubstitute(
+  compiler: ExpressionCompiler,
+  [pattern, text, target = RECORD]: readonly AwkExpression[],
+  { isGlobal }: { readonly isGlobal: boolean },
+): void {
+  const isAssignable = target.kind === "name" || target.kind === "element" || target.kind === "field";
+  // If the target is not assignable, the substitution only returns its count.
+  const storage = isAssignable ? compiler.compileTarget(target) : undefined;
+  if (!storage) compiler.compileExpression(target);
+  compiler.compilePattern(pattern);
+  compiler.compileExpression(text);
+  function* substitute(machine: AwkMachine): Pausable<void> {
+    const parts = parseReplacement(machine.popText());
+    const regex = machine.regex(machine.stack.pop());
+    const before = machine.toText(storage ? storage.load(machine) : machine.pop());
+    const result = yield* replaceInSteps(before, regex, { parts, isGlobal, nth: 1 });
+    // The target's array key or field number is still on the stack. `store` pops it, so pop it here if nothing is
+    // stored.
+    if (result && storage) storage.store(machine, result.text);
+    else if (storage && target.kind !== "name") machine.pop();
+    machine.push(result?.count ?? 0);
+  }
+  compiler.emit((machine) => machine.finish(substitute(machine)));
+}

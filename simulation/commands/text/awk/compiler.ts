@@ -1,0 +1,327 @@
+/** Compiles awk expressions for a stack machine. Each instruction is a closure that takes the machine. */
+import { CommandError } from "../../../lib/command-line/options.js";
+import { compileCall } from "./calls.js";
+import type { AwkInstruction, AwkMachine } from "./machine.js";
+import { binaryInstruction, unaryInstruction } from "./operators.js";
+import { toFieldIndex } from "./record.js";
+import type { AwkExpression, AwkFunction, AwkTarget } from "./tree.js";
+import {
+  type AwkValue,
+  type AwkVariable,
+  type InputText,
+  isTrue,
+  requireArray,
+  requireScalar,
+  toNumber,
+  UntypedParameter,
+} from "./values.js";
+
+/** A jump target. A jump can be emitted before its target is known, so `bindLabel` fills in the address later. */
+export interface Label {
+  /** The index of the target instruction. */
+  address: number;
+}
+
+export const createLabel = (): Label => ({ address: 0 });
+
+/**
+ * The entry point of a user-defined function. A call may be compiled before the function, so calls read it only at run
+ * time.
+ */
+export interface AwkFunctionEntry extends Label {
+  /** The number of local variables, including parameters and temporary variables. */
+  frameSize: number;
+}
+
+/**
+ * Reads and writes an assignment target: a variable, array element or field. The array key or field number must already
+ * be on the stack.
+ */
+interface AwkStorage {
+  /** Reads the value, leaving the key or field number on the stack. */
+  load(machine: AwkMachine): AwkValue;
+  /** Writes the value, popping the key or field number from the stack. */
+  store(machine: AwkMachine, value: AwkValue): void;
+}
+
+/** The storage of `$0`. It needs no field number on the stack. */
+const RECORD_STORAGE: AwkStorage = {
+  load: (machine) => machine.record.recordText(),
+  store: (machine, value) => machine.record.set(machine.toText(value)),
+};
+
+/** Compiles expressions into instructions. Each expression leaves its value on the stack. */
+export class ExpressionCompiler {
+  readonly instructions: AwkInstruction[] = [];
+  readonly functionEntries = new Map<string, AwkFunctionEntry>();
+  /** The local variable names of the function being compiled. */
+  protected locals: string[] = [];
+
+  constructor(readonly functions: ReadonlyMap<string, AwkFunction>) {
+    for (const name of functions.keys()) this.functionEntries.set(name, { address: 0, frameSize: 0 });
+  }
+
+  emit(step: AwkInstruction): void {
+    this.instructions.push(step);
+  }
+
+  jump(to: Label): void {
+    this.emit((machine) => {
+      machine.programCounter = to.address;
+    });
+  }
+
+  /** Emits a jump that is taken if the truth of the popped value equals `condition`. */
+  jumpIf(condition: boolean, to: Label): void {
+    this.emit((machine) => {
+      if (isTrue(machine.pop()) === condition) machine.programCounter = to.address;
+    });
+  }
+
+  /** Makes a label point to the next instruction that is emitted. */
+  bindLabel(label: Label): void {
+    label.address = this.instructions.length;
+  }
+
+  /** Returns an accessor for a variable, preferring a local over a global. */
+  resolveVariable(name: string): (machine: AwkMachine) => AwkVariable {
+    const index = this.locals.indexOf(name);
+    if (index >= 0) return (machine) => machine.locals[index];
+    if (this.functions.has(name)) throw new CommandError(`function name '${name}' used as a variable`);
+    let cached: AwkVariable | undefined;
+    return (machine) => {
+      cached ??= machine.globalVariable(name);
+      return cached;
+    };
+  }
+
+  compileExpressions(nodes: readonly AwkExpression[]): void {
+    for (const node of nodes) this.compileExpression(node);
+  }
+
+  compileExpression(node: AwkExpression): void {
+    switch (node.kind) {
+      case "constant":
+        this.emit((machine) => machine.push(node.value));
+        return;
+      case "regex":
+        this.emit((machine) => machine.push(node.regex.test(machine.record.recordText()) ? 1 : 0));
+        return;
+      case "name": {
+        const getVariable = this.resolveVariable(node.name);
+        this.emit((machine) => machine.push(requireScalar(getVariable(machine))));
+        return;
+      }
+      case "element":
+      case "field": {
+        const storage = this.compileTarget(node);
+        this.emit((machine) => {
+          const value = storage.load(machine);
+          // Replace the array key or field number on top of the stack with its value.
+          machine.stack[machine.stack.length - 1] = value;
+        });
+        return;
+      }
+      case "assign":
+        this.compileAssignment(node);
+        return;
+      case "step":
+        this.compileIncrement(node);
+        return;
+      case "choice":
+        this.compileConditional(node);
+        return;
+      case "and":
+        this.compileShortCircuit(node.left, node.right, { stopsAt: false });
+        return;
+      case "or":
+        this.compileShortCircuit(node.left, node.right, { stopsAt: true });
+        return;
+      case "binary": {
+        this.compileExpression(node.left);
+        this.compileExpression(node.right);
+        this.emit(binaryInstruction(node.operator));
+        return;
+      }
+      case "unary":
+        this.compileExpression(node.operand);
+        this.emit(unaryInstruction(node.operator));
+        return;
+      case "match":
+        this.compileExpression(node.text);
+        this.compilePattern(node.pattern);
+        this.emit((machine) => {
+          const regex = machine.regex(machine.pop());
+          machine.push(regex.test(machine.popText()) ? 1 : 0);
+        });
+        return;
+      case "in": {
+        const getVariable = this.resolveVariable(node.name);
+        this.compileExpressions(node.keys);
+        this.emit((machine) =>
+          machine.push(requireArray(getVariable(machine)).has(machine.popKey(node.keys.length)) ? 1 : 0),
+        );
+        return;
+      }
+      case "getline":
+        this.compileGetline(node);
+        return;
+      case "call":
+        this.compileFunctionCall(node);
+        return;
+      case "list":
+        throw new CommandError("cmd. line:1: Unexpected token");
+    }
+  }
+
+  /** Compiles `++` or `--`. */
+  private compileIncrement(node: Extract<AwkExpression, { kind: "step" }>): void {
+    const storage = this.compileTarget(node.target);
+    this.emit((machine) => {
+      const before = toNumber(storage.load(machine));
+      storage.store(machine, before + node.delta);
+      machine.push(node.isPrefix ? before + node.delta : before);
+    });
+  }
+
+  /** Compiles `condition ? whenTrue : whenFalse`. */
+  private compileConditional(node: Extract<AwkExpression, { kind: "choice" }>): void {
+    const elseLabel = createLabel();
+    const endLabel = createLabel();
+    this.compileExpression(node.condition);
+    this.jumpIf(false, elseLabel);
+    this.compileExpression(node.whenTrue);
+    this.jump(endLabel);
+    this.bindLabel(elseLabel);
+    this.compileExpression(node.whenFalse);
+    this.bindLabel(endLabel);
+  }
+
+  /** Compiles `&&` or `||`. If the truth of `left` equals `stopsAt`, that is the result, and `right` is skipped. */
+  private compileShortCircuit(left: AwkExpression, right: AwkExpression, { stopsAt }: { stopsAt: boolean }): void {
+    const shortCircuitLabel = createLabel();
+    const endLabel = createLabel();
+    this.compileExpression(left);
+    this.jumpIf(stopsAt, shortCircuitLabel);
+
+    this.compileExpression(right);
+    this.emit((machine) => machine.push(isTrue(machine.pop()) ? 1 : 0));
+    this.jump(endLabel);
+
+    this.bindLabel(shortCircuitLabel);
+    this.emit((machine) => machine.push(stopsAt ? 1 : 0));
+    this.bindLabel(endLabel);
+  }
+
+  /**
+   * Compiles an expression that is used as a pattern. A regex literal then yields the regex itself, instead of being
+   * matched against `$0`.
+   */
+  compilePattern(node: AwkExpression): void {
+    if (node.kind === "regex") this.emit((machine) => machine.push(node.regex));
+    else this.compileExpression(node);
+  }
+
+  /** Emits the instructions that push a target's array key or field number, and returns the target's accessors. */
+  compileTarget(node: AwkTarget): AwkStorage {
+    if (node.kind === "name") {
+      const getVariable = this.resolveVariable(node.name);
+      return {
+        load: (machine) => requireScalar(getVariable(machine)),
+        store(machine, value) {
+          const target = getVariable(machine);
+          requireScalar(target);
+          target.value = value;
+        },
+      };
+    }
+    if (node.kind === "field") {
+      this.compileExpression(node.operand);
+      this.emit((machine) => machine.push(toFieldIndex(machine.pop())));
+      return {
+        load: (machine) => machine.record.get(machine.stack.at(-1) as number),
+        store: (machine, value) => machine.record.setField(machine.pop() as number, value),
+      };
+    }
+    const getVariable = this.resolveVariable(node.name);
+    this.compileExpressions(node.keys);
+    this.emit((machine) => machine.push(machine.popKey(node.keys.length)));
+    return {
+      load(machine) {
+        const array = requireArray(getVariable(machine));
+        const key = machine.stack.at(-1) as string;
+        const value = array.get(key);
+        // In awk, reading an element creates it.
+        if (value === undefined && !array.has(key)) machine.setElement(array, key, undefined);
+        return value;
+      },
+      store: (machine, value) => machine.setElement(requireArray(getVariable(machine)), machine.pop() as string, value),
+    };
+  }
+
+  private compileAssignment({ operator, target, value }: Extract<AwkExpression, { kind: "assign" }>): void {
+    const storage = this.compileTarget(target);
+    // A compound assignment, such as `+=`, applies the operator before the `=` to the old value.
+    const isCompound = operator !== "=";
+    if (isCompound) this.emit((machine) => machine.push(storage.load(machine)));
+    this.compileExpression(value);
+    if (isCompound) this.emit(binaryInstruction(operator.slice(0, -1)));
+    this.emit((machine) => {
+      const result = machine.pop();
+      storage.store(machine, result);
+      machine.push(result);
+    });
+  }
+
+  private compileGetline({ from, target }: Extract<AwkExpression, { kind: "getline" }>): void {
+    const storage = target ? this.compileTarget(target) : RECORD_STORAGE;
+    const hasKeyOnStack = target !== undefined && target.kind !== "name";
+    if (from) this.compileExpression(from.source);
+    this.emit(async (machine) => {
+      // `readLine` returns the line, or else getline's numeric result for the end of input or an error.
+      const line = await machine.readLine(from?.kind ?? "main", from ? machine.popText() : "");
+      if (typeof line === "object") {
+        storage.store(machine, line as InputText);
+        machine.push(1);
+      } else {
+        if (hasKeyOnStack) machine.pop();
+        machine.push(line);
+      }
+    });
+  }
+
+  private compileFunctionCall(node: Extract<AwkExpression, { kind: "call" }>): void {
+    const callee = this.functions.get(node.name);
+    if (!callee) {
+      compileCall(this, node);
+      return;
+    }
+    if (node.args.length > callee.parameters.length)
+      throw new CommandError(`cmd. line:${node.line}: Too many arguments for '${node.name}'`);
+
+    const entry = this.functionEntries.get(node.name) as AwkFunctionEntry;
+    for (const arg of node.args) {
+      if (arg.kind === "name") this.compileVariableArgument(arg.name);
+      else this.compileExpression(arg);
+    }
+    const count = node.args.length;
+    this.emit((machine) => {
+      const frame: AwkVariable[] =
+        count > 0 ? machine.stack.splice(-count).map((value) => ({ value: value as AwkVariable["value"] })) : [];
+      while (frame.length < entry.frameSize) frame.push({ value: undefined });
+      machine.call(entry.address, frame);
+    });
+  }
+
+  /**
+   * Passes a variable to a function. Arrays are passed by reference, and so are unset variables, which may become
+   * arrays.
+   */
+  private compileVariableArgument(name: string): void {
+    const getVariable = this.resolveVariable(name);
+    this.emit((machine) => {
+      const variable = getVariable(machine);
+      machine.push(variable.value === undefined ? new UntypedParameter(variable) : variable.value);
+    });
+  }
+}

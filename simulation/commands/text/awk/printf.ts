@@ -1,0 +1,58 @@
+import { OutOfMemory } from "../../../errors.js";
+import { MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
+import { formatNumber, MAX_WIDTH, padNumber } from "../../../lib/text/format.js";
+import { type AwkValue, toNumber } from "./values.js";
+
+/** Matches `%[flags][width][.precision][length]type`. The length is ignored. */
+const SPEC = /%([-+ #0]*)(\d+|\*)?(?:\.(\d+|\*)?)?[hlLqjzt]*([\s\S])/g;
+
+/** A conversion such as `%-8.2f`, with any `*` replaced by its argument. */
+interface AwkConversion {
+  readonly flags: string;
+  readonly width: number;
+  readonly precision: number | undefined;
+  readonly type: string;
+}
+
+function formatValue(
+  { flags, width, precision, type }: AwkConversion,
+  value: AwkValue,
+  toText: (value: AwkValue) => string,
+): string {
+  if (type === "s") return padNumber(toText(value).slice(0, precision), width, flags.replaceAll("0", ""));
+  if (type === "c") {
+    const char = typeof value === "number" ? String.fromCharCode(value & 255) : toText(value).slice(0, 1);
+    return padNumber(char, width, flags.replaceAll("0", ""));
+  }
+  const precisionText = precision === undefined ? "" : `.${precision}`;
+  return formatNumber(`%${flags}${width || ""}${precisionText}${type}`, toNumber(value));
+}
+
+/** Formats the arguments of `printf` or `sprintf`. Missing arguments count as empty. */
+export function formatValues(format: string, values: readonly AwkValue[], toText: (value: AwkValue) => string): string {
+  let argIndex = 0;
+  let length = 0;
+  const takeArgument = (): AwkValue => values[argIndex++];
+  const resolveNumber = (part: string | undefined): number =>
+    part === "*" ? Math.trunc(toNumber(takeArgument())) : Number(part ?? 0);
+
+  return format.replace(
+    SPEC,
+    (match: string, flags: string, width: string | undefined, precision: string | undefined, type: string) => {
+      if (type === "%") return "%";
+      const fieldWidth = resolveNumber(width);
+      const conversion: AwkConversion = {
+        // A negative width means left alignment.
+        flags: fieldWidth < 0 ? `${flags}-` : flags,
+        width: Math.min(Math.abs(fieldWidth), MAX_WIDTH),
+        precision: match.includes(".") ? resolveNumber(precision) : undefined,
+        type,
+      };
+      const isKnownType = type === "c" || type === "s" || /[diouxXeEfFgG]/.test(type);
+      const text = isKnownType ? formatValue(conversion, takeArgument(), toText) : match;
+      length += text.length;
+      if (length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+      return text;
+    },
+  );
+}

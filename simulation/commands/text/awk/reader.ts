@@ -1,0 +1,76 @@
+import { OutOfMemory } from "../../../errors.js";
+import type { Process, ProgramInput } from "../../../kernel/program.js";
+import { fromBytes, MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
+import { Allocation } from "../../../lib/process/memory.js";
+import { toRegex } from "./values.js";
+
+/** Splits an input into records, by the current value of RS. */
+export class RecordReader {
+  private text = "";
+  private position = 0;
+  private isAtEof = false;
+  private readonly memory: Allocation;
+
+  constructor(
+    process: Process,
+    private readonly input: ProgramInput,
+  ) {
+    this.memory = new Allocation(process);
+  }
+
+  /**
+   * Returns the next record if it is fully buffered. A one-character separator is literal, a longer one is a regex, and
+   * an empty one means blank lines.
+   */
+  takeBuffered(separator: string): string | undefined {
+    const record = separator.length === 1 ? this.takeUpToCharacter(separator) : this.takeUpToPattern(separator);
+    if (record !== undefined) return record;
+
+    // At the end of the input, the remaining text is the last record.
+    if (!this.isAtEof || this.position >= this.text.length) return undefined;
+    const end = separator === "" && this.text.endsWith("\n") ? this.text.length - 1 : this.text.length;
+    return this.sliceRecord(Math.max(this.position, end), this.text.length);
+  }
+
+  private takeUpToCharacter(separator: string): string | undefined {
+    const end = this.text.indexOf(separator, this.position);
+    return end < 0 ? undefined : this.sliceRecord(end, end + 1);
+  }
+
+  private takeUpToPattern(separator: string): string | undefined {
+    const isParagraph = separator === "";
+    while (isParagraph && this.text[this.position] === "\n") this.position++;
+    const rest = this.text.slice(this.position);
+    const match = toRegex(isParagraph ? "\n\n+" : separator).find(rest);
+    if (!match || match.end <= match.start) return undefined;
+    // Ignore a match that reaches the end of the buffer before EOF, because the separator may continue in the next
+    // chunk.
+    if (match.end >= rest.length && !this.isAtEof) return undefined;
+    return this.sliceRecord(this.position + match.start, this.position + match.end);
+  }
+
+  async next(separator: string): Promise<string | undefined> {
+    for (;;) {
+      const record = this.takeBuffered(separator);
+      if (record !== undefined || this.isAtEof) {
+        this.memory.free();
+        return record;
+      }
+      const bytes = await this.input.read();
+      if (!bytes) this.isAtEof = true;
+      else {
+        this.text = this.text.slice(this.position) + fromBytes(bytes);
+        this.position = 0;
+        this.memory.resize(this.text.length);
+        if (this.text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+      }
+    }
+  }
+
+  /** Returns the text up to `end`, and continues reading at `next`. */
+  private sliceRecord(end: number, next: number): string {
+    const record = this.text.slice(this.position, end);
+    this.position = next;
+    return record;
+  }
+}

@@ -1,0 +1,128 @@
+import { countWork, STEPS_PER_ITEM } from "../../../../api/machinery/work.js";
+import { OutOfMemory } from "../../../errors.js";
+import { CommandError } from "../../../lib/command-line/options.js";
+import { MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
+import { withRegexLimit } from "../../../lib/regex/index.js";
+import { type AwkValue, type AwkVariable, InputText, toNumber, toRegex, toText } from "./values.js";
+
+/** A limit on field numbers, far above that of any real record. */
+const MAX_FIELDS = 1_000_000;
+
+/** Splits a string by FS, or by the third argument of `split`. */
+export function splitFields(
+  text: string,
+  separator: string | { find(text: string, from?: number): { start: number; end: number } | undefined },
+): string[] {
+  // The default separator, a space, stands for any run of blanks and newlines.
+  if (separator === " ") return text.match(/[^ \t\n]+/g) ?? [];
+  if (text === "") return [];
+  if (separator === "") return [...text];
+  if (typeof separator === "string" && separator.length === 1 && separator !== "\\") return text.split(separator);
+
+  const regex = typeof separator === "string" ? toRegex(separator) : separator;
+  const parts: string[] = [];
+  let from = 0;
+  withRegexLimit(() => {
+    // Advance by at least one character after each match, because a match may be empty.
+    for (let match = regex.find(text); match; match = regex.find(text, Math.max(match.end, match.start + 1))) {
+      if (match.end === match.start) continue;
+      parts.push(text.slice(from, match.start));
+      from = match.end;
+    }
+  });
+  parts.push(text.slice(from));
+  return parts;
+}
+
+function separatorOrNewline(separator: string): ReturnType<typeof toRegex> {
+  // A single character is matched literally. A longer separator is already a regular expression.
+  const pattern = separator.length === 1 ? `[${separator}]` : separator;
+  return toRegex(`${pattern}|\n`);
+}
+
+/**
+ * The current record (`$0`) and its fields. Changing the record invalidates the fields, and vice versa. The invalid
+ * side is recomputed when it is next read.
+ */
+export class RecordFields {
+  private text = "";
+  private fields: AwkValue[] | undefined = [];
+  private isTextStale = false;
+
+  constructor(
+    private readonly variables: {
+      readonly FS: AwkVariable;
+      readonly OFS: AwkVariable;
+      readonly CONVFMT: AwkVariable;
+      readonly RS: AwkVariable;
+    },
+  ) {}
+
+  set(text: string): void {
+    this.text = text;
+    this.fields = undefined;
+    this.isTextStale = false;
+  }
+
+  recordText(): string {
+    if (this.isTextStale) {
+      const { OFS, CONVFMT } = this.variables;
+      countWork(this.count * STEPS_PER_ITEM);
+      const format = toText(CONVFMT.value as AwkValue, "");
+      this.text = this.getFields()
+        .map((value) => toText(value, format))
+        .join(toText(OFS.value as AwkValue, format));
+      if (this.text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+      this.isTextStale = false;
+    }
+    return this.text;
+  }
+
+  get(index: number): AwkValue {
+    return index === 0 ? new InputText(this.recordText()) : this.getFields()[index - 1];
+  }
+
+  setField(index: number, value: AwkValue): void {
+    if (index === 0) {
+      this.set(toText(value, toText(this.variables.CONVFMT.value as AwkValue, "")));
+      return;
+    }
+    const fields = this.getFields();
+    if (index > fields.length) this.resize(index);
+    fields[index - 1] = value;
+    this.isTextStale = true;
+  }
+
+  /** The number of fields (NF). */
+  get count(): number {
+    return this.getFields().length;
+  }
+
+  resize(count: number): void {
+    if (!(count >= 0 && count <= MAX_FIELDS)) throw new CommandError("Access to negative field");
+    const fields = this.getFields();
+    countWork(count);
+    while (fields.length < count) fields.push("");
+    fields.length = count;
+    this.isTextStale = true;
+  }
+
+  private getFields(): AwkValue[] {
+    if (!this.fields) {
+      const separator = toText(this.variables.FS.value as AwkValue, "%.6g");
+      // If RS is empty, records are paragraphs. A newline then separates fields, in addition to FS.
+      const isParagraph = this.variables.RS.value === "" && separator !== " ";
+      const parts = splitFields(this.text, isParagraph ? separatorOrNewline(separator) : separator);
+      countWork(parts.length * STEPS_PER_ITEM);
+      this.fields = parts.map((part) => new InputText(part));
+    }
+    return this.fields;
+  }
+}
+
+/** Converts a value to a field number. Throws CommandError if it is out of range. */
+export function toFieldIndex(value: AwkValue): number {
+  const index = Math.trunc(toNumber(value));
+  if (!(index >= 0 && index <= MAX_FIELDS)) throw new CommandError("Access to negative field");
+  return index;
+}

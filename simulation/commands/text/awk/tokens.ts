@@ -1,0 +1,106 @@
+/** The lexer for awk programs. */
+import { CommandError } from "../../../lib/command-line/options.js";
+import { TextScanner } from "../scanner.js";
+
+/** A `word` is a keyword, a `mark` is punctuation, and a `function` is a name directly before `(`. */
+export type TokenKind = "number" | "string" | "name" | "function" | "word" | "mark" | "newline" | "end";
+export interface AwkToken {
+  readonly kind: TokenKind;
+  readonly text: string;
+  readonly offset: number;
+  readonly line: number;
+}
+
+const KEYWORDS = new Set(
+  "BEGIN END function func if else while for do break continue next nextfile exit return delete in getline print printf switch case default".split(
+    " ",
+  ),
+);
+const PUNCTUATION = /&&|\|\||\+\+|--|\*\*=|\*\*|[-+*/%^!=<>]=|>>|!~|[-+*/%^!=<>{}()[\];,?:~$|]/y;
+/** Matches a hexadecimal integer, or a decimal number with an optional exponent. */
+const NUMBER = /0[xX][0-9a-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?/y;
+const ESCAPES: Readonly<Record<string, string>> = {
+  n: "\n",
+  t: "\t",
+  r: "\r",
+  f: "\f",
+  v: "\v",
+  a: "\x07",
+  b: "\b",
+  "\\": "\\",
+  '"': '"',
+  "/": "/",
+};
+
+/**
+ * Decodes escape sequences. Unknown escapes keep their backslash, because the string may be used as a regular
+ * expression.
+ */
+export const decodeAwkEscapes = (text: string): string =>
+  text.replace(
+    /\\(?:([0-7]{1,3})|x([0-9a-fA-F]{1,2})|([\s\S]))/g,
+    (sequence, octal?: string, hex?: string, char = "") => {
+      if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8) & 255);
+      if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16));
+      return ESCAPES[char] ?? (char === "\n" ? "" : sequence);
+    },
+  );
+
+/**
+ * Splits a program into tokens, one at a time: only the parser knows whether a slash divides or begins a regular
+ * expression.
+ */
+export class AwkLexer extends TextScanner {
+  private line = 1;
+
+  fail(text: string, line = this.line): never {
+    throw new CommandError(`cmd. line:${line}: ${text}`);
+  }
+
+  next(): AwkToken {
+    // Skip blanks, line continuations and comments.
+    this.match(/(?:[ \t\r]|\\\r?\n|#[^\n]*)*/y);
+    const { source, position: offset, line } = this;
+    const token = (kind: TokenKind, text: string): AwkToken => ({ kind, text, offset, line });
+    if (offset >= source.length) return token("end", "");
+    if (this.match(/\n/y)) return token("newline", "\n");
+
+    const number = this.match(NUMBER);
+    if (number) return token("number", number);
+
+    const name = this.match(/[A-Za-z_]\w*/y);
+    if (KEYWORDS.has(name)) return token("word", name);
+    if (name) return token(source[this.position] === "(" ? "function" : "name", name);
+
+    if (source[offset] === '"') {
+      const text = this.match(/"(?:[^"\\\n]|\\[\s\S])*"/y);
+      if (!text) this.fail("Unexpected end of string");
+      return token("string", decodeAwkEscapes(text.slice(1, -1)));
+    }
+
+    const mark = this.match(PUNCTUATION);
+    if (!mark) this.fail("Unexpected token");
+    // `**` and `**=` are other spellings of `^` and `^=`.
+    return token("mark", mark.replace("**", "^"));
+  }
+
+  /** Reads a regular expression, up to the next slash that is neither escaped nor inside `[…]`. */
+  readRegex(slash: AwkToken): string {
+    this.position = slash.offset + 1;
+    const text = this.match(/(?:[^\\\n[/]|\\[^\n]|\[\^?\]?(?:\[:\w+:\]|\\[^\n]|[^\]\\\n])*\])*/y);
+    if (this.source[this.position] !== "/") this.fail("Unexpected end of string");
+    this.position++;
+    return text;
+  }
+
+  isFollowedBy(pattern: RegExp): boolean {
+    pattern.lastIndex = this.position;
+    return pattern.test(this.source);
+  }
+
+  protected override match(pattern: RegExp): string {
+    const found = super.match(pattern);
+    if (found.includes("\n")) this.line += found.split("\n").length - 1;
+    return found;
+  }
+}

@@ -1,0 +1,85 @@
+import { compareValues } from "../../../../api/machinery/compare.js";
+import { CommandError } from "../../../lib/command-line/options.js";
+import { ENTRY_OVERHEAD, STRING_OVERHEAD, textSize } from "../../../lib/process/memory.js";
+import { Regex } from "../../../lib/regex/index.js";
+import { formatNumber } from "../../../lib/text/format.js";
+import { memoizeRecent } from "../../../lib/text/memoize.js";
+
+/** A string that comes from input. It compares numerically if it looks like a number. */
+export class InputText {
+  constructor(readonly text: string) {}
+}
+export type AwkValue = number | string | InputText | undefined;
+export type AwkArray = Map<string, AwkValue>;
+
+/**
+ * The value of a function parameter whose argument was an unset variable. `cell` is that variable. If the function uses
+ * the parameter as an array, the caller's variable becomes the same array.
+ */
+export class UntypedParameter {
+  constructor(readonly cell: AwkVariable) {}
+}
+export interface AwkVariable {
+  value: AwkValue | AwkArray | UntypedParameter;
+}
+
+const NUMERIC_PREFIX = /^[ \t\n\r\f\v]*([-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?)/;
+const NUMERIC_STRING = /^[ \t\n\r\f\v]*[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?[ \t\n\r\f\v]*$/;
+
+export function toNumber(value: AwkValue): number {
+  if (typeof value === "number") return value;
+  if (value === undefined) return 0;
+  return Number(NUMERIC_PREFIX.exec(typeof value === "string" ? value : value.text)?.[1] ?? 0);
+}
+
+/** Converts a value to a string. `format` (CONVFMT or OFMT) applies only to non-integers. */
+export function toText(value: AwkValue, format: string): string {
+  if (typeof value === "string") return value;
+  if (typeof value !== "number") return value === undefined ? "" : value.text;
+  if (!Number.isInteger(value)) return formatNumber(format, value);
+  // `|| 0` turns negative zero into zero.
+  return Math.abs(value) < 1e16 ? String(value || 0) : formatNumber("%d", value);
+}
+
+const isNumeric = (value: AwkValue): boolean =>
+  typeof value === "number" || value === undefined || (value instanceof InputText && NUMERIC_STRING.test(value.text));
+
+export const isTrue = (value: AwkValue): boolean => {
+  if (typeof value === "string") return value !== "";
+  return isNumeric(value) ? toNumber(value) !== 0 : value instanceof InputText && value.text !== "";
+};
+
+/** Compares two values, numerically if both are numeric. Returns a negative number, 0 or a positive number. */
+export function compare(a: AwkValue, b: AwkValue, format: string): number {
+  if (isNumeric(a) && isNumeric(b)) return toNumber(a) - toNumber(b);
+  return compareValues(toText(a, format), toText(b, format));
+}
+
+export function requireScalar({ value }: AwkVariable): AwkValue {
+  if (value instanceof Map) throw new CommandError("array used in scalar context");
+  return value instanceof UntypedParameter ? undefined : value;
+}
+
+/** Returns a variable's array, and creates the array if the variable is still unset. */
+export function requireArray(cell: AwkVariable): AwkArray {
+  const { value } = cell;
+  if (value instanceof Map) return value;
+  if (value !== undefined && !(value instanceof UntypedParameter))
+    throw new CommandError("scalar used in array context");
+  const array: AwkArray = value ? requireArray(value.cell) : new Map();
+  cell.value = array;
+  return array;
+}
+
+/** Estimates the memory that a value or array uses, in bytes. */
+export function estimateSize(value: AwkVariable["value"]): number {
+  if (typeof value === "string") return textSize(value);
+  if (value instanceof InputText) return value.text.length + STRING_OVERHEAD;
+  if (!(value instanceof Map)) return 0;
+  let size = 0;
+  for (const [key, element] of value) size += ENTRY_OVERHEAD + key.length + estimateSize(element);
+  return size;
+}
+
+/** Compiles a string to a regular expression, with caching. */
+export const toRegex = memoizeRecent((source) => new Regex(source, { extended: true, escapes: "awk" }));

@@ -1,0 +1,101 @@
+import type { Program } from "../../../kernel/program.js";
+import { commandName } from "../../../lib/command-line/complain.js";
+import { parseCount } from "../../../lib/command-line/numbers.js";
+import { readOptions } from "../../../lib/command-line/options.js";
+import { formatNumber } from "../../../lib/text/format.js";
+import { decodeSedEscapes } from "../sed/replace.js";
+import { dump } from "./lines.js";
+import { CHARACTER_UNIT, type DumpUnit, formatUnits, integerUnit, toPrintable } from "./units.js";
+
+const BYTES_PER_LINE = 16;
+/** The display formats by option letter: octal bytes, characters, and two-byte decimal, octal and hex numbers. */
+const UNITS: Readonly<Record<string, DumpUnit>> = {
+  b: integerUnit("o", 1),
+  c: CHARACTER_UNIT,
+  d: integerUnit("u", 2, 3),
+  o: integerUnit("o", 2, 2),
+  x: integerUnit("x", 2, 4),
+};
+const hex = (offset: number, digits: number): string => offset.toString(16).padStart(digits, "0");
+
+/** Formats a line of `hexdump -C`: the offset, two groups of eight hex bytes, and the printable characters. */
+function formatCanonicalLine(bytes: Uint8Array, offset: number): string {
+  const pairs = Array.from(bytes, (byte, i) => `${i === 8 ? "  " : " "}${hex(byte, 2)}`).join("");
+  return `${hex(offset, 8)} ${pairs.padEnd(3 * BYTES_PER_LINE + 1)}  |${toPrintable(bytes)}|`;
+}
+
+interface HexdumpFormatUnit {
+  readonly repeatCount: number;
+  /** The number of input bytes that each repetition consumes. */
+  readonly size: number;
+  readonly format: string;
+}
+
+/** Parses `-e '16/1 "%02x" "\n"'`: the number of repetitions, the number of bytes, and the format. */
+function readFormat(text: string): readonly HexdumpFormatUnit[] {
+  return [...text.matchAll(/(?:(\d+)?\/?(\d+)?\s*)"((?:[^"\\]|\\.)*)"/g)].map(([, repeatCount, size, format]) => ({
+    repeatCount: Number(repeatCount ?? 1) || 1,
+    size: format.includes("%") ? Number(size ?? 1) : 0,
+    format: decodeSedEscapes(format),
+  }));
+}
+
+/** Formats one unit of input, either as characters or as a little-endian number. */
+function formatUnit(format: string, unit: Uint8Array): string {
+  const charConversion = /%[-\d.]*_?[cps]/.exec(format)?.[0];
+  if (charConversion) return format.replace(charConversion, () => toPrintable(unit));
+  const value = unit.reduceRight((sum, byte) => sum * 256 + byte, 0);
+  return formatNumber(format, value);
+}
+
+function applyFormat(pieces: readonly HexdumpFormatUnit[], bytes: Uint8Array): string {
+  let text = "";
+  let offset = 0;
+  for (const { repeatCount, size, format } of pieces) {
+    for (let i = 0; i < repeatCount; i++) {
+      // Omit the format's trailing spaces in its last repetition.
+      const unitFormat = repeatCount > 1 && i === repeatCount - 1 ? format.replace(/ +$/, "") : format;
+      // A unit past the end of the input is printed as spaces of the same width.
+      const isMissing = size > 0 && offset >= bytes.length;
+      const part = formatUnit(unitFormat, isMissing ? new Uint8Array(size) : bytes.subarray(offset, offset + size));
+      text += isMissing ? " ".repeat(part.length) : part;
+      offset += size;
+    }
+  }
+  return text;
+}
+
+export const hexdump: Program = async (process) => {
+  const options = readOptions(process.args, "C,canonical v,no-squeezing n,length: s,skip: bcdoxe:");
+  const limits = {
+    skipBytes: Number(options.value("s") ?? 0) || parseCount(options.value("s") ?? "0"),
+    maxBytes: options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY,
+  };
+  const isVerbose = options.has("v");
+  if (options.has("e")) {
+    const pieces = options.values("e").flatMap(readFormat);
+    const bytesPerLine = pieces.reduce((sum, { repeatCount, size }) => sum + repeatCount * size, 0) || 1;
+    return dump(process, options.operands, {
+      ...limits,
+      bytesPerLine,
+      isVerbose,
+      lineTerminator: "",
+      formatLine: (bytes) => applyFormat(pieces, bytes),
+    });
+  }
+
+  const isCanonical = options.has("C") || commandName(process) === "hd";
+  const letter = Object.keys(UNITS).find(options.has);
+  const unit = letter === undefined ? integerUnit("x", 2) : UNITS[letter];
+  const digits = isCanonical ? 8 : 7;
+  const dataWidth = (BYTES_PER_LINE / unit.size) * unit.width;
+  const formatLine = (bytes: Uint8Array, offset: number): string =>
+    hex(offset, digits) + formatUnits(bytes, unit).padEnd(dataWidth);
+  return dump(process, options.operands, {
+    ...limits,
+    bytesPerLine: BYTES_PER_LINE,
+    isVerbose,
+    formatLine: isCanonical ? formatCanonicalLine : formatLine,
+    formatEndOffset: (offset) => hex(offset, digits),
+  });
+};

@@ -1,0 +1,108 @@
+import { isGnu } from "../../../files/users.js";
+import type { Process } from "../../../kernel/program.js";
+import { notSimulatedMessage, warnOfIgnored } from "../../../kernel/unsimulated.js";
+import { parseCount } from "../../../lib/command-line/numbers.js";
+import { type CommandOptions, readOptions, UsageError } from "../../../lib/command-line/options.js";
+import { readProgram, toBinaryString } from "../../../lib/io/bytes.js";
+import { withRegexLimit } from "../../../lib/regex/index.js";
+import { coloursFor, type GrepColours } from "./colours.js";
+import { compilePatterns, type GrepPattern } from "./patterns.js";
+
+export interface GrepSearch {
+  readonly patterns: readonly GrepPattern[];
+  readonly paths: readonly string[];
+  /** Whether an option is given. */
+  hasOption(letter: string): boolean;
+  /** The numbers of context lines before and after a match. */
+  readonly beforeContext: number;
+  readonly afterContext: number;
+  /** The number of matching lines after which to stop reading a file (`-m`). */
+  readonly maxCount: number;
+  readonly colours: GrepColours;
+  /** Whether a file found by a recursive search passes `--include` and `--exclude`. */
+  includesFile(name: string): boolean;
+  /** Whether a folder found by a recursive search passes `--exclude-dir`. */
+  entersFolder(name: string): boolean;
+}
+
+function translateGlob(glob: string): string {
+  const source = toBinaryString(glob).replace(/[.+^$(){}|]/g, "\\$&");
+  return source.replaceAll("*", ".*").replaceAll("?", ".").replaceAll("[!", "[^");
+}
+
+/** Compiles globs such as `*.yaml` into a test for whether any of them matches a file name. */
+async function compileGlobs(process: Process, globs: readonly string[]): Promise<(name: string) => boolean> {
+  const patterns = await compilePatterns(process, globs.map(translateGlob), { extended: true, matchWhole: "text" });
+  return (name) => withRegexLimit(() => patterns.some((pattern) => pattern.test(toBinaryString(name))));
+}
+
+/** `(?…)` groups other than `(?:…)`, escapes such as `\K` and `\t`, backreferences, and lazy or possessive quantifiers. */
+const PERL_ONLY = /\(\?[^:]|\\(?![dws])[a-z\d]|[*+?}][?+]/i;
+
+/** Translates a Perl regex to POSIX extended syntax. Throws UsageError if POSIX cannot express the pattern. */
+function translatePcre(source: string): string {
+  // An escaped punctuation mark is an ordinary character in both syntaxes.
+  const [unsupported] = PERL_ONLY.exec(source.replace(/\\\W/g, "_")) ?? [];
+  if (unsupported) throw new UsageError(notSimulatedMessage(`the Perl syntax ${unsupported}`));
+  const classes: Readonly<Record<string, string>> = { d: "0-9", w: "[:alnum:]_", s: "[:space:]" };
+  // Expand `\d`, `\w` and `\s` inside bracket expressions first, because there they need no brackets of their own.
+  return source
+    .replace(
+      /\[(\^?)((?:\\.|[^\]\\])*)\]/g,
+      (_, not: string, set: string) => `[${not}${set.replace(/\\([dws])/g, (__, name: string) => classes[name])}]`,
+    )
+    .replace(/\(\?:/g, "(")
+    .replace(/\\([dws])/g, (_, name: string) => `[${classes[name]}]`)
+    .replace(/\\([DWS])/g, (_, name: string) => `[^${classes[name.toLowerCase()]}]`);
+}
+
+const OPTIONS = `
+  H,with-filename h,no-filename n,line-number l,files-with-matches L,files-without-match c,count o,only-matching q,quiet,silent v,invert-match
+  s,no-messages r,recursive R,dereference-recursive i,ignore-case w,word-regexp x,line-regexp F,fixed-strings E,extended-regexp G,basic-regexp
+  a,text,line-buffered --color,colour:: z,null-data m,max-count: A,after-context: B,before-context: C,context: e,regexp: f,file: --include: --exclude:
+  --exclude-dir: yI
+`;
+
+/** Returns what a match must cover completely: the line's text (`-x`) or a word (`-w`). */
+function requiredExtent(options: CommandOptions): "text" | "word" | undefined {
+  if (options.has("x")) return "text";
+  return options.has("w") ? "word" : undefined;
+}
+
+/** Parses the command line. Throws UsageError or RegexError, or SystemError if a pattern file (`-f`) cannot be read. */
+export async function parseGrepArgs(process: Process, name: string): Promise<GrepSearch> {
+  // `-2` means `-C 2`
+  const args = process.args.map((word, i) => (i > 0 ? word.replace(/^-(\d+)$/, "-C$1") : word));
+  const options = readOptions(args, `${OPTIONS} ${isGnu(process.files) ? "P,perl-regexp" : ""}`);
+  const { lines: sources, operands: paths } = await readProgram(process, options, "no pattern");
+
+  // Every file counts as text, as in busybox.
+  if (options.has("I") && isGnu(process.files)) await warnOfIgnored(process, ["-I"]);
+
+  const isFixedString = options.has("F") || name === "fgrep";
+  const syntax = {
+    isFixedString,
+    extended: isFixedString || options.has("P") || options.has("E") || name === "egrep",
+    ignoreCase: options.has("i") || options.has("y"),
+    matchWhole: requiredExtent(options),
+  };
+  const lines = sources.flatMap((source) => (options.has("P") ? translatePcre(source) : source).split("\n"));
+  const context = (letter: string): number => parseCount(options.value(letter) ?? options.value("C") ?? "0");
+  const isIncluded = await compileGlobs(process, options.values("include"));
+  const isExcluded = await compileGlobs(process, options.values("exclude"));
+  const isExcludedFolder = await compileGlobs(process, options.values("exclude-dir"));
+  return {
+    patterns: await compilePatterns(process, lines, syntax),
+    paths,
+    hasOption: options.has,
+    beforeContext: context("B"),
+    afterContext: context("A"),
+    colours: coloursFor(
+      isGnu(process.files) ? options.value("color") : undefined,
+      process.env.get("TERM") !== "dumb" && process.descriptors.get(1)?.terminal !== undefined,
+    ),
+    maxCount: options.has("m") ? parseCount(options.value("m") as string) : Number.POSITIVE_INFINITY,
+    includesFile: (file) => (!options.has("include") || isIncluded(file)) && !isExcluded(file),
+    entersFolder: (folder) => !isExcludedFolder(folder),
+  };
+}

@@ -1,0 +1,377 @@
+import { parseBinaryOperators } from "../../../lib/text/precedence.js";
+import { TokenScanner } from "../scanner.js";
+import type { JqDefinition, JqFilter, JqPattern } from "./tree.js";
+
+/** A syntax error in a filter. */
+export class FilterError extends Error {}
+
+const SPACES = /(?:\s|#[^\n]*)*/y;
+/** Matches an operator, a punctuation mark, or an identifier with optional `::` qualifiers. */
+const TOKEN =
+  /[|+\-*/%]=|\/\/=|==|!=|<=|>=|\/\/|\.\.|[-+*/%<>=|,()[\]{}:;?.$@]|[A-Za-z_][A-Za-z0-9_]*(?:::[A-Za-z_][A-Za-z0-9_]*)*/y;
+const ESCAPES: Readonly<Record<string, string>> = {
+  n: "\n",
+  t: "\t",
+  r: "\r",
+  b: "\b",
+  f: "\f",
+  "/": "/",
+  "\\": "\\",
+  '"': '"',
+};
+const COMPARISONS = ["==", "!=", "<", "<=", ">", ">="];
+/** Operators between two terms, from the lowest precedence to the highest. */
+const PRECEDENCE_LEVELS: readonly (readonly string[])[] = [["or"], ["and"], COMPARISONS, ["+", "-"], ["*", "/", "%"]];
+const ASSIGNMENT_OPERATORS = ["=", "|=", "+=", "-=", "*=", "/=", "%=", "//="];
+const MAX_DEPTH = 300;
+const IDENTITY: JqFilter = { kind: "identity" };
+
+/** A recursive descent parser for jq filters. `token` is the current token, or "" at the end of the source. */
+export class FilterParser extends TokenScanner {
+  private depth = 0;
+  private tokenStart = 0;
+
+  constructor(source: string) {
+    super(source);
+    this.advance();
+  }
+
+  /** Parses the filter. Throws FilterError. */
+  parse(): JqFilter {
+    const filter = this.token === "" ? IDENTITY : this.parsePipe();
+    if (this.token !== "") this.fail();
+    return filter;
+  }
+
+  protected fail(): never {
+    const unexpected = this.token === "" ? "end of file" : `'${this.token}'`;
+    throw new FilterError(
+      `syntax error, unexpected ${unexpected} at <top-level>, line ${this.source.slice(0, this.tokenStart).split("\n").length}:\n${this.source}`,
+    );
+  }
+
+  /**
+   * Moves to the next token. For a string or number, the token is only its first character, and the caller parses the
+   * rest.
+   */
+  protected advance(): string {
+    const { token } = this;
+    this.match(SPACES);
+    this.tokenStart = this.position;
+    this.token = this.match(TOKEN);
+    if (this.token === "" && this.position < this.source.length) this.token = this.source[this.position];
+    return token;
+  }
+
+  private isAt(token: string): boolean {
+    return this.token === token;
+  }
+
+  /** Whether the current token is a dot, and the character directly after it matches `pattern`. */
+  private isAtDotBefore(pattern: RegExp): boolean {
+    return this.token === "." && pattern.test(this.source[this.position] ?? "");
+  }
+
+  private expectWord(): string {
+    if (!/^[A-Za-z_]/.test(this.token)) this.fail();
+    return this.advance();
+  }
+
+  private parsePipe(): JqFilter {
+    if (++this.depth > MAX_DEPTH) throw new FilterError("too many levels of parentheses");
+    try {
+      if (this.isAt("def")) {
+        const definition = this.parseDefinition();
+        return { kind: "define", definition, body: this.isAt("") || this.isAt(")") ? IDENTITY : this.parsePipe() };
+      }
+      if (this.accept("label")) {
+        this.expect("$");
+        const name = this.expectWord();
+        this.expect("|");
+        return { kind: "label", name, body: this.parsePipe() };
+      }
+      const left = this.parseComma();
+      if (this.accept("as")) {
+        const pattern = this.parsePattern();
+        this.expect("|");
+        return this.bindLastTerm(left, pattern, this.parsePipe());
+      }
+      return this.accept("|") ? { kind: "pipe", left, right: this.parsePipe() } : left;
+    } finally {
+      this.depth--;
+    }
+  }
+
+  /**
+   * Builds the node for `left as pattern | body`. Only the last term of `left` is bound: `a, b as $x | c` means `a, (b
+   * as $x | c)`.
+   */
+  private bindLastTerm(left: JqFilter, pattern: JqPattern, body: JqFilter): JqFilter {
+    if ((left.kind === "comma" || left.kind === "binary" || left.kind === "otherwise") && "right" in left)
+      return { ...left, right: this.bindLastTerm(left.right, pattern, body) } as JqFilter;
+    return { kind: "bind", source: left, pattern, body };
+  }
+
+  private parseDefinition(): JqDefinition {
+    this.expect("def");
+    const name = this.expectWord();
+    const parameters: string[] = [];
+    if (this.accept("(")) {
+      do parameters.push((this.accept("$") ?? "") + this.expectWord());
+      while (this.accept(";"));
+      this.expect(")");
+    }
+    this.expect(":");
+    const body = this.parsePipe();
+    this.expect(";");
+    return { name, parameters, body };
+  }
+
+  private parseComma(): JqFilter {
+    let left = this.parseAlternative();
+    while (this.accept(",")) left = { kind: "comma", left, right: this.parseAlternative() };
+    return left;
+  }
+
+  private parseAlternative(): JqFilter {
+    const left = this.parseUpdate();
+    return this.accept("//") ? { kind: "otherwise", left, right: this.parseAlternative() } : left;
+  }
+
+  private parseUpdate(): JqFilter {
+    const left = this.parseBinary();
+    const operator = this.accept(...ASSIGNMENT_OPERATORS);
+    return operator ? { kind: "update", operator, left, right: this.parseBinary() } : left;
+  }
+
+  private parseBinary(): JqFilter {
+    return parseBinaryOperators<JqFilter>(PRECEDENCE_LEVELS, {
+      acceptOperator: (operators) => this.accept(...operators),
+      parseOperand: () => this.parsePostfix(),
+      createNode: (operator, left, right) =>
+        operator === "or" || operator === "and"
+          ? { kind: operator, left, right }
+          : { kind: "binary", operator, left, right },
+    });
+  }
+
+  /** Parses a term and its suffixes, such as `.name` and `[0]`. */
+  private parsePostfix(): JqFilter {
+    if (this.accept("-")) return { kind: "minus", operand: this.parsePostfix() };
+    let term = this.parseTerm();
+    for (;;) {
+      if (this.accept("?")) term = { kind: "try", body: term };
+      else if (this.accept("[")) term = this.parseBrackets(term);
+      else if (this.isAtDotBefore(/[A-Za-z_"[]/)) {
+        this.advance();
+        term = this.accept("[") ? this.parseBrackets(term) : { kind: "index", operand: term, index: this.parseKey() };
+      } else return term;
+    }
+  }
+
+  /** Parses an index, slice or `[]` after its opening bracket. */
+  private parseBrackets(operand: JqFilter): JqFilter {
+    if (this.accept("]")) return { kind: "each", operand };
+    if (this.accept(":")) {
+      const to = this.parsePipe();
+      this.expect("]");
+      return { kind: "slice", operand, to };
+    }
+    const index = this.parsePipe();
+    if (!this.accept(":")) {
+      this.expect("]");
+      return { kind: "index", operand, index };
+    }
+    const to = this.token === "]" ? undefined : this.parsePipe();
+    this.expect("]");
+    return { kind: "slice", operand, from: index, to };
+  }
+
+  /** Parses a field name, which may be quoted. */
+  private parseKey(): JqFilter {
+    return this.token === '"' ? this.parseString("text") : { kind: "literal", value: this.expectWord() };
+  }
+
+  /** Parses a string literal. `format` is the jq format, such as `base64`, that is applied to each `\(…)` in it. */
+  private parseString(format: string): JqFilter {
+    const parts: (string | JqFilter)[] = [];
+    let text = "";
+    this.position = this.tokenStart + 1;
+    for (;;) {
+      const char = this.source[this.position++];
+      if (char === undefined) this.fail();
+      if (char === '"') break;
+      if (char !== "\\") {
+        text += char;
+        continue;
+      }
+      const escaped = this.source[this.position++] ?? "";
+      if (escaped !== "(") {
+        text += this.readEscape(escaped);
+        continue;
+      }
+
+      parts.push(text);
+      text = "";
+      this.advance();
+      parts.push(this.parsePipe());
+      if (this.token !== ")") this.fail();
+      // The string continues directly after the closing parenthesis.
+      this.position = this.tokenStart + 1;
+    }
+    this.advance();
+    return parts.length === 0 ? { kind: "literal", value: text } : { kind: "string", parts: [...parts, text], format };
+  }
+
+  /** Decodes the character after a backslash. For `u`, also consumes four hexadecimal digits. */
+  private readEscape(escaped: string): string {
+    if (escaped !== "u") return ESCAPES[escaped] ?? this.fail();
+    const digits = this.source.slice(this.position, this.position + 4);
+    this.position += 4;
+    return String.fromCharCode(Number.parseInt(digits, 16));
+  }
+
+  private parseTerm(): JqFilter {
+    const { token } = this;
+    if (/^\d/.test(token) || this.isAtDotBefore(/\d/)) return this.parseNumber();
+    if (token === '"') return this.parseString("text");
+    if (this.accept("..")) return { kind: "call", name: "recurse", args: [] };
+    if (token === ".") return this.parseIdentityOrField();
+    if (this.accept("(")) {
+      const inner = this.parsePipe();
+      this.expect(")");
+      return inner;
+    }
+    if (this.accept("[")) return this.parseArray();
+    if (this.accept("{")) return this.parseObject();
+    if (this.accept("$")) return { kind: "variable", name: this.expectWord() };
+    if (this.accept("@")) return this.parseFormat();
+    if (this.accept("if")) return this.parseConditional();
+    if (this.accept("try")) return this.parseTry();
+    if (token === "reduce" || token === "foreach") return this.parseFold(this.advance() as "reduce");
+    if (this.accept("break")) {
+      this.expect("$");
+      return { kind: "break", name: this.expectWord() };
+    }
+    return this.parseCall();
+  }
+
+  private parseNumber(): JqFilter {
+    this.position = this.tokenStart;
+    const value = Number(this.match(/\d*\.?\d*(?:[eE][-+]?\d+)?/y));
+    this.advance();
+    return { kind: "literal", value };
+  }
+
+  /** Parses `.` or `.name`. */
+  private parseIdentityOrField(): JqFilter {
+    const isKey = this.isAtDotBefore(/[A-Za-z_"]/);
+    this.advance();
+    return isKey ? { kind: "index", operand: IDENTITY, index: this.parseKey() } : IDENTITY;
+  }
+
+  private parseArray(): JqFilter {
+    if (this.accept("]")) return { kind: "array" };
+    const operand = this.parsePipe();
+    this.expect("]");
+    return { kind: "array", operand };
+  }
+
+  /** Parses the rest of `@base64` or `@base64 "text"`. */
+  private parseFormat(): JqFilter {
+    const name = this.expectWord();
+    return this.token === '"' ? this.parseString(name) : { kind: "format", name };
+  }
+
+  private parseTry(): JqFilter {
+    const body = this.parsePostfix();
+    return this.accept("catch") ? { kind: "try", body, catchBody: this.parsePostfix() } : { kind: "try", body };
+  }
+
+  private parseCall(): JqFilter {
+    const name = this.expectWord();
+    const args: JqFilter[] = [];
+    if (this.accept("(")) {
+      do args.push(this.parsePipe());
+      while (this.accept(";"));
+      this.expect(")");
+    }
+    return { kind: "call", name, args };
+  }
+
+  /** Parses a conditional after its `if` or `elif`. */
+  private parseConditional(): JqFilter {
+    const condition = this.parsePipe();
+    this.expect("then");
+    const whenTrue = this.parsePipe();
+    if (this.accept("elif")) return { kind: "if", condition, whenTrue, whenFalse: this.parseConditional() };
+    const whenFalse = this.accept("else") ? this.parsePipe() : undefined;
+    this.expect("end");
+    return { kind: "if", condition, whenTrue, whenFalse };
+  }
+
+  private parseFold(kind: "reduce" | "foreach"): JqFilter {
+    const source = this.parsePostfix();
+    this.expect("as");
+    const pattern = this.parsePattern();
+    this.expect("(");
+    const init = this.parsePipe();
+    this.expect(";");
+    const step = this.parsePipe();
+    const extract = kind === "foreach" && this.accept(";") ? this.parsePipe() : undefined;
+    this.expect(")");
+    return kind === "reduce" ? { kind, source, pattern, init, step } : { kind, source, pattern, init, step, extract };
+  }
+
+  private parseObject(): JqFilter {
+    const entries: { key: JqFilter; value: JqFilter }[] = [];
+    while (!this.accept("}")) {
+      if (entries.length > 0) {
+        this.expect(",");
+        if (this.accept("}")) break;
+      }
+      if (this.accept("$")) {
+        const name = this.expectWord();
+        entries.push({ key: { kind: "literal", value: name }, value: { kind: "variable", name } });
+        continue;
+      }
+      let key: JqFilter;
+      if (this.accept("(")) {
+        key = this.parsePipe();
+        this.expect(")");
+      } else if (this.accept("@")) key = this.parseString(this.expectWord());
+      else key = this.parseKey();
+      // `{a}` is short for `{a: .a}`.
+      entries.push({
+        key,
+        value: this.accept(":") ? this.parseMemberValue() : { kind: "index", operand: IDENTITY, index: key },
+      });
+    }
+    return { kind: "object", entries };
+  }
+
+  /** Parses an object member's value, which may contain pipes but not commas. */
+  private parseMemberValue(): JqFilter {
+    const left = this.parseAlternative();
+    return this.accept("|") ? { kind: "pipe", left, right: this.parseMemberValue() } : left;
+  }
+
+  private parsePattern(): JqPattern {
+    if (this.accept("$")) return { kind: "variable", name: this.expectWord() };
+    if (this.accept("[")) {
+      const items = [this.parsePattern()];
+      while (this.accept(",")) items.push(this.parsePattern());
+      this.expect("]");
+      return { kind: "array", items };
+    }
+    this.expect("{");
+    const entries: { key: JqFilter; name?: string; value?: JqPattern }[] = [];
+    do {
+      const name = this.accept("$") ? this.expectWord() : undefined;
+      const key: JqFilter = name === undefined ? this.parseKey() : { kind: "literal", value: name };
+      entries.push(this.accept(":") ? { key, name, value: this.parsePattern() } : { key, name });
+    } while (this.accept(","));
+    this.expect("}");
+    return { kind: "object", entries };
+  }
+}

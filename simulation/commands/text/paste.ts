@@ -1,0 +1,62 @@
+import type { Process, Program } from "../../kernel/program.js";
+import { readOptions } from "../../lib/command-line/options.js";
+import { BufferedOutput, eachLine, requireInput, toBinaryString } from "../../lib/io/bytes.js";
+import { decodeSedEscapes } from "./sed/replace.js";
+
+/** Splits the value of `-d` into single characters. `\0` means no delimiter. */
+function parseDelimiters(list: string): readonly string[] {
+  const decoded = decodeSedEscapes(toBinaryString(list).replaceAll("\\0", "\0"));
+  const characters = decoded.match(/[\s\S]/g) ?? [""];
+  return characters.map((character) => character.replace("\0", ""));
+}
+
+/** The delimiters are used in rotation, and the first column has none before it. */
+const delimiterBefore = (column: number, delimiters: readonly string[]): string =>
+  column > 0 ? delimiters[(column - 1) % delimiters.length] : "";
+
+/** Joins all lines of each file into one line. */
+async function pasteSerially(
+  process: Process,
+  paths: readonly string[],
+  delimiters: readonly string[],
+  output: BufferedOutput,
+): Promise<void> {
+  for (const path of paths) {
+    let column = 0;
+    for await (const line of eachLine(process, requireInput(process, path))) {
+      await output.add(delimiterBefore(column, delimiters) + line);
+      column++;
+    }
+    await output.add("\n");
+  }
+}
+
+/** Prints each file as one column. */
+async function pasteSideBySide(
+  process: Process,
+  paths: readonly string[],
+  delimiters: readonly string[],
+  output: BufferedOutput,
+): Promise<void> {
+  // All `-` operands share one reader, so they take lines of standard input in turn.
+  const stdin = paths.includes("-") ? eachLine(process, process.stdin) : undefined;
+  const inputs = paths.map((path) => (path === "-" && stdin ? stdin : eachLine(process, requireInput(process, path))));
+  for (;;) {
+    const lines: (string | undefined)[] = [];
+    for (const input of inputs) lines.push((await input.next()).value);
+    if (lines.every((line) => line === undefined)) break;
+    const cells = lines.map((line, column) => delimiterBefore(column, delimiters) + (line ?? ""));
+    await output.add(`${cells.join("")}\n`);
+  }
+}
+
+export const paste: Program = async (process) => {
+  const options = readOptions(process.args, "d,delimiters: s,serial");
+  const delimiters = parseDelimiters(options.value("d") ?? "\t");
+  const paths = options.operands.length > 0 ? options.operands : ["-"];
+  const output = new BufferedOutput(process.stdout);
+  if (options.has("s")) await pasteSerially(process, paths, delimiters, output);
+  else await pasteSideBySide(process, paths, delimiters, output);
+  await output.flush();
+  return 0;
+};

@@ -1,0 +1,13 @@
+import type { Program } from "../../kernel/program.js";
+import { readOptions } from "../../lib/command-line/options.js";
+import { fromBinaryString, mapLines, toBinaryString } from "../../lib/io/bytes.js";
+
+function reverseLine(line: string): string {
+  // Decode non-ASCII text first, so that the bytes of each character stay in order.
+  if (/[\x80-\xff]/.test(line)) return toBinaryString([...fromBinaryString(line)].reverse().join(""));
+  let text = "";
+  for (let at = line.length - 1; at >= 0; at--) text += line[at];
+  return text;
+}
+
+export const rev: Program = (process) => mapLines(process, readOptions(process.args, "").operands, reverseLine);

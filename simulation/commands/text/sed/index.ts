@@ -1,0 +1,147 @@
+import { SystemError, WriteError } from "../../../errors.js";
+import { mayChangeOwners } from "../../../files/capabilities.js";
+import { isGnu } from "../../../files/users.js";
+import type { Process, Program, ProgramOutput } from "../../../kernel/program.js";
+import { runPausable } from "../../../kernel/turns.js";
+import { warnOfIgnored } from "../../../kernel/unsimulated.js";
+import { printError, withErrorExitCode } from "../../../lib/command-line/complain.js";
+import { CommandError, readOptions } from "../../../lib/command-line/options.js";
+import { readProgram } from "../../../lib/io/bytes.js";
+import { openOutputFile } from "../../../lib/io/streams.js";
+import { LineSource } from "./lines.js";
+import { SedFiles, SedOutput } from "./output.js";
+import { ScriptParser } from "./parse.js";
+import { Sed } from "./run.js";
+
+/** Extracts the optional suffix of `-i`, which must be attached, as in `-i.bak`. */
+function extractBackupSuffix(args: readonly string[]): { readonly args: readonly string[]; readonly suffix: string } {
+  let suffix = "";
+  const extractInPlaceOption = (word: string, i: number): string => {
+    const [, letters, value] = /^(?:-([nrEsuz]*)i|--in-place=?)(.*)$/s.exec(word) ?? [];
+    const isOptionValue = i > 0 && /^-[ef]$/.test(args[i - 1]);
+    if (value === undefined || i === 0 || isOptionValue) return word;
+    suffix = value;
+    return `-${letters ?? ""}i`;
+  };
+  return { args: args.map(extractInPlaceOption), suffix };
+}
+
+interface SedResult {
+  /** Whether an input could not be read. */
+  readonly hasFailed: boolean;
+  /** The exit code of `q` or `Q`, if the script has quit. */
+  readonly code: number | undefined;
+}
+
+/** Processes the inputs in order, until the script quits. */
+async function runUntilQuit<T>(inputs: readonly T[], run: (input: T) => Promise<SedResult>): Promise<SedResult> {
+  let hasFailed = false;
+  for (const input of inputs) {
+    const result = await run(input);
+    hasFailed ||= result.hasFailed;
+    if (result.code !== undefined) return { hasFailed, code: result.code };
+  }
+  return { hasFailed, code: undefined };
+}
+
+/** Names the backup of a file. A `*` in the suffix is replaced with the file's name. */
+const backupPath = (path: string, suffix: string): string =>
+  suffix.includes("*") ? path.replace(/[^/]*$/, (name) => suffix.replaceAll("*", name)) : path + suffix;
+
+/** `-i`: replaces a file with the script's output. With a suffix, keeps the original file as a backup. */
+async function editInPlace(
+  process: Process,
+  path: string,
+  suffix: string,
+  terminator: string,
+  run: (source: LineSource, output: ProgramOutput) => Promise<SedResult>,
+): Promise<SedResult> {
+  const { files } = process;
+  if (files.kind(path) !== "file") {
+    if (!files.kind(path)) files.observer?.onChangeOfMissingFile(path);
+    await printError(
+      process,
+      `${path}: ${files.kind(path) ? "not a regular file" : new SystemError("ENOENT").message}`,
+    );
+    return { hasFailed: true, code: undefined };
+  }
+
+  const { mode, uid, gid } = files.stat(path);
+  const temporary = `${path}${process.pid.toString(36).padStart(6, "X")}`;
+  let output: ReturnType<typeof openOutputFile>;
+  try {
+    output = openOutputFile(process, temporary);
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    throw new CommandError(`can't create temp file '${path}XXXXXX': ${error.message}`);
+  }
+
+  try {
+    files.setMode(temporary, mode);
+    if (mayChangeOwners(files)) files.setOwner(temporary, uid, gid);
+    const source = new LineSource(process, [path], terminator);
+    const result = await run(source, output);
+    if (suffix !== "") files.rename(path, backupPath(path, suffix));
+    files.rename(temporary, path);
+    return result;
+  } catch (error) {
+    if (files.kind(temporary)) files.remove(temporary);
+    throw error instanceof SystemError && !(error instanceof WriteError)
+      ? new CommandError(`can't move '${temporary}' to '${path}': ${error.message}`)
+      : error;
+  } finally {
+    output.close();
+  }
+}
+
+async function reportNoFilesToEdit(process: Process): Promise<number> {
+  const isGnuSed = isGnu(process.files);
+  await printError(process, isGnuSed ? "no input files" : "-i requires an argument");
+  return isGnuSed ? 4 : 1;
+}
+
+export const sed: Program = withErrorExitCode(1, async (process) => {
+  const { args, suffix } = extractBackupSuffix(process.args);
+  const options = readOptions(
+    args,
+    "n,quiet,silent E,regexp-extended s,separate u,unbuffered --posix z,null-data --version e,expression: f,file: ri",
+  );
+  if (options.has("posix")) await warnOfIgnored(process, ["--posix"]);
+  if (options.has("version")) {
+    // Some scripts read the version to find out which sed they are using.
+    await process.stdout.write(isGnu(process.files) ? "sed (GNU sed) 4.9\n" : "This is not GNU sed version 4.0\n");
+    return 0;
+  }
+
+  const { lines, operands: paths } = await readProgram(process, options, "no script");
+  const script = lines.join("\n");
+  const syntax = { extended: options.has("E") || options.has("r"), escapes: "sed" } as const;
+  const commands = await runPausable(process, new ScriptParser(script, syntax, process).parse());
+  const terminator = options.has("z") ? "\0" : "\n";
+  // A first line of `#n` has the same effect as -n.
+  const isSilent = options.has("n") || /^#n(\n|$)/.test(script);
+  const files = new SedFiles(process, commands);
+  const run = async (source: LineSource, output: SedOutput): Promise<SedResult> => {
+    const code = await new Sed(process, { commands, isSilent }, source, files, output).run();
+    return { hasFailed: source.hasFailed, code };
+  };
+
+  let result: SedResult;
+  if (options.has("i")) {
+    if (paths.length === 0) return reportNoFilesToEdit(process);
+    const runToFile = (source: LineSource, file: ProgramOutput): Promise<SedResult> =>
+      run(source, new SedOutput(file, terminator));
+    result = await runUntilQuit(paths, (path) => editInPlace(process, path, suffix, terminator, runToFile));
+  } else {
+    const output = new SedOutput(process.stdout, terminator);
+    const inputs = paths.length > 0 ? paths : ["-"];
+    // The inputs form one stream of lines, unless `-s` separates them.
+    const streams = options.has("s") ? inputs.map((path) => [path]) : [inputs];
+    result = await runUntilQuit(streams, (stream) => run(new LineSource(process, stream, terminator), output));
+  }
+  await files.close();
+
+  if (result.code) return result.code;
+  if (!result.hasFailed) return 0;
+  return isGnu(process.files) ? 2 : 1;
+});

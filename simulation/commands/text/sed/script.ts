@@ -1,0 +1,66 @@
+/** The syntax tree of a sed script. Its strings are binary strings (see simulation/lib/io/bytes.ts). */
+import type { Regex } from "../../../lib/regex/index.js";
+
+export type SedAddress =
+  | { readonly kind: "line"; readonly line: number }
+  | { readonly kind: "last" }
+  /**
+   * Selects the lines that match. An empty pattern, `//`, is stored as undefined and reuses the last regular
+   * expression.
+   */
+  | { readonly kind: "regex"; readonly regex: Regex | undefined }
+  /** Every STEP-th line, written `FIRST~STEP`. */
+  | { readonly kind: "step"; readonly first: number; readonly step: number }
+  /** Ends a range after N more lines, written `,+N`. */
+  | { readonly kind: "more"; readonly lines: number }
+  /** Ends a range at a multiple of N, written `,~N`. */
+  | { readonly kind: "multiple"; readonly divisor: number };
+
+/** The letter of a case conversion in a replacement, such as `\U`. */
+export type CaseChange = "U" | "L" | "u" | "l" | "E";
+export type ReplacementPart = string | { readonly group: number } | { readonly change: CaseChange };
+
+export interface Substitution {
+  readonly regex: Regex | undefined;
+  readonly parts: readonly ReplacementPart[];
+  readonly isGlobal: boolean;
+  /** The number of the first match to replace. */
+  readonly nth: number;
+  /** The `p` flag: print the line if a replacement was made. */
+  readonly prints: boolean;
+  /** The file of the `w` flag, to which changed lines are written. */
+  readonly file?: string;
+}
+
+/** A command that can jump. `targetIndex` is the index of the target command. */
+export interface Jump {
+  readonly name: "{" | "b" | "t" | "T";
+  targetIndex: number;
+}
+export interface TextAction {
+  readonly name: "a" | "i" | "c";
+  readonly text: string;
+}
+export interface FileAction {
+  readonly name: "r" | "w";
+  readonly file: string;
+}
+
+export type Action =
+  | Jump
+  | TextAction
+  | FileAction
+  | { readonly name: "}" | "=" | "d" | "D" | "g" | "G" | "h" | "H" | "l" | "n" | "N" | "p" | "P" | "x" | "z" | "F" }
+  | { readonly name: "q" | "Q"; readonly code: number }
+  | { readonly name: "s"; readonly substitution: Substitution }
+  | { readonly name: "y"; readonly map: ReadonlyMap<string, string> };
+
+export interface SedCommand {
+  readonly from?: SedAddress;
+  readonly to?: SedAddress;
+  /** Whether the address is followed by `!`, which selects the lines that do not match. */
+  readonly isNegated: boolean;
+  readonly action: Action;
+  /** The command's position in the script. It is the key under which `Sed` tracks the command's address range. */
+  readonly index: number;
+}

@@ -1,0 +1,52 @@
+import type { Program } from "../../kernel/program.js";
+import { readOptions, UsageError } from "../../lib/command-line/options.js";
+import { BufferedOutput } from "../../lib/io/bytes.js";
+import { formatNumber } from "../../lib/text/format.js";
+
+const isNumber = (word: string): boolean => /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(word);
+const countDecimals = (word: string): number => /\.(\d*)/.exec(word)?.[1].length ?? 0;
+
+/** Parses the operands `[FIRST [STEP]] LAST`. The number of decimals in the output does not depend on LAST. */
+function parseOperands(words: readonly string[]): { from: number; step: number; last: number; decimals: number } {
+  const invalid = words.find((word) => !isNumber(word));
+  if (invalid !== undefined) throw new UsageError(`invalid number '${invalid}'`);
+  if (words.length < 1) throw new UsageError("missing operand");
+  if (words.length > 3) throw new UsageError(`extra operand '${words[3]}'`);
+
+  const last = Number(words.at(-1));
+  const from = words.length > 1 ? Number(words[0]) : 1;
+  const step = words.length > 2 ? Number(words[1]) : 1;
+  if (step === 0) throw new UsageError("increment is zero");
+  const decimals = Math.max(...words.slice(0, -1).map(countDecimals), 0);
+  return { from, step, last, decimals };
+}
+
+export const seq: Program = async (process) => {
+  // Stop parsing options at the first numeric operand, so that a negative number is not mistaken for an option.
+  const firstNumber = process.args.findIndex(
+    (word, i) => i > 0 && isNumber(word) && !/^-[sf]$/.test(process.args[i - 1]),
+  );
+  const operandStart = firstNumber < 0 ? process.args.length : firstNumber;
+  const options = readOptions(process.args.slice(0, operandStart), "+ w,equal-width s,separator: f,format:");
+  const { from, step, last, decimals } = parseOperands([...options.operands, ...process.args.slice(operandStart)]);
+
+  const toFixed = (number: number): string => number.toFixed(decimals);
+  const width = options.has("w") ? Math.max(toFixed(from).length, toFixed(last).length) : 0;
+  const padded = (number: number): string =>
+    number < 0 ? `-${toFixed(-number).padStart(width - 1, "0")}` : toFixed(number).padStart(width, "0");
+  const output = new BufferedOutput(process.stdout);
+  const format = options.value("f");
+  const separator = options.value("s") ?? "\n";
+
+  // The epsilon allows for floating-point error.
+  const lastIndex = Math.floor((last - from) / step + 1e-9);
+  for (let i = 0; i <= lastIndex; i++) {
+    const number = from + i * step;
+    const text = format === undefined ? padded(number) : formatNumber(format, number);
+    await output.add(i > 0 ? separator + text : text);
+    if (i % 4096 === 0) await process.turn();
+  }
+  if (lastIndex >= 0) await output.add("\n");
+  await output.flush();
+  return 0;
+};

@@ -1,0 +1,168 @@
+/**
+ * Input and output helpers for the text commands. They hold data in binary strings, which have one character per byte
+ * as in the C locale, so that all bytes are preserved. File names are normal strings.
+ */
+import { OutOfMemory, SystemError } from "../../errors.js";
+import type { Process, ProgramInput, ProgramOutput } from "../../kernel/program.js";
+import { type CommandOptions, UsageError } from "../command-line/options.js";
+import { Allocation, STRING_OVERHEAD } from "../process/memory.js";
+import { ChunkBuffer } from "./chunk-buffer.js";
+import { eachInput, NEWLINE, openInput } from "./streams.js";
+
+export const toBytes = (text: string): Buffer => Buffer.from(text, "latin1");
+export const fromBytes = (bytes: Uint8Array): string =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
+/** Converts a normal string, such as an argument, to a binary string. */
+export const toBinaryString = (word: string): string => fromBytes(Buffer.from(word));
+export const fromBinaryString = (text: string): string => toBytes(text).toString();
+
+/** The maximum length of a line, and of a value in sed, awk and jq. */
+export const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
+
+/** BufferedOutput writes its text once it is longer than this. */
+const FLUSH_THRESHOLD = 16_384;
+
+export interface Lines {
+  /** The lines without newlines. */
+  readonly lines: readonly string[];
+  /** False when the last line has no newline. */
+  readonly endsWithNewline: boolean;
+}
+
+/** Yields non-empty batches of lines as they arrive. */
+export async function* lineBatches(process: Process, input: ProgramInput, terminator = "\n"): AsyncGenerator<Lines> {
+  const partialLine = new ChunkBuffer(process);
+  try {
+    for (let bytes = await input.read(); bytes; bytes = await input.read()) {
+      const text = fromBytes(bytes);
+      const lastTerminator = text.lastIndexOf(terminator);
+      if (lastTerminator >= 0) {
+        const lines = (fromBytes(partialLine.take()) + text.slice(0, lastTerminator)).split(terminator);
+        yield { lines, endsWithNewline: true };
+        if (lastTerminator === text.length - 1) continue;
+      }
+      partialLine.add(bytes.subarray(lastTerminator + 1));
+      if (partialLine.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
+    }
+    if (partialLine.length > 0) yield { lines: [fromBytes(partialLine.take())], endsWithNewline: false };
+  } finally {
+    partialLine.clear();
+  }
+}
+
+export function countLines(bytes: Uint8Array): number {
+  let lines = 0;
+  for (let at = bytes.indexOf(NEWLINE); at >= 0; at = bytes.indexOf(NEWLINE, at + 1)) lines++;
+  return lines;
+}
+
+/** Yields lines one at a time. It is simpler, but slower than reading batches. */
+export async function* eachLine(process: Process, input: ProgramInput, terminator?: string): AsyncGenerator<string> {
+  for await (const { lines } of lineBatches(process, input, terminator)) {
+    for (const line of lines) {
+      yield line;
+      await process.turn();
+    }
+  }
+}
+
+/** Yields the lines of an input, as normal strings without their newlines. */
+export async function* readTextLines(
+  process: Process,
+  input: ProgramInput,
+): AsyncGenerator<{ readonly line: string }, undefined> {
+  for await (const { lines } of lineBatches(process, input)) {
+    for (const line of lines) yield { line: fromBinaryString(line) };
+  }
+}
+
+/** Prints the result of `transform` for each line, in batches for speed. */
+export async function mapLines(
+  process: Process,
+  paths: readonly string[],
+  transform: (line: string) => string,
+): Promise<number> {
+  return eachFile(process, paths, async (input) => {
+    for await (const { lines, endsWithNewline } of lineBatches(process, input))
+      await process.stdout.write(toBytes(lines.map(transform).join("\n") + (endsWithNewline ? "\n" : "")));
+  });
+}
+
+/** Reads all lines of an input. They are charged to the process's memory until it exits or `memory` is freed. */
+export async function readLines(
+  process: Process,
+  input: ProgramInput,
+  terminator?: string,
+  memory = new Allocation(process),
+): Promise<Lines & { lines: string[] }> {
+  const lines: string[] = [];
+  let endsWithNewline = true;
+  for await (const batch of lineBatches(process, input, terminator)) {
+    memory.grow(batch.lines.reduce((sum, line) => sum + line.length + STRING_OVERHEAD, 0));
+    for (const line of batch.lines) lines.push(line);
+    endsWithNewline = batch.endsWithNewline;
+  }
+  return { lines, endsWithNewline };
+}
+
+export const allLines = async (process: Process, input: ProgramInput, terminator?: string): Promise<string[]> =>
+  (await readLines(process, input, terminator)).lines;
+
+/** Collects small pieces of output, to write them together. */
+export class BufferedOutput {
+  private text = "";
+
+  constructor(private readonly output: ProgramOutput) {}
+
+  /** Buffers output. If that triggers a flush, returns a promise that the caller must await. */
+  add(text: string): Promise<void> | undefined {
+    this.text += text;
+    return this.text.length > FLUSH_THRESHOLD ? this.flush() : undefined;
+  }
+
+  async flush(): Promise<void> {
+    if (this.text === "") return;
+    const bytes = toBytes(this.text);
+    this.text = "";
+    await this.output.write(bytes);
+  }
+}
+
+/** Opens an input file. If that fails, throws a UsageError that names the path. */
+export function requireInput(process: Process, path: string): ReturnType<typeof openInput> {
+  try {
+    return openInput(process, path);
+  } catch (error) {
+    throw error instanceof SystemError ? new UsageError(`can't open '${path}': ${error.message}`) : error;
+  }
+}
+
+/**
+ * Reads a script or patterns from `-e` and `-f`, or else from the first operand. Returns them as `lines`, and the
+ * remaining operands as `operands`. Throws UsageError.
+ */
+export async function readProgram(
+  process: Process,
+  options: CommandOptions,
+  missingMessage: string,
+): Promise<{ readonly lines: string[]; readonly operands: string[] }> {
+  const operands = [...options.operands];
+  const lines = options.values("e").map(toBinaryString);
+  for (const path of options.values("f")) {
+    for (const line of await allLines(process, requireInput(process, path))) lines.push(line);
+  }
+  if (options.has("e") || options.has("f")) return { lines, operands };
+  const first = operands.shift();
+  if (first === undefined) throw new UsageError(missingMessage);
+  return { lines: [toBinaryString(first)], operands };
+}
+
+/**
+ * Calls `use` for each file, or for stdin if none is given. Prints errors prefixed with the path, and returns 1 if
+ * there were any.
+ */
+export const eachFile = (
+  process: Process,
+  paths: readonly string[],
+  use: (input: ProgramInput, path: string) => Promise<void>,
+): Promise<number> => eachInput(process, paths, use, (path, { message }) => `${path}: ${message}`);

@@ -1,0 +1,225 @@
+/** The container runtime for the kubelet: makes containers from images and starts their programs. */
+
+import type { RandomStream } from "../../api/machinery/random-stream.js";
+import type { ContainerConfig, Containers } from "../container/index.js";
+import { FileSystemSetUpError } from "../errors.js";
+import type { DiskBudget } from "../files/disk-budget.js";
+import { Disks, type VolumeUse } from "../files/disks.js";
+import { emptyFolder } from "../files/empty-folder.js";
+import { changeVolumeGroup, folderVolume, resolveHostPath } from "../files/mounts.js";
+import { clusterFileLimits, FileQuota } from "../files/quota.js";
+import { resetSharedFile, storeSharedFile } from "../files/shared-file.js";
+import type { VolumeOwners } from "../files/volume-owners.js";
+import { laptopImage } from "../images/catalogue/laptop.js";
+import { classifyCommand, isNoOp } from "../images/idle/classify.js";
+import { type Image, resolveCommand } from "../images/image.js";
+import { imageOf as ourImageOf } from "../images/index.js";
+import type { OnDenied } from "../kernel/attempts.js";
+import { type CheckpointHandler, FinalSaves, type UnsavedData } from "../kernel/checkpoint.js";
+import { type ClusterActivity, NO_ACTIVITY } from "../kernel/cluster-activity.js";
+import { Kernel, type KernelClock } from "../kernel/kernel.js";
+import { MemoryPool } from "../kernel/memory.js";
+import { VirtualNetwork, type VirtualNetworkOptions } from "../kernel/network.js";
+import { PidNamespaces } from "../kernel/pids.js";
+import type { NetworkStack, Program } from "../kernel/program.js";
+import { TimeSlicer } from "../kernel/turns.js";
+import { ContainerWork } from "../kernel/work.js";
+import { createUserImageLookup } from "../modules/index.js";
+import { RealTimeMeter } from "../modules/real-time.js";
+import type { Programs } from "../modules/types.js";
+import { isInternetHost } from "../supervision/knowledge.js";
+import { createRootFileSystem, lookUpFolder } from "./root.js";
+import { startContainer } from "./start.js";
+import { WorkRegistry } from "./work-registry.js";
+
+export interface ContainersOptions extends VirtualNetworkOptions {
+  readonly clock: KernelClock;
+  /** Whether the clock is manual or skips, so that files never keep the time that the host gives them. */
+  readonly hasSimulatedClock?: boolean;
+  /** The stream from which each container's own is derived. Default: unpredictable values. */
+  readonly randomStreams?: RandomStream | undefined;
+  /** The state folder, which contains the mounted folders. */
+  readonly stateFolder: string;
+  /** True once the state folder was removed, moved or replaced. */
+  readonly isFolderLost?: () => boolean;
+  /** Makes a file or folder of the host survive a power failure. Default: nothing is flushed. */
+  readonly flushFile?: (path: string) => void;
+  /** Default: simulated ones. */
+  readonly volumeOwners?: VolumeOwners;
+  /** Default: a missing volume is created again. */
+  readonly volumeUse?: VolumeUse;
+  /** Whether pods may write this much to the host's disk. Default: until the disk is full. */
+  readonly hasDiskRoom?: (path: string, bytes: number, isFinalSave: boolean) => boolean;
+  /** Called if a server that was told to exit cannot save its data, unless the whole cluster is stopping. */
+  readonly onUnsavedData?: (unsaved: UnsavedData) => void;
+  /** Limits the files of all pods on the host's disk. */
+  readonly diskBudget?: DiskBudget;
+  /** Sends a DNS query to the cluster's name server on behalf of the client at `from`. */
+  ask(message: Uint8Array, from: string, onDenied?: OnDenied): ReturnType<NetworkStack["ask"]>;
+  /** Creates the DNS server for a pod that runs CoreDNS. */
+  readonly serveNames?: NetworkStack["serveNames"];
+  readonly omittedDnsService?: NetworkStack["omittedDnsService"];
+  /** Where containers report their work. */
+  readonly activity?: ClusterActivity;
+  readonly workRegistry?: WorkRegistry;
+  /** How many bytes the programs of all containers may buffer together; unlimited when absent. */
+  readonly memoryLimitBytes?: number;
+  /** The user's own programs. */
+  readonly programs?: Programs;
+  /** If true, a command that mockube cannot simulate fails instead of being skipped. */
+  readonly strict?: boolean | undefined;
+  readonly listImages?: ContainerConfig["listImages"];
+  readonly onAssumption?: ContainerConfig["onAssumption"];
+  /** Makes every container a learner's workstation, with these extra commands. */
+  readonly laptopCommands?: Readonly<Record<string, Program>>;
+}
+
+/** Creates the container runtime that all nodes of a cluster share. */
+export function createContainers({
+  clock,
+  hasSimulatedClock,
+  randomStreams,
+  stateFolder,
+  isFolderLost,
+  hasDiskRoom,
+  onUnsavedData,
+  diskBudget,
+  flushFile,
+  volumeOwners,
+  volumeUse,
+  ask,
+  serveNames,
+  omittedDnsService,
+  activity = NO_ACTIVITY,
+  workRegistry = new WorkRegistry(activity),
+  programs,
+  laptopCommands,
+  listImages,
+  onAssumption,
+  strict = false,
+  memoryLimitBytes = Number.POSITIVE_INFINITY,
+  ...network
+}: ContainersOptions): Containers {
+  const podNetwork = new VirtualNetwork(network);
+  const finalSaves = new FinalSaves(onUnsavedData);
+  const kernelOptions = {
+    clock,
+    turns: new TimeSlicer(activity),
+    memory: new MemoryPool(memoryLimitBytes),
+    checkpointHandlers: new Set<CheckpointHandler>(),
+    finalSaves,
+    killsSingleProcess: laptopCommands !== undefined,
+  };
+
+  const openDisks = (): Disks =>
+    new Disks(stateFolder, () => clock.now(), undefined, {
+      isFolderLost,
+      hasDiskRoom: (path, bytes) => hasDiskRoom?.(path, bytes, finalSaves.isActive) ?? true,
+      diskBudget,
+      flushFile,
+      volumeOwners,
+      hasSimulatedClock,
+      volumeUse,
+    });
+  let disks = openDisks();
+  let pidNamespaces = new PidNamespaces(() => clock.now());
+  /** Containers resume with their old `runId` after a snapshot is restored, and must not repeat their random values. */
+  let resumeCount = 0;
+  const quota = new FileQuota(clusterFileLimits(memoryLimitBytes));
+
+  const findUserImage = programs && createUserImageLookup(programs);
+  const workstationImage = laptopCommands && laptopImage(laptopCommands);
+  const resolveImage = (name: string): Image => workstationImage ?? findUserImage?.(name) ?? ourImageOf(name);
+  const networkStackOf = (address: string, ports?: readonly number[]): NetworkStack =>
+    podNetwork.createStack(address, (message, onDenied) => ask(message, address, onDenied), ports);
+
+  return {
+    classifyCommand(name, command, args, context = {}) {
+      const image = resolveImage(name);
+      const activity = classifyCommand(image, resolveCommand(image, command, args), context);
+      // Start an unsimulated command immediately if strict mode must report its failure, or if a user's program
+      // replaces it.
+      return activity === "none" && (strict || image.main) ? "acts" : activity;
+    },
+    isNoOp: (name, command) => isNoOp(resolveImage(name), command),
+    isStrict: strict,
+    isOnInternet: isInternetHost,
+    hasUserProgram: (name) => findUserImage?.(name) !== undefined,
+    hasOwnWireProtocol: (name) => resolveImage(name).hasOwnWireProtocol === true,
+    portsOf: (name) => resolveImage(name).idleServer?.ports ?? [],
+    lookUpFolder: (image, path) => lookUpFolder(resolveImage(image).layer, path),
+    start(config) {
+      const random = randomStreams?.derive(`${resumeCount}/${config.runId}`);
+      const stack = networkStackOf(config.address, config.ports);
+      const networkStack: NetworkStack = {
+        ...(config.wrapNetwork?.(stack) ?? stack),
+        listen(...args) {
+          const close = stack.listen(...args);
+          config.onListen?.();
+          return close;
+        },
+        ...(serveNames ? { serveNames } : {}),
+        ...(omittedDnsService ? { omittedDnsService } : {}),
+      };
+      return workRegistry.register(config, (work) => {
+        const meter = config.standIn || findUserImage?.(config.image) ? new RealTimeMeter(work) : undefined;
+        return startContainer(
+          { ...config, listImages, onAssumption },
+          resolveImage,
+          {
+            ...kernelOptions,
+            work,
+            onBusyChange: meter?.setBusy.bind(meter),
+            network: networkStack,
+            isStrict: strict,
+            random,
+          },
+          { disks, quota },
+          pidNamespaces,
+        );
+      });
+    },
+    usedBytes: (folder) => disks.usedBytes(folder),
+    remeasure(folder) {
+      const { disk, path } = disks.locate(folder);
+      return disk.remeasure(path);
+    },
+    emptyFolder: (folder, discard) => emptyFolder(folder, discard, disks),
+    ensureVolumeSource: (source) => void folderVolume(source, disks),
+    changeVolumeGroup: (source, gid, policy) => changeVolumeGroup(source, gid, policy, disks),
+    tryFileSystem(config) {
+      const network = podNetwork.createStack("", async () => undefined);
+      const kernel = new Kernel({ ...kernelOptions, hostname: "", network, work: new ContainerWork(NO_ACTIVITY) });
+      try {
+        createRootFileSystem(config, resolveImage, kernel, { disks, quota: new FileQuota({}) });
+        return undefined;
+      } catch (error) {
+        if (error instanceof FileSystemSetUpError) return error;
+        throw error;
+      }
+    },
+    resetSharedFile: (source) => resetSharedFile(source, disks),
+    storeSharedFile: (source) => storeSharedFile(source, disks),
+    hostPath: (folder, path) => disks.hostPath(folder, path),
+    readStoredLink: (hostPath) => disks.readStoredLink(hostPath),
+    saveData(options) {
+      const saveAll = () => [...kernelOptions.checkpointHandlers].flatMap((save) => save() ?? []);
+      return options?.isFinal ? finalSaves.run(saveAll) : saveAll();
+    },
+    forgetDisks() {
+      disks = openDisks();
+      diskBudget?.forget();
+    },
+    forgetProcesses() {
+      resumeCount++;
+      pidNamespaces = new PidNamespaces(() => clock.now());
+    },
+    connect: (address, port, from) => podNetwork.connect(address, port, from),
+    dial: (...args) => podNetwork.dial(...args),
+    networkStackOf,
+    resolveMount: (mount) => resolveHostPath(mount, disks),
+    findListeners: (address) => podNetwork.findListeners(address),
+    relayUdp: (relay) => podNetwork.relayUdp(relay),
+    bindUdp: (address, onMessage) => podNetwork.bindUdp(address, onMessage),
+  };
+}

@@ -1,0 +1,121 @@
+/** What the image's entry point does with a new data directory. Source: github.com/docker-library/mongo. */
+import { SystemError } from "../../errors.js";
+import type { Process } from "../../kernel/program.js";
+import { CommandError } from "../../lib/command-line/options.js";
+import { listenWhile } from "../../lib/net/listener.js";
+import { listInitScripts, readEnvSetting, runFirstStart, runOrSkipScript } from "../sql/entrypoint.js";
+import { SqlInitialization } from "../sql/initialization.js";
+import { isAtLeast } from "../sql/tokens.js";
+import { dataRecordChange, readDataRecord, seriesOf } from "./compatibility.js";
+import { DEFAULT_PORT } from "./config.js";
+import { MongoServer, type MongoSettings } from "./server.js";
+import type { MongoChange, MongoStore } from "./store.js";
+import { rootUserChange } from "./users.js";
+import { digestOf } from "./values.js";
+
+const INIT_SCRIPTS = "/docker-entrypoint-initdb.d";
+
+/** Returns the root user's name and password, if both are set. Throws CommandError. */
+export function readRootUser(process: Process): [name: string, password: string] | undefined {
+  const name = readEnvSetting(process, "MONGO_INITDB_ROOT_USERNAME");
+  const password = readEnvSetting(process, "MONGO_INITDB_ROOT_PASSWORD");
+  if (name && password) return [name, password];
+  if (!name && !password) return undefined;
+  throw new CommandError(
+    "missing 'MONGO_INITDB_ROOT_USERNAME' or 'MONGO_INITDB_ROOT_PASSWORD'\n       both must be specified for a user to be created",
+  );
+}
+
+/**
+ * Stores changes, or keeps them in memory if the directory is not writable. Members with the same data give them the
+ * same IDs, so that their logs still agree.
+ */
+function record(store: MongoStore, changes: readonly Omit<MongoChange, "id">[]): void {
+  const entries = changes.map((change) => ({
+    id: digestOf(JSON.stringify([store.lastId, changes, change])).slice(0, 12),
+    ...change,
+  }));
+  try {
+    store.appendToOplog(entries, { isLimited: false });
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    for (const entry of entries) store.apply(entry, 0);
+  }
+}
+
+/** The entry point sources a shell script, which can therefore use its variables and functions. */
+const sourceScript = (client: string): string =>
+  `mongo=(${client} --quiet); mongoShell=${client}; rootAuthDatabase=admin; _js_escape() { jq -n --arg text "$1" '$text'; }; . "$0"`;
+
+/** Runs the scripts against a standalone server without access control, and returns an exit code. */
+async function runInitScripts(
+  process: Process,
+  store: MongoStore,
+  settings: MongoSettings,
+  paths: readonly string[],
+): Promise<number> {
+  const [port, hosts] = [DEFAULT_PORT, ["127.0.0.1"]];
+  const temporary = { ...settings, port, hosts, set: undefined, requiresAuthentication: false, unsimulated: undefined };
+  const server = new MongoServer(process, store, temporary);
+  const client = isAtLeast(settings.version, "6.0") ? "mongosh" : "mongo";
+  const database = process.env.get("MONGO_INITDB_DATABASE") || "test";
+  const [name = "", password = ""] = readRootUser(process) ?? [];
+  const env = new Map(process.env).set("MONGO_INITDB_DATABASE", database);
+  env.set("MONGO_INITDB_ROOT_USERNAME", name).set("MONGO_INITDB_ROOT_PASSWORD", password);
+  const state = new SqlInitialization();
+  for (const path of readDataRecord(store)?.skippedScripts ?? []) state.skippedScripts.add(path);
+  const runAll = async (): Promise<number> => {
+    for (const path of paths) {
+      await process.stdout.write(`/usr/local/bin/docker-entrypoint.sh: running ${path}\n`);
+      const args = path.endsWith(".js")
+        ? [client, "--quiet", database, path]
+        : ["bash", "-ec", sourceScript(client), path];
+      const code = await runOrSkipScript(process, state, path, { args, env });
+      if (code !== 0) return code;
+    }
+    const gaps = { skippedScripts: [...state.skippedScripts], incompleteData: [...state.incompleteData] };
+    record(store, [dataRecordChange({ ...readDataRecord(store), ...gaps, hasPendingScripts: undefined })]);
+    return 0;
+  };
+  try {
+    return await listenWhile(process, port, (connection) => server.links.accept(connection), runAll, hosts);
+  } finally {
+    server.close();
+  }
+}
+
+/**
+ * Records the version of new data, creates the root user and runs the init scripts. Returns an exit code. The data of
+ * mockube 1.x gets the version and the user too, because those releases stored neither.
+ */
+export async function initializeData(
+  process: Process,
+  store: MongoStore,
+  settings: MongoSettings,
+  hasEntrypoint: boolean,
+): Promise<number> {
+  if (readDataRecord(store)) return 0;
+  const { knownVersion, folder } = settings;
+  const isOld = store.oplogLength > 0 || process.files.kind(`${folder}/replset.json`) !== undefined;
+  const scripts = hasEntrypoint ? listInitScripts(process).filter((path) => /\.(?:sh|js)$/.test(path)) : [];
+  const runsScripts = scripts.length > 0 && !isOld && process.files.may(folder, "write");
+  const rootUser = hasEntrypoint || isOld ? tryReadRootUser(process) : undefined;
+  // A skipped step might have added scripts.
+  const isIncomplete = hasEntrypoint && process.trace?.supervisor.options.knowledge.isInForeignVolume(INIT_SCRIPTS);
+  const skippedScripts = [...(runsScripts ? [] : scripts), ...(isIncomplete ? [INIT_SCRIPTS] : [])];
+  const scriptState = { skippedScripts, hasPendingScripts: runsScripts || undefined };
+  const version = knownVersion && seriesOf(knownVersion);
+  // The record is last, so that the next start repeats all of this after a crash.
+  record(store, [...(rootUser ? [rootUserChange(...rootUser)] : []), dataRecordChange({ version, ...scriptState })]);
+  return runsScripts ? runFirstStart(process, () => runInitScripts(process, store, settings, scripts)) : 0;
+}
+
+/** Only the entry point fails on variables that are incomplete. */
+function tryReadRootUser(process: Process): ReturnType<typeof readRootUser> {
+  try {
+    return readRootUser(process);
+  } catch (error) {
+    if (error instanceof CommandError || error instanceof SystemError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,214 @@
+import { posix } from "node:path";
+import { ignoreSystemError } from "../../errors.js";
+import type { Process, Program } from "../../kernel/program.js";
+import { makeFolders, writeAndReturn } from "../../lib/io/write.js";
+import { assignDataOwner } from "../database/data-owner.js";
+import { refusesRealData } from "../database/real-data.js";
+import { describeNonEmptyFolder } from "../sql/attempts.js";
+import { listInitScripts, markPendingScripts, runFirstStart, runInitScriptFiles } from "../sql/entrypoint.js";
+import { passesStartupRules } from "../sql/startup-rules.js";
+import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
+import { logFormatOf, type MysqlLogValues } from "./messages.js";
+import { pidFileOf, socketPathOf } from "./runtime-files.js";
+import { initialize, readImageEnv, runServer } from "./server.js";
+import { PACKAGE_SOCKET, readServerSettings } from "./settings.js";
+
+/** The PID of the temporary server that the entry point starts to initialize the database. */
+const TEMPORARY_SERVER_PID = 82;
+const NOT_EMPTY_ERRORS = ["--initialize specified but the data directory has files in it. Aborting.", "Aborting"];
+
+/**
+ * Lists the files in the data directory that make `mysqld --initialize` fail. MySQL 8 ignores lost+found, and MariaDB
+ * ignores all files.
+ */
+function listBlockingFiles(
+  { files }: Process,
+  { product, version }: SqlDialect,
+  settings: ReadonlyMap<string, string>,
+): string[] {
+  const dataDir = settings.get("datadir") as string;
+  if (product !== "MySQL" || !isAtLeast(version, "5.7") || files.kind(dataDir) !== "directory") return [];
+  const ignoresLostAndFound = isAtLeast(version, "8") || settings.has("ignore_db_dir");
+  const ignored = [settings.get("ignore_db_dir"), ignoresLostAndFound && "lost+found"];
+  return files.names(dataDir).filter((name) => name[0] !== "." && !ignored.includes(name));
+}
+
+/** One run of the entry point for a command that starts the server. */
+class MysqlEntrypoint {
+  constructor(
+    private readonly process: Process,
+    private readonly dialect: SqlDialect,
+    private readonly command: readonly string[],
+  ) {}
+
+  async run(): Promise<number> {
+    const { process, command } = this;
+    await this.logStart();
+
+    const settings = readServerSettings(process, command);
+    const dataDir = settings.get("datadir") as string;
+    if (await refusesRealData(process, dataDir)) return 1;
+    assignDataOwner(process.files, dataDir, "mysql");
+    const startup = { process, dialect: this.dialect, args: command, folder: dataDir };
+    if (!(await passesStartupRules("entrypoint", startup))) return 1;
+    // MariaDB's entry point does not create these folders. If they cannot be created, the server reports it.
+    if (this.dialect.product === "MySQL") {
+      for (const path of [socketPathOf(settings), pidFileOf(settings)])
+        ignoreSystemError(() => makeFolders(process.files, posix.dirname(path)));
+    }
+
+    const hasSystemDatabase = process.files.kind(`${dataDir}/mysql`) === "directory";
+    if (!hasSystemDatabase) {
+      const code = await runFirstStart(process, () => this.setUpDatabase(dataDir, settings));
+      if (code !== 0) return code;
+    }
+    // As on a real server, the folder has a file, so it survives a copy that drops empty folders.
+    const logTable = `${dataDir}/mysql/general_log.CSV`;
+    ignoreSystemError(() => process.files.kind(logTable) ?? process.files.write(logTable, "", { mode: 0o640 }));
+    this.linkPackageSocket(socketPathOf(settings));
+    return process.become(command);
+  }
+
+  private linkPackageSocket(socket: string): void {
+    const { files } = this.process;
+    if (this.dialect.product !== "MySQL" || socket === PACKAGE_SOCKET) return;
+    ignoreSystemError(() => files.remove(PACKAGE_SOCKET));
+    ignoreSystemError(() => files.makeLink(PACKAGE_SOCKET, socket));
+  }
+
+  /** Reads an environment variable of the image: `USER` stands for `MYSQL_USER` or `MARIADB_USER`. */
+  private setting = (name: string): string | undefined => readImageEnv(this.process, this.dialect, name);
+
+  private log = (text: string, level = "Note"): Promise<void> => {
+    const time = new Date(this.process.now()).toISOString().slice(0, 19).replace("T", " ");
+    return this.process.stdout.write(`${time}+00:00 [${level}] [Entrypoint]: ${text}\n`);
+  };
+
+  private async logStart(): Promise<void> {
+    const { product, version } = this.dialect;
+    const message = `Entrypoint script for ${product} Server ${logFormatOf(this.dialect).packageOf(version)} started.`;
+    await this.log(message);
+    if (this.process.files.user.uid === 0) {
+      await this.log("Switching to dedicated user 'mysql'");
+      await this.log(message);
+    }
+  }
+
+  /** Does the work of the first start, and returns an exit code. */
+  private async setUpDatabase(dataDir: string, settings: ReadonlyMap<string, string>): Promise<number> {
+    const { process, dialect, command } = this;
+    const passwordVariables = [...this.suggestedPasswordVariables(), "ALLOW_EMPTY_PASSWORD", "ROOT_PASSWORD_HASH"];
+    if (!passwordVariables.some(this.setting)) return this.reportMissingPassword();
+    const startup = { process, dialect, args: command, folder: dataDir };
+    if (!(await passesStartupRules("setup", startup))) return 1;
+
+    await this.log("Initializing database files");
+    const logFormat = logFormatOf(dialect);
+    const logValues = { version: dialect.version, ms: process.now(), pid: TEMPORARY_SERVER_PID, port: 0 };
+    const blocking = listBlockingFiles(process, dialect, settings);
+    if (blocking.length > 0) {
+      process.reportAttempt(describeNonEmptyFolder(dataDir, blocking));
+      return writeAndReturn(process.stderr, logFormat.formatMessages(logValues.ms, NOT_EMPTY_ERRORS), 1);
+    }
+
+    const isRandom = Boolean(this.setting("RANDOM_ROOT_PASSWORD"));
+    const password = isRandom ? process.random.bytes(24).toString("base64") : (this.setting("ROOT_PASSWORD") ?? "");
+    if (!(await passesStartupRules("firstLogin", startup))) {
+      // When the real entry point fails here, it has created only the root account. Remove the variables for the other
+      // user and database, so that `initialize` does the same.
+      for (const name of process.env.keys()) if (/^MYSQL_(?:DATABASE|USER)/.test(name)) process.env.delete(name);
+      initialize(startup, password, markPendingScripts(process));
+      return 1;
+    }
+    initialize(startup, password, markPendingScripts(process));
+    await process.stderr.write(logFormat.initializationLog(logValues));
+    await this.log("Database files initialized");
+
+    await this.logTemporaryServerStart(logValues);
+    if (isRandom) await this.log(`GENERATED ROOT PASSWORD: ${password}`);
+    const database = this.setting("DATABASE");
+    await this.logDatabaseAndUser(database);
+    if (listInitScripts(process).length > 0) {
+      const code = await this.runInitScripts(password, database);
+      if (code !== 0) return code;
+    }
+    await this.logEndOfSetup(logValues);
+    return 0;
+  }
+
+  private suggestedPasswordVariables(): readonly string[] {
+    const allowEmpty = this.dialect.product === "MySQL" ? "ALLOW_EMPTY_PASSWORD" : "ALLOW_EMPTY_ROOT_PASSWORD";
+    return ["ROOT_PASSWORD", allowEmpty, "RANDOM_ROOT_PASSWORD"];
+  }
+
+  private async reportMissingPassword(): Promise<number> {
+    const prefix = this.dialect.product.toUpperCase();
+    const variableList = this.suggestedPasswordVariables()
+      .map((name) => `\n    - ${prefix}_${name}`)
+      .join("");
+    await this.log("Database is uninitialized and password option is not specified", "ERROR");
+    return writeAndReturn(
+      this.process.stdout,
+      `    You need to specify one of the following as an environment variable:${variableList}\n`,
+      1,
+    );
+  }
+
+  private async logTemporaryServerStart(logValues: MysqlLogValues): Promise<void> {
+    await this.log("Starting temporary server");
+    await this.process.stderr.write(logFormatOf(this.dialect).startupLog(logValues));
+    await this.log("Temporary server started.");
+  }
+
+  private async logDatabaseAndUser(database: string | undefined): Promise<void> {
+    // The user is created only if a password is set too.
+    const user = this.setting("PASSWORD") && this.setting("USER");
+    if (database) await this.log(`Creating database ${database}`);
+    if (user) await this.log(`Creating user ${user}`);
+    if (user && database) await this.log(`Giving user ${user} access to schema ${database}`);
+    await this.process.stdout.write("\n");
+  }
+
+  private runInitScripts(password: string, database: string | undefined): Promise<number> {
+    const { process, dialect, command } = this;
+    const socket = socketPathOf(readServerSettings(process, command));
+    this.linkPackageSocket(socket);
+    const client = [
+      dialect.product.toLowerCase(),
+      "-uroot",
+      "-hlocalhost",
+      `--socket=${socket}`,
+      ...(database ? [database] : []),
+    ];
+    const env = new Map([...process.env, ["MYSQL_PWD", password]]);
+    const serverCommand = [...command, "--read-only=0", "--super-read-only=0"];
+    return runServer(process, dialect, serverCommand, (temporaryServer) =>
+      runInitScriptFiles(temporaryServer, client, env, this.log),
+    );
+  }
+
+  private async logEndOfSetup(logValues: MysqlLogValues): Promise<void> {
+    const { stdout, stderr } = this.process;
+    await this.log("Stopping temporary server");
+    await stderr.write(logFormatOf(this.dialect).shutdownLog(logValues));
+    await this.log("Temporary server stopped");
+    await stdout.write("\n");
+    await this.log(`${this.dialect.product} init process done. Ready for start up.`);
+    await stdout.write("\n");
+  }
+}
+
+/**
+ * The image's docker-entrypoint.sh. On first start, it initializes the data directory and runs the init scripts on a
+ * temporary server. It then replaces itself with the command. Source: github.com/docker-library/mysql and /mariadb.
+ */
+export const mysqlEntrypoint =
+  (dialect: SqlDialect, server: string): Program =>
+  async (process) => {
+    const [, ...words] = process.args;
+    const command = words[0]?.startsWith("-") ? [server, ...words] : words;
+    const isServer = command[0] === "mysqld" || command[0] === "mariadbd";
+    const wantsHelp = command.some((word) => /^(?:-V|--version|--help|-\?)$/.test(word));
+    if (!isServer || wantsHelp) return process.become(command);
+    return new MysqlEntrypoint(process, dialect, command).run();
+  };

@@ -1,0 +1,175 @@
+/** Code shared by the entry points of the database images. Sources: github.com/docker-library/mysql, /postgres. */
+import { INCOMPLETE_DATA_PREFIX } from "../../container/index.js";
+import { waitForChild } from "../../kernel/causes.js";
+import type { Process, ProcessStart } from "../../kernel/program.js";
+import { UNSIMULATED_CODE } from "../../kernel/unsimulated.js";
+import { CommandError } from "../../lib/command-line/options.js";
+import { listFiles } from "../../lib/io/write.js";
+import { Supervisor } from "../../supervision/supervisor.js";
+import { descriptorsWithoutLock } from "../database/lock.js";
+import { SqlInitialization } from "./initialization.js";
+import type { SqlServer } from "./server.js";
+import { readSeed, type SqlSeed, writeSeed } from "./store.js";
+
+export const readText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
+
+/**
+ * Returns the value of the first of these environment variables that is set. For each `NAME`, the value may instead
+ * come from the file that `NAME_FILE` points to.
+ */
+export function readEnvSetting(process: Process, ...names: readonly string[]): string | undefined {
+  for (const name of names) {
+    const value = process.env.get(name);
+    const path = process.env.get(`${name}_FILE`);
+    if (path && process.files.kind(path) !== "file") throw new CommandError(`${path}: No such file or directory`);
+    if (value) return value;
+    if (path) return readText(process, path).replace(/\n+$/, "");
+  }
+  return undefined;
+}
+
+/**
+ * Lists the environment variables whose effect is not simulated: non-empty ones that match `pattern`, and TZ unless it
+ * is UTC.
+ */
+export function listIgnoredVariables({ env }: Process, pattern: RegExp): string[] {
+  const names = [...env.keys()].filter((name) => env.get(name) && pattern.test(name));
+  return /^(?:Etc\/)?UTC$/.test(env.get("TZ") || "UTC") ? names : [...names, "TZ"];
+}
+
+const MAX_REPORTED_TABLES = 5;
+
+/**
+ * Reports, in the log and to `mockube check`, the init scripts that were not run completely, and the data that is
+ * missing as a result. Call it at every start of the server, because the volume outlives the pod that ran them.
+ */
+export async function reportInitScripts(
+  process: Process,
+  folder: string,
+  {
+    skippedScripts = [],
+    incompleteData = [],
+    hasPendingScripts,
+  }: Pick<SqlSeed, "skippedScripts" | "incompleteData" | "hasPendingScripts">,
+): Promise<void> {
+  const reports = process.trace?.supervisor.options.knowledge.servers;
+  if (reports) reports.unfinishedFolder = hasPendingScripts && folder;
+  for (const path of skippedScripts) process.skip(path);
+  if (incompleteData.length === 0) return;
+  await process.stderr.write(`mockube skipped ${INCOMPLETE_DATA_PREFIX}${incompleteData.join(", ")}\n`);
+  const ellipsis = incompleteData.length > MAX_REPORTED_TABLES ? ", …" : "";
+  process.skip(INCOMPLETE_DATA_PREFIX + incompleteData.slice(0, MAX_REPORTED_TABLES).join(", ") + ellipsis);
+}
+
+export const INIT_SCRIPT = /\.(sh|sql|sql\.gz|sql\.(?:bz2|xz|zst))$/;
+
+export const listInitScripts = ({ files }: Process): string[] => listFiles(files, "/docker-entrypoint-initdb.d");
+
+/** What an entry point adds to a new seed. Both are written at once, so that no crash can come between them. */
+export const markPendingScripts = (process: Process): Pick<SqlSeed, "hasPendingScripts"> =>
+  listInitScripts(process).some((path) => INIT_SCRIPT.test(path)) ? { hasPendingScripts: true } : {};
+
+/** Runs the setup of a new data directory, for which copies and graceful stops of the cluster wait. */
+export async function runFirstStart(process: Process, setUp: () => Promise<number>): Promise<number> {
+  const reports = process.trace?.supervisor.options.knowledge.servers;
+  if (!reports || listInitScripts(process).length === 0) return setUp();
+  reports.isInFirstStart = true;
+  try {
+    return await setUp();
+  } finally {
+    reports.isInFirstStart = false;
+  }
+}
+
+/**
+ * Runs a script under its own supervisor (see simulation/supervision), so that an unsimulated command in it calls
+ * `onGap` instead of ending the server. Returns the exit code, or undefined if the supervisor abandoned the script.
+ */
+async function runScript(process: Process, start: ProcessStart, onGap: () => void): Promise<number | undefined> {
+  const knowledge = process.trace?.supervisor.options.knowledge;
+  let isAbandoned = false;
+  const onAbandon = (): void => {
+    isAbandoned = true;
+    // A negative PID addresses the whole process group, which the script leads.
+    process.machine.signal(-child.pid, "KILL");
+  };
+  const supervisor = knowledge && new Supervisor({ knowledge, streams: process.descriptors, onGap, onAbandon });
+  const child = process.run({ ...start, supervisor, leads: true, descriptors: descriptorsWithoutLock(process) });
+  const code = await waitForChild(process, child);
+  supervisor?.finish(code);
+  return isAbandoned ? undefined : code;
+}
+
+/** Returns the command line that runs an init script, or undefined for bz2, xz and zst files, which are skipped. */
+function scriptCommand(path: string, extension: string, clientArgs: readonly string[]): string[] | undefined {
+  if (extension === "sh") return ["bash", "-e", path];
+  const printCommand = { sql: "cat", "sql.gz": "gunzip -c" }[extension];
+  if (!printCommand) return undefined;
+  // In the pipeline, "$0" is the file's path and "$@" is the client's command line.
+  return ["bash", "-o", "pipefail", "-c", `${printCommand} "$0" | "$@"`, path, ...clientArgs];
+}
+
+/**
+ * Runs one init script, and records in `state` what was skipped. Returns 0 if the initialization may continue, or else
+ * the entry point's exit code. Without `start`, the whole script is skipped.
+ */
+export async function runOrSkipScript(
+  process: Process,
+  state: SqlInitialization,
+  path: string,
+  start: ProcessStart | undefined,
+): Promise<number> {
+  const onGap = (): void => {
+    state.hasSkipped = true;
+  };
+  const hadSkipped = state.hasSkipped;
+  const code = start ? await runScript(process, start, onGap) : undefined;
+  if (state.hasSkipped && !hadSkipped) state.skippedScripts.add(path);
+  // process.skip() records the skip, and returns false if skipping is not allowed.
+  if (state.hasSkipped && !hadSkipped && !process.skip(path)) return UNSIMULATED_CODE;
+  if (code === 0) return 0;
+  // A failure is fatal only if nothing was skipped so far. Otherwise, a skipped command may have caused it.
+  if (code !== undefined && !state.hasSkipped) return code;
+
+  if (!process.skip(path)) return UNSIMULATED_CODE;
+  state.hasSkipped = true;
+  state.skippedScripts.add(path);
+  state.incompleteData.add(path);
+  await process.stderr.write(
+    `mockube skipped the rest of ${path}: it needs something that is not simulated by mockube\n`,
+  );
+  return 0;
+}
+
+/**
+ * Runs the init scripts against the listening server, and returns an exit code. `clientArgs` is the command line that
+ * executes SQL from stdin.
+ */
+export async function runInitScriptFiles(
+  server: SqlServer,
+  clientArgs: readonly string[],
+  env: ReadonlyMap<string, string>,
+  log: (text: string) => Promise<void>,
+): Promise<number> {
+  const { process } = server;
+  const state = new SqlInitialization();
+  server.initialization = state;
+  if (process.trace) process.trace.supervisor.options.knowledge.servers.hasRunInitScripts = true;
+
+  for (const path of listInitScripts(process)) {
+    const [, extension] = INIT_SCRIPT.exec(path) ?? [];
+    await log(`/usr/local/bin/docker-entrypoint.sh: ${extension ? "running" : "ignoring"} ${path}`);
+    if (!extension) continue;
+    const args = scriptCommand(path, extension, clientArgs);
+    const code = await runOrSkipScript(process, state, path, args && { args, env });
+    if (code !== 0) return code;
+  }
+
+  const seed = readSeed(process, server.folder);
+  const gaps = state.hasSkipped && {
+    skippedScripts: [...state.skippedScripts],
+    incompleteData: [...state.incompleteData],
+  };
+  if (seed) writeSeed(process, server.folder, { ...seed, ...gaps, hasPendingScripts: undefined });
+  return 0;
+}

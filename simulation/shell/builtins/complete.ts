@@ -1,0 +1,76 @@
+/** The `complete` builtin, which defines tab completion for a command's arguments. */
+
+import { singleQuote } from "../../../api/machinery/single-quote.js";
+import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
+import type { Shell } from "../shell.js";
+import type { ShellBuiltin } from "./index.js";
+
+export interface CompletionRule {
+  /** A program to query with cobra's completion protocol. */
+  readonly cobraProgram?: string;
+  /** A program that prints the completions: `complete -C`. */
+  readonly program?: string;
+  /** A fixed list of completions: `complete -W`. */
+  readonly words?: readonly string[];
+  /** Whether file names are offered. */
+  readonly suggestsFiles?: boolean;
+  /** Whether folder names are offered. */
+  readonly suggestsFolders?: boolean;
+  /** No space is appended after a completion. */
+  readonly noSpace?: boolean;
+  /** The options of the `complete` command that defined the rule, for `complete -p` to print. */
+  readonly text: string;
+}
+
+const quoteIfNeeded = (word: string): string => (/^[\w./:=-]+$/.test(word) ? word : singleQuote(word));
+
+async function printRules(shell: Shell, names: readonly string[]): Promise<number> {
+  let status = 0;
+  for (const name of names.length > 0 ? names : shell.completions.keys()) {
+    const rule = shell.completions.get(name);
+    if (rule) await shell.process.stdout.write(`complete ${rule.text}${name}\n`);
+    else {
+      await shell.printError(`${name}: no completion specification`);
+      status = 1;
+    }
+  }
+  return status;
+}
+
+/** `optionArgs` holds the same options as they were typed. */
+function createRule(options: CommandOptions, optionArgs: readonly string[]): CompletionRule {
+  const [, cobra] = /^__start_(.+)$/.exec(options.value("F") ?? "") ?? [];
+  const program = options.value("C");
+  const words = options.value("W")?.split(/\s+/);
+  const optionWords = [...options.values("o"), ...options.values("A")];
+  return {
+    ...(cobra === undefined ? {} : { cobraProgram: cobra }),
+    ...(program === undefined ? {} : { program }),
+    ...(words ? { words } : {}),
+    suggestsFiles:
+      options.has("f") ||
+      optionWords.some((word) => /^(?:default|bashdefault|file)$/.test(word)) ||
+      (options.has("F") && cobra === undefined),
+    suggestsFolders: options.has("d") || optionWords.some((word) => /^(?:dirnames|directory)$/.test(word)),
+    noSpace: optionWords.includes("nospace"),
+    text: optionArgs.map((word) => `${quoteIfNeeded(word)} `).join(""),
+  };
+}
+
+/**
+ * Defines, prints or removes completion rules. Completion functions (`-F`) are never run. If the function is one of
+ * cobra's, such as `__start_kubectl`, the shell asks `kubectl` for completions directly.
+ */
+export const complete: ShellBuiltin = (shell, args) => {
+  const options = readOptions(args, "abcdefgjksuvprDEIo:A:G:W:F:C:X:P:S:");
+  const names = options.operands;
+  if (options.has("p") || args.length === 1) return printRules(shell, names);
+  if (options.has("r")) {
+    if (names.length === 0) shell.completions.clear();
+    for (const name of names) shell.completions.delete(name);
+    return 0;
+  }
+  const rule = createRule(options, args.slice(1, args.length - names.length));
+  for (const name of names) shell.completions.set(name, rule);
+  return 0;
+};

@@ -1,0 +1,201 @@
+/**
+ * Control-flow builtins: `exit`, `return`, `break`, `continue`, `eval`, `source`, `trap` and `times`. An array of three
+ * messages has the wordings of dash, ash and bash.
+ */
+
+import { singleQuote } from "../../../api/machinery/single-quote.js";
+import { SystemError } from "../../errors.js";
+import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
+import { openInput, readAll } from "../../lib/io/streams.js";
+import { decode } from "../../lib/text/encoding.js";
+import { ShellError, ShellExit, ShellSyntaxError } from "../errors.js";
+import type { Shell } from "../shell.js";
+import { runScriptText } from "../source.js";
+import { runCoroutine, wait } from "../steps.js";
+import type { TrapEvent } from "../traps.js";
+import type { ShellBuiltin } from "./index.js";
+
+function parseExitStatus(shell: Shell, word: string | undefined): number {
+  if (word === undefined) return shell.status;
+  if (!/^-?\d+$/.test(word))
+    throw new ShellError(
+      [`Illegal number: ${word}`, `Illegal number: ${word}`, `${word}: numeric argument required`],
+      2,
+    );
+  return Number(word) & 255;
+}
+
+export const exit: ShellBuiltin = async (shell, args) => {
+  if (shell.isInteractive && shell.isBash) await shell.printStderr("exit\n");
+  try {
+    throw new ShellExit(parseExitStatus(shell, args[1]));
+  } catch (error) {
+    if (!(error instanceof ShellError) || !shell.isBash) throw error;
+    // Bash reports an invalid status argument, and still exits.
+    throw new ShellExit(await shell.reportError(error));
+  }
+};
+
+export const returnBuiltin: ShellBuiltin = (shell, args) => {
+  if (shell.isBash && shell.functionDepth === 0 && !shell.isSourcing)
+    throw new ShellError("can only `return' from a function or sourced script", 2);
+  const status = parseExitStatus(shell, args[1]);
+  shell.pendingJump = { kind: "return", levels: 0 };
+  return status;
+};
+
+const loopControlBuiltin =
+  (kind: "break" | "continue"): ShellBuiltin =>
+  async (shell, args) => {
+    const levels = Number(args[1] ?? 1);
+    if (!(levels > 0))
+      throw new ShellError([
+        `Illegal number: ${args[1]}`,
+        `Illegal number: ${args[1]}`,
+        `${args[1]}: loop count out of range`,
+      ]);
+    if (shell.loopDepth === 0 && shell.isBash)
+      await shell.printError("only meaningful in a `for', `while', or `until' loop");
+    if (shell.loopDepth > 0) shell.pendingJump = { kind, levels: Math.min(levels, shell.loopDepth) };
+    return 0;
+  };
+export const breakBuiltin = loopControlBuiltin("break");
+export const continueBuiltin = loopControlBuiltin("continue");
+
+/**
+ * Runs the code that was passed to `eval` or `source`. If that code has a syntax error, a non-interactive bash reports
+ * the error and continues.
+ */
+async function runNestedCode(shell: Shell, text: string, line = 1): Promise<number> {
+  try {
+    return await runCoroutine(shell.withNestingLimit(() => wait(runScriptText(shell, text, false, line))));
+  } catch (error) {
+    if (!(error instanceof ShellSyntaxError) || !shell.isBash || shell.isInteractive) throw error;
+    return shell.reportError(error);
+  }
+}
+
+export const evalBuiltin: ShellBuiltin = async (shell, args) => {
+  const text = args.slice(args[1] === "--" ? 2 : 1).join(" ");
+  if (text === "") return 0;
+  const { inlineSourceName } = shell;
+  shell.currentBuiltin = shell.isBash ? undefined : args[0];
+  if (shell.isBash) shell.inlineSourceName = "eval";
+  try {
+    return await runNestedCode(shell, text, shell.isDash ? 1 : shell.line);
+  } finally {
+    shell.inlineSourceName = inlineSourceName;
+  }
+};
+
+/** Searches PATH and then the working directory, unless the name contains a slash. */
+function findSourceFile(shell: Shell, name: string): string {
+  const { files } = shell.process;
+  const pathCandidates = name.includes("/")
+    ? []
+    : (shell.get("PATH") ?? "").split(":").map((folder) => `${folder || "."}/${name}`);
+  return [...pathCandidates, name].find((candidate) => files.kind(candidate) === "file") ?? name;
+}
+
+/** The error of dash and ash for a file that `source` cannot read. */
+function unreadableSourceError(name: string, error: SystemError): ShellError {
+  if (!name.includes("/")) return new ShellError(`${name}: not found`);
+  return new ShellError([
+    `cannot open ${name}: ${error.code === "ENOENT" ? "No such file" : error.message}`,
+    `can't open '${name}': ${error.message}`,
+    "",
+  ]);
+}
+
+export const source: ShellBuiltin = async (shell, args) => {
+  const [, name, ...words] = args[1] === "--" ? args.slice(1) : args;
+  if (name === undefined) throw new ShellError("filename argument required");
+  const path = findSourceFile(shell, name);
+  const { journal } = shell;
+  const { position } = journal;
+  const outerPositional = journal.begin<readonly string[]>();
+  let text = "";
+  try {
+    // In a copy, the journal has the rest of the text.
+    if (!outerPositional) text = decode(await readAll(shell.process, openInput(shell.process, path)));
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    if (!shell.isBash) throw unreadableSourceError(name, error);
+    shell.currentBuiltin = undefined;
+    await shell.printError(`${name}: ${error.message}`);
+    return 1;
+  }
+
+  const { currentBuiltin, isSourcing, inlineSourceName, sourcedFileName, callStack } = shell;
+  const positional = outerPositional ?? journal.finish(position, shell.positional);
+  if (!outerPositional && words.length > 0) shell.positional = words;
+  shell.isSourcing = true;
+  shell.callStack = ["source", ...callStack];
+  // Make error messages name the sourced file. Dash and busybox print it where the command's name goes, and bash prints
+  // it instead of the script's name.
+  shell.currentBuiltin = shell.isBash ? undefined : name;
+  if (shell.isBash) {
+    shell.inlineSourceName = undefined;
+    shell.sourcedFileName = name;
+  }
+  try {
+    const status = await runNestedCode(shell, text);
+    // A `return` in the sourced file ends only that file.
+    if (shell.pendingJump?.kind !== "return") return status;
+    shell.pendingJump = undefined;
+    return shell.status;
+  } finally {
+    shell.currentBuiltin = currentBuiltin;
+    shell.isSourcing = isSourcing;
+    shell.inlineSourceName = inlineSourceName;
+    shell.sourcedFileName = sourcedFileName;
+    shell.callStack = callStack;
+    if (words.length > 0) shell.positional = positional;
+  }
+};
+
+function parseTrapEvent(word: string, isBash: boolean): TrapEvent | undefined {
+  const name = word.toUpperCase();
+  if (name === "EXIT" || name === "0") return "EXIT";
+  return isBash && (name === "ERR" || name === "DEBUG" || name === "RETURN") ? name : parseSignal(word);
+}
+
+function formatTraps(shell: Shell): string {
+  // List EXIT first, then signals by number, then bash's other events.
+  const sortKey = (event: TrapEvent): number => {
+    if (event in SIGNALS) return SIGNALS[event as Signal];
+    return event === "EXIT" ? 0 : 99;
+  };
+  const traps = [...shell.traps.entries()].sort(([a], [b]) => sortKey(a) - sortKey(b));
+  const nameOf = (event: TrapEvent): string => (shell.isBash && event in SIGNALS ? `SIG${event}` : event);
+  const lines = traps.map(([event, action]) => `trap -- ${singleQuote(action)} ${nameOf(event)}\n`);
+  return lines.join("");
+}
+
+export const trap: ShellBuiltin = async (shell, args) => {
+  const words = args.slice(args[1] === "--" ? 2 : 1);
+  if (words.length === 0 || words[0] === "-p") {
+    await shell.process.stdout.write(formatTraps(shell));
+    return 0;
+  }
+  // The action is omitted if there is only one argument, or if the first argument is a number. The traps are then
+  // reset, as with the action `-`.
+  const [action, ...events] = words.length === 1 || /^\d+$/.test(words[0]) ? ["-", ...words] : words;
+  let status = 0;
+  for (const word of events) {
+    const event = parseTrapEvent(word, shell.isBash);
+    if (event) {
+      shell.traps.set(event, action === "-" ? undefined : action);
+      continue;
+    }
+    if (shell.isDash) await shell.printStderr(`trap: ${word}: bad trap\n`);
+    else await shell.printError(`${word}: invalid signal specification`);
+    status = 1;
+  }
+  return status;
+};
+
+export const times: ShellBuiltin = async (shell) => {
+  await shell.process.stdout.write("0m0.000s 0m0.000s\n0m0.000s 0m0.000s\n");
+  return 0;
+};

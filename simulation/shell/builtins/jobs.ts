@@ -1,0 +1,209 @@
+/**
+ * Job-control builtins. A job's exit status is that of its last process. An array of three messages or exit codes has
+ * the values for dash, ash and bash, in that order.
+ */
+
+import { sendSignal, splitSignal } from "../../commands/system/kill.js";
+import { describeSignal, parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
+import { ShellError } from "../errors.js";
+import { waitInForeground } from "../interactive/foreground.js";
+import { describeJobState, formatJobLine, type ShellJob } from "../jobs.js";
+import type { Shell } from "../shell.js";
+import { forDialect } from "../syntax/dialect.js";
+import type { ShellBuiltin } from "./index.js";
+
+const lastProcessOf = ({ children }: ShellJob): ShellJob["children"][number] => children[children.length - 1];
+
+/**
+ * Waits for a job, and returns its exit status. If a trapped signal interrupts the wait, returns the status for that
+ * signal instead.
+ */
+async function waitFor(shell: Shell, job: ShellJob): Promise<number> {
+  const { causes } = shell.process;
+  causes.foreground = job.children;
+  const status = job.status ?? (await shell.traps.interruptible(lastProcessOf(job).exited));
+  causes.inherit(lastProcessOf(job), status ?? 0);
+  if (status === undefined) return shell.traps.interruptStatus;
+  shell.jobs.remove(job);
+  const { endedBy } = lastProcessOf(job);
+  const text = endedBy && describeSignal(endedBy);
+  if (text !== undefined && !shell.isBash) await shell.printStderr(`${text}\n`);
+  return status;
+}
+
+/** Waits for whichever job ends first. */
+async function waitForAnyJob(shell: Shell): Promise<number> {
+  const jobs = shell.jobs.list();
+  if (jobs.length === 0) return 127;
+  const exits = jobs.map(async (job) => ({ job, status: job.status ?? (await lastProcessOf(job).exited) }));
+  const first = await shell.traps.interruptible(Promise.race(exits));
+  if (!first) return shell.traps.interruptStatus;
+  shell.jobs.remove(first.job);
+  shell.process.causes.inherit(lastProcessOf(first.job), first.status);
+  return first.status;
+}
+
+async function waitForAllJobs(shell: Shell): Promise<number> {
+  for (const job of shell.jobs.list()) {
+    await waitFor(shell, job);
+    shell.causes.current = undefined;
+    if (shell.traps.isPending) return shell.traps.interruptStatus;
+  }
+  return 0;
+}
+
+async function waitForNamedJobs(shell: Shell, words: readonly string[]): Promise<number> {
+  let status = 0;
+  for (const word of words) {
+    const { position } = shell.journal;
+    status = shell.journal.begin<number>() ?? shell.journal.finish(position, await waitForNamedJob(shell, word));
+  }
+  return status;
+}
+
+async function waitForNamedJob(shell: Shell, word: string): Promise<number> {
+  const job = shell.jobs.find(word);
+  if (!job && shell.isBash) await shell.printError(`pid ${word} is not a child of this shell`);
+  return job ? waitFor(shell, job) : 127;
+}
+
+export const wait: ShellBuiltin = (shell, args) => {
+  const words = args.slice(1);
+  if (words[0] === "-n") return waitForAnyJob(shell);
+  return words.length === 0 ? waitForAllJobs(shell) : waitForNamedJobs(shell, words);
+};
+
+/** `+` marks the newest job, and `-` the one before it. */
+function recencyMark(job: ShellJob, jobs: readonly ShellJob[]): "+" | "-" | " " {
+  if (job === jobs.at(-1)) return "+";
+  return job === jobs.at(-2) ? "-" : " ";
+}
+
+export const jobs: ShellBuiltin = async (shell, args) => {
+  const printsPidsOnly = args.includes("-p");
+  const jobs = shell.jobs.list();
+  for (const job of jobs) {
+    const state = describeJobState(job);
+    const mark = recencyMark(job, jobs);
+    await shell.process.stdout.write(
+      printsPidsOnly ? `${job.children[0].pid}\n` : formatJobLine(shell, job, state, mark),
+    );
+    if (job.status !== undefined) shell.jobs.remove(job);
+  }
+  return 0;
+};
+
+const requireJobFromArgs = (shell: Shell, [, name]: readonly string[]): ShellJob => {
+  const job = shell.jobs.find(name ?? "%+");
+  if (!job) throw new ShellError(`${name ?? "%+"}: no such job`);
+  return job;
+};
+
+export const foreground: ShellBuiltin = async (shell, args) => {
+  const job = requireJobFromArgs(shell, args);
+  await shell.process.stdout.write(`${job.text}\n`);
+  if (!job.gate || job.status !== undefined) return waitFor(shell, job);
+  const status = await waitInForeground(shell, job.children, job.gate, job.text);
+  if (!job.gate.isStopped) shell.jobs.remove(job);
+  return status;
+};
+
+/** `bg`: resumes a stopped job in the background, where it cannot read from the terminal. */
+export const background: ShellBuiltin = async (shell, args) => {
+  const job = requireJobFromArgs(shell, args);
+  await shell.process.stdout.write(`[${job.number}]+ ${job.text} &\n`);
+  job.gate?.setState("background");
+  return 0;
+};
+
+/** The result has undefined in place of each job that does not exist. */
+function findJobsToDisown(shell: Shell, args: readonly string[]): readonly (ShellJob | undefined)[] {
+  const words = args.slice(1).filter((arg) => !/^-[ahr]+$/.test(arg));
+  if (words.length > 0) return words.map((word) => shell.jobs.find(word));
+  // If no job is named, disown the current job, or every job if an option such as `-a` is given.
+  return args.length > 1 ? shell.jobs.list() : [shell.jobs.find("%%")];
+}
+
+export const disown: ShellBuiltin = (shell, args) => {
+  const jobs = findJobsToDisown(shell, args);
+  for (const job of jobs) if (job) shell.jobs.remove(job);
+  return jobs.every((job) => job) ? 0 : 1;
+};
+
+/** The output of `kill -l`: all signal names, or the name for one number. */
+function formatSignalNames(number: string | undefined): string {
+  const names = Object.keys(SIGNALS) as Signal[];
+  // The argument can be a signal number, or an exit status (128 plus the signal number). `% 128` handles both.
+  const found =
+    number === undefined ? names : names.filter((signalName) => SIGNALS[signalName] === Number(number) % 128);
+  return found.map((signalName) => `${signalName}\n`).join("");
+}
+
+function printKillUsage(shell: Shell): Promise<void> {
+  if (shell.isBash)
+    return shell.printStderr(
+      "kill: usage: kill [-s sigspec | -n signum | -sigspec] pid | jobspec ... or kill -l [sigspec]\n",
+    );
+  const usage = "kill [-s sigspec | -signum | -sigspec] [pid | job]... or\nkill -l [exitstatus]";
+  return shell.printAppletError([`Usage: ${usage}`, "you need to specify whom to kill", ""]);
+}
+
+/** Returns the PIDs that an argument of `kill` names. An argument that is neither a job nor a number gives NaN. */
+function resolvePids(shell: Shell, word: string): readonly number[] {
+  // `Number("")` is 0, which would signal the whole process group. Ash ignores an empty word, and the others reject it.
+  if (word.trim() === "") return shell.dialect === "ash" ? [] : [Number.NaN];
+  const job = word.startsWith("%") ? shell.jobs.find(word) : undefined;
+  return job ? job.children.map((child) => child.pid) : [Number(word)];
+}
+
+/** Returns whether the PID was valid and its process was found. */
+function trySignal(shell: Shell, pid: number, signal: Signal | undefined): boolean {
+  // PID 0 means the shell's own process group, which is addressed by its negated ID.
+  const target = pid === 0 && signal ? -processGroupOf(shell) : pid;
+  return sendSignal(shell.process.machine, target, signal) && Number.isInteger(pid);
+}
+
+function printKillFailure(shell: Shell, word: string, pid: number): Promise<void> {
+  return shell.printAppletError(
+    Number.isInteger(pid)
+      ? ["No such process\n", `can't kill pid ${pid}: No such process`, `(${pid}) - No such process`]
+      : [`Illegal number: ${word}`, `invalid number '${word}'`, `${word}: arguments must be process or job IDs`],
+  );
+}
+
+export const kill: ShellBuiltin = async (shell, args) => {
+  if (args[1] === "-l") {
+    await shell.process.stdout.write(formatSignalNames(args[2]));
+    return 0;
+  }
+
+  const { name, rest: words } = splitSignal(args.slice(1));
+  // Signal 0 only checks that the process exists.
+  const signal = name === "0" ? undefined : parseSignal(name);
+  const { dialect } = shell;
+  if (!signal && name !== "0") {
+    await shell.printAppletError([
+      `Illegal option -${name[0]}`,
+      `bad signal name '${name}'`,
+      `${name}: invalid signal specification`,
+    ]);
+    return forDialect([2, 1, 1], dialect);
+  }
+  if (words.length === 0) {
+    await printKillUsage(shell);
+    return forDialect([2, 1, 2], dialect);
+  }
+
+  let status = 0;
+  for (const word of words) {
+    for (const pid of resolvePids(shell, word)) {
+      if (trySignal(shell, pid, signal)) continue;
+      await printKillFailure(shell, word, pid);
+      status = 1;
+    }
+  }
+  return status;
+};
+
+const processGroupOf = ({ process }: Shell): number =>
+  process.machine.processes().find(({ pid }) => pid === process.pid)?.group ?? process.pid;

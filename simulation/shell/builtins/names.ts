@@ -1,0 +1,160 @@
+/** Builtins that resolve or define command names, such as `type`, `command`, `hash` and `alias`. */
+
+import { waitForChild } from "../../kernel/causes.js";
+import { resolveExecutablePath } from "../../kernel/find.js";
+import { tryCall } from "../../lib/command-line/complain.js";
+import { ExecRequest, ShellError } from "../errors.js";
+import { findProgram } from "../programs.js";
+import type { Shell } from "../shell.js";
+import { findBuiltin, type ShellBuiltin } from "./index.js";
+
+const RESERVED = /^(?:if|then|else|elif|fi|do|done|case|esac|while|until|for|\{|\}|!|in|\[\[|function|time)$/;
+
+interface CommandMeaning {
+  readonly kind: "alias" | "function" | "builtin" | "keyword" | "file";
+  readonly text: string;
+}
+
+function lookUpCommand(shell: Shell, name: string): CommandMeaning | undefined {
+  const alias = shell.aliases.get(name);
+  if (alias !== undefined) return { kind: "alias", text: alias };
+  if (RESERVED.test(name)) return { kind: "keyword", text: name };
+  if (shell.functions.has(name)) return { kind: "function", text: name };
+  if (findBuiltin(shell.dialect, name)) return { kind: "builtin", text: name };
+  const path = tryCall(() => resolveExecutablePath(shell.process.files, name, shell.get("PATH")));
+  return path === undefined ? undefined : { kind: "file", text: path };
+}
+
+function describeCommand({ isBash, isDash }: Shell, { kind, text }: CommandMeaning): string {
+  const texts: Readonly<Record<CommandMeaning["kind"], string>> = {
+    alias: isBash ? `aliased to \`${text}'` : `an alias for ${text}`,
+    keyword: "a shell keyword",
+    function: `a ${isDash ? "shell " : ""}function`,
+    builtin: "a shell builtin",
+    file: text,
+  };
+  return texts[kind];
+}
+
+const notFoundStatus = (shell: Shell): number => (shell.isBash ? 1 : 127);
+
+export const type: ShellBuiltin = async (shell, args) => {
+  const printsKindOnly = args.includes("-t");
+  const printsPathOnly = args.includes("-p") || args.includes("-P");
+  const formatMeaning = (name: string, meaning: CommandMeaning): string => {
+    if (printsPathOnly) return meaning.kind === "file" ? `${meaning.text}\n` : "";
+    if (printsKindOnly) return `${meaning.kind}\n`;
+    return `${name} is ${describeCommand(shell, meaning)}\n`;
+  };
+
+  let status = 0;
+  for (const name of args.slice(1).filter((arg) => !/^-[tpPaf]+$/.test(arg))) {
+    const meaning = lookUpCommand(shell, name);
+    if (meaning) {
+      await shell.process.stdout.write(formatMeaning(name, meaning));
+      continue;
+    }
+    status = notFoundStatus(shell);
+    if (printsKindOnly || printsPathOnly) continue;
+    if (shell.isBash) await shell.printError(`${name}: not found`);
+    else await shell.process.stdout.write(`${name}: not found\n`);
+  }
+  return status;
+};
+
+/** Implements `command -v`, which succeeds if any name is found. */
+async function printResolvedNames(shell: Shell, operands: readonly string[]): Promise<number> {
+  // Only bash accepts several names.
+  const names = shell.isBash ? operands : operands.slice(0, 1);
+  let isFound = false;
+  for (const name of names) {
+    const meaning = lookUpCommand(shell, name);
+    if (!meaning) continue;
+    isFound = true;
+    await shell.process.stdout.write(
+      `${meaning.kind === "alias" ? `alias ${name}='${meaning.text}'` : meaning.text}\n`,
+    );
+  }
+  return isFound ? 0 : notFoundStatus(shell);
+}
+
+/**
+ * The `command` builtin: runs a builtin or program even if a function has the same name. With `-v` or `-V`, it
+ * describes the command instead.
+ */
+export const command: ShellBuiltin = async (shell, args) => {
+  const [option] = args.slice(1);
+  if (option === "-V") return type(shell, args.slice(1));
+  if (option === "-v") return printResolvedNames(shell, args.slice(2));
+
+  const words = args.slice(option === "-p" || option === "--" ? 2 : 1);
+  if (words.length === 0) return 0;
+  const handler = findBuiltin(shell.dialect, words[0]);
+  shell.currentBuiltin = handler ? words[0] : undefined;
+  if (handler) return handler(shell, words);
+
+  const env = shell.variables.environment();
+  const programOrStatus = shell.journal.isReplaying ? { args: words } : await findProgram(shell, words, env);
+  if (typeof programOrStatus === "number") return programOrStatus;
+  return waitForChild(
+    shell.process,
+    shell.startOnce(() => shell.process.run({ ...programOrStatus, env })),
+  );
+};
+
+export const builtin: ShellBuiltin = (shell, args) => {
+  if (args.length < 2) return 0;
+  const handler = findBuiltin(shell.dialect, args[1]);
+  if (!handler) throw new ShellError(`${args[1]}: not a shell builtin`, 1);
+  return handler(shell, args.slice(1));
+};
+
+/** Implements `command exec …`, whose redirections do not persist. */
+export const execBuiltin: ShellBuiltin = async (shell, args) => {
+  const env = shell.variables.environment();
+  const programOrStatus = args.length < 2 ? 0 : await findProgram(shell, args.slice(1), env);
+  if (typeof programOrStatus === "number") return programOrStatus;
+  throw new ExecRequest(programOrStatus.args, env);
+};
+
+export const hash: ShellBuiltin = async (shell, args) => {
+  let status = 0;
+  for (const name of args.slice(1).filter((arg) => arg !== "-r")) {
+    if (lookUpCommand(shell, name)) continue;
+    await shell.printError(`${name}: not found`);
+    status = 1;
+  }
+  return status;
+};
+
+export const alias: ShellBuiltin = async (shell, args) => {
+  const formatAlias = (name: string): string => `${shell.isBash ? "alias " : ""}${name}='${shell.aliases.get(name)}'\n`;
+  if (args.length === 1) await shell.process.stdout.write([...shell.aliases.keys()].sort().map(formatAlias).join(""));
+  let status = 0;
+  for (const word of args.slice(1)) {
+    const [, name, text] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
+    if (name !== undefined) shell.aliases.set(name, text);
+    else if (shell.aliases.has(word)) await shell.process.stdout.write(formatAlias(word));
+    else {
+      await reportNotFound(shell, "alias", word);
+      status = 1;
+    }
+  }
+  return status;
+};
+
+const reportNotFound = (shell: Shell, command: string, name: string): Promise<void> =>
+  shell.isBash ? shell.printError(`${name}: not found`) : shell.printStderr(`${command}: ${name} not found\n`);
+
+export const unalias: ShellBuiltin = async (shell, args) => {
+  if (args[1] === "-a") shell.aliases.clear();
+  let status = 0;
+  for (const name of args.slice(1)) {
+    if (name === "-a") continue;
+    const wasDefined = shell.aliases.delete(name);
+    if (wasDefined) continue;
+    await reportNotFound(shell, "unalias", name);
+    status = 1;
+  }
+  return status;
+};

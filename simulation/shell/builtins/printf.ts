@@ -1,0 +1,243 @@
+import { isYieldDue, type Pausable } from "../../../api/machinery/work.js";
+import type { Process } from "../../kernel/program.js";
+import { runPausable } from "../../kernel/turns.js";
+import { TextBuilder } from "../../lib/io/builder.js";
+import { parseTimeZone, strftime } from "../../lib/text/dates.js";
+import { encode } from "../../lib/text/encoding.js";
+import { formatNumber, MAX_WIDTH } from "../../lib/text/format.js";
+import type { Dialect, PerDialect } from "../syntax/dialect.js";
+import { expandEscapes } from "../syntax/escapes.js";
+
+/**
+ * Matches `%%`, bash's `%(format)T`, or `%[flags][width][.precision][length]letter`. The length is ignored. The letter
+ * is optional here, so that a missing one can be reported.
+ */
+const DIRECTIVE =
+  /%(?:%|(\(([^)]*)\)T)|([-+ #0]*)(\*|\d+)?(?:\.(\*|-?\d*))?(?:hh|h|ll|l|j|z|t|L|q(?=[diouxX]))*([diouxXeEfFgGaAcsbq])?)/g;
+
+interface PrintfResult {
+  readonly bytes: Uint8Array;
+  /** The error messages, each as dash, ash and bash word it. */
+  readonly errors: readonly PerDialect<string>[];
+  readonly status: number;
+}
+
+/** Runs `printf`, reporting errors through `printError`. */
+export async function printf(
+  process: Process,
+  args: readonly string[],
+  printError: (words: PerDialect<string>) => Promise<void>,
+  dialect: Dialect,
+): Promise<number> {
+  const [format, ...values] = args.slice(args[1] === "--" ? 2 : 1);
+  if (format === undefined) {
+    await printError([
+      "usage: printf format [arg ...]",
+      "usage: printf FORMAT [ARGUMENT...]",
+      "usage: printf [-v var] format [arguments]",
+    ]);
+    return 2;
+  }
+  const { bytes, errors, status } = await formatPrintf(format, values, dialect, process);
+  if (bytes.length > 0) await process.stdout.write(bytes);
+  for (const error of errors) await printError(error);
+  return status;
+}
+
+const badNumber = (value: string, hasNumericPrefix: boolean): PerDialect<string> => [
+  `${value}: ${hasNumericPrefix ? "not completely converted" : "expected numeric value"}`,
+  `invalid number '${value}'`,
+  `${value}: invalid number`,
+];
+
+type PrintfContext = Pick<Process, "dateNow" | "env" | "turn">;
+
+/** Formats a Unix time for bash's `%(format)T`. A missing or negative value means the current time. */
+function formatDate(format: string, value: string | undefined, process: PrintfContext): string {
+  const seconds = Number(value ?? "-1") || 0;
+  return strftime(
+    format || "%X",
+    seconds < 0 ? process.dateNow() : seconds * 1000,
+    parseTimeZone(process.env.get("TZ")),
+  );
+}
+
+/**
+ * Describes an invalid directive. `directive` is the part that matched, and `rest` is the format from the directive on.
+ */
+function describeInvalidDirective(directive: string, letter: string | undefined, rest: string): PerDialect<string> {
+  // The invalid character is the unsupported `q`, or else the character after the match.
+  const invalidIndex = directive.length - (letter ? 1 : 0);
+  const char = rest[invalidIndex];
+  if (char === undefined) return ["missing format character", "%: invalid format", "`%': missing format character"];
+  return [
+    `${directive}${letter ? "" : char}: invalid directive`,
+    `%${rest.slice(invalidIndex)}: invalid format`,
+    `\`${char}': invalid format character`,
+  ];
+}
+
+/** Builds the output of one `printf` call, consuming the arguments as directives need them. */
+class PrintfFormatter {
+  private readonly errors: PerDialect<string>[] = [];
+  /** Last first. */
+  private readonly remainingArgs: string[];
+  private readonly text = new TextBuilder();
+  private hasInvalidDirective = false;
+  /** Whether `\c` or an invalid directive has ended the output. */
+  private isStopped = false;
+
+  constructor(
+    private readonly format: string,
+    args: readonly string[],
+    private readonly dialect: Dialect,
+    private readonly process: PrintfContext,
+  ) {
+    this.remainingArgs = args.toReversed();
+  }
+
+  *run(): Pausable<PrintfResult> {
+    const { remainingArgs } = this;
+    do {
+      const argCountBefore = remainingArgs.length;
+      yield* this.applyFormatOnce();
+      if (remainingArgs.length === argCountBefore) break;
+    } while (remainingArgs.length > 0 && !this.isStopped);
+    return { bytes: encode(this.text.toString()), errors: this.errors, status: this.exitStatus() };
+  }
+
+  private exitStatus(): number {
+    if (this.hasInvalidDirective && this.dialect === "dash") return 2;
+    return this.errors.length > 0 ? 1 : 0;
+  }
+
+  private *applyFormatOnce(): Pausable<void> {
+    const { format } = this;
+    let literalStart = 0;
+    for (const match of format.matchAll(DIRECTIVE)) {
+      this.appendLiteral(format.slice(literalStart, match.index));
+      if (this.isStopped) return;
+      this.appendDirective(match);
+      if (this.isStopped) return;
+      literalStart = match.index + match[0].length;
+      if (isYieldDue()) yield;
+    }
+    this.appendLiteral(format.slice(literalStart));
+  }
+
+  private appendLiteral(literal: string): void {
+    const { text, isStopped } = expandEscapes(literal, "format", this.dialect);
+    this.text.add(text);
+    this.isStopped ||= isStopped;
+  }
+
+  private appendDirective(match: RegExpExecArray): void {
+    const [directive, date, dateFormat = "", flags = "", width, precision, letter] = match;
+    const isBash = this.dialect === "bash";
+    if (directive === "%%") {
+      this.text.add("%");
+    } else if (date !== undefined && isBash) {
+      this.text.add(formatDate(dateFormat, this.remainingArgs.pop(), this.process));
+    } else if (letter === undefined || (letter === "q" && !isBash)) {
+      this.errors.push(describeInvalidDirective(directive, letter, this.format.slice(match.index)));
+      this.hasInvalidDirective = true;
+      this.isStopped = true;
+    } else {
+      this.appendNextArgument({ letter, flags, width: this.takeSize(width), precision: this.takeSize(precision) });
+    }
+  }
+
+  /** Resolves a width or precision. `*` takes it from the next argument. */
+  private takeSize(field: string | undefined): number | undefined {
+    if (field === undefined) return undefined;
+    const size = field === "*" ? this.remainingArgs.pop() : field;
+    return Math.min(MAX_WIDTH, Number(size) || 0);
+  }
+
+  private appendNextArgument(directive: FormatDirective): void {
+    const value = this.remainingArgs.pop();
+    if (directive.letter === "b") {
+      const { text, isStopped } = expandEscapes(value ?? "", "echo", this.dialect);
+      this.text.add(formatDirective({ ...directive, letter: "s" }, text, this.errors, this.dialect));
+      this.isStopped ||= isStopped;
+    } else {
+      this.text.add(formatDirective(directive, value, this.errors, this.dialect));
+    }
+  }
+}
+
+/**
+ * Formats the arguments. The format is reused as long as arguments remain and each pass consumes at least one. `\c` or
+ * an invalid directive ends the output early.
+ */
+export function formatPrintf(
+  format: string,
+  args: readonly string[],
+  dialect: Dialect,
+  process: PrintfContext,
+): Promise<PrintfResult> {
+  return runPausable(process, new PrintfFormatter(format, args, dialect, process).run());
+}
+
+/** Pads a string to a width measured in bytes. */
+function padded(text: string, flags: string, width = 0): string {
+  const gap = " ".repeat(Math.max(0, Math.min(MAX_WIDTH, Math.abs(width)) - encode(text).length));
+  return flags.includes("-") || width < 0 ? text + gap : gap + text;
+}
+
+/** Quotes a word like bash's `%q`. */
+const shellQuote = (text: string): string => {
+  if (text === "") return "''";
+  if (/\p{Cc}/u.test(text))
+    return `$'${text.replace(/[\\']/g, "\\$&").replace(/\n/g, "\\n").replace(/\t/g, "\\t").replace(/\r/g, "\\r")}'`;
+  return text.replace(/[\s'"\\|&;()<>!{}*[\]?^$`,]|^[~#]/g, "\\$&");
+};
+
+/** A parsed directive. For `%-8.3f`, the letter is `f`, the flag `-`, the width 8 and the precision 3. */
+interface FormatDirective {
+  readonly letter: string;
+  readonly flags: string;
+  readonly width: number | undefined;
+  readonly precision: number | undefined;
+}
+
+function formatDirective(
+  { letter, flags, width, precision }: FormatDirective,
+  value: string | undefined,
+  errors: PerDialect<string>[],
+  dialect: Dialect,
+): string {
+  const hasPrecision = precision !== undefined && precision >= 0;
+  if (letter === "s") return padded((value ?? "").slice(0, hasPrecision ? precision : undefined), flags, width);
+  if (letter === "c") return padded((value ?? "").slice(0, 1), flags, width);
+  if (letter === "q") return padded(shellQuote(value ?? ""), flags, width);
+  const number = "diouxX".includes(letter) ? parseIntegerArg(value, errors, dialect) : parseFloatArg(value, errors);
+  const precisionSpec = hasPrecision ? `.${precision}` : "";
+  const leftAlignFlag = (width ?? 0) < 0 ? "-" : "";
+  const widthSpec = Math.abs(width ?? 0) || "";
+  return formatNumber(`%${flags}${leftAlignFlag}${widthSpec}${precisionSpec}${letter}`, number);
+}
+
+function parseFloatArg(text: string | undefined, errors: PerDialect<string>[]): number {
+  if (text === undefined || text.trim() === "") return 0;
+  const [numericPrefix] = /^\s*[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?|^\s*[-+]?(?:inf|nan)/i.exec(text) ?? [];
+  if (numericPrefix !== text) errors.push(badNumber(text, numericPrefix !== undefined));
+  return Number(numericPrefix?.replace(/inf/i, "Infinity") ?? 0);
+}
+
+function parseIntegerArg(text: string | undefined, errors: PerDialect<string>[], dialect: Dialect): bigint {
+  const trimmed = text?.trim() ?? "";
+  if (text === undefined || (trimmed === "" && dialect !== "ash")) return 0n;
+  // An argument that starts with a quote, such as `'A`, stands for the code of the next character.
+  if (/^["']/.test(trimmed)) return BigInt(trimmed.codePointAt(1) ?? 0);
+  const [, sign, digits] = /^([-+]?)(0[xX][0-9a-fA-F]+|\d+)$/.exec(trimmed) ?? [];
+  if (digits === undefined) {
+    const hasNumericPrefix = /^[-+]?\d/.test(trimmed);
+    errors.push(badNumber(text, hasNumericPrefix));
+    if (dialect === "ash") return 0n;
+    return BigInt(/^[-+]?\d+/.exec(trimmed)?.[0].replace("+", "") ?? 0);
+  }
+  const isOctal = /^0[0-7]+$/.test(digits);
+  const value = BigInt(isOctal ? `0o${digits.slice(1)}` : digits.replace(/^0+(?=\d)/, ""));
+  return sign === "-" ? -value : value;
+}

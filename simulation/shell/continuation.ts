@@ -1,0 +1,91 @@
+/**
+ * Saves a shell that runs a script, and continues it in a fork or a restored snapshot (see journal.ts). A saved snapshot
+ * stores these types and the syntax trees in them, so their fields must keep their names.
+ */
+import type { ReferenceResolver, ReferenceSaver } from "../kernel/history.js";
+import type { Shell } from "./shell.js";
+import type { SubshellBody } from "./subshell.js";
+import type { Dialect } from "./syntax/dialect.js";
+
+/** What the way to the command in progress changes. A replay begins with the values from the script's start. */
+const describeBeginning = (shell: Shell) => ({
+  callStack: shell.callStack,
+  depth: shell.depth,
+  functionDepth: shell.functionDepth,
+  conditionDepth: shell.conditionDepth,
+  currentBuiltin: shell.currentBuiltin,
+  inlineSourceName: shell.inlineSourceName,
+  sourcedFileName: shell.sourcedFileName,
+  isSourcing: shell.isSourcing,
+});
+
+function describeState(shell: Shell, references: ReferenceSaver) {
+  const { process, name, hasScriptName, pid, line, positional, substitutionStatus, pipeStatus, directoryStack } = shell;
+  return {
+    fields: { name, hasScriptName, pid, line, positional, substitutionStatus, pipeStatus, directoryStack },
+    exitTrap: shell.exitTrap,
+    getoptsPosition: { ...shell.getoptsPosition },
+    substitutionFds: [...shell.substitutionFds],
+    ageMs: process.dateNow() - shell.startedAt,
+    folder: process.files.folder,
+    umask: process.files.umask,
+    variables: shell.variables.save(),
+    functions: new Map(shell.functions),
+    aliases: new Map(shell.aliases),
+    options: [...shell.options],
+    shoptOptions: [...shell.shoptOptions],
+    traps: shell.traps.save(),
+    jobs: shell.jobs.save(references),
+    journal: shell.journal.save(references),
+  };
+}
+
+export interface SavedShell {
+  readonly dialect: Dialect;
+  /** Undefined unless it is a subshell. */
+  readonly body: SubshellBody | undefined;
+  readonly beginning: ReturnType<typeof describeBeginning>;
+  readonly state: ReturnType<typeof describeState>;
+}
+
+/** Gives a new shell the state that it had in the origin. */
+export function restoreScript(
+  shell: Shell,
+  { body, beginning, state }: SavedShell,
+  references: ReferenceResolver,
+): void {
+  const { process } = shell;
+  Object.assign(shell, beginning, state.fields);
+  Object.assign(process.files, { folder: state.folder, umask: state.umask });
+  shell.exitTrap = state.exitTrap;
+  shell.getoptsPosition = { ...state.getoptsPosition };
+  shell.substitutionFds = [...state.substitutionFds];
+  shell.startedAt = process.dateNow() - state.ageMs;
+  shell.variables.restore(state.variables);
+  for (const [name, definition] of state.functions) shell.functions.set(name, definition);
+  for (const [name, text] of state.aliases) shell.aliases.set(name, text);
+  for (const option of state.options) shell.options.add(option);
+  for (const option of state.shoptOptions) shell.shoptOptions.add(option);
+  shell.traps.restore(state.traps);
+  shell.jobs.restore(state.jobs, references);
+  shell.journal.restore(state.journal, references);
+  keepProgress(shell, body);
+}
+
+function keepProgress(shell: Shell, body: SubshellBody | undefined): void {
+  const { dialect, process } = shell;
+  const beginning = describeBeginning(shell);
+  process.history?.keepProgress((references): SavedShell | undefined =>
+    // The journal does not follow these traps.
+    shell.isInDebugOrReturnTrap ? undefined : { dialect, body, beginning, state: describeState(shell, references) },
+  );
+}
+
+/** Call it just before a shell runs its script, or a subshell its body. */
+export function beginScript(shell: Shell, body?: SubshellBody): void {
+  const { process } = shell;
+  if (!process.history) return;
+  process.history.relaunch(process, true);
+  shell.journal.start();
+  keepProgress(shell, body);
+}

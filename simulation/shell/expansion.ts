@@ -1,0 +1,217 @@
+/** Turns the words of a script into the arguments of a command. */
+
+import { countWork, isYieldDue, STEPS_PER_ITEM } from "../../api/machinery/work.js";
+import { OutOfMemory } from "../errors.js";
+import { readUsers } from "../files/users.js";
+import { type ArithmeticContext, evaluateArithmetic } from "./arithmetic.js";
+import { ShellError } from "./errors.js";
+import { yieldIfDue } from "./extglob.js";
+import { type FieldCollector, FieldJoiner, FieldSplitter, MAX_FIELDS, MAX_TEXT, unescapeGlob } from "./fields.js";
+import { expandGlob, isGlob } from "./glob.js";
+import { once } from "./journal.js";
+import { isStar, parameterValue, resolveIndex, unsetVariableError } from "./parameters.js";
+import type { Shell } from "./shell.js";
+import { type Steps, wait } from "./steps.js";
+import type { Parameter, ShellWord, WordPart } from "./syntax/tree.js";
+
+const DEFAULT_SEPARATORS = " \t\n";
+
+/**
+ * Returns the paths that match a glob. Without a match, the glob stays as it is, unless a shell option says otherwise.
+ */
+function* expandGlobField(shell: Shell, text: string): Steps<readonly string[]> {
+  const paths = yield* expandGlob(shell, text);
+  if (paths.length > 0) return paths;
+  if (shell.shoptOptions.has("failglob")) throw new ShellError(`no match: ${unescapeGlob(text)}`);
+  return shell.shoptOptions.has("nullglob") ? [] : [unescapeGlob(text)];
+}
+
+/** Fully expands words, including field splitting and globbing. */
+export function* expandWords(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
+  const result: string[] = [];
+  let length = 0;
+  for (const word of words) {
+    if (word.plain !== undefined && word.parts.length > 0) {
+      result.push(word.plain);
+      continue;
+    }
+    const fields = new FieldSplitter(shell.get("IFS") ?? DEFAULT_SEPARATORS);
+    yield* expandParts(shell, expandTilde(shell, word.parts), fields);
+    fields.endField();
+    for (const text of fields.fields) {
+      if (isYieldDue(STEPS_PER_ITEM + text.length)) yield* yieldIfDue(shell);
+      length += text.length;
+      if (result.length > MAX_FIELDS || length > MAX_TEXT) throw new OutOfMemory();
+      if (!isGlob(shell, text)) {
+        result.push(unescapeGlob(text));
+        continue;
+      }
+      for (const path of yield* expandGlobField(shell, text)) result.push(path);
+    }
+  }
+  return result;
+}
+
+/** Expands a word without field splitting or globbing. */
+export function* expandToString(shell: Shell, word: ShellWord, isAssignment = false): Steps<string> {
+  if (word.plain !== undefined) return word.plain;
+  const text = new FieldJoiner();
+  yield* expandParts(shell, expandTilde(shell, word.parts, isAssignment), text);
+  return text.result;
+}
+
+/** Expands a word for use in a glob pattern. */
+export function* expandToPattern(shell: Shell, word: ShellWord): Steps<string> {
+  const text = new FieldJoiner(true);
+  yield* expandParts(shell, expandTilde(shell, word.parts), text);
+  return text.result;
+}
+
+export function* expandToNumber(shell: Shell, word: ShellWord): Steps<bigint> {
+  return evaluateArithmetic(yield* expandToString(shell, word), arithmeticContext(shell));
+}
+
+/**
+ * Gives arithmetic expressions access to the shell's variables. A subscript is used as text for an associative array,
+ * and evaluated as a number otherwise.
+ */
+export const arithmeticContext = (shell: Shell): ArithmeticContext => ({
+  isDash: shell.isDash,
+  get(name, index) {
+    const variable = shell.variables.find(name);
+    const value =
+      index && variable?.items
+        ? variable.items.get(variable.isAssociative ? index.text : String(index.number()))
+        : shell.get(name);
+    if (value === undefined) shell.process.trace?.onVariableMissing(name);
+    if (value !== undefined || !shell.options.has("nounset")) return value;
+    shell.process.trace?.onUnboundVariable(name);
+    throw unsetVariableError(name);
+  },
+  set(name, value, index) {
+    if (index)
+      shell.variables.setItem(
+        name,
+        shell.variables.find(name)?.isAssociative ? index.text : String(index.number()),
+        value,
+      );
+    else shell.variables.set(name, value);
+  },
+});
+
+/** Resolves an unparsed subscript, as in `unset 'a[i]'`, to an array key. */
+export function resolveSubscript(shell: Shell, name: string, index: string): string {
+  if (shell.variables.find(name)?.isAssociative) return index.replace(/^(["'])(.*)\1$/s, "$2");
+  const number = evaluateArithmetic(index, arithmeticContext(shell));
+  return number < 0n ? resolveIndex(shell, name, number) : String(number);
+}
+
+/** Adds the result of an expansion. Unless it is quoted, it is split into fields. */
+function addExpanded(collector: FieldCollector, text: string, isQuoted: boolean): void {
+  countWork(text.length);
+  if (isQuoted) collector.add(text, true);
+  else collector.addWithSplitting(text);
+}
+
+/**
+ * Expands a word's parts into `collector`. `isInsideParameter` is set for the word in `${x:-word}`, whose unquoted
+ * literal text is also split into fields.
+ */
+function* expandParts(
+  shell: Shell,
+  parts: readonly WordPart[],
+  collector: FieldCollector,
+  isQuoted = false,
+  isInsideParameter = false,
+): Steps<void> {
+  for (const part of parts) {
+    if (isYieldDue()) yield* yieldIfDue(shell);
+    switch (part.kind) {
+      case "text":
+        if (isInsideParameter) addExpanded(collector, part.text, isQuoted || part.isQuoted);
+        else collector.add(part.text, isQuoted || part.isQuoted);
+        break;
+      case "quotes":
+        if (part.parts.length === 0) collector.add("", true);
+        else yield* expandParts(shell, part.parts, collector, true);
+        break;
+      case "parameter": {
+        const value = plainValueOf(shell, part);
+        if (value === undefined) yield* addParameter(shell, part, collector, isQuoted);
+        else addExpanded(collector, value, isQuoted);
+        break;
+      }
+      case "output":
+        addExpanded(collector, yield* wait(shell.substituteCommand(part.body)), isQuoted);
+        break;
+      case "number":
+        // An expression can assign variables.
+        addExpanded(collector, String(yield* once(shell.journal, expandToNumber(shell, part.expression))), isQuoted);
+        break;
+      default:
+        addExpanded(
+          collector,
+          shell.journal.call(() => shell.substituteProcess(part)),
+          isQuoted,
+        );
+    }
+  }
+}
+
+/** The fast path for a plain `$x`, the most common case. Returns undefined for other parameters, or if `x` is unset. */
+function plainValueOf(shell: Shell, { operator, index, name }: Parameter): string | undefined {
+  const isPlain = operator === undefined && index === undefined && name !== "@" && name !== "*";
+  const value = isPlain ? shell.get(name) : undefined;
+  if (value !== undefined) shell.process.trace?.onVariableRead(name, true);
+  return value;
+}
+
+function* addParameter(shell: Shell, parameter: Parameter, collector: FieldCollector, isQuoted: boolean): Steps<void> {
+  const expansion = yield* parameterValue(shell, parameter);
+  if ("word" in expansion) {
+    // `"${x:-}"` yields a field even if it is empty.
+    if (isQuoted) collector.add("", true);
+    return yield* expandParts(shell, expansion.word.parts, collector, isQuoted, true);
+  }
+
+  const { value = "" } = expansion;
+  if (typeof value === "string") return addExpanded(collector, value, isQuoted);
+  // `"$*"` is one field, joined with the first character of IFS.
+  if (isQuoted && isStar(parameter)) return collector.add(value.join((shell.get("IFS") ?? " ").slice(0, 1)), true);
+  for (const [i, element] of value.entries()) {
+    if (isYieldDue()) yield* yieldIfDue(shell);
+    if (i > 0) collector.endField();
+    addExpanded(collector, element, isQuoted);
+  }
+}
+
+/** Replaces `~` and `~/x` at the beginning of a word, and in assignments also after colons. */
+function expandTilde(shell: Shell, parts: readonly WordPart[], isAssignment = false): readonly WordPart[] {
+  const first = parts[0];
+  if (first?.kind !== "text" || first.isQuoted || !first.text.includes("~")) return parts;
+  const rest = parts.slice(1);
+  const pattern = isAssignment ? /(^|:)~([^/:]*)(?=[/:]|$)/g : /(^)~([^/]*)(?=\/|$)/g;
+  const result: WordPart[] = [];
+  let from = 0;
+  for (const match of first.text.matchAll(pattern)) {
+    const [matchedText, colon, user] = match;
+    const end = match.index + matchedText.length;
+    // Do not expand if the user name continues in the next part, as in `~$user`.
+    const isCompletePrefix = end < first.text.length || rest.length === 0;
+    const home = isCompletePrefix ? lookUpHome(shell, user) : undefined;
+    if (home === undefined) continue;
+    result.push(
+      { kind: "text", text: first.text.slice(from, match.index) + colon, isQuoted: false },
+      { kind: "text", text: home, isQuoted: true },
+    );
+    from = end;
+  }
+  return [...result, { kind: "text", text: first.text.slice(from), isQuoted: false }, ...rest];
+}
+
+function lookUpHome(shell: Shell, user: string): string | undefined {
+  if (user === "") return shell.get("HOME");
+  if (user === "+" || user === "-") return shell.get(user === "+" ? "PWD" : "OLDPWD");
+  // Field 5 of /etc/passwd is the home directory.
+  return readUsers(shell.process.files).find(({ name }) => name === user)?.fields[5];
+}

@@ -1,0 +1,42 @@
+/** The shells, and standalone versions of commands such as `echo` and `test`. */
+import type { Process, Program } from "../kernel/program.js";
+import { printingProgram } from "../lib/command-line/complain.js";
+import { formatEcho } from "./builtins/echo.js";
+import { printf } from "./builtins/printf.js";
+import { test } from "./builtins/test.js";
+import { createShellProgram } from "./main.js";
+import { forDialect, type PerDialect } from "./syntax/dialect.js";
+import { clear, reset, stty, tty } from "./terminals.js";
+
+const errorPrinter =
+  ({ args, stderr }: Process) =>
+  (words: PerDialect<string>): Promise<void> =>
+    stderr.write(`${args[0]}: ${forDialect(words, "ash")}\n`);
+
+const testProgram: Program = async (process) => {
+  const result = test(process, process.args, "ash");
+  if (typeof result === "number") return result;
+  await errorPrinter(process)(result.messages);
+  return 2;
+};
+
+export const SHELL_PROGRAMS: Readonly<Record<string, Program>> = {
+  "[": testProgram,
+  ash: createShellProgram("ash"),
+  bash: createShellProgram("bash"),
+  clear,
+  dash: createShellProgram("dash"),
+  echo: async (process) => {
+    await process.stdout.write(formatEcho(process.args));
+    return 0;
+  },
+  false: () => 1,
+  printf: (process) => printf(process, process.args, errorPrinter(process), "ash"),
+  pwd: printingProgram((process) => `${process.files.folder}\n`),
+  reset,
+  sh: createShellProgram("ash"),
+  stty,
+  test: testProgram,
+  true: () => 0,
+  tty,
+};

@@ -1,0 +1,158 @@
+/**
+ * The shell program: `sh`, `ash`, `dash` or `bash`. It runs the string after `-c`, a script file, or standard input,
+ * which is interactive on a terminal.
+ */
+import { SystemError } from "../errors.js";
+import { DEV_NULL } from "../kernel/descriptor.js";
+import type { Program } from "../kernel/program.js";
+import { decode } from "../lib/text/encoding.js";
+import { logicalWorkingDir } from "./builtins/folders.js";
+import { setOptions } from "./builtins/settings.js";
+import { beginScript, restoreScript, type SavedShell } from "./continuation.js";
+import { ShellError, ShellExit } from "./errors.js";
+import { runInteractive } from "./interactive/session.js";
+import { runStartupFiles, type StartupOptions } from "./interactive/startup.js";
+import { Shell } from "./shell.js";
+import { importFunctions, runFromStdin, runScriptText } from "./source.js";
+import { runSubshellBody } from "./subshell.js";
+import { type Dialect, forDialect } from "./syntax/dialect.js";
+
+export const createShellProgram =
+  (dialect: Dialect): Program =>
+  (process) => {
+    const shell = new Shell(process, dialect);
+    return shell.runMain(() => runShell(shell));
+  };
+
+/** Runs in a fork or a restored snapshot, in place of a shell or a subshell that was running a script. */
+export const continueScript: Program = (process) => {
+  const resumed = process.history?.takeProgress<SavedShell>();
+  if (!resumed) throw new Error("the script has no saved state");
+  const { dialect, body } = resumed.progress;
+  const shell = new Shell(process, dialect);
+  restoreScript(shell, resumed.progress, resumed.references);
+  // The journal has the rest of the script's text.
+  return shell.runMain(() => (body ? runSubshellBody(shell, body) : runScriptText(shell, "", true)));
+};
+
+async function runShell(shell: Shell): Promise<number> {
+  const { process } = shell;
+  if (shell.isBash && process.args[1] === "--version") {
+    await process.stdout.write(`GNU bash, version ${shell.get("BASH_VERSION")} (x86_64-pc-linux-gnu)\n`);
+    return 0;
+  }
+
+  const { args, startup } = extractStartupOptions(process.args);
+  // Besides the options of `set`, the command line accepts -c, -i, -l, -s, -h and, except in dash, -E.
+  const { nextIndex, extraFlags: flags } = setOptions(shell, args, 1, "cilsh");
+  const operands = args.slice(args[nextIndex] === "--" || args[nextIndex] === "-" ? nextIndex + 1 : nextIndex);
+  initializeVariables(shell);
+  if (shell.isBash) await importFunctions(shell);
+
+  const isLogin = startup.isLogin || flags.includes("l");
+  // An interactive session reads its startup files itself.
+  if (isLogin && operands.length > 0 && !flags.includes("s")) await runStartupFiles(shell, { ...startup, isLogin });
+  if (flags.includes("c")) return runCommandString(shell, operands, flags.includes("i"));
+  const [path, ...positional] = operands;
+  if (path === undefined || flags.includes("s")) {
+    shell.positional = operands;
+    return runStandardInput(shell, { ...startup, isLogin }, flags.includes("i"));
+  }
+  shell.name = path;
+  shell.hasScriptName = true;
+  shell.positional = positional;
+  const text = await readScriptFile(shell, path);
+  beginScript(shell);
+  return runScriptText(shell, text, true);
+}
+
+/** Runs `sh -c text [name [argument…]]`. */
+function runCommandString(shell: Shell, operands: readonly string[], hasInteractiveFlag: boolean): Promise<number> {
+  if (shell.isBash) shell.inlineSourceName = "-c";
+  const [text, name, ...positional] = operands;
+  if (text === undefined) throw new ShellError("-c requires an argument");
+  if (name !== undefined) {
+    shell.name = name;
+    shell.hasScriptName = true;
+  }
+  shell.positional = positional;
+
+  // `sh -c` handles SIGINT. Without a handler, a shell that runs as PID 1 would ignore ^C.
+  const { pid, descriptors } = shell.process;
+  if (hasInteractiveFlag) shell.traps.set("INT", "exit 130");
+  else if (pid === 1 && descriptors.get(0)?.terminal) shell.traps.exitOnInterrupt();
+  // ash counts the lines of `-c` from 0, unless a name for `$0` follows.
+  const firstLine = shell.dialect !== "ash" || shell.hasScriptName ? 1 : 0;
+  beginScript(shell);
+  return runScriptText(shell, text, true, firstLine);
+}
+
+function runStandardInput(shell: Shell, startup: StartupOptions, hasInteractiveFlag: boolean): Promise<number> {
+  const { process } = shell;
+  const input = process.descriptors.get(0);
+  const stderr = process.descriptors.get(2);
+  const { terminal } = input ?? {};
+  // If the commands come from an attached user, end supervision, so that the user sees errors as under `kubectl
+  // exec`.
+  const supervisor = process.trace?.supervisor;
+  if (input !== DEV_NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
+
+  const isInteractive = input && terminal && (stderr?.terminal || hasInteractiveFlag);
+  return isInteractive ? runInteractive(shell, { ...input, terminal }, startup) : runFromStdin(shell);
+}
+
+/** Takes bash's long options out of the command line. */
+function extractStartupOptions(words: readonly string[]): {
+  readonly args: readonly string[];
+  readonly startup: StartupOptions;
+} {
+  const args = [...words];
+  // After the first operand, a word is an argument of the script rather than an option.
+  const isOptionAt = (index: number): boolean => index > 0 && args.slice(1, index).every((arg) => arg.startsWith("-"));
+  const consumeFlag = (name: string): boolean => {
+    const index = args.indexOf(name, 1);
+    const isOption = isOptionAt(index);
+    if (isOption) args.splice(index, 1);
+    return isOption;
+  };
+
+  const isPosix = consumeFlag("--posix");
+  const index = args.findIndex((arg, i) => i > 0 && /^--(?:rc|init-)file$/.test(arg));
+  let rcFile: string | undefined;
+  if (isOptionAt(index)) [, rcFile] = args.splice(index, 2);
+  const [isLogin, hasNoProfile, hasNoRc] = ["--login", "--noprofile", "--norc"].map(consumeFlag);
+  if (isPosix) args.splice(1, 0, "-o", "posix");
+  if (hasNoRc) rcFile = "";
+  return { args, startup: { isLogin, hasNoProfile, ...(rcFile === undefined ? {} : { rcFile }) } };
+}
+
+function initializeVariables(shell: Shell): void {
+  const { variables, isDash } = shell;
+  // The environment must not change IFS.
+  variables.set("IFS", " \t\n");
+  variables.set("PWD", logicalWorkingDir(shell));
+  variables.export("PWD");
+  if (isDash) return;
+  const level = Number(variables.find("SHLVL")?.value ?? 0);
+  variables.set("SHLVL", String(Number.isInteger(level) ? level + 1 : 1));
+  variables.export("SHLVL");
+}
+
+async function readScriptFile(shell: Shell, path: string): Promise<string> {
+  try {
+    return decode(shell.process.files.read(path));
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    const name = shell.process.args[0];
+    // The messages and exit codes are those of dash, ash and bash, in that order.
+    const messages = [
+      `${name}: 0: cannot open ${path}: No such file\n`,
+      `${name}: can't open '${path}': ${error.message}\n`,
+      `${name}: ${path}: ${error.message}\n`,
+    ] as const;
+    await shell.printStderr(forDialect(messages, shell.dialect));
+    throw new ShellExit(
+      error.code === "ENOENT" ? forDialect([2, 2, 127], shell.dialect) : forDialect([2, 2, 126], shell.dialect),
+    );
+  }
+}

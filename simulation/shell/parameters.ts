@@ -1,0 +1,302 @@
+/**
+ * Evaluates `${…}`. Operators are stored as written, such as `:-` or `##`, except for "length" (`${#x}`) and "wrong"
+ * (invalid syntax). If an error lists three messages or exit codes, they are for dash, ash and bash, in that order.
+ */
+
+import { codePointCount } from "../../api/cel/evaluate/values.js";
+import { singleQuote } from "../../api/machinery/single-quote.js";
+import { countWork, runWithoutPauses } from "../../api/machinery/work.js";
+import { type GlobPattern, matchesGlob, prefixEnd, suffixStart } from "../lib/glob/pattern.js";
+import { convertInChunks, TextBuilder } from "../lib/io/builder.js";
+import { FATAL_STATUS, ShellError, UnsetVariableError, unsimulatedError } from "./errors.js";
+import { expandToNumber, expandToPattern, expandToString } from "./expansion.js";
+import { compileShellPattern, withShellWorkLimit, yieldIfDue } from "./extglob.js";
+import type { Shell } from "./shell.js";
+import type { Steps } from "./steps.js";
+import { forDialect } from "./syntax/dialect.js";
+import type { Parameter, ShellWord } from "./syntax/tree.js";
+import { keysOf } from "./variables.js";
+
+/** A string, or a list for `$@` and arrays. Undefined means unset. */
+type ParameterValue = string | readonly string[] | undefined;
+
+/** A value, or a word that the caller must expand. */
+type ParameterResult = { readonly value: ParameterValue } | { readonly word: ShellWord };
+
+/** The error for an unset variable with `set -u`. */
+export const unsetVariableError = (name: string): ShellError =>
+  new UnsetVariableError(
+    [
+      `${name}: parameter not set`,
+      `${name}: parameter not set`,
+      `${/^\d/.test(name) ? "$" : ""}${name}: unbound variable`,
+    ],
+    [2, 2, FATAL_STATUS],
+  );
+
+/** Whether the parameter is a whole list: `$@`, `$*`, `${a[@]}` or `${a[*]}`. */
+const isWholeList = ({ name, index }: Parameter): boolean =>
+  name === "@" || name === "*" || index?.plain === "@" || index?.plain === "*";
+export const isStar = ({ name, index }: Parameter): boolean => name === "*" || index?.plain === "*";
+
+/** Evaluates `${name[@]}`. A scalar counts as an array with one item. */
+function arrayValues(shell: Shell, name: string): readonly string[] {
+  if (name === "PIPESTATUS") return shell.pipeStatus.map(String);
+  const variable = shell.variables.find(name);
+  if (name === "FUNCNAME") return shell.callStack;
+  if (!variable?.items) return variable?.value === undefined ? [] : [variable.value];
+  return keysOf(variable).map((key) => variable.items?.get(key) ?? "");
+}
+
+/** The parameter's value before its operator applies. */
+function* plainValue(shell: Shell, parameter: Parameter): Steps<ParameterValue> {
+  const { name, index } = parameter;
+  if (name === "@" || name === "*") return shell.positional;
+  if (!index) return shell.get(name);
+  if (isWholeList(parameter)) return arrayValues(shell, name);
+
+  if (name === "PIPESTATUS") return String(shell.pipeStatus[Number(index.plain)] ?? "");
+  const variable = shell.variables.find(name);
+  if (name === "FUNCNAME") return shell.callStack[Number(yield* expandToNumber(shell, index))];
+  const key = yield* expandSubscript(shell, name, index);
+  if (variable?.items) return variable.items.get(key);
+  return key === "0" ? shell.get(name) : undefined;
+}
+
+/** Expands a subscript to a key, for an associative or indexed array. */
+export function* expandSubscript(shell: Shell, name: string, index: ShellWord): Steps<string> {
+  const variable = shell.variables.find(name);
+  if (variable?.isAssociative) return yield* expandToString(shell, index);
+  const number = yield* expandToNumber(shell, index);
+  return number < 0n ? resolveIndex(shell, name, number) : String(number);
+}
+
+/** Converts a negative index, which counts from the end, to an array key. */
+export function resolveIndex(shell: Shell, name: string, number: bigint): string {
+  const variable = shell.variables.find(name);
+  const last = variable?.items ? Number(keysOf(variable).at(-1) ?? -1) : 0;
+  const key = BigInt(last) + 1n + number;
+  if (key < 0n) throw new ShellError(`${name}: bad array subscript`);
+  return String(key);
+}
+
+const mapValue = (value: ParameterValue, change: (text: string) => string): ParameterValue =>
+  typeof value === "string" ? change(value) : value?.map(change);
+
+/** Asks `prefixEnd` and `suffixStart` for the longest match. Both return a negative number if there is none. */
+const LONGEST = true;
+
+/** Replaces the first match (`/`), all matches (`//`), a prefix (`/#`) or a suffix (`/%`). */
+function replacePattern(text: string, pattern: GlobPattern, replacement: string, operator: string): string {
+  if (operator === "/#") {
+    const end = prefixEnd(pattern, text, 0, LONGEST);
+    return end < 0 ? text : replacement + text.slice(end);
+  }
+  if (operator === "/%") {
+    const start = suffixStart(pattern, text, LONGEST);
+    return start < 0 ? text : text.slice(0, start) + replacement;
+  }
+  const result = new TextBuilder();
+  let from = 0;
+  for (let index = 0; index < text.length; ) {
+    const end = prefixEnd(pattern, text, index, LONGEST);
+    // -2 means that the pattern cannot match at any later position either.
+    if (end === -2) break;
+    if (end <= index) {
+      index++;
+      continue;
+    }
+    result.add(text.slice(from, index) + replacement);
+    from = end;
+    index = end;
+    if (operator === "/") break;
+  }
+  return result.toString() + text.slice(from);
+}
+
+/** Removes the shortest matching prefix (`#`) or suffix (`%`), or the longest if the operator is doubled. */
+function trimPattern(text: string, pattern: GlobPattern, operator: string): string {
+  const isLongest = operator.length === 2;
+  if (operator.startsWith("#")) {
+    const end = prefixEnd(pattern, text, 0, isLongest);
+    return end < 0 ? text : text.slice(end);
+  }
+  const start = suffixStart(pattern, text, isLongest);
+  return start < 0 ? text : text.slice(0, start);
+}
+
+/** Evaluates `${x:offset:length}`. The parameter's `word` is the offset, and `second` is the length. */
+function* sliceValue(shell: Shell, parameter: Parameter, value: ParameterValue): Steps<ParameterValue> {
+  const { word, second } = parameter;
+  const from = Number(word ? yield* expandToNumber(shell, word) : 0n);
+  const length = second ? Number(yield* expandToNumber(shell, second)) : undefined;
+  if (value === undefined) return undefined;
+  // `${@:0}` begins with the script's name.
+  const all: string | readonly string[] =
+    parameter.name === "@" || parameter.name === "*" ? [shell.name, ...(value as readonly string[])] : value;
+  const start = from < 0 ? all.length + from : from;
+  if (start < 0) return typeof all === "string" ? "" : [];
+  let end = Math.max(start, all.length);
+  // A negative length counts from the end.
+  if (length !== undefined) end = length < 0 ? all.length + length : start + length;
+  if (end < start) throw new ShellError(`${length}: substring expression < 0`);
+  return all.slice(start, end);
+}
+
+const upper = (text: string): string => text.toUpperCase();
+const lower = (text: string): string => text.toLowerCase();
+const toggleCase = (text: string): string => (text === upper(text) ? lower(text) : upper(text));
+const CASE_CHANGES: Readonly<Record<string, (text: string) => string>> = { "^": upper, ",": lower, "~": toggleCase };
+
+/**
+ * Uppercases (`^`), lowercases (`,`) or toggles (`~`) the first character, or all of them if the operator is doubled.
+ */
+function* convertCase(shell: Shell, { operator = "", word }: Parameter, value: ParameterValue): Steps<ParameterValue> {
+  const change = CASE_CHANGES[operator[0]];
+  const pattern =
+    word && word.plain !== "" ? compileShellPattern(shell, yield* expandToPattern(shell, word)) : undefined;
+  const convertChar = (char: string): string => (!pattern || matchesGlob(pattern, char) ? change(char) : char);
+  return withShellWorkLimit(() =>
+    mapValue(value, (text) =>
+      operator.length === 2
+        ? runWithoutPauses(convertInChunks(text, (chunk) => [...chunk].map(convertChar).join("")))
+        : convertChar(text.slice(0, 1)) + text.slice(1),
+    ),
+  );
+}
+
+function applyTransform(operator: string, value: ParameterValue): ParameterValue {
+  const changes: Readonly<Record<string, (text: string) => string>> = {
+    "@Q": (text) => singleQuote(text),
+    "@U": upper,
+    "@L": lower,
+    "@u": (text) => upper(text.slice(0, 1)) + text.slice(1),
+  };
+  if (!Object.hasOwn(changes, operator)) throw unsimulatedError(`\${…${operator}}`);
+  return mapValue(value, changes[operator]);
+}
+
+/** Evaluates the forms that start with `${!`. */
+function* evaluateIndirection(shell: Shell, parameter: Parameter): Steps<ParameterResult> {
+  const { name, operator } = parameter;
+  // `${!prefix*}` lists variable names.
+  if (operator === "!*")
+    return { value: shell.variables.names().filter((variableName) => variableName.startsWith(name)) };
+  // `${!a[@]}` lists an array's keys, and `${!x}` is an indirect reference.
+  const variable = shell.variables.find(name);
+  if (parameter.index && isWholeList(parameter)) {
+    if (variable?.items) return { value: keysOf(variable) };
+    return { value: variable?.value === undefined ? [] : ["0"] };
+  }
+  if (operator === "!" && shell.variables.isReference(name)) return { value: shell.variables.resolveReference(name) };
+  return yield* parameterValue(shell, resolveIndirect(shell, parameter));
+}
+
+/** Whether an operator such as `-` or `:-` treats the value as set. After a colon, an empty value counts as unset. */
+function countsAsSet(value: ParameterValue, operator: string): boolean {
+  if (value === undefined) return false;
+  const allowsEmpty = !operator.startsWith(":");
+  if (typeof value === "string") return allowsEmpty || value !== "";
+  return allowsEmpty ? value.length > 0 : value.join("") !== "";
+}
+
+/**
+ * Applies an operator that depends on whether the parameter is set. For an unset parameter, `-` uses the word, `=` also
+ * assigns the word, and `?` fails. For a set parameter, `+` uses the word.
+ */
+function* applyConditionalOperator(shell: Shell, parameter: Parameter, value: ParameterValue): Steps<ParameterResult> {
+  const { name, operator = "" } = parameter;
+  const word = parameter.word as ShellWord;
+  const hasValue = shell.journal.remember(countsAsSet(value, operator));
+  const kind = operator.at(-1);
+  if (value === undefined) shell.process.trace?.onVariableMissing(name, true);
+  if (kind === "+") return hasValue ? { word } : { value: "" };
+  if (hasValue) return { value };
+  if (kind === "-") return { word };
+
+  const text = yield* expandToString(shell, word);
+  if (kind === "?") {
+    const fallback =
+      operator === ":?"
+        ? (["parameter not set or null", "parameter not set or null", "parameter null or not set"] as const)
+        : "parameter not set";
+    throw new UnsetVariableError(`${name}: ${text || forDialect(fallback, shell.dialect)}`, [2, 2, FATAL_STATUS]);
+  }
+
+  if (!/^[A-Za-z_]/.test(name))
+    throw new ShellError([
+      `${name}: bad variable name`,
+      `${name}: bad variable name`,
+      `$${name}: cannot assign in this way`,
+    ]);
+  if (parameter.index) shell.variables.setItem(name, yield* expandSubscript(shell, name, parameter.index), text);
+  else shell.variables.set(name, text);
+  return { value: text };
+}
+
+/** Reports an unset parameter to the process's trace, and throws under `set -u`. */
+function* reportUnset(shell: Shell, parameter: Parameter): Steps<void> {
+  const { name, index } = parameter;
+  shell.process.trace?.onVariableMissing(name);
+  if (!shell.options.has("nounset") || isWholeList(parameter)) return;
+  shell.process.trace?.onUnboundVariable(name);
+  if (!index) throw unsetVariableError(name);
+  const subscript = index.plain ?? (yield* expandToString(shell, index));
+  throw unsetVariableError(`${name}[${subscript}]`);
+}
+
+/** Applies an operator that takes a pattern: `#` and `%` remove the match, and `/` replaces it. */
+function* applyPatternOperator(
+  shell: Shell,
+  { operator = "", word, second }: Parameter,
+  value: ParameterValue,
+): Steps<ParameterValue> {
+  const pattern = compileShellPattern(shell, yield* expandToPattern(shell, word as ShellWord));
+  yield* yieldIfDue(shell);
+  if (!operator.startsWith("/"))
+    return withShellWorkLimit(() => mapValue(value, (text) => trimPattern(text, pattern, operator)));
+  const replacement = second ? yield* expandToString(shell, second) : "";
+  return withShellWorkLimit(() => mapValue(value, (text) => replacePattern(text, pattern, replacement, operator)));
+}
+
+/** Evaluates a parameter expansion. For forms such as `${x:-word}`, it may return the word for the caller to expand. */
+export function* parameterValue(shell: Shell, parameter: Parameter): Steps<ParameterResult> {
+  const { name, operator } = parameter;
+  if (operator === "wrong") throw new ShellError(["Bad substitution", "", `\${${name}}: bad substitution`]);
+  if (operator?.startsWith("!")) return yield* evaluateIndirection(shell, parameter);
+
+  const countedItems = operator === "length" && isWholeList(parameter) && shell.variables.find(name)?.items;
+  if (countedItems) return { value: String(countedItems.size) };
+
+  const value = yield* plainValue(shell, parameter);
+  shell.process.trace?.onVariableRead(name, value !== undefined);
+  countWork(value?.length ?? 0);
+  if (operator !== undefined && /^:?[-=?+]$/.test(operator))
+    return yield* applyConditionalOperator(shell, parameter, value);
+  if (value === undefined) yield* reportUnset(shell, parameter);
+
+  if (operator === undefined) return { value };
+  if (operator === "length")
+    return { value: String(typeof value === "string" ? codePointCount(value) : (value?.length ?? 0)) };
+  if (operator === ":") return { value: yield* sliceValue(shell, parameter, value) };
+  if (/^[\^,~]/.test(operator)) return { value: yield* convertCase(shell, parameter, value) };
+  if (operator.startsWith("@")) return { value: applyTransform(operator, value) };
+  return { value: yield* applyPatternOperator(shell, parameter, value) };
+}
+
+/** Resolves `${!name}` to the parameter that the variable names. */
+function resolveIndirect(shell: Shell, { name, operator = "", ...rest }: Parameter): Parameter {
+  const target = shell.get(name) ?? "";
+  // A variable, positional or special parameter, with an optional subscript.
+  const [, base, index] = /^([A-Za-z_]\w*|\d+|[@*#?$!-])(?:\[(.*)\])?$/.exec(target) ?? [];
+  if (base === undefined) throw new ShellError(`${name}: invalid indirect expansion`);
+  const word: ShellWord | undefined =
+    index === undefined ? undefined : { parts: [{ kind: "text", text: index, isQuoted: true }], plain: index };
+  return {
+    ...rest,
+    name: base,
+    ...(word ? { index: word } : {}),
+    // Drop the leading `!`.
+    operator: operator.length > 1 ? operator.slice(1) : undefined,
+  };
+}

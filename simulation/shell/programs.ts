@@ -1,0 +1,49 @@
+import { SystemError } from "../errors.js";
+import { type Executable, findExecutableOrStub, resolveExecutablePath } from "../kernel/find.js";
+import type { Shell } from "./shell.js";
+
+const NOT_EXECUTABLE_CODE = 126;
+const NOT_FOUND_CODE = 127;
+/** How much of a file is read to tell a script from a binary. */
+const SNIFF_BYTES = 80;
+
+const isMissingFile = ({ code }: SystemError): boolean => code === "ENOENT" || code === "ENOTDIR";
+
+/** Finds the program for a command line. On failure, prints the reason and returns the exit code. */
+export async function findProgram(
+  shell: Shell,
+  args: readonly string[],
+  env: ReadonlyMap<string, string>,
+): Promise<Executable | number> {
+  const { files } = shell.process;
+  const [name] = args;
+  try {
+    return findExecutableOrStub(files, env, args);
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    // Run a text file that has no `#!` line as a shell script.
+    if (error.code === "ENOEXEC") {
+      const path = resolveExecutablePath(files, name, env.get("PATH"));
+      const isBinary = files.read(path, SNIFF_BYTES).includes(0);
+      if (!isBinary) return findExecutableOrStub(files, env, ["/bin/sh", path, ...args.slice(1)]);
+    }
+    const message = `${name}: ${describeLookupError(shell, name, error)}`;
+    if (isMissingFile(error)) shell.process.onUnavailable?.(message);
+    await shell.printError(message);
+    return isMissingFile(error) ? NOT_FOUND_CODE : NOT_EXECUTABLE_CODE;
+  }
+}
+
+function describeLookupError(shell: Shell, name: string, error: SystemError): string {
+  const isMissing = isMissingFile(error);
+  if (!shell.isBash) {
+    if (name === "") return "Permission denied";
+    return isMissing ? "not found" : error.message;
+  }
+
+  const { files } = shell.process;
+  if (!isMissing) return files.kind(name) === "directory" ? "Is a directory" : error.message;
+  if (!name.includes("/")) return shell.currentBuiltin === "exec" ? "not found" : "command not found";
+  // If the file itself exists, the missing file is its interpreter.
+  return files.kind(name) === undefined ? "No such file or directory" : "cannot execute: required file not found";
+}

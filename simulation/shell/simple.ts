@@ -1,0 +1,485 @@
+/** Runs a simple command: assignments, functions, built-in commands and programs. */
+import { OutOfMemory, SystemError, WriteError } from "../errors.js";
+import { waitForChild } from "../kernel/causes.js";
+import type { Child } from "../kernel/program.js";
+import { STRING_OVERHEAD } from "../lib/process/memory.js";
+import { findBuiltin, type ShellBuiltin } from "./builtins/index.js";
+import { ExecRequest, FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
+import { expandToNumber, expandToString, expandWords } from "./expansion.js";
+import { yieldIfDue } from "./extglob.js";
+import { MAX_FIELDS } from "./fields.js";
+import { createTerminalGate, waitInForeground } from "./interactive/foreground.js";
+import type { TerminalGate } from "./interactive/gate.js";
+import { once, Resources } from "./journal.js";
+import { expandSubscript } from "./parameters.js";
+import { findProgram } from "./programs.js";
+import { redirect } from "./redirect.js";
+import { reportFatalSignal, runCommand } from "./run.js";
+import type { Shell } from "./shell.js";
+import { type Steps, wait } from "./steps.js";
+import { beforeCommand } from "./supervised.js";
+import { forDialect } from "./syntax/dialect.js";
+import type { Assignment, ShellCommand, ShellFunction, ShellWord } from "./syntax/tree.js";
+import { printTrace, quoteForTrace } from "./trace.js";
+
+type SimpleCommand = ShellCommand & { readonly kind: "simple" };
+
+interface ExpandedCommand {
+  readonly args: readonly string[];
+  readonly command: SimpleCommand;
+  readonly shellFunction?: ShellFunction | undefined;
+}
+
+function* expandCommand(shell: Shell, parsed: SimpleCommand): Steps<ExpandedCommand> {
+  shell.line = parsed.line;
+  shell.substitutionStatus = 0;
+  if (!shell.traps.isEmpty && !shell.journal.isReplaying) yield* runHook(shell, "DEBUG");
+  const args = yield* expandArguments(shell, parsed.words);
+  if (args.length === 0) return { args, command: parsed };
+
+  const [name] = args;
+  shell.process.onShellCommand?.(shell.sourcedFileName ?? shell.name, parsed.line, args);
+  beforeCommand(shell, name, parsed.words);
+  const command = shell.options.has("xtrace") ? yield* traceCommand(shell, parsed, args) : parsed;
+  return { args, command, shellFunction: shell.functions.get(name) };
+}
+
+/** `isLast` means that the shell exits after this command, so a program may replace the shell. */
+export function* runSimple(shell: Shell, parsed: SimpleCommand, isLast: boolean): Steps<number> {
+  const { journal } = shell;
+  const { args, command, shellFunction } = yield* once(journal, expandCommand(shell, parsed));
+  if (args.length === 0) return yield* runAssignments(shell, command);
+
+  const [name] = args;
+  const builtin = shellFunction ? undefined : findBuiltin(shell.dialect, name);
+  if (!shellFunction && !builtin) return yield* runProgram(shell, command, args, isLast && shell.traps.isEmpty);
+  if (name === "exec") return yield* runExec(shell, command, args);
+
+  let undo: (() => void) | undefined;
+  try {
+    if (command.redirections.length > 0) undo = yield* redirect(shell, command.redirections);
+  } catch (error) {
+    return yield* reportFailure(shell, error);
+  }
+
+  const { assignments } = command;
+  const hasTemporaryScope = assignments.length > 0 && !keepsAssignments(shell, name, shellFunction !== undefined);
+  if (hasTemporaryScope && journal.isFirstTime()) shell.variables.pushScope();
+  try {
+    for (const assignment of assignments) yield* once(journal, assignForCommand(shell, assignment, hasTemporaryScope));
+    const arrays = arrayArgumentsOf(command);
+    const readOnlyBefore = arrays.filter((array) => isReadOnly(shell, array));
+    const status = shellFunction
+      ? yield* callFunction(shell, shellFunction.body, args)
+      : yield* callBuiltin(shell, builtin as ShellBuiltin, args);
+    // An array argument, as in `declare a=(1 2)`, is passed by name only, and assigned after the command.
+    for (const array of arrays) yield* assignArrayArgument(shell, array, readOnlyBefore.includes(array));
+    return status;
+  } finally {
+    if (hasTemporaryScope) shell.variables.popScope();
+    undo?.();
+    closeSubstitutions(shell);
+  }
+}
+
+function arrayArgumentsOf({ words }: SimpleCommand): Assignment[] {
+  const arrays: Assignment[] = [];
+  for (const { assignment } of words) if (assignment?.items) arrays.push(assignment);
+  return arrays;
+}
+
+/** In POSIX shells, assignments before a special built-in command stay in effect after the command. */
+const keepsAssignments = (shell: Shell, name: string, isFunction: boolean): boolean =>
+  !shell.isBash && !isFunction && SPECIAL_BUILTINS.has(name);
+
+const isReadOnly = (shell: Shell, { name }: Assignment): boolean => shell.variables.find(name)?.isReadOnly === true;
+
+/** Applies an assignment that precedes a function or a built-in command, as in `IFS=: read a b`. */
+function* assignForCommand(shell: Shell, assignment: Assignment, hasTemporaryScope: boolean): Steps<string> {
+  const value = yield* expandAssignedValue(shell, assignment);
+  if (hasTemporaryScope) shell.variables.makeLocal(assignment.name);
+  shell.variables.set(assignment.name, value);
+  if (hasTemporaryScope) shell.variables.export(assignment.name);
+  return value;
+}
+
+function* assignArrayArgument(shell: Shell, array: Assignment, wasReadOnly: boolean): Steps<void> {
+  if (wasReadOnly || !isReadOnly(shell, array)) return yield* assign(shell, array);
+  // The command has just made the array read-only, as in `readonly a=(1 2)`. Allow this one assignment.
+  const variable = shell.variables.find(array.name);
+  if (variable) variable.isReadOnly = false;
+  yield* assign(shell, array);
+  shell.variables.getWritable(array.name).isReadOnly = true;
+}
+
+/** Runs the DEBUG or RETURN trap, unless one is already running. */
+function* runHook(shell: Shell, event: "DEBUG" | "RETURN"): Steps<void> {
+  const text = shell.traps.get(event);
+  if (!text || shell.isInDebugOrReturnTrap) return;
+  shell.isInDebugOrReturnTrap = true;
+  try {
+    yield* wait(shell.runPreservingStatus(text));
+  } finally {
+    shell.isInDebugOrReturnTrap = false;
+  }
+}
+
+/** Closes the descriptors of process substitutions, once the command that used them has finished. */
+function closeSubstitutions(shell: Shell): void {
+  for (const fd of shell.substitutionFds.splice(0)) shell.process.assign(fd, undefined);
+}
+
+/** Expands a command's words. Assignment arguments, as in `export a=$b`, are not split into fields. */
+function* expandArguments(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
+  if (!words.some((word) => word.assignment)) return yield* expandWords(shell, words);
+  const args: string[] = [];
+  for (const word of words) {
+    const { assignment } = word;
+    if (!assignment) {
+      for (const field of yield* expandWords(shell, [word])) args.push(field);
+    } else if (assignment.items) args.push(assignment.name);
+    else {
+      const value = yield* expandToString(shell, assignment.value, true);
+      args.push(`${assignment.name}${assignment.isAppend ? "+" : ""}=${value}`);
+    }
+  }
+  return args;
+}
+
+function* expandAssignedValue(shell: Shell, { name, value, isAppend }: Assignment): Steps<string> {
+  const text = yield* expandToString(shell, value, true);
+  const old = shell.variables.find(name);
+  if (old?.isInteger)
+    return String(yield* expandToNumber(shell, { parts: [], plain: isAppend ? `${old.value ?? 0}+(${text})` : text }));
+  return isAppend ? (shell.get(name) ?? "") + text : text;
+}
+
+/**
+ * Assigns a whole array (`items`), one element (`index`) or a scalar. `isAppend` means `+=`. A variable with
+ * `isAssociative` is an associative array. Throws ShellError.
+ */
+function* assign(shell: Shell, assignment: Assignment): Steps<void> {
+  const { name, index, items } = assignment;
+  const { variables } = shell;
+  if (items && variables.find(name)?.isAssociative && !startsWithKey(items[0]))
+    return yield* assignKeyValuePairs(shell, assignment, items);
+
+  if (items) yield* assignArray(shell, assignment, items);
+  else if (index) yield* assignElement(shell, assignment, index);
+  else variables.set(name, yield* expandAssignedValue(shell, assignment));
+  if (shell.options.has("allexport")) variables.export(name);
+}
+
+/** Returns the elements that an array assignment keeps: with `+=`, all. An existing scalar becomes element 0. */
+function keptElements(shell: Shell, { name, isAppend }: Assignment): Map<string, string> {
+  const old = isAppend ? shell.variables.find(name) : undefined;
+  if (old?.items) return new Map(old.items);
+  return new Map(old?.value === undefined ? [] : [["0", old.value]]);
+}
+
+/** Assigns an associative array from alternating keys and values, as in `declare -A m=(a 1 b 2)`. */
+function* assignKeyValuePairs(shell: Shell, assignment: Assignment, items: readonly ShellWord[]): Steps<void> {
+  const elements = keptElements(shell, assignment);
+  const fields = yield* expandWords(shell, items);
+  for (let i = 0; i < fields.length; i += 2) elements.set(fields[i], fields[i + 1] ?? "");
+  shell.variables.setItems(assignment.name, elements);
+}
+
+/** Matches `[key]=value`. */
+const KEYED_ITEM = /^\[([^\]]*)\]=(.*)$/s;
+const withoutQuotes = (text: string): string => text.replace(/^(["'])(.*)\1$/, "$2");
+
+function indexAfter(keys: Iterable<string>): number {
+  let next = 0;
+  for (const key of keys) if (Number(key) >= next) next = Number(key) + 1;
+  return next;
+}
+
+/** Runs `a+=(…)` without copying or searching the array. */
+function* appendElements(shell: Shell, name: string, words: readonly ShellWord[]): Steps<void> {
+  const { variables } = shell;
+  const fields = yield* expandWords(shell, words);
+  const array = variables.find(name);
+  let index = array?.nextIndex ?? indexAfter(array?.items?.keys() ?? []);
+  for (const field of fields) {
+    variables.setItem(name, String(index++), field);
+    yield* yieldIfDue(shell);
+  }
+  variables.getWritable(name).nextIndex = index;
+}
+
+function* assignArray(shell: Shell, assignment: Assignment, items: readonly ShellWord[]): Steps<void> {
+  const { name, isAppend } = assignment;
+  const old = shell.variables.find(name);
+  if (isAppend && old?.items && !items.some(startsWithKey)) return yield* appendElements(shell, name, items);
+  const elements = keptElements(shell, assignment);
+  // Items without an explicit `[key]=` continue after the highest existing index.
+  let nextIndex = indexAfter(elements.keys());
+  for (const word of items) {
+    const keyedItem = startsWithKey(word) ? KEYED_ITEM.exec(yield* expandToString(shell, word)) : null;
+    if (keyedItem) {
+      const [, key, text] = keyedItem;
+      elements.set(old?.isAssociative ? withoutQuotes(key) : key, text);
+      nextIndex = Number(key) + 1;
+    } else {
+      for (const field of yield* expandWords(shell, [word])) {
+        elements.set(String(nextIndex++), field);
+        if (elements.size > MAX_FIELDS) throw new OutOfMemory();
+        yield* yieldIfDue(shell);
+      }
+    }
+  }
+  shell.variables.setItems(name, elements);
+}
+
+function* assignElement(shell: Shell, { name, value, isAppend }: Assignment, index: ShellWord): Steps<void> {
+  const { variables } = shell;
+  const key = yield* expandSubscript(shell, name, index);
+  const text = yield* expandToString(shell, value, true);
+  const old = variables.find(name);
+  const oldElement = old?.items?.get(key);
+  if (old?.isInteger) {
+    const expression = isAppend ? `${oldElement ?? 0}+(${text})` : text;
+    const number = yield* expandToNumber(shell, { parts: [], plain: expression });
+    variables.setItem(name, key, String(number));
+  } else {
+    variables.setItem(name, key, isAppend ? (oldElement ?? "") + text : text);
+  }
+}
+
+/** Whether an array item starts with an unquoted `[`, as `[key]=value` does. */
+function startsWithKey(word: ShellWord | undefined): boolean {
+  const firstPart = word?.parts[0];
+  return firstPart?.kind === "text" && !firstPart.isQuoted && firstPart.text.startsWith("[");
+}
+
+/** Runs a command that has only assignments and redirections. */
+function* runAssignments(shell: Shell, { assignments, redirections }: SimpleCommand): Steps<number> {
+  for (const assignment of assignments) {
+    const { position } = shell.journal;
+    if (shell.journal.begin()) continue;
+    yield* assign(shell, assignment);
+    shell.journal.finish(position, true);
+    if (!shell.options.has("xtrace")) continue;
+    const value = assignment.items ? "(...)" : quoteForTrace(shell.get(assignment.name) ?? "", shell.dialect);
+    yield* wait(printTrace(shell, `${assignment.name}=${value}`));
+  }
+  shell.causes.current = shell.causes.ofSubstitution;
+  if (redirections.length === 0) return shell.substitutionStatus;
+  try {
+    // There is no command to run, so undo the redirections at once. Their files are still created or truncated.
+    const undo = yield* redirect(shell, redirections);
+    undo();
+    return shell.substitutionStatus;
+  } catch (error) {
+    return yield* reportFailure(shell, error);
+  }
+}
+
+function* reportFailure(shell: Shell, error: unknown): Steps<number> {
+  if (!(error instanceof ShellError)) throw error;
+  return yield* wait(shell.reportError(error));
+}
+
+function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readonly string[]): Steps<number> {
+  const { loopDepth, callStack, journal } = shell;
+  const { isReplaying } = journal;
+  const positional = journal.remember(shell.positional);
+  // Recursion keeps the arguments of every level.
+  const heldBytes = callStack.includes(name) ? args.reduce((sum, arg) => sum + STRING_OVERHEAD + arg.length, 0) : 0;
+  if (heldBytes > 0) shell.process.allocate(heldBytes);
+  shell.callStack = [name, ...(callStack.length === 0 && shell.hasScriptName ? ["main"] : callStack)];
+  shell.loopDepth = 0;
+  shell.functionDepth++;
+  if (!isReplaying) {
+    shell.positional = args;
+    shell.variables.pushScope();
+  }
+  try {
+    const status = yield* shell.withNestingLimit(() => runCommand(shell, body, false));
+    if (!shell.traps.isEmpty) yield* runHook(shell, "RETURN");
+    if (shell.pendingJump?.kind !== "return") return status;
+    shell.pendingJump = undefined;
+    return shell.status;
+  } finally {
+    shell.variables.popScope();
+    if (heldBytes > 0) shell.process.allocate(-heldBytes);
+    shell.functionDepth--;
+    shell.loopDepth = loopDepth;
+    shell.callStack = callStack;
+    shell.positional = positional;
+  }
+}
+
+const SPECIAL_BUILTINS = new Set([
+  ":",
+  ".",
+  "break",
+  "continue",
+  "eval",
+  "exec",
+  "exit",
+  "export",
+  "readonly",
+  "return",
+  "set",
+  "shift",
+  "times",
+  "trap",
+  "unset",
+]);
+/** Built-in commands whose errors end a script. */
+const FATAL_BUILTINS = new Set([...SPECIAL_BUILTINS, "local"]);
+const COMMAND_RUNNING_BUILTINS = new Set([".", "builtin", "command", "eval", "source"]);
+
+function isFatalBuiltinError(shell: Shell, name: string, error: ShellError | ShellSyntaxError): boolean {
+  if (shell.isBash) return error instanceof ShellError && forDialect(error.status, "bash") === FATAL_STATUS;
+  return COMMAND_RUNNING_BUILTINS.has(name) || FATAL_BUILTINS.has(name);
+}
+
+function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string[]): Steps<number> {
+  const outerCommand = shell.currentBuiltin;
+  shell.currentBuiltin = args[0];
+  shell.causes.beginBuiltin(args);
+  const history = shell.journal.isStarted ? shell.process.history : undefined;
+  if (history && shell.journal.isFirstTime()) history.commit();
+  try {
+    const status = builtin(shell, args);
+    return typeof status === "number" ? status : yield status;
+  } catch (error) {
+    if (error instanceof ShellError || error instanceof ShellSyntaxError) {
+      error.command ??= shell.currentBuiltin;
+      if (isFatalBuiltinError(shell, args[0], error)) throw error;
+      return yield* wait(shell.reportError(error));
+    }
+    if (!(error instanceof SystemError)) throw error;
+    if (error instanceof WriteError) {
+      const message = `write error: ${error.message}`;
+      yield* wait(shell.printAppletError([`${args[0]}: I/O error`, message, message]));
+      return 1;
+    }
+    const isWriteError = error.code === "EPIPE" || error.code === "EBADF";
+    yield* wait(shell.printError(isWriteError ? `write error: ${error.message}` : error.message));
+    return 1;
+  } finally {
+    if (history) history.transfer = undefined;
+    shell.currentBuiltin = outerCommand;
+  }
+}
+
+/** `exec`: makes the redirections permanent, and replaces the shell with the program, if one is given. */
+function* runExec(shell: Shell, command: SimpleCommand, args: readonly string[]): Steps<number> {
+  let rest = args.slice(1);
+  // Skip the options of `exec`, which have no effect on mockube's programs. Only `-a` takes a value.
+  while (/^-[acl]/.test(rest[0] ?? "")) rest = rest.slice(rest[0] === "-a" ? 2 : 1);
+  if (rest[0] === "--") rest = rest.slice(1);
+
+  try {
+    yield* redirect(shell, command.redirections, false);
+  } catch (error) {
+    const status = yield* reportFailure(shell, error);
+    if (shell.isInteractive || shell.isBash) return status;
+    throw new ShellExit(status);
+  }
+  if (rest.length === 0) return 0;
+
+  const env = yield* buildEnvironment(shell, command);
+  const outerCommand = shell.currentBuiltin;
+  shell.currentBuiltin = "exec";
+  const programOrStatus = yield* wait(findProgram(shell, rest, env));
+  shell.currentBuiltin = outerCommand;
+  if (typeof programOrStatus !== "number") throw new ExecRequest(programOrStatus.args, env);
+  if (shell.isInteractive) return programOrStatus;
+  throw new ShellExit(programOrStatus);
+}
+
+function* buildEnvironment(shell: Shell, { assignments }: SimpleCommand): Steps<ReadonlyMap<string, string>> {
+  if (assignments.length === 0) return shell.variables.environment();
+  const entries = yield* expandAssignments(shell, assignments);
+  return new Map([...shell.variables.environment(), ...entries]);
+}
+
+/** Starts a program as a child, or in place of the shell. Returns the status if it cannot be started. */
+function* startProgram(
+  shell: Shell,
+  command: SimpleCommand,
+  args: readonly string[],
+  isLast: boolean,
+): Steps<{ readonly child: Child; readonly gate?: TerminalGate | undefined } | number> {
+  let undo: (() => void) | undefined;
+  try {
+    const env = yield* buildEnvironment(shell, command);
+    const replacesShell = isLast && shell.substitutionFds.length === 0;
+    if (command.redirections.length > 0) undo = yield* redirect(shell, command.redirections, !replacesShell);
+    const programOrStatus = yield* wait(findProgram(shell, args, env));
+    if (typeof programOrStatus === "number") return programOrStatus;
+    if (replacesShell) throw new ExecRequest(programOrStatus.args, env);
+    const gated = createTerminalGate(shell);
+    const terminal = gated && { descriptors: gated.descriptors, leads: true as const };
+    return { child: shell.start({ ...programOrStatus, env, ...terminal }), gate: gated?.gate };
+  } catch (error) {
+    return yield* reportFailure(shell, error);
+  } finally {
+    undo?.();
+  }
+}
+
+function* runProgram(shell: Shell, command: SimpleCommand, args: readonly string[], isLast: boolean): Steps<number> {
+  const { process, journal } = shell;
+  const { position } = journal;
+  const [restored] = journal.begin<Resources>()?.children ?? [];
+  const started = restored ? { child: restored } : yield* startProgram(shell, command, args, isLast);
+  if (typeof started === "number") return started;
+  const { child, gate } = started;
+  if (!restored) journal.finish(position, new Resources([child]));
+  const status = yield* wait(
+    gate ? waitInForeground(shell, [child], gate, shell.currentCommandText) : waitForChild(process, child),
+  );
+  if (child.endedBy) yield* reportFatalSignal(shell, child);
+  shell.traps.throwIfInterrupted();
+  closeSubstitutions(shell);
+  return status;
+}
+
+/** Expands the assignments before a command to names and values. Each value can refer to the earlier assignments. */
+function* expandAssignments(shell: Shell, assignments: readonly Assignment[]): Steps<[string, string][]> {
+  const { variables, journal } = shell;
+  const entries: [string, string][] = [];
+  const { position } = journal;
+  const expanded = journal.begin<[string, string][]>();
+  if (expanded) return expanded;
+  if (journal.isFirstTime()) variables.pushScope();
+  try {
+    for (const assignment of assignments) {
+      const value = yield* once(journal, expandAssignedValue(shell, assignment));
+      entries.push([assignment.name, value]);
+      if (isReadOnly(shell, assignment)) continue;
+      variables.makeLocal(assignment.name);
+      variables.set(assignment.name, value);
+    }
+    return journal.finish(position, entries);
+  } finally {
+    variables.popScope();
+  }
+}
+
+const literalAssignment = (name: string, text: string): Assignment => ({
+  name,
+  isAppend: false,
+  value: { parts: [{ kind: "text", text, isQuoted: true }] },
+});
+
+/** Prints a command for `set -x`. Returns it with its assignments expanded, so that substitutions run only once. */
+function* traceCommand(shell: Shell, command: SimpleCommand, args: readonly string[]): Steps<SimpleCommand> {
+  const entries = yield* expandAssignments(shell, command.assignments);
+  const texts = entries.map(([name, value]) => `${name}=${quoteForTrace(value, shell.dialect)}`);
+  const words = args.map((word) => quoteForTrace(word, shell.dialect));
+  if (shell.isBash) {
+    // Bash prints each assignment on its own line.
+    for (const text of texts) yield* wait(printTrace(shell, text));
+    yield* wait(printTrace(shell, words.join(" ")));
+  } else {
+    yield* wait(printTrace(shell, [...texts, ...words].join(" ")));
+  }
+  return { ...command, assignments: entries.map(([name, value]) => literalAssignment(name, value)) };
+}

@@ -1,0 +1,95 @@
+/** Runs the text of scripts, command by command. */
+
+import { FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
+import { runList } from "./run.js";
+import { ScriptInput } from "./script-input.js";
+import type { Shell } from "./shell.js";
+import { runCoroutine } from "./steps.js";
+import { beforeScript } from "./supervised.js";
+import { ShellParser } from "./syntax/parser.js";
+import type { CommandList } from "./syntax/tree.js";
+
+export const createParser = (shell: Shell, text: string, line = 1): ShellParser =>
+  new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases, shoptOptions: shell.shoptOptions }, line);
+
+/**
+ * Runs one line. An error ends a non-interactive shell, except that bash continues with the next line after most
+ * errors.
+ */
+async function runLine(shell: Shell, list: CommandList, isLast: boolean): Promise<number> {
+  try {
+    return await runCoroutine(runList(shell, list, isLast));
+  } catch (error) {
+    if (!(error instanceof ShellError) || shell.isInteractive) throw error;
+    const status = await shell.reportError(error);
+    if (!shell.isBash || status === FATAL_STATUS) throw new ShellExit(status);
+    shell.status = status;
+    return status;
+  }
+}
+
+/** Parses and runs a script. `isLast` means that the shell exits afterwards. */
+export async function runScriptText(shell: Shell, text: string, isLast = false, line = 1): Promise<number> {
+  const { journal } = shell;
+  const { position } = journal;
+  let parser = createParser(shell, text, line);
+  const isSyntaxErrorCertain = beforeScript(shell, text, isLast);
+  let status = 0;
+  try {
+    for (;;) {
+      const { isReplaying } = journal;
+      const next = journal.call(() => ({ list: parser.next(), rest: parser.rest, line: parser.currentLine }));
+      if (isReplaying) parser = createParser(shell, next.rest, next.line);
+      if (next.list) status = await runLine(shell, next.list, isLast && !/\S/.test(next.rest));
+      journal.rewind(position);
+      if (!next.list || shell.pendingJump) break;
+    }
+  } catch (error) {
+    if (error instanceof ShellSyntaxError) {
+      error.command ??= shell.currentBuiltin;
+      error.isCertain ??= isSyntaxErrorCertain();
+      error.file ??= shell.sourcedFileName;
+    }
+    throw error;
+  }
+  return status;
+}
+
+/** Defines the functions that a parent bash has exported. */
+export async function importFunctions(shell: Shell): Promise<void> {
+  for (const [variable, text] of shell.process.env) {
+    const [, name] = /^BASH_FUNC_(.+)%%$/.exec(variable) ?? [];
+    if (name !== undefined && text.startsWith("() ")) await runScriptText(shell, `${name} ${text}`);
+  }
+}
+
+/**
+ * Runs commands from stdin. Bash reads only to the end of each command, leaving the rest as its input. The other shells
+ * read ahead.
+ */
+export async function runFromStdin(shell: Shell): Promise<number> {
+  const input = new ScriptInput(shell.process, !shell.isBash);
+  let status = 0;
+  let line = 1;
+  let isUnfinished = false;
+  for (;;) {
+    if (!input.isAtEof && (isUnfinished || input.text === "")) await input.readMore();
+    if (input.text === "") return status;
+
+    const parser = createParser(shell, input.text, line);
+    parser.mayHaveMoreInput = !input.isAtEof;
+    let list: CommandList | undefined;
+    try {
+      list = parser.next();
+    } catch (error) {
+      isUnfinished = error instanceof ShellSyntaxError && error.isUnfinished && !input.isAtEof;
+      if (isUnfinished) continue;
+      throw error;
+    }
+    isUnfinished = false;
+    line = parser.currentLine;
+    input.consume(parser.rest);
+    if (list) status = await runLine(shell, list, false);
+    if (shell.pendingJump) return status;
+  }
+}

@@ -1,0 +1,51 @@
+/** The parameters that the shell itself sets. */
+import { OPTIONS_BY_LETTER } from "./builtins/settings.js";
+import type { Shell } from "./shell.js";
+import type { Dialect } from "./syntax/dialect.js";
+
+type SpecialParameters = Readonly<Record<string, (shell: Shell) => string | number | undefined>>;
+
+const COMMON: SpecialParameters = {
+  "?": ({ status }) => status,
+  $: ({ pid }) => pid,
+  "#": ({ positional }) => positional.length,
+  "!": ({ jobs }) => jobs.lastPid,
+  // `$-` lists the letters of the enabled options.
+  "-": ({ options, isInteractive }) =>
+    [..."aefuvx"].filter((letter) => options.has(OPTIONS_BY_LETTER[letter])).join("") + (isInteractive ? "i" : ""),
+  LINENO: ({ line }) => line,
+  PPID: ({ process }) => process.parent,
+};
+const ASH_PARAMETERS: SpecialParameters = {
+  ...COMMON,
+  RANDOM: ({ process }) => process.random.below(32768),
+  EPOCHSECONDS: ({ process }) => Math.floor(process.dateNow() / 1000),
+  HOSTNAME: ({ process }) => process.machine.hostname,
+};
+const BASH_PARAMETERS: SpecialParameters = {
+  ...ASH_PARAMETERS,
+  BASH: () => "/bin/bash",
+  BASHPID: ({ process }) => process.pid,
+  BASH_SOURCE: ({ sourcedFileName, hasScriptName, name }) => sourcedFileName ?? (hasScriptName ? name : undefined),
+  BASH_VERSINFO: () => 5,
+  BASH_VERSION: () => "5.2.15(1)-release",
+  EPOCHREALTIME: ({ process }) => (process.dateNow() / 1000).toFixed(6),
+  EUID: ({ process }) => process.files.user.uid,
+  FUNCNAME: ({ callStack }) => callStack[0],
+  HOSTTYPE: () => "x86_64",
+  OSTYPE: () => "linux-gnu",
+  SECONDS: ({ process, startedAt }) => Math.floor((process.dateNow() - startedAt) / 1000),
+  SRANDOM: ({ process }) => process.random.below(2 ** 32),
+  UID: ({ process }) => process.files.user.uid,
+};
+const PARAMETERS_BY_DIALECT: Readonly<Record<Dialect, SpecialParameters>> = {
+  dash: COMMON,
+  ash: ASH_PARAMETERS,
+  bash: BASH_PARAMETERS,
+};
+
+export function specialParameter(shell: Shell, name: string): string | undefined {
+  const parameters = PARAMETERS_BY_DIALECT[shell.dialect];
+  const value = Object.hasOwn(parameters, name) ? parameters[name](shell) : undefined;
+  return value === undefined ? undefined : String(value);
+}

@@ -1,0 +1,31 @@
+import { expect, it, onTestFinished } from "vitest";
+import { cluster, execute } from "../../containers.js";
+
+async function run(image: string, script: string) {
+  const { container } = cluster().start({ image: `docker.io/library/${image}`, command: ["sleep", "1000"] });
+  onTestFinished(() => container.kill());
+  return execute(container, ["sh", "-c", script]);
+}
+
+// The results of BusyBox 1.35.
+it.each(["busybox:1.35", "alpine:3.17"])("%s refuses the dates that only GNU accepts", async (image) => {
+  for (const text of ["7 days ago", "yesterday", "2026-01-02 +1 day", "2026-01-02T03:04:05Z", "Jan 2 2026"]) {
+    expect(await run(image, `date -d '${text}'`)).toEqual({
+      code: 1,
+      out: "",
+      error: `date: invalid date '${text}'\n`,
+    });
+    expect((await run(image, `touch -d '${text}' /tmp/a`)).error).toBe(`touch: invalid date '${text}'\n`);
+  }
+  for (const text of ["@1767323045", "2026-01-02 03:04:05Z", "Jan 2 03:04:05 2026"])
+    expect((await run(image, `date -d '${text}' +%s`)).out).toBe("1767323045\n");
+});
+
+it.each([
+  ["alpine:3.20", "apk add coreutils"],
+  ["debian:12", "apt-get install coreutils"],
+  ["mysql:8.4", ":"],
+  ["unknown-alpine", ":"],
+])("%s accepts a relative date after `%s`", async (image, setup) => {
+  expect((await run(image, `${setup}; date -d '2026-01-09 7 days ago' +%F`)).out).toBe("2026-01-02\n");
+});
