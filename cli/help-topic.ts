@@ -1,7 +1,7 @@
 /** `mockube help TOPIC`. */
 import { Command } from "commander";
 import { findClosestWord } from "../api/kinds/nearest.js";
-import { formatKubeconfigFlag } from "../client/component/commands.js";
+import { formatKubeconfigFlag } from "../client/explanations/commands.js";
 import { UserError } from "../host/user-error.js";
 import { markdownLines, plainStyle } from "../labs/engine/terminal-text.js";
 import { findHelpTopic, HELP_TOPICS, topicTextFor } from "../ui/help/topics.js";

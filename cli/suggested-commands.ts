@@ -1,6 +1,6 @@
 /** Decides which kubeconfig the commands in a report name, so that they act on the cluster that it is about. */
-import { type ClusterCommandWords, clusterCommandLine } from "../client/component/commands.js";
-import { translatorFor } from "../client/component/usage.js";
+import { type ClusterCommandWords, clusterCommandLine } from "../client/explanations/commands.js";
+import { translatorFor } from "../client/explanations/usage.js";
 import type { ClusterApi } from "../client/remote/cluster-api.js";
 import { UserError } from "../host/user-error.js";
 import { areGuardsOff, findOwnClusters, serversIn } from "../testing/guard/own-clusters.js";

@@ -6,7 +6,7 @@ import {
   renderKubeconfig,
   renderUserKubeconfig,
 } from "../client/kubeconfig/index.js";
-import type { PodsMode } from "../dns/plugins/kubernetes/answer.js";
+import type { PodsMode } from "../dns/plugins/kubernetes/zone.js";
 import type { WriteInterceptor } from "../server/faults/writes.js";
 import { ASSUMPTION_REPORT } from "./assumption-report.js";
 import type { RecordedRequests } from "./audit/request-recorder.js";

@@ -1,6 +1,6 @@
 /** Private settings of `startCluster`, for the stand-in for kind, envtest, worker threads, labs and tests. */
 
-import type { Controller } from "../client/component/types.js";
+import type { Controller } from "../client/controller/types.js";
 import type { ControlEndpoints } from "../server/http/control.js";
 import type { PortRange } from "../server/pipeline/resources/node-ports.js";
 import type { DiskLimit } from "../simulation/files/disk-budget.js";

@@ -3,8 +3,9 @@
 import type { Kind } from "../api/kinds/kind.js";
 import type { ApiObject } from "../api/kinds/object.js";
 import type { Service } from "../api/kinds/schema/api/core.v1.js";
-import { type NamedObject, refOf } from "../client/component/journal.js";
-import { translatorFor } from "../client/component/usage.js";
+import { refOf } from "../client/explanations/journal.js";
+import type { NamedObject } from "../client/explanations/phrase.js";
+import { translatorFor } from "../client/explanations/usage.js";
 import { isControllerImage } from "../client/helpers/ingress-nginx.js";
 import { findImageProfile } from "../kubelet/images/index.js";
 import { parseReference } from "../kubelet/pod/image-reference.js";

@@ -1,8 +1,8 @@
 /** Immutable configuration that is resolved at startup and shared with all forks. */
 
 import type { Release } from "../api/kinds/releases/index.js";
-import { silentLog } from "../client/component/context.js";
 import type { Logger } from "../client/component/types.js";
+import { silentLog } from "../client/controller/context.js";
 import type { Environment } from "../controllers/volume/index.js";
 import type { Certificates, KeyAndCert } from "../server/auth/ca.js";
 import type { ClientCaBundle } from "../server/auth/client-certificates.js";

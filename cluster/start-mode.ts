@@ -1,6 +1,6 @@
 /** When the components of a cluster start: its controllers, kubelets and DNS. */
 
-import type { DeferredInitialSync } from "../client/deferred-initial-sync.js";
+import type { DeferredInitialSync } from "../client/in-process/deferred-initial-sync.js";
 import type { InheritedBudgets } from "../simulation/runtime/work-registry.js";
 import type { ForkLease } from "./copies/fork/types.js";
 

@@ -4,11 +4,12 @@
  */
 
 import type { OutsideClients } from "../client/component/outside-clients.js";
-import type { ActivityTracker, Clock, ControllerContext } from "../client/component/types.js";
-import type { AdviceReader } from "../client/component/usage.js";
+import type { ActivityTracker, Clock } from "../client/component/types.js";
+import type { ControllerContext } from "../client/controller/types.js";
+import type { AdviceReader } from "../client/explanations/usage.js";
+import type { Limiter } from "../client/helpers/limiter.js";
 import type { ShutdownStack } from "../client/helpers/shutdown-stack.js";
 import type { Client, Informers } from "../client/index.js";
-import type { Limiter } from "../client/limiter.js";
 import type { CheckContext } from "../diagnosis/context.js";
 import type { DnsResponder } from "../dns/index.js";
 import type { FirstStart } from "../kubelet/pod/first-start.js";

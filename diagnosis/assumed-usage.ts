@@ -1,9 +1,10 @@
 /** Says that an autoscaler acts on the default usage of simulated containers, which no load changes. */
 import type { ObjectMeta } from "../api/kinds/schema/api/meta.v1.js";
 import { SERVICES } from "../client/api.js";
-import { command, kubectl } from "../client/component/commands.js";
-import { type NamedObject, refOf } from "../client/component/journal.js";
-import { type Phrase, say } from "../client/component/phrase.js";
+import { command, kubectl } from "../client/explanations/commands.js";
+import { refOf } from "../client/explanations/journal.js";
+import type { NamedObject } from "../client/explanations/phrase.js";
+import { type Phrase, say } from "../client/explanations/phrase.js";
 import type { Autoscaler } from "../controllers/horizontalpodautoscaler/plan.js";
 import { AUTOSCALERS } from "../controllers/horizontalpodautoscaler/reconcile.js";
 import type { CheckContext } from "./context.js";

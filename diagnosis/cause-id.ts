@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import type { Pod } from "../client/api.js";
-import { incidental, type Phrase, type PhraseValue } from "../client/component/phrase.js";
+import { incidental, type Phrase, type PhraseValue } from "../client/explanations/phrase.js";
 
 /** Names a pod or claim in a phrase, as one of possibly many that have the same problem. */
 export const nameOf = ({ metadata }: Pick<Pod, "metadata">): Phrase => incidental(metadata.name);

@@ -2,8 +2,9 @@
  * Builds the chain of reasons that block an object, following its dependencies recursively. A "decision" is a
  * controller's record of what an object is waiting for.
  */
-import { type ControllerDecision, isSameObject, type NamedObject } from "../client/component/journal.js";
-import { inEnglish } from "../client/component/phrase.js";
+import { type ControllerDecision, isSameObject } from "../client/explanations/journal.js";
+import type { NamedObject } from "../client/explanations/phrase.js";
+import { inEnglish } from "../client/explanations/phrase.js";
 import { type DecisionChain, flattenChain } from "./sentence.js";
 
 /** The longest chain that is followed. */

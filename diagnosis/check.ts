@@ -3,8 +3,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { formatDuration } from "../api/kinds/time.js";
 import { NAMESPACES } from "../client/api.js";
-import { say } from "../client/component/phrase.js";
-import { translatorFor } from "../client/component/usage.js";
+import { say } from "../client/explanations/phrase.js";
+import { translatorFor } from "../client/explanations/usage.js";
 import { activeContainersOf } from "./causes/advice.js";
 import type { CheckContext } from "./context.js";
 import { findDataProblems } from "./data/index.js";

@@ -3,7 +3,7 @@
  * such a pod's failure for as long as the Job exists.
  */
 import { JOBS, PODS, type Pod } from "../client/api.js";
-import type { Controller } from "../client/component/types.js";
+import type { Controller } from "../client/controller/types.js";
 import { controllerOf } from "../client/helpers/pod-template.js";
 import { CHANGES_ONLY } from "../client/index.js";
 import { toRunningController } from "../client/workqueue/work-queue.js";

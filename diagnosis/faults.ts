@@ -1,6 +1,6 @@
 /** Describes the injected faults of nodes, containers and the network. The API shows at most their effects. */
-import type { NamedObject } from "../client/component/journal.js";
-import { joinPhrases, type Phrase, say, verbatim } from "../client/component/phrase.js";
+import type { NamedObject } from "../client/explanations/phrase.js";
+import { joinPhrases, type Phrase, say, verbatim } from "../client/explanations/phrase.js";
 
 export interface FaultFacts {
   /** The option that selects it. */

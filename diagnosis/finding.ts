@@ -1,6 +1,6 @@
 import { escapeControlCharacters } from "../api/kinds/text.js";
-import type { NamedObject } from "../client/component/journal.js";
-import { type Fix, type Phrase, say } from "../client/component/phrase.js";
+import type { NamedObject } from "../client/explanations/phrase.js";
+import { type Fix, type Phrase, say } from "../client/explanations/phrase.js";
 import type { Classification, Severity } from "./codes.js";
 import { FixPrinter, type FixStep } from "./fix-steps.js";
 import type { PhraseTranslator } from "./sentence.js";

@@ -1,6 +1,6 @@
 /** Joins the steps of a fix, and prints them so that each command can be copied. Pure. */
 import { escapeControlCharacters } from "../api/kinds/text.js";
-import { advise, type Fix, type Phrase, type PhraseValue, say } from "../client/component/phrase.js";
+import { advise, type Fix, type Phrase, type PhraseValue, say } from "../client/explanations/phrase.js";
 import type { PhraseTranslator } from "./sentence.js";
 
 /** One step of a fix. */

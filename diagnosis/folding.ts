@@ -1,6 +1,6 @@
 /** Shortens reports, in which a retrying server and the replicas of a workload say the same thing many times. Pure. */
 import { groupBy } from "../api/machinery/lists.js";
-import { say } from "../client/component/phrase.js";
+import { say } from "../client/explanations/phrase.js";
 import { formatList } from "./finding.js";
 import type { PhraseTranslator } from "./sentence.js";
 

@@ -2,7 +2,7 @@
 import { gunzipSync } from "node:zlib";
 import { parse } from "yaml";
 import { type ApiObject, CONFIG_MAPS, SECRETS } from "../client/api.js";
-import type { NamedObject } from "../client/component/journal.js";
+import type { NamedObject } from "../client/explanations/phrase.js";
 import type { Informers } from "../client/index.js";
 import type { ConfigObject } from "../kubelet/pod/start-inputs.js";
 import type { CheckSubject } from "./workloads.js";

@@ -3,8 +3,8 @@
 import { escapeControlCharacters } from "../api/kinds/text.js";
 import { shorten } from "../api/machinery/shorten.js";
 import { PODS, type Pod } from "../client/api.js";
-import type { NamedObject } from "../client/component/journal.js";
-import { type Phrase, say } from "../client/component/phrase.js";
+import type { NamedObject } from "../client/explanations/phrase.js";
+import { type Phrase, say } from "../client/explanations/phrase.js";
 import { causeIdOf } from "./cause-id.js";
 import type { CheckContext } from "./context.js";
 import type { FailedContainer, Finding, RawFinding } from "./finding.js";

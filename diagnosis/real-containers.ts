@@ -4,7 +4,7 @@
  */
 import type { Volume, VolumeMount } from "../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../client/api.js";
-import { incidental, type Phrase, say } from "../client/component/phrase.js";
+import { incidental, type Phrase, say } from "../client/explanations/phrase.js";
 import { TOKEN_MOUNT } from "../kubelet/placeholder/ports.js";
 import type { Place } from "../simulation/container/index.js";
 import { nameOf } from "./cause-id.js";

@@ -1,5 +1,5 @@
 /** What `why` adds for real containers. One can be ready while its work fails, and only its log may show that. */
-import { type Phrase, say, verbatim } from "../client/component/phrase.js";
+import { type Phrase, say, verbatim } from "../client/explanations/phrase.js";
 import { isPodReady } from "../client/helpers/pod-util.js";
 import { containersOf, type InspectedContainer } from "./causes/advice.js";
 import { logOf } from "./causes/containers.js";

@@ -1,8 +1,8 @@
 /** Formats the findings of a check as text. */
 import { escapeControlCharacters } from "../api/kinds/text.js";
 import { groupBy } from "../api/machinery/lists.js";
-import { type Caller, inEnglish } from "../client/component/phrase.js";
-import { addressedTo, USAGE } from "../client/component/usage.js";
+import { type Caller, inEnglish } from "../client/explanations/phrase.js";
+import { addressedTo, USAGE } from "../client/explanations/usage.js";
 import type { CheckReport } from "./check.js";
 import { type Finding, formatFinding, formatList, formatTarget, NOT_RUN } from "./finding.js";
 import { FixPrinter } from "./fix-steps.js";

@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import { unescape as percentDecode } from "node:querystring";
 import { quote } from "../api/machinery/field.js";
 import { type Pod, SECRETS } from "../client/api.js";
-import type { ControllerDecision } from "../client/component/journal.js";
+import type { ControllerDecision } from "../client/explanations/journal.js";
 import { configReferences } from "../client/helpers/config-references.js";
 import type { Informers } from "../client/index.js";
 import { incompleteDataOf } from "../kubelet/logs/skipped.js";

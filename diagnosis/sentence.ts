@@ -1,6 +1,7 @@
 /** Formats decisions as text in the user's language. */
-import type { ControllerDecision, NamedObject } from "../client/component/journal.js";
-import { type Phrase, say, verbatim } from "../client/component/phrase.js";
+import type { ControllerDecision } from "../client/explanations/journal.js";
+import type { NamedObject } from "../client/explanations/phrase.js";
+import { type Phrase, say, verbatim } from "../client/explanations/phrase.js";
 
 /** A decision, with the decisions of the objects that it waits for. */
 export interface DecisionChain extends ControllerDecision {

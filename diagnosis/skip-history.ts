@@ -8,8 +8,10 @@
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { NAMESPACES, PODS, type Pod, SECRETS } from "../client/api.js";
-import { isSameObject, type NamedObject } from "../client/component/journal.js";
-import type { Controller, Logger } from "../client/component/types.js";
+import type { Logger } from "../client/component/types.js";
+import type { Controller } from "../client/controller/types.js";
+import { isSameObject } from "../client/explanations/journal.js";
+import type { NamedObject } from "../client/explanations/phrase.js";
 import { CHANGES_ONLY, type Informers } from "../client/index.js";
 import { toRunningController } from "../client/workqueue/work-queue.js";
 import type { SecretCreators } from "../controllers/placeholder-secrets/index.js";

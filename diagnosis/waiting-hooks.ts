@@ -1,5 +1,5 @@
 /** Finds the hooks that a pending or failed revision of a Helm release has not run, or not finished. */
-import { type Phrase, say } from "../client/component/phrase.js";
+import { type Phrase, say } from "../client/explanations/phrase.js";
 import type { Informers } from "../client/index.js";
 import { formatList, formatObject } from "./finding.js";
 import { type HelmRevision, includesObject, listRevisionsOf } from "./helm-records.js";

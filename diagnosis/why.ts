@@ -6,9 +6,9 @@
 import { apiVersionOf, type Kind } from "../api/kinds/kind.js";
 import type { ApiObject } from "../api/kinds/object.js";
 import { escapeControlCharacters } from "../api/kinds/text.js";
-import type { NamedObject } from "../client/component/journal.js";
-import { inEnglish, type Phrase, say, verbatim } from "../client/component/phrase.js";
-import { translatorFor } from "../client/component/usage.js";
+import type { NamedObject } from "../client/explanations/phrase.js";
+import { inEnglish, type Phrase, say, verbatim } from "../client/explanations/phrase.js";
+import { translatorFor } from "../client/explanations/usage.js";
 import { ApiError, isNotFound } from "../server/errors.js";
 import { explainAbsentAddon } from "./built-ins/absent-addons.js";
 import { explainMissingBuiltIn } from "./built-ins/objects.js";

@@ -5,7 +5,7 @@
 import { isKind } from "../api/kinds/conventions.js";
 import { semanticEqual } from "../api/kinds/validation/equality.js";
 import { CONTROLLER_REVISIONS, PODS, type Pod, type PodTemplateSpec } from "../client/api.js";
-import type { Controller } from "../client/component/types.js";
+import type { Controller } from "../client/controller/types.js";
 import { controllerOf } from "../client/helpers/pod-template.js";
 import { isPodReady, podReadyTime } from "../client/helpers/pod-util.js";
 import { CHANGES_ONLY, type Informers } from "../client/index.js";

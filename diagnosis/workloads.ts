@@ -16,7 +16,8 @@ import {
   REPLICATION_CONTROLLERS,
   STATEFUL_SETS,
 } from "../client/api.js";
-import { type NamedObject, refOf } from "../client/component/journal.js";
+import { refOf } from "../client/explanations/journal.js";
+import type { NamedObject } from "../client/explanations/phrase.js";
 import { controllerOf } from "../client/helpers/pod-template.js";
 import type { Informers, ResourceRef } from "../client/index.js";
 import { addControllerIndex, listControlledBy } from "../controllers/runtime/adoption.js";

@@ -1,4 +1,4 @@
-import { say } from "../client/component/phrase.js";
+import { say } from "../client/explanations/phrase.js";
 import type { CheckContext } from "./context.js";
 import { formatList, type RawFinding } from "./finding.js";
 import { ignoredCodesOf, isIgnored } from "./ignored.js";

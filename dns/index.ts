@@ -4,20 +4,20 @@ import type { GrpcTls } from "../api/grpc/server.js";
 import { decodeText } from "../api/kinds/text.js";
 import type { Informers } from "../client/client.js";
 import type { Clock, Logger } from "../client/component/types.js";
-import { toPodAnswer } from "./blocks.js";
 import { type ClusterNames, judgeClusterNames } from "./corefile/cluster-names.js";
 import { clusterZonesBlock, defaultCorefile, domainOfDefaultCorefile, forwardBlock } from "./corefile/default.js";
 import { CorefileError, type ServerBlock } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "./domain.js";
-import { createExchange, type DnsExchange } from "./exchange.js";
-import { type NameFaults, withFaults } from "./faults.js";
 import { createMetrics } from "./metrics.js";
-import { type DnsHandler, mapAnswer, type Print, type SetupContext } from "./plugin.js";
-import type { PodsMode } from "./plugins/kubernetes/answer.js";
+import type { PodsMode } from "./plugins/kubernetes/zone.js";
 import { ClusterZone } from "./plugins/kubernetes/zone.js";
+import { type DnsHandler, mapAnswer, type Print, type SetupContext } from "./plugins/plugin.js";
 import type { PodDnsOptions, PodDnsServer } from "./pod-server.js";
-import { CorefileServer } from "./server.js";
+import { toPodAnswer } from "./server/blocks.js";
+import { createExchange, type DnsExchange } from "./server/exchange.js";
+import { type NameFaults, withFaults } from "./server/faults.js";
+import { CorefileServer } from "./server/server.js";
 import { watchCluster, watchCorefile } from "./watch.js";
 import type { DnsAnswer } from "./wire/records.js";
 
@@ -168,13 +168,13 @@ async function startResponder(options: DnsOptions, cleanups: DnsCleanups): Promi
   /** Resolves to the port that was opened. */
   const openSockets = async (instance: CorefileServer, port: number): Promise<number> => {
     // Imported lazily, so that the socket code is loaded only if the cluster opens a DNS port.
-    const { listen } = await import("./responder.js");
+    const { listen } = await import("./transports/responder.js");
     const sockets = await listen(host, port, createServerExchange(instance));
     cleanups.push(() => sockets.stop());
     return sockets.port;
   };
   const openGrpc = async ({ port, tls }: NonNullable<DnsOptions["grpc"]>): Promise<number> => {
-    const { listenGrpcDns } = await import("./grpc.js");
+    const { listenGrpcDns } = await import("./transports/grpc.js");
     const exchange = createServerExchange(servers.main);
     const sockets = await listenGrpcDns({ host, port, tls, exchange, isServing: () => syncedZone().synced });
     cleanups.push(() => sockets.stop());
@@ -218,7 +218,9 @@ async function startServers(
   context: Omit<SetupContext, "block" | "resolve" | "podsMode">,
   cleanups: DnsCleanups,
 ): Promise<DnsServerSet> {
-  const sandboxedPlugins = isSandboxed(options) ? (await import("./sandboxed.js")).SANDBOXED_PLUGINS : undefined;
+  const sandboxedPlugins = isSandboxed(options)
+    ? (await import("./plugins/sandboxed.js")).SANDBOXED_PLUGINS
+    : undefined;
   const servers: CorefileServer[] = [];
   const addServer = (podsMode: PodsMode | undefined, { isSecondary }: { isSecondary: boolean }): CorefileServer => {
     const server = new CorefileServer({ ...context, podsMode }, isSecondary, sandboxedPlugins);

@@ -2,12 +2,10 @@
  * Simulates CoreDNS running in a pod with a custom Corefile. It serves the same records as the cluster's DNS, and opens
  * no sockets or files on the host.
  */
-import { ServerBlockRouter } from "./blocks.js";
-import { buildBlocks } from "./corefile/build.js";
+
 import type { CorefileDirective } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
 import { isInZone, normalizeZone } from "./corefile/zones.js";
-import { createExchange, type DnsExchange } from "./exchange.js";
 import { createMetrics } from "./metrics.js";
 import {
   type DnsHandler,
@@ -16,9 +14,12 @@ import {
   type Print,
   preventCaching,
   type SetupContext,
-} from "./plugin.js";
+} from "./plugins/plugin.js";
 import { PLUGINS } from "./plugins/registry.js";
-import { hostsSetupFromText, NOOP_PLUGINS } from "./sandboxed.js";
+import { hostsSetupFromText, NOOP_PLUGINS } from "./plugins/sandboxed.js";
+import { ServerBlockRouter } from "./server/blocks.js";
+import { buildBlocks } from "./server/build.js";
+import { createExchange, type DnsExchange } from "./server/exchange.js";
 
 /** An HTTP endpoint for probes or metrics. */
 interface PodDnsPage {

@@ -1,5 +1,5 @@
 import type { Node } from "../client/api.js";
-import type { Controller } from "../client/component/types.js";
+import type { Controller } from "../client/controller/types.js";
 import { type ContainerAccess, createContainerAccess } from "./containers/container-access.js";
 import type { SimulationOptions } from "./containers/drivers/options.js";
 import type { GracefulStopResult, GracefulStopTerms } from "./containers/graceful-stop.js";

@@ -16,7 +16,7 @@ import {
   type Pod,
 } from "../client/api.js";
 import { CHANGES_ONLY, type InformerHandler } from "../client/client.js";
-import type { ControllerContext } from "../client/component/types.js";
+import type { ControllerContext } from "../client/controller/types.js";
 import { indexByNode, isPodTerminal } from "../client/helpers/pod-util.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../client/helpers/resource-claims.js";
 import { toRunningController } from "../client/workqueue/work-queue.js";

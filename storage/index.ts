@@ -1,7 +1,6 @@
 import { hasStorageCode } from "./errors.js";
 import { LogStore, type LogStoreOptions } from "./log-store.js";
 import { MemoryLog } from "./memory/log.js";
-import type { RingLimits } from "./ring-buffer.js";
 import { defaultSqliteDriver, type SqliteDriver } from "./sqlite/driver.js";
 import type { LiveOptions } from "./sqlite/live-entries.js";
 import { lockDatabaseFile } from "./sqlite/lock.js";
@@ -9,12 +8,13 @@ import { SqliteLog } from "./sqlite/log.js";
 import { type OpenOptions, openDatabase, toStorageError } from "./sqlite/open.js";
 import { schema } from "./sqlite/schema.js";
 import type { OpenedStore } from "./store.js";
+import type { RingLimits } from "./watches/ring-buffer.js";
 
 export { type Compaction, type CompactionClock, type CompactionOptions, startCompaction } from "./compact.js";
 export { hasStorageCode, StorageError, type StorageErrorCode } from "./errors.js";
 export { fileIdentity } from "./sqlite/file.js";
-export { tryLockName } from "./sqlite/guard.js";
 export { retryWhileLocked } from "./sqlite/lock.js";
+export { tryLockName } from "./sqlite/name-lock.js";
 export { isDiskFullError, removeReserve } from "./sqlite/reserve.js";
 export * from "./store.js";
 

@@ -1,13 +1,10 @@
-import { decideBatch, type PendingWrite } from "./batch.js";
-import { isShrinkableEntry, StoredEntry } from "./entry.js";
+import { isShrinkableEntry, StoredEntry } from "./entries/entry.js";
+import type { ChangeEvent } from "./entries/event.js";
 import { StorageError } from "./errors.js";
-import type { ChangeEvent } from "./event.js";
-import { KeyIndex } from "./key-index.js";
+import { KeyIndex } from "./key-index/index.js";
 import { EntryShrinker } from "./large/entry-shrinker.js";
 import { Packer } from "./large/pack.js";
-import { noSpaceError, rejectCreates } from "./reserve.js";
 import type { RevisionLog } from "./revision-log.js";
-import { EventRingBuffer, type RingLimits } from "./ring-buffer.js";
 import {
   CompactedError,
   type DecideWrite,
@@ -23,8 +20,11 @@ import {
   type WatchOptions,
   type WriteOutcome,
 } from "./store.js";
-import { Watchers } from "./watch.js";
-import { WriteQueue } from "./write-queue.js";
+import { EventRingBuffer, type RingLimits } from "./watches/ring-buffer.js";
+import { Watchers } from "./watches/watchers.js";
+import { decideBatch, type PendingWrite } from "./writes/batch.js";
+import { noSpaceError, rejectCreates } from "./writes/reserve.js";
+import { WriteQueue } from "./writes/write-queue.js";
 
 export interface LogStoreOptions {
   readonly fsync?: boolean;

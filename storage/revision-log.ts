@@ -1,7 +1,7 @@
 import type { StorageError } from "./errors.js";
 import type { LazyKeyRange } from "./large/lazy-key-range.js";
-import type { DiskReserve } from "./reserve.js";
 import type { KeyValue, SavedHistory, StoreEvent } from "./store.js";
+import type { DiskReserve } from "./writes/reserve.js";
 
 /** The contents of the log when it is opened. */
 export interface LogState {

@@ -2,8 +2,9 @@
  * Environments of admission policies and match conditions. Source: apiserver pkg/admission/plugin/cel/compile.go
  * BuildRequestType, BuildNamespaceType.
  */
-import type { TypeProvider } from "./checker.js";
+
 import { CelEnvironment } from "./index.js";
+import type { TypeProvider } from "./symbols.js";
 import { type CelType, DYN, STRING, structType } from "./types.js";
 
 const REQUEST_TYPES: Readonly<Record<string, Readonly<Record<string, string>>>> = {

@@ -2,8 +2,8 @@
 
 import type { Comprehension, Expr } from "./ast.js";
 import type { Overload } from "./declarations.js";
-import type { MacroSet } from "./macros.js";
 import { type CelSource, MAX_REPORTED_ERRORS } from "./source.js";
+import type { Declarations } from "./symbols.js";
 import { availableOverloads, globalType, undeclaredMessage } from "./symbols.js";
 import {
   BOOL,
@@ -21,23 +21,6 @@ import {
   unwrapOptional,
 } from "./types.js";
 import { fitsEverything, replaceUnknowns, UnknownTypes } from "./unknowns.js";
-
-/** Looks up the fields of a message type. Returns undefined for an unknown type. */
-export type TypeProvider = (name: string) => { readonly field: (name: string) => CelType | undefined } | undefined;
-
-/** The variables and types that expressions may use. */
-export interface Declarations {
-  readonly variables: ReadonlyMap<string, CelType>;
-  readonly types: TypeProvider;
-  /** Whether expressions may call the functions in `PATCH_FUNCTIONS`, such as `jsonpatch.escapeKey`. */
-  readonly hasPatches: boolean;
-  /**
-   * Whether the release has RevisedCEL: the function `includes`, and suggestions for undeclared names. Undefined for a
-   * stored expression, which may call every function.
-   */
-  readonly isCelRevised?: boolean | undefined;
-  readonly macros?: MacroSet;
-}
 
 /** The function that a call resolves to, and its overloads that match the arguments. */
 export interface Callee {

@@ -5,11 +5,12 @@
  */
 import type { Expr } from "./ast.js";
 import { AstCache } from "./ast-cache.js";
-import { Checker, type Declarations, type TypeProvider } from "./checker.js";
+import { Checker } from "./checker.js";
 import { parseType } from "./declarations.js";
 import { BIND_MACRO, MACROS, type MacroSet } from "./macros.js";
 import { parse } from "./parser.js";
 import { CelSource } from "./source.js";
+import type { Declarations, TypeProvider } from "./symbols.js";
 import { type CelType, typeText } from "./types.js";
 import { validateLiterals } from "./validators.js";
 

@@ -1,6 +1,7 @@
 /** Looks up the global names of an environment: variables, types and functions. Source: cel-go checker. */
-import type { Declarations } from "./checker.js";
+
 import { type Overload, overloadsOf, PATCH_FUNCTIONS, SIGNATURES, TYPE_NAMES } from "./declarations.js";
+import type { MacroSet } from "./macros.js";
 import { suggestSymbols } from "./suggestions.js";
 import { type CelType, simpleType, typeType } from "./types.js";
 
@@ -25,3 +26,20 @@ export function undeclaredMessage(env: Declarations, name: string): string {
   const macros = Array.from(env.macros?.keys() ?? [], (key) => key.split("/")[0]);
   return message + suggestSymbols(name, [...env.variables.keys(), ...functions, "list", "map", "null_type", ...macros]);
 }
+
+/** The variables and types that expressions may use. */
+export interface Declarations {
+  readonly variables: ReadonlyMap<string, CelType>;
+  readonly types: TypeProvider;
+  /** Whether expressions may call the functions in `PATCH_FUNCTIONS`, such as `jsonpatch.escapeKey`. */
+  readonly hasPatches: boolean;
+  /**
+   * Whether the release has RevisedCEL: the function `includes`, and suggestions for undeclared names. Undefined for a
+   * stored expression, which may call every function.
+   */
+  readonly isCelRevised?: boolean | undefined;
+  readonly macros?: MacroSet;
+}
+
+/** Looks up the fields of a message type. Returns undefined for an unknown type. */
+export type TypeProvider = (name: string) => { readonly field: (name: string) => CelType | undefined } | undefined;

@@ -1,4 +1,4 @@
-import { shellQuote } from "../../client/component/commands.js";
+import { shellQuote } from "../../client/explanations/commands.js";
 
 /** Resolvers that can send the queries for one domain to another server. */
 export const RESOLVERS = ["systemd-resolved", "macos", "dnsmasq"] as const;

@@ -8,12 +8,15 @@ import { type EventCorrelateResult, EventCorrelator } from "./correlator.js";
 import type { Digest } from "./digest-lru-cache.js";
 import { createEvent, type EventNameGenerator } from "./names.js";
 
-interface RecorderDeps {
-  readonly client: Client;
+export interface EventWriterDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly activity: ActivityTracker;
   readonly eventNames: EventNameGenerator;
+}
+
+interface RecorderDeps extends EventWriterDeps {
+  readonly client: Client;
   /** Events are held back until this resolves, because a starting server has more urgent work. */
   readonly whenReady?: Promise<void> | undefined;
 }

@@ -7,11 +7,12 @@
 import { describeError } from "../../host/user-error.js";
 import { type ApiObject, EVENTS, type Event } from "../api.js";
 import type { Client, ResourceClient } from "../client.js";
-import type { ControllerContext, Timer } from "../component/types.js";
+import type { Timer } from "../component/types.js";
 import { isNotFound } from "../errors.js";
 import { formatMicroTimestamp } from "../helpers/time.js";
 import { type Digest, digest } from "./digest-lru-cache.js";
 import { createEvent } from "./names.js";
+import type { EventWriterDeps } from "./recorder.js";
 
 /** How long an Event without repetition is remembered, in milliseconds. */
 const WINDOW_MS = 6 * 60_000;
@@ -93,7 +94,7 @@ class EventSeriesWriter {
   private isStopped = false;
 
   constructor(
-    private readonly ctx: ControllerContext,
+    private readonly ctx: EventWriterDeps,
     private readonly events: ResourceClient<Event>,
     private readonly component: string,
   ) {}
@@ -224,7 +225,7 @@ class EventSeriesWriter {
 
 /** Creates a recorder for a component such as `default-scheduler`. Recording never throws or blocks. */
 export function createEventSeriesRecorder(
-  ctx: ControllerContext,
+  ctx: EventWriterDeps,
   client: Client,
   component: string,
 ): EventSeriesRecorder & { stop(): void } {

@@ -11,7 +11,7 @@ import type {
   ResourceRef,
   WriteOptions,
 } from "../client.js";
-import { createLimiter, type Limiter } from "../limiter.js";
+import { createLimiter, type Limiter } from "../helpers/limiter.js";
 import { resourcePath, validateResourceName } from "../paths.js";
 import type { ApiConnection, Sleep } from "./connection.js";
 import { listAll } from "./list.js";

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { serializeJson } from "../../api/machinery/exact.js";
 import { parseJson } from "../../api/machinery/json.js";
-import { createLimiter } from "../limiter.js";
+import { createLimiter } from "../helpers/limiter.js";
 import type { ApiConnection, Sleep } from "./connection.js";
 import { errorFromResponse, type ReceivedResponse, type RequestSubject } from "./errors.js";
 

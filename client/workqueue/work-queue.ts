@@ -1,16 +1,10 @@
 import { isEngineError } from "../../api/machinery/engine-errors.js";
 import { type ApiObject, splitKey } from "../api.js";
 import type { Informer } from "../client.js";
-import type {
-  ControllerContext,
-  QueueOptions,
-  RecurringTimerKind,
-  RunningController,
-  Timer,
-  WorkQueue,
-} from "../component/types.js";
+import type { RecurringTimerKind, Timer } from "../component/types.js";
+import { WorkQueueMetrics } from "../controller/queue-metrics.js";
+import type { ControllerContext, QueueOptions, RunningController, WorkQueue } from "../controller/types.js";
 import { exponentialBackoff } from "./backoff.js";
-import { WorkQueueMetrics } from "./metrics.js";
 import { PendingKeys } from "./pending-keys.js";
 
 /**

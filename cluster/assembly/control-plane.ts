@@ -1,11 +1,12 @@
 /** Assembles the control plane of a cluster or fork, one group of `cluster/types.ts` after the other. */
 
 import { canAdvance } from "../../client/clock/clock.js";
-import { createControllerContext } from "../../client/component/context.js";
 import { Heartbeats } from "../../client/component/heartbeats.js";
-import type { Clock, ControllerContext } from "../../client/component/types.js";
+import type { Clock } from "../../client/component/types.js";
+import { createControllerContext } from "../../client/controller/context.js";
+import type { ControllerContext } from "../../client/controller/types.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
-import { createLimiter } from "../../client/limiter.js";
 import { ProxyRecord } from "../../diagnosis/refusals/proxy-record.js";
 import { RefusedUpdateRecord } from "../../diagnosis/updates/record.js";
 import { WriteLoopDetector } from "../../diagnosis/write-loops.js";

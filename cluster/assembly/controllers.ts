@@ -1,6 +1,6 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { ALL_VERBS, groupOf, type Kind } from "../../api/kinds/kind.js";
-import type { Controller, ControllerContext } from "../../client/component/types.js";
+import type { Controller, ControllerContext } from "../../client/controller/types.js";
 import { toRunningController } from "../../client/workqueue/work-queue.js";
 import { type AggregatedServers, createAvailabilityController } from "../../controllers/apiservice/index.js";
 import { type CertificateSigner, createCertificatesController } from "../../controllers/certificates/index.js";

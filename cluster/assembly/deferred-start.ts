@@ -6,9 +6,9 @@
 
 import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
 import { BUDGETS } from "../../api/machinery/budgets.js";
-import { DeferredInitialSync } from "../../client/deferred-initial-sync.js";
 import { createDeferred } from "../../client/helpers/deferred.js";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
+import { DeferredInitialSync } from "../../client/in-process/deferred-initial-sync.js";
 import { forEachYielding, scheduleTask } from "../../server/cooperative-tasks.js";
 import { decodeEntry } from "../../server/pipeline/objects.js";
 import type { Store } from "../../storage/index.js";

@@ -1,5 +1,5 @@
 import { canAdvance } from "../../client/clock/clock.js";
-import type { Controller, RunningController } from "../../client/component/types.js";
+import type { Controller, RunningController } from "../../client/controller/types.js";
 import { createShutdownStack, type ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { createPlaceholderSecretController } from "../../controllers/placeholder-secrets/index.js";
 import { createStaticPodController } from "../../controllers/static-pods/index.js";

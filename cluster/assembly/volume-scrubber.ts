@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { NODES, type Node, PERSISTENT_VOLUMES, type PersistentVolume } from "../../client/api.js";
-import { createDiskFolders } from "../../client/helpers/disk-folders.js";
-import { hasUserPath } from "../../client/helpers/disk-identity.js";
+import { createDiskFolders } from "../../client/disks/disk-folders.js";
+import { hasUserPath } from "../../client/disks/disk-identity.js";
 import type { Informers } from "../../client/index.js";
 import { volumeFitsNode } from "../../controllers/volume/match.js";
 import type { VolumeScrubber } from "../../controllers/volume/provisioner/directory.js";

@@ -1,8 +1,8 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { OutsideClients } from "../../client/component/outside-clients.js";
-import type { Caller } from "../../client/component/phrase.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
-import type { AdviceReader } from "../../client/component/usage.js";
+import type { Caller } from "../../client/explanations/phrase.js";
+import type { AdviceReader } from "../../client/explanations/usage.js";
 import type { Client, Informers } from "../../client/index.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import type { ExplainOptions, Explanation } from "../../diagnosis/why.js";

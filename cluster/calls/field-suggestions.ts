@@ -1,8 +1,8 @@
 /** Suggests the intended name for a misspelt field in a manifest. */
-import type { Structural } from "../../api/kinds/apiextensions/structural.js";
+
 import { didYouMean } from "../../api/kinds/nearest.js";
 import { fieldsOf } from "../../api/kinds/schema/index.js";
-import type { KindSchema } from "../../api/kinds/schema/schema.js";
+import type { KindSchema, Structural } from "../../api/kinds/schema/schema.js";
 import type { TypeRef } from "../../api/kinds/schema/types.js";
 
 /**

@@ -1,6 +1,6 @@
 /** `cluster.client`: the in-process client, for callers outside mockube. */
 import type { KubeObject } from "../../api/kinds/object.js";
-import { bindResource } from "../../client/bind.js";
+import { bindResource } from "../../client/helpers/bind.js";
 import type { Client, Informer, Informers, ResourceClient, ResourceRef, WriteOptions } from "../../client/index.js";
 import { toPlainJson } from "./plain-json.js";
 import { type Callable, guardCall } from "./stopped.js";

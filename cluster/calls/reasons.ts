@@ -1,7 +1,7 @@
 /** Explains why an object is not in the state that a test waits for. */
 
-import { inEnglish } from "../../client/component/phrase.js";
-import { addressedTo } from "../../client/component/usage.js";
+import { inEnglish } from "../../client/explanations/phrase.js";
+import { addressedTo } from "../../client/explanations/usage.js";
 import { ApiError, isNotFound } from "../../client/index.js";
 import { explainAbsentAddon } from "../../diagnosis/built-ins/absent-addons.js";
 import type { CallContext } from "./context.js";

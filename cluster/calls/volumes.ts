@@ -2,8 +2,8 @@
 
 import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from "../../api/kinds/resources.js";
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
-import { inEnglish } from "../../client/component/phrase.js";
-import { addressedTo, USAGE } from "../../client/component/usage.js";
+import { inEnglish } from "../../client/explanations/phrase.js";
+import { addressedTo, USAGE } from "../../client/explanations/usage.js";
 import { needsDefaultClass } from "../../controllers/volume/default-class.js";
 import type { CallContext } from "./context.js";
 import { explainIfExists } from "./reasons.js";

@@ -1,5 +1,5 @@
-import { type Caller, inEnglish } from "../../client/component/phrase.js";
-import { addressedTo, USAGE } from "../../client/component/usage.js";
+import { type Caller, inEnglish } from "../../client/explanations/phrase.js";
+import { addressedTo, USAGE } from "../../client/explanations/usage.js";
 import { MAX_TIMER_MS } from "../../client/helpers/time.js";
 
 /**

@@ -2,8 +2,8 @@ import { GATEWAY_GROUP, type Gateway, hasMockubeStatus } from "../../api/kinds/g
 import type { ApiObject } from "../../api/kinds/object.js";
 import { findKindByResourceName } from "../../api/kinds/resource-name.js";
 import { cloneJson } from "../../api/machinery/exact.js";
-import { inEnglish } from "../../client/component/phrase.js";
-import { addressedTo, USAGE } from "../../client/component/usage.js";
+import { inEnglish } from "../../client/explanations/phrase.js";
+import { addressedTo, USAGE } from "../../client/explanations/usage.js";
 import { CHANGES_ONLY } from "../../client/index.js";
 import type { WaitVerdict } from "../../diagnosis/context.js";
 import { canWaitingHelp } from "../../diagnosis/settle.js";

@@ -1,5 +1,5 @@
 /** Implements `cluster.why`. */
-import { CALLERS } from "../../client/component/phrase.js";
+import { CALLERS } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import { type Explanation, explain } from "../../diagnosis/why.js";
 import { type OptionRule, text, validateCallOptions } from "../options/rules.js";

@@ -1,6 +1,6 @@
 /** Assembles the simulated cert-manager. Only the `certManager` option loads this. */
 import { systemClock } from "../../client/clock/clock.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
 import { createCertManagerController } from "../../controllers/cert-manager/index.js";
 import type { CertManagerDeps } from "../../controllers/cert-manager/types.js";
 import { isPlaceholder } from "../../controllers/placeholder-secrets/plan.js";

@@ -1,7 +1,7 @@
 /** What a client says about itself, so that a call behaves as it does in the library, and advises in its language. */
 
-import { CALLERS } from "../../client/component/phrase.js";
-import type { AdviceReader } from "../../client/component/usage.js";
+import { CALLERS } from "../../client/explanations/phrase.js";
+import type { AdviceReader } from "../../client/explanations/usage.js";
 import { badRequest } from "../../server/errors.js";
 import { type CallerSettings, readerOf } from "../calls/context.js";
 import { defaultWaitTimeoutMs } from "../calls/wait-timeout.js";

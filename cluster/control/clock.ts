@@ -1,5 +1,5 @@
-import { inEnglish } from "../../client/component/phrase.js";
-import { addressedTo, USAGE } from "../../client/component/usage.js";
+import { inEnglish } from "../../client/explanations/phrase.js";
+import { addressedTo, USAGE } from "../../client/explanations/usage.js";
 import { badRequest } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
 import type { TimeControls } from "../time/settle.js";

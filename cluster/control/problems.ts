@@ -1,8 +1,8 @@
 /** The routes from which the web UI learns which objects have problems. They quote no logs. */
 
 import { PODS, type Pod } from "../../client/api.js";
-import { formatKubeconfigFlag } from "../../client/component/commands.js";
-import { translatorFor } from "../../client/component/usage.js";
+import { formatKubeconfigFlag } from "../../client/explanations/commands.js";
+import { translatorFor } from "../../client/explanations/usage.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import { describeFault } from "../../diagnosis/faults.js";

@@ -6,8 +6,8 @@
 
 import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
-import { type Caller, inEnglish } from "../../client/component/phrase.js";
-import { addressedTo, USAGE } from "../../client/component/usage.js";
+import { type Caller, inEnglish } from "../../client/explanations/phrase.js";
+import { addressedTo, USAGE } from "../../client/explanations/usage.js";
 import { formatUnprovenMessage } from "../../diagnosis/causes/unproven.js";
 import { formatObject } from "../../diagnosis/finding.js";
 import { maskSecretsInSkip } from "../../diagnosis/secret-masking.js";

@@ -1,7 +1,7 @@
 /** Makes a rejected Corefile visible with kubectl. The real CoreDNS logs it, but mockube's DNS has no pod with a log. */
 import { CONFIG_MAPS, EVENTS, type Event } from "../../client/api.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
-import { createLimiter } from "../../client/limiter.js";
 import type { PlaneWith } from "../types.js";
 
 const NAMESPACE = "kube-system";

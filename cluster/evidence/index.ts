@@ -3,8 +3,8 @@
 import path from "node:path";
 import { BoundedMap } from "../../api/machinery/bounded-map.js";
 import { STORAGE_CLASSES } from "../../client/api.js";
-import { UNKNOWN_KUBECONFIG } from "../../client/component/commands.js";
-import { createJournal } from "../../client/component/journal.js";
+import { UNKNOWN_KUBECONFIG } from "../../client/explanations/commands.js";
+import { createJournal } from "../../client/explanations/journal.js";
 import type { BuiltInObject } from "../../diagnosis/built-ins/objects.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import { DataHistory } from "../../diagnosis/data/store.js";

@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { NODES, type PersistentVolume } from "../../client/api.js";
-import { createDiskFolders, type DiskLocation, hasOnlyFolders } from "../../client/helpers/disk-folders.js";
-import { hasUserPath, identifyDisk } from "../../client/helpers/disk-identity.js";
+import { createDiskFolders, type DiskLocation, hasOnlyFolders } from "../../client/disks/disk-folders.js";
+import { hasUserPath, identifyDisk } from "../../client/disks/disk-identity.js";
 import type { Informers } from "../../client/index.js";
 import { volumeFitsNode } from "../../controllers/volume/match.js";
 import type { VolumeFiles } from "../../diagnosis/context.js";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Caller } from "../../client/component/phrase.js";
+import type { Caller } from "../../client/explanations/phrase.js";
 import { checkInteger } from "../../server/faults/check.js";
 import type { HitCount } from "../../server/faults/faults.js";
 import { TIMEOUT_RULE } from "../calls/options.js";

@@ -3,7 +3,7 @@ import path from "node:path";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { MultilineError, textOfFile } from "../../api/kinds/text.js";
 import { isRecord } from "../../api/machinery/exact.js";
-import { commandLine } from "../../client/component/commands.js";
+import { commandLine } from "../../client/explanations/commands.js";
 import { RECORDED_PODS_FILE, readExportRecord } from "../copies/import-export/folder.js";
 import { readTextFile } from "../options/text-file.js";
 import { parseDocument, type SourceDocument, splitDocuments } from "./documents.js";

@@ -3,7 +3,7 @@
 import type { Duplex } from "node:stream";
 import { PODS } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
-import type { DecisionJournal } from "../../client/component/journal.js";
+import type { DecisionJournal } from "../../client/explanations/journal.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { createProxy, type ServiceProxy } from "../../kubelet/kube-proxy/index.js";
 import { createProxyPorts, isProxyPort } from "../../kubelet/kube-proxy/server.js";

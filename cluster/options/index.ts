@@ -1,6 +1,6 @@
 import type { Clock, Logger } from "../../client/component/types.js";
 import type { Environment } from "../../controllers/volume/index.js";
-import type { PodsMode } from "../../dns/plugins/kubernetes/answer.js";
+import type { PodsMode } from "../../dns/plugins/kubernetes/zone.js";
 import type { ContainerMode, Images, NodePool, Pace } from "../../kubelet/index.js";
 import type { ImageMapping } from "../../runtimes/local/mapping.js";
 import type { AdmissionSettings } from "../../server/pipeline/admission/plugin-flags.js";

@@ -5,7 +5,7 @@ import type { PodSecuritySettings } from "../../api/kinds/podsecurity/settings.j
 import { MODES } from "../../api/kinds/podsecurity/standards.js";
 import { KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../api/kinds/releases/index.js";
 import { EXPECTED_CLUSTER_DOMAIN, isClusterDomain } from "../../dns/domain.js";
-import { PODS_MODES } from "../../dns/plugins/kubernetes/answer.js";
+import { PODS_MODES } from "../../dns/plugins/kubernetes/zone.js";
 import { CONTAINER_MODES } from "../../kubelet/placeholder/annotations.js";
 import { FORMATS } from "../../server/audit/event.js";
 import { ADMISSION_PLUGIN_NAMES, unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";

@@ -12,9 +12,10 @@ import { NODES, type Node, PODS, type Pod, SERVICES } from "../../client/api.js"
 import type { Client } from "../../client/client.js";
 import { steadyClock } from "../../client/clock/steady-clock.js";
 import { createActivity } from "../../client/component/activity.js";
-import { createControllerContext, silentLog } from "../../client/component/context.js";
-import { createJournal } from "../../client/component/journal.js";
-import type { Clock, Logger, RunningController } from "../../client/component/types.js";
+import type { Clock, Logger } from "../../client/component/types.js";
+import { createControllerContext, silentLog } from "../../client/controller/context.js";
+import type { RunningController } from "../../client/controller/types.js";
+import { createJournal } from "../../client/explanations/journal.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { createShutdownStack, type ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import type { ServerAccess } from "../../client/kubeconfig/server-access.js";

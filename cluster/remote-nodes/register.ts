@@ -2,8 +2,8 @@
 
 import { NODES, type Node } from "../../client/api.js";
 import type { Client, Informers } from "../../client/client.js";
-import { forEachConcurrently } from "../../client/concurrently.js";
 import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
+import { forEachConcurrently } from "../../client/helpers/concurrently.js";
 import { createSubnets, type Subnets } from "../../kubelet/network/subnets.js";
 
 /** How long to wait for the controller manager to allocate a new node's pod CIDR. */

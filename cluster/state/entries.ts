@@ -7,8 +7,8 @@ import path from "node:path";
 import { node } from "../../api/kinds/core/node/index.js";
 import { persistentVolume } from "../../api/kinds/core/persistentvolume/index.js";
 import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
-import { recordedDiskFolders } from "../../client/helpers/disk-folders.js";
-import { USED_VOLUMES } from "../../client/helpers/used-volumes.js";
+import { recordedDiskFolders } from "../../client/disks/disk-folders.js";
+import { USED_VOLUMES } from "../../client/disks/used-volumes.js";
 import { isPodFolder } from "../../kubelet/folders/index.js";
 import type { Store } from "../../storage/index.js";
 

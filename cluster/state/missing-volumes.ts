@@ -2,8 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { PERSISTENT_VOLUMES, PODS } from "../../client/api.js";
-import { createDiskFolders, hasOnlyFolders, isDiskFolderName } from "../../client/helpers/disk-folders.js";
-import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import { createDiskFolders, hasOnlyFolders, isDiskFolderName } from "../../client/disks/disk-folders.js";
 import {
   adviseOnLostFiles,
   forgetVolumeUse,
@@ -14,7 +13,8 @@ import {
   recordVolumeUse,
   usedVolumesFolder,
   wasVolumeUsed,
-} from "../../client/helpers/used-volumes.js";
+} from "../../client/disks/used-volumes.js";
+import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { asNamelessVolume } from "../../kubelet/volume-manager/volumes.js";
 import type { VolumeUse } from "../../simulation/files/disks.js";
 import type { ClusterStorage, PlaneWith } from "../types.js";

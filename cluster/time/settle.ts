@@ -10,7 +10,7 @@ import { BUDGETS } from "../../api/machinery/budgets.js";
 import { assertMilliseconds, LATEST_TIME, type ManualClock, refuseAdvance } from "../../client/clock/clock.js";
 import { REACTION_POLL_MS } from "../../client/component/outside-clients.js";
 import type { ActivityTracker } from "../../client/component/types.js";
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import { badRequest } from "../../server/errors.js";
 import { assertClientWaits, clusterStoppedError } from "../lifecycle.js";
 

@@ -2,7 +2,7 @@
 
 import { BUDGETS, TASKS_PER_MS } from "../../api/machinery/budgets.js";
 import { OUTSIDE_CLIENT_WAIT_MS } from "../../client/component/outside-clients.js";
-import { inEnglish } from "../../client/component/phrase.js";
+import { inEnglish } from "../../client/explanations/phrase.js";
 import { formatNameList } from "../../controllers/runtime/explanations.js";
 import type { PlaneWith } from "../types.js";
 

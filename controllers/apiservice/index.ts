@@ -8,7 +8,7 @@ import type {
   ControllerContext,
   ReconcileResult,
   RunningController,
-} from "../../client/component/types.js";
+} from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { exponentialBackoff } from "../../client/workqueue/backoff.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";

@@ -3,7 +3,7 @@
 import { tryParseCertificate } from "../../api/kinds/certificates/certificate.js";
 import type { Secret } from "../../api/kinds/schema/api/core.v1.js";
 import { keyOf, SECRETS } from "../../client/api.js";
-import type { ReconcileResult } from "../../client/component/types.js";
+import type { ReconcileResult } from "../../client/controller/types.js";
 import { errorMessage, isConflict } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { formatTimestamp } from "../../client/helpers/time.js";

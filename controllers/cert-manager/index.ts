@@ -1,7 +1,7 @@
 /** Stands in for cert-manager's controller and cainjector, each for as long as no real process does its work. */
 import { type ApiObject, keyOf, PODS, type Pod, SECRETS } from "../../client/api.js";
 import { CHANGES_ONLY, type InformerHandler } from "../../client/client.js";
-import type { Controller, ReconcileResult, RunningController, WorkQueue } from "../../client/component/types.js";
+import type { Controller, ReconcileResult, RunningController, WorkQueue } from "../../client/controller/types.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { reconcileCertificate } from "./certificates.js";
 import { startInjectors } from "./injector.js";

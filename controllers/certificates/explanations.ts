@@ -4,8 +4,8 @@ import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
 } from "../../api/kinds/schema/api/certificates.v1.js";
-import type { DecisionStatement } from "../../client/component/journal.js";
-import { say, verbatim } from "../../client/component/phrase.js";
+import type { DecisionStatement } from "../../client/explanations/journal.js";
+import { say, verbatim } from "../../client/explanations/phrase.js";
 
 export function explainRequest({ metadata, spec, status }: CertificateSigningRequest): DecisionStatement[] {
   if (status?.certificate || metadata.deletionTimestamp) return [];

@@ -6,15 +6,15 @@ import type {
 } from "../../api/kinds/schema/api/certificates.v1.js";
 import { formatTime } from "../../api/kinds/time.js";
 import type { ResourceClient } from "../../client/client.js";
-import { explainKind } from "../../client/component/journal.js";
+import type { Clock } from "../../client/component/types.js";
 import type {
-  Clock,
   Controller,
   ControllerContext,
   ReconcileResult,
   RunningController,
-} from "../../client/component/types.js";
+} from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
+import { explainKind } from "../../client/explanations/journal.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { explainRequest } from "./explanations.js";
 import { isDueForDeletion, planApproval, planSigning } from "./plan.js";

@@ -1,7 +1,7 @@
 import { POD_CERTIFICATE_REQUESTS } from "../../api/kinds/resources.js";
 import { keyOf, splitKey } from "../../client/api.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { Controller } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";

@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { CLUSTER_TRUST_BUNDLES } from "../../api/kinds/resources.js";
 import type { ClusterTrustBundle } from "../../api/kinds/schema/api/certificates.v1.js";
 import { trustBundlePrefix } from "../../api/kinds/validation/signer-name.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { Controller } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 

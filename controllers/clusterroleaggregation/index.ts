@@ -1,6 +1,6 @@
 import { typedResource } from "../../api/kinds/resources.js";
 import type { ClusterRole } from "../../api/kinds/schema/api/rbac.v1.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/controller/types.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { planAggregation } from "./plan.js";
 

@@ -1,8 +1,9 @@
 /** Explains to `mockube why` what a CronJob is waiting for. */
 import type { CronJob } from "../../client/api.js";
-import { clusterCommandLine, kubectlPatch } from "../../client/component/commands.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
-import { advise, say, verbatim } from "../../client/component/phrase.js";
+import { clusterCommandLine, kubectlPatch } from "../../client/explanations/commands.js";
+import type { DecisionStatement } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { advise, say, verbatim } from "../../client/explanations/phrase.js";
 import { explainRejectedWrite } from "../runtime/explanations.js";
 
 /**

@@ -1,8 +1,8 @@
 import { ScheduleError } from "../../api/kinds/batch/cronjob/schedule.js";
 import { CRON_JOBS, type CronJob, JOBS, type Job, keyOf, withGvk } from "../../client/api.js";
-import { controllerClient } from "../../client/component/context.js";
-import { explainKind } from "../../client/component/journal.js";
-import type { Controller } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller } from "../../client/controller/types.js";
+import { explainKind } from "../../client/explanations/journal.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { resolveControllerRef } from "../runtime/enqueue-owners.js";
 import { explainCronJob } from "./explanations.js";

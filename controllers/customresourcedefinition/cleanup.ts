@@ -7,9 +7,9 @@ import {
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiextensions.v1.js";
 import type { Client, ResourceRef } from "../../client/client.js";
-import type { DecisionNotes } from "../../client/component/journal.js";
-import type { ControllerContext, ReconcileResult } from "../../client/component/types.js";
+import type { ControllerContext, ReconcileResult } from "../../client/controller/types.js";
 import { aggregateErrors, errorMessage, isConflict, isNotFound } from "../../client/errors.js";
+import type { DecisionNotes } from "../../client/explanations/journal.js";
 import { explainTerminatingDefinition } from "./explanations.js";
 
 /**

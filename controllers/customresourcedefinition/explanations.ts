@@ -2,8 +2,9 @@
 import { conditionOf } from "../../api/kinds/apiextensions/definition/conditions.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiextensions.v1.js";
-import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
-import { say, verbatim } from "../../client/component/phrase.js";
+import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { say, verbatim } from "../../client/explanations/phrase.js";
 import { explainBlockedDeletion, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 
 const describeObject = ({ kind, name, namespace }: NamedObject): string =>

@@ -8,7 +8,7 @@ import type {
   ControllerContext,
   ReconcileResult,
   RunningController,
-} from "../../client/component/types.js";
+} from "../../client/controller/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { createCleanup } from "./cleanup.js";

@@ -1,7 +1,7 @@
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { CONTROLLER_REVISIONS, DAEMON_SETS, type DaemonSet, keyOf, NODES, PODS } from "../../client/api.js";
 import { CHANGES_ONLY } from "../../client/client.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/controller/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { createWorkQueue, podCountBy, toRunningController } from "../../client/workqueue/work-queue.js";
 import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";

@@ -11,7 +11,8 @@ import {
   withGvk,
 } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
-import type { EventRecorder, Reconcile, ReconcileResult } from "../../client/component/types.js";
+import type { EventRecorder } from "../../client/component/types.js";
+import type { Reconcile, ReconcileResult } from "../../client/controller/types.js";
 import { aggregateErrors, ignoreErrors, isNotFound } from "../../client/errors.js";
 import { isPodTerminal, isTerminating, nextAvailabilityCheck } from "../../client/helpers/pod-util.js";
 import { addControllerIndex, claimObjects, listControlledBy, listOrphans } from "../runtime/adoption.js";

@@ -1,8 +1,9 @@
 /** Explains a Deployment's rollout progress for `mockube why`. */
 import type { Deployment, ReplicaSet } from "../../client/api.js";
-import { kubectl } from "../../client/component/commands.js";
-import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
-import { advise, type Phrase, say } from "../../client/component/phrase.js";
+import { kubectl } from "../../client/explanations/commands.js";
+import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { advise, type Phrase, say } from "../../client/explanations/phrase.js";
 import { explainRejectedWrite } from "../runtime/explanations.js";
 import { allSets, type DeploymentReplicaSets } from "./plan.js";
 import {

@@ -1,5 +1,5 @@
 import { DEPLOYMENTS, type Deployment, keyOf, PODS, REPLICA_SETS } from "../../client/api.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { enqueueOwnersHandler, resolveControllerRef } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";

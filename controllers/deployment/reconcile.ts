@@ -14,8 +14,7 @@ import {
   withGvk,
 } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
-import type { DecisionStatement } from "../../client/component/journal.js";
-import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
+import type { Reconcile, ReconcileResult } from "../../client/controller/types.js";
 import {
   errorMessage,
   ignoreErrors,
@@ -23,6 +22,7 @@ import {
   isNamespaceTerminating,
   isNotFound,
 } from "../../client/errors.js";
+import type { DecisionStatement } from "../../client/explanations/journal.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { addControllerIndex, claimObjects, listControlledBy, listOrphans } from "../runtime/adoption.js";

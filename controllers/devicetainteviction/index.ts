@@ -1,6 +1,7 @@
 import { keyOf, PODS, type Pod, splitKey } from "../../client/api.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { Controller, EventRecorder, ReconcileResult } from "../../client/component/types.js";
+import type { EventRecorder } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller, ReconcileResult } from "../../client/controller/types.js";
 import {
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,

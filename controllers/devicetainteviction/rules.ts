@@ -3,8 +3,8 @@ import { DEVICE_TAINT_RULES } from "../../api/kinds/resources.js";
 import type { DeviceTaintRule } from "../../api/kinds/schema/api/resource.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { PODS, type Pod } from "../../client/api.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import {
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,

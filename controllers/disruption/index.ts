@@ -11,10 +11,10 @@ import {
   withGvk,
 } from "../../client/api.js";
 import type { Client, Informer, ResourceClient } from "../../client/client.js";
-import { controllerClient } from "../../client/component/context.js";
-import { explainKind } from "../../client/component/journal.js";
-import type { Controller, ControllerContext, Reconcile, ReconcileResult } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller, ControllerContext, Reconcile, ReconcileResult } from "../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
+import { explainKind } from "../../client/explanations/journal.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, podCountBy, toRunningController } from "../../client/workqueue/work-queue.js";
 import { formatLabelSelectorAsGo } from "../runtime/format-selector.js";

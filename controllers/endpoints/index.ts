@@ -1,6 +1,6 @@
 import type { Endpoints } from "../../api/kinds/schema/api/core.v1.js";
 import { ENDPOINTS, keyOf, PODS, SERVICES, splitKey } from "../../client/api.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { watchServicesAndPods } from "../runtime/endpoints/handlers.js";

@@ -3,7 +3,7 @@ import type { Endpoints, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES, ENDPOINTS, keyOf, SERVICES, splitKey } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
 import { ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { MIRRORING_CONTROLLER_NAME, planMirror } from "./mirror-plan.js";

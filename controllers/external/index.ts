@@ -1,5 +1,5 @@
 import { INGRESS_CLASSES, INGRESSES, SERVICES } from "../../client/api.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import { explainIngress, explainLoadBalancer } from "./explanations.js";
 import { hasBalancers } from "./plan.js";

@@ -3,7 +3,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import { typedResource } from "../../api/kinds/resources.js";
 import type { FlowSchema, PriorityLevelConfiguration } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import type { ResourceClient } from "../../client/client.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { planDefaultObjects } from "./plan.js";

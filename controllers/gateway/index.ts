@@ -6,7 +6,7 @@ import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { BUDGETS } from "../../api/machinery/budgets.js";
 import { keyOf, NAMESPACES, SECRETS, SERVICES, splitKey } from "../../client/api.js";
 import { CHANGES_ONLY, type InformerHandler } from "../../client/client.js";
-import type { Controller, ControllerContext, WorkQueue } from "../../client/component/types.js";
+import type { Controller, ControllerContext, WorkQueue } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";

@@ -3,7 +3,7 @@ import { createSecureContext, type SecureContext } from "node:tls";
 import { type Gateway, type GatewayRoute, permitsReference, type TargetRef } from "../../api/kinds/gateway-api.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Secret } from "../../api/kinds/schema/api/core.v1.js";
-import { refOf } from "../../client/component/journal.js";
+import { refOf } from "../../client/explanations/journal.js";
 import type { GatewayLookup, GatewayProblem } from "./types.js";
 
 export const formatGroupKind = ({ group, kind = "" }: TargetRef): string => (group ? `${kind}.${group}` : kind);

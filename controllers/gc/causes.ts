@@ -1,6 +1,6 @@
 /** Explains the garbage collector's deletions, for the report of a failed test. */
 import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
-import type { CollectedObject } from "../../client/component/collected-objects.js";
+import type { CollectedObject } from "../../client/explanations/collected-objects.js";
 
 /** The dependents that built-in controllers create, by the type of their owner. */
 const BUILT_IN_DEPENDENTS: Readonly<Record<string, readonly string[]>> = {

@@ -1,8 +1,9 @@
 /** Explains, for `mockube why`, a deleted object that still exists. */
 
 import type { ApiObject } from "../../api/kinds/object.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
-import { say } from "../../client/component/phrase.js";
+import type { DecisionStatement } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { formatNameList, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 import { FOREGROUND_FINALIZER, ORPHAN_FINALIZER } from "./plan.js";
 

@@ -7,14 +7,15 @@ import { groupOf, referenceNamesOf } from "../../api/kinds/kind.js";
 import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
 import { KINDS } from "../../api/kinds/registry.js";
 import type { Informer, ResourceRef } from "../../client/client.js";
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import type {
   Controller,
   ControllerContext,
   ReconcileResult,
   RunningController,
-} from "../../client/component/types.js";
+} from "../../client/controller/types.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
+import type { DecisionStatement } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import {
   groupResourceKey,

@@ -16,7 +16,7 @@ import { API_SERVICES } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { errorMessage } from "../../client/errors.js";
 import type { ServedResources } from "../runtime/served-resources.js";
-import type { AdapterResponse, AdapterResponses, MetricReading } from "./custom-metrics.js";
+import type { AdapterResponse, AdapterResponses, MetricReading } from "./proposal.js";
 
 const CUSTOM_GROUP = "custom.metrics.k8s.io";
 const EXTERNAL_GROUP = "external.metrics.k8s.io";

@@ -8,18 +8,7 @@ import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity
 import { errorMessage } from "../../client/errors.js";
 import { formatLabelSelectorAsGo } from "../runtime/format-selector.js";
 import { proposeForAverageValue, proposeForPerPodValue, proposeForValue } from "./calculator.js";
-import type { MetricFailure, MetricProposal, MetricsContext } from "./metrics.js";
-import type { AutoscalerSample } from "./samples.js";
-
-/** A metric value in milli-units, with the name of the object that it describes. */
-export interface MetricReading extends AutoscalerSample {
-  readonly name: string;
-}
-
-/** The adapter's values, or the error message. */
-export type AdapterResponse = readonly MetricReading[] | string;
-/** The adapter's response for each metric in the autoscaler's spec. Metrics without a registered API are omitted. */
-export type AdapterResponses = ReadonlyMap<MetricSpec, AdapterResponse>;
+import type { AdapterResponse, MetricFailure, MetricProposal, MetricReading, MetricsContext } from "./proposal.js";
 
 type MetricOutcome = MetricProposal | MetricFailure;
 

@@ -1,7 +1,8 @@
 /** Explains, for `mockube why`, an autoscaler that does not scale. */
-import { clusterCommandLine } from "../../client/component/commands.js";
-import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
-import { say, verbatim } from "../../client/component/phrase.js";
+import { clusterCommandLine } from "../../client/explanations/commands.js";
+import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { say, verbatim } from "../../client/explanations/phrase.js";
 import type { Autoscaler } from "./plan.js";
 
 type AutoscalerBlocker = Omit<DecisionStatement, "about" | "state">;

@@ -1,7 +1,7 @@
 import { keyOf, PODS, SERVICES } from "../../client/api.js";
-import { controllerClient } from "../../client/component/context.js";
-import { explainKind } from "../../client/component/journal.js";
-import type { Controller } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller } from "../../client/controller/types.js";
+import { explainKind } from "../../client/explanations/journal.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../runtime/served-resources.js";
 import { type AggregatedApiFetcher, createAdapterMetricsFetcher } from "./adapters.js";

@@ -3,60 +3,18 @@
  * (computeReplicasForMetric, replica_calculator.go, metrics/client.go).
  */
 
-import type { Features } from "../../api/kinds/releases/types.js";
-import type {
-  MetricSpec,
-  MetricStatus,
-  MetricValueStatus,
-  ResourceMetricSource,
-} from "../../api/kinds/schema/api/autoscaling.v2.js";
-import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
+import type { MetricSpec, MetricValueStatus, ResourceMetricSource } from "../../api/kinds/schema/api/autoscaling.v2.js";
 import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
-import type { Pod } from "../../client/api.js";
 import { errorMessage } from "../../client/errors.js";
 import {
   type CalculatorInput,
   proposeForAverageValue,
   proposeForUtilization,
   type ReplicaProposal,
-  type Tolerances,
 } from "./calculator.js";
-import { type AdapterResponses, proposeForExternal, proposeForObject, proposeForPods } from "./custom-metrics.js";
+import { proposeForExternal, proposeForObject, proposeForPods } from "./custom-metrics.js";
+import type { MetricFailure, MetricProposal, MetricsContext } from "./proposal.js";
 import { computePodRequests, extractSamples } from "./samples.js";
-
-/**
- * Describes why a metric is unavailable. `reason` and `message` are used for the Event and the ScalingActive condition.
- * `error` is used in the message that summarises all failed metrics.
- */
-export interface MetricFailure {
-  readonly reason: string;
-  readonly message: string;
-  readonly error: string;
-}
-
-/** The replica count proposed for one metric. */
-export interface MetricProposal {
-  readonly replicas: number;
-  /** The metric's description in the rescale Event. */
-  readonly description: string;
-  readonly status: MetricStatus;
-}
-
-/** The state and metrics of a scale target. */
-export interface MetricsContext {
-  readonly features: Features;
-  readonly namespace: string;
-  readonly replicas: number;
-  /** `status.replicas`, which differs from `replicas` during scaling. Defaults to `replicas`. */
-  readonly statusReplicas?: number;
-  readonly pods: readonly Pod[];
-  /** The pods' metrics, or client-go's error message. */
-  readonly metrics: readonly PodMetrics[] | string;
-  /** The responses of the custom and external metrics APIs. */
-  readonly adapterResponses?: AdapterResponses;
-  readonly tolerances: Tolerances;
-  readonly now: number;
-}
 
 function buildCalculatorInput(
   resource: string,

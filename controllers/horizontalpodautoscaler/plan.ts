@@ -21,7 +21,8 @@ import {
   recordScaleEvent,
   type ScaleHistory,
 } from "./history.js";
-import { type MetricFailure, type MetricProposal, type MetricsContext, proposeForMetric } from "./metrics.js";
+import { proposeForMetric } from "./metrics.js";
+import type { MetricFailure, MetricProposal, MetricsContext } from "./proposal.js";
 
 export type Autoscaler = HorizontalPodAutoscaler;
 export type AutoscalerStatus = HorizontalPodAutoscalerStatus;

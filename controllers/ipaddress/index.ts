@@ -3,7 +3,8 @@ import { findServiceCIDRsOf } from "../../api/kinds/networking/servicecidr/netwo
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { IPAddress } from "../../api/kinds/schema/api/networking.v1.js";
 import { IP_ADDRESSES, keyOf, SERVICE_CIDRS, SERVICES, splitKey } from "../../client/api.js";
-import type { Controller, Timer } from "../../client/component/types.js";
+import type { Timer } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createEventSeriesRecorder } from "../../client/events/series.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";

@@ -1,8 +1,8 @@
 /** Explains, for `mockube why`, what a Job is waiting for. */
 import type { Job } from "../../client/api.js";
-import { kubectlPatch } from "../../client/component/commands.js";
-import { type DecisionStatement, podRef, refOf } from "../../client/component/journal.js";
-import { advise, say, verbatim } from "../../client/component/phrase.js";
+import { kubectlPatch } from "../../client/explanations/commands.js";
+import { type DecisionStatement, podRef, refOf } from "../../client/explanations/journal.js";
+import { advise, say, verbatim } from "../../client/explanations/phrase.js";
 import { explainRejectedWrite, formatNameList, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 import { findCondition } from "./plan.js";
 import type { JobPodSurvey } from "./survey.js";

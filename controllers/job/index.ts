@@ -2,7 +2,7 @@ import { isJobFinished } from "../../api/kinds/batch/job/conditions.js";
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import { JOBS, type Job, keyOf, PODS, type Pod, splitKey } from "../../client/api.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { createWorkQueue, podCountBy, toRunningController } from "../../client/workqueue/work-queue.js";
 import { resolveControllerRef } from "../runtime/enqueue-owners.js";

@@ -5,7 +5,7 @@
 import { isJobFinished } from "../../api/kinds/batch/job/conditions.js";
 import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import { JOBS, type Job, PODS, splitKey, withGvk } from "../../client/api.js";
-import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
+import type { Reconcile, ReconcileResult } from "../../client/controller/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";

@@ -1,5 +1,6 @@
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
-import { say, verbatim } from "../../client/component/phrase.js";
+import type { DecisionStatement } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { say, verbatim } from "../../client/explanations/phrase.js";
 import { explainBlockedDeletion, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 
 const nameOf = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()} ${name}`;

@@ -7,7 +7,7 @@ import type {
   ControllerContext,
   ReconcileResult,
   RunningController,
-} from "../../client/component/types.js";
+} from "../../client/controller/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";

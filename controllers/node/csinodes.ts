@@ -7,7 +7,7 @@ import { ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { CSINodeDriver, CSINode as CSINodeFields } from "../../api/kinds/schema/api/storage.v1.js";
 import { CSI_NODES, NODES, type Node } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import { azureDiskLimit, ebsLimit, hasNoAttachLimit, persistentDiskLimit } from "./attach-limits.js";

@@ -3,7 +3,7 @@
  * so a StorageClass of it is the sign that it is installed. Source: csi-driver-host-path pkg/hostpath NodeGetInfo.
  */
 import { NODES, STORAGE_CLASSES } from "../../client/api.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { HOSTPATH_DRIVER, HOSTPATH_NODE_LABEL } from "../../client/helpers/hostpath-driver.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 

@@ -1,7 +1,7 @@
 import { NODES, type Node } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { Controller } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";

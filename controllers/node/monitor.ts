@@ -1,8 +1,9 @@
 import type { ApiObject } from "../../api/kinds/object.js";
 import { LEASES, NODES, type Node, PODS, type Pod } from "../../client/api.js";
 import type { Client, Informer } from "../../client/client.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { ControllerContext, EventRecorder, RunningController } from "../../client/component/types.js";
+import type { EventRecorder } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { readyCondition } from "../../client/helpers/nodes.js";
 import { indexByNode, podCondition, withPodCondition } from "../../client/helpers/pod-util.js";

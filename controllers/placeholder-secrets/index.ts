@@ -4,8 +4,8 @@
  * the real Secret. Kubernetes has no such controller.
  */
 import { keyOf, PODS, type Pod, SECRETS, splitKey } from "../../client/api.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { Controller } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller } from "../../client/controller/types.js";
 import { CHANGES_ONLY } from "../../client/index.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { neededSecrets, planPlaceholder } from "./plan.js";

@@ -4,8 +4,8 @@
  */
 import { keyOf, NODES, type Node, PODS, type Pod } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { Controller, ControllerContext } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller, ControllerContext } from "../../client/controller/types.js";
 import { isConflict, isNotFound } from "../../client/errors.js";
 import { indexByNode, isPodTerminal, withPodCondition } from "../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../client/helpers/time.js";

@@ -1,7 +1,7 @@
 /** Explains for `mockube why` what a ReplicaSet or ReplicationController is waiting for. */
 import type { Pod, ReplicaSet } from "../../client/api.js";
-import type { DecisionStatement } from "../../client/component/journal.js";
-import { say } from "../../client/component/phrase.js";
+import type { DecisionStatement } from "../../client/explanations/journal.js";
+import { say } from "../../client/explanations/phrase.js";
 import { isPodAvailable } from "../../client/helpers/pod-util.js";
 import { explainRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 

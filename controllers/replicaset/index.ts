@@ -1,6 +1,6 @@
 import { keyOf, PODS, type ReplicaSet } from "../../client/api.js";
 import { CHANGES_ONLY } from "../../client/client.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/controller/types.js";
 import { createWorkQueue, podCountBy, toRunningController } from "../../client/workqueue/work-queue.js";
 import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";

@@ -1,6 +1,6 @@
 import { labelSelectorAsSelector, matchesLabelSelector } from "../../api/kinds/labels.js";
 import { PODS, type Pod, type ReplicaSet, splitKey } from "../../client/api.js";
-import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
+import type { Reconcile, ReconcileResult } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf, podFromTemplate } from "../../client/helpers/pod-template.js";
 import { isPodActive, isPodTerminating, nextAvailabilityCheck } from "../../client/helpers/pod-util.js";

@@ -1,6 +1,6 @@
 import { keyOf, PODS, type Pod } from "../../client/api.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { Controller } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller } from "../../client/controller/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import {

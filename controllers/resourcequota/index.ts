@@ -28,14 +28,9 @@ import {
   type ResourceQuota,
   splitKey,
 } from "../../client/api.js";
-import { controllerClient } from "../../client/component/context.js";
-import type {
-  Controller,
-  ControllerContext,
-  Reconcile,
-  RunningController,
-  Timer,
-} from "../../client/component/types.js";
+import type { Timer } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller, ControllerContext, Reconcile, RunningController } from "../../client/controller/types.js";
 import { isConflict, isNotFound } from "../../client/errors.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import {

@@ -1,9 +1,10 @@
 /** Messages that several controllers use to explain what they are waiting for. */
 
 import type { Pod } from "../../client/api.js";
-import { type DecisionStatement, type NamedObject, podRef } from "../../client/component/journal.js";
-import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage, isAlreadyExists, isConflict, isOverloaded } from "../../client/errors.js";
+import { type DecisionStatement, podRef } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { withoutDumps } from "../../client/helpers/error-text.js";
 import { isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
 

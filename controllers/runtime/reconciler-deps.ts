@@ -1,8 +1,9 @@
 import type { Release } from "../../api/kinds/releases/types.js";
 import type { Client, Informers } from "../../client/client.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { DecisionNotes } from "../../client/component/journal.js";
-import type { Clock, ControllerContext, EventRecorder } from "../../client/component/types.js";
+import type { Clock, EventRecorder } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { ControllerContext } from "../../client/controller/types.js";
+import type { DecisionNotes } from "../../client/explanations/journal.js";
 
 /** The dependencies of a workload reconciler. */
 export interface ReconcilerDeps {

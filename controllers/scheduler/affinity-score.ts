@@ -2,7 +2,8 @@
  * Scores nodes by preferred inter-pod affinity. Source: pkg/scheduler/framework/plugins/interpodaffinity scoring.go.
  */
 import type { Pod } from "../../client/api.js";
-import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
+import type { ClusterInfo } from "./cluster-info.js";
+import type { NodeInfo, PodInfo } from "./node-info.js";
 import { affinityTerm, type NamespaceLabels } from "./pod-affinity.js";
 import { preferredTerms } from "./preferences.js";
 

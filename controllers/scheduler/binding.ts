@@ -5,7 +5,8 @@
 
 import type { Binding } from "../../api/kinds/schema/api/core.v1.js";
 import type { Client } from "../../client/client.js";
-import type { ControllerContext, Timer } from "../../client/component/types.js";
+import type { Timer } from "../../client/component/types.js";
+import type { ControllerContext } from "../../client/controller/types.js";
 import { errorMessage } from "../../client/errors.js";
 import type { EventSeriesRecorder } from "../../client/events/series.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";

@@ -4,7 +4,7 @@ import { CSI_NODES, type CSIDriver, type VolumeAttachment } from "../../client/a
 import { CHANGES_ONLY, type Informers } from "../../client/client.js";
 import type { CapacityListers, CSIStorageCapacity } from "./capacity.js";
 import { type ClusterChangeListener, changeHandlers } from "./hints.js";
-import type { VolumeLimitListers } from "./limits.js";
+import type { VolumeLimitListers } from "./listers.js";
 
 const storageResource = (resource: string) => ({ group: "storage.k8s.io", version: "v1", resource });
 const DRIVERS = storageResource("csidrivers");

@@ -3,8 +3,8 @@
  * is the responsible plugin or field, and `unblocks` is the change that would end the wait.
  */
 
-import { type DecisionStatement, podRef } from "../../client/component/journal.js";
-import { advise, deleting, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { type DecisionStatement, podRef } from "../../client/explanations/journal.js";
+import { advise, deleting, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { formatNameList } from "../runtime/explanations.js";
 import { quantityToNumber } from "../volume/amount.js";
 import {
@@ -18,8 +18,9 @@ import {
 } from "../volume/api.js";
 import { claimRef, explainMissingVolume } from "../volume/explanations.js";
 import type { SchedulerPlugin, SchedulingContext } from "./filters.js";
+import type { VolumeListers } from "./listers.js";
 import type { PodInfo } from "./node-info.js";
-import { chooseVolumes, podClaims, type VolumeListers } from "./volumes.js";
+import { chooseVolumes, podClaims } from "./volumes.js";
 
 const NOT_SCHEDULED = say`is not scheduled`;
 

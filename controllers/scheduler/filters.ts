@@ -7,6 +7,8 @@ import type { Features } from "../../api/kinds/releases/types.js";
 import type { PodDisruptionBudget } from "../../client/api.js";
 import { tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
 import { createSearchBudget, type SearchBudget } from "./allocator/search.js";
+import { mayNeedAttaching } from "./attachable.js";
+import type { ClusterInfo } from "./cluster-info.js";
 import type { DefaultSelector } from "./default-selector.js";
 import {
   type ClaimChoice,
@@ -18,9 +20,10 @@ import {
 } from "./devices.js";
 import { comesFromDevices, type ExtendedResourceState, extendedResourceState } from "./extended.js";
 import { declaredFeatures, neededFeatures } from "./features.js";
-import { exceedsVolumeLimits, findMissingDriver, mayNeedAttaching } from "./limits.js";
+import { exceedsVolumeLimits, findMissingDriver } from "./limits.js";
+import { type VolumeListers, withCache } from "./listers.js";
 import { matchesNodeAffinity, requiredNodeNames } from "./node-affinity.js";
-import type { ClusterInfo, HostPort, NodeInfo, PodInfo } from "./node-info.js";
+import type { HostPort, NodeInfo, PodInfo } from "./node-info.js";
 import type { Nominations } from "./nominations.js";
 import { type AffinityState, affinityState, checkAffinity, type NamespaceLabels } from "./pod-affinity.js";
 import type { SchedulerResources } from "./resources.js";
@@ -33,8 +36,6 @@ import {
   type PodClaims,
   podClaims,
   type VolumeChoice,
-  type VolumeListers,
-  withCache,
   zonesConflict,
 } from "./volumes.js";
 

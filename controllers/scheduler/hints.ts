@@ -25,11 +25,13 @@ import {
   SELECTED_NODE_ANNOTATION,
   type StorageClass,
 } from "../volume/api.js";
+import { mayNeedAttaching } from "./attachable.js";
 import { type CSIStorageCapacity, volumeLimit } from "./capacity.js";
 import { resourcesOfClass } from "./extended.js";
 import { declaredFeatures, skipsNodeOperations } from "./features.js";
 import { isPortTaken, type SchedulerPlugin, type SchedulingContext, UNSCHEDULABLE_TAINT } from "./filters.js";
-import { type CSINode, driverOfClaim, mayNeedAttaching } from "./limits.js";
+import { driverOfClaim } from "./limits.js";
+import type { CSINode } from "./listers.js";
 import type { PodInfo } from "./node-info.js";
 import { affinityTerm } from "./pod-affinity.js";
 import { amountOf, fromResourceList, resizeState } from "./resources.js";

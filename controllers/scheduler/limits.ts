@@ -3,7 +3,6 @@
  * pkg/scheduler/framework/plugins/nodevolumelimits/csi.go.
  */
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
-import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
 import type { VolumeAttachment } from "../../client/api.js";
 import {
   claimClass,
@@ -13,16 +12,9 @@ import {
   type PersistentVolumeClaim,
   type Pod,
 } from "../volume/api.js";
+import { inTreeVolume } from "./attachable.js";
+import type { VolumeListers } from "./listers.js";
 import type { NodeInfo } from "./node-info.js";
-import type { VolumeListers } from "./volumes.js";
-
-export type CSINode = storage.CSINode;
-
-/** Looks up a node's CSINode, which has its drivers' volume limits, and its VolumeAttachments. */
-export interface VolumeLimitListers {
-  csiNode(node: string): CSINode | undefined;
-  attachments(node: string): readonly VolumeAttachment[];
-}
 
 /**
  * The in-tree plugins whose volumes count toward the limit of the CSI driver that replaces the plugin. Source: utils.go
@@ -35,27 +27,6 @@ const COUNTED_PLUGINS: ReadonlySet<string> = new Set([
   "kubernetes.io/cinder",
   "kubernetes.io/portworx-volume",
 ]);
-
-/**
- * Returns a volume source's in-tree plugin and volume ID. azure-file and vsphere are left out, because attach limits
- * never apply to them.
- */
-function inTreeVolume(
-  source: core.PersistentVolumeSpec | core.Volume,
-): readonly [plugin: string, id: string] | undefined {
-  // An EBS volume may be named with its zone, `aws://zone/id`.
-  if (source.awsElasticBlockStore)
-    return ["kubernetes.io/aws-ebs", source.awsElasticBlockStore.volumeID.replace(/^aws:\/\/.*\//, "")];
-  if (source.gcePersistentDisk) return ["kubernetes.io/gce-pd", source.gcePersistentDisk.pdName];
-  if (source.azureDisk) return ["kubernetes.io/azure-disk", source.azureDisk.diskURI];
-  if (source.cinder) return ["kubernetes.io/cinder", source.cinder.volumeID];
-  if (source.portworxVolume) return ["kubernetes.io/portworx-volume", source.portworxVolume.volumeID];
-  return undefined;
-}
-
-/** Whether a pod's volume may need to be attached. */
-export const mayNeedAttaching = (pod: Pod, volume: core.Volume): boolean =>
-  claimNameOf(pod, volume) !== undefined || inTreeVolume(volume) !== undefined;
 
 /** A volume as it counts toward a limit. */
 interface CountedVolume {

@@ -4,7 +4,8 @@
 import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
 import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../volume/api.js";
-import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
+import type { ClusterInfo } from "./cluster-info.js";
+import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** Looks up a namespace's labels, which are needed for affinity terms with a `namespaceSelector`. */
 export type NamespaceLabels = (name: string) => Readonly<Record<string, string>> | undefined;

@@ -3,10 +3,12 @@
  * While its binding is in progress, a pod is "assumed": the cache already counts it on the chosen node.
  */
 import type { Client } from "../../client/client.js";
-import type { DecisionNotes, DecisionStatement, NamedObject } from "../../client/component/journal.js";
-import type { ControllerContext, RunningController, Timer } from "../../client/component/types.js";
+import type { Timer } from "../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createEventSeriesRecorder, type EventSeriesRecorder } from "../../client/events/series.js";
+import type { DecisionNotes, DecisionStatement } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import {
   addClaimIndex,

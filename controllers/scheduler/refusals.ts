@@ -4,8 +4,8 @@
  */
 import { formatLabelSelector } from "../../api/kinds/labels.js";
 import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
-import { say } from "../../client/component/phrase.js";
-import type { Refusal, Shortfall } from "../../client/component/refusals.js";
+import { say } from "../../client/explanations/phrase.js";
+import type { Refusal, Shortfall } from "../../client/explanations/refusals.js";
 import { fitsNodeAffinity, nodeSelectorMatches, untoleratedTaint } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
 import { claimClass, type PersistentVolume, type Pod } from "../volume/api.js";

@@ -6,11 +6,12 @@
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { Pod } from "../volume/api.js";
+import type { ClusterInfo } from "./cluster-info.js";
 import type { DefaultSelector } from "./default-selector.js";
 import type { SchedulingContext } from "./filters.js";
 import type { PodsByNode } from "./matching-pods.js";
 import { matchesNodeAffinity } from "./node-affinity.js";
-import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
+import type { NodeInfo, PodInfo } from "./node-info.js";
 import { hasTopologyLabels, spreadConstraints } from "./spread.js";
 
 const DEFAULT_CONSTRAINTS = [

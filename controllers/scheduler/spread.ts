@@ -5,9 +5,10 @@ import type { Features } from "../../api/kinds/releases/types.js";
 import type { TopologySpreadConstraint } from "../../api/kinds/schema/api/core.v1.js";
 import { untoleratedTaint } from "../../client/helpers/nodes.js";
 import type { Pod } from "../volume/api.js";
+import type { ClusterInfo } from "./cluster-info.js";
 import type { PodMatcher, PodsByNode } from "./matching-pods.js";
 import { matchesNodeAffinity } from "./node-affinity.js";
-import type { ClusterInfo, NodeInfo } from "./node-info.js";
+import type { NodeInfo } from "./node-info.js";
 
 export interface SpreadConstraint extends PodMatcher {
   readonly topologyKey: string;

@@ -5,8 +5,9 @@ import { sumBy } from "../runtime/collections.js";
 import { quantityToNumber } from "../volume/amount.js";
 import { claimClass, type PersistentVolumeClaim } from "../volume/api.js";
 import { findCapacity, reportsCapacity } from "./capacity.js";
+import type { VolumeListers } from "./listers.js";
 import type { NodeInfo } from "./node-info.js";
-import type { VolumeChoice, VolumeListers } from "./volumes.js";
+import type { VolumeChoice } from "./volumes.js";
 
 const requestedBytes = (claim: PersistentVolumeClaim): number =>
   quantityToNumber(claim.spec.resources?.requests?.storage);

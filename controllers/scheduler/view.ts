@@ -23,13 +23,14 @@ import {
   type StorageClass,
   volumeClass,
 } from "../volume/api.js";
+import { ClusterInfo } from "./cluster-info.js";
 import { csiListers, watchCsi } from "./csi.js";
 import { createDefaultSelector } from "./default-selector.js";
 import { declaredFeatures } from "./features.js";
 import type { SchedulingChoice, SchedulingContext } from "./filters.js";
 import { type ClusterChangeListener, changeHandlers, isEqual } from "./hints.js";
 import { DeviceInventory } from "./inventory.js";
-import { ClusterInfo, type PodInfo } from "./node-info.js";
+import type { PodInfo } from "./node-info.js";
 import { Nominations } from "./nominations.js";
 
 /** Indexes volumes by storage class and claim reference. */

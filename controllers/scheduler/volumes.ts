@@ -6,7 +6,6 @@
 import { BETA_REGION_LABEL, BETA_ZONE_LABEL, REGION_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { BETA_TO_GA } from "../../api/kinds/validation/node-labels.js";
-import { memoize } from "../../api/machinery/memoize.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
 import { quantityToNumber } from "../volume/amount.js";
 import {
@@ -24,36 +23,9 @@ import {
   type StorageClass,
 } from "../volume/api.js";
 import { findMatchingVolume, requestedStorage, volumeFitsNode } from "../volume/match.js";
-import { type CapacityListers, hasEnoughCapacity } from "./capacity.js";
-import type { VolumeLimitListers } from "./limits.js";
+import { hasEnoughCapacity } from "./capacity.js";
+import type { VolumeListers } from "./listers.js";
 import type { NodeInfo } from "./node-info.js";
-
-/** Claims, volumes and classes as the scheduler sees them, including its own decisions that are not written yet. */
-export interface VolumeListers extends CapacityListers, VolumeLimitListers {
-  claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
-  volume(name: string): PersistentVolume | undefined;
-  storageClass(name: string): StorageClass | undefined;
-  /**
-   * Returns candidate volumes for a claim, including all volumes of its class that are available or pre-bound to it.
-   */
-  volumesFor(claim: PersistentVolumeClaim): readonly PersistentVolume[];
-  /** Whether a scheduled pod uses the claim. The key is `namespace/name`. */
-  claimInUse(key: string): boolean;
-}
-
-/** Caches the lookups for one scheduling cycle, which repeats them for hundreds of nodes. */
-export function withCache(listers: VolumeListers): VolumeListers {
-  const claimsIn = memoize((namespace: string) => memoize((name: string) => listers.claim(namespace, name)));
-  return {
-    ...listers,
-    claim: (namespace, name) => claimsIn(namespace)(name),
-    volume: memoize(listers.volume),
-    storageClass: memoize(listers.storageClass),
-    volumesFor: memoize(listers.volumesFor),
-    driver: memoize(listers.driver),
-    capacities: memoize(listers.capacities),
-  };
-}
 
 export interface PodClaims {
   readonly bound: readonly PersistentVolumeClaim[];

@@ -2,7 +2,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import type { ConfigMap, Namespace, ServiceAccount } from "../../api/kinds/schema/api/core.v1.js";
 import { CONFIG_MAPS, NAMESPACES, SERVICE_ACCOUNTS } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/controller/types.js";
 import { ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { ROOT_CA_NAME, rootCAConfigMap, rootCAIsCorrect } from "./plan.js";

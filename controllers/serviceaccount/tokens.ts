@@ -2,7 +2,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import type { Secret, ServiceAccount } from "../../api/kinds/schema/api/core.v1.js";
 import { SECRETS, SERVICE_ACCOUNTS } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/controller/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { belongsTo, isTokenSecret, needsUpdate, serviceAccountNameOf, withoutSecret, withTokenData } from "./plan.js";

@@ -8,7 +8,7 @@ import { findServiceCIDRsOf, overlappingCIDRNames } from "../../api/kinds/networ
 import type { IPAddress, ServiceCIDR } from "../../api/kinds/schema/api/networking.v1.js";
 import { IP_ADDRESSES, SERVICE_CIDRS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";

@@ -4,8 +4,10 @@
  * `next` is the next timed event.
  */
 import type { Pod, StatefulSet } from "../../client/api.js";
-import { kubectlDelete } from "../../client/component/commands.js";
-import { type DecisionStatement, type NamedObject, refOf } from "../../client/component/journal.js";
+import { isAlreadyExists, isInvalid } from "../../client/errors.js";
+import { kubectlDelete } from "../../client/explanations/commands.js";
+import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import {
   advise,
   deletingPods,
@@ -13,8 +15,7 @@ import {
   joinPhrases,
   type Phrase,
   say,
-} from "../../client/component/phrase.js";
-import { isAlreadyExists, isInvalid } from "../../client/errors.js";
+} from "../../client/explanations/phrase.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
 import { explainRejectedWrite, explainUnavailablePods, formatNameList } from "../runtime/explanations.js";
 import { type Blocker, isMissing, MAX_NAMED_PODS, type StatefulSetReplica } from "./blockers.js";

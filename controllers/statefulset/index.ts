@@ -8,7 +8,7 @@ import {
   type StatefulSet,
 } from "../../client/api.js";
 import { CHANGES_ONLY } from "../../client/client.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
 import { createWorkQueue, podCountBy, toRunningController } from "../../client/workqueue/work-queue.js";
 import { enqueueOwnersHandler } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";

@@ -11,7 +11,7 @@ import {
   splitKey,
   withGvk,
 } from "../../client/api.js";
-import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
+import type { Reconcile, ReconcileResult } from "../../client/controller/types.js";
 import { aggregateErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { nextAvailabilityCheck } from "../../client/helpers/pod-util.js";

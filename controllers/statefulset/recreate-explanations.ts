@@ -1,7 +1,7 @@
 /** Explains the Recreate update strategy for `mockube why`. */
 import type { Pod, StatefulSet } from "../../client/api.js";
-import { type DecisionStatement, podRef, refOf } from "../../client/component/journal.js";
-import { say } from "../../client/component/phrase.js";
+import { type DecisionStatement, podRef, refOf } from "../../client/explanations/journal.js";
+import { say } from "../../client/explanations/phrase.js";
 import { formatNameList } from "../runtime/explanations.js";
 import { MAX_NAMED_PODS } from "./blockers.js";
 import { isOrdinalInRange, podName } from "./identity.js";

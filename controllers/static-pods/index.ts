@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { MIRROR_POD_ANNOTATION } from "../../api/kinds/core/pod/annotations.js";
 import { NODES, type Node, PODS, type Pod } from "../../client/api.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
 import { ADDON_ANNOTATION } from "../../client/helpers/addons.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 

@@ -7,8 +7,8 @@ import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiext
 import type { StorageVersionMigration } from "../../api/kinds/schema/api/storagemigration.v1.js";
 import { migratedResourceName } from "../../api/kinds/storagemigration/storageversionmigration/index.js";
 import type { Client, Informer, ResourceClient } from "../../client/client.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { Controller, ControllerContext, ReconcileResult } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller, ControllerContext, ReconcileResult } from "../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isConflict, isNotFound, isTransient } from "../../client/errors.js";
 import { formatTimestamp, parseTime } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";

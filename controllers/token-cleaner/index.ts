@@ -1,8 +1,8 @@
 import { bootstrapExpiry, isBootstrapSecret } from "../../api/kinds/core/secret/bootstrap-token.js";
 import type { Secret } from "../../api/kinds/schema/api/core.v1.js";
 import { keyOf, SECRETS, splitKey } from "../../client/api.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { Controller } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 

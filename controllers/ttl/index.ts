@@ -1,6 +1,6 @@
 import { NODES, type Node } from "../../client/api.js";
-import { controllerClient } from "../../client/component/context.js";
-import type { Controller } from "../../client/component/types.js";
+import { controllerClient } from "../../client/controller/context.js";
+import type { Controller } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { nodeTtl, TTL_ANNOTATION } from "../../client/helpers/node-ttl.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";

@@ -1,7 +1,7 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { typedResource } from "../../api/kinds/resources.js";
 import type { ValidatingAdmissionPolicy } from "../../api/kinds/schema/api/admissionregistration.v1.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import type { Controller, ControllerContext, RunningController } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { planStatus } from "./plan.js";

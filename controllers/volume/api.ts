@@ -19,8 +19,8 @@ import {
   withGvk,
 } from "../../client/api.js";
 import type { ResourceRef } from "../../client/client.js";
+import { PROVISIONED_BY } from "../../client/disks/disk-identity.js";
 import { migratedDriver } from "../../client/helpers/attachable-volumes.js";
-import { PROVISIONED_BY } from "../../client/helpers/disk-identity.js";
 
 export {
   keyOf,

@@ -1,7 +1,7 @@
 /** Suggests a fix for a claim that is pending because the cluster has no default StorageClass. */
 
 import { DEFAULT_CLASS_ANNOTATION, isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
-import type { ClusterCommandWords } from "../../client/component/commands.js";
+import type { ClusterCommandWords } from "../../client/explanations/commands.js";
 import type { PersistentVolumeClaim, StorageClass } from "./api.js";
 
 /**

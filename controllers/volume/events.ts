@@ -2,7 +2,7 @@
 
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { Informer } from "../../client/client.js";
-import type { WorkQueue } from "../../client/component/types.js";
+import type { WorkQueue } from "../../client/controller/types.js";
 import {
   claimKeysOf,
   hasFinalizer,

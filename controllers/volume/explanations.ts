@@ -2,10 +2,11 @@
 
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { VolumeAttachment } from "../../client/api.js";
-import { command } from "../../client/component/commands.js";
-import { type DecisionStatement, type NamedObject, podRef, refOf } from "../../client/component/journal.js";
-import { advise, type PhraseValue, say, verbatim } from "../../client/component/phrase.js";
-import { USAGE } from "../../client/component/usage.js";
+import { command } from "../../client/explanations/commands.js";
+import { type DecisionStatement, podRef, refOf } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { advise, type PhraseValue, say, verbatim } from "../../client/explanations/phrase.js";
+import { USAGE } from "../../client/explanations/usage.js";
 import {
   claimClass,
   NO_PROVISIONER,

@@ -3,16 +3,17 @@
  * modification, and claims of ephemeral volumes. This file only connects informers, queues and reconcilers.
  */
 
-import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
+import type { Timer } from "../../client/component/types.js";
 import type {
   Controller,
   ControllerContext,
   Reconcile,
   RunningController,
-  Timer,
   WorkQueue,
-} from "../../client/component/types.js";
+} from "../../client/controller/types.js";
 import { errorMessage } from "../../client/errors.js";
+import type { DecisionStatement } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../runtime/served-resources.js";
 import {

@@ -6,7 +6,7 @@
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type { Features } from "../../api/kinds/releases/types.js";
 import { compareQuantity } from "../../api/machinery/quantity.js";
-import type { Shortfall } from "../../client/component/refusals.js";
+import type { Shortfall } from "../../client/explanations/refusals.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
 import { quantityToNumber } from "./amount.js";

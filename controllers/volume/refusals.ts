@@ -2,8 +2,8 @@
 import type { NodeSelector } from "../../api/kinds/schema/api/core.v1.js";
 import { NODES, PERSISTENT_VOLUMES, STORAGE_CLASSES } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
-import { type PhraseValue, say } from "../../client/component/phrase.js";
-import type { Refusal, Shortfall } from "../../client/component/refusals.js";
+import { type PhraseValue, say } from "../../client/explanations/phrase.js";
+import type { Refusal, Shortfall } from "../../client/explanations/refusals.js";
 import { nodeTermMatches, type SelectableNode } from "../../client/helpers/nodes.js";
 import { claimClass, type PersistentVolume, type PersistentVolumeClaim } from "./api.js";
 import { findMismatches, volumeFitsNode } from "./match.js";

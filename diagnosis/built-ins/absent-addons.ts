@@ -1,8 +1,8 @@
 /** Explains why a cluster lacks the CoreDNS and kube-proxy of a real one. Only the environment `kind-full` has them. */
 
 import type { ApiObject } from "../../api/kinds/object.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
-import { USAGE } from "../../client/component/usage.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
+import { USAGE } from "../../client/explanations/usage.js";
 import type { CheckContext } from "../context.js";
 import { findBuiltIn } from "./objects.js";
 

@@ -1,8 +1,8 @@
 import type { StorageClass } from "../../api/kinds/schema/api/storage.v1.js";
 import { DEFAULT_CLASS_ANNOTATION, isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { PersistentVolumeClaim } from "../../client/api.js";
-import { kubectl } from "../../client/component/commands.js";
-import { say } from "../../client/component/phrase.js";
+import { kubectl } from "../../client/explanations/commands.js";
+import { say } from "../../client/explanations/phrase.js";
 import { claimClass } from "../../controllers/volume/api.js";
 import { needsDefaultClass } from "../../controllers/volume/default-class.js";
 import type { CheckContext } from "../context.js";

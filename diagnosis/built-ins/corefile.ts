@@ -1,6 +1,6 @@
 /** Explains why DNS may not answer for a name that the cluster's objects do define. */
 
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import type { NetworkCause } from "../network/endpoints.js";
 import { describeDamage, findBuiltIn, restore } from "./objects.js";

@@ -2,9 +2,10 @@
 
 import type { ApiObject } from "../../api/kinds/object.js";
 import { RBAC_GROUP } from "../../api/kinds/rbac/common.js";
-import { kubectlCreate, kubectlWithManifest } from "../../client/component/commands.js";
-import { isSameObject, type NamedObject, refOf } from "../../client/component/journal.js";
-import { advise, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import { kubectlCreate, kubectlWithManifest } from "../../client/explanations/commands.js";
+import { isSameObject, refOf } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { advise, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 
 /** A complete manifest. */

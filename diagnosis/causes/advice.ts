@@ -1,7 +1,6 @@
 import type { Container, ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { PersistentVolumeClaim, Pod } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import type { Fix, Phrase } from "../../client/component/phrase.js";
+import type { Fix, NamedObject, Phrase } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { ObservedRun } from "../../kubelet/pod/refusals.js";

@@ -3,7 +3,8 @@
  * fails can be any of them.
  */
 import type { Pod } from "../../client/api.js";
-import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
+import type { ControllerDecision } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { MAX_NAMES_SHOWN } from "../../controllers/runtime/explanations.js";

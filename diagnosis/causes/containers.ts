@@ -3,7 +3,7 @@
 import type { ContainerStateTerminated, Probe } from "../../api/kinds/schema/api/core.v1.js";
 import { shorten } from "../../api/machinery/shorten.js";
 import type { Pod } from "../../client/api.js";
-import { advise, type Fix, type Phrase, say, verbatim, withError } from "../../client/component/phrase.js";
+import { advise, type Fix, type Phrase, say, verbatim, withError } from "../../client/explanations/phrase.js";
 import { ANNOTATION_PREFIX } from "../../kubelet/placeholder/annotations.js";
 import type { ContainerEvidence, ProbeFailure } from "../../kubelet/pod/evidence.js";
 import { nameOf } from "../cause-id.js";

@@ -1,4 +1,4 @@
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import { maskSecrets } from "../secret-masking.js";
 import type { InspectedContainer } from "./advice.js";

@@ -4,7 +4,7 @@ import { correctTypo } from "../../api/kinds/nearest.js";
 import { LIMIT_RANGES } from "../../api/kinds/resources.js";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import { type Pod, SERVICES } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { expandReferences } from "../../kubelet/launch-config/expand.js";
 import { serviceVariables } from "../../kubelet/launch-config/services.js";
 import type { CheckContext } from "../context.js";

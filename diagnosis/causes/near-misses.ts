@@ -2,7 +2,7 @@
 
 import { correctTypo } from "../../api/kinds/nearest.js";
 import { isWithin } from "../../api/machinery/paths.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { RunEvidence } from "../../simulation/container/index.js";
 import type { CheckContext } from "../context.js";
 import { findInnermostMount } from "../data/server-directory.js";

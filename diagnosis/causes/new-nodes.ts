@@ -3,9 +3,9 @@
 import { isDeepStrictEqual } from "node:util";
 import { HOSTNAME_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import { NODES, type Pod } from "../../client/api.js";
-import { command } from "../../client/component/commands.js";
-import { advise, type Fix } from "../../client/component/phrase.js";
-import type { Refusal } from "../../client/component/refusals.js";
+import { command } from "../../client/explanations/commands.js";
+import { advise, type Fix } from "../../client/explanations/phrase.js";
+import type { Refusal } from "../../client/explanations/refusals.js";
 import { fitsNodeAffinity, nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";

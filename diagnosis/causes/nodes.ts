@@ -1,6 +1,6 @@
 import type { Node } from "../../client/api.js";
-import { command } from "../../client/component/commands.js";
-import { advise, type Fix } from "../../client/component/phrase.js";
+import { command } from "../../client/explanations/commands.js";
+import { advise, type Fix } from "../../client/explanations/phrase.js";
 import { isStopped } from "../../kubelet/node/status.js";
 
 /** Says how to make a node accept pods again. */

@@ -1,6 +1,6 @@
 /** Explains a password that a database server found to differ from the one in its data directory. */
 
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { ContainerEvidence, ProbeFailure } from "../../kubelet/pod/evidence.js";
 import type { StalePassword } from "../../simulation/container/index.js";
 import type { CheckContext } from "../context.js";

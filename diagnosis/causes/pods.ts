@@ -3,9 +3,9 @@
 import { posix } from "node:path";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import { command } from "../../client/component/commands.js";
-import type { ControllerDecision } from "../../client/component/journal.js";
-import { advise, incidental, type Phrase, say, withError } from "../../client/component/phrase.js";
+import { command } from "../../client/explanations/commands.js";
+import type { ControllerDecision } from "../../client/explanations/journal.js";
+import { advise, incidental, type Phrase, say, withError } from "../../client/explanations/phrase.js";
 import { createErrorMessage, runcErrorMessage, startErrorMessage } from "../../kubelet/pod/runtime-errors.js";
 import { findTokenOverflows, isMemoryLimitTooLow } from "../../kubelet/volume-manager/memory.js";
 import { LAUNCHER_PREFIX } from "../../simulation/container/index.js";

@@ -3,8 +3,8 @@
 import { matchesLabelSet } from "../../api/kinds/labels.js";
 import type { Container, PodSpec, Service } from "../../api/kinds/schema/api/core.v1.js";
 import { type Pod, SERVICES } from "../../client/api.js";
-import { formatPatch } from "../../client/component/commands.js";
-import { advise, type Fix, say } from "../../client/component/phrase.js";
+import { formatPatch } from "../../client/explanations/commands.js";
+import { advise, type Fix, say } from "../../client/explanations/phrase.js";
 import type { ProbeFailure } from "../../kubelet/pod/evidence.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
 import type { Place } from "../../simulation/container/index.js";

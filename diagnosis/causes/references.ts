@@ -1,9 +1,9 @@
 /** Explains a pod that cannot be created, scheduled or started, because something that it names does not exist. */
 
 import type { Pod } from "../../client/api.js";
-import type { ControllerDecision } from "../../client/component/journal.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
-import { USAGE } from "../../client/component/usage.js";
+import type { ControllerDecision } from "../../client/explanations/journal.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
+import { USAGE } from "../../client/explanations/usage.js";
 import { causeIdOf } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
 import { formatList, formatObject } from "../finding.js";

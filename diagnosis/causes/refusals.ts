@@ -1,6 +1,6 @@
 /** Adds a container's refusals to the advice about it. ../network and ../refusals explain each kind. */
 
-import { advise, deleting, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import { advise, deleting, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { isSameTarget } from "../../kubelet/containers/drivers/refusals.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";

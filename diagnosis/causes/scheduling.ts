@@ -2,10 +2,17 @@
 
 import { isKind } from "../../api/kinds/conventions.js";
 import { NODES, type Pod } from "../../client/api.js";
-import { command, kubectlPatch } from "../../client/component/commands.js";
-import type { ControllerDecision } from "../../client/component/journal.js";
-import { advise, type Fix, joinPhrases, type Phrase, phraseValuesEqual, say } from "../../client/component/phrase.js";
-import type { Refusal, Shortfall } from "../../client/component/refusals.js";
+import { command, kubectlPatch } from "../../client/explanations/commands.js";
+import type { ControllerDecision } from "../../client/explanations/journal.js";
+import {
+  advise,
+  type Fix,
+  joinPhrases,
+  type Phrase,
+  phraseValuesEqual,
+  say,
+} from "../../client/explanations/phrase.js";
+import type { Refusal, Shortfall } from "../../client/explanations/refusals.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import type { Informers } from "../../client/index.js";
 import { formatNameList } from "../../controllers/runtime/explanations.js";

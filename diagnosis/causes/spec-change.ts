@@ -3,8 +3,9 @@
 import { isKind } from "../../api/kinds/conventions.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import type { CronJob, Pod, StatefulSet } from "../../client/api.js";
-import { kubectl, kubectlDelete, kubectlPatch } from "../../client/component/commands.js";
-import { type NamedObject, podRef } from "../../client/component/journal.js";
+import { kubectl, kubectlDelete, kubectlPatch } from "../../client/explanations/commands.js";
+import { podRef } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import {
   advise,
   deleting,
@@ -13,7 +14,7 @@ import {
   type Phrase,
   rollingOut,
   say,
-} from "../../client/component/phrase.js";
+} from "../../client/explanations/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { ordinalOf, revisionOf, startOrdinal } from "../../controllers/statefulset/identity.js";

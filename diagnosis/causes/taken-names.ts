@@ -3,8 +3,8 @@
 import { formatLabelSelector, labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import { formatLabels } from "../../api/kinds/printing.js";
 import { PODS, type Pod, STATEFUL_SETS } from "../../client/api.js";
-import type { ControllerDecision } from "../../client/component/journal.js";
-import { say } from "../../client/component/phrase.js";
+import type { ControllerDecision } from "../../client/explanations/journal.js";
+import { say } from "../../client/explanations/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import type { Informers } from "../../client/index.js";
 import { nameOf } from "../cause-id.js";

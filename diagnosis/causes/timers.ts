@@ -1,7 +1,7 @@
 /** Decides whether time can end a wait. Nothing else may advise the user to wait, or to advance the clock. */
 import { PODS } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
-import { USAGE } from "../../client/component/usage.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
+import { USAGE } from "../../client/explanations/usage.js";
 import type { Informers } from "../../client/index.js";
 import { containerStatusesOf } from "../workloads.js";
 import type { RootCause } from "./index.js";

@@ -1,6 +1,6 @@
 /** States how long a container ran, and how long its probe allows. */
 import type { ContainerStateTerminated, Probe } from "../../api/kinds/schema/api/core.v1.js";
-import { incidental, type Phrase, say } from "../../client/component/phrase.js";
+import { incidental, type Phrase, say } from "../../client/explanations/phrase.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { formatTimeSpan } from "../sentence.js";
 

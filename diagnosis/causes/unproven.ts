@@ -3,7 +3,7 @@
  * message is the only evidence, so the explanation outlasts a restart of mockube.
  */
 import type { ContainerStateTerminated } from "../../api/kinds/schema/api/core.v1.js";
-import { say, verbatim } from "../../client/component/phrase.js";
+import { say, verbatim } from "../../client/explanations/phrase.js";
 import { nameOf } from "../cause-id.js";
 import type { Advice, InspectedContainer } from "./advice.js";
 

@@ -5,9 +5,9 @@ import type {
   ValidatingWebhookConfiguration,
 } from "../../api/kinds/schema/api/admissionregistration.v1.js";
 import { SERVICES } from "../../client/api.js";
-import { formatPatch, kubectl } from "../../client/component/commands.js";
-import { type ControllerDecision, refOf } from "../../client/component/journal.js";
-import { advise, inEnglish, say } from "../../client/component/phrase.js";
+import { formatPatch, kubectl } from "../../client/explanations/commands.js";
+import { type ControllerDecision, refOf } from "../../client/explanations/journal.js";
+import { advise, inEnglish, say } from "../../client/explanations/phrase.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import type { CheckContext } from "../context.js";

@@ -1,7 +1,7 @@
 /** Decides why a claim is being deleted. The evidence, such as its owner, disappears with the claim. */
 import { storedKind } from "../../api/kinds/kind.js";
 import type { ApiObject, OwnerReference, PersistentVolumeClaim } from "../../client/api.js";
-import { refOf } from "../../client/component/journal.js";
+import { refOf } from "../../client/explanations/journal.js";
 import type { Informers } from "../../client/index.js";
 import type { CheckContext } from "../context.js";
 import {

@@ -1,7 +1,8 @@
 /** Words the findings about data that is no longer mounted. */
 import { groupBy } from "../../api/machinery/lists.js";
-import { isSameObject, type NamedObject } from "../../client/component/journal.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { isSameObject } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import { nameFrom } from "../cause-id.js";
 import { objectRef } from "../causes/advice.js";

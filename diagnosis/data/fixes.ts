@@ -1,6 +1,6 @@
 /** Says what to do about data that a workload no longer finds, and about changed passwords. */
-import type { NamedObject } from "../../client/component/journal.js";
-import { advise, editingManifests, type Fix, joinPhrases, rollingOut, say } from "../../client/component/phrase.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { advise, editingManifests, type Fix, joinPhrases, rollingOut, say } from "../../client/explanations/phrase.js";
 import { formatList, formatObject } from "../finding.js";
 import { either, inSteps } from "../fix-steps.js";
 import { IGNORE_WARNINGS } from "../ignored.js";

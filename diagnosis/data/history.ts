@@ -13,10 +13,10 @@ import {
   type Pod,
   SECRETS,
 } from "../../client/api.js";
-import { refOf } from "../../client/component/journal.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
+import { hasUserPath, PROVISIONED_BY } from "../../client/disks/disk-identity.js";
+import { refOf } from "../../client/explanations/journal.js";
 import { configReferences, containersWithFields } from "../../client/helpers/config-references.js";
-import { hasUserPath, PROVISIONED_BY } from "../../client/helpers/disk-identity.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { CHANGES_ONLY } from "../../client/index.js";

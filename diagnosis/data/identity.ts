@@ -1,6 +1,6 @@
 /** Decides which record of the history belongs to a volume. Pure. */
 import type { PersistentVolume } from "../../client/api.js";
-import { identifyDisk, PROVISIONED_BY } from "../../client/helpers/disk-identity.js";
+import { identifyDisk, PROVISIONED_BY } from "../../client/disks/disk-identity.js";
 import { digestOf } from "./credentials.js";
 import type { VolumeRecord } from "./records.js";
 

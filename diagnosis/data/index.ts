@@ -1,7 +1,7 @@
 /** Reports what changes have done to the data on persistent volumes. No finding ever says that data is safe. */
 
 import { NAMESPACES } from "../../client/api.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import { formatObject, type RawFinding } from "../finding.js";
 import { IGNORE_WARNINGS, ignoredCodesOf, isIgnored } from "../ignored.js";

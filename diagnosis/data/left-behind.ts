@@ -2,9 +2,9 @@
 
 import { isKind } from "../../api/kinds/conventions.js";
 import { PODS, type Pod } from "../../client/api.js";
-import { isSameObject } from "../../client/component/journal.js";
+import { PROVISIONED_BY } from "../../client/disks/disk-identity.js";
+import { isSameObject } from "../../client/explanations/journal.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
-import { PROVISIONED_BY } from "../../client/helpers/disk-identity.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { isOrdinalInRange, podName, replicasOf, startOrdinal } from "../../controllers/statefulset/identity.js";
 import { findRemoval, isSameInstallation } from "../helm-records.js";

@@ -4,7 +4,7 @@ import { isSidecar } from "../../api/kinds/core/pod/visit.js";
 import type { Container, VolumeMount } from "../../api/kinds/schema/api/core.v1.js";
 import { isWithin } from "../../api/machinery/paths.js";
 import type { Pod } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { expandReferences } from "../../kubelet/launch-config/expand.js";
 import { metadataField } from "../../kubelet/launch-config/fields.js";
 import type { ConfigLookup } from "../../kubelet/pod/start-inputs.js";

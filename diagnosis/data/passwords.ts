@@ -1,8 +1,8 @@
 /** Finds the passwords that have changed since the data on a volume was initialized. */
 import { groupBy } from "../../api/machinery/lists.js";
 import { type ApiObject, PODS, type Pod } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import { say } from "../../client/component/phrase.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
 import { causeIdOf } from "../cause-id.js";

@@ -3,7 +3,7 @@
 import { isKind } from "../../api/kinds/conventions.js";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { PersistentVolume, Pod } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";

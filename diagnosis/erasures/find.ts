@@ -1,9 +1,10 @@
 /** Finds the files that only an obstacle still keeps. Whoever removes that obstacle erases them. */
 import { isKind } from "../../api/kinds/conventions.js";
 import type { PersistentVolumeClaim } from "../../client/api.js";
-import { kubectlPatch } from "../../client/component/commands.js";
-import { type NamedObject, refOf } from "../../client/component/journal.js";
-import { advise, type Phrase, say } from "../../client/component/phrase.js";
+import { kubectlPatch } from "../../client/explanations/commands.js";
+import { refOf } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { advise, type Phrase, say } from "../../client/explanations/phrase.js";
 import { explainAutoscaler } from "../../controllers/horizontalpodautoscaler/explanations.js";
 import type { Autoscaler } from "../../controllers/horizontalpodautoscaler/plan.js";
 import { AUTOSCALERS } from "../../controllers/horizontalpodautoscaler/reconcile.js";

@@ -1,7 +1,8 @@
 /** Foresees what Helm deletes once a command that is waiting goes on, or an upgrade that has failed succeeds. */
 import { storedKind } from "../../api/kinds/kind.js";
-import { type NamedObject, refOf } from "../../client/component/journal.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { refOf } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
 import {

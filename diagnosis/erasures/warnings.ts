@@ -3,8 +3,9 @@
  * every answer about their namespace gets the warning, whatever its question was.
  */
 import { NAMESPACES } from "../../client/api.js";
-import { isSameObject, type NamedObject } from "../../client/component/journal.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { isSameObject } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";

@@ -1,6 +1,6 @@
 /** Translates what an object waits for: the chains of reasons, and the root causes at their ends. */
 import { escapeControlCharacters } from "../../api/kinds/text.js";
-import { formatPhraseValue, type Phrase, phraseValuesEqual } from "../../client/component/phrase.js";
+import { formatPhraseValue, type Phrase, phraseValuesEqual } from "../../client/explanations/phrase.js";
 import { describeCause, findRootCauses, type RootCause } from "../causes/index.js";
 import { qualifyWait } from "../causes/timers.js";
 import { listErasureWarnings } from "../erasures/warnings.js";

@@ -1,7 +1,7 @@
 /** Describes an object that waits for nothing. */
 import { isKind } from "../../api/kinds/conventions.js";
 import type { Kind } from "../../api/kinds/kind.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { hasRules } from "../inspect.js";
 import { objectPhrase } from "../sentence.js";
 import type { CheckSubject } from "../workloads.js";

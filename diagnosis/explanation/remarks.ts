@@ -1,5 +1,5 @@
 /** Collects what an answer adds below its causes and findings. */
-import type { Phrase } from "../../client/component/phrase.js";
+import type { Phrase } from "../../client/explanations/phrase.js";
 import { describeAssumedUsage } from "../assumed-usage.js";
 import { addLog } from "../log-excerpt.js";
 import { describeClientRefusals } from "../refusals/clients.js";

@@ -1,6 +1,6 @@
 /** Lays out the text of `mockube why`. Its first line is the answer. */
 import { escapeControlCharacters } from "../../api/kinds/text.js";
-import type { Phrase } from "../../client/component/phrase.js";
+import type { Phrase } from "../../client/explanations/phrase.js";
 import { describeEffects } from "../causes/index.js";
 import { type Finding, formatFinding, formatHeadline, formatLog, formatTarget } from "../finding.js";
 import { FixPrinter } from "../fix-steps.js";

@@ -1,5 +1,5 @@
 import type { Kind } from "../../api/kinds/kind.js";
-import type { NamedObject } from "../../client/component/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import type { Finding } from "../finding.js";
 import type { FixStep } from "../fix-steps.js";

@@ -1,5 +1,5 @@
 /** Translates explanations into Korean. */
-import { formatPhraseValue, type Phrase } from "../../client/component/phrase.js";
+import { formatPhraseValue, type Phrase } from "../../client/explanations/phrase.js";
 import { resolveParticles } from "./particles.js";
 import { KOREAN } from "./phrases.js";
 

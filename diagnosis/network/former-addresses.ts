@@ -1,6 +1,6 @@
 /** Remembers the addresses of deleted pods, because programs often keep an address that they have once learned. */
 import { PODS, type Pod } from "../../client/api.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller } from "../../client/controller/types.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { CHANGES_ONLY } from "../../client/index.js";
 import { toRunningController } from "../../client/workqueue/work-queue.js";

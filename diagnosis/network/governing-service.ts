@@ -1,8 +1,8 @@
 /** The fixes for a StatefulSet whose pods get no DNS names. */
 import type { StatefulSet } from "../../client/api.js";
-import { kubectlCreate } from "../../client/component/commands.js";
-import { refOf } from "../../client/component/journal.js";
-import { advise, type Fix } from "../../client/component/phrase.js";
+import { kubectlCreate } from "../../client/explanations/commands.js";
+import { refOf } from "../../client/explanations/journal.js";
+import { advise, type Fix } from "../../client/explanations/phrase.js";
 import { recreate } from "../causes/spec-change.js";
 import { formatObject } from "../finding.js";
 import { inSteps } from "../fix-steps.js";

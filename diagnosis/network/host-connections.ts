@@ -1,6 +1,6 @@
 /** Explains a failed lookup or connection of `cluster.fetch` or `dns query`, which no container has recorded. */
 import type { Pod } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { NetworkRefusal } from "../../simulation/container/index.js";
 import { describeCause, findChains, findRootCauses } from "../causes/index.js";
 import type { CheckContext } from "../context.js";

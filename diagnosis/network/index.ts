@@ -2,7 +2,7 @@
 
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
-import { type Phrase, type PhraseValue, say } from "../../client/component/phrase.js";
+import { type Phrase, type PhraseValue, say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { servicesAt } from "../../kubelet/kube-proxy/index.js";

@@ -6,9 +6,9 @@
 import { matchesLabelSet } from "../../api/kinds/labels.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { NAMESPACES, PODS, type Pod, SERVICES, STATEFUL_SETS, type StatefulSet } from "../../client/api.js";
-import { kubectlDelete } from "../../client/component/commands.js";
-import { refOf } from "../../client/component/journal.js";
-import { advise, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import { kubectlDelete } from "../../client/explanations/commands.js";
+import { refOf } from "../../client/explanations/journal.js";
+import { advise, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { isOrdinalInRange, ordinalOf, parentAndOrdinal, replicasOf } from "../../controllers/statefulset/identity.js";

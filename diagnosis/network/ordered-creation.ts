@@ -1,8 +1,8 @@
 /** Explains a pod that waits for a peer which its StatefulSet creates only once that pod is Ready. */
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { StatefulSet } from "../../client/api.js";
-import { refOf } from "../../client/component/journal.js";
-import { say } from "../../client/component/phrase.js";
+import { refOf } from "../../client/explanations/journal.js";
+import { say } from "../../client/explanations/phrase.js";
 import { inSteps } from "../fix-steps.js";
 import { listTemplateClaims } from "../storage/lookup.js";
 import { followRecipe } from "../storage/recipes.js";

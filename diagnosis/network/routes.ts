@@ -4,7 +4,8 @@ import { expectsMockube, type Gateway, type GatewayRoute, isGatewayRef } from ".
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
 import { SERVICES } from "../../client/api.js";
-import { type NamedObject, podRef } from "../../client/component/journal.js";
+import { podRef } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import { GATEWAY_PROXY, INGRESS_CONTROLLER } from "../../kubelet/network/policies/index.js";
 import type { CheckContext } from "../context.js";
 import { itemsOf } from "../items.js";

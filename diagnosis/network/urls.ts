@@ -2,10 +2,10 @@
 import { isKind } from "../../api/kinds/conventions.js";
 import type { Service, ServicePort } from "../../api/kinds/schema/api/core.v1.js";
 import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
-import { kubectl } from "../../client/component/commands.js";
-import { refOf } from "../../client/component/journal.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
-import { USAGE } from "../../client/component/usage.js";
+import { kubectl } from "../../client/explanations/commands.js";
+import { refOf } from "../../client/explanations/journal.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
+import { USAGE } from "../../client/explanations/usage.js";
 import {
   ANNOTATION_PREFIX,
   ingressClassOf,

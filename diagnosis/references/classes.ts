@@ -1,7 +1,8 @@
 /** The fix for a claim that has no volume, because its StorageClass is misspelt. */
 import { type PersistentVolumeClaim, STORAGE_CLASSES } from "../../client/api.js";
-import { type NamedObject, refOf } from "../../client/component/journal.js";
-import { advise, deleting, editingManifests, type Fix } from "../../client/component/phrase.js";
+import { refOf } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { advise, deleting, editingManifests, type Fix } from "../../client/explanations/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import { recreate } from "../causes/spec-change.js";

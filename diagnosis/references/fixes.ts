@@ -1,7 +1,7 @@
 /** The fixes for a pod or a binding that names something which does not exist. */
-import { command, kubectlPatch } from "../../client/component/commands.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import { advise, type Fix, say } from "../../client/component/phrase.js";
+import { command, kubectlPatch } from "../../client/explanations/commands.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { advise, type Fix, say } from "../../client/explanations/phrase.js";
 import { objectRef } from "../causes/advice.js";
 import { changePodSpec, recreate } from "../causes/spec-change.js";
 import type { CheckContext } from "../context.js";

@@ -11,8 +11,8 @@ import {
   type TargetRef,
 } from "../../api/kinds/gateway-api.js";
 import { NAMESPACES } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import { say } from "../../client/component/phrase.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import { formatList } from "../finding.js";
 import { isTypo } from "../similar-names.js";

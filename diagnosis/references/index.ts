@@ -1,5 +1,5 @@
 /** Reports the references in ./table.ts that lead nowhere. */
-import type { Fix } from "../../client/component/phrase.js";
+import type { Fix } from "../../client/explanations/phrase.js";
 import { causeIdOf } from "../cause-id.js";
 import type { Classification } from "../codes.js";
 import type { CheckContext } from "../context.js";

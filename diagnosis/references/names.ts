@@ -11,8 +11,8 @@ import {
   SERVICE_ACCOUNTS,
   SERVICES,
 } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import { type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Informer, ResourceRef } from "../../client/index.js";
 import { isOrdinalInRange, parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import type { ConfigObject } from "../../kubelet/pod/start-inputs.js";

@@ -1,7 +1,7 @@
 /** Checks the ports that a Service, a monitor or a NetworkPolicy expects of what it selects. */
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";

@@ -2,7 +2,7 @@
 import { formatLabelSelector, matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import { type ApiObject, NAMESPACES, type Pod, SERVICES } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { DNS_LABELS } from "../../kubelet/network/policies/index.js";
 import { formatObject } from "../finding.js";

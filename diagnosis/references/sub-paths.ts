@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import type { Volume, VolumeProjection } from "../../api/kinds/schema/api/core.v1.js";
 import { isWithin } from "../../api/machinery/paths.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import type { CheckContext } from "../context.js";
 import { formatList } from "../finding.js";

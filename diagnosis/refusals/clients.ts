@@ -1,6 +1,6 @@
 /** The connections and logins that have failed at a Service, which only its clients' records have. */
 import { PODS } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { servicesAt } from "../../kubelet/kube-proxy/index.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
 import { causeIdOf, nameFrom } from "../cause-id.js";

@@ -1,7 +1,7 @@
 /** Relates a path that a container could not use to its mounts. */
 
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
-import { incidental, type Phrase, say } from "../../client/component/phrase.js";
+import { incidental, type Phrase, say } from "../../client/explanations/phrase.js";
 import { TOKEN_MOUNT } from "../../kubelet/placeholder/ports.js";
 import type { FilePermissions, MissingCapability, Operation } from "../../simulation/container/index.js";
 import { nameFrom } from "../cause-id.js";

@@ -1,5 +1,5 @@
 /** Puts a write that has found no room down to the claim that holds its path. */
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { claimNameOf } from "../../controllers/volume/api.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
 import type { InspectedContainer } from "../causes/advice.js";

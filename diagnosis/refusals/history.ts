@@ -1,5 +1,5 @@
 /** Decides whether an operation of a container or proxy keeps failing, and describes how often it has failed. */
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
 import type { CheckContext } from "../context.js";
 import { formatTimeSpan } from "../sentence.js";

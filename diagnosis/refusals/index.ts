@@ -1,6 +1,6 @@
 /** Words one entry of a container's record of refusals. These are facts: only ../network knows fixes. */
 import { PODS, splitKey } from "../../client/api.js";
-import { incidental, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { incidental, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { servicesAt } from "../../kubelet/kube-proxy/index.js";
 import type { OperationFailure, RefusalEntry } from "../../kubelet/pod/refusals.js";
 import type { ContainerName } from "../../simulation/container/index.js";

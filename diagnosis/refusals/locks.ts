@@ -1,7 +1,7 @@
 /** Explains a lock whose holder is the old pod of a rolling update, which stays until the new pod is Ready. */
 import { isKind } from "../../api/kinds/conventions.js";
 import type { Pod } from "../../client/api.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { stopOldPodFirst } from "../causes/spec-change.js";

@@ -1,6 +1,6 @@
 /** Says where the two sides of a rejected login have the refused value from. Never prints a value. */
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
-import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { joinPhrases, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import type { LoginRefusal, LoginVariables } from "../../simulation/container/index.js";
 import { nameFrom, nameOf } from "../cause-id.js";
 import type { InspectedContainer } from "../causes/advice.js";

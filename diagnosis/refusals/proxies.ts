@@ -1,6 +1,6 @@
 /** Describes the failed requests in the proxy of an Ingress, an HTTPRoute or a Gateway. */
 import { SERVICES } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { createAddressIndex } from "../../kubelet/network/address-owners.js";
 import { causeIdOf, nameFrom } from "../cause-id.js";
 import type { CheckContext, CheckRule } from "../context.js";

@@ -1,7 +1,7 @@
 /** The refusals of containers that are ready or have completed, which no status shows. */
 
 import type { Job, Pod } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";

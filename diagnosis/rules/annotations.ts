@@ -1,7 +1,7 @@
 /** Reports simulation annotations that have no effect. Their prefix is mockube's own, so nothing else reads them. */
 import { findClosestWord } from "../../api/kinds/nearest.js";
 import type { PodSpec } from "../../api/kinds/schema/api/core.v1.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { ANNOTATION_PREFIX } from "../../kubelet/placeholder/annotations.js";
 import type { CheckRule } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";

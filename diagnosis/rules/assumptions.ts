@@ -4,7 +4,7 @@ import { posix } from "node:path";
 import type { Container, Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { quantityValue } from "../../api/machinery/quantity.js";
 import { type Pod, SERVICES } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { findImageProfile } from "../../kubelet/images/index.js";
 import { stopSignalOf } from "../../kubelet/launch-config/stop-signal.js";

@@ -1,7 +1,7 @@
 /** Reports an autoscaler whose controller has found that it cannot work. */
 
 import { METRICS_API_SERVICE_NAME } from "../../api/kinds/metrics/index.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { explainAutoscaler } from "../../controllers/horizontalpodautoscaler/explanations.js";
 import type { Autoscaler } from "../../controllers/horizontalpodautoscaler/plan.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";

@@ -1,4 +1,4 @@
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import type { CheckRule } from "../context.js";
 
 /** Reports a rejected Corefile. It is no error, because the real CoreDNS has plugins that mockube lacks. */

@@ -4,7 +4,7 @@ import { posix } from "node:path";
 import { isKind } from "../../api/kinds/conventions.js";
 import type { Container, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 import { isWithin } from "../../api/machinery/paths.js";
-import { advise, type Fix, say } from "../../client/component/phrase.js";
+import { advise, type Fix, say } from "../../client/explanations/phrase.js";
 import type { ConfigLookup } from "../../kubelet/pod/start-inputs.js";
 import { changePodSpec, setRecreateStrategy } from "../causes/spec-change.js";
 import type { CheckContext, CheckRule } from "../context.js";

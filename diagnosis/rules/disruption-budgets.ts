@@ -2,7 +2,7 @@
 
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import { POD_DISRUPTION_BUDGETS, PODS, type Pod, type PodDisruptionBudget } from "../../client/api.js";
-import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";

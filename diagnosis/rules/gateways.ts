@@ -13,8 +13,8 @@ import {
   ROUTE_KINDS,
 } from "../../api/kinds/gateway-api.js";
 import type { Condition } from "../../api/kinds/schema/api/meta.v1.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
-import { USAGE } from "../../client/component/usage.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
+import { USAGE } from "../../client/explanations/usage.js";
 import { causeIdOf } from "../cause-id.js";
 import type { Classification } from "../codes.js";
 import type { CheckContext } from "../context.js";

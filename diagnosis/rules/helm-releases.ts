@@ -1,5 +1,5 @@
 import { SECRETS } from "../../client/api.js";
-import { advise, incidental, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { advise, incidental, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { withoutDumps } from "../../client/helpers/error-text.js";
 import type { ConfigObject } from "../../kubelet/pod/start-inputs.js";
 import { describeCause, findChains, findRootCauses } from "../causes/index.js";

@@ -2,8 +2,8 @@
 
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { NODES, type Pod } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
-import { hasUserPath } from "../../client/helpers/disk-identity.js";
+import { hasUserPath } from "../../client/disks/disk-identity.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { claimOf } from "../../kubelet/volume-manager/volumes.js";
 import type { CheckContext } from "../context.js";
 import { findNamedVolume } from "../storage/lookup.js";

@@ -3,7 +3,7 @@ import { isDefaultIngressClass } from "../../api/kinds/networking/ingressclass/i
 import { INGRESS_CLASSES } from "../../api/kinds/resources.js";
 import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
 import { CONFIG_MAPS, INGRESSES, keyOf } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import * as nginx from "../../client/helpers/ingress-nginx.js";
 import type { Informers } from "../../client/index.js";
 import type { CheckRule } from "../context.js";

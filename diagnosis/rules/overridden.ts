@@ -1,5 +1,5 @@
 /** Reports the failures that skipping a command has hidden, and that are or may be the user's mistake. */
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import type { SkipSource } from "../../kubelet/pod/skips.js";
 import type { RawFinding } from "../finding.js";
 import type { MissingScript } from "../missing-scripts.js";

@@ -4,7 +4,7 @@
  */
 
 import type { Secret } from "../../api/kinds/schema/api/core.v1.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { configReferences } from "../../client/helpers/config-references.js";
 import { isPlaceholder } from "../../controllers/placeholder-secrets/plan.js";
 import type { CheckRule } from "../context.js";

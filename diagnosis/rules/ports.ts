@@ -7,7 +7,7 @@ import type {
   ServicePort,
   ServiceSpec,
 } from "../../api/kinds/schema/api/core.v1.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";

@@ -1,7 +1,7 @@
 /** Quotas whose usage is above a limit, because objects were created before the quota or the limit was lowered. */
 import { canonicalResourceList, findExceededResources } from "../../api/kinds/resource-list.js";
 import type { ResourceQuota } from "../../client/api.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import type { CheckRule } from "../context.js";
 
 export const checkQuota: CheckRule<ResourceQuota> = (_context, { ref, object: { status } }) => {

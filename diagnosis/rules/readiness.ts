@@ -7,8 +7,8 @@
 import { isKind } from "../../api/kinds/conventions.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { NODES } from "../../client/api.js";
-import { podRef } from "../../client/component/journal.js";
-import { say, verbatim } from "../../client/component/phrase.js";
+import { podRef } from "../../client/explanations/journal.js";
+import { say, verbatim } from "../../client/explanations/phrase.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { describeCause, describeEffects, findChains, findRootCauses, type RootCause } from "../causes/index.js";
 import { qualifyWait } from "../causes/timers.js";

@@ -1,6 +1,6 @@
 /** Says which containers run something real in place of a simulated program. */
 
-import { inEnglish, type Phrase, say } from "../../client/component/phrase.js";
+import { inEnglish, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { RealRun } from "../../kubelet/pod/real-runtime.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";

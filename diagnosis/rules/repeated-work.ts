@@ -1,5 +1,5 @@
 /** What `why` says of a Job or an init container that was resumed. Its status shows only one run. */
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { containersOf } from "../causes/advice.js";
 import { evidenceOf } from "../causes/containers.js";
 import type { CheckContext } from "../context.js";

@@ -1,6 +1,6 @@
 /** Containers that have restarted, even if they are ready at the moment. */
 
-import { incidental, say } from "../../client/component/phrase.js";
+import { incidental, say } from "../../client/explanations/phrase.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { nameOf } from "../cause-id.js";
 import { activeContainersOf, containersOf, type InspectedContainer } from "../causes/advice.js";

@@ -3,7 +3,7 @@
 import { isKind } from "../../api/kinds/conventions.js";
 import type { GatewayRoute } from "../../api/kinds/gateway-api.js";
 import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { ANNOTATION_PREFIX } from "../../client/helpers/ingress-nginx.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { itemsOf } from "../items.js";

@@ -6,7 +6,7 @@
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { type ApiObject, SERVICES, STATEFUL_SETS } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import type { Informers } from "../../client/index.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";

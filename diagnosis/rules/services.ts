@@ -8,7 +8,7 @@ import { formatLabels } from "../../api/kinds/printing.js";
 import type { DaemonSet, Deployment, StatefulSet } from "../../api/kinds/schema/api/apps.v1.js";
 import type { ContainerPort, PodSpec, PodTemplateSpec, Service } from "../../api/kinds/schema/api/core.v1.js";
 import { DAEMON_SETS, DEPLOYMENTS, PODS, type Pod, SERVICES, STATEFUL_SETS } from "../../client/api.js";
-import { type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import { type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { byName, indexBySelector, listByLabels } from "../../controllers/runtime/label-index.js";

@@ -3,7 +3,7 @@
 import { isKind } from "../../api/kinds/conventions.js";
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type { StatefulSet } from "../../client/api.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { isOrdinalInRange, startOrdinal } from "../../controllers/statefulset/identity.js";
 import type { CheckRule } from "../context.js";

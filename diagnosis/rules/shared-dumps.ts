@@ -1,7 +1,7 @@
 /** Reports Redis servers that save to one file. Unlike other databases, Redis takes no lock on its directory. */
 import { posix } from "node:path";
 import type { Pod } from "../../client/api.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { causeIdOf } from "../cause-id.js";

@@ -1,7 +1,7 @@
 /** Says where a cluster simulates what its user may take for real, and how to run that for real. */
 import { PODS, type Pod } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
-import { USAGE } from "../../client/component/usage.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
+import { USAGE } from "../../client/explanations/usage.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { isControllerImage } from "../../client/helpers/ingress-nginx.js";
 import { isPlaceholderSkip } from "../../kubelet/logs/skipped.js";

@@ -2,7 +2,7 @@
 
 import { isKind } from "../../api/kinds/conventions.js";
 import type { Pod } from "../../client/api.js";
-import { incidental, type Phrase, say } from "../../client/component/phrase.js";
+import { incidental, type Phrase, say } from "../../client/explanations/phrase.js";
 import { incompleteDataOf } from "../../kubelet/logs/skipped.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
 import type { CheckContext, CheckRule } from "../context.js";

@@ -1,4 +1,4 @@
-import { advise, type Fix, say } from "../../client/component/phrase.js";
+import { advise, type Fix, say } from "../../client/explanations/phrase.js";
 import type { StalePassword } from "../../simulation/container/index.js";
 import { causeIdOf } from "../cause-id.js";
 import { activeContainersOf, type InspectedContainer } from "../causes/advice.js";

@@ -1,4 +1,4 @@
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { activeContainersOf } from "../causes/advice.js";
 import { evidenceOf } from "../causes/containers.js";
 import type { CheckRule } from "../context.js";

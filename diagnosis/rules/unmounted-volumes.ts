@@ -1,7 +1,7 @@
 /** Reports volumes that no container uses. Such a claim binds and stays empty, while the data is lost with the pod. */
 
 import { isKind } from "../../api/kinds/conventions.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import type { CheckRule } from "../context.js";
 import type { RawFinding } from "../finding.js";

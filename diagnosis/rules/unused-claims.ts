@@ -1,6 +1,6 @@
 /** Reports a claim that nothing names, beside a database that has no lasting volume. A template may have dropped the volume. */
 import type { PersistentVolumeClaim } from "../../client/api.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { findInnermostMount, findServerDirectory } from "../data/server-directory.js";

@@ -1,6 +1,6 @@
 /** Under `OnDelete` or a high partition, a rollout counts as finished although it has replaced no pod. */
 import { isKind } from "../../api/kinds/conventions.js";
-import { say } from "../../client/component/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { findChains } from "../causes/index.js";
 import type { CheckRule } from "../context.js";
 import type { CheckSubject } from "../workloads.js";

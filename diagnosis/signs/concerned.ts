@@ -1,7 +1,7 @@
 /** Finds the workload that an object concerns, even if the object is gone. */
 
 import { type ApiObject, PODS, type Pod } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { claimNamesOf, findClaim, findVolume } from "../storage/lookup.js";
 import { type CheckSubject, ownerOf, subjectOf, WORKLOADS } from "../workloads.js";

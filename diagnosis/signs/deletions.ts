@@ -1,8 +1,9 @@
 /** Finds deletions that are held up, in objects of any kind. */
 
 import { type ApiObject, NODES, PODS, type Pod } from "../../client/api.js";
-import { isSameObject, type NamedObject } from "../../client/component/journal.js";
-import { say } from "../../client/component/phrase.js";
+import { isSameObject } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import type { Informers } from "../../client/index.js";
 import { isStopped } from "../../kubelet/node/status.js";

@@ -2,8 +2,8 @@
 
 import { groupBy } from "../../api/machinery/lists.js";
 import { PODS } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { FindingCode } from "../codes.js";
 import type { CheckContext } from "../context.js";
 import { describeFault, type InjectedFault, type ListedFault } from "../faults.js";

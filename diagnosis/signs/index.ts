@@ -3,7 +3,7 @@
  * as harmless, or if a rule has already reported its cause. Any other sign is quoted in a finding of its workload.
  */
 import { groupBy } from "../../api/machinery/lists.js";
-import type { NamedObject } from "../../client/component/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import { keyOfObject, type RawFinding } from "../finding.js";
 import { ignoredCodesOf, isIgnored } from "../ignored.js";

@@ -4,8 +4,9 @@
 
 import { shorten } from "../../api/machinery/shorten.js";
 import { type Pod, SECRETS } from "../../client/api.js";
-import { isSameObject, type NamedObject } from "../../client/component/journal.js";
-import { incidental, type Phrase, say, verbatim } from "../../client/component/phrase.js";
+import { isSameObject } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { incidental, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { withoutDumps } from "../../client/helpers/error-text.js";
 import { causeIdOf } from "../cause-id.js";
 import type { CheckContext } from "../context.js";

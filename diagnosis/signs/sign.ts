@@ -1,6 +1,5 @@
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import type { Phrase } from "../../client/component/phrase.js";
+import type { NamedObject, Phrase } from "../../client/explanations/phrase.js";
 
 /** Something that `kubectl get` or `kubectl describe` shows, and that a reader would take for trouble. */
 export interface Sign {

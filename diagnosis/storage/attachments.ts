@@ -2,8 +2,8 @@
 
 import { isKind } from "../../api/kinds/conventions.js";
 import { NODES, type PersistentVolume, type Pod } from "../../client/api.js";
-import type { ControllerDecision } from "../../client/component/journal.js";
-import { say } from "../../client/component/phrase.js";
+import type { ControllerDecision } from "../../client/explanations/journal.js";
+import { say } from "../../client/explanations/phrase.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";

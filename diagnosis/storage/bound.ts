@@ -1,9 +1,9 @@
 /** Explains what is wrong with a claim that is bound. Its controllers wait for nothing, so they record no reason. */
 
 import { keyOf, NODES, type PersistentVolume, type Pod } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import { type Fix, type Phrase, say } from "../../client/component/phrase.js";
-import { hasUserPath } from "../../client/helpers/disk-identity.js";
+import { hasUserPath } from "../../client/disks/disk-identity.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
 import { claimIsForPod } from "../../controllers/volume/api.js";
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext, CheckRule } from "../context.js";

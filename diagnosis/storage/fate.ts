@@ -1,7 +1,7 @@
 /** The one judgement of whether a volume's files will go, or have gone. */
 import type { PersistentVolume } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
-import { PROVISIONED_BY } from "../../client/helpers/disk-identity.js";
+import { PROVISIONED_BY } from "../../client/disks/disk-identity.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { findDriverModel } from "../../controllers/volume/driver/models.js";
 import type { CheckContext } from "../context.js";

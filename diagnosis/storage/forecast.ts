@@ -3,7 +3,7 @@
 import { isKind } from "../../api/kinds/conventions.js";
 import { isWithin } from "../../api/machinery/paths.js";
 import type { Pod, StatefulSet } from "../../client/api.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { claimNames, isOrdinalInRange, newPod, ordinalOf } from "../../controllers/statefulset/identity.js";
 import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";

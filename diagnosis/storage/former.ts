@@ -1,6 +1,6 @@
 /** Finds the volumes that a claim's name had before. */
 import type { PersistentVolume, PersistentVolumeClaim } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import type { VolumeRecord } from "../data/records.js";
 import { fateOf } from "./fate.js";

@@ -2,9 +2,9 @@
 
 import { addQuantity, formatQuantity, quantityValue } from "../../api/machinery/quantity.js";
 import type { PersistentVolumeClaim } from "../../client/api.js";
-import { command, formatPatch, kubectlPatch } from "../../client/component/commands.js";
-import { refOf } from "../../client/component/journal.js";
-import { advise, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import { command, formatPatch, kubectlPatch } from "../../client/explanations/commands.js";
+import { refOf } from "../../client/explanations/journal.js";
+import { advise, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { claimClass, migratedDriver, type StorageClass } from "../../controllers/volume/api.js";
 import { findDriverModel } from "../../controllers/volume/driver/models.js";

@@ -3,8 +3,16 @@
  * by the name of a recipe. It ignores the reclaim policy, because a fix may be pasted into another cluster.
  */
 import type { PersistentVolumeClaim, Pod } from "../../client/api.js";
-import { isSameObject, type NamedObject, refOf } from "../../client/component/journal.js";
-import { advise, type Fix, type FixEffect, type Phrase, type PhraseValue, say } from "../../client/component/phrase.js";
+import { isSameObject, refOf } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import {
+  advise,
+  type Fix,
+  type FixEffect,
+  type Phrase,
+  type PhraseValue,
+  say,
+} from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";

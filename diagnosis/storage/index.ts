@@ -1,6 +1,7 @@
 /** Connects the record of a claim's storage to the chains of reasons. */
-import type { ControllerDecision, NamedObject } from "../../client/component/journal.js";
-import { say } from "../../client/component/phrase.js";
+import type { ControllerDecision } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { say } from "../../client/explanations/phrase.js";
 import type { Advice } from "../causes/advice.js";
 import type { CheckContext } from "../context.js";
 import { adviseOnBoundClaim } from "./bound.js";

@@ -12,7 +12,7 @@ import {
   type StatefulSet,
   VOLUME_ATTACHMENTS,
 } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { Informer, Informers } from "../../client/index.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import { claimKeysOf, PODS_BY_CLAIM, type StorageClass, volumeClass } from "../../controllers/volume/api.js";

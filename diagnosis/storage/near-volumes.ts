@@ -2,9 +2,9 @@
 
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import { keyOf, type PersistentVolume, type PersistentVolumeClaim } from "../../client/api.js";
-import type { ControllerDecision } from "../../client/component/journal.js";
-import { type Phrase, say } from "../../client/component/phrase.js";
-import type { Refusal, Shortfall } from "../../client/component/refusals.js";
+import type { ControllerDecision } from "../../client/explanations/journal.js";
+import { type Phrase, say } from "../../client/explanations/phrase.js";
+import type { Refusal, Shortfall } from "../../client/explanations/refusals.js";
 import { claimClass, NO_PROVISIONER, volumeClass } from "../../controllers/volume/api.js";
 import { findMismatches } from "../../controllers/volume/match.js";
 import { nameOf } from "../cause-id.js";

@@ -1,8 +1,8 @@
 import { posix } from "node:path";
 import { HOSTNAME_LABEL } from "../../api/kinds/core/node/labels.js";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../client/api.js";
-import { kubectl, kubectlCreate } from "../../client/component/commands.js";
-import { advise, type Fix } from "../../client/component/phrase.js";
+import { kubectl, kubectlCreate } from "../../client/explanations/commands.js";
+import { advise, type Fix } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { claimClass } from "../../controllers/volume/api.js";
 import { requestedStorage } from "../../controllers/volume/match.js";

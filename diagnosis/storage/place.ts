@@ -3,9 +3,9 @@
 import { HOSTNAME_LABEL } from "../../api/kinds/core/node/labels.js";
 import { isObject } from "../../api/kinds/go-fmt.js";
 import { NODES, type Node, type PersistentVolume } from "../../client/api.js";
-import { command, kubectlCreate } from "../../client/component/commands.js";
-import { advise, type Fix, type Phrase, say } from "../../client/component/phrase.js";
-import { hasUserPath } from "../../client/helpers/disk-identity.js";
+import { hasUserPath } from "../../client/disks/disk-identity.js";
+import { command, kubectlCreate } from "../../client/explanations/commands.js";
+import { advise, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { volumeFitsNode } from "../../controllers/volume/match.js";
 import type { CheckContext } from "../context.js";

@@ -2,9 +2,9 @@
  * Names the fixed recipes that `mockube help` prints. They take the place of every fix that would delete, recreate or
  * rebind something with a volume at stake, because a generated command is right only for the state that mockube has seen.
  */
-import { command } from "../../client/component/commands.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import { advise, type Fix, type Phrase, say, withEffect } from "../../client/component/phrase.js";
+import { command } from "../../client/explanations/commands.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { advise, type Fix, type Phrase, say, withEffect } from "../../client/explanations/phrase.js";
 
 export type Recipe =
   | "protect-volumes"

@@ -2,8 +2,8 @@
 
 import { quantityValue } from "../../api/machinery/quantity.js";
 import { NAMESPACES, type PersistentVolume, type PersistentVolumeClaim, type Pod } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import { hasUserPath } from "../../client/helpers/disk-identity.js";
+import { hasUserPath } from "../../client/disks/disk-identity.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import {
   BIND_COMPLETED_ANNOTATION,

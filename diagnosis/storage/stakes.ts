@@ -10,8 +10,7 @@ import {
   STATEFUL_SETS,
   type StatefulSet,
 } from "../../client/api.js";
-import type { NamedObject } from "../../client/component/journal.js";
-import type { FixEffect } from "../../client/component/phrase.js";
+import type { FixEffect, NamedObject } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { isOrdinalInRange, ordinalOf } from "../../controllers/statefulset/identity.js";
 import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";

@@ -1,9 +1,10 @@
 import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { NAMESPACES, type PersistentVolume, type PersistentVolumeClaim, type Pod } from "../../client/api.js";
-import { type NamedObject, refOf } from "../../client/component/journal.js";
-import { advise, joinPhrases, type Phrase, say } from "../../client/component/phrase.js";
+import { hasUserPath } from "../../client/disks/disk-identity.js";
+import { refOf } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import { advise, joinPhrases, type Phrase, say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
-import { hasUserPath } from "../../client/helpers/disk-identity.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";

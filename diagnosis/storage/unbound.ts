@@ -11,9 +11,9 @@ import {
   type Pod,
   STORAGE_CLASSES,
 } from "../../client/api.js";
-import { kubectl, kubectlCreate } from "../../client/component/commands.js";
-import type { ControllerDecision } from "../../client/component/journal.js";
-import { advise, type Fix, type Phrase, say } from "../../client/component/phrase.js";
+import { kubectl, kubectlCreate } from "../../client/explanations/commands.js";
+import type { ControllerDecision } from "../../client/explanations/journal.js";
+import { advise, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { claimNames, ordinalOf } from "../../controllers/statefulset/identity.js";

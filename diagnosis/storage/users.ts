@@ -1,5 +1,6 @@
 /** Looks up in the history which workload has written a volume's files. */
-import { isSameObject, type NamedObject } from "../../client/component/journal.js";
+import { isSameObject } from "../../client/explanations/journal.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import { topWorkloadOf } from "../workloads.js";
 import type { FormerVolume } from "./former.js";

@@ -1,6 +1,6 @@
 /** Names the fields that the API server drops from updates of a custom object, because its schema lacks them. */
 import { storedKind } from "../../api/kinds/kind.js";
-import { incidental, say } from "../../client/component/phrase.js";
+import { incidental, say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
 import { ignoredCodesOf, isIgnored } from "../ignored.js";

@@ -1,4 +1,4 @@
-import type { PluginSetup } from "../plugin.js";
+import type { PluginSetup } from "./plugin.js";
 
 /** CoreDNS's directives in the order in which their plugins see a question. Source: plugin.cfg. */
 export const PLUGIN_ORDER: readonly string[] =
@@ -30,3 +30,6 @@ export const PLUGINS: Readonly<Record<string, () => Promise<PluginSetup>>> = {
   loop: async () => (await import("./loop/setup.js")).setup,
   forward: async () => (await import("./forward/setup.js")).setup,
 };
+
+/** The setup function for each directive, in the order of the chain. Each is loaded on demand. */
+export type Registry = Readonly<Record<string, () => Promise<PluginSetup>>>;

@@ -5,7 +5,7 @@ import { isLoopbackHost } from "../../api/machinery/addresses.js";
 import { assertNoListener } from "../../host/ports/host-ports.js";
 import { holdIpv6Loopback, type LoopbackListener } from "../../host/ports/ipv6-loopback.js";
 import { CorefileError } from "../corefile/directive.js";
-import type { DnsPlugin } from "../plugin.js";
+import type { DnsPlugin } from "./plugin.js";
 
 /** The address where a plugin serves HTTP, always on loopback. */
 export interface WebAddress {

@@ -3,7 +3,7 @@ import { CLUSTER_TRUST_BUNDLES } from "../../api/kinds/resources.js";
 import type { ClusterTrustBundleProjection } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { CHANGES_ONLY } from "../../client/client.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { toRunningController } from "../../client/workqueue/work-queue.js";
 import type { Folders } from "../folders/index.js";
 import { CredentialStore } from "./credential-store.js";

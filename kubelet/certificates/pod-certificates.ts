@@ -4,7 +4,7 @@ import type { PodCertificateRequest } from "../../api/kinds/schema/api/certifica
 import type { PodCertificateProjection } from "../../api/kinds/schema/api/core.v1.js";
 import { keyOf, NODES, type Node, PODS, type Pod, splitKey } from "../../client/api.js";
 import { CHANGES_ONLY, type Informer } from "../../client/client.js";
-import type { ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
+import type { ControllerContext, ReconcileResult, RunningController } from "../../client/controller/types.js";
 import { indexByNode, isPodTerminal } from "../../client/helpers/pod-util.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";
 import { kubeletClientFor } from "../node/clients.js";

@@ -2,7 +2,7 @@
 
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { NODES, type Node } from "../../client/api.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { ignoreErrors, isAlreadyExists, isForbidden, isNotFound } from "../../client/errors.js";
 import {
   DEVICE_CLASSES,

@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { PersistentVolume } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
-import { hasUserPath } from "../../client/helpers/disk-identity.js";
+import { hasUserPath } from "../../client/disks/disk-identity.js";
 import { removeFileSync } from "../../host/files/remove-tree.js";
 import type { Folders } from "./index.js";
 

@@ -6,9 +6,9 @@
 import { existsSync, lstatSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { PersistentVolume } from "../../client/api.js";
-import { createDiskFolders, type DiskLocation, hasFiles } from "../../client/helpers/disk-folders.js";
-import { hasUserPath, identifyDisk } from "../../client/helpers/disk-identity.js";
-import type { MissingVolume } from "../../client/helpers/used-volumes.js";
+import { createDiskFolders, type DiskLocation, hasFiles } from "../../client/disks/disk-folders.js";
+import { hasUserPath, identifyDisk } from "../../client/disks/disk-identity.js";
+import type { MissingVolume } from "../../client/disks/used-volumes.js";
 import { removeFileSync, removeTree, removeTreeSync } from "../../host/files/remove-tree.js";
 import { moveToTrash } from "../../host/files/trash.js";
 import { type DiskLayout, type FileKind, fileKindAt, type HostPathOf, isWithinFolder, normalizePath } from "./links.js";

@@ -5,8 +5,8 @@
 
 import type { Node, PersistentVolume } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
-import { hasOnlyFolders } from "../../client/helpers/disk-folders.js";
-import { hasUserPath } from "../../client/helpers/disk-identity.js";
+import { hasOnlyFolders } from "../../client/disks/disk-folders.js";
+import { hasUserPath } from "../../client/disks/disk-identity.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import type { Folders } from "./index.js";
 import { normalizePath } from "./links.js";

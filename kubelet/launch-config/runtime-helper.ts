@@ -13,7 +13,7 @@ import {
   type Pod,
 } from "../../client/api.js";
 import { CHANGES_ONLY, type Informer } from "../../client/client.js";
-import type { ControllerContext } from "../../client/component/types.js";
+import type { ControllerContext } from "../../client/controller/types.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import type { Containers } from "../../simulation/container/index.js";
 import type { CertificateProjections } from "../certificates/index.js";

@@ -1,6 +1,7 @@
 import { PODS, type Pod } from "../../client/api.js";
 import type { Client, ResourceClient } from "../../client/client.js";
-import type { ControllerContext, EventRecorder } from "../../client/component/types.js";
+import type { EventRecorder } from "../../client/component/types.js";
+import type { ControllerContext } from "../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { PerNode } from "./per-node.js";
 

@@ -1,5 +1,5 @@
 import { NODES, type Node } from "../../client/api.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, toRunningController } from "../../client/workqueue/work-queue.js";

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { Release } from "../../api/kinds/releases/index.js";
 import { NODES, type Node } from "../../client/api.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";

@@ -6,7 +6,8 @@
 import type * as coordination from "../../api/kinds/schema/api/coordination.v1.js";
 import type { Node } from "../../client/api.js";
 import type { Informer, ResourceRef } from "../../client/client.js";
-import type { ControllerContext, RunningController, Timer } from "../../client/component/types.js";
+import type { Timer } from "../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { isForbidden, isNotFound } from "../../client/errors.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import { formatMicroTimestamp } from "../../client/helpers/time.js";

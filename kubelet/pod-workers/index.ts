@@ -5,7 +5,7 @@
 
 import { keyOf, type Node, type Pod, splitKey } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
-import type { ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
+import type { ControllerContext, ReconcileResult, RunningController } from "../../client/controller/types.js";
 import { isAddon } from "../../client/helpers/addons.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { formatTimestamp } from "../../client/helpers/time.js";

@@ -1,11 +1,19 @@
 /** Explains for `mockube why` why a pod is not Ready or not yet deleted, based on the kubelet's state. */
 import { type Node, type Pod, splitKey } from "../../client/api.js";
-import { clusterCommandLine, command, mkdirCommand, removeFilesCommand } from "../../client/component/commands.js";
-import { type DecisionStatement, podRef } from "../../client/component/journal.js";
-import { advise, deleting, incidental, type Phrase, say, verbatim, withError } from "../../client/component/phrase.js";
+import type { MissingVolume } from "../../client/disks/used-volumes.js";
+import { clusterCommandLine, command, mkdirCommand, removeFilesCommand } from "../../client/explanations/commands.js";
+import { type DecisionStatement, podRef } from "../../client/explanations/journal.js";
+import {
+  advise,
+  deleting,
+  incidental,
+  type Phrase,
+  say,
+  verbatim,
+  withError,
+} from "../../client/explanations/phrase.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
-import type { MissingVolume } from "../../client/helpers/used-volumes.js";
 import { isOffline, isPoweredOff, isStopped, isUnreachable } from "../node/status.js";
 import type { Behaviour } from "../placeholder/behaviour.js";
 import {

@@ -5,7 +5,7 @@
 
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { PODS, type Pod } from "../../client/api.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import type { ProgramOptions } from "../containers/drivers/options.js";
 import { findStorageExcess } from "../containers/ephemeral-storage.js";
 import { Runner } from "../containers/runner.js";

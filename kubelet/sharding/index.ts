@@ -6,9 +6,9 @@
 import { NODES, type Node } from "../../client/api.js";
 import type { Informer, Informers, ResourceClient } from "../../client/client.js";
 import type { Clock, Logger } from "../../client/component/types.js";
-import { forEachConcurrently } from "../../client/concurrently.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
-import { createLimiter } from "../../client/limiter.js";
+import { forEachConcurrently } from "../../client/helpers/concurrently.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import { describeError } from "../../host/user-error.js";
 import { LEASE_NAMESPACE, LEASES, type NodeLease } from "../node/lease.js";
 import { isStopped } from "../node/status.js";

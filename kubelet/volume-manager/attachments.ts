@@ -17,7 +17,7 @@ import {
   type Pod,
 } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { getAttachableVolume, isControllerAttached } from "../../client/helpers/attachable-volumes.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";

@@ -16,7 +16,8 @@ import {
   type Pod,
 } from "../../client/api.js";
 import { CHANGES_ONLY, type Client } from "../../client/client.js";
-import type { ControllerContext, EventRecorder, ReconcileResult } from "../../client/component/types.js";
+import type { EventRecorder } from "../../client/component/types.js";
+import type { ControllerContext, ReconcileResult } from "../../client/controller/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { markNodeResizeInProgress, markResizeFinished, resizeState } from "../../client/helpers/claim-resize.js";
 import { indexByNode } from "../../client/helpers/pod-util.js";

@@ -17,7 +17,8 @@ import {
   type Pod,
 } from "../../client/api.js";
 import type { Client, Informer, Informers } from "../../client/client.js";
-import type { ControllerContext, EventRecorder, RunningController } from "../../client/component/types.js";
+import type { EventRecorder } from "../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../client/controller/types.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import type { Containers } from "../../simulation/container/index.js";
 import type { CertificateProjections } from "../certificates/index.js";

@@ -6,11 +6,11 @@
 import { posix } from "node:path";
 import type { CSIVolumeSource, SecretReference, Volume } from "../../api/kinds/schema/api/core.v1.js";
 import type { CSIDriver, PersistentVolume, Pod } from "../../client/api.js";
+import { hasUserPath } from "../../client/disks/disk-identity.js";
+import { describeMissingVolume, type MissingVolume } from "../../client/disks/used-volumes.js";
 import { translateToCsi } from "../../client/helpers/attachable-volumes.js";
-import { hasUserPath } from "../../client/helpers/disk-identity.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
-import { describeMissingVolume, type MissingVolume } from "../../client/helpers/used-volumes.js";
 import { mountFailedEvent, type PodEvent } from "../pod/events.js";
 import type { NodeDisk } from "./disk.js";
 import { mountOptionsOf } from "./mount-settings.js";

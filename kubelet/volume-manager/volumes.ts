@@ -5,8 +5,8 @@
 
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../client/api.js";
-import { identifyDisk } from "../../client/helpers/disk-identity.js";
-import type { MissingVolume } from "../../client/helpers/used-volumes.js";
+import { identifyDisk } from "../../client/disks/disk-identity.js";
+import type { MissingVolume } from "../../client/disks/used-volumes.js";
 import type { PodEvent } from "../pod/events.js";
 
 interface VolumeUses {

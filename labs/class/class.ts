@@ -5,7 +5,7 @@
  */
 import { randomBytes } from "node:crypto";
 import path from "node:path";
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import type { ClusterOptions } from "../../cluster/index.js";
 import { lockFolder } from "../../cluster/state/folder-lock.js";

@@ -1,5 +1,5 @@
 /** Takes the learners of a class from one lab to the next. */
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import { UserError } from "../../host/user-error.js";
 import type { Withholding } from "../../ui/class/state.js";
 import type { Lab } from "../engine/format.js";

@@ -1,7 +1,7 @@
 /** Tells a learner what fills their disk budget or their terminal's folders, which `df` in a pod does not show. */
 import path from "node:path";
 import { PERSISTENT_VOLUMES, type PersistentVolume, PODS } from "../../client/api.js";
-import { createDiskFolders } from "../../client/helpers/disk-folders.js";
+import { createDiskFolders } from "../../client/disks/disk-folders.js";
 import { VOLUME_FOLDERS } from "../../cluster/copies/fork/folder.js";
 import type { Cluster } from "../../cluster/index.js";
 import { ENTRY_COST } from "../../simulation/files/disk-budget.js";

@@ -1,8 +1,8 @@
 /** One learner: a cluster, the lab in it, and the page that shows both. */
 
+import { createLimiter } from "../../client/helpers/limiter.js";
 import { createShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { renderKubeconfig } from "../../client/kubeconfig/render.js";
-import { createLimiter } from "../../client/limiter.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import type { LauncherOptions } from "../../cluster/launcher-settings.js";

@@ -2,7 +2,7 @@
 import { readdir, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { decodeText } from "../../api/kinds/text.js";
-import type { Limiter } from "../../client/limiter.js";
+import type { Limiter } from "../../client/helpers/limiter.js";
 import { connect } from "../../client/remote/cluster-api.js";
 import { childProcessEnv } from "../../cluster/identity/environment.js";
 import type { Cluster } from "../../cluster/index.js";

@@ -1,6 +1,6 @@
 /** The limits that let many learners share one process. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { createLimiter, type Limiter } from "../../client/limiter.js";
+import { createLimiter, type Limiter } from "../../client/helpers/limiter.js";
 import { HEAP_SIZE } from "../../cluster/options/heap-limits.js";
 import { UserError } from "../../host/user-error.js";
 

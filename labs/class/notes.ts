@@ -4,7 +4,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { isRecord } from "../../api/machinery/exact.js";
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { parseJsonRecord } from "../../host/files/json-record.js";
 import { UserError } from "../../host/user-error.js";

@@ -1,5 +1,5 @@
 /** The HTTP routes of the editor, for one run of a lab. */
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { LabSession } from "../engine/steps.js";
 import { type LabFolder, listFiles, readFile, saveFile } from "./folder.js";

@@ -1,6 +1,6 @@
 /** The HTTP routes that a lab's web page calls. */
 
-import { createLimiter, type Limiter } from "../../client/limiter.js";
+import { createLimiter, type Limiter } from "../../client/helpers/limiter.js";
 import { UserError } from "../../host/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { CheckResult, ExamSummary, LabCourse, ShownSolution, StepChange } from "../../ui/lab/state.js";

@@ -2,8 +2,9 @@
  * Runs a lab in an error boundary. After an uncaught error, the cluster's memory cannot be trusted, but its store can.
  * So the lab is stopped, and resumed as after a restart of the process.
  */
-import { silentLog } from "../../client/component/context.js";
+
 import type { Logger } from "../../client/component/types.js";
+import { silentLog } from "../../client/controller/context.js";
 import { UserError } from "../../host/user-error.js";
 import { adoptConnection, type ErrorBoundary, runInBoundary } from "../../server/error-boundary.js";
 import type { ControlRoutes } from "../../server/http/control.js";

@@ -1,7 +1,7 @@
 /**
  * Tests labs by running their solutions and checks, both for a single learner and under the restrictions of a class.
  */
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import type { Lab } from "../engine/format.js";
 import { usesOnlySimulatedShell } from "../engine/home.js";
 import { type FindSandbox, findSandboxFor } from "../engine/machine.js";

@@ -3,7 +3,7 @@
  * pod's other containers.
  */
 import type { Server, Socket } from "node:net";
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import type { SocketBroker } from "./socket-broker.js";
 
 /** Calico uses the same address. */

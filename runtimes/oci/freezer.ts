@@ -1,5 +1,5 @@
 /** Freezes one real container with SIGSTOP, which needs no cgroup. A freeze outlasts the pauses for copies. */
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import type { Pauses } from "./pausing.js";
 
 export class Freezer {

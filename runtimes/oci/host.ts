@@ -1,8 +1,8 @@
 /** Checks that this machine can run real images, and names the remedy if not. */
 
 import { readFileSync, statSync } from "node:fs";
-import { shellQuote } from "../../client/component/commands.js";
 import type { Logger } from "../../client/component/types.js";
+import { shellQuote } from "../../client/explanations/commands.js";
 import { UserError } from "../../host/user-error.js";
 import { type SearchOptions, searchTool, searchTools, type ToolSearch } from "../host/tool-search.js";
 import { findProgram, type NamespaceTools, TOOL_PATH } from "../host/tools.js";

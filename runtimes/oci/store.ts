@@ -1,7 +1,7 @@
 /** Finds, pulls and mounts images with Podman. A cluster shares one store with its forks. */
 
 import { statSync } from "node:fs";
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import { canonicalImage } from "../../kubelet/pod/identity.js";
 import type { OnPullRetry, StoredImage } from "../../kubelet/pod/real-runtime.js";
 import { type CommandRunOptions, runCommand } from "../host/commands.js";

@@ -15,7 +15,7 @@ import {
 import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import { DecodeError } from "../../api/machinery/decode-error.js";
-import { isShrinkableEntry } from "../../storage/entry.js";
+import { isShrinkableEntry } from "../../storage/entries/entry.js";
 import type { EncodedValue, KeyValue, MemoFormat as ParsedForm } from "../../storage/store.js";
 import { canonical } from "../codec/canonical.js";
 import { withSortedKeys } from "../codec/custom.js";

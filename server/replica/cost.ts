@@ -1,5 +1,5 @@
 import type { FastifyRequest } from "fastify";
-import { entrySize } from "../../storage/entry.js";
+import { entrySize } from "../../storage/entries/entry.js";
 import type { KeyValue } from "../../storage/store.js";
 
 /** Bodies with fewer values are cheap enough to handle on the main thread. */

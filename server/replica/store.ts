@@ -2,9 +2,9 @@
  * A replica's proxy for the main thread's store. Writes are evaluated locally and committed with optimistic
  * concurrency.
  */
-import { decideBatch } from "../../storage/batch.js";
-import { StoredEntry } from "../../storage/entry.js";
-import { ChangeEvent } from "../../storage/event.js";
+
+import { StoredEntry } from "../../storage/entries/entry.js";
+import { ChangeEvent } from "../../storage/entries/event.js";
 import type {
   DecideWrite,
   KeyValue,
@@ -17,6 +17,7 @@ import type {
   WatchOptions,
   WriteOutcome,
 } from "../../storage/store.js";
+import { decideBatch } from "../../storage/writes/batch.js";
 import type { ReplicaChannel } from "./channel.js";
 import { listFingerprint } from "./fingerprint.js";
 import type { ReplicaChange, ReplicaWrite, SerializedEntry, SerializedEvent, WatchMessage } from "./messages.js";

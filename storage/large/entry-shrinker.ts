@@ -2,8 +2,8 @@
  * Saves memory in large stores by "shrinking" entries: dropping their encoded bytes, and keeping only the parsed
  * object.
  */
-import { entrySize, isShrinkableEntry, type StoredEntry } from "../entry.js";
-import type { ChangeEvent } from "../event.js";
+import { entrySize, isShrinkableEntry, type StoredEntry } from "../entries/entry.js";
+import type { ChangeEvent } from "../entries/event.js";
 import { resourcePrefix } from "../keys.js";
 import type { KeyValue } from "../store.js";
 

@@ -2,20 +2,7 @@
  * Kubernetes Events are written by the thousand and seldom read, so their bytes are compressed in groups called packs.
  */
 import { brotliCompress, brotliDecompressSync, constants } from "node:zlib";
-import type { StoredEntry } from "../entry.js";
-
-/** Provides the bytes of several entries on demand. */
-export interface EntryBytes {
-  bytesAt(index: number): Buffer;
-  sizeAt(index: number): number;
-  /**
-   * Whether the bytes are read from the database file. If so, compaction can delete them after the entry has been
-   * replaced.
-   */
-  readonly isOnDisk?: boolean;
-  /** An entry's create revision, for entries that load it lazily. */
-  createRevisionAt?(index: number): number;
-}
+import type { EntryBytes, StoredEntry } from "../entries/entry.js";
 
 /** The bytes of several entries, compressed together, so that common parts are stored once. */
 class Pack implements EntryBytes {

@@ -3,10 +3,11 @@
  * prefix-compressed: each stores the length of the prefix that it shares with the previous key, and the remaining
  * suffix.
  */
-import { type PackLocation, StoredEntry } from "../entry.js";
+
+import type { EntryBytes } from "../entries/entry.js";
+import { type PackLocation, StoredEntry } from "../entries/entry.js";
 import { utf8SortRank } from "../keys.js";
 import type { KeyValue } from "../store.js";
-import type { EntryBytes } from "./pack.js";
 
 /**
  * The maximum number of entries in a packed leaf. At this size, finding or removing an entry takes a few microseconds.

@@ -1,6 +1,6 @@
-import { entrySize } from "../entry.js";
+import { entrySize } from "../entries/entry.js";
+import { ChangeEvent } from "../entries/event.js";
 import { StorageError } from "../errors.js";
-import { ChangeEvent } from "../event.js";
 import { compareKeys } from "../keys.js";
 import type { LiveView, LogState, RevisionLog } from "../revision-log.js";
 import { FIRST_REVISION, type KeyValue, type StoreEvent } from "../store.js";

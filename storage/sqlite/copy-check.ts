@@ -1,6 +1,6 @@
 import path from "node:path";
 import { StorageError } from "../errors.js";
-import type { Database } from "./driver.js";
+import type { Database } from "./database.js";
 import type { WalStatus } from "./inspect-wal.js";
 import { readSeal } from "./seal.js";
 

@@ -67,7 +67,7 @@ export function prepareFile(file: string): void {
 
 /**
  * Validates the file header before SQLite opens it, so that a rejected file and its journals stay untouched. The caller
- * must hold the guard lock (guard.ts), or closing the file could release another thread's POSIX lock. Throws
+ * must hold the name lock (name-lock.ts), or closing the file could release another thread's POSIX lock. Throws
  * StorageError: unwritable, not-ours, unknown-version.
  */
 export function inspectFile(file: string, schema: SqliteSchema): void {

@@ -44,7 +44,7 @@ interface WalHeader {
 
 /**
  * Checks a database's WAL before SQLite reads it, and renames the WAL if it belongs to another file. The caller must
- * hold the guard lock (guard.ts). `isLocked` detects a process that has the database open without that lock. Throws
+ * hold the name lock (name-lock.ts). `isLocked` detects a process that has the database open without that lock. Throws
  * StorageError: locked.
  */
 export function inspectWal(file: string, isLocked: () => boolean): WalStatus {
@@ -55,7 +55,7 @@ export function inspectWal(file: string, isLocked: () => boolean): WalStatus {
   if (!seal) return { exists: true, isUnsealed: size > 0 };
   if (matchesDatabaseFile(seal, file, header)) return { exists: true, isUnsealed: false, seal };
 
-  // The mismatch may come from a process without the guard that wrote between the two reads. So read both seals again,
+  // The mismatch may come from a process without the name lock that wrote between the two reads. So read both seals again,
   // and treat a change as a locked file.
   if (isLocked() || readWalHeader(wal)?.seal?.id !== seal.id) throw lockedError(file);
   if (matchesDatabaseFile(seal, file, header)) throw lockedError(file);

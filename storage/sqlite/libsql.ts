@@ -1,5 +1,5 @@
 import { pathToFileURL } from "node:url";
-import type { ConnectionOptions, Database, SqliteStatement } from "./driver.js";
+import type { ConnectionOptions, Database, SqliteStatement } from "./database.js";
 import type { RowMapper } from "./node-sqlite.js";
 
 /**

@@ -1,8 +1,8 @@
-import { StoredEntry } from "../entry.js";
+import { StoredEntry } from "../entries/entry.js";
 import { prefixEnd, resourcePrefix } from "../keys.js";
-import { DiskEntries, type RowReader } from "../large/disk-entries.js";
 import { LazyKeyRange } from "../large/lazy-key-range.js";
-import type { Database, SqliteStatement } from "./driver.js";
+import type { Database, SqliteStatement } from "./database.js";
+import { DiskEntries, type RowReader } from "./disk-entries.js";
 
 /** The number of keys aggregated into one result row, because the SQLite drivers have a high cost per row. */
 const KEYS_PER_QUERY = 4096;

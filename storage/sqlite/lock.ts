@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import { hasStorageCode } from "../errors.js";
 import { type SqliteDriver, sqliteErrorCode } from "./driver.js";
 import { isOpenHere, lockedError } from "./file.js";
-import { acquireGuard, type ReleaseGuard } from "./guard.js";
+import { acquireNameLock, type ReleaseLock } from "./name-lock.js";
 
 const LOCK_ATTEMPTS = 6;
 
@@ -29,12 +29,12 @@ export function retryWhileLocked<T>(action: () => T): T {
 }
 
 /**
- * Acquires mockube's own lock on a database file (see guard.ts), and verifies that no process holds SQLite's lock.
+ * Acquires mockube's own lock on a database file (see name-lock.ts), and verifies that no process holds SQLite's lock.
  * Throws a StorageError with the code `locked` otherwise.
  */
-export const lockDatabaseFile = (file: string, sqlite: SqliteDriver): ReleaseGuard =>
+export const lockDatabaseFile = (file: string, sqlite: SqliteDriver): ReleaseLock =>
   retryWhileLocked(() => {
-    const release = acquireGuard(file);
+    const release = acquireNameLock(file);
     if (!isOpenHere(file) && !isLockedBySqlite(file, sqlite)) return release;
     release();
     throw lockedError(file);

@@ -1,11 +1,11 @@
-import { entrySize, StoredEntry } from "../entry.js";
-import { ChangeEvent } from "../event.js";
+import { entrySize, StoredEntry } from "../entries/entry.js";
+import { ChangeEvent } from "../entries/event.js";
 import { compareKeys, prefixEnd } from "../keys.js";
-import { type DiskEntries, type DiskRow, RowReader } from "../large/disk-entries.js";
 import { MemoryLog } from "../memory/log.js";
 import type { LiveView, LogState, RevisionLog } from "../revision-log.js";
 import { FIRST_REVISION, type KeyValue, type SavedHistory, type StoreEvent } from "../store.js";
-import type { Database, SqliteStatement } from "./driver.js";
+import type { Database, SqliteStatement } from "./database.js";
+import { type DiskEntries, type DiskRow, RowReader } from "./disk-entries.js";
 import { createPrivate } from "./file.js";
 import type { FileMonitor } from "./file-monitor.js";
 import { BEYOND_ALL_KEYS, type LiveOptions, readLiveEntries } from "./live-entries.js";

@@ -1,4 +1,4 @@
-import type { Database } from "./driver.js";
+import type { Database } from "./database.js";
 
 /** Migrates the schema from version `toVersion - 1` to version `toVersion`. */
 export interface Migration {

@@ -1,4 +1,4 @@
-import type { ConnectionOptions, Database, SqliteStatement } from "./driver.js";
+import type { ConnectionOptions, Database, SqliteStatement } from "./database.js";
 
 /** The parts of node:sqlite that are used; those that were added after Node 22.13 may be missing. */
 export interface NodeSqlite {

@@ -1,9 +1,9 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { StorageError } from "../errors.js";
-import { readAhead } from "../large/read-ahead.js";
 import { checkCopiedFile } from "./copy-check.js";
-import { type Database, defaultSqliteDriver, type SqliteDriver, sqliteErrorCode } from "./driver.js";
+import type { Database } from "./database.js";
+import { defaultSqliteDriver, type SqliteDriver, sqliteErrorCode } from "./driver.js";
 import {
   checkVersion,
   fileIdentity,
@@ -16,9 +16,10 @@ import {
   walPath,
 } from "./file.js";
 import { FileMonitor } from "./file-monitor.js";
-import { acquireGuard } from "./guard.js";
 import { inspectWal } from "./inspect-wal.js";
 import { isLockedBySqlite, retryWhileLocked } from "./lock.js";
+import { acquireNameLock } from "./name-lock.js";
+import { readAhead } from "./read-ahead.js";
 import { FileReserve, isDiskFullError, removeReserve } from "./reserve.js";
 import { APPLICATION_ID, type SqliteSchema } from "./schema.js";
 import { firstSeal, writeSeal } from "./seal.js";
@@ -47,7 +48,7 @@ export interface OpenOptions {
   onNotice?(notice: string): void;
   /** Called once if the open file or its WAL is found to be removed, moved or replaced. All later writes fail. */
   onLost?(error: StorageError): void;
-  /** Set if the caller has already taken the guard lock (guard.ts) through `lockStore`. */
+  /** Set if the caller has already taken the name lock (name-lock.ts) through `lockStore`. */
   readonly isLockedByCaller?: boolean;
 }
 
@@ -72,15 +73,20 @@ export function openDatabase(name: string, schema: SqliteSchema, options: OpenOp
     return { db, close: () => db.close() };
   }
   const file = resolve(name);
-  return retryWhileLocked(() => openUnderGuard(file, schema, sqlite, options));
+  return retryWhileLocked(() => openUnderNameLock(file, schema, sqlite, options));
 }
 
-/** Makes one attempt to take the guard lock and open the file. Closing the database releases the lock. */
-function openUnderGuard(file: string, schema: SqliteSchema, sqlite: SqliteDriver, options: OpenOptions): OpenDatabase {
+/** Makes one attempt to take the name lock and open the file. Closing the database releases the lock. */
+function openUnderNameLock(
+  file: string,
+  schema: SqliteSchema,
+  sqlite: SqliteDriver,
+  options: OpenOptions,
+): OpenDatabase {
   // Each attempt prepares the file again, because the previous holder of the lock may have removed it.
   prepareFile(file);
   const identity = fileIdentity(file);
-  const releaseGuard = options.isLockedByCaller ? undefined : acquireGuard(file);
+  const releaseNameLock = options.isLockedByCaller ? undefined : acquireNameLock(file);
   try {
     // The file may have been replaced while the lock was being taken.
     if (fileIdentity(file) !== identity) throw lockedError(file);
@@ -92,12 +98,12 @@ function openUnderGuard(file: string, schema: SqliteSchema, sqlite: SqliteDriver
         try {
           database.close();
         } finally {
-          releaseGuard?.();
+          releaseNameLock?.();
         }
       },
     };
   } catch (error) {
-    releaseGuard?.();
+    releaseNameLock?.();
     throw error;
   }
 }
@@ -153,7 +159,7 @@ function configureDatabase(
 }
 
 /**
- * Opens and locks the database file. `identity` is the device and inode for which the guard lock (guard.ts) was taken.
+ * Opens and locks the database file. `identity` is the device and inode for which the name lock (name-lock.ts) was taken.
  */
 function openFile(
   file: string,

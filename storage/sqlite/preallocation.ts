@@ -3,7 +3,7 @@
  * free, so a reserve in a separate file would be gone as soon as it is released.
  */
 import { statfsSync, statSync } from "node:fs";
-import type { Database } from "./driver.js";
+import type { Database } from "./database.js";
 
 /** The size of the WAL, and of the free pages in the database. */
 export const PREALLOCATED_BYTES = 4 * 1024 * 1024;

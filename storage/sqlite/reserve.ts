@@ -1,7 +1,7 @@
 import { closeSync, existsSync, openSync, statfsSync, statSync, unlinkSync, writeFile } from "node:fs";
 import path from "node:path";
 import { promisify } from "node:util";
-import type { DiskReserve } from "../reserve.js";
+import type { DiskReserve } from "../writes/reserve.js";
 import { sqliteErrorCode } from "./driver.js";
 import type { FileMonitor } from "./file-monitor.js";
 import type { Wal } from "./wal.js";

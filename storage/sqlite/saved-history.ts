@@ -1,5 +1,5 @@
 import type { SavedHistory } from "../store.js";
-import type { Database } from "./driver.js";
+import type { Database } from "./database.js";
 import type { Wal } from "./wal.js";
 
 /** Keeps the mark of the next compaction in the `meta` table. A store may lack these rows. */

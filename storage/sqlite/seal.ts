@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import type { Database } from "./driver.js";
+import type { Database } from "./database.js";
 
 /**
  * A marker stored in both the database file and its WAL. It prevents a WAL from being applied to a replacement file,

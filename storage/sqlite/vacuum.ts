@@ -1,4 +1,4 @@
-import type { Database } from "./driver.js";
+import type { Database } from "./database.js";
 import type { Wal } from "./wal.js";
 
 /** The number of free pages that stay in the file for later writes. */

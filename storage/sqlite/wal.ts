@@ -5,7 +5,8 @@
  */
 
 import { statSync } from "node:fs";
-import { type Database, sqliteErrorCode } from "./driver.js";
+import type { Database } from "./database.js";
+import { sqliteErrorCode } from "./driver.js";
 import type { FileMonitor } from "./file-monitor.js";
 import { sealOnlyWalBytes } from "./inspect-wal.js";
 import { PREALLOCATED_BYTES, preallocate } from "./preallocation.js";

@@ -3,8 +3,8 @@ import path from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { DEFAULT_STATE_FOLDER } from "../../cli/flags.js";
 import { helpForHost } from "../../cli/host-examples.js";
-import { formatPatch, kubectl, kubectlCreate, kubectlPatch, localCommand } from "../../client/component/commands.js";
-import { translatorFor } from "../../client/component/usage.js";
+import { formatPatch, kubectl, kubectlCreate, kubectlPatch, localCommand } from "../../client/explanations/commands.js";
+import { translatorFor } from "../../client/explanations/usage.js";
 import { startCluster } from "../../cluster/index.js";
 import { ARGUMENT_MODES, canRunPowerShell, createPowerShell } from "../support/powershell.js";
 

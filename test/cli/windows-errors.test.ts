@@ -10,7 +10,7 @@ import { forwardSignals } from "../../cli/forward-signals.js";
 import { moveTree } from "../../cluster/copies/snapshots/move-tree.js";
 import { describeListenError } from "../../cluster/kind/port-mappings.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
-import { listen } from "../../dns/responder.js";
+import { listen } from "../../dns/transports/responder.js";
 import { renameWithRetries } from "../../host/files/rename.js";
 import { replaceFileSync } from "../../host/files/replace-file.js";
 import { moveToTrash } from "../../host/files/trash.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { DeferredInitialSync } from "../../client/deferred-initial-sync.js";
+import { DeferredInitialSync } from "../../client/in-process/deferred-initial-sync.js";
 import { createClient, createInformers } from "../../client/index.js";
 import { createPipeline } from "../server/pipeline/test-pipeline.js";
 import type { Fixture } from "../support/fixture.js";

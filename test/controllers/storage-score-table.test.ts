@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
+import type { VolumeListers } from "../../controllers/scheduler/listers.js";
 import type { NodeInfo } from "../../controllers/scheduler/node-info.js";
 import { scoreStorage } from "../../controllers/scheduler/storage-score.js";
-import type { VolumeChoice, VolumeListers } from "../../controllers/scheduler/volumes.js";
+import type { VolumeChoice } from "../../controllers/scheduler/volumes.js";
 
 const claim = (storageClassName: string, storage: string): object => ({
   metadata: {},

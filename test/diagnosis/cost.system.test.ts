@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { StoreInformer } from "../../client/in-process/informers.js";
 import { IndexedInformer } from "../../client/indexed-informer.js";
-import { StoreInformer } from "../../client/informers.js";
 import { check, type Manifest, manifest, start } from "./support.js";
 
 /** Letters only, because names that differ in digits are never taken for typos. */

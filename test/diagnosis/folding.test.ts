@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import { inEnglish } from "../../client/component/phrase.js";
+import { inEnglish } from "../../client/explanations/phrase.js";
 import { startCluster } from "../../cluster/index.js";
 import { foldLines, foldPods } from "../../diagnosis/folding.js";
 import { HttpClient } from "../support/http.js";

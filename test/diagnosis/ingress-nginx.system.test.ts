@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { inEnglish } from "../../client/component/phrase.js";
+import { inEnglish } from "../../client/explanations/phrase.js";
 import { formatFinding } from "../../diagnosis/finding.js";
 import { check, type Manifest, manifest, service, start } from "./support.js";
 

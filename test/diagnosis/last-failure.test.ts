@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { inEnglish, say, withError } from "../../client/component/phrase.js";
+import { inEnglish, say, withError } from "../../client/explanations/phrase.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import { foldLines } from "../../diagnosis/folding.js";
 import { selectEnd } from "../../diagnosis/log-excerpt.js";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createMetrics } from "../../dns/metrics.js";
-import type { DnsPlugin } from "../../dns/plugin.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
+import type { DnsPlugin } from "../../dns/plugins/plugin.js";
 import { readMessage } from "../../dns/wire/read.js";
 import { splitLabels, TYPE } from "../../dns/wire/records.js";
 import { encodeMessage } from "../../dns/wire/write.js";

@@ -2,12 +2,12 @@ import { isDeepStrictEqual } from "node:util";
 import { expect } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { Informer, InformerHandler, Informers, ResourceRef } from "../../client/client.js";
-import { ServerBlockRouter } from "../../dns/blocks.js";
-import { createExchange, type DnsExchange } from "../../dns/exchange.js";
 import { createMetrics } from "../../dns/metrics.js";
-import type { DnsPlugin } from "../../dns/plugin.js";
 import { type AnswerOptions, answer, DEFAULT_OPTIONS } from "../../dns/plugins/kubernetes/answer.js";
 import type { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
+import type { DnsPlugin } from "../../dns/plugins/plugin.js";
+import { ServerBlockRouter } from "../../dns/server/blocks.js";
+import { createExchange, type DnsExchange } from "../../dns/server/exchange.js";
 import { type DnsAddress, formatAddress } from "../../dns/wire/address.js";
 import {
   type DnsQuestion,

@@ -13,10 +13,10 @@ import type {
 import { type ManualClock, manualClock } from "../../client/clock/clock.js";
 import { createActivity } from "../../client/component/activity.js";
 import { Heartbeats } from "../../client/component/heartbeats.js";
-import { createJournal } from "../../client/component/journal.js";
-import type { ControllerContext } from "../../client/component/types.js";
+import { WorkQueueMetrics } from "../../client/controller/queue-metrics.js";
+import type { ControllerContext } from "../../client/controller/types.js";
 import { createEventNameGenerator } from "../../client/events/names.js";
-import { WorkQueueMetrics } from "../../client/workqueue/metrics.js";
+import { createJournal } from "../../client/explanations/journal.js";
 import { createManualTime } from "../../cluster/time/settle.js";
 import type { Fixture } from "../support/fixture.js";
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { NODES, PODS } from "../../client/api.js";
 import type { Informers, ResourceRef } from "../../client/client.js";
-import type { ControllerContext } from "../../client/component/types.js";
+import type { ControllerContext } from "../../client/controller/types.js";
 import { createKubelet, defaultNodes } from "../../kubelet/index.js";
 import { FakeControlPlane } from "./fake-control-plane.js";
 

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../api/kinds/object.js";
 import type { ResourceRef } from "../../client/client.js";
-import type { RunningController } from "../../client/component/types.js";
+import type { RunningController } from "../../client/controller/types.js";
 import { createKubelet, defaultNodes, type Pace } from "../../kubelet/index.js";
 import { FakeControlPlane } from "./fake-control-plane.js";
 

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { createInformers } from "../../client/informers.js";
+import { createInformers } from "../../client/in-process/informers.js";
 import { createProxyPorts, type ProxyPorts } from "../../kubelet/kube-proxy/server.js";
 import { createAddressIndex } from "../../kubelet/network/address-owners.js";
 import { STOPPED_ANNOTATION as STOPPED_NODE } from "../../kubelet/node/status.js";

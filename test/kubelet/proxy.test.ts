@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { createInformers } from "../../client/informers.js";
+import { createInformers } from "../../client/in-process/informers.js";
 import { createProxy, type ServiceProxy } from "../../kubelet/kube-proxy/index.js";
 import { createAddressIndex } from "../../kubelet/network/address-owners.js";
 import { createPipeline } from "../server/pipeline/test-pipeline.js";

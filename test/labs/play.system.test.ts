@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import { requireSuccess } from "../../client/remote/cluster-api.js";
 import type { Finding } from "../../diagnosis/finding.js";
 import { findUnsupported } from "../../labs/class/terminal/unsupported.js";

@@ -24,7 +24,7 @@ const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
     "cli/up/resume-command.ts",
     "cli/up/separate-cluster.ts",
     "cli/up/summary.ts",
-    "client/component/usage.ts",
+    "client/explanations/usage.ts",
     "cluster/options/config-file/decode.ts",
     "cluster/options/flags/value-types.ts",
     "controllers/volume/default-class.ts",

@@ -1,7 +1,7 @@
+import type { Database } from "../../storage/sqlite/database.js";
 import {
   candidates,
   chooseDriver,
-  type Database,
   type DriverCandidate,
   defaultSqliteDriver,
   type SqliteDriver,

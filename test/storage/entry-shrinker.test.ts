@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { shareEqualSubtrees } from "../../server/pipeline/structural-sharing.js";
-import { StoredEntry } from "../../storage/entry.js";
-import { ChangeEvent } from "../../storage/event.js";
+import { StoredEntry } from "../../storage/entries/entry.js";
+import { ChangeEvent } from "../../storage/entries/event.js";
 import { openStore } from "../../storage/index.js";
 import { EntryShrinker } from "../../storage/large/entry-shrinker.js";
 

@@ -1,6 +1,6 @@
 /** The runs of one step without a fault, with which every other run is compared. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import type { Cluster } from "../../cluster/index.js";
 import { compareRuns, differenceKey, findUnfinishedWork, type RunDifference } from "./compare.js";
 import { type KnownNames, learnNames, NO_NAMES } from "./names.js";

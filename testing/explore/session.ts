@@ -1,7 +1,7 @@
 /** What the steps of one exploration share: limits, running processes, known Secrets, and the results. */
 import { randomInt } from "node:crypto";
 import os from "node:os";
-import { createLimiter, type Limiter } from "../../client/limiter.js";
+import { createLimiter, type Limiter } from "../../client/helpers/limiter.js";
 import type { Cluster } from "../../cluster/index.js";
 import { differenceKey } from "./compare.js";
 import { compileIgnored, type WrittenObject } from "./fields.js";

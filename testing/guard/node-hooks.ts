@@ -2,7 +2,7 @@
 
 import { areGuardsSuspended } from "../../client/kubeconfig/guards.js";
 import { realProcess } from "../../host/processes/real-process.js";
-import { oncePerProcess } from "../runners/per-process.js";
+import { oncePerProcess } from "../process/per-process.js";
 import { guardNodeChildren, type NodeChildStart } from "./node-children.js";
 import { fenceNodeRequests } from "./node-fence.js";
 

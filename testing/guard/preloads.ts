@@ -1,7 +1,7 @@
 /** Puts the guards into Node and Python, through NODE_OPTIONS and PYTHONPATH. */
 import { existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
-import { threadScript } from "../runners/package-files.js";
+import { threadScript } from "../process/package-files.js";
 
 /** Larger files are programs or bundles. */
 const MAX_SCRIPT_BYTES = 256 * 1024;

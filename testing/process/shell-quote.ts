@@ -1,5 +1,5 @@
 import { singleQuote } from "../../api/machinery/single-quote.js";
-import { shellQuote } from "../../client/component/commands.js";
+import { shellQuote } from "../../client/explanations/commands.js";
 import { powerShellQuote, quoteForWindows } from "../../host/processes/windows-quote.js";
 
 /** Quotes a word for the platform's shell if it needs it. */

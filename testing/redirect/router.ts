@@ -21,7 +21,7 @@
  * next one is served, those watches expire, and it gets all waiting requests.
  */
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
-import { createLimiter } from "../../client/limiter.js";
+import { createLimiter } from "../../client/helpers/limiter.js";
 import type { Confirmation, Endpoint, ServedEndpoint, StallNotice, TargetSelection } from "./messages.js";
 import { printDirectly } from "./stall.js";
 import { Target } from "./target.js";

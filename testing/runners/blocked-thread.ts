@@ -10,8 +10,8 @@ import type { Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { type BackgroundCommands, childrenOfThread, type DeadlockWatch } from "../process/deadlock.js";
-import { threadScript } from "./package-files.js";
-import { oncePerProcess } from "./per-process.js";
+import { threadScript } from "../process/package-files.js";
+import { oncePerProcess } from "../process/per-process.js";
 import { currentRedirect } from "./redirect.js";
 
 const HEARTBEAT_MS = 100;

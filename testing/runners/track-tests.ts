@@ -1,8 +1,8 @@
 /** The hooks with which `mockube/register` learns of every test and suite hook, also in files that import no helper. */
 import { createRequire } from "node:module";
+import { HELPER_FILE } from "../process/package-files.js";
 import { declaredTests, type JestHooks, jestEventHandlers, registerLast } from "./jest-state.js";
 import { afterTestHooks, isSubtest, type NodeTestContext } from "./node-test-hooks.js";
-import { HELPER_FILE } from "./package-files.js";
 import { noteRunningTest, noteSuiteHook, type Redirect } from "./redirect.js";
 
 /** A hook may have to wait until the default cluster has started. */

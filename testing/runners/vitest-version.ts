@@ -3,7 +3,7 @@
  * project that only wants the command, and because no other range than `*` matches every prerelease.
  */
 import { createRequire } from "node:module";
-import { HELPER_FILE } from "./package-files.js";
+import { HELPER_FILE } from "../process/package-files.js";
 
 /** The first version with fixtures for a whole file or worker. */
 const OLDEST = { major: 3, minor: 2 };

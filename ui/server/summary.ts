@@ -51,8 +51,8 @@ import {
   STATEFUL_SETS,
   STORAGE_CLASSES,
 } from "../../client/api.js";
+import { hasUserPath } from "../../client/disks/disk-identity.js";
 import { configReferences } from "../../client/helpers/config-references.js";
-import { hasUserPath } from "../../client/helpers/disk-identity.js";
 import { REVISION_ANNOTATION } from "../../controllers/deployment/annotations.js";
 import { isStopped } from "../../kubelet/node/status.js";
 import { keyOf, type ObjectSummary, type SummaryBase, type WorkloadSummary } from "../history/summary.js";

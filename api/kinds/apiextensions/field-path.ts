@@ -2,7 +2,7 @@
  * Parses the field paths of CEL rules and selectable fields, such as `.spec.size`, `.spec['odd.name']` and
  * `.labels.key`. Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go ValidFieldPath.
  */
-import type { Structural } from "./structural.js";
+import type { Structural } from "../schema/schema.js";
 
 export interface FieldPath {
   /** The path segments. `isMapKey` is true for a map key and false for a property. */

@@ -22,7 +22,7 @@ import type {
   CustomResourceSubresourceScale,
   JSONSchemaProps,
 } from "../schema/api/apiextensions.v1.js";
-import type { CustomSchema } from "../schema/schema.js";
+import type { CustomSchema, Structural } from "../schema/schema.js";
 import { VIEW_VERBS } from "../status.js";
 import { validateObjectMetaUpdate } from "../validation/metadata.js";
 import { applyDefaults } from "./objects/defaults.js";
@@ -34,7 +34,7 @@ import { createRuleValidator, ratchetedWarnings } from "./objects/rules.js";
 import { nestedNumber, nestedText, splitFieldPath } from "./objects/scale.js";
 import { type ObjectRules, validateObject, validateObjectUpdate, validateStatusUpdate } from "./objects/validate.js";
 import { isMap, type JsonMap } from "./objects/values.js";
-import { type Structural, toStructural } from "./structural.js";
+import { toStructural } from "./structural.js";
 
 /** The verbs of a custom resource, in discovery order. Source: customresource_discovery_controller.go. */
 const VERBS: readonly Verb[] = ["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];

@@ -1,24 +1,6 @@
 import type { JSONSchemaProps } from "../schema/api/apiextensions.v1.js";
+import type { Structural } from "../schema/schema.js";
 import { memoizePerSchema } from "../schema/schema.js";
-
-/**
- * A node of a custom resource's schema tree. Pruning, defaulting, validation, apply and CEL all walk this tree, and
- * cache compiled data per node. Source: apiextensions-apiserver pkg/apiserver/schema/structural.go.
- */
-export interface Structural {
-  /**
-   * The length limit of `metadata.name` or `metadata.generateName`. Set only on the nodes that `withObjectMeta` adds
-   * for those fields.
-   */
-  readonly maxNameLength?: number;
-  /** The node's schema as written in the CRD. */
-  readonly props: JSONSchemaProps;
-  readonly properties: ReadonlyMap<string, Structural>;
-  /** For a map, the schema of its values, or a boolean that says whether undeclared fields are allowed. */
-  readonly additional: Structural | boolean;
-  /** The item schema, if the node is a list. */
-  readonly items: Structural | undefined;
-}
 
 const NONE: ReadonlyMap<string, Structural> = new Map();
 

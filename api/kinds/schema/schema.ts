@@ -3,7 +3,7 @@
  * kinds are shared by all clusters.
  */
 import { memoize } from "../../machinery/memoize.js";
-import type { Structural } from "../apiextensions/structural.js";
+import type { JSONSchemaProps } from "./api/apiextensions.v1.js";
 
 /** The schema of a built-in kind: a struct in `facts.json`. All clusters of the process share it. */
 export interface BuiltInSchema {
@@ -43,3 +43,22 @@ export function builtInSchema(name: string): BuiltInSchema {
 /** Memoizes a function per schema or schema node, without keeping the schema alive. */
 export const memoizePerSchema = <S extends object, T>(compile: (schema: S) => T): ((schema: S) => T) =>
   memoize(compile, new WeakMap());
+
+/**
+ * A node of a custom resource's schema tree. Pruning, defaulting, validation, apply and CEL all walk this tree, and
+ * cache compiled data per node. Source: apiextensions-apiserver pkg/apiserver/schema/structural.go.
+ */
+export interface Structural {
+  /**
+   * The length limit of `metadata.name` or `metadata.generateName`. Set only on the nodes that `withObjectMeta` adds
+   * for those fields.
+   */
+  readonly maxNameLength?: number;
+  /** The node's schema as written in the CRD. */
+  readonly props: JSONSchemaProps;
+  readonly properties: ReadonlyMap<string, Structural>;
+  /** For a map, the schema of its values, or a boolean that says whether undeclared fields are allowed. */
+  readonly additional: Structural | boolean;
+  /** The item schema, if the node is a list. */
+  readonly items: Structural | undefined;
+}

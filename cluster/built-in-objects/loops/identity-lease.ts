@@ -5,7 +5,8 @@
 
 import { LEASES } from "../../../api/kinds/resources.js";
 import type { Lease } from "../../../api/kinds/schema/api/coordination.v1.js";
-import type { Controller, ControllerContext, Timer } from "../../../client/component/types.js";
+import type { Timer } from "../../../client/component/types.js";
+import type { Controller, ControllerContext } from "../../../client/controller/types.js";
 import { ignoreErrors } from "../../../client/errors.js";
 import { formatMicroTimestamp } from "../../../client/helpers/time.js";
 import { CHANGES_ONLY, type Client, isNotFound } from "../../../client/index.js";

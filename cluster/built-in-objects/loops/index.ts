@@ -1,6 +1,6 @@
 /** The loops of kube-apiserver that look after its own objects. They run even if all controllers are off. */
 
-import type { Controller } from "../../../client/component/types.js";
+import type { Controller } from "../../../client/controller/types.js";
 import { createClient } from "../../../client/index.js";
 import type { SharedClusterConfig } from "../../resolved-config.js";
 import type { PlaneWith } from "../../types.js";

@@ -1,7 +1,7 @@
 import { SERVICES } from "../../../api/kinds/resources.js";
 import type { Service } from "../../../api/kinds/schema/api/core.v1.js";
 import { keyOf, splitKey } from "../../../client/api.js";
-import type { Controller } from "../../../client/component/types.js";
+import type { Controller } from "../../../client/controller/types.js";
 import { createEventSeriesRecorder } from "../../../client/events/series.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
 import type { PortRange } from "../../../server/pipeline/resources/node-ports.js";

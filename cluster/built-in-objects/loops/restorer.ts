@@ -4,7 +4,8 @@
  */
 
 import type { ApiObject } from "../../../api/kinds/object.js";
-import type { Controller, ControllerContext, RunningController, Timer } from "../../../client/component/types.js";
+import type { Timer } from "../../../client/component/types.js";
+import type { Controller, ControllerContext, RunningController } from "../../../client/controller/types.js";
 import { CHANGES_ONLY } from "../../../client/index.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
 import { type MaintainedObject, restoreObject } from "./maintained-object.js";

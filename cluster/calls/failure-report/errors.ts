@@ -1,5 +1,5 @@
-import { inEnglish } from "../../../client/component/phrase.js";
-import { translatorFor } from "../../../client/component/usage.js";
+import { inEnglish } from "../../../client/explanations/phrase.js";
+import { translatorFor } from "../../../client/explanations/usage.js";
 import { isAddon } from "../../../client/helpers/addons.js";
 import type { CheckContext } from "../../../diagnosis/context.js";
 import { listErasureWarnings, withErasureWarnings } from "../../../diagnosis/erasures/warnings.js";

@@ -1,6 +1,6 @@
 /** The report for a failed test. To report something new, add a section to `SECTIONS`. */
 
-import { inEnglish } from "../../../client/component/phrase.js";
+import { inEnglish } from "../../../client/explanations/phrase.js";
 import { describeFault } from "../../../diagnosis/faults.js";
 import { text, validateCallOptions } from "../../options/rules.js";
 import { describeReplay } from "../../replay.js";

@@ -1,4 +1,4 @@
-import type { NamedObject } from "../../../client/component/journal.js";
+import type { NamedObject } from "../../../client/explanations/phrase.js";
 import type { CallContext } from "../context.js";
 import { explainIfExists } from "../reasons.js";
 import { resolveKind } from "../targets.js";

@@ -70,7 +70,7 @@ export async function openDnsPort(
 ): Promise<number | undefined> {
   const { host, options } = plane.config;
   if (options.dnsPort === false) return undefined;
-  const { listen } = await import("../../../dns/responder.js");
+  const { listen } = await import("../../../dns/transports/responder.js");
   const sockets = await listen(host, 0, async (...query) => {
     await plane.time.startupGate.waitForServers();
     return plane.listeners.dns?.exchange(...query);

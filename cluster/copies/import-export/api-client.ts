@@ -1,8 +1,8 @@
 import { text as readText } from "node:stream/consumers";
 import { serializeJson } from "../../../api/machinery/exact.js";
 import { parseJson } from "../../../api/machinery/json.js";
+import { createLimiter } from "../../../client/helpers/limiter.js";
 import type { ServerAccess } from "../../../client/kubeconfig/server-access.js";
-import { createLimiter } from "../../../client/limiter.js";
 import { createTransport } from "../../../client/remote/transport.js";
 
 /** An API server from which objects are exported or to which they are imported: mockube's or any other. */

@@ -3,7 +3,7 @@
  */
 import { existsSync, mkdirSync } from "node:fs";
 import path from "node:path";
-import { commandLine } from "../../../client/component/commands.js";
+import { commandLine } from "../../../client/explanations/commands.js";
 import { removeTree } from "../../../host/files/remove-tree.js";
 import { mockubeHome } from "../../../host/named-clusters.js";
 import type { ControlPlane } from "../../types.js";

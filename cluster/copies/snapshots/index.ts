@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { isDNS1123Label } from "../../../api/machinery/names.js";
-import { createLimiter } from "../../../client/limiter.js";
+import { createLimiter } from "../../../client/helpers/limiter.js";
 import type { CopyTree } from "../../../host/files/copy-tree.js";
 import { alreadyExists, badRequest, bareInternalError, notFound } from "../../../server/errors.js";
 import { isDiskFullError } from "../../../storage/index.js";

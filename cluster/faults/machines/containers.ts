@@ -1,6 +1,6 @@
 /** Kills and freezes containers. */
 
-import { podRef } from "../../../client/component/journal.js";
+import { podRef } from "../../../client/explanations/journal.js";
 import type { FaultFacts } from "../../../diagnosis/faults.js";
 import { killByFault } from "../../../kubelet/faults/containers.js";
 import type { ContainerRecord } from "../../../kubelet/pod/records.js";

@@ -1,6 +1,7 @@
 /** Turns the names in a partition fault into its two sides. */
 import { PODS } from "../../../client/api.js";
-import { isSameObject, type NamedObject, podRef } from "../../../client/component/journal.js";
+import { isSameObject, podRef } from "../../../client/explanations/journal.js";
+import type { NamedObject } from "../../../client/explanations/phrase.js";
 import type { PartitionSide } from "../../../kubelet/faults/partitions.js";
 import { invalidFault } from "../../../server/faults/check.js";
 import type { AppliedFault, MachineContext } from "./context.js";

@@ -6,7 +6,7 @@ import { TLSSocket } from "node:tls";
 import { H2cDecliningRequest } from "../../../api/http/h2c.js";
 import type { Gateway, GatewayRoute } from "../../../api/kinds/gateway-api.js";
 import { keyOf } from "../../../client/api.js";
-import type { Controller } from "../../../client/component/types.js";
+import type { Controller } from "../../../client/controller/types.js";
 import { createGatewayController } from "../../../controllers/gateway/index.js";
 import { type ListenerPlan, planListener } from "../../../controllers/gateway/listeners.js";
 import { GatewayObjects } from "../../../controllers/gateway/objects.js";

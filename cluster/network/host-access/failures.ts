@@ -1,6 +1,6 @@
 /** Adds the cause to a failed lookup or connection, and remembers it for the report of a failed test. */
 import { escapeControlCharacters } from "../../../api/kinds/text.js";
-import { translatorFor } from "../../../client/component/usage.js";
+import { translatorFor } from "../../../client/explanations/usage.js";
 import type { CheckContext } from "../../../diagnosis/context.js";
 import { explainHostConnection, explainHostLookup } from "../../../diagnosis/network/host-connections.js";
 import { ConnectError } from "../../../simulation/kernel/attempts.js";

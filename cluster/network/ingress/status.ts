@@ -6,7 +6,7 @@ import { isDefaultIngressClass } from "../../../api/kinds/networking/ingressclas
 import type { Ingress, IngressClass } from "../../../api/kinds/schema/api/networking.v1.js";
 import { keyOf, splitKey } from "../../../client/api.js";
 import type { Client, ResourceRef } from "../../../client/client.js";
-import type { ControllerContext } from "../../../client/component/types.js";
+import type { ControllerContext } from "../../../client/controller/types.js";
 import { CLASS_NAME, CONTROLLER, ingressClassOf, PROXY_HOSTNAME } from "../../../client/helpers/ingress-nginx.js";
 import { createWorkQueue } from "../../../client/workqueue/work-queue.js";
 import type { PlaneWith } from "../../types.js";

@@ -3,7 +3,7 @@
  * all derived from these definitions.
  */
 import { DEFAULT_RELEASE, KUBERNETES_VERSIONS, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
-import { PODS_MODES } from "../../../dns/plugins/kubernetes/answer.js";
+import { PODS_MODES } from "../../../dns/plugins/kubernetes/zone.js";
 import { CONTAINER_MODES } from "../../../kubelet/placeholder/annotations.js";
 import { AUTHORIZATION_MODES, ENVIRONMENT_CHOICES, IMAGE_MODES, PACES, WEBHOOKS_MODES } from "../index.js";
 import type { FlagDefinition, FlagKey, FlagValues } from "./types.js";

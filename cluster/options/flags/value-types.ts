@@ -9,9 +9,9 @@ import { type GateSettings, parseGateSettings } from "../../../api/kinds/release
 import { KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../../api/kinds/releases/index.js";
 import { parseDuration } from "../../../api/kinds/time.js";
 import { cidrText, parseCIDRSloppy } from "../../../api/machinery/ip.js";
-import { commandLine } from "../../../client/component/commands.js";
+import { commandLine } from "../../../client/explanations/commands.js";
 import { EXPECTED_CLUSTER_DOMAIN, isClusterDomain } from "../../../dns/domain.js";
-import { PODS_MODES } from "../../../dns/plugins/kubernetes/answer.js";
+import { PODS_MODES } from "../../../dns/plugins/kubernetes/zone.js";
 import { readHead } from "../../../host/files/read-head.js";
 import { CLUSTER_NAME_PATTERN } from "../../../host/named-clusters.js";
 import { ADMISSION_PLUGIN_NAMES } from "../../../server/pipeline/admission/plugin-flags.js";

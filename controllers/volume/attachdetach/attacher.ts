@@ -3,7 +3,7 @@
  * kubernetes-csi/external-attacher pkg/controller (csi_handler.go, util.go).
  */
 import type { Client } from "../../../client/client.js";
-import type { ControllerContext } from "../../../client/component/types.js";
+import type { ControllerContext } from "../../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isNotFound } from "../../../client/errors.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";

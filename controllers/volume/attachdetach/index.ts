@@ -5,7 +5,7 @@
 
 import { keyOf } from "../../../client/api.js";
 import { CHANGES_ONLY } from "../../../client/client.js";
-import type { Controller, ControllerContext, WorkQueue } from "../../../client/component/types.js";
+import type { Controller, ControllerContext, WorkQueue } from "../../../client/controller/types.js";
 import { isNodeReady } from "../../../client/helpers/nodes.js";
 import { indexByNode } from "../../../client/helpers/pod-util.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";

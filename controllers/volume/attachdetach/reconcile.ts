@@ -1,9 +1,10 @@
 /** Creates and deletes VolumeAttachments, records their Events, and maintains each Node's `status.volumesAttached`. */
 import type { Client, Informer } from "../../../client/client.js";
-import { controllerClient } from "../../../client/component/context.js";
-import type { DecisionStatement } from "../../../client/component/journal.js";
-import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
+import type { EventRecorder } from "../../../client/component/types.js";
+import { controllerClient } from "../../../client/controller/context.js";
+import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
+import type { DecisionStatement } from "../../../client/explanations/journal.js";
 import { parseTime } from "../../../client/helpers/time.js";
 import {
   NODES,

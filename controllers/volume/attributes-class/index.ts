@@ -3,7 +3,7 @@
  * pkg/controller/volume/vacprotection.
  */
 
-import type { Controller } from "../../../client/component/types.js";
+import type { Controller } from "../../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
 import {

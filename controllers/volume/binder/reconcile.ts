@@ -1,9 +1,10 @@
 /** Carries out the binder's plans: syncClaim, syncVolume, reclaiming, and the in-tree provisioner. */
 
 import type { Client, Informer } from "../../../client/client.js";
-import type { DecisionNotes } from "../../../client/component/journal.js";
-import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
+import type { EventRecorder } from "../../../client/component/types.js";
+import type { ControllerContext } from "../../../client/controller/types.js";
 import { errorMessage, isAlreadyExists, isNotFound } from "../../../client/errors.js";
+import type { DecisionNotes } from "../../../client/explanations/journal.js";
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";
 import type { PlannedEvent } from "../../runtime/planned-event.js";
 import {

@@ -5,8 +5,8 @@
  */
 import { HOSTNAME_LABEL, REGION_LABEL, ZONE_LABEL } from "../../../api/kinds/core/node/labels.js";
 import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api/kinds/schema/api/core.v1.js";
+import { deriveUid, provisionedHandle, sha256Hex } from "../../../client/disks/disk-identity.js";
 import { translateToCsi } from "../../../client/helpers/attachable-volumes.js";
-import { deriveUid, provisionedHandle, sha256Hex } from "../../../client/helpers/disk-identity.js";
 import { HOSTPATH_DRIVER, HOSTPATH_NODE_LABEL } from "../../../client/helpers/hostpath-driver.js";
 import { bytesToQuantity, quantityToNumber } from "../amount.js";
 import {
@@ -104,7 +104,7 @@ interface CsiOptions {
   /** Candidate topology keys; the driver uses the first that the node has. Absent for network file systems. */
   readonly topology?: readonly string[];
   /**
-   * Builds the volume handle, which contains the volume's name. client/helpers/disk-identity.ts must recognize the
+   * Builds the volume handle, which contains the volume's name. client/disks/disk-identity.ts must recognize the
    * handle's format.
    */
   readonly handle?: (request: ProvisionRequest) => string;

@@ -6,7 +6,8 @@
 import type { PersistentVolumeClaimTemplate } from "../../../api/kinds/schema/api/core.v1.js";
 import { withGvk } from "../../../client/api.js";
 import type { Informer, ResourceClient } from "../../../client/client.js";
-import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
+import type { EventRecorder } from "../../../client/component/types.js";
+import type { ControllerContext } from "../../../client/controller/types.js";
 import { errorMessage } from "../../../client/errors.js";
 import {
   claimIsForPod,

@@ -3,7 +3,8 @@
  * pkg/controller/volume/expand/expand_controller.go.
  */
 import type { Informer } from "../../../client/client.js";
-import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
+import type { EventRecorder } from "../../../client/component/types.js";
+import type { ControllerContext } from "../../../client/controller/types.js";
 import { quantityToNumber } from "../amount.js";
 import {
   annotation,

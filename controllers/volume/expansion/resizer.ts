@@ -3,7 +3,7 @@
  * in the claim and volume. Source: kubernetes-csi/external-resizer pkg/controller.
  */
 import type { Client, Informer } from "../../../client/client.js";
-import type { ControllerContext, ReconcileResult } from "../../../client/component/types.js";
+import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { errorMessage } from "../../../client/errors.js";
 import { resizeState } from "../../../client/helpers/claim-resize.js";
 import { isPodTerminal } from "../../../client/helpers/pod-util.js";

@@ -3,7 +3,7 @@
  * external-resizer pkg/modifycontroller.
  */
 import type { Informer } from "../../../client/client.js";
-import type { ControllerContext, ReconcileResult } from "../../../client/component/types.js";
+import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import { exponentialBackoff } from "../../../client/workqueue/backoff.js";
 import {

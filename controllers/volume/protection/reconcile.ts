@@ -1,9 +1,9 @@
 /** Maintains the protection finalizers of claims and volumes, and the claims' Unused condition. */
 import type { Client, Informer } from "../../../client/client.js";
-import { controllerClient } from "../../../client/component/context.js";
-import type { DecisionNotes } from "../../../client/component/journal.js";
-import type { ControllerContext } from "../../../client/component/types.js";
+import { controllerClient } from "../../../client/controller/context.js";
+import type { ControllerContext } from "../../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
+import type { DecisionNotes } from "../../../client/explanations/journal.js";
 import {
   hasFinalizer,
   type KubeMeta,

@@ -1,6 +1,6 @@
 /** Decides when a provisioner may delete a volume's disk. */
 import type { Informer } from "../../../client/client.js";
-import { identifyDisk } from "../../../client/helpers/disk-identity.js";
+import { identifyDisk } from "../../../client/disks/disk-identity.js";
 import { EXTERNAL_FINALIZER, hasFinalizer, type PersistentVolume } from "../api.js";
 import type { VolumeAttachment } from "../attachdetach/api.js";
 import type { VolumeDriver } from "../driver/driver.js";

@@ -2,8 +2,8 @@
 import { mkdirSync, utimesSync } from "node:fs";
 import { join, sep } from "node:path";
 import { canAdvance } from "../../../client/clock/clock.js";
-import type { ControllerContext } from "../../../client/component/types.js";
-import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../client/helpers/disk-folders.js";
+import type { ControllerContext } from "../../../client/controller/types.js";
+import { createDiskFolders, type DiskFolders, isDiskFolderName } from "../../../client/disks/disk-folders.js";
 import { removeFileSync, removeTree, removeTreeSync } from "../../../host/files/remove-tree.js";
 import { moveToTrash } from "../../../host/files/trash.js";
 import type { PersistentVolume } from "../api.js";

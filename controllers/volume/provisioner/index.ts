@@ -3,7 +3,8 @@
  * process. Source: external-provisioner, `--node-deployment`.
  */
 
-import type { Controller, Timer } from "../../../client/component/types.js";
+import type { Timer } from "../../../client/component/types.js";
+import type { Controller } from "../../../client/controller/types.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
 import {
   ATTRIBUTES_CLASSES,

@@ -3,9 +3,10 @@
  * sigs.k8s.io/sig-storage-lib-external-provisioner controller (shouldProvision, shouldDelete).
  */
 import type { Client, Informer } from "../../../client/client.js";
-import type { DecisionNotes } from "../../../client/component/journal.js";
-import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
+import type { EventRecorder } from "../../../client/component/types.js";
+import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isAlreadyExists, isNotFound } from "../../../client/errors.js";
+import type { DecisionNotes } from "../../../client/explanations/journal.js";
 import {
   type AttributesClass,
   annotation,

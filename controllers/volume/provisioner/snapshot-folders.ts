@@ -5,7 +5,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { lacksFiles } from "../../../client/helpers/used-volumes.js";
+import { lacksFiles } from "../../../client/disks/used-volumes.js";
 import { type CopyTree, copyTree } from "../../../host/files/copy-tree.js";
 import { parseJsonRecord } from "../../../host/files/json-record.js";
 import { removeTreeSync } from "../../../host/files/remove-tree.js";

@@ -1,7 +1,7 @@
 /** Volume snapshots are custom resources, so their controllers run only while the CRDs exist. */
 import type { ResourceRef } from "../../../client/client.js";
-import type { DecisionNotes } from "../../../client/component/journal.js";
-import type { ControllerContext, RunningController } from "../../../client/component/types.js";
+import type { ControllerContext, RunningController } from "../../../client/controller/types.js";
+import type { DecisionNotes } from "../../../client/explanations/journal.js";
 import { createWorkQueue, toRunningController } from "../../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../../runtime/served-resources.js";
 import { keyOf, type PersistentVolumeClaim } from "../api.js";

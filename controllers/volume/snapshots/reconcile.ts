@@ -3,10 +3,11 @@
  * by plan.ts.
  */
 import type { Client, Informer, ResourceClient } from "../../../client/client.js";
-import type { DecisionNotes } from "../../../client/component/journal.js";
-import { say, verbatim } from "../../../client/component/phrase.js";
-import type { ControllerContext, EventRecorder, ReconcileResult } from "../../../client/component/types.js";
+import type { EventRecorder } from "../../../client/component/types.js";
+import type { ControllerContext, ReconcileResult } from "../../../client/controller/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
+import type { DecisionNotes } from "../../../client/explanations/journal.js";
+import { say, verbatim } from "../../../client/explanations/phrase.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import type { PlannedEvent } from "../../runtime/planned-event.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";

@@ -1,7 +1,7 @@
 /** The csi-snapshotter sidecar of all drivers: creates, looks up and deletes snapshots on the storage system. */
 import { quote } from "../../../api/machinery/field.js";
 import type { ResourceClient } from "../../../client/client.js";
-import type { ControllerContext } from "../../../client/component/types.js";
+import type { ControllerContext } from "../../../client/controller/types.js";
 import { errorMessage, ignoreErrors, isNotFound } from "../../../client/errors.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { isLoopbackHost } from "../../../api/machinery/addresses.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties } from "../../corefile/read.js";
-import type { PluginSetup } from "../../plugin.js";
+import type { PluginSetup } from "../plugin.js";
 
 function checkAddresses({ args, line }: CorefileDirective): void {
   if (args.length === 0) throw new CorefileError(line, "at least one address or interface name is expected");

@@ -3,16 +3,9 @@
  * negative one. It can refresh popular answers before they expire (prefetch), and serve expired ones (stale).
  */
 import { isInZone } from "../../corefile/zones.js";
-import {
-  type DnsHandler,
-  type DnsPlugin,
-  type DnsRequest,
-  isBareError,
-  mapAnswer,
-  preventCaching,
-} from "../../plugin.js";
 import { wantsSignatures } from "../../wire/read.js";
 import { type Aging, type DnsAnswer, emptyAnswer, FLAG, RCODE, type ResourceRecord } from "../../wire/records.js";
+import { type DnsHandler, type DnsPlugin, type DnsRequest, isBareError, mapAnswer, preventCaching } from "../plugin.js";
 import { classifyResponse, isCacheable, minimalTtl, type ResponseKind } from "./kind.js";
 import type { CacheLimits, CacheOptions } from "./options.js";
 import { DnsCache, type DnsCacheItem, recordHit, remainingTtl } from "./store.js";
@@ -53,7 +46,7 @@ const withTtl = (records: readonly ResourceRecord[], ttl: number): ResourceRecor
  * because they are not meant for the client.
  */
 const withAnswerTtl = (answer: DnsAnswer, ttl: number): DnsAnswer => ({
-  // TTLs count down, so the response cache (dns/exchange.ts) must not reuse the answer unchanged.
+  // TTLs count down, so the response cache (dns/server/exchange.ts) must not reuse the answer unchanged.
   ...preventCaching(answer),
   answers: withTtl(answer.answers, ttl),
   authorities: withTtl(answer.authorities, ttl),
@@ -238,7 +231,7 @@ class CachingDnsHandler {
   }
 
   /**
-   * Creates the hook through which the response cache (dns/exchange.ts) gets an item's remaining TTL. Each successful
+   * Creates the hook through which the response cache (dns/server/exchange.ts) gets an item's remaining TTL. Each successful
    * call counts as a hit. There is no hook if prefetching is enabled.
    */
   #createAging(item: DnsCacheItem, key: string): Aging | undefined {

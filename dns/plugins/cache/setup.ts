@@ -1,6 +1,6 @@
 import { requireOnce } from "../../corefile/read.js";
 import type { Counter } from "../../metrics.js";
-import type { PluginSetup, SetupContext } from "../../plugin.js";
+import type { PluginSetup, SetupContext } from "../plugin.js";
 import { parseCacheOptions } from "./options.js";
 import { type CacheCounters, cache } from "./serve.js";
 

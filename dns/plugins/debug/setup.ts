@@ -1,5 +1,5 @@
 import { expectArgs } from "../../corefile/read.js";
-import type { PluginSetup } from "../../plugin.js";
+import type { PluginSetup } from "../plugin.js";
 
 /**
  * `debug` is accepted but has no effect, because plugin errors never crash this server. Source: CoreDNS plugin/debug.

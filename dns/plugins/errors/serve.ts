@@ -1,7 +1,7 @@
 import { tryWithWorkLimit, WorkLimitError } from "../../../api/machinery/work.js";
 import type { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
-import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../../plugin.js";
 import { typeName } from "../../wire/types.js";
+import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../plugin.js";
 
 /** A `consolidate` rule. Errors that match its pattern are counted and logged as one line per period. */
 export interface Consolidation {

@@ -1,7 +1,7 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties, expectArgs, parseDurationArg, requireOnce } from "../../corefile/read.js";
 import { compileGoRegexp } from "../../corefile/regexp.js";
-import type { PluginSetup } from "../../plugin.js";
+import type { PluginSetup } from "../plugin.js";
 import { type Consolidation, type DnsLogLevel, errors, type ScheduleFlush } from "./serve.js";
 
 const LEVELS: readonly string[] = ["warning", "error", "info", "debug"] satisfies DnsLogLevel[];

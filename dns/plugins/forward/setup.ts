@@ -1,5 +1,5 @@
-import type { PluginSetup, SetupContext } from "../../plugin.js";
 import { rcodeName } from "../../wire/rcodes.js";
+import type { PluginSetup, SetupContext } from "../plugin.js";
 import { formatHostPort } from "./channel.js";
 import { createHealth } from "./health.js";
 import { type ForwardOptions, parseForwardOptions } from "./options.js";

@@ -1,7 +1,7 @@
 import { parseDuration } from "../../../api/kinds/time.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties, expectArgs } from "../../corefile/read.js";
-import type { PluginSetup } from "../../plugin.js";
+import type { PluginSetup } from "../plugin.js";
 import { pagePlugin, parseWebAddress } from "../web.js";
 
 const DEFAULT_ADDRESS = ":8080";

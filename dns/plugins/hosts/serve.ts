@@ -1,7 +1,7 @@
 import { isInZone } from "../../corefile/zones.js";
-import type { DnsPlugin, DnsRequest } from "../../plugin.js";
 import { parseReverseName } from "../../wire/address.js";
 import { type DnsAnswer, RCODE, type RecordData, type ResourceRecord, TYPE } from "../../wire/records.js";
+import type { DnsPlugin, DnsRequest } from "../plugin.js";
 import { EMPTY, findAddresses, type HostsTable, parseHosts } from "./table.js";
 
 export interface HostsOptions {

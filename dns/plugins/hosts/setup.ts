@@ -6,7 +6,7 @@ import { parseDuration } from "../../../api/kinds/time.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties, type PropertyReaders, parseFlag, requireOnce, unknownProperty } from "../../corefile/read.js";
 import { fallthroughZones, resolvePluginZones } from "../../corefile/zones.js";
-import type { PluginSetup, SetupContext } from "../../plugin.js";
+import type { PluginSetup, SetupContext } from "../plugin.js";
 import { type HostsFile, type HostsOptions, hosts } from "./serve.js";
 
 const DEFAULTS = {

@@ -15,7 +15,7 @@ import {
   TYPE,
   withoutTrailingDot,
 } from "../../wire/records.js";
-import type { ZonePort, ZoneService, ZoneView } from "./zone.js";
+import type { PodsMode, ZonePort, ZoneService, ZoneView } from "./zone.js";
 
 /**
  * The settings for answers, as in CoreDNS's `kubernetes cluster.local in-addr.arpa ip6.arpa { pods insecure; ttl 5 }`.
@@ -31,9 +31,6 @@ export interface AnswerOptions {
   /** How names such as `10-0-0-1.<namespace>.pod` are answered: always, only for existing pods, or never. */
   readonly pods: PodsMode;
 }
-
-export const PODS_MODES = ["insecure", "verified", "disabled"] as const;
-export type PodsMode = (typeof PODS_MODES)[number];
 
 export const DEFAULT_OPTIONS: AnswerOptions = {
   zones: ["cluster.local", "in-addr.arpa", "ip6.arpa"],

@@ -1,6 +1,6 @@
 import { isInZone } from "../../corefile/zones.js";
-import { type DnsPlugin, type DnsRequest, nestedRequest, type SetupContext } from "../../plugin.js";
 import { type DnsAnswer, RCODE, TYPE } from "../../wire/records.js";
+import { type DnsPlugin, type DnsRequest, nestedRequest, type SetupContext } from "../plugin.js";
 import { answerFromZone } from "./answer.js";
 import type { KubernetesOptions } from "./options.js";
 import { createZoneView } from "./view.js";

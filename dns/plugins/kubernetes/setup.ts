@@ -12,11 +12,11 @@ import {
   unknownProperty,
 } from "../../corefile/read.js";
 import { fallthroughZones, resolvePluginZones } from "../../corefile/zones.js";
-import type { PluginSetup } from "../../plugin.js";
-import { isReverse, type PodsMode } from "./answer.js";
+import type { PluginSetup } from "../plugin.js";
+import { isReverse } from "./answer.js";
 import { DIRECTIVE_DEFAULTS, type KubernetesOptions } from "./options.js";
 import { kubernetes } from "./serve.js";
-import type { ZoneLabels } from "./zone.js";
+import type { PodsMode, ZoneLabels } from "./zone.js";
 
 const PODS_MODES: readonly string[] = ["disabled", "insecure", "verified"] satisfies PodsMode[];
 const MAX_TTL = 3600;

@@ -398,3 +398,6 @@ export class ClusterZone implements ZoneView {
     return this.#pods.listGroup(`${namespace}/${address}`).map(({ labels }) => labels);
   }
 }
+
+export const PODS_MODES = ["insecure", "verified", "disabled"] as const;
+export type PodsMode = (typeof PODS_MODES)[number];

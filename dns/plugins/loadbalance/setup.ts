@@ -1,6 +1,6 @@
 import { CorefileError } from "../../corefile/directive.js";
 import { blockProperties, requireOnce, unknownProperty } from "../../corefile/read.js";
-import type { PluginSetup } from "../../plugin.js";
+import type { PluginSetup } from "../plugin.js";
 import { loadbalance } from "./serve.js";
 
 /** Sets up the `loadbalance [round_robin]` directive. Source: CoreDNS plugin/loadbalance/setup.go. */

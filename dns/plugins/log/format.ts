@@ -1,10 +1,10 @@
 import { isIPv6 } from "node:net";
-import { type DnsRequest, isBareError } from "../../plugin.js";
 import { rcodeName } from "../../wire/rcodes.js";
 import { wantsSignatures } from "../../wire/read.js";
 import { type DnsAnswer, FLAG, opcodeOf } from "../../wire/records.js";
 import { className, typeName } from "../../wire/types.js";
 import { encodeMessage, MAX_MESSAGE_BYTES } from "../../wire/write.js";
+import { type DnsRequest, isBareError } from "../plugin.js";
 
 /** CoreDNS's predefined log formats, `{common}` and `{combined}`. Source: CoreDNS plugin/log/log.go. */
 export const COMMON_LOG_FORMAT =

@@ -1,6 +1,6 @@
 import { isInZone } from "../../corefile/zones.js";
-import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../../plugin.js";
 import { type DnsAnswer, RCODE, TYPE, typeOf } from "../../wire/records.js";
+import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../plugin.js";
 import { formatLogLine } from "./format.js";
 
 export type ResponseClass = "all" | "success" | "denial" | "error";

@@ -1,7 +1,7 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties, requiredArgs } from "../../corefile/read.js";
 import { normalizeZone } from "../../corefile/zones.js";
-import type { PluginSetup } from "../../plugin.js";
+import type { PluginSetup } from "../plugin.js";
 import { COMBINED_LOG_FORMAT, COMMON_LOG_FORMAT } from "./format.js";
 import { type DnsLogRule, log, type ResponseClass } from "./serve.js";
 

@@ -1,5 +1,5 @@
 import { expectArgs, requireOnce } from "../../corefile/read.js";
-import type { PluginSetup } from "../../plugin.js";
+import type { PluginSetup } from "../plugin.js";
 
 /**
  * Accepts `loop`, which has no effect. In CoreDNS it stops a server that forwards to itself. Here such a query times

@@ -1,6 +1,6 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties, expectArgs, requireOnce } from "../../corefile/read.js";
-import type { PluginSetup } from "../../plugin.js";
+import type { PluginSetup } from "../plugin.js";
 import { pagePlugin, parseWebAddress } from "../web.js";
 
 const DEFAULT_ADDRESS = ":8181";

@@ -1,6 +1,6 @@
 import { type CorefileDirective, CorefileError, type ServerBlock } from "../../corefile/directive.js";
 import { expectArgs, parseDurationArg } from "../../corefile/read.js";
-import type { PluginSetup } from "../../plugin.js";
+import type { PluginSetup } from "../plugin.js";
 
 const MIN_INTERVAL_MS = 2000;
 const MIN_JITTER_MS = 1000;

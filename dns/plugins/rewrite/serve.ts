@@ -1,6 +1,6 @@
 import { isDomainName } from "../../corefile/zones.js";
-import { answerWithinLimit, type DnsPlugin, type DnsRequest, mapAnswer } from "../../plugin.js";
 import { emptyAnswer, RCODE, splitLabels, withoutTrailingDot } from "../../wire/records.js";
+import { answerWithinLimit, type DnsPlugin, type DnsRequest, mapAnswer } from "../plugin.js";
 import { type ResponseRule, type RewriteRule, rewriteAnswer } from "./rules.js";
 
 interface RewrittenQuery {

@@ -1,8 +1,8 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties } from "../../corefile/read.js";
-import type { PluginSetup } from "../../plugin.js";
 import { rcodeNumber } from "../../wire/rcodes.js";
 import { typeNumber } from "../../wire/types.js";
+import type { PluginSetup } from "../plugin.js";
 import { createReplacer, isMatchType } from "./match.js";
 import { parseNameRule } from "./name.js";
 import type { ResponseRule, RewriteRule } from "./rules.js";

@@ -1,6 +1,5 @@
 import type { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
 import { isInZone } from "../../corefile/zones.js";
-import { type DnsHandler, type DnsPlugin, type DnsRequest, nestedRequest } from "../../plugin.js";
 import {
   CLASS_ANY,
   type DnsAnswer,
@@ -12,6 +11,7 @@ import {
 } from "../../wire/records.js";
 import { className, typeName } from "../../wire/types.js";
 import { parseRecord } from "../../wire/zone-file.js";
+import { type DnsHandler, type DnsPlugin, type DnsRequest, nestedRequest } from "../plugin.js";
 import type { AnswerTemplate, TemplateContext } from "./text.js";
 
 /** The settings of one `template` directive. Zones are in lower case, without the trailing dot. */

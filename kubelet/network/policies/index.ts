@@ -4,8 +4,8 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import { BoundedMap } from "../../../api/machinery/bounded-map.js";
 import { NAMESPACES, NETWORK_POLICIES, type Pod } from "../../../client/api.js";
 import type { Informer, Informers } from "../../../client/client.js";
-import type { DecisionJournal } from "../../../client/component/journal.js";
-import type { BlockedConnection } from "../../../client/component/refusals.js";
+import type { DecisionJournal } from "../../../client/explanations/journal.js";
+import type { BlockedConnection } from "../../../client/explanations/refusals.js";
 import type { OnDenied, Place } from "../../../simulation/container/index.js";
 import { type AddressIndex, internalAddress } from "../address-owners.js";
 import {

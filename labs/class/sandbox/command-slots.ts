@@ -1,7 +1,7 @@
 /** Limits concurrent commands, per learner and in total, and sets their priority. */
 import { availableParallelism, totalmem } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
-import { createLimiter } from "../../../client/limiter.js";
+import { createLimiter } from "../../../client/helpers/limiter.js";
 import { SandboxBusy, type SandboxedProcess } from "./types.js";
 
 const MAX_COMMANDS_PER_LEARNER = 8;

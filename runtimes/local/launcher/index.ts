@@ -4,7 +4,7 @@
  */
 import type { Socket } from "node:net";
 import { createDeferred } from "../../../client/helpers/deferred.js";
-import { createLimiter } from "../../../client/limiter.js";
+import { createLimiter } from "../../../client/helpers/limiter.js";
 import { hasVolumeIn } from "../../host/copy-pauses.js";
 import { type ProcessRoots, suspendProcesses } from "../../host/process-tree.js";
 import type { LauncherTransport } from "../link.js";

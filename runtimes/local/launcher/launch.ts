@@ -1,7 +1,7 @@
 /** One start of a local process, from preparing its environment to removing it. */
 import type { Socket } from "node:net";
 import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
-import { createLimiter, type Limiter } from "../../../client/limiter.js";
+import { createLimiter, type Limiter } from "../../../client/helpers/limiter.js";
 import type { ProcessSample } from "../../../simulation/container/index.js";
 import { listProcessIds, type ProcessRoots, sampleProcesses } from "../../host/process-tree.js";
 import { SIGKILL_EXIT_CODE } from "../link.js";

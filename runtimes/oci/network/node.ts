@@ -1,7 +1,7 @@
 /** The network namespace of a simulated node, which its real `hostNetwork` pods share. It is linked to the router like a pod. */
 
+import { createLimiter } from "../../../client/helpers/limiter.js";
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
-import { createLimiter } from "../../../client/limiter.js";
 import type { Frontend } from "../../../kubelet/kube-proxy/index.js";
 import { runCommand } from "../../host/commands.js";
 import { startNamespaceHolder } from "../../host/holder.js";

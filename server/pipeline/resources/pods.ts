@@ -1,6 +1,6 @@
 import { validatePodAnnotationsUpdate } from "../../../api/kinds/core/pod/annotations.js";
 import { dropInitContainerAnnotations } from "../../../api/kinds/core/pod/defaults.js";
-import { podValidationOptions } from "../../../api/kinds/core/pod/options.js";
+import { podValidationOptions } from "../../../api/kinds/core/pod/stored-exceptions.js";
 import { aggregateFieldErrors } from "../../../api/kinds/go-fmt.js";
 import { storageKey } from "../../../api/kinds/kind.js";
 import type { Release } from "../../../api/kinds/releases/types.js";

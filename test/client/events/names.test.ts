@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { createControllerContext, silentLog } from "../../../client/component/context.js";
+import { createControllerContext, silentLog } from "../../../client/controller/context.js";
 import { createEventSeriesRecorder } from "../../../client/events/series.js";
 import { manualClock, startCluster } from "../../../cluster/index.js";
 import { FakeCluster } from "../../controllers/support/fake.js";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { manualClock } from "../../../client/clock/clock.js";
 import { createActivity } from "../../../client/component/activity.js";
-import { silentLog } from "../../../client/component/context.js";
+import { silentLog } from "../../../client/controller/context.js";
 import { createWorkQueue } from "../../../client/workqueue/work-queue.js";
 import { slowStartBatch } from "../../../controllers/runtime/slow-start.js";
 

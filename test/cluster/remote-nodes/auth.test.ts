@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it, vi } from "vitest";
-import { silentLog } from "../../../client/component/context.js";
+import { silentLog } from "../../../client/controller/context.js";
 import { createClient } from "../../../client/index.js";
 import { createKubeletAuth } from "../../../cluster/remote-nodes/auth.js";
 import { MAX_ENTRIES, TtlCache } from "../../../cluster/remote-nodes/ttl-cache.js";

@@ -10,7 +10,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { removeNodes } from "../../../cli/nodes/target.js";
 import { PODS, type Pod } from "../../../client/api.js";
 import { manualClock } from "../../../client/clock/clock.js";
-import { silentLog } from "../../../client/component/context.js";
+import { silentLog } from "../../../client/controller/context.js";
 import { isPodReady } from "../../../client/helpers/pod-util.js";
 import type { ResourceClient } from "../../../client/index.js";
 import { createRemoteClient } from "../../../client/remote/index.js";

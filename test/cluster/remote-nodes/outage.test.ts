@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { manualClock } from "../../../client/clock/clock.js";
-import { silentLog } from "../../../client/component/context.js";
+import { silentLog } from "../../../client/controller/context.js";
 import { ApiError } from "../../../client/index.js";
 import { monitorOutages } from "../../../cluster/remote-nodes/outage.js";
 

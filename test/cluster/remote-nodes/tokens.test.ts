@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { expect, it } from "vitest";
 import type { Pod } from "../../../client/api.js";
 import { manualClock } from "../../../client/clock/clock.js";
-import { silentLog } from "../../../client/component/context.js";
+import { silentLog } from "../../../client/controller/context.js";
 import { ApiError, type Client } from "../../../client/index.js";
 import { createRemoteTokens } from "../../../cluster/remote-nodes/tokens.js";
 

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { createDiskFolders } from "../../../client/helpers/disk-folders.js";
+import { createDiskFolders } from "../../../client/disks/disk-folders.js";
 import { deleteCluster } from "../../../cluster/state/delete.js";
 import { scratch } from "../../storage/helpers.js";
 

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { API_SERVICES, SERVICES } from "../../../client/api.js";
-import { createControllerContext, silentLog } from "../../../client/component/context.js";
+import { createControllerContext, silentLog } from "../../../client/controller/context.js";
 import { createClient, createInformers } from "../../../client/index.js";
 import { createAvailabilityController } from "../../../controllers/apiservice/index.js";
 import { createPipeline } from "../../server/pipeline/test-pipeline.js";

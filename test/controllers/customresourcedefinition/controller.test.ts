@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { createControllerContext, silentLog } from "../../../client/component/context.js";
+import { createControllerContext, silentLog } from "../../../client/controller/context.js";
 import { createClient, createInformers } from "../../../client/index.js";
 import { customResourceDefinitionController } from "../../../controllers/customresourcedefinition/index.js";
 import { createPipeline, type TestPipeline } from "../../server/pipeline/test-pipeline.js";

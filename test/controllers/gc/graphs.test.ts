@@ -2,7 +2,7 @@
 import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Controller, RunningController } from "../../../client/component/types.js";
+import type { Controller, RunningController } from "../../../client/controller/types.js";
 import { servedResources } from "../../../cluster/assembly/controllers.js";
 import { customResourceDefinitionController } from "../../../controllers/customresourcedefinition/index.js";
 import { createGarbageCollector } from "../../../controllers/gc/index.js";

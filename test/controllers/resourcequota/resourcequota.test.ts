@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { KINDS } from "../../../api/kinds/registry.js";
 import type { ResourceQuota } from "../../../client/api.js";
-import type { Controller } from "../../../client/component/types.js";
+import type { Controller } from "../../../client/controller/types.js";
 import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
 import { hasUsageForAllLimits, plan } from "../../../controllers/resourcequota/plan.js";
 import { type ControllerHarness, startControllers } from "../support/harness.js";

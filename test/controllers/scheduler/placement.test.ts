@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { ClusterInfo } from "../../../controllers/scheduler/cluster-info.js";
 import { scoreImages } from "../../../controllers/scheduler/image-score.js";
 import { schedulerController } from "../../../controllers/scheduler/index.js";
-import { ClusterInfo } from "../../../controllers/scheduler/node-info.js";
 import type { Node, Pod } from "../../../controllers/volume/api.js";
 import { canonicalImage, imageID } from "../../../kubelet/pod/identity.js";
 import { claim, FakeVolumeCluster, node, pod, storageClass, volume, withClaim } from "../volume/support.js";

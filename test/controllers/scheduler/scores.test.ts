@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { ClusterInfo } from "../../../controllers/scheduler/cluster-info.js";
 import { joinSelectors } from "../../../controllers/scheduler/default-selector.js";
-import { ClusterInfo, type NodeInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
+import { type NodeInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
 import { balanceScore } from "../../../controllers/scheduler/scores.js";
 import { scoreSpread } from "../../../controllers/scheduler/spread-score.js";
 import type { Node, Pod } from "../../../controllers/volume/api.js";

@@ -4,10 +4,11 @@ import { getRelease } from "../../../api/kinds/releases/index.js";
 import type { CSIDriver, PodDisruptionBudget, VolumeAttachment } from "../../../client/api.js";
 import type { ResourceClaim, ResourceSlice } from "../../../client/helpers/resource-claims.js";
 import type { CSIStorageCapacity } from "../../../controllers/scheduler/capacity.js";
+import { ClusterInfo } from "../../../controllers/scheduler/cluster-info.js";
 import { joinSelectors } from "../../../controllers/scheduler/default-selector.js";
 import type { SchedulingContext } from "../../../controllers/scheduler/filters.js";
-import type { CSINode } from "../../../controllers/scheduler/limits.js";
-import { ClusterInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
+import type { CSINode } from "../../../controllers/scheduler/listers.js";
+import { podInfo } from "../../../controllers/scheduler/node-info.js";
 import { Nominations } from "../../../controllers/scheduler/nominations.js";
 import { planPod } from "../../../controllers/scheduler/plan.js";
 import type {

@@ -18,8 +18,9 @@ import type {
 } from "../../../client/client.js";
 import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
 import { createActivity } from "../../../client/component/activity.js";
-import { createControllerContext, silentLog } from "../../../client/component/context.js";
-import type { ActivityTracker, Controller, ControllerContext } from "../../../client/component/types.js";
+import type { ActivityTracker } from "../../../client/component/types.js";
+import { createControllerContext, silentLog } from "../../../client/controller/context.js";
+import type { Controller, ControllerContext } from "../../../client/controller/types.js";
 import { formatTimestamp } from "../../../client/helpers/time.js";
 import {
   ApiError,

@@ -1,7 +1,7 @@
 /** Runs controllers on the real pipeline, so that writes pass admission, strategy and validation. */
 
-import { createControllerContext, silentLog } from "../../../client/component/context.js";
-import type { Controller } from "../../../client/component/types.js";
+import { createControllerContext, silentLog } from "../../../client/controller/context.js";
+import type { Controller } from "../../../client/controller/types.js";
 import { createClient, createInformers } from "../../../client/index.js";
 import { createPipeline, type TestPipeline } from "../../server/pipeline/test-pipeline.js";
 

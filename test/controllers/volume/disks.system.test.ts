@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { provisionedHandle } from "../../../client/helpers/disk-identity.js";
+import { provisionedHandle } from "../../../client/disks/disk-identity.js";
 import { claimOf, classOf, EBS, podOf, staticPair, VolumeScenario } from "./scenario.js";
 
 const WAITING = { volumeBindingMode: "WaitForFirstConsumer" };

@@ -16,8 +16,8 @@ import type {
 } from "../../../client/client.js";
 import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
 import { createActivity } from "../../../client/component/activity.js";
-import { createControllerContext, silentLog } from "../../../client/component/context.js";
-import type { Controller, ControllerContext, RunningController } from "../../../client/component/types.js";
+import { createControllerContext, silentLog } from "../../../client/controller/context.js";
+import type { Controller, ControllerContext, RunningController } from "../../../client/controller/types.js";
 import { alreadyExists, notFound } from "../../../server/errors.js";
 import type { Fixture } from "../../support/fixture.js";
 

@@ -127,7 +127,7 @@ describe("the source", () => {
 
   it("builds a command that deletes only with kubectlDelete", () => {
     const pattern = /(kubectl\(|kubectlWithManifest\(|"kubectl",)\s*"(delete|replace|drain)|advise`[^`]*kubectl delete/;
-    expect(files.filter((file) => pattern.test(read(file)))).toEqual(["client/component/commands.ts"]);
+    expect(files.filter((file) => pattern.test(read(file)))).toEqual(["client/explanations/commands.ts"]);
   });
 
   it("builds no command that changes a binding or a finalizer, or chooses a cascade", () => {

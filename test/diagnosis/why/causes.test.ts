@@ -1,6 +1,6 @@
 /** Each explanation of `why` ends in a cause that the user can act on. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { inEnglish } from "../../../client/component/phrase.js";
+import { inEnglish } from "../../../client/explanations/phrase.js";
 import type { Cluster } from "../../../cluster/index.js";
 import { explainRequest } from "../../../controllers/certificates/explanations.js";
 import type { Fixture } from "../../support/fixture.js";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { manualClock } from "../../../client/clock/clock.js";
-import { createJournal } from "../../../client/component/journal.js";
-import { type Phrase, say, verbatim } from "../../../client/component/phrase.js";
+import { createJournal } from "../../../client/explanations/journal.js";
+import { type Phrase, say, verbatim } from "../../../client/explanations/phrase.js";
 import { buildDecisionChains } from "../../../diagnosis/chains.js";
 import { inKorean } from "../../../diagnosis/korean/index.js";
 import { KOREAN } from "../../../diagnosis/korean/phrases.js";

@@ -1,9 +1,9 @@
-import { buildBlocks } from "../../../dns/corefile/build.js";
 import type { CorefileDirective } from "../../../dns/corefile/directive.js";
 import { parseCorefile } from "../../../dns/corefile/parse.js";
 import { createMetrics } from "../../../dns/metrics.js";
-import type { DnsHandler, DnsPlugin, DnsRequest, SetupContext } from "../../../dns/plugin.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
+import type { DnsHandler, DnsPlugin, DnsRequest, SetupContext } from "../../../dns/plugins/plugin.js";
+import { buildBlocks } from "../../../dns/server/build.js";
 import { type DnsAnswer, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 import { question, zoneFileLine } from "../support.js";
 

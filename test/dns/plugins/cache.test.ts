@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createMetrics } from "../../../dns/metrics.js";
-import type { DnsHandler, DnsRequest } from "../../../dns/plugin.js";
 import { classifyResponse } from "../../../dns/plugins/cache/kind.js";
+import type { DnsHandler, DnsRequest } from "../../../dns/plugins/plugin.js";
 import { type DnsAnswer, OPAQUE_TYPE, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 import { addressRecord, buildPlugin, dnsAnswer, formatAnswer, request, setupError } from "../corefile/support.js";
 import { question } from "../support.js";

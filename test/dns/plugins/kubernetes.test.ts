@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { DnsHandler } from "../../../dns/plugin.js";
 import { DIRECTIVE_DEFAULTS } from "../../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
+import type { DnsHandler } from "../../../dns/plugins/plugin.js";
 import { addressRecord, dnsAnswer, formatAnswer, request } from "../corefile/support.js";
 import { addToZone, namespace, service, slice } from "../support.js";
 

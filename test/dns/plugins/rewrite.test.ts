@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { DnsHandler } from "../../../dns/plugin.js";
+import type { DnsHandler } from "../../../dns/plugins/plugin.js";
 import { type DnsAnswer, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 import { addressRecord, buildPlugin, dnsAnswer, formatAnswer, request, setupError } from "../corefile/support.js";
 

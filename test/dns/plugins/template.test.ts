@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createMetrics } from "../../../dns/metrics.js";
-import type { SetupContext } from "../../../dns/plugin.js";
+import type { SetupContext } from "../../../dns/plugins/plugin.js";
 import { RCODE, TYPE } from "../../../dns/wire/records.js";
 import { parseRecord } from "../../../dns/wire/zone-file.js";
 import {

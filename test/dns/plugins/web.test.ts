@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { createMetrics } from "../../../dns/metrics.js";
-import type { DnsPlugin, SetupContext } from "../../../dns/plugin.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
+import type { DnsPlugin, SetupContext } from "../../../dns/plugins/plugin.js";
 import { freePort } from "../../support/ports.js";
 import { waitFor } from "../../support/wait-for.js";
 import { buildPlugins, setupError } from "../corefile/support.js";

@@ -1,6 +1,6 @@
 /** A node whose containers run programs. */
 import { posix } from "node:path";
-import type { RunningController } from "../../../client/component/types.js";
+import type { RunningController } from "../../../client/controller/types.js";
 import type { LogStorage } from "../../../kubelet/containers/drivers/options.js";
 import type { Folders } from "../../../kubelet/folders/index.js";
 import { createKubelet, defaultNodes, type Kubelet, type Pace } from "../../../kubelet/index.js";

@@ -3,7 +3,7 @@
 import { posix } from "node:path";
 import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Node, Pod } from "../../../client/api.js";
-import { hasUserPath } from "../../../client/helpers/disk-identity.js";
+import { hasUserPath } from "../../../client/disks/disk-identity.js";
 import { buildLaunchConfig } from "../../../kubelet/launch-config/index.js";
 import type { LaunchConfig, PodEnvironment } from "../../../kubelet/launch-config/pod-environment.js";
 import { takeStartSnapshot } from "../../../kubelet/launch-config/start.js";

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, expect, it } from "vitest";
 import { NODES, type Node } from "../../../client/api.js";
-import { silentLog } from "../../../client/component/context.js";
+import { silentLog } from "../../../client/controller/context.js";
 import { createClient, createInformers, type Informers } from "../../../client/index.js";
 import { LEASES, type NodeLease } from "../../../kubelet/node/lease.js";
 import { STOPPED_ANNOTATION } from "../../../kubelet/node/status.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { decodeText } from "../../../api/kinds/text.js";
-import { createLimiter } from "../../../client/limiter.js";
+import { createLimiter } from "../../../client/helpers/limiter.js";
 import { resolveClassAddress } from "../../../labs/class/address.js";
 import { readClassList } from "../../../labs/class/list/index.js";
 import { assignLearnerIds, numberedNames } from "../../../labs/class/names.js";

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { createLimiter } from "../../../client/limiter.js";
+import { createLimiter } from "../../../client/helpers/limiter.js";
 import { diagnosisKeyHeaders } from "../../../client/remote/diagnosis-key.js";
 import { guardCauses } from "../../../labs/class/withheld-causes.js";
 import type { Lab } from "../../../labs/engine/format.js";

@@ -3,7 +3,7 @@ import dns from "node:dns";
 import { setImmediate } from "node:timers/promises";
 import { inspect } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { silentLog } from "../../../client/component/context.js";
+import { silentLog } from "../../../client/controller/context.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { seededRandom } from "../../../cluster/random.js";
 import { ApiError } from "../../../server/errors.js";

@@ -4,7 +4,7 @@ import { toStructural } from "../../../api/kinds/apiextensions/structural.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { column, NAME_COLUMN, printer } from "../../../api/kinds/printing.js";
-import { createControllerContext, silentLog } from "../../../client/component/context.js";
+import { createControllerContext, silentLog } from "../../../client/controller/context.js";
 import { createClient, createInformers } from "../../../client/index.js";
 import { servedResources } from "../../../cluster/assembly/controllers.js";
 import { createGarbageCollector } from "../../../controllers/gc/index.js";

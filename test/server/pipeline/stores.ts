@@ -1,5 +1,5 @@
-import { decideBatch } from "../../../storage/batch.js";
 import type { DecideWrite, ReadSet, Store, StoreView, WriteDecision, WriteOutcome } from "../../../storage/store.js";
+import { decideBatch } from "../../../storage/writes/batch.js";
 
 /** A store that decides every write twice on the same state, and stores the second decision. */
 export function decidingTwice(store: Store): Store {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hasManyValues, isExpensiveWrite, isLargeEntry } from "../../../server/replica/cost.js";
-import { StoredEntry } from "../../../storage/entry.js";
+import { StoredEntry } from "../../../storage/entries/entry.js";
 
 const entry = (text: string) => new StoredEntry("/registry/configmaps/default/a", 2, 2, { bytes: text });
 const isLongBody = (text: string | Buffer, method = "POST"): boolean =>

@@ -2,7 +2,8 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFi
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type OpenedStore, openStore } from "../../../storage/index.js";
-import { type Database, defaultSqliteDriver, type SqliteDriver } from "../../../storage/sqlite/driver.js";
+import type { Database } from "../../../storage/sqlite/database.js";
+import { defaultSqliteDriver, type SqliteDriver } from "../../../storage/sqlite/driver.js";
 import { parseSealPage, readSeal } from "../../../storage/sqlite/seal.js";
 import { waitFor } from "../../support/wait-for.js";
 import { contents, put, scratch } from "../helpers.js";

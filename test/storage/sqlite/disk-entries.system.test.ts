@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { CompactedError, openStore, type Store } from "../../../storage/index.js";
-import { DiskEntries } from "../../../storage/large/disk-entries.js";
+import { DiskEntries } from "../../../storage/sqlite/disk-entries.js";
 import { findDrivers } from "../drivers.js";
 import { contents, put, record, remove, scratch, text } from "../helpers.js";
 

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { openStore } from "../../../storage/index.js";
-import { chooseDriver, type Database, type DriverCandidate, sqliteErrorCode } from "../../../storage/sqlite/driver.js";
+import type { Database } from "../../../storage/sqlite/database.js";
+import { chooseDriver, type DriverCandidate, sqliteErrorCode } from "../../../storage/sqlite/driver.js";
 import { findDrivers } from "../drivers.js";
 import { contents, put, remove, scratch } from "../helpers.js";
 

@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { type OpenedStore, openStore } from "../../../storage/index.js";
-import { type Database, defaultSqliteDriver } from "../../../storage/sqlite/driver.js";
+import type { Database } from "../../../storage/sqlite/database.js";
+import { defaultSqliteDriver } from "../../../storage/sqlite/driver.js";
 import { FileReserve } from "../../../storage/sqlite/reserve.js";
 import { waitFor } from "../../support/wait-for.js";
 import { contents, put, remove, scratch } from "../helpers.js";

@@ -9,8 +9,9 @@ import type {
   JSONSchemaProps,
   SelectableField,
 } from "../../schema/api/apiextensions.v1.js";
+import type { Structural } from "../../schema/schema.js";
 import { resolveFieldPath } from "../field-path.js";
-import { type Structural, toStructural } from "../structural.js";
+import { toStructural } from "../structural.js";
 import { findUnsupportedField } from "./structure.js";
 
 export const MAX_SELECTABLE_FIELDS = 8;

@@ -4,8 +4,9 @@
  */
 import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
 import type { JSONSchemaProps, ValidationRule } from "../../schema/api/apiextensions.v1.js";
+import type { Structural } from "../../schema/schema.js";
 import { resolveFieldPath } from "../field-path.js";
-import { type Structural, toStructural } from "../structural.js";
+import { toStructural } from "../structural.js";
 import { findUnsupportedField } from "./structure.js";
 
 const REASONS = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];

@@ -4,6 +4,7 @@
  */
 import { cloneJson } from "../../../machinery/exact.js";
 import { type FieldError, invalid } from "../../../machinery/field.js";
+import type { Structural } from "../../schema/schema.js";
 import { coerceEmbedded, validateEmbedded } from "../objects/embedded.js";
 import { printValue } from "../objects/go-text.js";
 import { readTypedMetadata } from "../objects/metadata.js";
@@ -12,7 +13,6 @@ import { hasDefault, pruneUnknownFields } from "../objects/prune.js";
 import { validateSchema } from "../objects/validate.js";
 import type { JsonMap } from "../objects/values.js";
 import { validateDefault } from "../rules/validate.js";
-import type { Structural } from "../structural.js";
 import { isPlainScalar } from "./walk.js";
 
 const META_FIELDS = new Set(["metadata", "apiVersion", "kind"]);

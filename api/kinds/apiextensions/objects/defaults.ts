@@ -1,6 +1,6 @@
 import { cloneJson, setOwnProperty } from "../../../machinery/exact.js";
+import type { Structural } from "../../schema/schema.js";
 import { memoizePerSchema } from "../../schema/schema.js";
-import type { Structural } from "../structural.js";
 import { hasDefault } from "./prune.js";
 import { hasDefinedKey, isMap, type JsonMap } from "./values.js";
 

@@ -7,20 +7,13 @@ import { messageOrRethrow } from "../../../machinery/engine-errors.js";
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import { isDNS1035Label, nameIsPathSegment } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
+import type { Structural } from "../../schema/schema.js";
 import { validateObjectMeta } from "../../validation/metadata.js";
-import { type Structural, someNode } from "../structural.js";
+import { someNode } from "../structural.js";
 import { printValue } from "./go-text.js";
+import type { ReadMetadata } from "./metadata.js";
 import { validateMetadataTypes } from "./metadata.js";
 import { hasDefinedKey, isMap, type JsonMap } from "./values.js";
-
-/**
- * Decodes the metadata at a path. Throws on wrong types, with Go's message; `strictErrors` lists the fields that
- * ObjectMeta does not have.
- */
-export type ReadMetadata = (
-  metadata: unknown,
-  path: string,
-) => { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] };
 
 /** Whether a schema has embedded resources. */
 const hasEmbeddedResources = someNode(({ props }) => props["x-kubernetes-embedded-resource"] === true);

@@ -3,7 +3,8 @@
  */
 import { setOwnProperty } from "../../../machinery/exact.js";
 import { duplicate, type FieldError, invalid, MAX_FIELD_ERRORS } from "../../../machinery/field.js";
-import { type Structural, someNode } from "../structural.js";
+import type { Structural } from "../../schema/schema.js";
+import { someNode } from "../structural.js";
 import { canonicalJson, printValue } from "./go-text.js";
 import { hasDefinedKey, isMap, type JsonMap } from "./values.js";
 

@@ -3,7 +3,7 @@
  * metav1.ObjectMeta.
  */
 import { jsonKind } from "../../go-fmt.js";
-import type { ReadMetadata } from "./embedded.js";
+import type { ObjectMeta } from "../../object.js";
 import { isMap } from "./values.js";
 
 const LIST_FIELDS: ReadonlySet<string> = new Set(["ownerReferences", "finalizers", "managedFields"]);
@@ -60,3 +60,12 @@ export const readTypedMetadata: ReadMetadata = (metadata) => {
   if (error !== undefined) throw new Error(error);
   return { metadata: metadata ?? {}, strictErrors: [] };
 };
+
+/**
+ * Decodes the metadata at a path. Throws on wrong types, with Go's message; `strictErrors` lists the fields that
+ * ObjectMeta does not have.
+ */
+export type ReadMetadata = (
+  metadata: unknown,
+  path: string,
+) => { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] };

@@ -1,5 +1,5 @@
 import type { ApiObject } from "../../object.js";
-import type { Structural } from "../structural.js";
+import type { Structural } from "../../schema/schema.js";
 import { hasDefinedKey, isMap, type JsonMap, pathText } from "./values.js";
 
 /** Fields that every resource has, embedded ones too. Schemas need not name them. */

@@ -1,7 +1,7 @@
 import type { FieldError } from "../../../machinery/field.js";
 import type { ApiObject } from "../../object.js";
+import type { Structural } from "../../schema/schema.js";
 import { hasRules, validateRules } from "../rules/index.js";
-import type { Structural } from "../structural.js";
 
 /**
  * The rule violations of each object that were tolerated because the value is unchanged (ratcheting). The client gets

@@ -5,7 +5,7 @@
 import { type FieldError, type FieldErrorType, invalid } from "../../../machinery/field.js";
 import type { ApiObject, Unstructured } from "../../object.js";
 import type { CustomResourceSubresourceScale } from "../../schema/api/apiextensions.v1.js";
-import type { Structural } from "../structural.js";
+import type { Structural } from "../../schema/schema.js";
 import { validateEmbedded } from "./embedded.js";
 import { validateListTypes } from "./list-type.js";
 import { CorrelatedValue } from "./openapi/correlation.js";

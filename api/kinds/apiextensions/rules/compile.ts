@@ -6,8 +6,8 @@ import { type CelProgram, compileProgram } from "../../../cel/evaluate/program.j
 import { CelEnvironment, type CheckedExpression, typeText } from "../../../cel/index.js";
 import { formatType, unwrapOptional } from "../../../cel/types.js";
 import type { ValidationRule } from "../../schema/api/apiextensions.v1.js";
+import type { Structural } from "../../schema/schema.js";
 import { resolveFieldPath } from "../field-path.js";
-import type { Structural } from "../structural.js";
 import { unescapeName } from "./escape.js";
 import { type DeclType, TypeNames } from "./types.js";
 

@@ -6,8 +6,8 @@
 import { estimateCost } from "../../../cel/cost/estimate.js";
 import { formatFixed } from "../../../cel/library/numbers.js";
 import { type FieldError, forbidden, internal, invalid } from "../../../machinery/field.js";
+import type { Structural } from "../../schema/schema.js";
 import { printRule } from "../definition/error-values.js";
-import type { Structural } from "../structural.js";
 import { type CompiledRule, compileRules, type RuleExpression } from "./compile.js";
 import { escapeName } from "./escape.js";
 import { findSchemasWithRules, type SchemasWithRules } from "./find-rules.js";

@@ -1,6 +1,6 @@
 /** Finds the nodes of a schema that have rules. Most nodes of a large schema have none, and are skipped. */
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
-import type { Structural } from "../structural.js";
+import type { Structural } from "../../schema/schema.js";
 
 export interface SchemasWithRules {
   /** Nodes that have rules, or whose descendants have some. */

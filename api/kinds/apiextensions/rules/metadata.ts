@@ -1,6 +1,7 @@
 /** The fields that CEL rules can read on every resource, whether or not its schema declares them. */
+
+import type { Structural } from "../../schema/schema.js";
 import { memoizePerSchema } from "../../schema/schema.js";
-import type { Structural } from "../structural.js";
 
 const createNode = (type: string, properties: Readonly<Record<string, Structural>> = {}): Structural => ({
   props: { type },

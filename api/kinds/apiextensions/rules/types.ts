@@ -3,13 +3,13 @@
  * rule's cost. Source: apiserver pkg/cel/common/schemas.go SchemaDeclType, pkg/cel/types.go, pkg/cel/limits.go.
  */
 
-import type { TypeProvider } from "../../../cel/checker.js";
 import type { SizeEstimator } from "../../../cel/cost/estimate.js";
+import type { TypeProvider } from "../../../cel/symbols.js";
 import { type CelType, DYN, INT, listType, mapType, STRING, simpleType, structType } from "../../../cel/types.js";
 import { byteLength } from "../../../machinery/names.js";
+import type { Structural } from "../../schema/schema.js";
 import { memoizePerSchema } from "../../schema/schema.js";
 import { isPresent } from "../../validation/each.js";
-import type { Structural } from "../structural.js";
 import { escapeName, isReserved } from "./escape.js";
 import { withObjectMeta } from "./metadata.js";
 

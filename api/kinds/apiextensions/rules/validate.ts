@@ -20,10 +20,10 @@ import {
 import { byteLength } from "../../../machinery/names.js";
 import { withWorkLimit } from "../../../machinery/work.js";
 import type { ValidationRule } from "../../schema/api/apiextensions.v1.js";
+import type { Structural } from "../../schema/schema.js";
 import { isPresent } from "../../validation/each.js";
 import { printValue } from "../objects/go-text.js";
 import { CorrelatedValue } from "../objects/openapi/correlation.js";
-import type { Structural } from "../structural.js";
 import { rulePlanOf, type SchemaRules } from "./checks.js";
 import type { CompiledRule } from "./compile.js";
 import { isUnchanged, joinPath, pathOf, type RuleTarget, visitTargets } from "./targets.js";

@@ -15,7 +15,7 @@ import {
 } from "../../../cel/evaluate/values.js";
 import { ExactEntries, isRecord, NumberText, RawJson } from "../../../machinery/exact.js";
 import { int64 } from "../../../machinery/int64.js";
-import type { Structural } from "../structural.js";
+import type { Structural } from "../../schema/schema.js";
 import { withObjectMeta } from "./metadata.js";
 import { isEmbedded } from "./types.js";
 import { ENTIRE_VALUE, type FieldUsage } from "./uses.js";

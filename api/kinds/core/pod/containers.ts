@@ -7,9 +7,10 @@ import { type FieldError, invalid, notFound, printAsJson, tooMany } from "../../
 import { flagDuplicates } from "../../../machinery/lists.js";
 import { isDNS1123Label, isValidPortName, isValidPortNum } from "../../../machinery/names.js";
 import type { Container, ContainerRestartRule, EphemeralContainer, PodSpec } from "../../schema/api/core.v1.js";
-import { PROTOCOLS, validateOneOf } from "../../validation/core.js";
+import { PROTOCOLS } from "../../validation/core.js";
 import { FieldReport } from "../../validation/field-report.js";
 import { checkEnvironment } from "./env.js";
+import { PULL_POLICIES } from "./image.js";
 import { checkVolumeUses } from "./mounts.js";
 import type { PodValidationOptions } from "./options.js";
 import { checkHooksAndProbes, PROBE_FIELDS } from "./probes.js";
@@ -18,7 +19,6 @@ import { checkContainerSecurity } from "./security.js";
 import { isSidecar } from "./visit.js";
 import type { VolumesByName } from "./volumes.js";
 
-const PULL_POLICIES = ["Always", "IfNotPresent", "Never"];
 const MESSAGE_POLICIES = ["File", "FallbackToLogsOnError"];
 const RESTART_POLICIES = ["Always", "Never", "OnFailure"];
 const RESTART_ACTIONS = ["Restart", "RestartAllContainers"];
@@ -44,9 +44,6 @@ export interface ContainerContext {
   readonly resourceClaimNames: ReadonlySet<string>;
   readonly options: PodValidationOptions;
 }
-
-export const validatePullPolicy = (policy: string | undefined, path: string): FieldError[] =>
-  validateOneOf(policy, PULL_POLICIES, path);
 
 type ContainerSpecList = "containers" | "initContainers" | "ephemeralContainers";
 

@@ -3,6 +3,9 @@
  * ParseImageName, distribution/reference.
  */
 
+import { type FieldError, invalid } from "../../../machinery/field.js";
+import { validateOneOf } from "../../validation/core.js";
+
 const MAX_NAME_LENGTH = 255;
 const IMAGE_ID = /^[a-f0-9]{64}$/;
 const PATH = "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*";
@@ -53,3 +56,7 @@ export function parseCanonicalReference(text: string): { error?: string; tag?: s
   if (text !== fullForm) return { error: "repository name must be canonical" };
   return { tag, digest };
 }
+
+export const PULL_POLICIES = ["Always", "IfNotPresent", "Never"];
+export const validatePullPolicy = (policy: string | undefined, path: string): FieldError[] =>
+  validateOneOf(policy, PULL_POLICIES, path);

@@ -23,8 +23,8 @@ import { validateImmutableType, validateKubeObjectMetaUpdate } from "../../valid
 import { setOrDelete } from "../optional-fields.js";
 import { validatePodAnnotationsUpdate } from "./annotations.js";
 import { showInternal } from "./internal.js";
-import { podValidationOptions } from "./options.js";
 import { validateAllocatedResources, validateClaimStatuses, validateExtendedClaimStatus } from "./status-resources.js";
+import { podValidationOptions } from "./stored-exceptions.js";
 
 const CONTAINER_STATUS_FIELDS = ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] as const;
 type ContainerStatusField = (typeof CONTAINER_STATUS_FIELDS)[number];

@@ -13,10 +13,11 @@ import {
   validateSeccompMatch,
 } from "./annotations.js";
 import { validateImageSpaces } from "./containers.js";
-import { type PodValidationOptions, podValidationOptions } from "./options.js";
+import type { PodValidationOptions } from "./options.js";
 import { validatePodSpec } from "./spec.js";
 import { cacheBySpec } from "./spec-cache.js";
 import { validatePodSpecChange } from "./spec-update.js";
+import { podValidationOptions } from "./stored-exceptions.js";
 
 /** Forbids projected service account tokens in a pod without a service account. */
 function validateTokenProjections(spec: PodSpec): FieldError[] {

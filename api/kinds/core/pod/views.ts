@@ -20,8 +20,8 @@ import { MIRROR_POD_ANNOTATION, validatePodAnnotationsUpdate } from "./annotatio
 import { RESIZABLE_RESOURCES } from "./containers.js";
 import { defaultPodLevelResources } from "./defaults.js";
 import { internalDiff, internalEqual } from "./internal.js";
-import { podValidationOptions } from "./options.js";
 import { podQOS } from "./resources.js";
+import { podValidationOptions } from "./stored-exceptions.js";
 import { validatePodAgain } from "./validate.js";
 import { isSidecar, listContainersWithPaths } from "./visit.js";
 

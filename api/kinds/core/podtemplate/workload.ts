@@ -17,8 +17,9 @@ import { keepStatus } from "../../status.js";
 import { sortedMap } from "../../validation/equality.js";
 import { FIELD_IS_IMMUTABLE } from "../../validation/metadata.js";
 import { internalEqual, selectorsEqual, showSelector } from "../pod/internal.js";
-import { type PodValidationOptions, podValidationOptions } from "../pod/options.js";
+import type { PodValidationOptions } from "../pod/options.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
+import { podValidationOptions } from "../pod/stored-exceptions.js";
 
 /**
  * Returns the validation options for a pod template. `old` is the stored template on updates. Source:

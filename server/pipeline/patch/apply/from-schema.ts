@@ -1,5 +1,5 @@
-import type { Structural } from "../../../../api/kinds/apiextensions/structural.js";
 import type { Release } from "../../../../api/kinds/releases/types.js";
+import type { Structural } from "../../../../api/kinds/schema/schema.js";
 import { type CustomSchema, type KindSchema, memoizePerSchema } from "../../../../api/kinds/schema/schema.js";
 import {
   BOOLEAN,

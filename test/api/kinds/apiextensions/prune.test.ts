@@ -1,10 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { applyDefaults } from "../../../../api/kinds/apiextensions/objects/defaults.js";
-import {
-  coerceEmbedded,
-  type ReadMetadata,
-  validateEmbedded,
-} from "../../../../api/kinds/apiextensions/objects/embedded.js";
+import { coerceEmbedded, validateEmbedded } from "../../../../api/kinds/apiextensions/objects/embedded.js";
+import type { ReadMetadata } from "../../../../api/kinds/apiextensions/objects/metadata.js";
 import { prune } from "../../../../api/kinds/apiextensions/objects/prune.js";
 import { toStructural } from "../../../../api/kinds/apiextensions/structural.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";

@@ -1,7 +1,8 @@
 /** Plays the steps of a scenario in forks, records the writes of each component, and refuses one of them. */
 import type { ResourceRef } from "../../../../client/client.js";
 import { manualClock } from "../../../../client/clock/clock.js";
-import type { Clock, Controller } from "../../../../client/component/types.js";
+import type { Clock } from "../../../../client/component/types.js";
+import type { Controller } from "../../../../client/controller/types.js";
 import { type ClientCall, type ClientInterceptor, interceptClient } from "../../../../client/interceptor.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../../cluster/index.js";
 import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../../cluster/launcher-settings.js";

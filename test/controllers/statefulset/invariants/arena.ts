@@ -5,7 +5,7 @@
 
 import { storagePrefix } from "../../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
-import { createControllerContext, silentLog } from "../../../../client/component/context.js";
+import { createControllerContext, silentLog } from "../../../../client/controller/context.js";
 import { createEventNameGenerator } from "../../../../client/events/names.js";
 import { formatTimestamp } from "../../../../client/helpers/time.js";
 import { createClient, createInformers } from "../../../../client/index.js";

@@ -1,8 +1,8 @@
 /** A client with fault injection: a write is rejected, is applied but times out, or crashes its caller. */
 
 import type { KubeObject } from "../../../../api/kinds/object.js";
-import { bindResource } from "../../../../client/bind.js";
 import type { Client, ResourceClient, ResourceRef } from "../../../../client/client.js";
+import { bindResource } from "../../../../client/helpers/bind.js";
 import { conflict, internalError, OPTIMISTIC_LOCK_MESSAGE, timeout } from "../../../../server/errors.js";
 
 export const FAULTS = ["conflict", "timeout", "error", "restart before", "restart after"] as const;
