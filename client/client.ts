@@ -1,7 +1,7 @@
 import type { ApiObject } from "../api/kinds/object.js";
 import type { TypedResource } from "../api/kinds/resources.js";
 import type { Scale } from "../api/kinds/schema/api/autoscaling.v1.js";
-import type { PatchType } from "../server/pipeline/patch.js";
+import type { PatchType } from "../server/pipeline/verbs/patch.js";
 
 export type { ResourceRef } from "../api/kinds/resources.js";
 

@@ -10,7 +10,7 @@ import { isControllerImage } from "../client/helpers/ingress-nginx.js";
 import { findImageProfile } from "../kubelet/images/index.js";
 import { parseReference } from "../kubelet/pod/image-reference.js";
 import { findProgram } from "../runtimes/host/tools.js";
-import type { Services } from "../server/pipeline/types.js";
+import type { Services } from "../server/pipeline/contracts/types.js";
 import { adviseRealImages, formatAdvice, type ImageInventory } from "../simulation/images/real-image-advice.js";
 import type { ObjectImages } from "./evidence/simulated-images.js";
 import type { ClusterEvidence, ClusterListeners, ControlPlane, PlaneWith } from "./types.js";

@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { BoundedMap } from "../api/machinery/bounded-map.js";
-import type { StoredUpdate, UpdateObserver } from "../server/pipeline/types.js";
+import type { StoredUpdate, UpdateObserver } from "../server/pipeline/contracts/types.js";
 
 /**
  * The threshold is just over two changes per second. A heartbeat every 500 ms stays below it. A loop exceeds it even if

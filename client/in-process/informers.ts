@@ -2,8 +2,8 @@ import { type Kind, storageKey, storagePrefix, usesConversionWebhook } from "../
 import type { ApiObject } from "../../api/kinds/object.js";
 import { KINDS } from "../../api/kinds/registry.js";
 import { servesResource } from "../../api/kinds/releases/index.js";
-import { decodeEntry, isReadable, readWrittenObject } from "../../server/pipeline/objects.js";
-import type { Services } from "../../server/pipeline/types.js";
+import { decodeEntry, isReadable, readWrittenObject } from "../../server/objects/entries.js";
+import type { Services } from "../../server/pipeline/contracts/types.js";
 import type { KeyValue, StoreEvent, Watcher } from "../../storage/store.js";
 import type { Informer, InformerHandler, Informers, ResourceRef } from "../client.js";
 import { IndexedInformer } from "../indexed-informer.js";

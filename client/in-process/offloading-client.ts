@@ -3,13 +3,13 @@ import { type Kind, storageKey } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { goJson } from "../../api/machinery/go-json.js";
 import { isConflict } from "../../server/errors.js";
-import { decodeEntry } from "../../server/pipeline/objects.js";
+import { decodeEntry } from "../../server/objects/entries.js";
 import {
   type OffloadedWrite,
   type PipelineReplicas,
   POLICIES_AT_PARAMETER,
   type Services,
-} from "../../server/pipeline/types.js";
+} from "../../server/pipeline/contracts/types.js";
 import type { KeyValue } from "../../storage/store.js";
 import type { ResourceClient, WriteOptions } from "../client.js";
 import { resourcePath } from "../paths.js";

@@ -2,18 +2,19 @@ import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Scale } from "../../api/kinds/schema/api/autoscaling.v1.js";
 import { cloneJson } from "../../api/machinery/exact.js";
+import type { UserInfo } from "../../server/auth/user.js";
 import { type ApiError, badRequest, unknownResource } from "../../server/errors.js";
-import { create } from "../../server/pipeline/create.js";
-import { remove } from "../../server/pipeline/delete.js";
-import { get } from "../../server/pipeline/get.js";
-import { list } from "../../server/pipeline/list.js";
-import { decodeEntry } from "../../server/pipeline/objects.js";
-import { patch } from "../../server/pipeline/patch.js";
-import { modify, put } from "../../server/pipeline/put.js";
-import { runRead } from "../../server/pipeline/read.js";
-import { getScale, writeScale } from "../../server/pipeline/scale.js";
-import { parseSelection } from "../../server/pipeline/selection.js";
-import type { RequestContext, RequestTarget, Services, UserInfo } from "../../server/pipeline/types.js";
+import { decodeEntry } from "../../server/objects/entries.js";
+import type { RequestContext, RequestTarget, Services } from "../../server/pipeline/contracts/types.js";
+import { parseSelection } from "../../server/pipeline/options/selection.js";
+import { runRead } from "../../server/pipeline/read/read.js";
+import { create } from "../../server/pipeline/verbs/create.js";
+import { remove } from "../../server/pipeline/verbs/delete.js";
+import { get } from "../../server/pipeline/verbs/get.js";
+import { list } from "../../server/pipeline/verbs/list.js";
+import { patch } from "../../server/pipeline/verbs/patch.js";
+import { getScale, writeScale } from "../../server/pipeline/verbs/scale.js";
+import { modify, put } from "../../server/pipeline/verbs/update.js";
 import type {
   Client,
   ClientDeleteOptions,

@@ -17,7 +17,8 @@ import {
   createTokens,
   type ServiceAccountTokens,
 } from "../../server/auth/serviceaccounts/index.js";
-import { ADMIN, staticTokenAuthenticator } from "../../server/auth/tokens.js";
+import { staticTokenAuthenticator } from "../../server/auth/tokens.js";
+import { ADMIN } from "../../server/auth/user.js";
 import { badRequest } from "../../server/errors.js";
 import { createAuditedClient } from "../audit/audited-client.js";
 import { recordRequests, resolveRecordingOptions } from "../audit/request-recorder.js";

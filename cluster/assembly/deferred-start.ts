@@ -10,7 +10,7 @@ import { createDeferred } from "../../client/helpers/deferred.js";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { DeferredInitialSync } from "../../client/in-process/deferred-initial-sync.js";
 import { forEachYielding, scheduleTask } from "../../server/cooperative-tasks.js";
-import { decodeEntry } from "../../server/pipeline/objects.js";
+import { decodeEntry } from "../../server/objects/entries.js";
 import type { Store } from "../../storage/index.js";
 import type { DeferredStart } from "../start-mode.js";
 import type { ControlPlane, PlaneWith } from "../types.js";

@@ -5,9 +5,9 @@ import { storedVersions } from "../../api/kinds/apiextensions/customresourcedefi
 import { planStatus } from "../../api/kinds/apiextensions/definition/status.js";
 import { storageKey } from "../../api/kinds/kind.js";
 import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiextensions.v1.js";
-import { canonicalize } from "../../server/pipeline/normalize.js";
-import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../../server/pipeline/seed.js";
-import type { Services } from "../../server/pipeline/types.js";
+import { canonicalize } from "../../server/objects/normalize.js";
+import type { Services } from "../../server/pipeline/contracts/types.js";
+import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../../server/pipeline/write/seed.js";
 
 function toEstablished(services: Services, source: CustomResourceDefinition): CustomResourceDefinition {
   const { name = "", ...metadata } = source.metadata;

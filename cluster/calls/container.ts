@@ -7,7 +7,7 @@ import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import { NODES, PODS, type Pod } from "../../client/api.js";
 import { badRequest } from "../../server/errors.js";
 import { resolveContainer } from "../../server/streams/location.js";
-import type { ContainerReference } from "../../server/streams/pods.js";
+import type { ContainerReference } from "../../server/transport/streaming-runtime.js";
 import type { CallContext } from "./context.js";
 import { formatTarget, resolveTarget } from "./targets.js";
 import type { ObjectLike } from "./types.js";

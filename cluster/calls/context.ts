@@ -7,7 +7,7 @@ import type { Client, Informers } from "../../client/index.js";
 import type { CheckContext } from "../../diagnosis/context.js";
 import type { ExplainOptions, Explanation } from "../../diagnosis/why.js";
 import type { AuditEvent } from "../../server/audit/index.js";
-import type { StreamingRuntime } from "../../server/streams/pods.js";
+import type { StreamingRuntime } from "../../server/transport/streaming-runtime.js";
 import type { TimeControls } from "../time/settle.js";
 import type { IdleResult } from "../waiting/idle.js";
 import type { StartupGate } from "../waiting/startup-gate.js";

@@ -1,6 +1,6 @@
 import type { Client } from "../../client/index.js";
 import type { AuditBroadcaster } from "../../server/audit/index.js";
-import { ADMIN } from "../../server/auth/tokens.js";
+import { ADMIN } from "../../server/auth/user.js";
 import type { RequestFaults } from "../../server/faults/requests.js";
 import { createAuditedClient } from "../audit/audited-client.js";
 import type { RequestRecordingOptions } from "../audit/request-recorder.js";

@@ -1,6 +1,6 @@
 import { badRequest } from "../../server/errors.js";
 import { validateContainerLogStatus } from "../../server/streams/containers.js";
-import type { LogStream } from "../../server/streams/pods.js";
+import type { LogStream } from "../../server/transport/streaming-runtime.js";
 import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import { findContainer } from "./container.js";
 import type { CallContext } from "./context.js";

@@ -4,7 +4,7 @@ import type { Controller } from "../../client/controller/types.js";
 import { createCertManagerController } from "../../controllers/cert-manager/index.js";
 import type { CertManagerDeps } from "../../controllers/cert-manager/types.js";
 import { isPlaceholder } from "../../controllers/placeholder-secrets/plan.js";
-import type { Services } from "../../server/pipeline/types.js";
+import type { Services } from "../../server/pipeline/contracts/types.js";
 import { seedDefinitions } from "../built-in-objects/seed-definitions.js";
 import { signCertificate } from "./sign.js";
 

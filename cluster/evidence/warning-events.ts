@@ -1,8 +1,8 @@
 /** Reads Warning Events for the diagnosis. */
 import { storagePrefix } from "../../api/kinds/kind.js";
 import type { Event } from "../../client/api.js";
-import { decodeEntry } from "../../server/pipeline/objects.js";
-import type { Services } from "../../server/pipeline/types.js";
+import { decodeEntry } from "../../server/objects/entries.js";
+import type { Services } from "../../server/pipeline/contracts/types.js";
 
 /** The result of searching a namespace's Events at a revision of the store. */
 interface WarningSearch {

@@ -5,8 +5,13 @@
 import { Duplex } from "node:stream";
 import { createDeferred } from "../../client/helpers/deferred.js";
 import type { NetworkFaults } from "../../kubelet/faults/network.js";
-import type { ContainerSession, LogStream, PowerWatch, StreamingRuntime } from "../../server/streams/pods.js";
 import type { PodReference } from "../../server/streams/port-streams.js";
+import type {
+  ContainerSession,
+  LogStream,
+  PowerWatch,
+  StreamingRuntime,
+} from "../../server/transport/streaming-runtime.js";
 import { silencePeer } from "../../simulation/kernel/stalls.js";
 
 /** `onLoss` is called before any container of the node has ended. */

@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { decodeText } from "../../api/kinds/text.js";
-import { type ClientCaBundle, readAuthorities } from "../../server/auth/client-certificates.js";
+import { readAuthorities } from "../../server/auth/client-certificates.js";
+import type { ClientCaBundle } from "../../server/transport/tls.js";
 
 /** The minimum time between two checks of the file. */
 const POLL_INTERVAL_MS = 1000;

@@ -1,7 +1,7 @@
 /** Users who log in with a certificate from the cluster's own certificate authority. */
 import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { subjectOf } from "../../api/kinds/certificates/subject.js";
-import type { KeyAndCert } from "../../server/auth/ca.js";
+import type { KeyAndCert } from "../../server/auth/certificate.js";
 import { issueCertificate } from "../../server/auth/sign.js";
 import { isNonEmptyString, type OptionRule, stringList, validateCallOptions } from "../options/rules.js";
 

@@ -8,11 +8,11 @@ import type { KubeletHost } from "../../kubelet/server/host.js";
 import { handleKubeletRequest, parsePath } from "../../kubelet/server/index.js";
 import type { Authenticator, MaybePromise } from "../../server/auth/authenticator.js";
 import type { AuthorizationDecision, ResourceAttributes } from "../../server/auth/authorizer.js";
-import { ANONYMOUS } from "../../server/auth/tokens.js";
+import { ANONYMOUS } from "../../server/auth/user.js";
 import type { InProcessConnection } from "../../server/http/tls-terminator.js";
-import { routeUpgrades } from "../../server/http/upgrade.js";
 import { createStreamReply, isStreamEndpoint, serveStreamEndpoint } from "../../server/streams/kubelet.js";
-import type { StreamingRuntime } from "../../server/streams/pods.js";
+import type { StreamingRuntime } from "../../server/transport/streaming-runtime.js";
+import { routeUpgrades } from "../../server/transport/upgrade.js";
 
 export interface KubeletServerOptions {
   readonly pods: StreamingRuntime;

@@ -12,7 +12,7 @@ import type { Informer, Informers } from "../../client/client.js";
 import { explainListenCode, LOOPBACK } from "../../host/ports/host-ports.js";
 import { internalAddress } from "../../kubelet/network/address-owners.js";
 import { pipeBothWays } from "../../runtimes/host/pipe.js";
-import type { StreamingRuntime } from "../../server/streams/pods.js";
+import type { StreamingRuntime } from "../../server/transport/streaming-runtime.js";
 import type { Datagrams } from "../../simulation/container/index.js";
 import { ConnectError } from "../../simulation/kernel/attempts.js";
 import type { PortClaims } from "../state/port-claims.js";

@@ -19,12 +19,9 @@ import {
   type TokenAuthenticator,
 } from "../../server/auth/authenticator.js";
 import type { ResourceAttributes } from "../../server/auth/authorizer.js";
-import {
-  type ClientCaBundle,
-  clientCertificateAuthenticator,
-  readAuthorities,
-} from "../../server/auth/client-certificates.js";
-import type { UserInfo } from "../../server/pipeline/types.js";
+import { clientCertificateAuthenticator, readAuthorities } from "../../server/auth/client-certificates.js";
+import type { UserInfo } from "../../server/auth/user.js";
+import type { ClientCaBundle } from "../../server/transport/tls.js";
 import type { KubeletServerOptions } from "../network/kubelet-server.js";
 import { TtlCache } from "./ttl-cache.js";
 

@@ -5,8 +5,8 @@
 import { Socket } from "node:net";
 import type { KubeletEndpoint } from "../../kubelet/node/status.js";
 import { generateCertificates } from "../../server/auth/ca.js";
-import type { ClientCaBundle } from "../../server/auth/client-certificates.js";
 import { createTlsTerminator } from "../../server/http/tls-terminator.js";
+import type { ClientCaBundle } from "../../server/transport/tls.js";
 import type { KubeletServer, KubeletServerOptions } from "../network/kubelet-server.js";
 import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";
 

@@ -5,9 +5,9 @@ import {
   type Certificates,
   generateCertificates,
   issueServerCertificate,
-  type KeyAndCert,
   renewAuthority,
 } from "../../server/auth/ca.js";
+import type { KeyAndCert } from "../../server/auth/certificate.js";
 import { generateSigningKey } from "../../server/auth/serviceaccounts/keys.js";
 import type { ServerNames } from "../identity/certificate-names.js";
 import { writeFileAtomic } from "./atomic-write.js";

@@ -4,7 +4,7 @@ import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Release } from "../../api/kinds/releases/types.js";
 import { collectErrors } from "../../api/machinery/field.js";
-import type { UpdateRefusal } from "../../server/pipeline/types.js";
+import type { UpdateRefusal } from "../../server/pipeline/contracts/types.js";
 
 export interface FieldChange {
   /** List items are identified by name if they have one. */

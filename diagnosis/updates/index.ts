@@ -2,9 +2,8 @@
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import { storedKind } from "../../api/kinds/kind.js";
 import { stringifyLossless } from "../../api/machinery/exact.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { incidental, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
-import { canonicalize } from "../../server/pipeline/normalize.js";
+import { incidental, type NamedObject, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
+import { canonicalize } from "../../server/objects/normalize.js";
 import type { CheckContext } from "../context.js";
 import { formatList, type RawFinding } from "../finding.js";
 import { listRevisionsOf } from "../helm-records.js";

@@ -1,8 +1,8 @@
 /** Remembers the latest refused update of each object and client, because the API's error rarely says what changed. */
 
 import { BoundedMap } from "../../api/machinery/bounded-map.js";
-import type { StoredUpdate, UpdateRefusal, UpdateResultObserver } from "../../server/pipeline/types.js";
-import { changedFields } from "../../server/pipeline/update-report.js";
+import type { StoredUpdate, UpdateRefusal, UpdateResultObserver } from "../../server/pipeline/contracts/types.js";
+import { changedFields } from "../../server/pipeline/write/update-report.js";
 import type { AttemptHistory } from "../refusals/history.js";
 
 export interface RefusedUpdate extends AttemptHistory {

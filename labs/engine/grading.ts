@@ -8,7 +8,7 @@ import { adminUserName, MOCKUBE_ENTRY_NAME, userFields } from "../../client/kube
 import { connect } from "../../client/remote/cluster-api.js";
 import type { Cluster } from "../../cluster/index.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
-import { ADMIN } from "../../server/auth/tokens.js";
+import { ADMIN } from "../../server/auth/user.js";
 import { withLimit } from "./commands.js";
 import type { LearnerHome } from "./home.js";
 import { phrasesFor } from "./phrases.js";

@@ -7,7 +7,7 @@ import { canonicalHeaderName, toHeaderBytes } from "../../api/http/headers.js";
 import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import { publicMessage } from "../../api/machinery/engine-errors.js";
 import type { StoreView } from "../../storage/store.js";
-import type { UserInfo } from "../pipeline/types.js";
+import type { UserInfo } from "../auth/user.js";
 import { ProxyDialError, type ProxyTransport } from "../proxy/exchange.js";
 import { escapeExtraKey, type ProxyHeaders } from "../proxy/headers.js";
 import { dial } from "../webhooks/connections.js";

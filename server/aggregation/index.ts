@@ -10,14 +10,14 @@ import type { APIServiceSpec, APIServiceStatus } from "../../api/kinds/schema/ap
 import { publicMessage } from "../../api/machinery/engine-errors.js";
 import { escapePath } from "../../api/machinery/url.js";
 import type { StoreView } from "../../storage/store.js";
+import type { UserInfo } from "../auth/user.js";
 import { ApiError } from "../errors.js";
-import { sendPlainText } from "../http/plain-text.js";
-import { getUpgradeConnection } from "../http/upgrade.js";
-import { decodeEntry } from "../pipeline/objects.js";
-import type { UserInfo } from "../pipeline/types.js";
+import { decodeEntry } from "../objects/entries.js";
 import type { ProxyTransport } from "../proxy/exchange.js";
 import { forward } from "../proxy/forward.js";
 import { proxyUpgrade } from "../proxy/upgrade.js";
+import { sendPlainText } from "../transport/plain-text.js";
+import { getUpgradeConnection } from "../transport/upgrade.js";
 import { WebhookConfigError } from "../webhooks/errors.js";
 import { findServiceProgram, resolveService, type ServiceRouting } from "../webhooks/services.js";
 import { responseErrorText } from "../webhooks/status.js";

@@ -5,7 +5,7 @@ import { stringifyLossless } from "../../api/machinery/exact.js";
 import { quote } from "../../api/machinery/field.js";
 import { escapeGoJson, goJson } from "../../api/machinery/go-json.js";
 import { parseExactly } from "../../api/machinery/json.js";
-import type { UserInfo } from "../pipeline/types.js";
+import type { UserInfo } from "../auth/user.js";
 import type { AuditStage } from "./policy.js";
 
 /**

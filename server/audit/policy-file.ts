@@ -1,10 +1,11 @@
 /** Reads and validates audit policy files. */
+
+import { aggregateMessages } from "../../api/kinds/go-fmt.js";
 import type { Policy, PolicyRule } from "../../api/kinds/schema/api/audit.v1.js";
 import { builtInSchema } from "../../api/kinds/schema/schema.js";
 import { DecodeError } from "../../api/machinery/decode-error.js";
 import { type FieldError, invalid, notSupported, required } from "../../api/machinery/field.js";
 import { nameIsDNSSubdomain } from "../../api/machinery/names.js";
-import { aggregateMessages } from "../auth/authorizer.js";
 import { createNotRegisteredError, readDocument } from "../codec/document.js";
 import { LEVELS, STAGES } from "./policy.js";
 

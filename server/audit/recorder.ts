@@ -1,8 +1,8 @@
 import type { ObjectReference } from "../../api/kinds/schema/api/audit.v1.js";
 import type { Status as ResponseStatus } from "../../api/kinds/schema/api/meta.v1.js";
 import type { ResourceAttributes } from "../auth/authorizer.js";
+import type { UserInfo } from "../auth/user.js";
 import type { Status } from "../errors.js";
-import type { UserInfo } from "../pipeline/types.js";
 import { DIAGNOSIS_PREFIX } from "./diagnosis.js";
 import { type AuditRecord, microTime, sortMapKeys, toAuditUser, withoutManagedFields } from "./event.js";
 import { type AuditAttributes, type AuditLevel, type AuditStage, LEVELS, type RequestAuditConfig } from "./policy.js";

@@ -1,9 +1,16 @@
+import Fastify, {
+  type FastifyInstance,
+  type FastifyReply,
+  type FastifyRequest,
+  type FastifyServerOptions,
+} from "fastify";
 import { FieldSelectorError, parseFieldSelector } from "../../api/kinds/fields.js";
 import { nameIsPathSegment } from "../../api/machinery/names.js";
-import { booleanParameter } from "../http/query.js";
-import type { ParsedPath } from "../http/request-info.js";
-import type { UserInfo } from "../pipeline/types.js";
+import { booleanParameter } from "../transport/query-parameters.js";
+import type { ApiRequest, ParsedPath } from "../transport/request-info.js";
+import type { MaybePromise } from "./authenticator.js";
 import type { AuthorizationAttributes } from "./authorizer.js";
+import type { UserInfo } from "./user.js";
 
 const VERBS: Readonly<Record<string, string>> = {
   GET: "get",
@@ -64,3 +71,6 @@ function nameFromFieldSelector(query: URLSearchParams): string {
     throw error;
   }
 }
+
+/** Applies impersonation, flow control and authorization, and returns the effective user. Throws 403 or 429. */
+export type RequestAuthorizer = (requestor: UserInfo, apiRequest: ApiRequest) => MaybePromise<UserInfo>;

@@ -4,11 +4,11 @@
  */
 import type { IncomingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
-import { isWebSocketRequest } from "../http/upgrade.js";
-import type { UserInfo } from "../pipeline/types.js";
-import { aggregateMessages } from "./authorizer.js";
+import { aggregateMessages } from "../../api/kinds/go-fmt.js";
+import { isWebSocketRequest } from "../transport/upgrade.js";
 import { protocolToken } from "./protocol-token.js";
-import { ANONYMOUS, parseBearerToken } from "./tokens.js";
+import type { UserInfo } from "./user.js";
+import { ANONYMOUS } from "./user.js";
 
 /** The parts of a request that authentication needs; an IncomingMessage has them. */
 export interface AuthenticationRequest {
@@ -226,4 +226,13 @@ function firstSuccess<W, T>(
     }
   }
   return reasons.length ? rejectCredentials(aggregateMessages(reasons)) : undefined;
+}
+
+/**
+ * Extracts the token from a `Bearer` header. As upstream, two spaces after the scheme mean that there is no token.
+ * Source: apiserver pkg/authentication/request/bearertoken.
+ */
+export function parseBearerToken(header: string): string | undefined {
+  const [scheme = "", token = ""] = header.trim().split(" ", 2);
+  return scheme.toLowerCase() === "bearer" && token !== "" ? token : undefined;
 }

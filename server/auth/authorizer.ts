@@ -1,9 +1,7 @@
-export { aggregateMessages } from "../../api/kinds/go-fmt.js";
-
 import type { ResourceAccess } from "../../api/kinds/rbac/rules.js";
 import type { PolicyRule } from "../../api/kinds/schema/api/rbac.v1.js";
 import type { StoreView } from "../../storage/store.js";
-import type { UserInfo } from "../pipeline/types.js";
+import type { UserInfo } from "./user.js";
 
 /** An action on a resource. */
 export interface ResourceAttributes extends ResourceAccess {

@@ -3,7 +3,6 @@ import { type KeyObject, sign, X509Certificate } from "node:crypto";
 import { readCertificate } from "../../api/kinds/certificates/certificate.js";
 import { TAG } from "../../api/kinds/certificates/der.js";
 import { bitString, context, element, oid, sequence, TRUE, unsigned } from "../../api/kinds/certificates/write.js";
-import type { KeyAndCert } from "./ca.js";
 
 export interface CertificateExtension {
   readonly type: string;
@@ -83,4 +82,12 @@ export function encodeSignedCertificate(
     context(EXTENSIONS_TAG, sequence(contents.extensions.map(encodeExtension)), IS_COMPOUND),
   ]);
   return sequence([toBeSigned, identifier, bitString(sign(digest, toBeSigned, key))]);
+}
+
+/** A private key and its certificate, both as PEM. */
+export interface KeyAndCert {
+  /** The private key, in PEM. */
+  readonly key: string;
+  /** The certificate, in PEM. */
+  readonly cert: string;
 }

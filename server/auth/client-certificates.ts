@@ -8,16 +8,10 @@ import { CLIENT_AUTH, verifyChain } from "../../api/kinds/certificates/chain.js"
 import { DerError } from "../../api/kinds/certificates/der.js";
 import { pemBlocks } from "../../api/kinds/certificates/pem.js";
 import { subjectOf } from "../../api/kinds/certificates/subject.js";
-import { getPeerCertificates } from "../http/tls.js";
-import type { UserInfo } from "../pipeline/types.js";
+import type { ClientCaBundle } from "../transport/tls.js";
+import { getPeerCertificates } from "../transport/tls.js";
 import { InvalidCredentialsError, type RequestAuthenticator } from "./authenticator.js";
-
-/** The CAs that client certificates are verified against. */
-export interface ClientCaBundle {
-  readonly certificates: readonly Certificate[];
-  /** The CA certificates in PEM, for TLS. */
-  readonly pem: string;
-}
+import type { UserInfo } from "./user.js";
 
 /** Parses CA certificates from PEM text. Throws if there are none, or if one is malformed. */
 export function readAuthorities(text: string): ClientCaBundle {

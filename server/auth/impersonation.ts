@@ -4,18 +4,19 @@
  * verb `impersonate`. Upstream caches a success for ten seconds; mockube checks every request. Source: apiserver
  * pkg/endpoints/filters/impersonation (gate ConstrainedImpersonation, on in 1.36).
  */
+
+import { aggregateMessages } from "../../api/kinds/go-fmt.js";
 import { quote } from "../../api/machinery/field.js";
 import { isDNS1123Label, isDNS1123Subdomain, isDomainPrefixedPath } from "../../api/machinery/names.js";
 import { ApiError, badRequest } from "../errors.js";
-import type { UserInfo } from "../pipeline/types.js";
 import {
   type AuthorizationAttributes,
   type Authorizer,
-  aggregateMessages,
   PRIVILEGED_GROUP,
   type ResourceAttributes,
 } from "./authorizer.js";
 import { forbiddenStatusError, NO_SNIFF } from "./forbidden.js";
+import type { UserInfo } from "./user.js";
 
 const AUTHENTICATED = "system:authenticated";
 const UNAUTHENTICATED = "system:unauthenticated";

@@ -1,6 +1,6 @@
 import { CsvError, parse } from "csv-parse/sync";
 import { textOfFile } from "../../api/kinds/text.js";
-import type { UserInfo } from "../pipeline/types.js";
+import type { UserInfo } from "./user.js";
 
 /**
  * Parses the users in a file for `--token-auth-file`: `token,user,uid,"group1,group2"`. Throws errors with upstream's

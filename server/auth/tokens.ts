@@ -1,12 +1,6 @@
 import { createHash, timingSafeEqual } from "node:crypto";
-import type { UserInfo } from "../pipeline/types.js";
 import type { TokenAuthenticator } from "./authenticator.js";
-
-/** The user of requests without credentials. */
-export const ANONYMOUS: UserInfo = { name: "system:anonymous", groups: ["system:unauthenticated"] };
-
-/** The user in every kubeconfig that mockube writes. */
-export const ADMIN: UserInfo = { name: "admin", uid: "admin", groups: ["system:masters", "system:authenticated"] };
+import type { UserInfo } from "./user.js";
 
 const digest = (text: string): Buffer => createHash("sha256").update(text).digest();
 
@@ -32,13 +26,4 @@ export function staticTokenAuthenticator(
     }
     return { user: last.user, audiences };
   };
-}
-
-/**
- * Extracts the token from a `Bearer` header. As upstream, two spaces after the scheme mean that there is no token.
- * Source: apiserver pkg/authentication/request/bearertoken.
- */
-export function parseBearerToken(header: string): string | undefined {
-  const [scheme = "", token = ""] = header.trim().split(" ", 2);
-  return scheme.toLowerCase() === "bearer" && token !== "" ? token : undefined;
 }

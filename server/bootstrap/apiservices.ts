@@ -3,11 +3,11 @@ import { builtInPriority, CUSTOM_PRIORITY, type Priority } from "../../api/kinds
 import { storageKey, storagePrefix } from "../../api/kinds/kind.js";
 import type { APIService, APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
-import { remove } from "../pipeline/delete.js";
-import { decodeEntry } from "../pipeline/objects.js";
-import { put } from "../pipeline/put.js";
-import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../pipeline/seed.js";
-import type { Services } from "../pipeline/types.js";
+import { decodeEntry } from "../objects/entries.js";
+import type { Services } from "../pipeline/contracts/types.js";
+import { remove } from "../pipeline/verbs/delete.js";
+import { put } from "../pipeline/verbs/update.js";
+import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../pipeline/write/seed.js";
 import { bootstrapRequestContext } from "./context.js";
 
 /**

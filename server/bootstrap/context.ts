@@ -1,5 +1,5 @@
 import { PRIVILEGED_GROUP } from "../auth/authorizer.js";
-import type { RequestContext } from "../pipeline/types.js";
+import type { RequestContext } from "../pipeline/contracts/types.js";
 
 /** The context for the server's own bootstrap requests. */
 export const bootstrapRequestContext = (fieldManager: string): RequestContext => ({

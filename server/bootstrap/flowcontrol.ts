@@ -16,8 +16,8 @@ import type {
   PriorityLevelConfigurationSpec,
 } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import { isRecord } from "../../api/machinery/exact.js";
-import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../pipeline/seed.js";
-import type { Services } from "../pipeline/types.js";
+import type { Services } from "../pipeline/contracts/types.js";
+import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../pipeline/write/seed.js";
 
 const API_VERSION = "flowcontrol.apiserver.k8s.io/v1";
 /** The field managers of the objects' specs, and of their statuses. */

@@ -1,8 +1,8 @@
 import { configMap } from "../../api/kinds/core/configmap/index.js";
 import { storageKey } from "../../api/kinds/kind.js";
 import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
-import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../pipeline/seed.js";
-import type { Services } from "../pipeline/types.js";
+import type { Services } from "../pipeline/contracts/types.js";
+import { seedManagedFieldsEntry, seedMetadata, seedObject } from "../pipeline/write/seed.js";
 
 export const LEGACY_TOKEN_CONFIG_MAP = "kube-apiserver-legacy-service-account-token-tracking";
 

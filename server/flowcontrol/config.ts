@@ -9,7 +9,7 @@ import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { FlowSchemaSpec, PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import type { KeyValue } from "../../storage/store.js";
-import { decodeEntry } from "../pipeline/objects.js";
+import { decodeEntry } from "../objects/entries.js";
 import { compileFlowRules, type FlowRule } from "./rules.js";
 import { allocateSeats, computeSeatBounds, type SeatBounds, type SeatDemand } from "./shares.js";
 

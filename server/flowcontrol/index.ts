@@ -7,8 +7,8 @@ import { priorityLevelConfiguration } from "../../api/kinds/flowcontrol/priority
 import { storagePrefix } from "../../api/kinds/kind.js";
 import type { Store } from "../../storage/store.js";
 import type { AuthorizationAttributes } from "../auth/authorizer.js";
-import type { StreamClock } from "../http/watch-stream.js";
-import type { UserInfo } from "../pipeline/types.js";
+import type { UserInfo } from "../auth/user.js";
+import type { StreamClock } from "../transport/stream-clock.js";
 import { computeSeats, type FlowConfig, type FlowSchemaConfig, getFlowConfig, type LevelConfig } from "./config.js";
 import { PriorityLevel } from "./level.js";
 import { type FlowRule, matchesSubject, ruleMatchesRequest } from "./rules.js";

@@ -6,7 +6,7 @@
  * one goes next. Source: apiserver pkg/util/flowcontrol/fairqueuing/queueset.
  */
 import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
-import type { StreamClock } from "../http/watch-stream.js";
+import type { StreamClock } from "../transport/stream-clock.js";
 import { Demand } from "./demand.js";
 import { RetryAfter } from "./retry-after.js";
 import { dealHand } from "./shuffle-sharding.js";

@@ -6,7 +6,7 @@ import type {
   Subject,
 } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import { type AuthorizationAttributes, isNonResourceRequest } from "../auth/authorizer.js";
-import type { UserInfo } from "../pipeline/types.js";
+import type { UserInfo } from "../auth/user.js";
 
 /** A list of allowed values, prepared for lookups. */
 type FlowValueSet = Pick<ReadonlySet<string>, "has">;

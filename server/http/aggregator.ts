@@ -5,7 +5,7 @@ import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { type ApiGroup, compareVersions } from "../../api/kinds/groups.js";
 import { storagePrefix } from "../../api/kinds/kind.js";
 import type { Store } from "../../storage/index.js";
-import { decodeEntry } from "../pipeline/objects.js";
+import { decodeEntry } from "../objects/entries.js";
 
 interface RegisteredVersion {
   readonly version: string;

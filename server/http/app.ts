@@ -16,11 +16,13 @@ import { StorageError } from "../../storage/errors.js";
 import type { KeyValue } from "../../storage/store.js";
 import type { Aggregator } from "../aggregation/index.js";
 import type { AuditBroadcaster } from "../audit/broadcaster.js";
+import type { RequestAuthorizer } from "../auth/attributes.js";
 import { getAuthorizerAttributes } from "../auth/attributes.js";
-import type { Authenticator, MaybePromise } from "../auth/authenticator.js";
+import type { Authenticator } from "../auth/authenticator.js";
 import { type AuthorizationAttributes, isPrivileged } from "../auth/authorizer.js";
 import { forbiddenStatusError } from "../auth/forbidden.js";
 import { createImpersonation, hasImpersonationHeaders, parseImpersonatedUser } from "../auth/impersonation.js";
+import type { UserInfo } from "../auth/user.js";
 import {
   ApiError,
   badRequest,
@@ -34,33 +36,33 @@ import type { RequestFaults } from "../faults/requests.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import { TooManyRequests } from "../flowcontrol/level.js";
 import type { ServerMetrics } from "../metrics/index.js";
-import { loadSizeMeasurer, needsSizeCheck } from "../pipeline/size-limit.js";
-import type { Services, UserInfo } from "../pipeline/types.js";
-import { isExpensiveWrite } from "../replica/cost.js";
-import type { ReplicaPool } from "../replica/index.js";
-import type { StreamingRuntime } from "../streams/pods.js";
-import { auditId, startAudit } from "./audit.js";
+import type { Services } from "../pipeline/contracts/types.js";
+import { loadSizeMeasurer, needsSizeCheck } from "../pipeline/write/size-limit.js";
+import { isExpensiveWrite } from "../replica-pool/cost.js";
+import type { ReplicaPool } from "../replica-pool/index.js";
 import {
   configureConnections,
   handleClientError,
   MAX_REQUEST_HEADER_BYTES,
   superviseHandshakes,
-} from "./connection.js";
+} from "../transport/connection.js";
+import { pageNotFound } from "../transport/plain-text.js";
+import { booleanParameter, parseQuery } from "../transport/query-parameters.js";
+import { hasBody, receiveBody } from "../transport/receive-body.js";
+import { type ParsedPath, parsePath, type ResourcePath } from "../transport/request-info.js";
+import type { StreamClock } from "../transport/stream-clock.js";
+import type { StreamingRuntime } from "../transport/streaming-runtime.js";
+import { type TlsOptions, tlsSettings, trackClientCertificates } from "../transport/tls.js";
+import { getUpgradeConnection, routeUpgrades } from "../transport/upgrade.js";
+import { auditId, startAudit } from "./audit.js";
 import { dispatch } from "./dispatch.js";
 import { serveWithFaults } from "./fault-injection.js";
 import type { DispatchServices, ResourceRequest } from "./handlers/call.js";
-import { unknownResourceError } from "./handlers/routing.js";
+import { unknownResourceError } from "./handlers/unknown-resource.js";
 import { type NegotiatedMediaType, negotiate } from "./negotiate.js";
-import type { NonResourceHandler } from "./non-resource.js";
-import { pageNotFound } from "./plain-text.js";
-import { type ApiRequest, applyFlowControl, sendTooManyRequests } from "./priority-and-fairness.js";
-import { booleanParameter, parseQuery } from "./query.js";
-import { hasBody, receiveBody } from "./receive-body.js";
-import { type ParsedPath, parsePath, type ResourcePath } from "./request-info.js";
+import type { NonResourceHandler } from "./non-resource-request.js";
+import { applyFlowControl, sendTooManyRequests } from "./priority-and-fairness.js";
 import { sendStatus } from "./respond.js";
-import { type TlsOptions, tlsSettings, trackClientCertificates } from "./tls.js";
-import { getUpgradeConnection, routeUpgrades } from "./upgrade.js";
-import type { StreamClock } from "./watch-stream.js";
 
 export interface AppOptions {
   readonly services: Services;
@@ -237,9 +239,6 @@ async function handleRequest(
 }
 
 const isProxied = (parsed: ParsedPath): boolean => parsed.type === "resource" && parsed.path.subresource === "proxy";
-
-/** Applies impersonation, flow control and authorization, and returns the effective user. Throws 403 or 429. */
-export type RequestAuthorizer = (requestor: UserInfo, apiRequest: ApiRequest) => MaybePromise<UserInfo>;
 
 function createRequestAuthorizer({
   services: { authorizer },

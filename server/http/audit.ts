@@ -12,11 +12,11 @@ import { escapeGoJson, goJson } from "../../api/machinery/go-json.js";
 import type { AuditBroadcaster, RequestAudit } from "../audit/broadcaster.js";
 import type { AuditRequest } from "../audit/recorder.js";
 import { getAuthorizerAttributes } from "../auth/attributes.js";
+import type { UserInfo } from "../auth/user.js";
 import { withSortedKeys } from "../codec/custom.js";
-import { canonicalize, copyToEdit } from "../pipeline/normalize.js";
-import type { UserInfo } from "../pipeline/types.js";
-import { parseQuery } from "./query.js";
-import { parsePath } from "./request-info.js";
+import { canonicalize, copyToEdit } from "../objects/normalize.js";
+import { parseQuery } from "../transport/query-parameters.js";
+import { parsePath } from "../transport/request-info.js";
 
 declare module "fastify" {
   interface FastifyRequest {

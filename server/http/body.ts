@@ -8,14 +8,14 @@ import { builtInSchema, type KindSchema } from "../../api/kinds/schema/schema.js
 import { DecodeError } from "../../api/machinery/decode-error.js";
 import { quote } from "../../api/machinery/field.js";
 import { type ExactJson, toPlainJson } from "../../api/machinery/json.js";
-import { notePrunedFields } from "../audit/diagnosis.js";
 import { decodeBody as decode, EMPTY_GVK, jsonSource, yamlSource } from "../codec/body.js";
 import { loadOnce } from "../codec/lazy.js";
 import { parsePatchBody } from "../codec/patch-body.js";
 import { badRequest, unsupportedMediaType } from "../errors.js";
-import { checkTypeMeta } from "../pipeline/type-meta.js";
-import type { RequestContext } from "../pipeline/types.js";
-import { getContentType, parseMediaType } from "./content-type.js";
+import type { RequestContext } from "../pipeline/contracts/types.js";
+import { notePrunedFields } from "../pipeline/write/dropped-fields.js";
+import { checkTypeMeta } from "../pipeline/write/type-meta.js";
+import { getContentType, parseMediaType } from "../transport/content-type.js";
 
 const loadProtobuf = loadOnce(() => import("../codec/protobuf/body.js"));
 const loadYamlCodec = loadOnce(() => import("../codec/yaml.js"));

@@ -1,6 +1,6 @@
 import { fieldsOf, type TypeRef } from "../../api/kinds/schema/index.js";
 import type { BuiltInSchema } from "../../api/kinds/schema/schema.js";
-import { booleanParameter } from "./query.js";
+import { booleanParameter } from "../transport/query-parameters.js";
 
 /** Reads a query parameter as the given type: a list of strings or numbers, a boolean, or else a string. */
 function readParameter(query: URLSearchParams, name: string, type: TypeRef): unknown {

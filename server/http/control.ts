@@ -2,8 +2,8 @@ import type { IncomingHttpHeaders } from "node:http";
 import { type Duplex, Readable } from "node:stream";
 import { stringify } from "../codec/encode.js";
 import { badRequest, methodNotSupported, unknownResource } from "../errors.js";
-import type { NonResourceRequest } from "./non-resource.js";
-import { getUpgradeConnection } from "./upgrade.js";
+import { getUpgradeConnection } from "../transport/upgrade.js";
+import type { NonResourceRequest } from "./non-resource-request.js";
 
 /** Returned by a route that takes over the connection. The client must send an `Upgrade` header. */
 export class ConnectionHijack {

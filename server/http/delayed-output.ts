@@ -1,6 +1,7 @@
 /** Holds back a watch's events for injected faults, without changing their order. */
+
+import type { StreamClock } from "../transport/stream-clock.js";
 import type { WatchOutput } from "./watch-output.js";
-import type { StreamClock } from "./watch-stream.js";
 
 export interface DelayedOutput extends WatchOutput {
   /** Sets how long after its arrival each event is sent, including those already held. Infinity sends nothing. */

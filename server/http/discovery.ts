@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import type { ApiGroup } from "../../api/kinds/groups.js";
 import { ALL_VERBS, apiVersionOf, type Kind, storedKind } from "../../api/kinds/kind.js";
 import { VIEW_VERBS } from "../../api/kinds/status.js";
-import { getSubresourceView } from "../pipeline/strategy.js";
+import { getSubresourceView } from "../pipeline/write/strategy.js";
 
 interface DiscoverySubresource {
   readonly name: string;

@@ -23,13 +23,14 @@ import {
   type TriggeredRequestFault,
 } from "../faults/requests.js";
 import { createStaleStore } from "../faults/stale.js";
-import type { RequestContext } from "../pipeline/types.js";
+import type { RequestContext } from "../pipeline/contracts/types.js";
+import { booleanParameter } from "../transport/query-parameters.js";
+import type { StreamClock } from "../transport/stream-clock.js";
 import { auditObject } from "./audit.js";
 import { decodeBody } from "./body.js";
 import type { DelayedOutput } from "./delayed-output.js";
 import type { DispatchServices, ResourceRequest } from "./handlers/call.js";
-import { booleanParameter, type ListQuery } from "./query.js";
-import type { StreamClock } from "./watch-stream.js";
+import type { ListQuery } from "./query.js";
 
 /** Serves a resource request, applying the faults that it triggers. Throws ApiErrors. */
 export async function serveWithFaults(

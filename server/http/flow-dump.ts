@@ -4,8 +4,8 @@
  */
 import type { FlowControl } from "../flowcontrol/index.js";
 import type { FlowRequest, FlowSeat, PriorityLevel } from "../flowcontrol/level.js";
-import type { NonResourceRequest } from "./non-resource.js";
-import { pageNotFound } from "./plain-text.js";
+import { pageNotFound } from "../transport/plain-text.js";
+import type { NonResourceRequest } from "./non-resource-request.js";
 
 type DumpRow = readonly (string | number | boolean)[];
 

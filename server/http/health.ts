@@ -4,8 +4,8 @@
  */
 import { quote } from "../../api/machinery/field.js";
 import { formatGoFloat } from "../codec/yaml-scalar.js";
-import type { NonResourceRequest } from "./non-resource.js";
-import { pageNotFound, sendPlainText } from "./plain-text.js";
+import { pageNotFound, sendPlainText } from "../transport/plain-text.js";
+import type { NonResourceRequest } from "./non-resource-request.js";
 
 /** The hooks that must finish before a server is ready, in upstream's order. */
 const HOOKS = [

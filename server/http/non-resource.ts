@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
 import type { Socket } from "node:net";
-import type { FastifyReply, FastifyRequest } from "fastify";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { ApiGroup } from "../../api/kinds/groups.js";
 import { APISERVER_FLAGS } from "../../api/kinds/releases/apiserver-flags.js";
@@ -11,7 +10,9 @@ import type { OpenIdDocuments } from "../auth/serviceaccounts/discovery.js";
 import { methodNotSupported, unknownResource } from "../errors.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import type { ServerMetrics } from "../metrics/index.js";
-import type { Services, UserInfo } from "../pipeline/types.js";
+import type { Services } from "../pipeline/contracts/types.js";
+import { pageNotFound } from "../transport/plain-text.js";
+import { versionInfo } from "../version.js";
 import { routeAccepts } from "./accept.js";
 import { registeredGroups } from "./aggregator.js";
 import { type ControlEndpoints, serveControl } from "./control.js";
@@ -19,30 +20,11 @@ import { aggregateDiscovery, apiGroup, apiGroupList, apiVersions, resourceList }
 import { serveFlowControlDump } from "./flow-dump.js";
 import { healthPaths, ServerHealth } from "./health.js";
 import { type NegotiatedMediaType, negotiate, negotiateAggregated, routeNotAcceptable } from "./negotiate.js";
+import type { NonResourceHandler, NonResourceRequest } from "./non-resource-request.js";
 import { openApiHandler } from "./openapi.js";
-import { pageNotFound } from "./plain-text.js";
 import { type ProfileRecorder, pprofHandler } from "./pprof/index.js";
 import { sendRawJson, sendValue } from "./respond.js";
-import { versionInfo } from "./version.js";
 import { ZPages } from "./zpages.js";
-
-export interface NonResourceRequest {
-  readonly pathname: string;
-  /** The segments of the path. */
-  readonly parts: readonly string[];
-  readonly query: URLSearchParams;
-  readonly request: FastifyRequest;
-  readonly reply: FastifyReply;
-  readonly user: UserInfo;
-  /** Functions that end open streams, called when the server closes. */
-  readonly openStreams: Set<() => void>;
-}
-
-/**
- * Serves all paths outside of the resources: `/`, `/version`, health, discovery, OpenAPI. Answers unknown ones with a
- * 404.
- */
-export type NonResourceHandler = (request: NonResourceRequest) => Promise<void>;
 
 const JSON_ONLY = ["application/json"];
 const KEY_SET = ["application/jwk-set+json"];

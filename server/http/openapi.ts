@@ -2,10 +2,10 @@ import { setImmediate } from "node:timers/promises";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { Kind } from "../../api/kinds/kind.js";
 import type { AggregatedOpenApi, Aggregator } from "../aggregation/index.js";
-import type { NonResourceHandler } from "./non-resource.js";
+import { pageNotFound } from "../transport/plain-text.js";
+import type { NonResourceHandler } from "./non-resource-request.js";
 import type { createOpenApiDocuments, OpenApiDocuments } from "./openapi/documents.js";
 import type { RenderedDocument } from "./openapi/rendered.js";
-import { pageNotFound } from "./plain-text.js";
 
 /** A cached v2 document that includes aggregated APIs, with the inputs that it was merged from. */
 interface MergedOpenApi {

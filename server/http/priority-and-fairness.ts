@@ -2,11 +2,12 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { parseDuration } from "../../api/kinds/time.js";
 import { type AuthorizationAttributes, isNonResourceRequest } from "../auth/authorizer.js";
+import type { UserInfo } from "../auth/user.js";
 import type { FlowControl, Schema } from "../flowcontrol/index.js";
 import type { FlowSeat, PriorityLevel, RequestFlow, TooManyRequests } from "../flowcontrol/level.js";
-import type { Services, UserInfo } from "../pipeline/types.js";
-import { sendPlainText } from "./plain-text.js";
-import type { ParsedPath } from "./request-info.js";
+import type { Services } from "../pipeline/contracts/types.js";
+import { sendPlainText } from "../transport/plain-text.js";
+import type { ApiRequest, ParsedPath } from "../transport/request-info.js";
 
 declare module "fastify" {
   interface FastifyRequest {
@@ -37,15 +38,6 @@ function maxQueueWaitMs(query: URLSearchParams): number {
   const requestedTimeoutMs = input && parseDuration(input);
   const timeoutMs = requestedTimeoutMs ? Math.min(requestedTimeoutMs, REQUEST_TIMEOUT_MS) : REQUEST_TIMEOUT_MS;
   return timeoutMs / 4;
-}
-
-/** The parsed request. */
-export interface ApiRequest {
-  readonly request: FastifyRequest;
-  readonly reply: FastifyReply;
-  readonly pathname: string;
-  readonly parsed: ParsedPath;
-  readonly query: URLSearchParams;
 }
 
 /**

@@ -1,49 +1,19 @@
 /** Parses and validates the options in a request's URL. */
 import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import { validateFieldManager } from "../../api/kinds/validation/metadata.js";
-import { type FieldError, forbidden, notSupported, notSupportedText, quote } from "../../api/machinery/field.js";
-import { badRequest, invalid } from "../errors.js";
-import type { DeleteParameters } from "../pipeline/delete.js";
-import { validateDeleteOptions, validateDryRun } from "../pipeline/delete-options.js";
-import type { ListParameters } from "../pipeline/list.js";
-import { parseSelectors } from "../pipeline/selection.js";
-import type { FieldValidation, RequestContext } from "../pipeline/types.js";
-import { UNSAFE_DELETE_OPTION } from "../pipeline/unsafe-delete.js";
+import { type FieldError, forbidden, notSupported, notSupportedText } from "../../api/machinery/field.js";
+import { invalid } from "../errors.js";
+import type { FieldValidation, RequestContext } from "../pipeline/contracts/types.js";
+import type { DeleteParameters } from "../pipeline/options/delete-options.js";
+import { validateDeleteOptions, validateDryRun } from "../pipeline/options/delete-options.js";
+import { parseSelectors } from "../pipeline/options/selection.js";
+import type { ListParameters } from "../pipeline/verbs/list.js";
+import { UNSAFE_DELETE_OPTION } from "../pipeline/write/unsafe-delete.js";
+import { booleanParameter, integerParameter } from "../transport/query-parameters.js";
 
 const throwIfInvalid = (kind: string, errors: readonly FieldError[]): void => {
   if (errors.length) throw invalid({ group: "meta.k8s.io", kind }, "", errors);
 };
-
-/**
- * Parses the parameters of a URL. Pairs with a malformed escape or a semicolon are dropped, as in Go's url.ParseQuery
- * when its error is ignored.
- */
-export function parseQuery(text: string): URLSearchParams {
-  if (!text.includes("%") && !text.includes(";")) return new URLSearchParams(text);
-  const pairs = text.split("&").filter((pair) => !pair.includes(";") && !/%(?![0-9a-fA-F]{2})/.test(pair));
-  return new URLSearchParams(pairs.join("&"));
-}
-
-/**
- * Parses a boolean parameter, as Go converts it: true if it is present and not "false" or "0". Source:
- * runtime.Convert_Slice_string_To_bool.
- */
-export function booleanParameter(query: URLSearchParams, name: string): boolean | undefined {
-  const value = query.get(name);
-  if (value === null) return undefined;
-  return value.toLowerCase() !== "false" && value !== "0";
-}
-
-/** Parses an integer parameter. Throws a 400 with Go's message when it is invalid. Source: strconv.ParseInt. */
-export function integerParameter(query: URLSearchParams, name: string): number | undefined {
-  const text = query.get(name);
-  if (text === null) return undefined;
-  const parseError = (reason: string) => badRequest(`strconv.ParseInt: parsing ${quote(text)}: ${reason}`);
-  if (!/^[+-]?\d+$/.test(text)) throw parseError("invalid syntax");
-  // Up to 18 digits always fit an int64.
-  if (text.length > 18 && BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) throw parseError("value out of range");
-  return Number(text);
-}
 
 /**
  * Like `integerParameter`, but returns a bigint outside the safe integer range, as the decoder of request bodies does.

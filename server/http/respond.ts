@@ -7,9 +7,9 @@ import { indentJson, listFrame, mapListFrame, stringify, withTypeMeta } from "..
 import { loadOnce } from "../codec/lazy.js";
 import { forEachYielding } from "../cooperative-tasks.js";
 import { ApiError, badRequest, bareInternalError, notAcceptable, type Status } from "../errors.js";
-import type { ListPage } from "../pipeline/list.js";
-import { decodeEntry } from "../pipeline/objects.js";
-import type { VerbResponse } from "../pipeline/types.js";
+import { decodeEntry } from "../objects/entries.js";
+import type { ListPage } from "../pipeline/contracts/responses.js";
+import type { VerbResponse } from "../pipeline/contracts/types.js";
 import { acceptsGzip, compress, GZIP_THRESHOLD } from "./compress.js";
 import { compressList, exceedsSize, joinList, type ListParts, streamList } from "./compressed-list.js";
 import type { NegotiatedMediaType } from "./negotiate.js";

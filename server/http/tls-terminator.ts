@@ -15,6 +15,16 @@ import {
 } from "node:tls";
 import type { FastifyInstance } from "fastify";
 import {
+  addressKey,
+  answerPlainHttp,
+  configureConnections,
+  handleClientError,
+  isPlainHttp,
+  NOT_TLS,
+} from "../transport/connection.js";
+import { type TlsOptions, tlsSettings, trackClientCertificates } from "../transport/tls.js";
+import { routeUpgrades } from "../transport/upgrade.js";
+import {
   type AppOptions,
   createRoutes,
   createServerContext,
@@ -22,16 +32,6 @@ import {
   KEEP_ALIVE_MS,
   type ServerContext,
 } from "./app.js";
-import {
-  addressKey,
-  answerPlainHttp,
-  configureConnections,
-  handleClientError,
-  isPlainHttp,
-  NOT_TLS,
-} from "./connection.js";
-import { type TlsOptions, tlsSettings, trackClientCertificates } from "./tls.js";
-import { routeUpgrades } from "./upgrade.js";
 
 /** Shares one TLS context, which is slow to create, between servers. */
 export interface TlsTerminator {

@@ -3,7 +3,7 @@
 import type { ServerResponse } from "node:http";
 import { gzipSync } from "node:zlib";
 import { loadOnce } from "../codec/lazy.js";
-import type { UpgradeConnection } from "./upgrade.js";
+import type { UpgradeConnection } from "../transport/upgrade.js";
 
 export interface WatchOutput {
   /** Tells the client that the watch has begun, and which media type the events will have. */

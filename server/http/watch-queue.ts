@@ -3,7 +3,7 @@
  */
 
 import { scheduleTask } from "../cooperative-tasks.js";
-import type { WatchItem } from "../pipeline/watch.js";
+import type { WatchItem } from "../pipeline/verbs/watch.js";
 import type { WatchOutput } from "./watch-output.js";
 
 /** Limits on how much is encoded before yielding to other requests. */

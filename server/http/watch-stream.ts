@@ -4,28 +4,19 @@ import type { KeyValue } from "../../storage/store.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { stringify, withTypeMeta } from "../codec/encode.js";
 import { type ApiError, bareInternalError, notAcceptable } from "../errors.js";
-import { canonicalize } from "../pipeline/normalize.js";
-import { decodeEntry } from "../pipeline/objects.js";
-import { parseResourceVersion } from "../pipeline/resource-version.js";
-import type { Selection } from "../pipeline/selection.js";
-import type { Services } from "../pipeline/types.js";
-import { type ActiveWatch, type WatchSink, watch } from "../pipeline/watch.js";
+import { decodeEntry } from "../objects/entries.js";
+import { canonicalize } from "../objects/normalize.js";
+import type { Services } from "../pipeline/contracts/types.js";
+import { parseResourceVersion } from "../pipeline/options/resource-version.js";
+import type { Selection } from "../pipeline/options/selection.js";
+import { type ActiveWatch, type WatchSink, watch } from "../pipeline/verbs/watch.js";
+import type { StreamClock } from "../transport/stream-clock.js";
 import type { DelayedOutput } from "./delayed-output.js";
 import type { NegotiatedMediaType } from "./negotiate.js";
 import type { ProtobufResponseEncoder } from "./protobuf.js";
 import type { ListQuery } from "./query.js";
 import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
 import { type QueuedWatchEvent, type WatchEncoder, WatchQueue } from "./watch-queue.js";
-
-/**
- * The clock for a stream's timers. Clients run in real time, so this clock does too, even if the cluster's clock is
- * advanced manually.
- */
-export interface StreamClock {
-  now(): number;
-  setTimeout(run: () => void, ms: number): unknown;
-  clearTimeout(timer: unknown): void;
-}
 
 interface WatchStreamRequest {
   readonly kind: Kind;

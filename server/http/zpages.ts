@@ -3,10 +3,10 @@
  * pkg/server/statusz and pkg/server/flagz.
  */
 import { notAcceptable } from "../errors.js";
-import { formatTimestamp } from "../pipeline/timestamp.js";
+import { formatTimestamp } from "../objects/timestamp.js";
 import { parseAccept } from "./accept.js";
 import type { MediaType } from "./negotiate.js";
-import type { NonResourceRequest } from "./non-resource.js";
+import type { NonResourceRequest } from "./non-resource-request.js";
 import { sendValue } from "./respond.js";
 
 const OBJECT_MEDIA_TYPES: readonly MediaType[] = ["application/json", "application/yaml"];

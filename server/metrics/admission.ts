@@ -3,9 +3,9 @@
 import { Histogram, type MetricFamily, type MetricLabels } from "../../api/kinds/prometheus.js";
 import { BoundedMap } from "../../api/machinery/bounded-map.js";
 import type { AdmissionStep } from "../pipeline/admission/chain.js";
-import type { AdmissionPlugin } from "../pipeline/admission/types.js";
 import type { WebhookAccessor } from "../pipeline/admission/webhooks/accessors.js";
 import type { WebhookOutcome } from "../pipeline/admission/webhooks/call.js";
+import type { AdmissionPlugin } from "../pipeline/contracts/admission.js";
 
 const BUCKETS = [0.005, 0.025, 0.1, 0.5, 1, 2.5];
 const WEBHOOK_BUCKETS = [...BUCKETS, 10, 25];

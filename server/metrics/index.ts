@@ -2,13 +2,13 @@
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { formatMetrics, Histogram, type MetricFamily } from "../../api/kinds/prometheus.js";
 import type { Store } from "../../storage/store.js";
+import type { RequestAuthorizer } from "../auth/attributes.js";
 import type { Authenticator } from "../auth/authenticator.js";
+import type { UserInfo } from "../auth/user.js";
 import { ApiError } from "../errors.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import { TooManyRequests } from "../flowcontrol/level.js";
-import type { RequestAuthorizer } from "../http/app.js";
-import { versionInfo } from "../http/version.js";
-import type { UserInfo } from "../pipeline/types.js";
+import { versionInfo } from "../version.js";
 import { AdmissionMetrics } from "./admission.js";
 import { RequestMetrics } from "./requests.js";
 import { collectStateMetrics } from "./state.js";

@@ -3,12 +3,11 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { Kind } from "../../api/kinds/kind.js";
 import { Histogram, type MetricFamily, type MetricLabels } from "../../api/kinds/prometheus.js";
-import { getContentType } from "../http/content-type.js";
-import type { ApiRequest } from "../http/priority-and-fairness.js";
-import { booleanParameter } from "../http/query.js";
-import type { ResourcePath } from "../http/request-info.js";
-import { getUpgradeConnection } from "../http/upgrade.js";
-import { hasSubresource } from "../pipeline/strategy.js";
+import { hasSubresource } from "../pipeline/write/strategy.js";
+import { getContentType } from "../transport/content-type.js";
+import { booleanParameter } from "../transport/query-parameters.js";
+import type { ApiRequest, ResourcePath } from "../transport/request-info.js";
+import { getUpgradeConnection } from "../transport/upgrade.js";
 
 const DURATION_BUCKETS = [
   0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60,

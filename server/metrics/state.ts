@@ -7,7 +7,7 @@ import type { Store } from "../../storage/store.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import type { PriorityLevel } from "../flowcontrol/level.js";
 import type { SeatBounds } from "../flowcontrol/shares.js";
-import { decodeEntry } from "../pipeline/objects.js";
+import { decodeEntry } from "../objects/entries.js";
 
 const gauge = (name: string, help: string, samples: readonly MetricSample[]): MetricFamily => ({
   name,

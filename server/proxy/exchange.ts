@@ -2,7 +2,7 @@
 import type { Duplex, Readable } from "node:stream";
 import { connect as connectTls } from "node:tls";
 import { type HttpExchange, sendHttpRequest } from "../../api/http/outgoing.js";
-import type { StreamingRuntime } from "../streams/pods.js";
+import type { StreamingRuntime } from "../transport/streaming-runtime.js";
 import { dialError, formatHost, portOf } from "./errors.js";
 import { type ProxyHeaders, sortHeaders } from "./headers.js";
 import type { ProxyLocation } from "./location.js";

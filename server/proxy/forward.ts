@@ -1,7 +1,7 @@
 /** Forwards HTTP requests. Bodies are streamed at the speed of their reader. */
 import type { IncomingMessage } from "node:http";
 import path from "node:path";
-import { hasBodyHeaders } from "../http/receive-body.js";
+import { hasBodyHeaders } from "../transport/receive-body.js";
 import { responseError } from "./errors.js";
 import { ProxyDialError, type ProxyTransport, sendProxyRequest } from "./exchange.js";
 import { type ProxyHeaders, readRequestHeaders, toForwardedHeaders } from "./headers.js";

@@ -3,9 +3,9 @@
  * pkg/util/proxy UpgradeAwareHandler.
  */
 import { escapePath } from "../../api/machinery/url.js";
-import { getUpgradeConnection } from "../http/upgrade.js";
 import type { PodCall } from "../streams/call.js";
 import { sendKubeletError } from "../streams/errors.js";
+import { getUpgradeConnection } from "../transport/upgrade.js";
 import { createTransport } from "./exchange.js";
 import { forward } from "./forward.js";
 import { resolveProxyLocation } from "./location.js";

@@ -21,9 +21,9 @@ import type {
 import { isGlobalUnicast } from "../../api/machinery/addresses.js";
 import { quote } from "../../api/machinery/field.js";
 import { type ApiError, badRequest, bareInternalError, customError } from "../errors.js";
-import { get } from "../pipeline/get.js";
-import { decodeEntry } from "../pipeline/objects.js";
-import type { Services } from "../pipeline/types.js";
+import { decodeEntry } from "../objects/entries.js";
+import type { Services } from "../pipeline/contracts/types.js";
+import { get } from "../pipeline/verbs/get.js";
 import { type SchemeNamePort, splitSchemeNamePort } from "./names.js";
 
 export interface ProxyLocation {

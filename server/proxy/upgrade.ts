@@ -5,7 +5,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
 import { bareInternalError } from "../errors.js";
-import type { UpgradeConnection } from "../http/upgrade.js";
+import type { UpgradeConnection } from "../transport/upgrade.js";
 import { responseError } from "./errors.js";
 import { ProxyDialError, type ProxyTransport, sendProxyRequest } from "./exchange.js";
 import { parseRawHeaders, readRequestHeaders, removeHopByHop } from "./headers.js";

@@ -9,7 +9,7 @@ import {
   type ReplicaSetup,
   serializeError,
   type WatchMessage,
-} from "./messages.js";
+} from "../replica-pool/messages.js";
 
 type OriginMethod = keyof ReplicaOrigin;
 type OriginArguments<N extends OriginMethod> = Parameters<ReplicaOrigin[N]>;

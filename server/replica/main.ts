@@ -1,7 +1,7 @@
 /** The entry point of an API server's thread. */
 import { workerData } from "node:worker_threads";
+import type { ReplicaSetup } from "../replica-pool/messages.js";
 import { ReplicaChannel } from "./channel.js";
-import type { ReplicaSetup } from "./messages.js";
 import { createReplicaServer } from "./server.js";
 
 const setup = workerData as ReplicaSetup;

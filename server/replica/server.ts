@@ -5,8 +5,8 @@ import { createApiServer } from "../apiserver.js";
 import type { RequestAudit } from "../audit/index.js";
 import { type AuditLevel, LEVELS } from "../audit/policy.js";
 import { createRoutes, createServerContext, HTTP_SERVER_OPTIONS, type ServerContext } from "../http/app.js";
+import type { AuditMessage, ReplicaRequest, ReplicaResponse, ReplicaSettings } from "../replica-pool/messages.js";
 import type { ReplicaChannel } from "./channel.js";
-import type { AuditMessage, ReplicaRequest, ReplicaResponse, ReplicaSettings } from "./messages.js";
 import { RemoteStore } from "./store.js";
 
 export interface ReplicaServer {

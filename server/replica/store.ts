@@ -18,9 +18,16 @@ import type {
   WriteOutcome,
 } from "../../storage/store.js";
 import { decideBatch } from "../../storage/writes/batch.js";
+import { listFingerprint } from "../replica-pool/fingerprint.js";
+import {
+  type ReplicaChange,
+  type ReplicaWrite,
+  type SerializedEntry,
+  type SerializedEvent,
+  textAtRevision,
+  type WatchMessage,
+} from "../replica-pool/messages.js";
 import type { ReplicaChannel } from "./channel.js";
-import { listFingerprint } from "./fingerprint.js";
-import type { ReplicaChange, ReplicaWrite, SerializedEntry, SerializedEvent, WatchMessage } from "./messages.js";
 
 /** The maximum number of cached entries and lists, with their parsed objects. */
 const MAX_CACHED = 1000;
@@ -194,7 +201,3 @@ function toReplicaChange({ type, key, revision, entry }: StoreEvent): ReplicaCha
     seldomRead: (entry as StoredEntry).seldomRead,
   };
 }
-
-/** Returns a change's JSON with its temporary resourceVersion replaced by the committed revision. */
-export const textAtRevision = ({ text, placeholder: [offset, length] }: ReplicaChange, revision: number): string =>
-  text.slice(0, offset) + revision + text.slice(offset + length);

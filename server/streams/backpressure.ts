@@ -1,4 +1,4 @@
-import type { WireClock } from "./call.js";
+import type { StreamClock } from "../transport/stream-clock.js";
 
 /** A client connection whose incoming data can be paused. */
 interface PausableSource {
@@ -20,7 +20,7 @@ export class Backpressure {
 
   constructor(
     private readonly source: PausableSource,
-    private readonly clock: WireClock,
+    private readonly clock: StreamClock,
   ) {}
 
   pauseFor(reader: object): void {

@@ -3,8 +3,8 @@
  * pkg/httpstream/wsstream Conn.
  */
 import { Readable, Writable } from "node:stream";
+import type { StreamClock } from "../transport/stream-clock.js";
 import { Backpressure } from "./backpressure.js";
-import type { WireClock } from "./call.js";
 import { COPY_BUFFER_BYTES, splitChunks } from "./chunks.js";
 import type { MessageWriter } from "./message-writer.js";
 import type { NegotiatedWebSocket } from "./websocket.js";
@@ -29,7 +29,7 @@ export class Channels {
   constructor(
     { socket, messages, protocol }: NegotiatedWebSocket,
     private readonly count: number,
-    clock: WireClock,
+    clock: StreamClock,
   ) {
     this.messages = messages;
     this.backpressure = new Backpressure(socket, clock);

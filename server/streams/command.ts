@@ -5,14 +5,14 @@
 import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { NOT_STARTED_ANNOTATION } from "../audit/diagnosis.js";
 import { badRequest, bareInternalError } from "../errors.js";
-import { getUpgradeConnection, getWebSocketConnection } from "../http/upgrade.js";
+import type { CommandStreams, ContainerReference, ContainerSession } from "../transport/streaming-runtime.js";
+import { getUpgradeConnection, getWebSocketConnection } from "../transport/upgrade.js";
 import type { PodCall, StreamCall } from "./call.js";
 import { isRunning } from "./containers.js";
 import { sendKubeletError } from "./errors.js";
 import { findLentTerminal, type LentTerminal } from "./lent-terminals.js";
 import { checkNode, getPod, resolveContainer } from "./location.js";
 import { parseAttachOptions, parseExecOptions } from "./options.js";
-import type { CommandStreams, ContainerReference, ContainerSession } from "./pods.js";
 import { runSession } from "./run.js";
 import { acceptWebSocketClient, type StreamOptions } from "./socket-client.js";
 import { acceptSpdyClient } from "./spdy-client.js";

@@ -5,12 +5,13 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { publicMessage } from "../../api/machinery/engine-errors.js";
-import type { StreamCall, StreamReply } from "./call.js";
+import type { StreamReply } from "../transport/plain-text.js";
+import type { ContainerReference } from "../transport/streaming-runtime.js";
+import type { StreamCall } from "./call.js";
 import { serveKubeletAttach, serveKubeletExec } from "./command.js";
 import { isRunning } from "./containers.js";
 import { sendKubeletError } from "./errors.js";
 import { collectOutput } from "./output.js";
-import type { ContainerReference } from "./pods.js";
 import { isChannelRequest, serveKubeletPortForward } from "./portforward.js";
 import type { StreamOptions } from "./socket-client.js";
 

@@ -3,7 +3,7 @@
  * for a terminal only if its own stdin is one, and in a lab on Windows its stdin is a pipe.
  */
 import type { Socket } from "node:net";
-import type { TerminalSize } from "./pods.js";
+import type { TerminalSize } from "../transport/streaming-runtime.js";
 
 export interface LentTerminal {
   /** Called when a session starts to use the terminal. It must report the current size, and then each change. */

@@ -4,8 +4,8 @@
  */
 import type { Node, Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { badRequest, bareInternalError } from "../errors.js";
-import { get } from "../pipeline/get.js";
-import type { Services } from "../pipeline/types.js";
+import type { Services } from "../pipeline/contracts/types.js";
+import { get } from "../pipeline/verbs/get.js";
 
 /** Returns a pod, or throws a 404. */
 export function getPod(services: Services, namespace: string, name: string): Pod {

@@ -3,14 +3,14 @@
  * pkg/registry/core/pod/rest LogREST, responsewriters.StreamObject.
  */
 import { badRequest, bareInternalError } from "../errors.js";
-import { getWebSocketConnection, type UpgradeConnection } from "../http/upgrade.js";
+import type { LogStream } from "../transport/streaming-runtime.js";
+import { getWebSocketConnection, type UpgradeConnection } from "../transport/upgrade.js";
 import type { PodCall } from "./call.js";
 import { splitChunks } from "./chunks.js";
 import { validateContainerLogStatus } from "./containers.js";
 import { toLogError } from "./errors.js";
 import { checkNode, getPod, resolveContainer } from "./location.js";
 import { parseLogOptions } from "./options.js";
-import type { LogStream } from "./pods.js";
 import { openWebSocket } from "./websocket.js";
 
 /** The maximum payload of one WebSocket message. Source: wsstream messageCopy. */

@@ -4,7 +4,7 @@ import type { PodAttachOptions, PodLogOptions } from "../../api/kinds/schema/api
 import { canonicalTime, TimeError } from "../../api/kinds/time.js";
 import { EMPTY_PATH, type FieldError, forbidden, invalid as invalidField } from "../../api/machinery/field.js";
 import { badRequest, invalid } from "../errors.js";
-import { booleanParameter, integerParameter } from "../http/query.js";
+import { booleanParameter, integerParameter } from "../transport/query-parameters.js";
 
 const ZERO_TIME = "0001-01-01T00:00:00Z";
 

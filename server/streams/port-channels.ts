@@ -1,5 +1,5 @@
 import { publicMessage } from "../../api/machinery/engine-errors.js";
-import type { UpgradeConnection } from "../http/upgrade.js";
+import type { UpgradeConnection } from "../transport/upgrade.js";
 import type { StreamCall } from "./call.js";
 import { Channels } from "./channels.js";
 import { endAndFlush } from "./flush.js";

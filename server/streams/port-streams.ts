@@ -1,6 +1,6 @@
 import { publicMessage } from "../../api/machinery/engine-errors.js";
-import type { WireClock } from "./call.js";
-import type { ContainerReference, StreamingRuntime } from "./pods.js";
+import type { StreamClock } from "../transport/stream-clock.js";
+import type { ContainerReference, StreamingRuntime } from "../transport/streaming-runtime.js";
 import { pump } from "./pump.js";
 import type { SpdyHandler } from "./spdy/connection.js";
 import type { SpdyHeaders } from "./spdy/headers.js";
@@ -30,7 +30,7 @@ export class PortStreams implements SpdyHandler {
   constructor(
     private readonly pods: StreamingRuntime,
     private readonly pod: PodReference,
-    private readonly clock: WireClock,
+    private readonly clock: StreamClock,
   ) {}
 
   accepts(headers: SpdyHeaders): boolean {

@@ -5,19 +5,19 @@
 import type { Duplex } from "node:stream";
 import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { badRequest } from "../errors.js";
+import type { ContainerReference, StreamingRuntime } from "../transport/streaming-runtime.js";
 import {
   getUpgradeConnection,
   getWebSocketConnection,
   isWebSocketRequest,
   type UpgradeConnection,
-} from "../http/upgrade.js";
+} from "../transport/upgrade.js";
 import type { PodCall, StreamCall } from "./call.js";
 import { checkPodHost } from "./command.js";
 import { hasSandbox } from "./containers.js";
 import { sendKubeletError } from "./errors.js";
 import { getPod } from "./location.js";
 import { parsePorts } from "./options.js";
-import type { ContainerReference, StreamingRuntime } from "./pods.js";
 import { forwardChannels } from "./port-channels.js";
 import { PortStreams } from "./port-streams.js";
 import { SpdyConnection } from "./spdy/connection.js";

@@ -1,5 +1,5 @@
 import type { Duplex, Readable, Writable } from "node:stream";
-import type { WireClock } from "./call.js";
+import type { StreamClock } from "../transport/stream-clock.js";
 
 /** The idle timeout after one side has closed. Source: containerd's portForward. */
 const IDLE_TIMEOUT_MS = 1000;
@@ -11,7 +11,7 @@ const IDLE_TIMEOUT_MS = 1000;
 export function pump(
   client: { readonly source: Readable; readonly sink: Writable },
   podConnection: Duplex,
-  clock: WireClock,
+  clock: StreamClock,
 ): Promise<void> {
   const { source, sink } = client;
   return new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-import type { TerminalSize } from "./pods.js";
+import type { TerminalSize } from "../transport/streaming-runtime.js";
 
 /** No valid resize message is this long. */
 const MAX_MESSAGE_LENGTH = 1024;

@@ -1,10 +1,10 @@
 /** Runs a command, or attaches to a container's main process, for a remote client. */
 import type { Readable } from "node:stream";
 import { publicMessage } from "../../api/machinery/engine-errors.js";
-import type { WireClock } from "./call.js";
+import type { StreamClock } from "../transport/stream-clock.js";
+import type { CommandStreams, ContainerSession, TerminalSize } from "../transport/streaming-runtime.js";
 import { endAndFlush } from "./flush.js";
 import type { CommandOutcome } from "./outcome.js";
-import type { CommandStreams, ContainerSession, TerminalSize } from "./pods.js";
 import type { TerminalSizes } from "./terminal-sizes.js";
 
 /** An exec or attach client, independent of whether it uses SPDY or WebSocket. */
@@ -24,7 +24,7 @@ export interface StreamClient {
 const LAST_INPUT_MS = 50;
 
 /** Discards input until the stream closes, for at most LAST_INPUT_MS. */
-async function drain(stream: Readable | undefined, clock: WireClock): Promise<void> {
+async function drain(stream: Readable | undefined, clock: StreamClock): Promise<void> {
   if (!stream || stream.readableEnded || stream.destroyed) return;
   stream.resume();
   await new Promise<void>((resolve) => {
@@ -44,7 +44,7 @@ export async function runSession(
   client: StreamClient,
   start: (streams: CommandStreams) => Promise<ContainerSession>,
   errorPrefix: string,
-  clock: WireClock,
+  clock: StreamClock,
   terminal?: TerminalSizes,
 ): Promise<CommandOutcome> {
   let session: ContainerSession | undefined;

@@ -1,5 +1,5 @@
 import type { Writable } from "node:stream";
-import type { UpgradeConnection } from "../http/upgrade.js";
+import type { UpgradeConnection } from "../transport/upgrade.js";
 import type { StreamCall } from "./call.js";
 import { Channels } from "./channels.js";
 import { formatOutcome, type StreamVersion } from "./outcome.js";

@@ -1,4 +1,4 @@
-import type { UpgradeConnection } from "../http/upgrade.js";
+import type { UpgradeConnection } from "../transport/upgrade.js";
 import type { StreamCall } from "./call.js";
 import { formatOutcome, type StreamVersion } from "./outcome.js";
 import { createResizeDecoder } from "./resize-decoder.js";

@@ -1,5 +1,5 @@
-import type { WireClock } from "./call.js";
-import type { TerminalSize } from "./pods.js";
+import type { StreamClock } from "../transport/stream-clock.js";
+import type { TerminalSize } from "../transport/streaming-runtime.js";
 
 /** How long to wait for the initial terminal size, which clients send right after connecting. */
 const INITIAL_SIZE_TIMEOUT_MS = 100;
@@ -13,7 +13,7 @@ export class TerminalSizes {
   private session: { resize(size: TerminalSize): void } | undefined;
   private resolveFirst: (size: TerminalSize) => void = () => {};
 
-  constructor(clock: WireClock) {
+  constructor(clock: StreamClock) {
     this.firstSize = new Promise((resolve) => {
       const timer = clock.setTimeout(() => resolve(DEFAULT_SIZE), INITIAL_SIZE_TIMEOUT_MS);
       this.resolveFirst = (size) => {

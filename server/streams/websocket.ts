@@ -2,7 +2,7 @@ import type { ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { WebSocket } from "ws";
 import { loadOnce } from "../codec/lazy.js";
-import type { UpgradeConnection } from "../http/upgrade.js";
+import type { UpgradeConnection } from "../transport/upgrade.js";
 import { MessageWriter } from "./message-writer.js";
 
 /** The size limit for a message. Exceeding it ends the connection. Source: x/net/websocket DefaultMaxPayloadBytes. */

@@ -5,7 +5,8 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { controlRequest } from "../../cli/lifecycle/control-request.js";
 import { findClusterAtServer } from "../../cli/lifecycle/find.js";
 import { describeStatus } from "../../cli/lifecycle/status.js";
-import { generateCertificates, issueServerCertificate, type KeyAndCert } from "../../server/auth/ca.js";
+import { generateCertificates, issueServerCertificate } from "../../server/auth/ca.js";
+import type { KeyAndCert } from "../../server/auth/certificate.js";
 
 const YEAR = 365 * 86_400_000;
 

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Cluster } from "../../cluster/index.js";
 import { WriteLoopDetector } from "../../diagnosis/write-loops.js";
-import type { StoredUpdate } from "../../server/pipeline/types.js";
-import { changedFields } from "../../server/pipeline/update-report.js";
+import type { StoredUpdate } from "../../server/pipeline/contracts/types.js";
+import { changedFields } from "../../server/pipeline/write/update-report.js";
 import { deployment, manifest, problems, start } from "./support.js";
 
 describe("WriteLoopDetector", () => {

@@ -6,7 +6,7 @@ import { PODS, type Pod, type StatefulSet } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
 import type * as library from "../../cluster/index.js";
 import { isWriteOf } from "../../server/pipeline/admission/request.js";
-import type { AdmissionAttributes } from "../../server/pipeline/admission/types.js";
+import type { AdmissionAttributes } from "../../server/pipeline/contracts/admission.js";
 import { projectFiles, read } from "./files.js";
 
 describe("object types", () => {

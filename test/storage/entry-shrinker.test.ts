@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { shareEqualSubtrees } from "../../server/pipeline/structural-sharing.js";
+import { shareEqualSubtrees } from "../../server/objects/structural-sharing.js";
 import { StoredEntry } from "../../storage/entries/entry.js";
 import { ChangeEvent } from "../../storage/entries/event.js";
 import { openStore } from "../../storage/index.js";

@@ -1,7 +1,7 @@
 /** Makes certificate authorities for tests, and the certificates that they issue. */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from "node:crypto";
 import { bitString, element, oid, sequence, set, TRUE, unsigned } from "../../api/kinds/certificates/write.js";
-import type { KeyAndCert } from "../../server/auth/ca.js";
+import type { KeyAndCert } from "../../server/auth/certificate.js";
 import { type CertificateExtension, encodeSignedCertificate, parseIssuer } from "../../server/auth/certificate.js";
 
 const TYPES: Readonly<Record<string, string>> = {

@@ -3,7 +3,7 @@ import type { ClientRequest, IncomingMessage } from "node:http";
 import { Agent, type RequestOptions, request } from "node:https";
 import { json } from "node:stream/consumers";
 import { createSecureContext } from "node:tls";
-import { MAX_REQUEST_HEADER_BYTES } from "../../server/http/connection.js";
+import { MAX_REQUEST_HEADER_BYTES } from "../../server/transport/connection.js";
 import type { ServedEndpoint } from "./messages.js";
 import { createStallMonitor } from "./stall.js";
 

@@ -8,8 +8,8 @@ import { DecodeError } from "../../../api/machinery/decode-error.js";
 import { decodeBody, expectedTypeOf } from "../../../server/codec/body.js";
 import { withSortedKeys } from "../../../server/codec/custom.js";
 import { stringify } from "../../../server/codec/encode.js";
-import { canonicalize } from "../../../server/pipeline/normalize.js";
-import { encodeAtRevision, readWrittenObject } from "../../../server/pipeline/objects.js";
+import { encodeAtRevision, readWrittenObject } from "../../../server/objects/entries.js";
+import { canonicalize } from "../../../server/objects/normalize.js";
 import { invalidValueError, type ValueCodec } from "../../../storage/etcd/index.js";
 import type { EncodedValue } from "../../../storage/store.js";
 

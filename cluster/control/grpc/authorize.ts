@@ -3,8 +3,8 @@ import type { IncomingHttpHeaders } from "node:http";
 import { Socket } from "node:net";
 import type { RequestAudit } from "../../../server/audit/index.js";
 import { forbiddenStatusError } from "../../../server/auth/forbidden.js";
+import type { UserInfo } from "../../../server/auth/user.js";
 import { ApiError, unauthorized } from "../../../server/errors.js";
-import type { UserInfo } from "../../../server/pipeline/types.js";
 import type { InProcessApi } from "../../types.js";
 
 /** A gRPC call, as the equivalent HTTP request. */

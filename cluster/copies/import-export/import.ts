@@ -6,7 +6,7 @@ import type { ObjectMeta } from "../../../api/kinds/schema/api/meta.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { isRecord } from "../../../api/machinery/exact.js";
 import { ignoreErrors } from "../../../client/errors.js";
-import { POLICIES_AT_PARAMETER } from "../../../server/pipeline/types.js";
+import { POLICIES_AT_PARAMETER } from "../../../server/pipeline/contracts/types.js";
 import { loadBatch } from "../../manifests/batch.js";
 import { isBuiltInKind, isCrd, objectIdentity } from "../../manifests/order.js";
 import type { ManifestObject } from "../../manifests/read.js";

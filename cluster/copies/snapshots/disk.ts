@@ -14,7 +14,7 @@ import { renameWithRetries } from "../../../host/files/rename.js";
 import { syncFile } from "../../../host/files/replace-file.js";
 import type { Checkpoint } from "../../../kubelet/restore/checkpoint.js";
 import { parseServingRecord } from "../../../kubelet/restore/simulated/serving.js";
-import { syncCatalogueWithCrds } from "../../../server/definitions.js";
+import { syncCatalogueWithCrds } from "../../../server/bootstrap/definitions.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { hasStorageCode, isDiskFullError, openStore, type Store } from "../../../storage/index.js";
 import { launcherSettings } from "../../launcher-settings.js";

@@ -1,7 +1,7 @@
 /** Computes and commits the changes that make one store's objects match another's. */
 import { type Kind, storagePrefix } from "../../../api/kinds/kind.js";
-import { sameContent } from "../../../server/pipeline/normalize.js";
-import { encodeAtRevision, readWrittenObject } from "../../../server/pipeline/objects.js";
+import { encodeAtRevision, readWrittenObject } from "../../../server/objects/entries.js";
+import { sameContent } from "../../../server/objects/normalize.js";
 import type { EncodedValue, KeyValue, Store, StoreView, WriteDecision } from "../../../storage/index.js";
 
 /** A store, and the kinds of the objects in it. */

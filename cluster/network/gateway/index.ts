@@ -14,7 +14,7 @@ import { servesClass } from "../../../controllers/gateway/plan.js";
 import { attachedListeners } from "../../../controllers/gateway/routes.js";
 import type { ServedResources } from "../../../controllers/runtime/served-resources.js";
 import { badRequest, notFound } from "../../../server/errors.js";
-import { routeUpgrades } from "../../../server/http/upgrade.js";
+import { routeUpgrades } from "../../../server/transport/upgrade.js";
 import { asSocket } from "../kubelet-server.js";
 import type { BackendAddress } from "../reverse-proxy/endpoints.js";
 import { hostnamesMatching, matchListener } from "./match.js";

@@ -3,7 +3,7 @@
 import { GATEWAY_CLASS, GATEWAY_CONTROLLER, GATEWAY_GROUP, type GatewayClass } from "../../../api/kinds/gateway-api.js";
 import { apiVersionOf, storageKey } from "../../../api/kinds/kind.js";
 import { createClient } from "../../../client/index.js";
-import type { Services } from "../../../server/pipeline/types.js";
+import type { Services } from "../../../server/pipeline/contracts/types.js";
 import { seedDefinitions } from "../../built-in-objects/seed-definitions.js";
 
 /** Written by scripts/generate-gateway-api.mjs. The build copies it, so that the bundle does not grow. */

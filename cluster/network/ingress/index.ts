@@ -12,7 +12,7 @@ import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { assertNoListener } from "../../../host/ports/host-ports.js";
 import { LoopbackListener } from "../../../host/ports/ipv6-loopback.js";
 import { INGRESS_CONTROLLER } from "../../../kubelet/network/policies/index.js";
-import { routeUpgrades } from "../../../server/http/upgrade.js";
+import { routeUpgrades } from "../../../server/transport/upgrade.js";
 import { randomStream } from "../../seeds.js";
 import type { ControlPlane, PlaneWith } from "../../types.js";
 import { asSocket } from "../kubelet-server.js";

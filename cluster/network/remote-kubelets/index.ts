@@ -14,14 +14,14 @@ import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
 import { NODES, type Node, PODS, type Pod } from "../../../client/api.js";
 import type { Informers } from "../../../client/client.js";
 import type { KubeletEndpoint } from "../../../kubelet/node/status.js";
-import type { KeyAndCert } from "../../../server/auth/ca.js";
+import type { KeyAndCert } from "../../../server/auth/certificate.js";
 import type {
   CommandStreams,
   ContainerReference,
   LogStream,
   StreamingRuntime,
   TerminalSize,
-} from "../../../server/streams/pods.js";
+} from "../../../server/transport/streaming-runtime.js";
 import { execOverWebSocket, portForwardOverWebSocket } from "./streams.js";
 
 const DIAL_TIMEOUT_MS = 30_000;

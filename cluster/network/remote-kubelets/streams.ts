@@ -12,8 +12,8 @@ import { WebSocket } from "ws";
 import { systemClock } from "../../../client/clock/clock.js";
 import { Channels } from "../../../server/streams/channels.js";
 import { MessageWriter } from "../../../server/streams/message-writer.js";
-import type { CommandStreams, ContainerSession, TerminalSize } from "../../../server/streams/pods.js";
 import type { NegotiatedWebSocket } from "../../../server/streams/websocket.js";
+import type { CommandStreams, ContainerSession, TerminalSize } from "../../../server/transport/streaming-runtime.js";
 
 // The channel numbers of an exec or attach session.
 const STDIN = 0;

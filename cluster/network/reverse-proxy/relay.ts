@@ -4,11 +4,11 @@ import { type Duplex, finished } from "node:stream";
 import { describeInvalidHeader } from "../../../api/http/headers.js";
 import { flushHead, writeResponseHead } from "../../../api/http/outgoing.js";
 import { errorMessage } from "../../../client/errors.js";
-import { hasBodyHeaders } from "../../../server/http/receive-body.js";
-import { getUpgradeConnection, type UpgradeConnection } from "../../../server/http/upgrade.js";
 import { sendProxyRequest } from "../../../server/proxy/exchange.js";
 import { type ProxyHeaders, parseRawHeaders, removeHopByHop } from "../../../server/proxy/headers.js";
 import { pipeConnections } from "../../../server/proxy/upgrade.js";
+import { hasBodyHeaders } from "../../../server/transport/receive-body.js";
+import { getUpgradeConnection, type UpgradeConnection } from "../../../server/transport/upgrade.js";
 import type { BackendAddress } from "./endpoints.js";
 
 interface RelayedRequest {

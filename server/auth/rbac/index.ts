@@ -1,3 +1,4 @@
+import { aggregateMessages } from "../../../api/kinds/go-fmt.js";
 import { storagePrefix } from "../../../api/kinds/kind.js";
 import { clusterRole } from "../../../api/kinds/rbac/clusterrole/index.js";
 import { clusterRoleBinding } from "../../../api/kinds/rbac/clusterrolebinding/index.js";
@@ -8,15 +9,14 @@ import { allowsPath, allowsResource } from "../../../api/kinds/rbac/rules.js";
 import type { PolicyRule } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { Store } from "../../../storage/store.js";
-import type { UserInfo } from "../../pipeline/types.js";
 import {
   type AuthorizationAttributes,
   type AuthorizationDecision,
   type Authorizer,
-  aggregateMessages,
   isNonResourceRequest,
   type UserRules,
 } from "../authorizer.js";
+import type { UserInfo } from "../user.js";
 import { clusterRules, describeBinding, type MissingRole, namespaceRules, type ResolvedRule } from "./resolver.js";
 
 /** How many users (and pairs of user and namespace) are cached. */

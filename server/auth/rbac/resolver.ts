@@ -8,8 +8,8 @@ import { roleBinding } from "../../../api/kinds/rbac/rolebinding/index.js";
 import type { PolicyRule, Role, RoleBinding, RoleRef, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { StoreView } from "../../../storage/store.js";
-import { decodeEntry } from "../../pipeline/objects.js";
-import type { UserInfo } from "../../pipeline/types.js";
+import { decodeEntry } from "../../objects/entries.js";
+import type { UserInfo } from "../user.js";
 
 /** A binding refers to a role that does not exist. */
 export interface MissingRole {

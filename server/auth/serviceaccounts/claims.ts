@@ -3,8 +3,8 @@
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Node, Pod, Secret, ServiceAccount } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
-import type { UserInfo } from "../../pipeline/types.js";
 import { rejectCredentials } from "../authenticator.js";
+import type { UserInfo } from "../user.js";
 
 interface TokenReference {
   readonly name?: string;

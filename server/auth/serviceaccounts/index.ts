@@ -9,7 +9,7 @@ import { storageKey } from "../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { goJson } from "../../../api/machinery/go-json.js";
 import type { StoreView } from "../../../storage/store.js";
-import { decodeEntry } from "../../pipeline/objects.js";
+import { decodeEntry } from "../../objects/entries.js";
 import type { TokenAuthenticator } from "../authenticator.js";
 import type { TokenObjects } from "./claims.js";
 import { type BoundObjects, createClaims, getPodNode, type ObjectFinder } from "./claims.js";

@@ -1,8 +1,8 @@
 /** Tokens in Secrets, which do not expire. Source: pkg/serviceaccount/legacy.go. */
 import { timingSafeEqual } from "node:crypto";
 import type { ApiObject } from "../../../api/kinds/object.js";
-import type { UserInfo } from "../../pipeline/types.js";
 import { type AuthenticationRequest, type MaybePromise, rejectCredentials } from "../authenticator.js";
+import type { UserInfo } from "../user.js";
 import { type ObjectFinder, serviceAccountUser } from "./claims.js";
 
 /** The fixed issuer of Secret-based tokens. */

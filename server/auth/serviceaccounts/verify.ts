@@ -5,7 +5,6 @@ import { BoundedMap } from "../../../api/machinery/bounded-map.js";
 import { isRecord } from "../../../api/machinery/exact.js";
 import { quote } from "../../../api/machinery/field.js";
 import { loadOnce } from "../../codec/lazy.js";
-import type { UserInfo } from "../../pipeline/types.js";
 import {
   type AuthenticationRequest,
   InvalidCredentialsError,
@@ -13,6 +12,7 @@ import {
   type TokenAuthenticator,
   type TokenAuthResult,
 } from "../authenticator.js";
+import type { UserInfo } from "../user.js";
 import { type TokenClaims, validateClaims } from "./claims.js";
 import type { PublicKey } from "./keys.js";
 import { parseClaims, parseSecretClaims } from "./payload.js";

@@ -6,8 +6,9 @@ import { scale } from "../../../api/kinds/autoscaling/scale/index.js";
 import type { Verb } from "../../../api/kinds/kind.js";
 import { servesResource } from "../../../api/kinds/releases/index.js";
 import { badRequest, customError, methodNotSupported, unknownResource } from "../../errors.js";
-import type { PatchType } from "../../pipeline/patch.js";
-import { type KindRouting, unknownResourceError } from "./routing.js";
+import type { PatchType } from "../../pipeline/verbs/patch.js";
+import type { KindRouting } from "./call.js";
+import { unknownResourceError } from "./unknown-resource.js";
 
 const COLLECTION_VERBS: Readonly<Record<string, Verb>> = { GET: "list", POST: "create", DELETE: "deletecollection" };
 

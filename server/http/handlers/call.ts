@@ -1,6 +1,8 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
-import type { Kind } from "../../../api/kinds/kind.js";
+import type { Kind, Verb } from "../../../api/kinds/kind.js";
 import { hasProtobuf } from "../../../api/kinds/schema/index.js";
+import type { UserInfo } from "../../auth/user.js";
+import type { ApiError } from "../../errors.js";
 import type { RequestFaults, TriggeredRequestFault } from "../../faults/requests.js";
 import type { RequestMetrics } from "../../metrics/requests.js";
 import {
@@ -8,18 +10,17 @@ import {
   type RequestContext,
   type RequestTarget,
   type Services,
-  type UserInfo,
   type VerbResponse,
-} from "../../pipeline/types.js";
-import type { StreamingRuntime } from "../../streams/pods.js";
-import { getRequestDeadline } from "../deadline.js";
+} from "../../pipeline/contracts/types.js";
+import { getRequestDeadline } from "../../pipeline/options/deadline.js";
+import type { PatchType } from "../../pipeline/verbs/patch.js";
+import type { ResourcePath } from "../../transport/request-info.js";
+import type { StreamClock } from "../../transport/stream-clock.js";
+import type { StreamingRuntime } from "../../transport/streaming-runtime.js";
 import { negotiate } from "../negotiate.js";
 import type { WriteQuery } from "../query.js";
-import type { ResourcePath } from "../request-info.js";
 import { parseIncludeObject, type ResponseOptions, sendResponse } from "../respond.js";
 import { Warnings } from "../warnings.js";
-import type { StreamClock } from "../watch-stream.js";
-import type { KindRouting } from "./routing.js";
 
 export interface DispatchServices {
   readonly services: Services;
@@ -149,3 +150,28 @@ export class ResourceCall implements ResourceRequest {
 
 /** Serves a request. Throws ApiErrors. */
 export type ResourceHandler = (call: ResourceCall) => Promise<void>;
+
+/**
+ * Routing rules and errors, which differ between built-in and custom resources. kube-apiserver has one route per verb
+ * for built-in kinds (`builtin.ts`), but a single handler for all custom kinds (`custom.ts`).
+ */
+export interface KindRouting {
+  /** Whether upstream's router checks the Accept header before the handler, which changes the message of a 406. */
+  readonly hasRouter: boolean;
+  /** The Scale kind, with the table columns to use for `/scale`. */
+  readonly scaleKind: Kind;
+  /** Drops the parts of the path that the handlers ignore. */
+  pathFor(path: ResourcePath, method: string): ResourcePath;
+  /** Returns the verb for an HTTP method on a collection's path. */
+  collectionVerb(method: string): Verb | undefined;
+  /** Throws if the namespace is missing in the path of an object. */
+  checkNamespace(call: ResourceCall): void;
+  /** Throws if the kind does not support the patch type. */
+  checkPatch(type: PatchType, path: ResourcePath): void;
+  /** Builds the error for an HTTP method that the path does not support. */
+  methodError(call: ResourceCall): ApiError;
+  /** The error for a subresource that the kind does not have. */
+  subresourceError(call: ResourceCall): ApiError;
+  /** Converts an error from decoding a Scale into the error that the client gets. */
+  scaleError(error: unknown): unknown;
+}

@@ -4,12 +4,12 @@
  */
 import { ALL_VERBS } from "../../../api/kinds/kind.js";
 import { actionNotSupported } from "../../errors.js";
-import { removeCollection } from "../../pipeline/deletecollection.js";
-import { list } from "../../pipeline/list.js";
-import { runRead } from "../../pipeline/read.js";
-import { groupResourceOf } from "../../pipeline/responses.js";
-import { parseSelection, type Selection } from "../../pipeline/selection.js";
-import { selectShards } from "../../pipeline/shards.js";
+import { groupResourceOf } from "../../pipeline/contracts/responses.js";
+import { parseSelection, type Selection } from "../../pipeline/options/selection.js";
+import { selectShards } from "../../pipeline/options/shards.js";
+import { runRead } from "../../pipeline/read/read.js";
+import { removeCollection } from "../../pipeline/verbs/deletecollection.js";
+import { list } from "../../pipeline/verbs/list.js";
 import { auditOptions } from "../audit.js";
 import { decodeDeleteOptions } from "../body.js";
 import { type ListQuery, parseDeleteQuery, parseListQuery } from "../query.js";

@@ -2,18 +2,18 @@
 import type { Kind } from "../../../api/kinds/kind.js";
 import { loadOnce } from "../../codec/lazy.js";
 import { badRequest, notImplemented } from "../../errors.js";
-import { admitConnection, subresourceBodyType } from "../../pipeline/connect.js";
-import { get } from "../../pipeline/get.js";
-import { getResourceHook } from "../../pipeline/resources/types.js";
+import { getResourceHook } from "../../pipeline/contracts/resource-hooks.js";
+import { admitConnection, subresourceBodyType } from "../../pipeline/verbs/connect.js";
+import { get } from "../../pipeline/verbs/get.js";
 import { getProxyPath } from "../../proxy/names.js";
 import type { PodCall } from "../../streams/call.js";
-import type { StreamingRuntime } from "../../streams/pods.js";
+import { stripQuery } from "../../transport/request-info.js";
+import type { StreamingRuntime } from "../../transport/streaming-runtime.js";
 import { auditObject } from "../audit.js";
 import { decodeBody } from "../body.js";
 import { parseConnectOptions } from "../connect-options.js";
 import { negotiate } from "../negotiate.js";
 import { parseWriteQuery } from "../query.js";
-import { stripQuery } from "../request-info.js";
 import { type ResourceCall, VERB_BY_METHOD } from "./call.js";
 
 const loadStreams = loadOnce(() => import("../../streams/index.js"));

@@ -7,10 +7,10 @@ import { scale } from "../../../api/kinds/autoscaling/scale/index.js";
 import type { Verb } from "../../../api/kinds/kind.js";
 import { AGE_COLUMN } from "../../../api/kinds/printing.js";
 import { actionNotSupported, badRequest, isBadRequest, notFound, unsupportedMediaType } from "../../errors.js";
-import { CUSTOM_PATCH_TYPES } from "../../pipeline/patch.js";
-import { groupResourceOf } from "../../pipeline/responses.js";
+import { groupResourceOf } from "../../pipeline/contracts/responses.js";
+import { CUSTOM_PATCH_TYPES } from "../../pipeline/verbs/patch.js";
+import type { KindRouting } from "./call.js";
 import { VERB_BY_METHOD } from "./call.js";
-import type { KindRouting } from "./routing.js";
 
 const COLLECTION_VERBS: Readonly<Record<string, Verb>> = {
   GET: "list",

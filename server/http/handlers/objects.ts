@@ -2,12 +2,13 @@
  * Handles requests for a single object or a subresource such as `status`. Source: apiserver pkg/endpoints/handlers
  * get.go, create.go, update.go, delete.go.
  */
-import { create } from "../../pipeline/create.js";
-import { remove } from "../../pipeline/delete.js";
-import { get } from "../../pipeline/get.js";
-import { put } from "../../pipeline/put.js";
-import { runRead, runUncachedRead } from "../../pipeline/read.js";
-import type { Services, VerbResponse } from "../../pipeline/types.js";
+
+import type { Services, VerbResponse } from "../../pipeline/contracts/types.js";
+import { runRead, runUncachedRead } from "../../pipeline/read/read.js";
+import { create } from "../../pipeline/verbs/create.js";
+import { remove } from "../../pipeline/verbs/delete.js";
+import { get } from "../../pipeline/verbs/get.js";
+import { put } from "../../pipeline/verbs/update.js";
 import { auditObject, auditOptions } from "../audit.js";
 import { decodeBody, decodeDeleteOptions } from "../body.js";
 import { parseDeleteQuery, parseWriteQuery } from "../query.js";

@@ -1,7 +1,7 @@
-import { type PatchBody, type PatchType, patch } from "../../pipeline/patch.js";
+import { type PatchBody, type PatchType, patch } from "../../pipeline/verbs/patch.js";
+import { getContentType } from "../../transport/content-type.js";
 import { auditPatch } from "../audit.js";
 import { checkPatchSyntax, decodeApply } from "../body.js";
-import { getContentType } from "../content-type.js";
 import { parseWriteQuery } from "../query.js";
 import type { ResourceCall } from "./call.js";
 

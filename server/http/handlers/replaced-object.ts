@@ -10,8 +10,8 @@
  * the get, as from a watch cache that lags, and the watch delivers the deletion.
  */
 import { storageKey } from "../../../api/kinds/kind.js";
-import type { ListParameters } from "../../pipeline/list.js";
-import { readWrittenObject } from "../../pipeline/objects.js";
+import { readWrittenObject } from "../../objects/entries.js";
+import type { ListParameters } from "../../pipeline/verbs/list.js";
 import type { ResourceCall } from "./call.js";
 
 /** The key of each connection's last get, and the store's revision then. Its next get, list or watch ends the record. */

@@ -1,6 +1,6 @@
 /** Requests on `/scale`. */
-import { runUncachedRead } from "../../pipeline/read.js";
-import { getScale, putScale, SCALE_SCHEMA } from "../../pipeline/scale.js";
+import { runUncachedRead } from "../../pipeline/read/read.js";
+import { getScale, putScale, SCALE_SCHEMA } from "../../pipeline/verbs/scale.js";
 import { auditObject } from "../audit.js";
 import { decodeBody } from "../body.js";
 import { parseWriteQuery } from "../query.js";

@@ -1,12 +1,12 @@
-import type { Selection } from "../../pipeline/selection.js";
-import { tooOldToWatch } from "../../pipeline/watch.js";
+import type { Selection } from "../../pipeline/options/selection.js";
+import { tooOldToWatch } from "../../pipeline/verbs/watch.js";
+import { getWebSocketConnection } from "../../transport/upgrade.js";
 import { acceptsGzip } from "../compress.js";
 import { createDelayedOutput } from "../delayed-output.js";
 import { getFaultTarget, initialWatchDelay, registerWatch } from "../fault-injection.js";
 import { getProtobufEncoder } from "../protobuf.js";
 import type { ListQuery } from "../query.js";
 import type { ResponseOptions } from "../respond.js";
-import { getWebSocketConnection } from "../upgrade.js";
 import { bodyOutput, gzipBodyOutput, webSocketOutput } from "../watch-output.js";
 import { streamWatch } from "../watch-stream.js";
 import type { ResourceCall } from "./call.js";

@@ -3,7 +3,7 @@
  */
 import { ALL_VERBS, type Kind, type Verb } from "../../../api/kinds/kind.js";
 import { findDefinitionName } from "../../../api/kinds/schema/index.js";
-import { getSubresourceView } from "../../pipeline/strategy.js";
+import { getSubresourceView } from "../../pipeline/write/strategy.js";
 import { type OpenApiMethod, type OpenApiOperation, type Param, type Payload, STATUS_DESCRIPTIONS } from "./model.js";
 import { metaParams, objectParams, type ParamDescriptionLookup, pathParam, prettyParam } from "./options.js";
 

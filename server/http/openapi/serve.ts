@@ -1,7 +1,7 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { forEachYielding } from "../../cooperative-tasks.js";
 import { parseAccept } from "../accept.js";
-import type { NonResourceRequest } from "../non-resource.js";
+import type { NonResourceRequest } from "../non-resource-request.js";
 import type { OpenApiDocuments } from "./documents.js";
 import type { RenderedDocument } from "./rendered.js";
 

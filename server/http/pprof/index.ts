@@ -5,8 +5,8 @@
  */
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
-import type { NonResourceRequest } from "../non-resource.js";
-import { pageNotFound, sendPlainText } from "../plain-text.js";
+import { pageNotFound, sendPlainText } from "../../transport/plain-text.js";
+import type { NonResourceRequest } from "../non-resource-request.js";
 import { type CpuProfile, toPprof } from "./profile.js";
 
 /** Records a CPU profile until `ended` resolves. */

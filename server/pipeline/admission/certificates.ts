@@ -3,11 +3,11 @@ import { CLUSTER_TRUST_BUNDLES, SIGNING_REQUESTS } from "../../../api/kinds/reso
 import type { CertificateSigningRequest } from "../../../api/kinds/schema/api/certificates.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { quote } from "../../../api/machinery/field.js";
-import { isOnlyMutatingGCFields } from "../resources/rbac.js";
-import type { DecisionServices, RequestContext } from "../types.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "../contracts/admission.js";
+import type { DecisionServices, RequestContext } from "../contracts/types.js";
 import { admissionForbidden } from "./errors.js";
+import { isOnlyMutatingGCFields } from "./owner-references.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 /**
  * Whether the user has a permission on a signer, or on all signers of its domain. Source: pkg/certauthorization

@@ -1,5 +1,13 @@
 /** Orders the admission plugins, and runs them for a request. */
-import { PendingDecision } from "../deciding.js";
+
+import { PendingDecision } from "../../objects/pending.js";
+import type {
+  Admission,
+  AdmissionAttributes,
+  AdmissionOperation,
+  AdmissionPlugin,
+  MutationProgress,
+} from "../contracts/admission.js";
 import {
   certificateApproval,
   certificateSigning,
@@ -24,7 +32,6 @@ import { runtimeClass } from "./runtimeclass.js";
 import { serviceAccount } from "./serviceaccount.js";
 import { storageObjectInUseProtection } from "./storageobjectinuseprotection.js";
 import { taintNodesByCondition } from "./taintnodesbycondition.js";
-import type { Admission, AdmissionAttributes, AdmissionOperation, AdmissionPlugin, MutationProgress } from "./types.js";
 
 /** The plugins before policies and webhooks. */
 const builtInPlugins = (settings: AdmissionSettings): readonly AdmissionPlugin[] => [

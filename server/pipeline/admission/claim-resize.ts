@@ -1,10 +1,10 @@
 import { storageClassOf } from "../../../api/kinds/core/storage.js";
 import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from "../../../api/kinds/resources.js";
 import { compareQuantity } from "../../../api/machinery/quantity.js";
+import type { AdmissionPlugin } from "../contracts/admission.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupObject } from "./lookup.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionPlugin } from "./types.js";
 
 /**
  * Lets a claim grow only if it is bound and its StorageClass allows expansion. Source:

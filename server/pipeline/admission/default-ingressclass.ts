@@ -1,9 +1,9 @@
 import { isDefaultIngressClass } from "../../../api/kinds/networking/ingressclass/index.js";
 import { INGRESS_CLASSES, INGRESSES } from "../../../api/kinds/resources.js";
 import { newestClass } from "../../../api/kinds/storage/storageclass/default-class.js";
+import type { AdmissionPlugin } from "../contracts/admission.js";
 import { lookupObjects } from "./lookup.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionPlugin } from "./types.js";
 
 /**
  * Assigns the newest default IngressClass to an Ingress that names no class. Source:

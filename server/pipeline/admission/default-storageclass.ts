@@ -1,8 +1,8 @@
 import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from "../../../api/kinds/resources.js";
 import { defaultClass } from "../../../api/kinds/storage/storageclass/default-class.js";
+import type { AdmissionPlugin } from "../contracts/admission.js";
 import { lookupObjects } from "./lookup.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionPlugin } from "./types.js";
 
 /**
  * Assigns the default StorageClass to a claim that names no class. Source:

@@ -1,7 +1,7 @@
 import { PODS } from "../../../api/kinds/resources.js";
 import type { Toleration } from "../../../api/kinds/schema/api/core.v1.js";
+import type { AdmissionPlugin } from "../contracts/admission.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionPlugin } from "./types.js";
 
 const NOT_READY = "node.kubernetes.io/not-ready";
 const UNREACHABLE = "node.kubernetes.io/unreachable";

@@ -1,9 +1,9 @@
 import { isConditionTrue } from "../../../api/kinds/apiextensions/definition/conditions.js";
 import { CRDS } from "../../../api/kinds/resources.js";
 import { forbidden } from "../../errors.js";
-import { groupResourceOf } from "../responses.js";
+import type { AdmissionPlugin } from "../contracts/admission.js";
+import { groupResourceOf } from "../contracts/responses.js";
 import { lookupObject } from "./lookup.js";
-import type { AdmissionPlugin } from "./types.js";
 
 /**
  * Rejects new custom objects while their CRD is terminating. Upstream does this in a wrapper around the admission

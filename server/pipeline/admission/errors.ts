@@ -1,6 +1,6 @@
 import { ApiError, forbidden, type StatusCause } from "../../errors.js";
-import { groupResourceOf } from "../responses.js";
-import type { AdmissionAttributes } from "./types.js";
+import type { AdmissionAttributes } from "../contracts/admission.js";
+import { groupResourceOf } from "../contracts/responses.js";
 
 /**
  * Builds the 403 of a plugin. An object without a name appears with its generateName, or as "Unknown". Source:

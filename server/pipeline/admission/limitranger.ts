@@ -21,11 +21,11 @@ import {
   quantityMilliValue,
   quantityValue,
 } from "../../../api/machinery/quantity.js";
-import type { DecisionServices } from "../types.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "../contracts/admission.js";
+import type { DecisionServices } from "../contracts/types.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupObjects } from "./lookup.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
 const SIDES = ["request", "limit"] as const;

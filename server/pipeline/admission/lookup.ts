@@ -4,8 +4,8 @@ import type { TypedResource } from "../../../api/kinds/resources.js";
 import { quote } from "../../../api/machinery/field.js";
 import { nameIsPathSegment } from "../../../api/machinery/names.js";
 import type { KeyValue, Store } from "../../../storage/store.js";
-import { decodeEntry } from "../objects.js";
-import type { DecisionServices, ReadServices } from "../types.js";
+import { decodeEntry } from "../../objects/entries.js";
+import type { DecisionServices, ReadServices } from "../contracts/types.js";
 
 /**
  * Returns a stored object, which is shared and must not be modified. Undefined if it is missing or its kind is not

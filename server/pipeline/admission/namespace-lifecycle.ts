@@ -1,9 +1,9 @@
 import { NAMESPACES } from "../../../api/kinds/resources.js";
 import { forbidden, notFound } from "../../errors.js";
-import { groupResourceOf } from "../responses.js";
+import type { AdmissionPlugin } from "../contracts/admission.js";
+import { groupResourceOf } from "../contracts/responses.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupObject } from "./lookup.js";
-import type { AdmissionPlugin } from "./types.js";
 
 const UNDELETABLE_NAMESPACES = new Set(["default", "kube-system", "kube-public"]);
 

@@ -1,10 +1,10 @@
 import type { KindCatalogue } from "../../../api/kinds/catalogue.js";
 import type { Kind } from "../../../api/kinds/kind.js";
-import type { OwnerReference } from "../../../api/kinds/object.js";
-import { reflectEqual } from "../../../api/kinds/validation/equality.js";
-import type { DecisionServices, RequestContext } from "../types.js";
+import type { ApiObject, OwnerReference } from "../../../api/kinds/object.js";
+import { reflectEqual, semanticEqual } from "../../../api/kinds/validation/equality.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "../contracts/admission.js";
+import type { DecisionServices, RequestContext } from "../contracts/types.js";
 import { admissionForbidden } from "./errors.js";
-import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 /** Resolves an owner reference's kind, or returns the RESTMapper's error message. */
 function findOwnerKind(kinds: KindCatalogue, { apiVersion, kind }: OwnerReference): Kind | string {
@@ -96,3 +96,15 @@ export const ownerReferencesPermissionEnforcement: AdmissionPlugin = {
     if (newlyBlocking.length > 0) assertCanUpdateFinalizers(newlyBlocking, attributes, ctx, services);
   },
 };
+
+/**
+ * Whether an update changes only finalizers and owner references, which the garbage collector may always do. Source:
+ * IsOnlyMutatingGCFields.
+ */
+export function isOnlyMutatingGCFields(object: ApiObject, old: ApiObject): boolean {
+  const { ownerReferences, finalizers, managedFields } = old.metadata;
+  return semanticEqual(
+    { ...object, metadata: { ...object.metadata, selfLink: undefined, ownerReferences, finalizers, managedFields } },
+    old,
+  );
+}

@@ -2,7 +2,7 @@ import type { PodSecuritySettings } from "../../../api/kinds/podsecurity/setting
 import { ADMISSION_PLUGINS } from "../../../api/kinds/releases/admission-plugins.js";
 import { type Release, valuesInRelease } from "../../../api/kinds/releases/index.js";
 import type { Feature } from "../../../api/kinds/releases/types.js";
-import type { AdmissionPlugin } from "./types.js";
+import type { AdmissionPlugin } from "../contracts/admission.js";
 
 /** The plugins in `--enable-admission-plugins` and `--disable-admission-plugins`. */
 export interface AdmissionPluginFlags {

@@ -4,11 +4,11 @@ import { NODES, PODS } from "../../../api/kinds/resources.js";
 import type { Node, Pod } from "../../../api/kinds/schema/api/core.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { compareQuantity, quantityMilliValue, quantityValue } from "../../../api/machinery/quantity.js";
-import type { DecisionServices } from "../types.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "../contracts/admission.js";
+import type { DecisionServices } from "../contracts/types.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupObject } from "./lookup.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 /**
  * The node features that a pod update can require. Source: component-helpers/nodedeclaredfeatures/features,

@@ -1,10 +1,10 @@
 import { REGION_LABEL, ZONE_LABEL } from "../../../api/kinds/core/node/labels.js";
 import { NODES, PODS, typedResource } from "../../../api/kinds/resources.js";
 import type { Binding } from "../../../api/kinds/schema/api/core.v1.js";
-import type { DecisionServices } from "../types.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "../contracts/admission.js";
+import type { DecisionServices } from "../contracts/types.js";
 import { lookupObject } from "./lookup.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const TOPOLOGY_LABELS = [ZONE_LABEL, REGION_LABEL];
 

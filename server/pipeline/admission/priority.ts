@@ -1,10 +1,10 @@
 import { PODS, PRIORITY_CLASSES } from "../../../api/kinds/resources.js";
 import type { PriorityClass } from "../../../api/kinds/schema/api/scheduling.v1.js";
-import type { DecisionServices } from "../types.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "../contracts/admission.js";
+import type { DecisionServices } from "../contracts/types.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupObject, lookupObjects } from "./lookup.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 /** Returns the global default class. If there are several, the lowest priority wins. */
 const findDefaultClass = (services: DecisionServices): PriorityClass | undefined =>

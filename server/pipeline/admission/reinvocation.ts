@@ -1,7 +1,7 @@
 /** Decides which webhooks and policies run a second time. Source: apiserver pkg/admission/reinvocation.go. */
 import { storedText } from "../../codec/encode.js";
-import { canonicalize } from "../normalize.js";
-import type { AdmissionAttributes, MutationProgress } from "./types.js";
+import { canonicalize } from "../../objects/normalize.js";
+import type { AdmissionAttributes, MutationProgress } from "../contracts/admission.js";
 
 /** Serializes the object, so that changes can be detected by comparing strings. */
 const snapshot = ({ kind, objectType = kind, object }: AdmissionAttributes): string | undefined =>

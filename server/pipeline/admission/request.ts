@@ -1,6 +1,6 @@
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { TypedResource } from "../../../api/kinds/resources.js";
-import type { AdmissionAttributes } from "./types.js";
+import type { AdmissionAttributes } from "../contracts/admission.js";
 
 /** Whether a request writes an object of this resource, through `subresource` if given. */
 export const isWriteOf = <T extends ApiObject>(

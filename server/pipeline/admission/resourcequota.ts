@@ -7,12 +7,12 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import { maskResourceList, resourceListsEqual } from "../../../api/kinds/resource-list.js";
 import { DEVICE_CLASSES, PODS, RESOURCE_CLAIMS, RESOURCE_QUOTAS } from "../../../api/kinds/resources.js";
 import type { ResourceQuota } from "../../../api/kinds/schema/api/core.v1.js";
-import { toStorageVersion } from "../objects.js";
-import { modifyInTransaction } from "../put.js";
-import type { DecisionServices, RequestContext } from "../types.js";
+import { toStorageVersion } from "../../objects/entries.js";
+import type { AdmissionPlugin } from "../contracts/admission.js";
+import type { DecisionServices, RequestContext } from "../contracts/types.js";
+import { modifyInTransaction } from "../verbs/update.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupObject, lookupObjectAt, lookupObjects } from "./lookup.js";
-import type { AdmissionPlugin } from "./types.js";
 
 /**
  * The request context for updating a quota's usage. That update is made as the API server, not as the requesting user.

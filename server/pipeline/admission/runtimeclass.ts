@@ -6,11 +6,11 @@ import type { RuntimeClass, Scheduling } from "../../../api/kinds/schema/api/nod
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { quote } from "../../../api/machinery/field.js";
 import { bareInternalError } from "../../errors.js";
-import type { DecisionServices } from "../types.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "../contracts/admission.js";
+import type { DecisionServices } from "../contracts/types.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupNameError, lookupObject } from "./lookup.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 /**
  * Applies the overhead and scheduling constraints of a pod's RuntimeClass. Source: plugin/pkg/admission/runtimeclass.

@@ -11,7 +11,7 @@ import { admissionRequestText } from "../../../api/kinds/admissionregistration/r
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { ApiObject, SpecAndStatus } from "../../../api/kinds/object.js";
 import { RawJson } from "../../../api/machinery/exact.js";
-import type { DecisionServices, RequestContext } from "../types.js";
+import type { DecisionServices, RequestContext } from "../contracts/types.js";
 import { createAdmissionRequest, type VersionedAttributes } from "./webhooks/call.js";
 import type { WebhookRequest } from "./webhooks/matching.js";
 

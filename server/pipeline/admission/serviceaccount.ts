@@ -3,12 +3,12 @@ import { listContainersWithPaths } from "../../../api/kinds/core/pod/visit.js";
 import { PODS, SERVICE_ACCOUNTS } from "../../../api/kinds/resources.js";
 import type { Container, PodSpec, ServiceAccount, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
-import { generateName } from "../names.js";
-import type { DecisionServices } from "../types.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "../contracts/admission.js";
+import type { DecisionServices } from "../contracts/types.js";
+import { generateName } from "../write/names.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupNameError, lookupObject } from "./lookup.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TOKEN_SECONDS = 60 * 60 + 7;

@@ -1,4 +1,4 @@
-import type { AdmissionPlugin } from "./types.js";
+import type { AdmissionPlugin } from "../contracts/admission.js";
 
 /** The protection finalizers, keyed by `group/resource`. */
 const FINALIZER: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 import { NODES } from "../../../api/kinds/resources.js";
+import type { AdmissionPlugin } from "../contracts/admission.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionPlugin } from "./types.js";
 
 const TAINT = { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" };
 

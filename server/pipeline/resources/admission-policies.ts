@@ -9,9 +9,10 @@ import { typedResource } from "../../../api/kinds/resources.js";
 import type { ParamKind, ParamRef } from "../../../api/kinds/schema/api/admissionregistration.v1.js";
 import { type FieldError, forbidden } from "../../../api/machinery/field.js";
 import { isPrivileged, type ResourceAttributes } from "../../auth/authorizer.js";
+import type { UserInfo } from "../../auth/user.js";
 import { lookupObject } from "../admission/lookup.js";
-import type { DecisionServices, RequestContext, RequestTarget, UserInfo } from "../types.js";
-import type { ResourceHook } from "./types.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
+import type { DecisionServices, RequestContext, RequestTarget } from "../contracts/types.js";
 
 /** Returns an error message if the user lacks a required permission. */
 type PolicyPermissionCheck<T> = (

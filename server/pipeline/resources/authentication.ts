@@ -4,10 +4,11 @@
  */
 import type { TokenReview, TokenReviewSpec } from "../../../api/kinds/schema/api/authentication.v1.js";
 import { InvalidCredentialsError } from "../../auth/authenticator.js";
+import type { UserInfo } from "../../auth/user.js";
 import { badRequest } from "../../errors.js";
-import { formatTimestamp } from "../timestamp.js";
-import type { ReadServices, UserInfo } from "../types.js";
-import type { ResourceHook } from "./types.js";
+import { formatTimestamp } from "../../objects/timestamp.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
+import type { ReadServices } from "../contracts/types.js";
 
 /** Converts a user to an authentication.k8s.io UserInfo. */
 const toApiUserInfo = ({ name, uid, groups, extra }: UserInfo) => ({

@@ -4,6 +4,7 @@
  */
 
 import { parseFieldSelector } from "../../../api/kinds/fields.js";
+import { aggregateMessages } from "../../../api/kinds/go-fmt.js";
 import { labelSelectorAsSelector, parseLabelSelector } from "../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Release } from "../../../api/kinds/releases/types.js";
@@ -11,10 +12,11 @@ import type * as v1 from "../../../api/kinds/schema/api/authorization.v1.js";
 import type { LabelSelectorRequirement } from "../../../api/kinds/schema/api/meta.v1.js";
 import { withDeclarativeErrors } from "../../../api/kinds/validation/declarative/index.js";
 import { collectErrors } from "../../../api/machinery/field.js";
-import { type AuthorizationAttributes, aggregateMessages } from "../../auth/authorizer.js";
+import type { AuthorizationAttributes } from "../../auth/authorizer.js";
+import type { UserInfo } from "../../auth/user.js";
 import { badRequest, invalid } from "../../errors.js";
-import type { DecisionServices, RequestTarget, UserInfo } from "../types.js";
-import type { ResourceHook } from "./types.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
+import type { DecisionServices, RequestTarget } from "../contracts/types.js";
 
 const GROUP = "authorization.k8s.io";
 

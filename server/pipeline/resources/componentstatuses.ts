@@ -1,5 +1,5 @@
 import type { ComponentStatus } from "../../../api/kinds/schema/api/core.v1.js";
-import type { ResourceHook } from "./types.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
 
 /**
  * The ports at which kube-apiserver checks the health of other components. Source: pkg/registry/core/rest

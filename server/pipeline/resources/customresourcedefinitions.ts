@@ -1,7 +1,7 @@
 import { markedForDeletion } from "../../../api/kinds/apiextensions/definition/deletion.js";
 import type { CustomResourceDefinition } from "../../../api/kinds/schema/api/apiextensions.v1.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
 import { checkPreconditions } from "./preconditions.js";
-import type { ResourceHook } from "./types.js";
 
 /**
  * Deleting a CRD only marks it as terminating. It is removed once its custom objects are gone. Source:

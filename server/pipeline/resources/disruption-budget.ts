@@ -14,10 +14,10 @@ import type { Pod } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Condition } from "../../../api/kinds/schema/api/meta.v1.js";
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from "../../../api/kinds/schema/api/policy.v1.js";
 import { type ApiError, bareInternalError, customError, forbidden } from "../../errors.js";
+import { formatTimestamp } from "../../objects/timestamp.js";
 import { lookupObjects } from "../admission/lookup.js";
-import { modify } from "../put.js";
-import { formatTimestamp } from "../timestamp.js";
-import type { RequestContext, Services } from "../types.js";
+import type { RequestContext, Services } from "../contracts/types.js";
+import { modify } from "../verbs/update.js";
 
 const RESOURCE = { group: "policy", resource: "poddisruptionbudget" };
 const VIOLATION_MESSAGE = "Cannot evict pod as it would violate the pod's disruption budget.";

@@ -5,17 +5,17 @@ import type { Pod, PodCondition } from "../../../api/kinds/schema/api/core.v1.js
 import type { Eviction, PodDisruptionBudget } from "../../../api/kinds/schema/api/policy.v1.js";
 import { invalid as invalidField } from "../../../api/machinery/field.js";
 import { badRequest, bareInternalError, invalid, isConflict, notFound } from "../../errors.js";
-import { type CommitDecision, commit } from "../commit.js";
-import { admitBody } from "../connect.js";
-import { decideWithoutWrite } from "../deciding.js";
-import { checkPreconditions, type DeleteParameters, remove } from "../delete.js";
-import { validateDeleteOptions } from "../delete-options.js";
-import { get } from "../get.js";
-import { canonicalize, copyToEdit } from "../normalize.js";
-import { objectResponse } from "../responses.js";
-import { successStatus } from "../success-status.js";
-import { formatTimestamp } from "../timestamp.js";
-import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "../types.js";
+import { canonicalize, copyToEdit } from "../../objects/normalize.js";
+import { formatTimestamp } from "../../objects/timestamp.js";
+import { objectResponse, successStatus } from "../contracts/responses.js";
+import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "../contracts/types.js";
+import type { DeleteParameters } from "../options/delete-options.js";
+import { validateDeleteOptions } from "../options/delete-options.js";
+import { admitBody } from "../verbs/connect.js";
+import { checkPreconditions, remove } from "../verbs/delete.js";
+import { get } from "../verbs/get.js";
+import { type CommitDecision, commit } from "../write/commit.js";
+import { decideWithoutWrite } from "../write/deciding.js";
 import { createBudgetBusyError, findDisruptionBudget, takeDisruption } from "./disruption-budget.js";
 import { withPodCondition } from "./pod-conditions.js";
 

@@ -1,11 +1,12 @@
 import type { TokenIssuer } from "../../auth/serviceaccounts/index.js";
-import { metricsHooks } from "../../resource-metrics/hooks.js";
-import type { UsageSource } from "../../resource-metrics/usage.js";
+import type { ResourceHook, ResourceHooks } from "../contracts/resource-hooks.js";
 import { admissionPolicyHooks } from "./admission-policies.js";
 import { authenticationReviews } from "./authentication.js";
 import { authorizationReviews } from "./authorization.js";
 import { componentStatuses } from "./componentstatuses.js";
 import { customResourceDefinitions } from "./customresourcedefinitions.js";
+import { metricsHooks } from "./metrics.js";
+import type { UsageSource } from "./metrics-usage.js";
 import { namespaces } from "./namespaces.js";
 import { podCertificateRequests } from "./podcertificaterequests.js";
 import { bindings, pods } from "./pods.js";
@@ -14,7 +15,6 @@ import { rbacHooks } from "./rbac.js";
 import { resourceClaims, resourceClaimTemplates } from "./resourceclaims.js";
 import { serviceAccounts } from "./serviceaccounts.js";
 import { DEFAULT_SERVICE_RANGES, type ServiceRanges, servicesHook } from "./services.js";
-import type { ResourceHook, ResourceHooks } from "./types.js";
 
 interface ResourceOptions {
   /** The ranges from which Services get their cluster IPs and node ports. */

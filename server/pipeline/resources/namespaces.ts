@@ -1,8 +1,9 @@
 import type { Namespace } from "../../../api/kinds/schema/api/core.v1.js";
-import { type DeleteParameters, deletionFinalizers } from "../delete.js";
-import { formatTimestamp } from "../timestamp.js";
+import { formatTimestamp } from "../../objects/timestamp.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
+import type { DeleteParameters } from "../options/delete-options.js";
+import { deletionFinalizers } from "../verbs/delete.js";
 import { checkPreconditions } from "./preconditions.js";
-import type { ResourceHook } from "./types.js";
 
 /**
  * A namespace is deleted in two steps: the first DELETE marks it as Terminating. It is removed after the namespace

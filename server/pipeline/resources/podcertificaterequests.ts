@@ -5,7 +5,7 @@ import {
 import type { PodCertificateRequest } from "../../../api/kinds/schema/api/certificates.v1.js";
 import { collectErrors, forbidden, quote } from "../../../api/machinery/field.js";
 import { isAuthorizedForSigner } from "../admission/certificates.js";
-import type { ResourceHook } from "./types.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
 
 /**
  * Returns the cluster's time or the machine's, whichever is closer to the certificate's notBefore. A signer may use

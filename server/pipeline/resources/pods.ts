@@ -11,16 +11,15 @@ import { validateAnnotations, validateLabels } from "../../../api/kinds/validati
 import type { FieldError } from "../../../api/machinery/field.js";
 import { collectErrors, notSupportedText, quote, required } from "../../../api/machinery/field.js";
 import { badRequest, bareInternalError, conflict, invalid, notFound } from "../../errors.js";
-import { commit } from "../commit.js";
-import { admitBody } from "../connect.js";
-import { canonicalize, copyToEdit } from "../normalize.js";
-import { objectResponse } from "../responses.js";
-import { successStatus } from "../success-status.js";
-import { formatTimestamp } from "../timestamp.js";
-import type { RequestContext, RequestTarget, Services, VerbResponse } from "../types.js";
+import { canonicalize, copyToEdit } from "../../objects/normalize.js";
+import { formatTimestamp } from "../../objects/timestamp.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
+import { objectResponse, successStatus } from "../contracts/responses.js";
+import type { RequestContext, RequestTarget, Services, VerbResponse } from "../contracts/types.js";
+import { admitBody } from "../verbs/connect.js";
+import { commit } from "../write/commit.js";
 import { evict } from "./eviction.js";
 import { withPodCondition } from "./pod-conditions.js";
-import type { ResourceHook } from "./types.js";
 
 const BINDING = { group: "", resource: "pods/binding" };
 

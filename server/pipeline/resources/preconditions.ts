@@ -1,6 +1,6 @@
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { conflict, type GroupResource } from "../../errors.js";
-import type { DeleteParameters } from "../delete.js";
+import type { DeleteParameters } from "../options/delete-options.js";
 
 /** Checks delete preconditions, with the messages that Namespaces and CRDs use. */
 export function checkPreconditions(

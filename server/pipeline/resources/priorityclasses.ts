@@ -1,7 +1,7 @@
 import { SYSTEM_PRIORITY_CLASSES } from "../../../api/kinds/scheduling/priorityclass/index.js";
 import { forbidden } from "../../errors.js";
-import { groupResourceOf } from "../responses.js";
-import type { ResourceHook } from "./types.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
+import { groupResourceOf } from "../contracts/responses.js";
 
 /** Forbids deleting the system PriorityClasses. Source: pkg/registry/scheduling/priorityclass/storage Delete. */
 export const priorityClasses: ResourceHook = {

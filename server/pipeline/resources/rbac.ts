@@ -4,19 +4,20 @@
  * pkg/registry/rbac/escalation_check.go, pkg/registry/rbac/validation ConfirmNoEscalation.
  */
 
+import { aggregateMessages } from "../../../api/kinds/go-fmt.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { findUncoveredRules } from "../../../api/kinds/rbac/escalation.js";
 import { describeMissingRules, quoteAll } from "../../../api/kinds/rbac/rules.js";
 import type { ClusterRole, PolicyRule, RoleBinding, RoleRef } from "../../../api/kinds/schema/api/rbac.v1.js";
-import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { quote } from "../../../api/machinery/field.js";
-import { aggregateMessages, isPrivileged } from "../../auth/authorizer.js";
+import { isPrivileged } from "../../auth/authorizer.js";
 import { clusterRules, getRoleReferenceRules, type MissingRole, namespaceRules } from "../../auth/rbac/resolver.js";
 import { bareInternalError, forbidden, notFound, qualifiedResource } from "../../errors.js";
-import { groupResourceOf } from "../responses.js";
-import type { DecisionServices, RequestContext, RequestTarget } from "../types.js";
-import type { ResourceHook } from "./types.js";
+import { isOnlyMutatingGCFields } from "../admission/owner-references.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
+import { groupResourceOf } from "../contracts/responses.js";
+import type { DecisionServices, RequestContext, RequestTarget } from "../contracts/types.js";
 
 /** The permissions needed to write an aggregated role, which can acquire any rule. */
 const FULL_AUTHORITY: readonly PolicyRule[] = [
@@ -42,18 +43,6 @@ const createEscalationHook = <T extends ApiObject>(guard: EscalationCheck<T>): R
       guard(object, old, target, ctx, services);
   },
 });
-
-/**
- * Whether an update changes only finalizers and owner references, which the garbage collector may always do. Source:
- * IsOnlyMutatingGCFields.
- */
-export function isOnlyMutatingGCFields(object: ApiObject, old: ApiObject): boolean {
-  const { ownerReferences, finalizers, managedFields } = old.metadata;
-  return semanticEqual(
-    { ...object, metadata: { ...object.metadata, selfLink: undefined, ownerReferences, finalizers, managedFields } },
-    old,
-  );
-}
 
 const guardRole: EscalationCheck<ClusterRole> = (object, old, target, ctx, services) => {
   const { kind, namespace, name } = target;

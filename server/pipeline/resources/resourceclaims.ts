@@ -17,9 +17,10 @@ import { nameIsDNSSubdomain } from "../../../api/machinery/names.js";
 import type { ResourceAttributes } from "../../auth/authorizer.js";
 import { forbiddenStatusError } from "../../auth/forbidden.js";
 import { associatedNode } from "../../auth/impersonation.js";
+import type { UserInfo } from "../../auth/user.js";
 import { lookupObject } from "../admission/lookup.js";
-import type { DecisionServices, RequestContext, RequestTarget, UserInfo } from "../types.js";
-import type { ResourceHook } from "./types.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
+import type { DecisionServices, RequestContext, RequestTarget } from "../contracts/types.js";
 
 const ADMIN_LABEL = "resource.kubernetes.io/admin-access";
 

@@ -9,16 +9,16 @@ import { invalid as invalidField, quote } from "../../../api/machinery/field.js"
 import { type BoundObjects, getPodNode } from "../../auth/serviceaccounts/claims.js";
 import type { TokenIssuer } from "../../auth/serviceaccounts/index.js";
 import { badRequest, conflict, invalid, notFound } from "../../errors.js";
+import { canonicalize, copyToEdit } from "../../objects/normalize.js";
+import { formatTimestamp } from "../../objects/timestamp.js";
 import { lookupObject } from "../admission/lookup.js";
-import type { AdmissionAttributes } from "../admission/types.js";
-import { decideWithoutWrite } from "../deciding.js";
-import { trackUpdate } from "../managed-fields.js";
-import { dedupOwnerReferences, ensureNamespace, setTypeMeta } from "../metadata.js";
-import { canonicalize, copyToEdit } from "../normalize.js";
-import { objectResponse } from "../responses.js";
-import { formatTimestamp } from "../timestamp.js";
-import type { DecisionServices, RequestContext, RequestTarget, VerbResponse } from "../types.js";
-import type { ResourceHook } from "./types.js";
+import type { AdmissionAttributes } from "../contracts/admission.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
+import { objectResponse } from "../contracts/responses.js";
+import type { DecisionServices, RequestContext, RequestTarget, VerbResponse } from "../contracts/types.js";
+import { decideWithoutWrite } from "../write/deciding.js";
+import { trackUpdate } from "../write/managed-fields.js";
+import { dedupOwnerReferences, ensureNamespace, setTypeMeta } from "../write/metadata.js";
 
 const SUBJECT = { group: tokenRequest.group, kind: tokenRequest.kind };
 

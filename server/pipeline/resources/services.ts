@@ -18,12 +18,13 @@ import type { Service } from "../../../api/kinds/schema/api/core.v1.js";
 import type { IPAddress, ServiceCIDR } from "../../../api/kinds/schema/api/networking.v1.js";
 import { invalid as invalidField, quote } from "../../../api/machinery/field.js";
 import { bareInternalError, internalError, invalid } from "../../errors.js";
+import { formatTimestamp } from "../../objects/timestamp.js";
 import { lookupObjects } from "../admission/lookup.js";
-import { commitInTransaction } from "../commit.js";
-import { remove } from "../delete.js";
-import { trackUpdate } from "../managed-fields.js";
-import { formatTimestamp } from "../timestamp.js";
-import type { DecisionServices, RequestContext } from "../types.js";
+import type { ResourceHook } from "../contracts/resource-hooks.js";
+import type { DecisionServices, RequestContext } from "../contracts/types.js";
+import { remove } from "../verbs/delete.js";
+import { commitInTransaction } from "../write/commit.js";
+import { trackUpdate } from "../write/managed-fields.js";
 import { NodePortPool, type PortRange, planNodePortClaims } from "./node-ports.js";
 import {
   type AddressRange,
@@ -36,7 +37,6 @@ import {
   pickFreeAddress,
   rangeContains,
 } from "./service-ips.js";
-import type { ResourceHook } from "./types.js";
 
 /** The ranges from which Services get cluster IPs and node ports. */
 export interface ServiceRanges {

@@ -3,8 +3,8 @@
  * backpressure.
  */
 import type { Duplex } from "node:stream";
+import type { StreamClock } from "../../transport/stream-clock.js";
 import { Backpressure } from "../backpressure.js";
-import type { WireClock } from "../call.js";
 import {
   dataFrame,
   FrameReader,
@@ -47,7 +47,7 @@ export class SpdyConnection implements SpdyTransport {
   constructor(
     private readonly wire: Duplex,
     private readonly handler: SpdyHandler,
-    private readonly clock: WireClock,
+    private readonly clock: StreamClock,
   ) {
     this.backpressure = new Backpressure(
       {

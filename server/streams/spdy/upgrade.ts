@@ -1,8 +1,8 @@
 /** Upgrades a request to a SPDY connection. Sources: httpstream.Handshake, spdy.UpgradeResponse. */
 import type { IncomingHttpHeaders } from "node:http";
 import type { Duplex } from "node:stream";
-import { sendPlainText } from "../../http/plain-text.js";
-import type { UpgradeConnection } from "../../http/upgrade.js";
+import { sendPlainText } from "../../transport/plain-text.js";
+import type { UpgradeConnection } from "../../transport/upgrade.js";
 import type { StreamCall } from "../call.js";
 
 const PROTOCOL_HEADER = "X-Stream-Protocol-Version";

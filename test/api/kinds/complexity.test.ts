@@ -4,7 +4,7 @@ import { findUncoveredRules } from "../../../api/kinds/rbac/escalation.js";
 import { KINDS } from "../../../api/kinds/registry.js";
 import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { MAX_FIELD_ERRORS } from "../../../api/machinery/field.js";
-import { validateCreate, validateUpdate } from "../../../server/pipeline/strategy.js";
+import { validateCreate, validateUpdate } from "../../../server/pipeline/write/strategy.js";
 import { readGrowthFactor } from "../../support/reads.js";
 import { defaultedObject } from "./support.js";
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { configMap } from "../../../api/kinds/core/configmap/index.js";
 import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { collectErrors, MAX_FIELD_ERRORS } from "../../../api/machinery/field.js";
-import { validateCreate } from "../../../server/pipeline/strategy.js";
+import { validateCreate } from "../../../server/pipeline/write/strategy.js";
 import { defaultedObject } from "./support.js";
 
 const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import { KINDS } from "../../../api/kinds/registry.js";
 import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { structFact } from "../../../api/kinds/schema/index.js";
-import { prepareForUpdate } from "../../../server/pipeline/strategy.js";
+import { prepareForUpdate } from "../../../server/pipeline/write/strategy.js";
 
 const NOW = Date.parse("2024-05-01T00:00:00Z");
 const ctx = { release: DEFAULT_RELEASE, now: NOW, user: "test" };

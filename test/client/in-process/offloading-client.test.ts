@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { createClient } from "../../../client/index.js";
-import type { PipelineReplicas } from "../../../server/pipeline/types.js";
+import type { PipelineReplicas } from "../../../server/pipeline/contracts/types.js";
 import { createPipeline, type TestPipeline } from "../../server/pipeline/test-pipeline.js";
 import { replicaOf } from "../../server/replica/direct.js";
 import type { Fixture } from "../../support/fixture.js";

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { clusterRoleAggregationController } from "../../../controllers/clusterroleaggregation/index.js";
-import { ensureRbacPolicy } from "../../../server/auth/rbac/bootstrap.js";
+import { ensureRbacPolicy } from "../../../server/bootstrap/rbac.js";
 import { type ControllerHarness, startControllers } from "../support/harness.js";
 
 const rule = (resource: string) => ({ verbs: ["get"], apiGroups: [""], resources: [resource] });

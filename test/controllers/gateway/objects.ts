@@ -1,5 +1,5 @@
 /** Manifests of the Gateway API. A name may have a namespace: `team/shop`. */
-import type { KeyAndCert } from "../../../server/auth/ca.js";
+import type { KeyAndCert } from "../../../server/auth/certificate.js";
 import type { Fixture } from "../../support/fixture.js";
 
 const GROUP = "gateway.networking.k8s.io";

@@ -30,7 +30,7 @@ import {
   notFound,
   OPTIMISTIC_LOCK_MESSAGE,
 } from "../../../server/errors.js";
-import { generateName } from "../../../server/pipeline/names.js";
+import { generateName } from "../../../server/pipeline/write/names.js";
 
 const KINDS: Readonly<Record<string, readonly [apiVersion: string, kind: string]>> = {
   pods: ["v1", "Pod"],

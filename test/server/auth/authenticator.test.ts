@@ -7,7 +7,8 @@ import {
   type RequestAuthenticator,
   type TokenAuthenticator,
 } from "../../../server/auth/authenticator.js";
-import { ADMIN, ANONYMOUS, staticTokenAuthenticator } from "../../../server/auth/tokens.js";
+import { staticTokenAuthenticator } from "../../../server/auth/tokens.js";
+import { ADMIN, ANONYMOUS } from "../../../server/auth/user.js";
 
 const API = ["api"];
 const asking = (headers: IncomingHttpHeaders): AuthenticationRequest => ({

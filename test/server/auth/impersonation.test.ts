@@ -5,8 +5,8 @@ import {
   isNonResourceRequest,
 } from "../../../server/auth/authorizer.js";
 import { createImpersonation, parseImpersonatedUser } from "../../../server/auth/impersonation.js";
+import type { UserInfo } from "../../../server/auth/user.js";
 import { ApiError } from "../../../server/errors.js";
-import type { UserInfo } from "../../../server/pipeline/types.js";
 
 /**
  * `impersonate users eve`, `impersonate:user-info authentication.k8s.io/userextras/scopes view`, `impersonate

@@ -1,7 +1,7 @@
 /** Errors have Go's text, and never that of the JavaScript engine. */
 import { describe, expect, it } from "vitest";
 import { messageOrRethrow, publicMessage } from "../../../api/machinery/engine-errors.js";
-import { deserializeError, serializeError } from "../../../server/replica/messages.js";
+import { deserializeError, serializeError } from "../../../server/replica-pool/messages.js";
 import { createApp, createPipeline } from "../pipeline/test-pipeline.js";
 import { APPLY, APPS_DEFAULT, CORE_DEFAULT, deployment, MERGE, useTestServer } from "./support.js";
 

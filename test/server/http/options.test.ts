@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseAccept, routeAccepts } from "../../../server/http/accept.js";
-import { parseMediaType } from "../../../server/http/content-type.js";
+import { parseMediaType } from "../../../server/transport/content-type.js";
 import { createApp, createPipeline } from "../pipeline/test-pipeline.js";
 import { APPLY, JSON_PATCH, MERGE, STRATEGIC } from "./support.js";
 

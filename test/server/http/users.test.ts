@@ -6,7 +6,7 @@ import type { TLSSocket } from "node:tls";
 import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { manualClock } from "../../../client/clock/clock.js";
-import type { KeyAndCert } from "../../../server/auth/ca.js";
+import type { KeyAndCert } from "../../../server/auth/certificate.js";
 import { pollUntil, startTestServer, type TestServer } from "../../support/cluster.js";
 import type { Json } from "../../support/http.js";
 import { type CertificateOptions, certificateRequest, issueCa, issueCertificate } from "../../support/pki.js";

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { WatchQueue } from "../../../server/http/watch-queue.js";
-import type { WatchItem } from "../../../server/pipeline/watch.js";
+import type { WatchItem } from "../../../server/pipeline/verbs/watch.js";
 
 const KB = 1024;
 

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { forbiddenStatusError } from "../../../server/auth/forbidden.js";
 import { parseAccept } from "../../../server/http/accept.js";
-import { parseMediaType } from "../../../server/http/content-type.js";
-import { parsePath } from "../../../server/http/request-info.js";
 import { rewriteUrl } from "../../../server/proxy/links.js";
+import { parseMediaType } from "../../../server/transport/content-type.js";
+import { parsePath } from "../../../server/transport/request-info.js";
 
 it.each([
   ["*", [{ type: "*", subtype: "*", q: 1, params: {} }]],

@@ -4,7 +4,7 @@ import {
   computePodMetrics,
   isKubeletReachable,
   type UsageSource,
-} from "../../../server/resource-metrics/usage.js";
+} from "../../../server/pipeline/resources/metrics-usage.js";
 import type { Fixture } from "../../support/fixture.js";
 
 const NOON = Date.parse("2030-01-01T12:00:00Z");

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import type { UserInfo } from "../../../server/pipeline/types.js";
+import type { UserInfo } from "../../../server/auth/user.js";
 import { attribute, requestFor, stringValue } from "../../api/kinds/certificates/build.js";
 import { CERTIFICATE, EC, MASTERS, pem } from "../../api/kinds/certificates/samples.js";
 import { createPipeline, rejectionStatus, type TestPipeline } from "./test-pipeline.js";

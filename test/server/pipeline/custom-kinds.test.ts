@@ -10,7 +10,7 @@ import { servedResources } from "../../../cluster/assembly/controllers.js";
 import { createGarbageCollector } from "../../../controllers/gc/index.js";
 import { createNamespaceController } from "../../../controllers/namespace/index.js";
 import { createResourceQuotaController } from "../../../controllers/resourcequota/index.js";
-import { decodeEntry, encodeAtRevision } from "../../../server/pipeline/objects.js";
+import { decodeEntry, encodeAtRevision } from "../../../server/objects/entries.js";
 import type { Fixture } from "../../support/fixture.js";
 import { createApp, createPipeline } from "./test-pipeline.js";
 

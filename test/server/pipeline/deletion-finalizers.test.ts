@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { type DeleteParameters, deletionFinalizers } from "../../../server/pipeline/delete.js";
+import type { DeleteParameters } from "../../../server/pipeline/options/delete-options.js";
+import { deletionFinalizers } from "../../../server/pipeline/verbs/delete.js";
 
 it.each<[string[] | undefined, DeleteParameters, string[] | undefined]>([
   [undefined, {}, undefined],

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { builtInSchema } from "../../../api/kinds/schema/schema.js";
-import { deletionFinalizers } from "../../../server/pipeline/delete.js";
-import { dedupOwnerReferences } from "../../../server/pipeline/metadata.js";
+import type { RequestContext } from "../../../server/pipeline/contracts/types.js";
 import { applyStrategicMergePatch } from "../../../server/pipeline/patch/strategic.js";
-import type { RequestContext } from "../../../server/pipeline/types.js";
+import { deletionFinalizers } from "../../../server/pipeline/verbs/delete.js";
+import { dedupOwnerReferences } from "../../../server/pipeline/write/metadata.js";
 import { readGrowthFactor } from "../../support/reads.js";
 
 const list = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { create } from "../../../server/pipeline/create.js";
+import { create } from "../../../server/pipeline/verbs/create.js";
 import { createPipeline } from "./test-pipeline.js";
 
 /** Keys that JavaScript objects treat specially, in byte order. */

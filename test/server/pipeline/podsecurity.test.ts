@@ -3,7 +3,7 @@ import type { PodSecuritySettings } from "../../../api/kinds/podsecurity/setting
 import { POD_SECURITY_LABEL_PREFIX } from "../../../api/kinds/podsecurity/standards.js";
 import { evaluatePodsInNamespace } from "../../../server/pipeline/admission/podsecurity/existing.js";
 import { compilePodSecurityRules } from "../../../server/pipeline/admission/podsecurity/rules.js";
-import type { DecisionServices, RequestContext } from "../../../server/pipeline/types.js";
+import type { DecisionServices, RequestContext } from "../../../server/pipeline/contracts/types.js";
 import { createPipeline, podSpec, rejectionStatus, type TestPipeline } from "./test-pipeline.js";
 
 const labelled = (labels: Record<string, string | null>) => ({

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import type { UserInfo } from "../../../server/pipeline/types.js";
+import type { UserInfo } from "../../../server/auth/user.js";
 import { createPipeline, type TestPipeline } from "./test-pipeline.js";
 
 const LABEL = "resource.kubernetes.io/admin-access";

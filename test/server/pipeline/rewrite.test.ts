@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
-import { encodeAtRevision } from "../../../server/pipeline/objects.js";
+import { encodeAtRevision } from "../../../server/objects/entries.js";
 
 const of = (rest: object): KubeObject => ({
   kind: "ConfigMap",

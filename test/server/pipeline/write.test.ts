@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { sameJson } from "../../../api/kinds/go-fmt.js";
 import { cloneJson } from "../../../api/machinery/exact.js";
-import { generateName } from "../../../server/pipeline/names.js";
+import { generateName } from "../../../server/pipeline/write/names.js";
 import { createPipeline, podSpec, rejectionStatus } from "./test-pipeline.js";
 
 const workload = {

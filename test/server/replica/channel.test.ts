@@ -1,7 +1,7 @@
 import { MessageChannel } from "node:worker_threads";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { ReplicaChannel } from "../../../server/replica/channel.js";
-import type { ReplicaSetup } from "../../../server/replica/messages.js";
+import type { ReplicaSetup } from "../../../server/replica-pool/messages.js";
 
 describe("ReplicaChannel", () => {
   it("keeps waiting for a result after a late notification for the previous call", () => {

@@ -1,12 +1,12 @@
 import { ServerMetrics } from "../../../server/metrics/index.js";
+import { createReplicaServer, type ReplicaServer } from "../../../server/replica/server.js";
 import {
   deserializeError,
   type ReplicaOrigin,
   serializeError,
   type WatchMessage,
-} from "../../../server/replica/messages.js";
-import { createOrigin, type OriginOptions } from "../../../server/replica/origin.js";
-import { createReplicaServer, type ReplicaServer } from "../../../server/replica/server.js";
+} from "../../../server/replica-pool/messages.js";
+import { createOrigin, type OriginOptions } from "../../../server/replica-pool/origin.js";
 import type { TestPipeline } from "../pipeline/test-pipeline.js";
 
 type Name = keyof ReplicaOrigin;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ADMIN } from "../../../server/auth/tokens.js";
-import type { ReplicaRequest } from "../../../server/replica/messages.js";
+import { ADMIN } from "../../../server/auth/user.js";
+import type { ReplicaRequest } from "../../../server/replica-pool/messages.js";
 import { SimulatedServiceError } from "../../../server/webhooks/errors.js";
 import { createApp, createPipeline, podSpec, type TestPipeline } from "../pipeline/test-pipeline.js";
 import { replicaOf } from "./direct.js";

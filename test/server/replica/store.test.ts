@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
-import { listFingerprint } from "../../../server/replica/fingerprint.js";
 import { RemoteStore } from "../../../server/replica/store.js";
+import { listFingerprint } from "../../../server/replica-pool/fingerprint.js";
 
 it("a replica's commit depends on the first version that it read of each key and list", async () => {
   // The main thread keeps committing while a replica evaluates a write, so each read can see a newer revision.

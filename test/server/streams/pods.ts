@@ -9,7 +9,7 @@ import type {
   LogStream,
   StreamingRuntime,
   TerminalSize,
-} from "../../../server/streams/pods.js";
+} from "../../../server/transport/streaming-runtime.js";
 
 interface Running extends CommandStreams {
   readonly args: readonly string[];

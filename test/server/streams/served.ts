@@ -3,7 +3,7 @@ import { afterAll, beforeAll } from "vitest";
 import WebSocket from "ws";
 import { systemClock } from "../../../client/clock/clock.js";
 import { type Authenticator, createAuthenticator } from "../../../server/auth/authenticator.js";
-import { ADMIN, ANONYMOUS } from "../../../server/auth/tokens.js";
+import { ADMIN, ANONYMOUS } from "../../../server/auth/user.js";
 import type { Json } from "../../support/http.js";
 import { createApp, createPipeline, type TestPipeline } from "../pipeline/test-pipeline.js";
 import { FakePods } from "./pods.js";

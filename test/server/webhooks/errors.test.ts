@@ -5,7 +5,8 @@ import { type AddressInfo, createServer, type Server, type Socket } from "node:n
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { SUBJECT_ALT_NAME_OID, writeAlternativeNames } from "../../../api/kinds/certificates/names.js";
-import { type Certificates, generateCertificates, type KeyAndCert } from "../../../server/auth/ca.js";
+import { type Certificates, generateCertificates } from "../../../server/auth/ca.js";
+import type { KeyAndCert } from "../../../server/auth/certificate.js";
 import { createWebhookClient, WebhookConfigError } from "../../../server/webhooks/client.js";
 import { issueCa, issueCertificate } from "../../support/pki.js";
 

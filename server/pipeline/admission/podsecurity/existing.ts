@@ -4,8 +4,8 @@ import { evaluatePodSecurity, formatViolationReasons } from "../../../../api/kin
 import { formatStandard, type PodSecurityStandard } from "../../../../api/kinds/podsecurity/standards.js";
 import type { Release } from "../../../../api/kinds/releases/types.js";
 import type { Pod } from "../../../../api/kinds/schema/api/core.v1.js";
-import { decodeEntry } from "../../objects.js";
-import type { DecisionServices, RequestContext } from "../../types.js";
+import { decodeEntry } from "../../../objects/entries.js";
+import type { DecisionServices, RequestContext } from "../../contracts/types.js";
 import type { PodSecurityRules } from "./rules.js";
 
 const MAX_PODS = 3000;

@@ -1,6 +1,6 @@
 /** Sources: plugin/pkg/admission/security/podsecurity, pod-security-admission admission/admission.go. */
 import type { PodSecuritySettings } from "../../../../api/kinds/podsecurity/settings.js";
-import type { AdmissionPlugin } from "../types.js";
+import type { AdmissionPlugin } from "../../contracts/admission.js";
 import { validateNamespace } from "./namespaces.js";
 import { getTemplateExtractor, validatePod, validatePodController } from "./pods.js";
 import { compilePodSecurityRules } from "./rules.js";

@@ -11,9 +11,9 @@ import {
   parsePolicy,
 } from "../../../../api/kinds/podsecurity/standards.js";
 import { invalid } from "../../../errors.js";
-import { groupKindForInvalid } from "../../responses.js";
-import type { DecisionServices, RequestContext } from "../../types.js";
-import type { AdmissionAttributes } from "../types.js";
+import type { AdmissionAttributes } from "../../contracts/admission.js";
+import { groupKindForInvalid } from "../../contracts/responses.js";
+import type { DecisionServices, RequestContext } from "../../contracts/types.js";
 import { evaluatePodsInNamespace } from "./existing.js";
 import type { PodSecurityRules } from "./rules.js";
 

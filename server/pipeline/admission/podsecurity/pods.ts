@@ -1,5 +1,6 @@
 /** Checks pods and pod templates against their namespace's policy. Source: pod-security-admission admission. */
 import type { TemplateOwner } from "../../../../api/kinds/core/podtemplate/workload.js";
+import { aggregateMessages } from "../../../../api/kinds/go-fmt.js";
 import type { Kind, KindHook } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import { evaluatePodSecurity, formatViolationDetails } from "../../../../api/kinds/podsecurity/evaluate.js";
@@ -15,13 +16,12 @@ import type { Release } from "../../../../api/kinds/releases/types.js";
 import { NAMESPACES, PODS } from "../../../../api/kinds/resources.js";
 import type { CronJob } from "../../../../api/kinds/schema/api/batch.v1.js";
 import type { Container, PodTemplate, PodTemplateSpec } from "../../../../api/kinds/schema/api/core.v1.js";
-import { aggregateMessages } from "../../../auth/authorizer.js";
 import { internalError } from "../../../errors.js";
-import type { DecisionServices, RequestContext } from "../../types.js";
+import type { AdmissionAttributes } from "../../contracts/admission.js";
+import type { DecisionServices, RequestContext } from "../../contracts/types.js";
 import { admissionForbidden } from "../errors.js";
 import { lookupObject, lookupObjectAt } from "../lookup.js";
 import { isWriteOf } from "../request.js";
-import type { AdmissionAttributes } from "../types.js";
 import type { PodSecurityRules } from "./rules.js";
 
 type PodTemplateExtractor = KindHook<[object: ApiObject], PodTemplateSpec | undefined>;

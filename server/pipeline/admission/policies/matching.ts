@@ -7,9 +7,9 @@ import { isVirtualResource } from "../../../../api/kinds/admissionregistration/v
 import type { Kind } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import { NAMESPACES } from "../../../../api/kinds/resources.js";
-import type { DecisionServices } from "../../types.js";
+import type { AdmissionAttributes } from "../../contracts/admission.js";
+import type { DecisionServices } from "../../contracts/types.js";
 import { lookupObject } from "../lookup.js";
-import type { AdmissionAttributes } from "../types.js";
 import { matchesSelectors, matchRules, toWebhookRequest, type WebhookRequest } from "../webhooks/matching.js";
 import type { MatchConstraints } from "./policies.js";
 

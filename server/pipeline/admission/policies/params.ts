@@ -6,7 +6,7 @@ import type { Kind } from "../../../../api/kinds/kind.js";
 import { labelSelectorAsSelector } from "../../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import type { ParamKind, ParamRef } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
-import type { DecisionServices } from "../../types.js";
+import type { DecisionServices } from "../../contracts/types.js";
 import { lookupObject, lookupObjects } from "../lookup.js";
 
 /** A misconfigured policy or binding. Its failurePolicy decides whether the request fails. */

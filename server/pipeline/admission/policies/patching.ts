@@ -12,11 +12,11 @@ import { DecodeError } from "../../../../api/machinery/decode-error.js";
 import { decodeLoosely, decodeValue } from "../../../codec/decode.js";
 import { decodeForRelease } from "../../../codec/run.js";
 import { internalError } from "../../../errors.js";
-import { canonicalize } from "../../normalize.js";
+import { canonicalize } from "../../../objects/normalize.js";
+import type { ObjectType } from "../../contracts/admission.js";
+import type { DecisionServices } from "../../contracts/types.js";
 import { ApplyConfigurationError, mergeConfiguration } from "../../patch/apply/index.js";
 import { applyOperations, JsonPatchError, JsonPatchTestError } from "../../patch/json-patch.js";
-import type { DecisionServices } from "../../types.js";
-import type { ObjectType } from "../types.js";
 import { checkGvkUnchanged } from "../webhooks/patching.js";
 
 type Operations = Extract<PolicyPatch, { operations: unknown }>["operations"];

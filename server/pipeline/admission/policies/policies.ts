@@ -11,7 +11,7 @@ import type {
   ValidatingAdmissionPolicyBindingSpec,
 } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
 import type { KeyValue, Store } from "../../../../storage/store.js";
-import { decodeEntry } from "../../objects.js";
+import { decodeEntry } from "../../../objects/entries.js";
 import { cacheUntilChange } from "../cache.js";
 import { entriesAt } from "../lookup.js";
 import { WebhookSelectors } from "../webhooks/matching.js";

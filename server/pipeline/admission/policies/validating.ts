@@ -15,10 +15,10 @@ import type { ValidatingAdmissionPolicySpec } from "../../../../api/kinds/schema
 import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Store } from "../../../../storage/store.js";
 import { ApiError } from "../../../errors.js";
-import type { DecisionServices, RequestContext } from "../../types.js";
+import type { AdmissionAttributes, AdmissionPlugin, ObjectType } from "../../contracts/admission.js";
+import type { DecisionServices, RequestContext } from "../../contracts/types.js";
 import { admissionForbidden } from "../errors.js";
 import { createExpressionScope, createMatchConditionScope, RequestCelValues } from "../scope.js";
-import type { AdmissionAttributes, AdmissionPlugin, ObjectType } from "../types.js";
 import { addAuditAnnotation } from "../webhooks/audit-annotations.js";
 import type { WebhookRequest } from "../webhooks/matching.js";
 import { toVersionedAttributes, webhookObjectType } from "../webhooks/versioned-attributes.js";

@@ -6,10 +6,12 @@ import { MatchConditions } from "../../../../api/kinds/admissionregistration/con
 import type { WebhookConfiguration } from "../../../../api/kinds/admissionregistration/types.js";
 import type { Webhook } from "../../../../api/kinds/admissionregistration/webhooks.js";
 import { type Kind, storagePrefix } from "../../../../api/kinds/kind.js";
+import type { ApiObject } from "../../../../api/kinds/object.js";
 import type { Store } from "../../../../storage/store.js";
-import { decodeEntry } from "../../objects.js";
+import { decodeEntry } from "../../../objects/entries.js";
+import type { DecisionServices } from "../../contracts/types.js";
 import { cacheUntilChange } from "../cache.js";
-import { WebhookSelectors } from "./matching.js";
+import { matchesSelectors, matchRules, type WebhookRequest, WebhookSelectors } from "./matching.js";
 
 /** A webhook in a configuration, with its compiled parts. */
 export class WebhookAccessor extends WebhookSelectors {
@@ -50,4 +52,18 @@ export function createWebhookSource(store: Store, kind: Kind<WebhookConfiguratio
       return (webhooks ?? []).map((webhook) => new WebhookAccessor(metadata.name ?? "", webhook));
     }),
   );
+}
+
+/**
+ * Returns the version of the resource to call a webhook with, or undefined if it does not match. `object` includes the
+ * changes of earlier webhooks.
+ */
+export function matchWebhook(
+  hook: WebhookAccessor,
+  webhookRequest: WebhookRequest,
+  object: ApiObject | undefined,
+  services: DecisionServices,
+): Kind | undefined {
+  const matchedKind = matchRules(hook.webhook.rules ?? [], hook.webhook.matchPolicy, webhookRequest, services);
+  return matchedKind && matchesSelectors(hook, webhookRequest, object, services) ? matchedKind : undefined;
 }

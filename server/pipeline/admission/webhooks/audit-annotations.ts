@@ -3,7 +3,7 @@
  * pkg/audit/context.go.
  */
 import { isQualifiedName } from "../../../../api/machinery/names.js";
-import type { RequestContext } from "../../types.js";
+import type { RequestContext } from "../../contracts/types.js";
 
 /**
  * Builds the suffix of an annotation key, which identifies a webhook call by its admission round and its index in that

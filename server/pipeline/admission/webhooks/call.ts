@@ -21,6 +21,7 @@ import { withSortedKeys } from "../../../codec/custom.js";
 import { decodeLoosely } from "../../../codec/decode.js";
 import { storedText } from "../../../codec/encode.js";
 import { type ApiError, badRequest, internalError } from "../../../errors.js";
+import type { ExternalCall } from "../../../objects/pending.js";
 import {
   SimulatedServiceError,
   type WebhookClient,
@@ -28,8 +29,8 @@ import {
   WebhookError,
 } from "../../../webhooks/client.js";
 import { parseWebhookResponse } from "../../../webhooks/response.js";
-import type { ExternalCall, RequestContext } from "../../types.js";
-import type { ObjectType } from "../types.js";
+import type { ObjectType } from "../../contracts/admission.js";
+import type { RequestContext } from "../../contracts/types.js";
 import type { WebhookAccessor } from "./accessors.js";
 import type { WebhookRequest } from "./matching.js";
 

@@ -1,6 +1,6 @@
 import { forbidden } from "../../../errors.js";
-import { groupResourceOf } from "../../responses.js";
-import type { DecisionServices, RequestContext } from "../../types.js";
+import { groupResourceOf } from "../../contracts/responses.js";
+import type { DecisionServices, RequestContext } from "../../contracts/types.js";
 import { createMatchConditionScope, RequestCelValues } from "../scope.js";
 import type { WebhookAccessor } from "./accessors.js";
 import type { VersionedAttributes } from "./call.js";

@@ -18,11 +18,10 @@ import type {
   NamedRuleWithOperations as Rule,
 } from "../../../../api/kinds/schema/api/admissionregistration.v1.js";
 import { ApiError, internalError, notFound } from "../../../errors.js";
-import { hasSubresource } from "../../strategy.js";
-import type { DecisionServices } from "../../types.js";
+import type { AdmissionAttributes } from "../../contracts/admission.js";
+import type { DecisionServices } from "../../contracts/types.js";
+import { hasSubresource } from "../../write/strategy.js";
 import { lookupObject } from "../lookup.js";
-import type { AdmissionAttributes } from "../types.js";
-import type { WebhookAccessor } from "./accessors.js";
 
 /** The label selectors of a webhook or policy. They are parsed when the first request needs them. */
 export class WebhookSelectors {
@@ -177,18 +176,4 @@ export function matchesSelectors(
   if (results.includes(false)) return false;
   for (const result of results) if (result instanceof ApiError) throw result;
   return true;
-}
-
-/**
- * Returns the version of the resource to call a webhook with, or undefined if it does not match. `object` includes the
- * changes of earlier webhooks.
- */
-export function matchWebhook(
-  hook: WebhookAccessor,
-  webhookRequest: WebhookRequest,
-  object: ApiObject | undefined,
-  services: DecisionServices,
-): Kind | undefined {
-  const matchedKind = matchRules(hook.webhook.rules ?? [], hook.webhook.matchPolicy, webhookRequest, services);
-  return matchedKind && matchesSelectors(hook, webhookRequest, object, services) ? matchedKind : undefined;
 }

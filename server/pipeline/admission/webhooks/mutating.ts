@@ -4,11 +4,11 @@ import type { Kind } from "../../../../api/kinds/kind.js";
 import { byEntryKey } from "../../../../api/machinery/compare.js";
 import { goJson } from "../../../../api/machinery/go-json.js";
 import type { Store } from "../../../../storage/store.js";
-import { PendingDecision } from "../../deciding.js";
-import type { DecisionServices, RequestContext } from "../../types.js";
+import { PendingDecision } from "../../../objects/pending.js";
+import type { AdmissionPlugin } from "../../contracts/admission.js";
+import type { DecisionServices, RequestContext } from "../../contracts/types.js";
 import { createLedgerSource, type MutationLedger } from "../reinvocation.js";
-import type { AdmissionPlugin } from "../types.js";
-import { createWebhookSource, type WebhookAccessor } from "./accessors.js";
+import { createWebhookSource, matchWebhook, type WebhookAccessor } from "./accessors.js";
 import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./audit-annotations.js";
 import {
   checkDryRun,
@@ -21,7 +21,7 @@ import {
 } from "./call.js";
 import { matchesConditions } from "./conditions.js";
 import { webhookDeniedError } from "./errors.js";
-import { matchWebhook, toNonExemptRequest, type WebhookRequest } from "./matching.js";
+import { toNonExemptRequest, type WebhookRequest } from "./matching.js";
 import { applyWebhookPatch } from "./patching.js";
 import { convertUnlessSkipped } from "./skipping.js";
 import { VersionedAccessor, webhookObjectType } from "./versioned-attributes.js";

@@ -17,9 +17,9 @@ import { withSortedKeys } from "../../../codec/custom.js";
 import { decodeLoosely } from "../../../codec/decode.js";
 import { decodeForRelease } from "../../../codec/run.js";
 import { bareInternalError, internalError } from "../../../errors.js";
-import { canonicalize, equalIgnoringEmpty } from "../../normalize.js";
+import { canonicalize, equalIgnoringEmpty } from "../../../objects/normalize.js";
+import type { ObjectType } from "../../contracts/admission.js";
 import { applyOperations, JsonPatchError } from "../../patch/json-patch.js";
-import type { ObjectType } from "../types.js";
 import { type VersionedAttributes, WebhookCallError } from "./call.js";
 
 type JsonPatchOperation = Readonly<Record<string, unknown>>;

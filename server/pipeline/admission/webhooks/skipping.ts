@@ -1,6 +1,6 @@
 /** A webhook whose pods are only simulated is skipped, so it does not matter if an object cannot be converted for it. */
 import { ApiError } from "../../../errors.js";
-import type { DecisionServices, RequestContext } from "../../types.js";
+import type { DecisionServices, RequestContext } from "../../contracts/types.js";
 import type { WebhookAccessor } from "./accessors.js";
 import type { VersionedAttributes, WebhookCaller } from "./call.js";
 

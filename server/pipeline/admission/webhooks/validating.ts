@@ -2,9 +2,9 @@
 import { validatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/validatingwebhookconfiguration/index.js";
 import type { Store } from "../../../../storage/store.js";
 import type { ApiError } from "../../../errors.js";
-import type { RequestContext } from "../../types.js";
-import type { AdmissionPlugin } from "../types.js";
-import { createWebhookSource, type WebhookAccessor } from "./accessors.js";
+import type { AdmissionPlugin } from "../../contracts/admission.js";
+import type { RequestContext } from "../../contracts/types.js";
+import { createWebhookSource, matchWebhook, type WebhookAccessor } from "./accessors.js";
 import { addAuditAnnotation, addWebhookAnnotations, annotationKeySuffix } from "./audit-annotations.js";
 import {
   checkDryRun,
@@ -17,7 +17,7 @@ import {
 } from "./call.js";
 import { matchesConditions } from "./conditions.js";
 import { webhookDeniedError } from "./errors.js";
-import { matchWebhook, toNonExemptRequest } from "./matching.js";
+import { toNonExemptRequest } from "./matching.js";
 import { convertUnlessSkipped } from "./skipping.js";
 import { toVersionedAttributes, webhookObjectType } from "./versioned-attributes.js";
 

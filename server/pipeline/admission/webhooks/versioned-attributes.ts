@@ -5,11 +5,11 @@ import { apiVersionOf, convertVersion, type Kind, usesConversionWebhook } from "
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import { overwriteObject } from "../../../../api/kinds/object.js";
 import { ApiError, internalError } from "../../../errors.js";
-import { canonicalize, copyToEdit } from "../../normalize.js";
+import { canonicalize, copyToEdit } from "../../../objects/normalize.js";
+import { convertInDecision } from "../../../objects/webhook-conversion.js";
+import type { AdmissionAttributes, ObjectType } from "../../contracts/admission.js";
+import type { DecisionServices } from "../../contracts/types.js";
 import { validateManagedFields } from "../../patch/apply/index.js";
-import type { DecisionServices } from "../../types.js";
-import { convertInDecision } from "../../webhook-conversion.js";
-import type { AdmissionAttributes, ObjectType } from "../types.js";
 import { isSameType, type VersionedAttributes } from "./call.js";
 
 /** Converts an object to another version of its kind. A failure is an internal error. */

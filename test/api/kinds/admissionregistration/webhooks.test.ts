@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { mutatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/mutatingwebhookconfiguration/index.js";
 import { validatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/validatingwebhookconfiguration/index.js";
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
-import { prepareForUpdate } from "../../../../server/pipeline/strategy.js";
+import { prepareForUpdate } from "../../../../server/pipeline/write/strategy.js";
 import { createErrors, defaultedObject, tableCells, updateErrors } from "../support.js";
 
 const RULE = { apiGroups: ["a"], apiVersions: ["v1"], resources: ["b"], operations: ["CREATE"] };

@@ -4,7 +4,7 @@ import { builtInPriority } from "../../../../api/kinds/apiregistration/prioritie
 import { KINDS } from "../../../../api/kinds/registry.js";
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { planAvailability } from "../../../../controllers/apiservice/plan.js";
-import { validateCreate } from "../../../../server/pipeline/strategy.js";
+import { validateCreate } from "../../../../server/pipeline/write/strategy.js";
 import type { Fixture } from "../../../support/fixture.js";
 import { createErrors, defaultedObject, errorTexts, tableCells } from "../support.js";
 

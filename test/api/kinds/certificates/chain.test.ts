@@ -4,7 +4,7 @@ import { type Certificate, readCertificate } from "../../../../api/kinds/certifi
 import { CLIENT_AUTH, verifyChain } from "../../../../api/kinds/certificates/chain.js";
 import { TAGS } from "../../../../api/kinds/certificates/names.js";
 import { context, element, sequence } from "../../../../api/kinds/certificates/write.js";
-import type { KeyAndCert } from "../../../../server/auth/ca.js";
+import type { KeyAndCert } from "../../../../server/auth/certificate.js";
 import { type CertificateOptions, issueCa, issueCertificate, keyUsage } from "../../../support/pki.js";
 
 const DAY = 86_400_000;

@@ -5,7 +5,7 @@ import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { PodEnvironment } from "../../../../kubelet/launch-config/pod-environment.js";
 import { takeStartSnapshot } from "../../../../kubelet/launch-config/start.js";
 import { encodeMessage } from "../../../../server/codec/protobuf/members.js";
-import { validateCreate } from "../../../../server/pipeline/strategy.js";
+import { validateCreate } from "../../../../server/pipeline/write/strategy.js";
 import type { Fixture } from "../../../support/fixture.js";
 import { countReads, readGrowthFactor } from "../../../support/reads.js";
 import { defaultedObject } from "../support.js";

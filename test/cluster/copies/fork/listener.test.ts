@@ -7,7 +7,7 @@ import { connect } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import WebSocket from "ws";
 import { type Cluster, startCluster } from "../../../../cluster/index.js";
-import type { KeyAndCert } from "../../../../server/auth/ca.js";
+import type { KeyAndCert } from "../../../../server/auth/certificate.js";
 import { issueCa, issueCertificate } from "../../../support/pki.js";
 import { waitFor } from "../../../support/wait-for.js";
 

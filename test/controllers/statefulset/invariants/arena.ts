@@ -10,7 +10,7 @@ import { createEventNameGenerator } from "../../../../client/events/names.js";
 import { formatTimestamp } from "../../../../client/helpers/time.js";
 import { createClient, createInformers } from "../../../../client/index.js";
 import { statefulSetController } from "../../../../controllers/statefulset/index.js";
-import { decodeEntry } from "../../../../server/pipeline/objects.js";
+import { decodeEntry } from "../../../../server/objects/entries.js";
 import { createPipeline, type PipelineOptions, type TestPipeline } from "../../../server/pipeline/test-pipeline.js";
 import { type Fault, type Write, watched } from "./faults.js";
 import { checkState, checkWrite, complete, isReady, type View } from "./rules.js";

@@ -1,4 +1,4 @@
-import type { RequestContext } from "../../../../../server/pipeline/types.js";
+import type { RequestContext } from "../../../../../server/pipeline/contracts/types.js";
 import { rejectionStatus, type TestPipeline } from "../../test-pipeline.js";
 
 /** Creates and updates of ConfigMaps. */

@@ -1,4 +1,4 @@
-import type { VerbResponse } from "../../../../../server/pipeline/types.js";
+import type { VerbResponse } from "../../../../../server/pipeline/contracts/types.js";
 import type { TestPipeline } from "../../test-pipeline.js";
 
 /** Sends a POST to an action subresource such as binding or eviction. */

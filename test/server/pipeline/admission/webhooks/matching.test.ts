@@ -148,7 +148,7 @@ describe("admission webhook matching", () => {
     const kinds = ["v1", "v2"].map((version) =>
       pipeline.services.kinds.find("autoscaling", version, "horizontalpodautoscalers"),
     );
-    const { create } = await import("../../../../../server/pipeline/create.js");
+    const { create } = await import("../../../../../server/pipeline/verbs/create.js");
     const metrics: unknown[] = [];
     for (const kind of kinds) {
       if (!kind) throw new Error("not served");

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { removeCollection } from "../../../../../server/pipeline/deletecollection.js";
-import { putScale } from "../../../../../server/pipeline/scale.js";
-import { parseSelection } from "../../../../../server/pipeline/selection.js";
+import { parseSelection } from "../../../../../server/pipeline/options/selection.js";
+import { removeCollection } from "../../../../../server/pipeline/verbs/deletecollection.js";
+import { putScale } from "../../../../../server/pipeline/verbs/scale.js";
 import type { Fixture } from "../../../../support/fixture.js";
 import { createPipeline, podSpec, rejectionStatus, type TestPipeline } from "../../test-pipeline.js";
 import { connect } from "./connect.js";
