@@ -101,7 +101,7 @@ async function warnOfClosedNodePorts(
 }
 
 async function warnOfAssumedUsage(evidence: ClusterEvidence, autoscaler: NamedObject): Promise<string[]> {
-  const { describeAssumedUsage } = await import("../diagnosis/assumed-usage.js");
+  const { describeAssumedUsage } = await import("../diagnosis/why/assumed-usage.js");
   return describeAssumedUsage(evidence.checkContext, autoscaler).map(translatorFor(evidence.checkContext));
 }
 

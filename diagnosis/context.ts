@@ -2,30 +2,28 @@ import type { KindCatalogue } from "../api/kinds/catalogue.js";
 import type { ConventionalObject } from "../api/kinds/conventions.js";
 import type { Gateway } from "../api/kinds/gateway-api.js";
 import type { Kind, KindHook } from "../api/kinds/kind.js";
+import type { ApiObject } from "../api/kinds/object.js";
 import type { Service, ServicePort } from "../api/kinds/schema/api/core.v1.js";
 import type { Event, PersistentVolume } from "../client/api.js";
 import type { DecisionJournal } from "../client/explanations/journal.js";
 import type { AdviceReader } from "../client/explanations/usage.js";
-import type { Client, Informers } from "../client/index.js";
+import type { Client } from "../client/index.js";
 import type { ClusterNames } from "../dns/corefile/cluster-names.js";
 import type { ContainerAccess } from "../kubelet/containers/container-access.js";
 import type { ContainerAttempt } from "../kubelet/pod/program-state.js";
 import type { ImageInventory } from "../simulation/images/real-image-advice.js";
-import type { BuiltInObject } from "./built-ins/objects.js";
-import type { Advice } from "./causes/advice.js";
-import type { DataHistory } from "./data/store.js";
-import type { ErasureWarning } from "./erasures/warnings.js";
-import type { InjectedFault, ListedFault } from "./faults.js";
-import type { RawFinding } from "./finding.js";
-import type { FormerPod } from "./network/former-addresses.js";
-import type { ProxyRecord } from "./refusals/proxy-record.js";
-import type { PhraseTranslator } from "./sentence.js";
-import type { SkipHistory } from "./skip-history.js";
-import type { RefusedUpdateRecord } from "./updates/record.js";
-import type { CheckSubject } from "./workloads.js";
-import type { WriteLoopDetector } from "./write-loops.js";
-
-export type SimilarNameSearch = (wanted: string) => string[];
+import type { Advice } from "./findings/advice.js";
+import type { RawFinding } from "./findings/finding.js";
+import type { PhraseTranslator } from "./findings/sentence.js";
+import type { SearchContext } from "./objects/similar-names.js";
+import type { CheckSubject } from "./objects/workloads.js";
+import type { InjectedFault, ListedFault } from "./records/faults.js";
+import type { FormerPod } from "./records/former-addresses.js";
+import type { ProxyRecord } from "./records/proxy-record.js";
+import type { RefusedUpdateRecord } from "./records/refused-updates.js";
+import type { SkipHistory } from "./records/skip-history.js";
+import type { DataHistory } from "./records/volumes/store.js";
+import type { WriteLoopDetector } from "./records/write-loops.js";
 
 /** `true` if an object is in the desired state. Otherwise the reason, with `isUnreachable` set if waiting will not help. */
 export type WaitVerdict = true | { readonly because: string; readonly isUnreachable?: true };
@@ -49,11 +47,19 @@ export interface VolumeFiles {
   usedBytes(volume: PersistentVolume): number | undefined;
 }
 
+/** The complete manifest of an object that a new cluster has. */
+export type BuiltInObject = ApiObject & { readonly apiVersion: string; readonly kind: string };
+
+export interface ErasureWarning {
+  readonly finding: RawFinding;
+  /** The namespaces whose answers have the warning. */
+  readonly namespaces: ReadonlySet<string>;
+}
+
 /** All that the diagnosis knows of a cluster, and of who asks. */
-export interface CheckContext extends ContainerFacts, AdviceReader {
+export interface CheckContext extends ContainerFacts, AdviceReader, SearchContext {
   readonly kinds: KindCatalogue;
   readonly client: Client;
-  readonly informers: Informers;
   /** The controllers' records of what each object is waiting for. */
   readonly journal: DecisionJournal;
   readonly writeLoops: WriteLoopDetector;
@@ -71,8 +77,6 @@ export interface CheckContext extends ContainerFacts, AdviceReader {
   readonly clusterDomain: string;
   /** Set if the cluster serves Gateways. */
   readonly gateways?: { serves(gateway: Gateway): boolean; gatewayAt(address: string): Gateway | undefined };
-  /** Set only during a pass over many objects: see `withNameCache`. */
-  readonly nameSearches?: Map<string, SimilarNameSearch>;
   /** Set only while an answer is being written: see `withErasureWarnings`. */
   readonly erasureWarnings?: readonly ErasureWarning[];
   /** Whether timers fire only when the user advances the clock. */

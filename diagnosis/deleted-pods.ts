@@ -7,10 +7,10 @@ import type { Controller } from "../client/controller/types.js";
 import { controllerOf } from "../client/helpers/pod-template.js";
 import { CHANGES_ONLY } from "../client/index.js";
 import { toRunningController } from "../client/workqueue/work-queue.js";
-import type { Advice } from "./causes/advice.js";
 import { adviseOnFailedContainer } from "./causes/pods.js";
 import type { CheckContext } from "./context.js";
-import { quoteLog } from "./log-excerpt.js";
+import { quoteLog } from "./evidence/log-excerpt.js";
+import type { Advice } from "./findings/advice.js";
 import { describeEndlessWork } from "./rules/assumptions.js";
 
 /** A manual clock can reach a Job's deadline while its program is still computing. */

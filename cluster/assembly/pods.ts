@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import type { Informers } from "../../client/index.js";
-import type { ProxyRecord } from "../../diagnosis/refusals/proxy-record.js";
+import type { ProxyRecord } from "../../diagnosis/records/proxy-record.js";
 import { isPlaceholderSkip } from "../../kubelet/logs/skipped.js";
 import { createUsageProvider, type UsageProvider, withDeclaredUsage } from "../../kubelet/metrics/usage.js";
 import { DiskBudget } from "../../simulation/files/disk-budget.js";

@@ -3,10 +3,10 @@ import type { Controller, RunningController } from "../../client/controller/type
 import { createShutdownStack, type ShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { createPlaceholderSecretController } from "../../controllers/placeholder-secrets/index.js";
 import { createStaticPodController } from "../../controllers/static-pods/index.js";
-import { recordDataHistory } from "../../diagnosis/data/history.js";
+import { recordDataHistory } from "../../diagnosis/data/recorder.js";
 import { rememberDeletedPods } from "../../diagnosis/deleted-pods.js";
-import { rememberFormerAddresses } from "../../diagnosis/network/former-addresses.js";
-import { rememberWorkingRevisions } from "../../diagnosis/working-revisions.js";
+import { rememberWorkingRevisions } from "../../diagnosis/fixes/working-revisions.js";
+import { rememberFormerAddresses } from "../../diagnosis/records/former-addresses.js";
 import { startDns } from "../../dns/index.js";
 import { signRequest } from "../../server/auth/sign.js";
 import { apiServerLoops } from "../built-in-objects/loops/index.js";

@@ -6,7 +6,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import { RBAC_GROUP } from "../../api/kinds/rbac/common.js";
 import { bootstrapPolicy } from "../../api/kinds/rbac/policy/parse.js";
 import { storageClassesFor } from "../../controllers/volume/index.js";
-import type { BuiltInObject } from "../../diagnosis/built-ins/objects.js";
+import type { BuiltInObject } from "../../diagnosis/context.js";
 import { defaultCorefile } from "../../dns/corefile/default.js";
 import { LAST_APPLIED } from "../../server/pipeline/patch/apply/conflicts.js";
 import type { SharedClusterConfig } from "../resolved-config.js";

@@ -3,10 +3,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { NAMESPACES } from "../../client/api.js";
 import { OUTSIDE_CLIENT_WAIT_MS, REACTION_POLL_MS } from "../../client/component/outside-clients.js";
-import { type CheckReport, checkCluster } from "../../diagnosis/check.js";
-import { formatReport } from "../../diagnosis/report.js";
-import { canWaitingHelp, isSettled } from "../../diagnosis/settle.js";
-import { withNameCache } from "../../diagnosis/similar-names.js";
+import { type CheckReport, checkCluster } from "../../diagnosis/check/index.js";
+import { formatReport } from "../../diagnosis/check/report.js";
+import { canWaitingHelp, isSettled } from "../../diagnosis/check/settle.js";
+import { withNameCache } from "../../diagnosis/objects/similar-names.js";
 import { assertClientWaits } from "../lifecycle.js";
 import { type OptionRule, validateCallOptions } from "../options/rules.js";
 import type { TimeControls } from "../time/settle.js";

@@ -5,7 +5,7 @@ import type { Caller } from "../../client/explanations/phrase.js";
 import type { AdviceReader } from "../../client/explanations/usage.js";
 import type { Client, Informers } from "../../client/index.js";
 import type { CheckContext } from "../../diagnosis/context.js";
-import type { ExplainOptions, Explanation } from "../../diagnosis/why.js";
+import type { ExplainOptions, Explanation } from "../../diagnosis/why/index.js";
 import type { AuditEvent } from "../../server/audit/index.js";
 import type { StreamingRuntime } from "../../server/transport/streaming-runtime.js";
 import type { TimeControls } from "../time/settle.js";

@@ -1,6 +1,6 @@
 /** Assembles the cluster's kubectl-like methods, such as `apply`, `get` and `wait`. */
 
-import { explain } from "../../diagnosis/why.js";
+import { explain } from "../../diagnosis/why/index.js";
 import type { HostAccess } from "../network/host-access/index.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";

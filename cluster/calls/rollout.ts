@@ -18,7 +18,7 @@ import {
   revisionOf,
   startOrdinal,
 } from "../../controllers/statefulset/identity.js";
-import { topWorkloadOf } from "../../diagnosis/workloads.js";
+import { topWorkloadOf } from "../../diagnosis/objects/workloads.js";
 
 interface RolloutPods {
   readonly desired: number;

@@ -1,14 +1,14 @@
 /** Implements `cluster.why`. */
 import { CALLERS } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../../diagnosis/context.js";
-import { type Explanation, explain } from "../../diagnosis/why.js";
+import { type Explanation, explain } from "../../diagnosis/why/index.js";
 import { type OptionRule, text, validateCallOptions } from "../options/rules.js";
 import { findByName } from "./find-by-name.js";
 import { NAMESPACE_RULES } from "./options.js";
 import { resolveTarget } from "./targets.js";
 import type { ObjectLike } from "./types.js";
 
-export type { Explanation, Reason } from "../../diagnosis/why.js";
+export type { Explanation, Reason } from "../../diagnosis/why/index.js";
 
 /** The options of `cluster.why`. */
 export interface WhyOptions {

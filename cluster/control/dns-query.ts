@@ -4,7 +4,7 @@ import { ENDPOINT_SLICES, PODS, type Pod, SERVICES } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { inEnglish } from "../../client/explanations/phrase.js";
 import { translatorFor } from "../../client/explanations/usage.js";
-import { explainPodLookup } from "../../diagnosis/network/host-connections.js";
+import { explainPodLookup } from "../../diagnosis/causes/host-connections.js";
 import { explainPolicies } from "../../diagnosis/network/policies.js";
 import { findIntendedName } from "../../dns/explain/intended-name.js";
 import { explainAnswer, type ServiceTarget } from "../../dns/explain/rule.js";

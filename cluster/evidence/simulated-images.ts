@@ -7,7 +7,7 @@ import { isAddon } from "../../client/helpers/addons.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isControllerImage } from "../../client/helpers/ingress-nginx.js";
 import type { CheckContext } from "../../diagnosis/context.js";
-import { subjectOf, templateOf, WORKLOADS } from "../../diagnosis/workloads.js";
+import { subjectOf, templateOf, WORKLOADS } from "../../diagnosis/objects/workloads.js";
 import { classifyContainer } from "../../kubelet/containers/drivers/classify.js";
 import { findMissingPart } from "../../kubelet/images/index.js";
 import { isPlaceholderSkip } from "../../kubelet/logs/skipped.js";

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { VolumeDriver, VolumeDriverLookup } from "../../controllers/volume/driver/driver.js";
 import { DriverError } from "../../controllers/volume/driver/errors.js";
-import type { InjectedFault } from "../../diagnosis/faults.js";
+import type { InjectedFault } from "../../diagnosis/records/faults.js";
 import { NAME_FAULTS, type NameFault, type NameFaults } from "../../dns/server/faults.js";
 import {
   type ClaimFaultOptions,

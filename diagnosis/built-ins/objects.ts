@@ -1,15 +1,10 @@
 /** Names a built-in object that is missing or changed, and brings it back from the manifest that a new cluster gets. */
 
-import type { ApiObject } from "../../api/kinds/object.js";
 import { RBAC_GROUP } from "../../api/kinds/rbac/common.js";
 import { kubectlCreate, kubectlWithManifest } from "../../client/explanations/commands.js";
 import { isSameObject, refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
-import type { CheckContext } from "../context.js";
-
-/** A complete manifest. */
-export type BuiltInObject = ApiObject & { readonly apiVersion: string; readonly kind: string };
+import { advise, type Fix, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
+import type { BuiltInObject, CheckContext } from "../context.js";
 
 export interface Restoration {
   readonly facts: readonly Phrase[];

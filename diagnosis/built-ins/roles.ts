@@ -5,9 +5,9 @@ import type { RbacObject } from "../../api/kinds/rbac/common.js";
 import { AUTO_UPDATE_ANNOTATION } from "../../api/kinds/rbac/policy/parse.js";
 import type { PolicyRule } from "../../api/kinds/schema/api/rbac.v1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
-import type { CheckContext } from "../context.js";
-import { inSteps } from "../fix-steps.js";
-import { type BuiltInObject, describeDamage, findStored, type Restoration, restore } from "./objects.js";
+import type { BuiltInObject, CheckContext } from "../context.js";
+import { inSteps } from "../findings/fix-steps.js";
+import { describeDamage, findStored, type Restoration, restore } from "./objects.js";
 
 type Rbac = RbacObject & BuiltInObject;
 

@@ -10,11 +10,11 @@ import { command } from "../../client/explanations/commands.js";
 import type { ControllerDecision } from "../../client/explanations/journal.js";
 import { advise, inEnglish, say, verbatim } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
-import { formatList, formatObject } from "../finding.js";
-import { either } from "../fix-steps.js";
-import { type CheckSubject, findWorkload, podSpecField, templateOf, topOf } from "../workloads.js";
-import type { Advice } from "./advice.js";
-import { changePodSpec } from "./spec-change.js";
+import type { Advice } from "../findings/advice.js";
+import { formatList, formatObject } from "../findings/finding.js";
+import { either } from "../findings/fix-steps.js";
+import { changePodSpec } from "../fixes/spec-change.js";
+import { type CheckSubject, findWorkload, podSpecField, templateOf, topOf } from "../objects/workloads.js";
 import { findWebhook } from "./webhooks.js";
 
 const ENFORCE_LABEL = `${POD_SECURITY_LABEL_PREFIX}enforce`;

@@ -8,8 +8,8 @@ import type { NamedObject } from "../../client/explanations/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { MAX_NAMES_SHOWN } from "../../controllers/runtime/explanations.js";
-import { keyOfObject } from "../finding.js";
-import { type CheckSubject, childrenOf, containerStatusesOf, findWorkload, podsOf } from "../workloads.js";
+import { keyOfObject } from "../findings/finding.js";
+import { type CheckSubject, childrenOf, containerStatusesOf, findWorkload, podsOf } from "../objects/workloads.js";
 
 const MAX_FOLLOWED = 8;
 

@@ -1,7 +1,7 @@
 import { type Phrase, say } from "../../client/explanations/phrase.js";
+import type { InspectedContainer } from "../containers/inspected.js";
+import { maskSecrets } from "../containers/secret-masking.js";
 import type { CheckContext } from "../context.js";
-import { maskSecrets } from "../secret-masking.js";
-import type { InspectedContainer } from "./advice.js";
 
 /** A setting that mockube has ignored can be why a probe finds its port closed. */
 export function describeIgnoredListeners(context: CheckContext, { pod, container }: InspectedContainer): Phrase[] {

@@ -4,17 +4,18 @@ import { correctTypo } from "../../api/kinds/nearest.js";
 import { isWithin } from "../../api/machinery/paths.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { RunEvidence } from "../../simulation/container/index.js";
+import type { InspectedContainer } from "../containers/inspected.js";
+import { maskSecrets } from "../containers/secret-masking.js";
+import { findInnermostMount } from "../containers/server-directory.js";
+import { currentConfig, environmentOf } from "../containers/settings.js";
 import type { CheckContext } from "../context.js";
-import { findInnermostMount } from "../data/server-directory.js";
-import { readLog } from "../log-excerpt.js";
+import { findServiceLinks, findUnexpandedVariables } from "../evidence/injected.js";
+import { readLog } from "../evidence/log-excerpt.js";
+import type { Advice } from "../findings/advice.js";
 import { resolveSubPath } from "../references/sub-paths.js";
 import { subPathReferences } from "../references/table.js";
-import { maskSecrets } from "../secret-masking.js";
-import { currentConfig, environmentOf } from "../settings.js";
-import type { Advice, InspectedContainer } from "./advice.js";
 import { evidenceOf } from "./containers.js";
 import { describeIgnoredListeners } from "./ignored-settings.js";
-import { findServiceLinks, findUnexpandedVariables } from "./injected.js";
 
 /** Limits the cost for each container. */
 const MAX_NAMES = 100;

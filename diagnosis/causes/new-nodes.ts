@@ -13,10 +13,10 @@ import type { Informers } from "../../client/index.js";
 import { findProvisioningClass } from "../../controllers/volume/default-class.js";
 import { buildNode, ZONES } from "../../kubelet/node/pools.js";
 import { DEFAULT_CAPACITY } from "../../kubelet/node/status.js";
-import { rankSimilar } from "../similar-names.js";
-import { claimNamesOf, findClaim, findClass, findVolume } from "../storage/lookup.js";
+import { rankSimilar } from "../objects/similar-names.js";
+import { claimNamesOf, findClaim, findClass, findVolume } from "../objects/volumes.js";
+import { podsOf, topWorkloadOf } from "../objects/workloads.js";
 import { addNodeAt } from "../storage/place.js";
-import { podsOf, topWorkloadOf } from "../workloads.js";
 
 const NEW_NODE = "new-node";
 

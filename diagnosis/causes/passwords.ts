@@ -3,10 +3,10 @@
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { ContainerEvidence, ProbeFailure } from "../../kubelet/pod/evidence.js";
 import type { StalePassword } from "../../simulation/container/index.js";
+import type { InspectedContainer } from "../containers/inspected.js";
+import { findInnermostMount } from "../containers/server-directory.js";
+import { currentConfig, environmentOf } from "../containers/settings.js";
 import type { CheckContext } from "../context.js";
-import { findInnermostMount } from "../data/server-directory.js";
-import { currentConfig, environmentOf } from "../settings.js";
-import type { InspectedContainer } from "./advice.js";
 
 /** Finds the password that fails a probe. The probe has printed the server's refusal, or has discarded its output. */
 export function findRefusedPassword(

@@ -9,13 +9,15 @@ import { advise, incidental, type Phrase, say, withError } from "../../client/ex
 import { createErrorMessage, runcErrorMessage, startErrorMessage } from "../../kubelet/pod/runtime-errors.js";
 import { findTokenOverflows, isMemoryLimitTooLow } from "../../kubelet/volume-manager/memory.js";
 import { LAUNCHER_PREFIX } from "../../simulation/container/index.js";
-import { nameOf } from "../cause-id.js";
+import { containersOf, currentRunOf, type InspectedContainer } from "../containers/inspected.js";
+import { maskSecrets } from "../containers/secret-masking.js";
+import { findInnermostMount } from "../containers/server-directory.js";
 import type { CheckContext } from "../context.js";
-import { findInnermostMount } from "../data/server-directory.js";
+import type { Advice } from "../findings/advice.js";
+import { nameOf } from "../findings/cause-id.js";
+import { changePodSpec, withStuckRevision } from "../fixes/spec-change.js";
+import { subjectOf } from "../objects/workloads.js";
 import { describeMount, describeVolumes } from "../refusals/files.js";
-import { maskSecrets } from "../secret-masking.js";
-import { subjectOf } from "../workloads.js";
-import { type Advice, containersOf, currentRunOf, type InspectedContainer } from "./advice.js";
 import {
   adviseOnExit,
   adviseOnKill,
@@ -28,7 +30,6 @@ import {
 import { findMismatches } from "./near-misses.js";
 import { adviseOnReference } from "./references.js";
 import { withRefusals } from "./refusals.js";
-import { changePodSpec, withStuckRevision } from "./spec-change.js";
 
 /** Finds the first required object or key that does not exist, below a field of the pod spec. */
 const adviseOnMissingConfig = (context: CheckContext, pod: Pod, parent: string): Advice | undefined =>

@@ -9,17 +9,17 @@ import type { ProbeFailure } from "../../kubelet/pod/evidence.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
 import type { Place } from "../../simulation/container/index.js";
 import { isLoopback } from "../../simulation/kernel/loopback.js";
+import { findDatabaseImage } from "../containers/database-images.js";
+import type { InspectedContainer } from "../containers/inspected.js";
+import { HANDLERS, PROBES } from "../containers/inspected.js";
 import type { CheckContext } from "../context.js";
-import { formatList, formatObject } from "../finding.js";
-import { ifSo, inSteps } from "../fix-steps.js";
+import { formatList, formatObject } from "../findings/finding.js";
+import { ifSo, inSteps } from "../findings/fix-steps.js";
+import { changePodSpec } from "../fixes/spec-change.js";
 import { reachablePorts, setTargetPort } from "../network/endpoints.js";
-import { findDatabaseImage } from "../rules/database-images.js";
-import { HANDLERS, PROBES } from "../rules/ports.js";
-import { declaredPorts, selectorOf } from "../rules/services.js";
-import { podSpecField, templateOf, topWorkloadOf } from "../workloads.js";
-import type { InspectedContainer } from "./advice.js";
+import { declaredPorts, selectorOf } from "../objects/services.js";
+import { podSpecField, templateOf, topWorkloadOf } from "../objects/workloads.js";
 import { describeIgnoredListeners } from "./ignored-settings.js";
-import { changePodSpec } from "./spec-change.js";
 
 /** The mistake may as well be in the server's configuration. */
 const unlessServed = (port: number, change: Fix): Fix => ifSo(say`unless the server should use port ${port}`, change);

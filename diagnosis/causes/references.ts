@@ -4,17 +4,17 @@ import type { Pod } from "../../client/api.js";
 import type { ControllerDecision } from "../../client/explanations/journal.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { USAGE } from "../../client/explanations/usage.js";
-import { causeIdOf } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
-import { formatList, formatObject } from "../finding.js";
-import { fixPodReference } from "../references/fixes.js";
+import type { Advice } from "../findings/advice.js";
+import { causeIdOf } from "../findings/cause-id.js";
+import { formatList, formatObject } from "../findings/finding.js";
+import { fixPodReference } from "../fixes/references.js";
+import { withStuckRevision } from "../fixes/spec-change.js";
+import { type CheckSubject, subjectOf, templateOf, WORKLOADS } from "../objects/workloads.js";
 import { locate, resolveName } from "../references/names.js";
 import { podReferences } from "../references/table.js";
 import { type ClaimStorage, storageOf } from "../storage/record.js";
 import { adviseOnMissingClaim } from "../storage/unbound.js";
-import { type CheckSubject, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
-import type { Advice } from "./advice.js";
-import { withStuckRevision } from "./spec-change.js";
 
 const describeSecretRemedy = (context: CheckContext, subject: CheckSubject): Phrase =>
   templateOf(subject)?.spec?.containers.some(({ image = "" }) => context.isMapped(image))

@@ -4,16 +4,18 @@ import { advise, deleting, type Fix, type Phrase, say } from "../../client/expla
 import { parseTime } from "../../client/helpers/time.js";
 import { isSameTarget } from "../../kubelet/containers/drivers/refusals.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
-import { nameOf } from "../cause-id.js";
+import type { InspectedContainer } from "../containers/inspected.js";
 import type { CheckContext } from "../context.js";
-import { ifSo } from "../fix-steps.js";
-import { isRealContainer } from "../real-containers.js";
-import { describeAttempts } from "../refusals/history.js";
-import { type ExplainedRefusal, explainRefusal, isUnreachable } from "../refusals/index.js";
-import { helmHooksOf, topWorkloadOf } from "../workloads.js";
-import type { Advice, InspectedContainer } from "./advice.js";
+import { isRealContainer } from "../evidence/real-containers.js";
+import type { Advice } from "../findings/advice.js";
+import { nameOf } from "../findings/cause-id.js";
+import { ifSo } from "../findings/fix-steps.js";
+import { adviseOnStuckRevision, changePodSpec } from "../fixes/spec-change.js";
+import { helmHooksOf, topWorkloadOf } from "../objects/workloads.js";
+import { describeAttempts } from "../records/attempts.js";
+import type { ExplainedRefusal } from "../refusals/explained.js";
+import { explainRefusal, isUnreachable } from "../refusals/index.js";
 import { adviseOnProbeCommand } from "./probe-ports.js";
-import { adviseOnStuckRevision, changePodSpec } from "./spec-change.js";
 
 const MAX_OTHER_REFUSALS = 2;
 

@@ -16,17 +16,17 @@ import type { Refusal, Shortfall } from "../../client/explanations/refusals.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import type { Informers } from "../../client/index.js";
 import { formatNameList } from "../../controllers/runtime/explanations.js";
-import { nameOf } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
-import { either } from "../fix-steps.js";
-import { adviseOnSinglePodClaim } from "../storage/attachments.js";
+import type { Advice } from "../findings/advice.js";
+import { nameOf } from "../findings/cause-id.js";
+import { either } from "../findings/fix-steps.js";
+import { restoreNode } from "../fixes/nodes.js";
+import { withStuckRevision } from "../fixes/spec-change.js";
+import { type CheckSubject, podsOf, topWorkloadOf } from "../objects/workloads.js";
 import { adviseOnPlacement, describeTie } from "../storage/placement.js";
 import { storageOf } from "../storage/record.js";
-import { type CheckSubject, podsOf, topWorkloadOf } from "../workloads.js";
-import type { Advice } from "./advice.js";
+import { adviseOnSinglePodClaim } from "./attachments.js";
 import { addNodes, addSelectedNode } from "./new-nodes.js";
-import { restoreNode } from "./nodes.js";
-import { withStuckRevision } from "./spec-change.js";
 
 const MAX_LISTED = 3;
 

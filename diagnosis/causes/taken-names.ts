@@ -7,11 +7,11 @@ import type { ControllerDecision } from "../../client/explanations/journal.js";
 import { say } from "../../client/explanations/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import type { Informers } from "../../client/index.js";
-import { nameOf } from "../cause-id.js";
-import { formatList, formatObject } from "../finding.js";
+import type { Advice } from "../findings/advice.js";
+import { nameOf } from "../findings/cause-id.js";
+import { formatList, formatObject } from "../findings/finding.js";
 import { keysOf } from "../network/policies.js";
-import { findClaim } from "../storage/lookup.js";
-import type { Advice } from "./advice.js";
+import { findClaim } from "../objects/volumes.js";
 
 /** Returns undefined if the controller's next try should succeed: the pod is gone, is about to go, or can be adopted. */
 export function adviseOnTakenName(informers: Informers, reason: ControllerDecision): Advice | undefined {

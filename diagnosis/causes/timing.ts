@@ -2,7 +2,7 @@
 import type { ContainerStateTerminated, Probe } from "../../api/kinds/schema/api/core.v1.js";
 import { incidental, type Phrase, say } from "../../client/explanations/phrase.js";
 import { parseTime } from "../../client/helpers/time.js";
-import { formatTimeSpan } from "../sentence.js";
+import { formatTimeSpan } from "../findings/sentence.js";
 
 /** `withCode` is for a cause that does not have the exit code. Only a run of some length tells the reader anything. */
 export function describeRunTime(exit: ContainerStateTerminated, withCode = false): Phrase[] {

@@ -4,8 +4,9 @@
  */
 import type { ContainerStateTerminated } from "../../api/kinds/schema/api/core.v1.js";
 import { say, verbatim } from "../../client/explanations/phrase.js";
-import { nameOf } from "../cause-id.js";
-import type { Advice, InspectedContainer } from "./advice.js";
+import type { InspectedContainer } from "../containers/inspected.js";
+import type { Advice } from "../findings/advice.js";
+import { nameOf } from "../findings/cause-id.js";
 
 const PREFIX = "mockube fails this container instead of assuming its result: ";
 const MESSAGE = new RegExp(`^${PREFIX}(.+)\\. (For a real result, .+)$`);

@@ -11,11 +11,11 @@ import { advise, inEnglish, say } from "../../client/explanations/phrase.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import type { CheckContext } from "../context.js";
-import { formatObject, formatTarget } from "../finding.js";
+import type { Advice } from "../findings/advice.js";
+import { formatObject, formatTarget } from "../findings/finding.js";
+import { selectedPods, selectorOf } from "../objects/services.js";
+import { ownerOf, subjectOf, templateOf, WORKLOADS } from "../objects/workloads.js";
 import { select } from "../references/selectors.js";
-import { selectedPods, selectorOf } from "../rules/services.js";
-import { ownerOf, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
-import type { Advice } from "./advice.js";
 
 const CONFIGURATION_KINDS = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
 

@@ -1,10 +1,10 @@
 /** Relates the keys of an app without a claim to the volumes of the servers in which it stores its data. */
 import { type Pod, SERVICES } from "../../client/api.js";
+import { type DataCredential, isKey } from "../containers/credentials.js";
+import { settingsOf } from "../containers/settings.js";
 import type { CheckContext } from "../context.js";
-import { settingsOf } from "../settings.js";
-import { topWorkloadOf } from "../workloads.js";
-import { type DataCredential, isKey } from "./credentials.js";
-import type { ClientKey, VolumeRecord } from "./records.js";
+import { topWorkloadOf } from "../objects/workloads.js";
+import type { ClientKey, VolumeRecord } from "../records/volumes/records.js";
 
 const MAX_CLIENT_KEYS = 32;
 

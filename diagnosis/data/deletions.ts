@@ -4,16 +4,16 @@ import type { ApiObject, OwnerReference, PersistentVolumeClaim } from "../../cli
 import { refOf } from "../../client/explanations/journal.js";
 import type { Informers } from "../../client/index.js";
 import type { CheckContext } from "../context.js";
+import { timeOf } from "../objects/fields.js";
 import {
   findReleaseOfHook,
   type HelmInstallation,
   includesObject,
   installationOf,
   listRevisions,
-} from "../helm-records.js";
-import { timeOf } from "../signs/sign.js";
-import { podsOf, templateOf } from "../workloads.js";
-import type { ClaimDeletion, MountRecord, VolumeRecord } from "./records.js";
+} from "../objects/helm-records.js";
+import { podsOf, templateOf } from "../objects/workloads.js";
+import type { ClaimDeletion, MountRecord, VolumeRecord } from "../records/volumes/records.js";
 import { findSuccessor, findWorkload, listControllers, wasScaledDown } from "./successors.js";
 
 /** A tool that prunes does so right after it has applied the new objects. */

@@ -1,15 +1,22 @@
-/** Says what to do about data that a workload no longer finds, and about changed passwords. */
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, editingManifests, type Fix, joinPhrases, rollingOut, say } from "../../client/explanations/phrase.js";
-import { formatList, formatObject } from "../finding.js";
-import { either, inSteps } from "../fix-steps.js";
-import { IGNORE_WARNINGS } from "../ignored.js";
+/** Says what to do about data that a workload no longer finds. */
+import {
+  advise,
+  editingManifests,
+  type Fix,
+  joinPhrases,
+  type NamedObject,
+  rollingOut,
+  say,
+} from "../../client/explanations/phrase.js";
+import { describeMount, showsSameFiles } from "../containers/claim-mounts.js";
+import { formatList, formatObject } from "../findings/finding.js";
+import { either, inSteps } from "../findings/fix-steps.js";
+import { IGNORE_WARNINGS } from "../findings/ignored.js";
+import { claimRefOf, findClaim } from "../objects/volumes.js";
+import { templateOf } from "../objects/workloads.js";
 import { findSnapshotOf } from "../storage/data-sources.js";
-import { claimRefOf, findClaim } from "../storage/lookup.js";
-import { followRecipe, rebindVolume, startEmpty } from "../storage/recipes.js";
-import { templateOf } from "../workloads.js";
+import { followRecipe, rebindVolume } from "../storage/recipes.js";
 import { isOnOtherNode, isRenamed, type LeftData } from "./left-behind.js";
-import { describeMount, showsSameFiles } from "./mounts.js";
 import type { DataScope } from "./scope.js";
 
 interface ReportedAs {
@@ -69,20 +76,4 @@ export function adviseOnLeftData(scope: DataScope, group: readonly LeftData[], f
   if (storage.claim) return restoreMount(group);
   const rebind = rebindVolume([], false);
   return volume.droppedBy || stillNamesClaim(first) ? rebind : inSteps([rebind, restoreMount(group)]);
-}
-
-const replacePods = (workload: NamedObject): Fix => rollingOut(workload, advise`let new pods read the Secret`);
-
-export const adviseOnCorrectedPassword = (workload: NamedObject): Fix =>
-  inSteps([
-    advise`if a program has stored the old value, which ended with a newline, change the value there too`,
-    replacePods(workload),
-  ]);
-
-export function adviseOnChangedPassword(workload: NamedObject, secret: string, left: readonly NamedObject[] = []): Fix {
-  const restore = advise`put the value of the earlier installation into Secret ${secret}, and let new pods read it`;
-  if (left.length > 0) return either(rollingOut(workload, restore), startEmpty(left));
-  const revert = advise`put the old value back into Secret ${secret}, and keep upgrades from generating it again`;
-  const adopt = advise`change the value in the stored data too, if the change is meant`;
-  return inSteps([either(revert, adopt), replacePods(workload)]);
 }

@@ -3,10 +3,10 @@
 import { NAMESPACES } from "../../client/api.js";
 import { say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
-import { formatObject, type RawFinding } from "../finding.js";
-import { IGNORE_WARNINGS, ignoredCodesOf, isIgnored } from "../ignored.js";
-import { isSilenced } from "../inspect.js";
-import { findClaim } from "../storage/lookup.js";
+import { formatObject, type RawFinding } from "../findings/finding.js";
+import { IGNORE_WARNINGS, ignoredCodesOf, isIgnored } from "../findings/ignored.js";
+import { findClaim } from "../objects/volumes.js";
+import { isSilenced } from "../rules/index.js";
 import { describeLoss, type FindingAddress, reportLeftData } from "./findings.js";
 import { findLeftData } from "./left-behind.js";
 import { findChangedPasswords } from "./passwords.js";

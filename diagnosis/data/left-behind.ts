@@ -7,10 +7,6 @@ import { isSameObject } from "../../client/explanations/journal.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { isOrdinalInRange, podName, replicasOf, startOrdinal } from "../../controllers/statefulset/identity.js";
-import { findRemoval, isSameInstallation } from "../helm-records.js";
-import { timeOf } from "../signs/sign.js";
-import { findBoundClaim, findClaim, findNamedVolume } from "../storage/lookup.js";
-import { type CheckSubject, podsOf, topWorkloadOf } from "../workloads.js";
 import {
   type ClaimMount,
   compareMount,
@@ -18,9 +14,14 @@ import {
   listClaimMounts,
   type MountComparison,
   showsSameFiles,
-} from "./mounts.js";
-import { listPodsUsing, type MountRecord, specDigestOf, type VolumeRecord } from "./records.js";
-import { configOfPod, type DataScope, listVolumeUsers, readStorageState, type StorageState } from "./scope.js";
+} from "../containers/claim-mounts.js";
+import { timeOf } from "../objects/fields.js";
+import { findRemoval, isSameInstallation } from "../objects/helm-records.js";
+import { findBoundClaim, findClaim, findNamedVolume } from "../objects/volumes.js";
+import { type CheckSubject, podsOf, topWorkloadOf } from "../objects/workloads.js";
+import { listPodsUsing, type MountRecord, specDigestOf, type VolumeRecord } from "../records/volumes/records.js";
+import { configOfPod } from "../storage/forecast.js";
+import { type DataScope, listVolumeUsers, readStorageState, type StorageState } from "./scope.js";
 import { findSuccessor, type Succession, wasScaledDown } from "./successors.js";
 
 /** One workload's former view of a volume. */

@@ -5,20 +5,26 @@ import type { NamedObject } from "../../client/explanations/phrase.js";
 import { say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
-import { causeIdOf } from "../cause-id.js";
-import { objectRef } from "../causes/advice.js";
+import {
+  type DataCredential,
+  digestOf,
+  isCorrection,
+  isEncryptionKey,
+  listCredentials,
+} from "../containers/credentials.js";
+import { findDatabaseImage } from "../containers/database-images.js";
+import { currentConfig, environmentOf, readEntries } from "../containers/settings.js";
 import type { CheckContext } from "../context.js";
-import { formatList, formatObject, keyOfObject, type RawFinding } from "../finding.js";
-import { isSameInstallation, listRevisionsOf, releaseNameOf } from "../helm-records.js";
-import { findDatabaseImage } from "../rules/database-images.js";
+import { objectRef } from "../findings/advice.js";
+import { causeIdOf } from "../findings/cause-id.js";
+import { formatList, formatObject, keyOfObject, type RawFinding } from "../findings/finding.js";
+import { adviseOnChangedPassword, adviseOnCorrectedPassword } from "../fixes/passwords.js";
+import { timeOf } from "../objects/fields.js";
+import { isSameInstallation, listRevisionsOf, releaseNameOf } from "../objects/helm-records.js";
+import { findClaim } from "../objects/volumes.js";
+import { type CheckSubject, podsOf, topWorkloadOf } from "../objects/workloads.js";
+import type { HookRecord, VolumeRecord } from "../records/volumes/records.js";
 import { listStaleKeys } from "../rules/stale-secrets.js";
-import { currentConfig, environmentOf, readEntries } from "../settings.js";
-import { timeOf } from "../signs/sign.js";
-import { findClaim } from "../storage/lookup.js";
-import { type CheckSubject, podsOf, topWorkloadOf } from "../workloads.js";
-import { type DataCredential, digestOf, isCorrection, isEncryptionKey, listCredentials } from "./credentials.js";
-import { adviseOnChangedPassword, adviseOnCorrectedPassword } from "./fixes.js";
-import type { HookRecord, VolumeRecord } from "./records.js";
 import { type DataScope, listVolumeUsers } from "./scope.js";
 import { findWorkload } from "./successors.js";
 

@@ -3,14 +3,12 @@
 import { groupBy } from "../../api/machinery/lists.js";
 import type { PersistentVolume, Pod } from "../../client/api.js";
 import type { Informers } from "../../client/index.js";
-import type { ConfigLookup } from "../../kubelet/pod/start-inputs.js";
 import type { CheckContext } from "../context.js";
-import { currentConfig } from "../settings.js";
+import { findBoundVolume, findNamedVolume, findVolume, listClaims } from "../objects/volumes.js";
+import type { CheckSubject } from "../objects/workloads.js";
+import { storageIdOf } from "../records/volumes/identity.js";
+import { listPodsUsing, type VolumeRecord } from "../records/volumes/records.js";
 import { fateOf, type VolumeFate } from "../storage/fate.js";
-import { findBoundVolume, findNamedVolume, findVolume, listClaims } from "../storage/lookup.js";
-import type { CheckSubject } from "../workloads.js";
-import { storageIdOf } from "./identity.js";
-import { listPodsUsing, type VolumeRecord } from "./records.js";
 import { listControllers } from "./successors.js";
 
 export interface DataScope {
@@ -40,16 +38,6 @@ export function createScope(context: CheckContext, namespace: string, volumes: D
 /** Lists the pods that use a volume now, under whichever claim it is bound to. */
 export const listVolumeUsers = ({ informers, namespace, claimsOn }: DataScope, id: string): Pod[] =>
   claimsOn(id).flatMap((claim) => listPodsUsing(informers, namespace, claim));
-
-/** Finds ConfigMaps and Secrets as a pod's running containers have read them, because later changes have no effect yet. */
-export function configOfPod(
-  { informers, configAtStart }: Pick<CheckContext, "informers" | "configAtStart">,
-  { metadata, spec }: Pod,
-): ConfigLookup {
-  const current = currentConfig(informers, metadata.namespace);
-  const atStart = spec.containers.map(({ name }) => configAtStart(metadata.uid ?? "", name));
-  return (kind, name) => atStart.map((find) => find?.(kind, name)).find(Boolean) ?? current(kind, name);
-}
 
 export interface StorageState {
   readonly files: VolumeFate;

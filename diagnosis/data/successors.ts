@@ -4,12 +4,18 @@ import { isKind } from "../../api/kinds/conventions.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import type { Informers } from "../../client/index.js";
 import { isOrdinalInRange, replicasOf, startOrdinal } from "../../controllers/statefulset/identity.js";
-import { findRemoval, type HelmRevision, includesObject, isSameInstallation, releaseNameOf } from "../helm-records.js";
-import { timeOf } from "../signs/sign.js";
+import { toAbsolute } from "../containers/claim-mounts.js";
+import { timeOf } from "../objects/fields.js";
+import {
+  findRemoval,
+  type HelmRevision,
+  includesObject,
+  isSameInstallation,
+  releaseNameOf,
+} from "../objects/helm-records.js";
+import { type CheckSubject, ownerOf, subjectOf, templateOf, WORKLOADS } from "../objects/workloads.js";
+import { type MountRecord, type MountUser, programOf, type VolumeRecord } from "../records/volumes/records.js";
 import { findSubject } from "../storage/stakes.js";
-import { type CheckSubject, ownerOf, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
-import { toAbsolute } from "./mounts.js";
-import { type MountRecord, type MountUser, programOf, type VolumeRecord } from "./records.js";
 
 export interface Succession {
   /** Absent if an upgrade has removed the workload, and added nothing like it. */

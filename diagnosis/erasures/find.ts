@@ -9,14 +9,15 @@ import { explainAutoscaler } from "../../controllers/horizontalpodautoscaler/exp
 import type { Autoscaler } from "../../controllers/horizontalpodautoscaler/plan.js";
 import { AUTOSCALERS } from "../../controllers/horizontalpodautoscaler/reconcile.js";
 import { replicasOf, startOrdinal } from "../../controllers/statefulset/identity.js";
-import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
-import { formatObject, nameClaims } from "../finding.js";
+import { nameFrom } from "../findings/cause-id.js";
+import { formatObject, nameClaims } from "../findings/finding.js";
+import { claimRefOf, listClaims, listTemplateClaims, listVolumesByIndex } from "../objects/volumes.js";
+import type { CheckSubject } from "../objects/workloads.js";
 import { listCustom } from "../references/custom-kinds.js";
 import { readinessOf } from "../rules/readiness.js";
 import { adviseOnDeletion, describeFate, type StorageAdvice } from "../storage/bound.js";
 import { fateOf, listDoomedVolumes } from "../storage/fate.js";
-import { claimRefOf, listClaims, listTemplateClaims, listVolumesByIndex } from "../storage/lookup.js";
 import { protectVolumes } from "../storage/recipes.js";
 import { isRetained, storageOf } from "../storage/record.js";
 import {
@@ -31,7 +32,6 @@ import {
 } from "../storage/stakes.js";
 import { adviseOnDoomedVolume } from "../storage/unbound.js";
 import { findRecord } from "../storage/users.js";
-import type { CheckSubject } from "../workloads.js";
 import { listHelmDeletions } from "./helm.js";
 
 export interface Erasure extends StorageAdvice {

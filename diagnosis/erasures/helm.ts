@@ -1,10 +1,9 @@
 /** Foresees what Helm deletes once a command that is waiting goes on, or an upgrade that has failed succeeds. */
 import { storedKind } from "../../api/kinds/kind.js";
 import { refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { type Phrase, say } from "../../client/explanations/phrase.js";
-import { nameFrom } from "../cause-id.js";
+import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
+import { nameFrom } from "../findings/cause-id.js";
 import {
   type HelmRevision,
   isKeptByUpgrade,
@@ -12,8 +11,8 @@ import {
   listRecords,
   listRevisions,
   type ReleaseObject,
-} from "../helm-records.js";
-import { type CheckSubject, subjectOf } from "../workloads.js";
+} from "../objects/helm-records.js";
+import { type CheckSubject, subjectOf } from "../objects/workloads.js";
 
 interface DeletedObject {
   readonly subject: CheckSubject;

@@ -7,22 +7,16 @@ import { isSameObject } from "../../client/explanations/journal.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
-import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
 import { explainDoomedData } from "../data/index.js";
-import { nameClaims, type RawFinding } from "../finding.js";
-import { ignoredCodesOf, isIgnored } from "../ignored.js";
-import { isSilenced } from "../inspect.js";
+import { nameFrom } from "../findings/cause-id.js";
+import { nameClaims, type RawFinding } from "../findings/finding.js";
+import { ignoredCodesOf, isIgnored } from "../findings/ignored.js";
+import { topWorkloadOf } from "../objects/workloads.js";
+import { isSilenced } from "../rules/index.js";
 import { protectVolumes } from "../storage/recipes.js";
 import { storageOf } from "../storage/record.js";
-import { topWorkloadOf } from "../workloads.js";
 import { type Erasure, findErasures } from "./find.js";
-
-export interface ErasureWarning {
-  readonly finding: RawFinding;
-  /** The namespaces whose answers have the warning. */
-  readonly namespaces: ReadonlySet<string>;
-}
 
 const MAX_FACTS = 6;
 /** An answer about one object has room for this many warnings, and for one more that names the other claims. */

@@ -11,8 +11,8 @@ import { KOREAN_REFERENCES } from "./references.js";
 import { KOREAN_REFUSALS } from "./refusals.js";
 import { KOREAN_SCHEDULING } from "./scheduling.js";
 import { KOREAN_SENTENCES } from "./sentences.js";
-import { KOREAN_SIGNS } from "./signs.js";
 import { KOREAN_STORAGE } from "./storage.js";
+import { KOREAN_SYMPTOMS } from "./symptoms.js";
 import { KOREAN_UPDATES } from "./updates.js";
 import { KOREAN_VOLUMES } from "./volumes.js";
 import { KOREAN_WORKLOADS } from "./workloads.js";
@@ -36,7 +36,7 @@ export const KOREAN: Readonly<Record<string, string>> = {
   ...KOREAN_REFUSALS,
   ...KOREAN_SCHEDULING,
   ...KOREAN_SENTENCES,
-  ...KOREAN_SIGNS,
+  ...KOREAN_SYMPTOMS,
   ...KOREAN_STORAGE,
   ...KOREAN_UPDATES,
   ...KOREAN_VOLUMES,

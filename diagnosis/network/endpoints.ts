@@ -7,19 +7,18 @@ import type { ContainerPort, Service, ServicePort } from "../../api/kinds/schema
 import { ENDPOINT_SLICES, PODS, type Pod } from "../../client/api.js";
 import { formatPatch, kubectl, kubectlPatch } from "../../client/explanations/commands.js";
 import { type DecisionStatement, refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, type Fix, incidental, type Phrase, type PhraseValue, say } from "../../client/explanations/phrase.js";
+import { advise, type Fix, incidental, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import { SERVICE_NAME_LABEL } from "../../controllers/endpointslice/slices.js";
 import { explainUnavailablePods } from "../../controllers/runtime/explanations.js";
 import type { Place } from "../../simulation/container/index.js";
 import { isLoopback } from "../../simulation/kernel/loopback.js";
 import { explainAbsentAddon } from "../built-ins/absent-addons.js";
-import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
-import { formatList, formatObject } from "../finding.js";
-import { ifSo } from "../fix-steps.js";
-import { declaredPorts, type LabelValues, selectedPods, selectorOf } from "../rules/services.js";
+import { nameFrom } from "../findings/cause-id.js";
+import { formatList, formatObject } from "../findings/finding.js";
+import { ifSo } from "../findings/fix-steps.js";
+import { declaredPorts, type LabelValues, selectedPods, selectorOf } from "../objects/services.js";
 import {
   type CheckSubject,
   containerStatusesOf,
@@ -27,7 +26,7 @@ import {
   templateOf,
   topWorkloadOf,
   WORKLOADS,
-} from "../workloads.js";
+} from "../objects/workloads.js";
 
 /** The cluster, and the pod whose attempt has failed. `secretLabel` starts its host name, if that is from a Secret. */
 export type Inquiry = CheckContext & { readonly pod: Pod; readonly secretLabel?: string | undefined };
@@ -241,17 +240,3 @@ export function explainService(context: CheckContext, service: Service): Decisio
   const pods = selectedPods(context.informers, metadata.namespace, spec.selector);
   return [{ ...common, because, waitsFor: [causedBy], ...(pods.length > 0 && explainUnavailablePods(pods, 0)) }];
 }
-
-export const formatSockets = (sockets: readonly Place[]): string =>
-  formatList(sockets.map(({ address, port }) => (isLoopback(address) ? `localhost:${port}` : port)));
-
-export function describeClosedPort(pod: PhraseValue, port: number, open: readonly Place[] | undefined): Phrase {
-  if (!open) return say`${pod} refused the connection to port ${port}`;
-  const ports = formatSockets(open);
-  return ports
-    ? say`${pod} does not listen on port ${port}, only on ${ports}`
-    : say`${pod} does not listen on any port`;
-}
-
-export const isClosed = (port: number, open: readonly Place[]): boolean =>
-  open.every((socket) => socket.port !== port || isLoopback(socket.address));

@@ -9,18 +9,17 @@ import { servicesAt } from "../../kubelet/kube-proxy/index.js";
 import { createAddressIndex } from "../../kubelet/network/address-owners.js";
 import type { NetworkFailure } from "../../kubelet/pod/refusals.js";
 import type { NetworkRefusal } from "../../simulation/container/index.js";
-import { findServiceLinks } from "../causes/injected.js";
-import { formatList } from "../finding.js";
-import { describeRealSockets } from "../real-containers.js";
-import { declaredPorts, selectedPods, selectorOf } from "../rules/services.js";
-import { maskHost } from "../secret-masking.js";
-import { topWorkloadOf } from "../workloads.js";
+import { maskHost } from "../containers/secret-masking.js";
+import { findServiceLinks } from "../evidence/injected.js";
+import { describeRealSockets } from "../evidence/real-containers.js";
+import { describeClosedPort, isClosed } from "../evidence/sockets.js";
+import { formatList } from "../findings/finding.js";
+import { declaredPorts, selectedPods, selectorOf } from "../objects/services.js";
+import { topWorkloadOf } from "../objects/workloads.js";
 import {
   blame,
-  describeClosedPort,
   explainEndpoints,
   type Inquiry,
-  isClosed,
   type NetworkCause,
   nameFor,
   OVER,

@@ -13,15 +13,15 @@ import { controllerOf } from "../../client/helpers/pod-template.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import { isOrdinalInRange, ordinalOf, parentAndOrdinal, replicasOf } from "../../controllers/statefulset/identity.js";
 import type { NetworkRefusal } from "../../simulation/container/index.js";
-import { explainCorefile } from "../built-ins/corefile.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";
-import { objectRef } from "../causes/advice.js";
-import { formatList } from "../finding.js";
+import { objectRef } from "../findings/advice.js";
+import { formatList } from "../findings/finding.js";
+import { createHeadlessService, setServiceName } from "../fixes/governing-service.js";
+import { describeAliasedAddress, selectedPods, selectorOf } from "../objects/services.js";
+import { isVariantOf } from "../objects/similar-names.js";
+import { subjectOf } from "../objects/workloads.js";
 import { describeCreator } from "../references/creators.js";
-import { findSimilarServices } from "../rules/service-names.js";
-import { describeAliasedAddress, selectedPods, selectorOf } from "../rules/services.js";
-import { isVariantOf } from "../similar-names.js";
-import { subjectOf } from "../workloads.js";
+import { explainCorefile } from "./corefile.js";
 import {
   blame,
   explainEndpoints,
@@ -33,8 +33,8 @@ import {
   nameFor,
   OVER,
 } from "./endpoints.js";
-import { createHeadlessService, setServiceName } from "./governing-service.js";
 import { explainOrderedCreation } from "./ordered-creation.js";
+import { findSimilarServices } from "./similar-services.js";
 import { describeNamedPorts, lacksSrvPort, parseSrvLabels, type SrvQuery } from "./srv.js";
 
 function describeSimilar({ secretLabel }: Inquiry, name: string): Phrase {

@@ -3,8 +3,8 @@ import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { StatefulSet } from "../../client/api.js";
 import { refOf } from "../../client/explanations/journal.js";
 import { say } from "../../client/explanations/phrase.js";
-import { inSteps } from "../fix-steps.js";
-import { listTemplateClaims } from "../storage/lookup.js";
+import { inSteps } from "../findings/fix-steps.js";
+import { listTemplateClaims } from "../objects/volumes.js";
 import { followRecipe } from "../storage/recipes.js";
 import { type Inquiry, type NetworkCause, nameFor, publishUnready } from "./endpoints.js";
 

@@ -20,13 +20,13 @@ import {
   rulesOf,
 } from "../../kubelet/network/policies/plan.js";
 import type { PolicyRefusal, Protocol } from "../../simulation/container/index.js";
-import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
-import { formatList } from "../finding.js";
+import { nameFrom } from "../findings/cause-id.js";
+import { formatList } from "../findings/finding.js";
+import type { SearchContext } from "../objects/similar-names.js";
+import { subjectOf } from "../objects/workloads.js";
 import { resolveSelector } from "../references/selectors.js";
 import { referencesOf } from "../references/table.js";
-import type { SearchContext } from "../similar-names.js";
-import { subjectOf } from "../workloads.js";
 import { type NetworkCause, pickLabels, type ServiceInquiry } from "./endpoints.js";
 
 const MAX_SHOWN = 3;

@@ -8,10 +8,10 @@ import { podRef } from "../../client/explanations/journal.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { GATEWAY_PROXY, INGRESS_CONTROLLER } from "../../kubelet/network/policies/index.js";
 import type { CheckContext } from "../context.js";
-import { itemsOf } from "../items.js";
+import { itemsOf } from "../objects/fields.js";
+import { selectedPods, selectorOf } from "../objects/services.js";
+import { type CheckSubject, subjectOf } from "../objects/workloads.js";
 import { findCustomResource } from "../references/custom-kinds.js";
-import { selectedPods, selectorOf } from "../rules/services.js";
-import { type CheckSubject, subjectOf } from "../workloads.js";
 
 interface RouteDependencies {
   /** Its Gateways and Services. */

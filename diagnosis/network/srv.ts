@@ -1,8 +1,8 @@
 /** Compares an SRV name, `_PORT._PROTOCOL.SERVICE`, with the ports of Services. */
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
-import { formatList } from "../finding.js";
-import { selectorOf } from "../rules/services.js";
+import { formatList } from "../findings/finding.js";
+import { selectorOf } from "../objects/services.js";
 
 export interface SrvQuery {
   readonly port: string;

@@ -14,7 +14,7 @@ import {
 } from "../../client/helpers/ingress-nginx.js";
 import { FIRST_UNPRIVILEGED_PORT, LOOPBACK } from "../../host/ports/host-ports.js";
 import type { CheckContext } from "../context.js";
-import type { CheckSubject } from "../workloads.js";
+import type { CheckSubject } from "../objects/workloads.js";
 
 interface PublishedUrls {
   readonly urls: readonly string[];

@@ -6,9 +6,9 @@ import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { USAGE } from "../../client/explanations/usage.js";
 import { claimNames, parentAndOrdinal, podName } from "../../controllers/statefulset/identity.js";
 import type { CheckContext } from "../context.js";
-import { formatObject } from "../finding.js";
-import { latestRecords, listRecords, readRelease } from "../helm-records.js";
-import { type CheckSubject, helmHooksOf, ownerOf, subjectOf } from "../workloads.js";
+import { formatObject } from "../findings/finding.js";
+import { latestRecords, listRecords, readRelease } from "../objects/helm-records.js";
+import { type CheckSubject, helmHooksOf, ownerOf, subjectOf } from "../objects/workloads.js";
 import { listCustom } from "./custom-kinds.js";
 
 /** A StatefulSet's claim is named `TEMPLATE-SET-ORDINAL`, and the first two parts may have hyphens of their own. */

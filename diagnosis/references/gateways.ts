@@ -14,13 +14,12 @@ import { NAMESPACES } from "../../client/api.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
-import { formatList } from "../finding.js";
-import { isTypo } from "../similar-names.js";
-import type { CheckSubject } from "../workloads.js";
+import { formatList } from "../findings/finding.js";
+import { isTypo } from "../objects/similar-names.js";
+import type { CheckSubject } from "../objects/workloads.js";
 import { requestsCertificates } from "./creators.js";
 import { listCustom } from "./custom-kinds.js";
-import type { Dangling } from "./names.js";
-import type { NameReference } from "./table.js";
+import type { Dangling, NameReference } from "./reference.js";
 
 function findMissingGrant(
   context: CheckContext,

@@ -11,40 +11,21 @@ import {
   SERVICE_ACCOUNTS,
   SERVICES,
 } from "../../client/api.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
+import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Informer, ResourceRef } from "../../client/index.js";
 import { isOrdinalInRange, parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import type { ConfigObject } from "../../kubelet/pod/start-inputs.js";
 import { explainMissingBuiltIn } from "../built-ins/objects.js";
-import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
-import { formatList } from "../finding.js";
-import { findSimilarNames, isTypo, isVariantOf, rankSimilar } from "../similar-names.js";
-import { findSetsByClaimPrefix } from "../storage/lookup.js";
-import { type CheckSubject, WORKLOADS } from "../workloads.js";
+import { nameFrom } from "../findings/cause-id.js";
+import { formatList } from "../findings/finding.js";
+import { findSimilarNames, isTypo, isVariantOf, rankSimilar } from "../objects/similar-names.js";
+import { findSetsByClaimPrefix } from "../objects/volumes.js";
+import { type CheckSubject, WORKLOADS } from "../objects/workloads.js";
 import { describeCollection } from "./collected.js";
 import { describeCreator } from "./creators.js";
 import { findCustomResource } from "./custom-kinds.js";
-import type { NameReference, Reference } from "./table.js";
-
-/** A reference that leads nowhere. */
-export interface Dangling {
-  readonly message: Phrase;
-  readonly facts: readonly Phrase[];
-  /** `near` if it looks like a mistake, and `similar` if the likeness may be chance. */
-  readonly miss?: "near" | "similar" | undefined;
-  /** The only object, or the most similar key, that a near miss may have been meant to name. */
-  readonly meant?: Pick<NamedObject, "kind" | "name"> | undefined;
-  /** Set if something else is meant to create the object. */
-  readonly hasCreator?: true;
-  /** Set if the object is built in. */
-  readonly fix?: Fix | undefined;
-  /** Replaces the reference's field. */
-  readonly field?: string;
-  /** Set if the object exists, but not this key. */
-  readonly key?: string;
-}
+import type { Dangling, NameReference, Reference } from "./reference.js";
 
 /** A reference is to blame only if its target is absent, nothing resembles it, and nothing is meant to create it. */
 export function locate(reference: Reference, { field = reference.field, miss, key, hasCreator }: Dangling) {

@@ -5,11 +5,10 @@ import { type ApiObject, NAMESPACES, type Pod, SERVICES } from "../../client/api
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { DNS_LABELS } from "../../kubelet/network/policies/index.js";
-import { formatObject } from "../finding.js";
-import { findSimilarNames, isMisspelling, type SearchContext } from "../similar-names.js";
-import { type CheckSubject, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
-import type { Dangling } from "./names.js";
-import type { SelectorReference } from "./table.js";
+import { formatObject } from "../findings/finding.js";
+import { findSimilarNames, isMisspelling, type SearchContext } from "../objects/similar-names.js";
+import { type CheckSubject, subjectOf, templateOf, WORKLOADS } from "../objects/workloads.js";
+import type { Dangling, SelectorReference } from "./reference.js";
 
 type SelectionScope = { readonly kind: "Pod" | "Service" | "Namespace"; readonly namespace: string };
 

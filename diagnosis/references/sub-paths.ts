@@ -4,12 +4,11 @@ import type { Volume, VolumeProjection } from "../../api/kinds/schema/api/core.v
 import { isWithin } from "../../api/machinery/paths.js";
 import { say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
+import { findConfig } from "../containers/settings.js";
 import type { CheckContext } from "../context.js";
-import { formatList } from "../finding.js";
-import { findConfig } from "../settings.js";
-import { rankSimilar } from "../similar-names.js";
-import type { Dangling } from "./names.js";
-import type { SubPathReference } from "./table.js";
+import { formatList } from "../findings/finding.js";
+import { rankSimilar } from "../objects/similar-names.js";
+import type { Dangling, SubPathReference } from "./reference.js";
 
 function sourcesOf({ configMap, secret, projected }: Volume): readonly VolumeProjection[] {
   if (secret) return [{ secret: { ...secret, name: secret.secretName } }];

@@ -1,79 +1,21 @@
 /** Which fields name another object, or select pods and namespaces. The API server accepts most of them unchecked. */
 import type { ValidatingWebhookConfiguration } from "../../api/kinds/schema/api/admissionregistration.v1.js";
-import type { PodSpec, Service, Volume } from "../../api/kinds/schema/api/core.v1.js";
+import type { PodSpec, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
-import type { Ingress, NetworkPolicy, ServiceBackendPort } from "../../api/kinds/schema/api/networking.v1.js";
+import type { Ingress, NetworkPolicy } from "../../api/kinds/schema/api/networking.v1.js";
 import type { RoleBinding } from "../../api/kinds/schema/api/rbac.v1.js";
-import type { ApiObject, PodDisruptionBudget } from "../../client/api.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { type Phrase, say } from "../../client/explanations/phrase.js";
+import type { PodDisruptionBudget } from "../../client/api.js";
+import { type NamedObject, say } from "../../client/explanations/phrase.js";
 import { configReferences, containersWithFields } from "../../client/helpers/config-references.js";
 import type { Autoscaler } from "../../controllers/horizontalpodautoscaler/plan.js";
 import { ROOT_CA_CONFIG_MAP } from "../../kubelet/volume-manager/volumes.js";
-import type { Classification } from "../codes.js";
-import type { CheckContext } from "../context.js";
-import { selectorOf } from "../rules/services.js";
-import { findServiceNames } from "../service-name-scanner.js";
-import { type CheckSubject, podSpecField, templateOf, WORKLOADS } from "../workloads.js";
+import { findServiceNames } from "../containers/service-name-scanner.js";
+import { selectorOf } from "../objects/services.js";
+import { type CheckSubject, podSpecField, templateOf, WORKLOADS } from "../objects/workloads.js";
 import { requestsCertificates } from "./creators.js";
 import type { CustomObject } from "./custom-kinds.js";
 import { ofGateway, ofRoute } from "./gateways.js";
-import type { Dangling } from "./names.js";
-
-/** Without a namespace, it names an object next to the one that has the field, or a cluster-scoped one. */
-export interface NameReference extends NamedObject {
-  readonly field: string;
-  /** The keys that a ConfigMap or Secret must have. */
-  readonly keys?: readonly string[];
-  /** The port that a Service must have. */
-  readonly port?: ServiceBackendPort | undefined;
-  /** Checks anything else that the field needs of an object that exists. */
-  verify?(context: CheckContext, target: ApiObject): Dangling | undefined;
-  /** Reported only if there is a near miss, and only as a note. */
-  readonly isOptional?: boolean;
-  /** What follows if the reference leads nowhere. */
-  readonly effect?: Phrase;
-  /** Default: `DanglingReference`. */
-  readonly reportedAs?: Classification;
-}
-
-export interface SelectorReference {
-  readonly field: string;
-  /** Selects pods in the object's own namespace, or else in those that `namespaces` selects. */
-  readonly pods?: LabelSelector | undefined;
-  readonly namespaces?: LabelSelector | undefined;
-}
-
-/** The Services or pods that a monitor scrapes, or the pods whose ports a NetworkPolicy opens. */
-export interface TargetsReference {
-  readonly field: string;
-  readonly targetKind: "Service" | "Pod";
-  readonly selector: LabelSelector;
-  /** "" stands for all namespaces. */
-  readonly namespaceNames: readonly string[];
-  /** The name or number of a port that one of them must have. */
-  readonly port?: string | number;
-  /** Set if the object is of use without that port, which a chart may have switched off. */
-  readonly hasOtherPorts?: boolean;
-}
-
-/** A port that every pod of a Service must serve. */
-export interface ServedPortReference {
-  readonly field: string;
-  readonly service: Service;
-  readonly targetPort: number;
-}
-
-/** A file that a volume of ConfigMaps and Secrets must have. */
-export interface SubPathReference {
-  readonly field: string;
-  readonly subPath: string;
-  readonly volume: Volume;
-  /** The subPaths of all mounts of the volume. */
-  readonly mountedPaths: readonly string[];
-}
-
-export type Reference = NameReference | SelectorReference | TargetsReference | ServedPortReference | SubPathReference;
+import type { NameReference, Reference, ServedPortReference, SubPathReference, TargetsReference } from "./reference.js";
 
 const named = (
   kind: string,

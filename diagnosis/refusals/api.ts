@@ -9,10 +9,10 @@ import { type Fix, type Phrase, say } from "../../client/explanations/phrase.js"
 import { appliesTo } from "../../server/auth/rbac/resolver.js";
 import type { ApiAttempt } from "../../simulation/container/index.js";
 import { explainDamagedDefaults } from "../built-ins/roles.js";
-import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
-import { formatList } from "../finding.js";
-import { createRole, rebindTo } from "../references/fixes.js";
+import { nameFrom } from "../findings/cause-id.js";
+import { formatList } from "../findings/finding.js";
+import { createRole, rebindTo } from "../fixes/references.js";
 import { findMeant, findObject } from "../references/names.js";
 
 const ACCOUNT = /^system:serviceaccount:([^:]+):(.+)$/;

@@ -3,11 +3,11 @@ import { PODS } from "../../client/api.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { servicesAt } from "../../kubelet/kube-proxy/index.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
-import { causeIdOf, nameFrom } from "../cause-id.js";
-import { containersOf } from "../causes/advice.js";
+import { containersOf } from "../containers/inspected.js";
 import type { CheckContext } from "../context.js";
-import type { CheckSubject } from "../workloads.js";
-import { describeHistory } from "./history.js";
+import { causeIdOf, nameFrom } from "../findings/cause-id.js";
+import type { CheckSubject } from "../objects/workloads.js";
+import { describeRepetitions } from "../records/attempts.js";
 import { explainRefusal } from "./index.js";
 
 const MAX_EXAMINED = 20;
@@ -45,7 +45,7 @@ export function describeClientRefusals(context: CheckContext, { ref, object }: C
     const id = causeIdOf([cause], client.pod);
     if (isOver || byCause.has(id)) continue;
     const name = nameFrom(ref.namespace, client.pod.metadata);
-    byCause.set(id, [say`${describeHistory(context, refusal)}, in pod ${name}: ${cause}`, ...facts]);
+    byCause.set(id, [say`${describeRepetitions(context, refusal)}, in pod ${name}: ${cause}`, ...facts]);
   }
   return [...byCause.values()].slice(0, MAX_SHOWN);
 }

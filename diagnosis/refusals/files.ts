@@ -4,14 +4,14 @@ import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { incidental, type Phrase, say } from "../../client/explanations/phrase.js";
 import { TOKEN_MOUNT } from "../../kubelet/placeholder/ports.js";
 import type { FilePermissions, MissingCapability, Operation } from "../../simulation/container/index.js";
-import { nameFrom } from "../cause-id.js";
-import type { InspectedContainer } from "../causes/advice.js";
+import type { InspectedContainer } from "../containers/inspected.js";
+import { findInnermostMount } from "../containers/server-directory.js";
+import { findConfig } from "../containers/settings.js";
 import type { CheckContext } from "../context.js";
-import { findInnermostMount } from "../data/server-directory.js";
-import { formatList } from "../finding.js";
-import { readLog } from "../log-excerpt.js";
-import { findConfig } from "../settings.js";
-import { findNamedVolume } from "../storage/lookup.js";
+import { readLog } from "../evidence/log-excerpt.js";
+import { nameFrom } from "../findings/cause-id.js";
+import { formatList } from "../findings/finding.js";
+import { findNamedVolume } from "../objects/volumes.js";
 
 export function describeVolumes({ pod, container }: InspectedContainer, home?: string): Phrase[] {
   const own = container.volumeMounts?.filter(({ mountPath }) => mountPath !== TOKEN_MOUNT) ?? [];

@@ -2,12 +2,12 @@
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { claimNameOf } from "../../controllers/volume/api.js";
 import type { RefusalEntry } from "../../kubelet/pod/refusals.js";
-import type { InspectedContainer } from "../causes/advice.js";
+import type { InspectedContainer } from "../containers/inspected.js";
 import type { CheckContext } from "../context.js";
 import { adviseOnFullClaim, describeUsage } from "../storage/full.js";
 import { storageOf } from "../storage/record.js";
+import type { ExplainedRefusal } from "./explained.js";
 import { volumeAt } from "./files.js";
-import type { ExplainedRefusal } from "./index.js";
 
 type FailedFileOperation = Extract<RefusalEntry, { kind: "file" | "save" }>;
 

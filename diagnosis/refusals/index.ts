@@ -1,25 +1,20 @@
 /** Words one entry of a container's record of refusals. These are facts: only ../network knows fixes. */
 import { PODS, splitKey } from "../../client/api.js";
-import { incidental, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
+import { incidental, say, verbatim } from "../../client/explanations/phrase.js";
 import { servicesAt } from "../../kubelet/kube-proxy/index.js";
 import type { OperationFailure, RefusalEntry } from "../../kubelet/pod/refusals.js";
 import type { ContainerName } from "../../simulation/container/index.js";
-import { nameFrom, nameOf } from "../cause-id.js";
-import { containersOf, type InspectedContainer } from "../causes/advice.js";
+import { containersOf, type InspectedContainer } from "../containers/inspected.js";
+import { maskSecrets, maskWords } from "../containers/secret-masking.js";
 import type { CheckContext } from "../context.js";
-import type { NetworkCause } from "../network/endpoints.js";
+import { nameFrom, nameOf } from "../findings/cause-id.js";
 import { explainFailure } from "../network/index.js";
-import { maskSecrets, maskWords } from "../secret-masking.js";
 import { explainApiDenial, type RequestMasks } from "./api.js";
+import type { ExplainedRefusal } from "./explained.js";
 import { describeMissingPage, describeMount, explainCapability, explainFile } from "./files.js";
 import { explainFullClaim, explainFullServer } from "./full-claims.js";
 import { withLockHolder } from "./locks.js";
 import { describeCredentials, describeSharedService } from "./logins.js";
-
-export interface ExplainedRefusal extends Omit<NetworkCause, "because" | "facts"> {
-  readonly cause: Phrase;
-  readonly facts: readonly Phrase[];
-}
 
 function findContainer({ informers }: CheckContext, by: ContainerName | undefined): InspectedContainer | undefined {
   const [namespace = "", name = ""] = by?.pod.split("/") ?? [];

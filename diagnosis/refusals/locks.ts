@@ -4,9 +4,9 @@ import type { Pod } from "../../client/api.js";
 import { say } from "../../client/explanations/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
-import { stopOldPodFirst } from "../causes/spec-change.js";
-import { ownerOf, subjectOf, topWorkloadOf } from "../workloads.js";
-import type { ExplainedRefusal } from "./index.js";
+import { stopOldPodFirst } from "../fixes/spec-change.js";
+import { ownerOf, subjectOf, topWorkloadOf } from "../objects/workloads.js";
+import type { ExplainedRefusal } from "./explained.js";
 
 const revisionOf = (informers: Informers, pod: Pod): number =>
   Number(ownerOf(informers, subjectOf("Pod", pod))?.object.metadata.annotations?.["deployment.kubernetes.io/revision"]);

@@ -2,14 +2,14 @@
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { joinPhrases, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import type { LoginRefusal, LoginVariables } from "../../simulation/container/index.js";
-import { nameFrom, nameOf } from "../cause-id.js";
-import type { InspectedContainer } from "../causes/advice.js";
-import { findUnexpandedVariables } from "../causes/injected.js";
+import type { InspectedContainer } from "../containers/inspected.js";
+import { currentConfig, environmentOf } from "../containers/settings.js";
 import type { CheckContext } from "../context.js";
-import { formatList, formatObject } from "../finding.js";
-import { selectedPods, selectorOf } from "../rules/services.js";
-import { currentConfig, environmentOf } from "../settings.js";
-import { topWorkloadOf } from "../workloads.js";
+import { findUnexpandedVariables } from "../evidence/injected.js";
+import { nameFrom, nameOf } from "../findings/cause-id.js";
+import { formatList, formatObject } from "../findings/finding.js";
+import { selectedPods, selectorOf } from "../objects/services.js";
+import { topWorkloadOf } from "../objects/workloads.js";
 
 const MAX_STRAY_SPACES = 3;
 const MAX_SECRET_VARIABLES = 5;

@@ -2,15 +2,15 @@
 import { SERVICES } from "../../client/api.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { createAddressIndex } from "../../kubelet/network/address-owners.js";
-import { causeIdOf, nameFrom } from "../cause-id.js";
 import type { CheckContext, CheckRule } from "../context.js";
+import { causeIdOf, nameFrom } from "../findings/cause-id.js";
 import { explainEndpoints, type NetworkCause, OVER } from "../network/endpoints.js";
 import { explainClosedPort } from "../network/index.js";
 import { explainDenial } from "../network/policies.js";
 import { findBackendServices, proxyOf } from "../network/routes.js";
-import type { CheckSubject } from "../workloads.js";
-import { describeAttempts, describeHistory, isRepeating, MIN_ATTEMPTS } from "./history.js";
-import type { ProxyConnectionFailure, ProxyRefusal } from "./proxy-record.js";
+import type { CheckSubject } from "../objects/workloads.js";
+import { describeAttempts, describeRepetitions, isRepeating, MIN_ATTEMPTS } from "../records/attempts.js";
+import type { ProxyConnectionFailure, ProxyRefusal } from "../records/proxy-record.js";
 
 const REASONS = {
   noRule: say`no rule matches it`,
@@ -81,4 +81,4 @@ export const checkProxyRefusals: CheckRule = (context, subject) =>
 export const describeProxyRefusals = (context: CheckContext, subject: CheckSubject): Phrase[][] =>
   explainRecord(context, subject)
     .filter(({ isWarning }) => !isWarning)
-    .map(({ refusal, message }) => [say`${describeHistory(context, refusal)}: ${message}`]);
+    .map(({ refusal, message }) => [say`${describeRepetitions(context, refusal)}: ${message}`]);

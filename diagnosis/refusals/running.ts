@@ -8,13 +8,14 @@ import { parseTime } from "../../client/helpers/time.js";
 import { servicesAt } from "../../kubelet/kube-proxy/index.js";
 import { createAddressIndex } from "../../kubelet/network/address-owners.js";
 import type { NetworkFailure, RefusalEntry } from "../../kubelet/pod/refusals.js";
-import { causeIdOf, nameOf } from "../cause-id.js";
-import { containersOf, type InspectedContainer } from "../causes/advice.js";
+import { containersOf, type InspectedContainer } from "../containers/inspected.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { isRealContainer, listensElsewhere } from "../real-containers.js";
-import { type CheckSubject, childrenOf, determinedField, podsOf } from "../workloads.js";
-import { describeAttempts, describeHistory, isRepeating, MIN_ATTEMPTS } from "./history.js";
-import { type ExplainedRefusal, explainRefusal, isUnreachable } from "./index.js";
+import { isRealContainer, listensElsewhere } from "../evidence/real-containers.js";
+import { causeIdOf, nameOf } from "../findings/cause-id.js";
+import { type CheckSubject, childrenOf, determinedField, podsOf } from "../objects/workloads.js";
+import { describeAttempts, describeRepetitions, isRepeating, MIN_ATTEMPTS } from "../records/attempts.js";
+import type { ExplainedRefusal } from "./explained.js";
+import { explainRefusal, isUnreachable } from "./index.js";
 
 /** By this time, Linux has sent the first packet of a connection three times. Source: RFC 6298. */
 const RETRANSMITTED_MS = 3000;
@@ -235,8 +236,8 @@ export function describeRoutineRefusals(context: CheckContext, subject: CheckSub
   return routine.filter(isFirstWithCause).map(({ target, refusal, cause, facts }) => [
     // A real packet does not tell which process has sent it.
     isRealContainer(context, target)
-      ? say`${describeHistory(context, refusal)}, in pod ${nameOf(target.pod)}: ${cause}`
-      : say`${describeHistory(context, refusal)}, in the ${refusal.source} of container ${target.container.name}: ${cause}`,
+      ? say`${describeRepetitions(context, refusal)}, in pod ${nameOf(target.pod)}: ${cause}`
+      : say`${describeRepetitions(context, refusal)}, in the ${refusal.source} of container ${target.container.name}: ${cause}`,
     ...facts,
   ]);
 }

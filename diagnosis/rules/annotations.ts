@@ -4,8 +4,8 @@ import type { PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { ANNOTATION_PREFIX } from "../../kubelet/placeholder/annotations.js";
 import type { CheckRule } from "../context.js";
-import { formatList, type RawFinding } from "../finding.js";
-import { podSpecField, podsOf, templateOf, WORKLOADS } from "../workloads.js";
+import { formatList, type RawFinding } from "../findings/finding.js";
+import { podSpecField, podsOf, templateOf, WORKLOADS } from "../objects/workloads.js";
 import { ANNOTATION_FORMATS } from "./annotation-formats.js";
 
 /** Limits the length of the report for each object. */

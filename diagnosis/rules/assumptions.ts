@@ -14,9 +14,9 @@ import { isAssumedToExist } from "../../kubelet/volume-manager/disk.js";
 import { claimOf, usedVolumes } from "../../kubelet/volume-manager/volumes.js";
 import { computeCapabilities, includesCapability } from "../../simulation/files/capabilities.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { formatList, type RawFinding } from "../finding.js";
-import { findNamedVolume } from "../storage/lookup.js";
-import { containerStatusesOf, isHelmTest, podSpecField, podsOf, topWorkloadOf } from "../workloads.js";
+import { formatList, type RawFinding } from "../findings/finding.js";
+import { findNamedVolume } from "../objects/volumes.js";
+import { containerStatusesOf, isHelmTest, podSpecField, podsOf, topWorkloadOf } from "../objects/workloads.js";
 
 type VolumeSources = Pick<Volume, "hostPath" | "nfs"> & { readonly local?: { readonly path: string } | undefined };
 

@@ -6,14 +6,14 @@ import type { Container, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
 import { isWithin } from "../../api/machinery/paths.js";
 import { advise, type Fix, say } from "../../client/explanations/phrase.js";
 import type { ConfigLookup } from "../../kubelet/pod/start-inputs.js";
-import { changePodSpec, setRecreateStrategy } from "../causes/spec-change.js";
+import { findDatabaseImage } from "../containers/database-images.js";
+import { findDataDirectory, findInnermostMount, normalize, runsServer } from "../containers/server-directory.js";
+import { currentConfig } from "../containers/settings.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { findDataDirectory, findInnermostMount, normalize, runsServer } from "../data/server-directory.js";
-import type { RawFinding } from "../finding.js";
-import { inSteps } from "../fix-steps.js";
-import { currentConfig } from "../settings.js";
-import { type CheckSubject, podSpecField, templateOf, topOf } from "../workloads.js";
-import { findDatabaseImage } from "./database-images.js";
+import type { RawFinding } from "../findings/finding.js";
+import { inSteps } from "../findings/fix-steps.js";
+import { changePodSpec, setRecreateStrategy } from "../fixes/spec-change.js";
+import { type CheckSubject, podSpecField, templateOf, topOf } from "../objects/workloads.js";
 
 /** Chooses the claim's volume that is probably meant for the container's data. */
 function findIntendedClaim(

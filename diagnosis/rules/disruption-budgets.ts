@@ -10,8 +10,8 @@ import { needsControllerScale } from "../../controllers/disruption/plan.js";
 import { scaledValueFromIntOrPercent } from "../../controllers/runtime/int-or-percent.js";
 import { byName, indexBySelector, listByLabels } from "../../controllers/runtime/label-index.js";
 import type { CheckRule } from "../context.js";
-import type { RawFinding } from "../finding.js";
-import { templateOf, topWorkloadOf } from "../workloads.js";
+import type { RawFinding } from "../findings/finding.js";
+import { templateOf, topWorkloadOf } from "../objects/workloads.js";
 
 const selects = ({ spec }: PodDisruptionBudget, labels: Pod["metadata"]["labels"]): boolean =>
   matchesLabelSelector(spec?.selector, labels);

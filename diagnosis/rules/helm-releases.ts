@@ -3,15 +3,14 @@ import { advise, incidental, type Phrase, say, verbatim } from "../../client/exp
 import { withoutDumps } from "../../client/helpers/error-text.js";
 import type { ConfigObject } from "../../kubelet/pod/start-inputs.js";
 import { describeCause, findChains, findRootCauses } from "../causes/index.js";
+import { describeHooks } from "../causes/waiting-hooks.js";
+import { maskValuesOf } from "../containers/secret-masking.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { formatTarget, type RawFinding } from "../finding.js";
-import { type HelmInstallation, listRecords, listRevisions, readRelease, revisionOf } from "../helm-records.js";
-import { maskValuesOf } from "../secret-masking.js";
-import { formatTimeSpan, type PhraseTranslator } from "../sentence.js";
-import { timeOf } from "../signs/sign.js";
-import { conditionsOf } from "../signs/statuses.js";
-import { describeHooks } from "../waiting-hooks.js";
-import { type CheckSubject, findWorkload, podsOf, subjectOf, WORKLOADS } from "../workloads.js";
+import { formatTarget, type RawFinding } from "../findings/finding.js";
+import { formatTimeSpan, type PhraseTranslator } from "../findings/sentence.js";
+import { conditionsOf, timeOf } from "../objects/fields.js";
+import { type HelmInstallation, listRecords, listRevisions, readRelease, revisionOf } from "../objects/helm-records.js";
+import { type CheckSubject, findWorkload, podsOf, subjectOf, WORKLOADS } from "../objects/workloads.js";
 import { readinessOf } from "./readiness.js";
 
 const MAX_DESCRIPTION_LENGTH = 600;

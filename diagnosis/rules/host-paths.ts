@@ -6,8 +6,8 @@ import { hasUserPath } from "../../client/disks/disk-identity.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { claimOf } from "../../kubelet/volume-manager/volumes.js";
 import type { CheckContext } from "../context.js";
-import { findNamedVolume } from "../storage/lookup.js";
-import { type CheckSubject, podsOf, topWorkloadOf } from "../workloads.js";
+import { findNamedVolume } from "../objects/volumes.js";
+import { type CheckSubject, podsOf, topWorkloadOf } from "../objects/workloads.js";
 
 /** Returns the path of a folder on the node that the pod can write to, and that does not tie the pod to the node. */
 function findLoosePath({ informers }: CheckContext, pod: Pod, volume: Volume): string | undefined {

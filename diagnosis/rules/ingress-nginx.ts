@@ -7,7 +7,7 @@ import { type Phrase, say } from "../../client/explanations/phrase.js";
 import * as nginx from "../../client/helpers/ingress-nginx.js";
 import type { Informers } from "../../client/index.js";
 import type { CheckRule } from "../context.js";
-import { formatList, type RawFinding } from "../finding.js";
+import { formatList, type RawFinding } from "../findings/finding.js";
 
 const BY_ROUTE = "diagnosis/ingress-route";
 const BY_APP = "diagnosis/app-name";

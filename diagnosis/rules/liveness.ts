@@ -1,12 +1,12 @@
 /** Finds failing liveness probes. A container stays ready until it is killed, so its status does not show them. */
 
-import { activeContainersOf, type InspectedContainer } from "../causes/advice.js";
 import { adviseOnExit, adviseOnProbe, evidenceOf } from "../causes/containers.js";
 import { withRefusals } from "../causes/refusals.js";
-import { withRollback } from "../causes/spec-change.js";
+import { activeContainersOf, type InspectedContainer } from "../containers/inspected.js";
 import type { CheckContext } from "../context.js";
-import type { RawFinding } from "../finding.js";
-import { type CheckSubject, determinedField, subjectOf } from "../workloads.js";
+import type { RawFinding } from "../findings/finding.js";
+import { withRollback } from "../fixes/spec-change.js";
+import { type CheckSubject, determinedField, subjectOf } from "../objects/workloads.js";
 import { countOwnRestarts, keepsRestarting } from "./restarts.js";
 
 function checkContainer(context: CheckContext, { ref }: CheckSubject, target: InspectedContainer): RawFinding[] {

@@ -1,10 +1,10 @@
 /** Reports the failures that skipping a command has hidden, and that are or may be the user's mistake. */
 import { say } from "../../client/explanations/phrase.js";
 import type { SkipSource } from "../../kubelet/pod/skips.js";
-import type { RawFinding } from "../finding.js";
-import type { MissingScript } from "../missing-scripts.js";
-import type { SkippedContainer } from "../skip-history.js";
-import { podSpecField } from "../workloads.js";
+import type { MissingScript } from "../containers/missing-scripts.js";
+import type { RawFinding } from "../findings/finding.js";
+import { podSpecField } from "../objects/workloads.js";
+import type { SkippedContainer } from "../records/skip-history.js";
 
 /** The field of a container's command, probe or hook. */
 export function sourceField({ workload, field }: SkippedContainer, source: SkipSource): string {

@@ -7,10 +7,10 @@ import type { Secret } from "../../api/kinds/schema/api/core.v1.js";
 import { say } from "../../client/explanations/phrase.js";
 import { configReferences } from "../../client/helpers/config-references.js";
 import { isPlaceholder } from "../../controllers/placeholder-secrets/plan.js";
+import { findConfig } from "../containers/settings.js";
 import type { CheckRule } from "../context.js";
-import { formatList, formatObject } from "../finding.js";
-import { findConfig } from "../settings.js";
-import { subjectOf, templateOf } from "../workloads.js";
+import { formatList, formatObject } from "../findings/finding.js";
+import { subjectOf, templateOf } from "../objects/workloads.js";
 
 export const checkPlaceholder: CheckRule<Secret> = ({ skipHistory }, { ref, object }) => {
   if (!isPlaceholder(object)) return [];

@@ -12,13 +12,15 @@ import { isAddon } from "../../client/helpers/addons.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
+import { HANDLERS, PROBES } from "../containers/inspected.js";
+import { settingsOf, withoutComments } from "../containers/settings.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { formatList, type RawFinding } from "../finding.js";
-import { describeClosedPort, isClosed, reachablePorts, retarget } from "../network/endpoints.js";
-import { settingsOf, withoutComments } from "../settings.js";
-import { isMisspelling } from "../similar-names.js";
-import { type CheckSubject, podSpecField, podsOf, templateOf } from "../workloads.js";
-import { declaredPorts, selectedPodSpecs, selectedPods, selectorOf } from "./services.js";
+import { describeClosedPort, isClosed } from "../evidence/sockets.js";
+import { formatList, type RawFinding } from "../findings/finding.js";
+import { reachablePorts, retarget } from "../network/endpoints.js";
+import { declaredPorts, selectedPodSpecs, selectedPods, selectorOf } from "../objects/services.js";
+import { isMisspelling } from "../objects/similar-names.js";
+import { type CheckSubject, podSpecField, podsOf, templateOf } from "../objects/workloads.js";
 
 const declares = (ports: readonly ContainerPort[], port: string | number, protocol?: string): boolean =>
   ports.some(
@@ -27,8 +29,6 @@ const declares = (ports: readonly ContainerPort[], port: string | number, protoc
       (!protocol || (declared.protocol ?? "TCP") === protocol),
   );
 
-export const PROBES = ["startupProbe", "readinessProbe", "livenessProbe"] as const;
-export const HANDLERS = ["httpGet", "tcpSocket", "grpc"] as const;
 /** The address of another server, such as `postgres://user@db:5432`. Its port says nothing about this pod. */
 const REMOTE_ADDRESS = /(?:\/\/|@)(?!localhost:)[a-z][\w.-]*:\d+/g;
 

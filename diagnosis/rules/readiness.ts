@@ -13,9 +13,9 @@ import { isPodReady } from "../../client/helpers/pod-util.js";
 import { describeCause, describeEffects, findChains, findRootCauses, type RootCause } from "../causes/index.js";
 import { qualifyWait } from "../causes/timers.js";
 import type { CheckContext, CheckRule, WaitVerdict } from "../context.js";
-import type { DecisionChain, PhraseTranslator } from "../sentence.js";
-import { findClaim } from "../storage/lookup.js";
-import { type CheckSubject, childrenOf, determinedField, podsOf, WORKLOADS } from "../workloads.js";
+import type { DecisionChain, PhraseTranslator } from "../findings/sentence.js";
+import { findClaim } from "../objects/volumes.js";
+import { type CheckSubject, childrenOf, determinedField, podsOf, WORKLOADS } from "../objects/workloads.js";
 
 /** Explains a pod of the workload whose Node was deleted. Its status stays Ready until the pod is collected. */
 function findOrphanChains(context: CheckContext, workload: CheckSubject): DecisionChain[] {

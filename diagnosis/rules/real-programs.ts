@@ -3,8 +3,8 @@
 import { inEnglish, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { RealRun } from "../../kubelet/pod/real-runtime.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import type { RawFinding } from "../finding.js";
-import { podsOf } from "../workloads.js";
+import type { RawFinding } from "../findings/finding.js";
+import { podsOf } from "../objects/workloads.js";
 
 function describeRealRun({ ignoredFields, isPrivileged, sysctls }: RealRun): Phrase[] {
   const facts = sysctls

@@ -1,9 +1,9 @@
 /** What `why` says of a Job or an init container that was resumed. Its status shows only one run. */
 import { type Phrase, say } from "../../client/explanations/phrase.js";
-import { containersOf } from "../causes/advice.js";
 import { evidenceOf } from "../causes/containers.js";
+import { containersOf } from "../containers/inspected.js";
 import type { CheckContext } from "../context.js";
-import { type CheckSubject, podsOf } from "../workloads.js";
+import { type CheckSubject, podsOf } from "../objects/workloads.js";
 
 const MAX_CONTAINERS = 3;
 

@@ -2,8 +2,6 @@
 
 import { incidental, say } from "../../client/explanations/phrase.js";
 import { parseTime } from "../../client/helpers/time.js";
-import { nameOf } from "../cause-id.js";
-import { activeContainersOf, containersOf, type InspectedContainer } from "../causes/advice.js";
 import {
   adviseOnExit,
   adviseOnKill,
@@ -14,11 +12,13 @@ import {
   wasEndedOnRequest,
 } from "../causes/containers.js";
 import { withRefusals } from "../causes/refusals.js";
-import { withRollback } from "../causes/spec-change.js";
+import { activeContainersOf, containersOf, type InspectedContainer } from "../containers/inspected.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import type { RawFinding } from "../finding.js";
-import { formatTimeSpan } from "../sentence.js";
-import { type CheckSubject, determinedField, podsOf, subjectOf } from "../workloads.js";
+import { nameOf } from "../findings/cause-id.js";
+import type { RawFinding } from "../findings/finding.js";
+import { formatTimeSpan } from "../findings/sentence.js";
+import { withRollback } from "../fixes/spec-change.js";
+import { type CheckSubject, determinedField, podsOf, subjectOf } from "../objects/workloads.js";
 
 /** If a container runs for this long, the kubelet resets its restart back-off. */
 const BACKOFF_RESET_MS = 600_000;

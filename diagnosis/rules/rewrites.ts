@@ -6,8 +6,8 @@ import type { Ingress } from "../../api/kinds/schema/api/networking.v1.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { ANNOTATION_PREFIX } from "../../client/helpers/ingress-nginx.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { itemsOf } from "../items.js";
-import type { CheckSubject } from "../workloads.js";
+import { itemsOf } from "../objects/fields.js";
+import type { CheckSubject } from "../objects/workloads.js";
 import { isNginx, pathsOf } from "./ingress-nginx.js";
 
 const MAX_SHOWN = 5;

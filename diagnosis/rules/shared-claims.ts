@@ -7,8 +7,8 @@ import { say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { isOrdinalInRange, startOrdinal } from "../../controllers/statefulset/identity.js";
 import type { CheckRule } from "../context.js";
-import type { RawFinding } from "../finding.js";
-import { findClaim, findSetsByClaimPrefix } from "../storage/lookup.js";
+import type { RawFinding } from "../findings/finding.js";
+import { findClaim, findSetsByClaimPrefix } from "../objects/volumes.js";
 
 const templateNamesOf = ({ spec }: StatefulSet): string[] =>
   (spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name ?? "");

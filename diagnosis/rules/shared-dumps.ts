@@ -4,14 +4,14 @@ import type { Pod } from "../../client/api.js";
 import { say } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
-import { causeIdOf } from "../cause-id.js";
+import { findDatabaseImage } from "../containers/database-images.js";
+import { findServerDirectory, normalize } from "../containers/server-directory.js";
+import { currentConfig, settingsOf, withoutComments } from "../containers/settings.js";
 import type { CheckRule } from "../context.js";
-import { findServerDirectory, normalize } from "../data/server-directory.js";
-import { formatList } from "../finding.js";
-import { currentConfig, settingsOf, withoutComments } from "../settings.js";
-import { claimNamesOf, findNamedVolume, podsUsingClaim } from "../storage/lookup.js";
-import { podsOf } from "../workloads.js";
-import { findDatabaseImage } from "./database-images.js";
+import { causeIdOf } from "../findings/cause-id.js";
+import { formatList } from "../findings/finding.js";
+import { claimNamesOf, findNamedVolume, podsUsingClaim } from "../objects/volumes.js";
+import { podsOf } from "../objects/workloads.js";
 
 /** With these settings, a server may have a file of its own, save nothing, or have the same keys as the other server. */
 const HARMLESS_SETTING = /\b(dbfilename|replicaof|slaveof)\b|\bsave\s+(""|''|--|$)/m;

@@ -7,10 +7,10 @@ import { isControllerImage } from "../../client/helpers/ingress-nginx.js";
 import { isPlaceholderSkip } from "../../kubelet/logs/skipped.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
 import { adviseRealImages, type RealImageAdvice } from "../../simulation/images/real-image-advice.js";
-import { containersOf, type InspectedContainer } from "../causes/advice.js";
+import { containersOf, type InspectedContainer } from "../containers/inspected.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { type Finding, formatList, NOT_RUN, type RawFinding } from "../finding.js";
-import { type CheckSubject, podsOf } from "../workloads.js";
+import { type Finding, formatList, NOT_RUN, type RawFinding } from "../findings/finding.js";
+import { type CheckSubject, podsOf } from "../objects/workloads.js";
 
 export function checkUnmatchedRealImages(context: CheckContext): RawFinding[] {
   const { names = [], seen = [] } = context.unmatchedRealImages() ?? {};

@@ -5,13 +5,20 @@ import type { Pod } from "../../client/api.js";
 import { incidental, type Phrase, say } from "../../client/explanations/phrase.js";
 import { incompleteDataOf } from "../../kubelet/logs/skipped.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
+import { findMissingScripts } from "../containers/missing-scripts.js";
+import { maskSecretsInSkip } from "../containers/secret-masking.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { NOT_RUN, type RawFinding } from "../finding.js";
-import { isIgnored } from "../ignored.js";
-import { findMissingScripts } from "../missing-scripts.js";
-import { maskSecretsInSkip } from "../secret-masking.js";
-import type { SkippedContainer } from "../skip-history.js";
-import { type CheckSubject, containerFieldPath, isHelmTest, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
+import { NOT_RUN, type RawFinding } from "../findings/finding.js";
+import { isIgnored } from "../findings/ignored.js";
+import {
+  type CheckSubject,
+  containerFieldPath,
+  isHelmTest,
+  podSpecField,
+  podsOf,
+  WORKLOADS,
+} from "../objects/workloads.js";
+import type { SkippedContainer } from "../records/skip-history.js";
 import { reportOverriddenFailures, sourceField } from "./overridden.js";
 
 function describeSkip({ pod: name, container, skip }: SkippedContainer): Phrase {

@@ -1,16 +1,16 @@
 import { advise, type Fix, say } from "../../client/explanations/phrase.js";
 import type { StalePassword } from "../../simulation/container/index.js";
-import { causeIdOf } from "../cause-id.js";
-import { activeContainersOf, type InspectedContainer } from "../causes/advice.js";
 import { evidenceOf } from "../causes/containers.js";
 import { adviseOnPassword, findRefusedPassword } from "../causes/passwords.js";
+import { digestOf, isCertificateOrHash, isCorrection } from "../containers/credentials.js";
+import { activeContainersOf, type InspectedContainer } from "../containers/inspected.js";
+import { currentConfig, environmentOf, readEntries } from "../containers/settings.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { digestOf, isCertificateOrHash, isCorrection } from "../data/credentials.js";
-import { adviseOnChangedPassword, adviseOnCorrectedPassword } from "../data/fixes.js";
-import { formatList, type RawFinding } from "../finding.js";
-import { either } from "../fix-steps.js";
-import { currentConfig, environmentOf, readEntries } from "../settings.js";
-import { type CheckSubject, podSpecField } from "../workloads.js";
+import { causeIdOf } from "../findings/cause-id.js";
+import { formatList, type RawFinding } from "../findings/finding.js";
+import { either } from "../findings/fix-steps.js";
+import { adviseOnChangedPassword, adviseOnCorrectedPassword } from "../fixes/passwords.js";
+import { type CheckSubject, podSpecField } from "../objects/workloads.js";
 
 interface StaleKey {
   readonly secret: string;

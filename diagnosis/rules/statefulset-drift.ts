@@ -13,12 +13,12 @@ import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { revisionOf } from "../../controllers/statefulset/identity.js";
 import type { CheckRule } from "../context.js";
-import { formatList, type RawFinding } from "../finding.js";
-import { inSteps } from "../fix-steps.js";
+import { formatList, type RawFinding } from "../findings/finding.js";
+import { inSteps } from "../findings/fix-steps.js";
+import { listTemplateClaims, type TemplateClaim } from "../objects/volumes.js";
+import { podsOf, subjectOf } from "../objects/workloads.js";
 import { expandClaims } from "../storage/full.js";
-import { listTemplateClaims, type TemplateClaim } from "../storage/lookup.js";
 import { followRecipe } from "../storage/recipes.js";
-import { podsOf, subjectOf } from "../workloads.js";
 
 interface SmallClaims {
   readonly message: Phrase;

@@ -1,10 +1,10 @@
 import { say } from "../../client/explanations/phrase.js";
-import { activeContainersOf } from "../causes/advice.js";
 import { evidenceOf } from "../causes/containers.js";
+import { activeContainersOf } from "../containers/inspected.js";
+import { findInnermostMount } from "../containers/server-directory.js";
 import type { CheckRule } from "../context.js";
-import { findInnermostMount } from "../data/server-directory.js";
-import type { RawFinding } from "../finding.js";
-import { claimRefOf } from "../storage/lookup.js";
+import type { RawFinding } from "../findings/finding.js";
+import { claimRefOf } from "../objects/volumes.js";
 import { startEmpty } from "../storage/recipes.js";
 
 export const checkUnfinishedScripts: CheckRule = (context, subject) =>

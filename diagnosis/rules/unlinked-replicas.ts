@@ -1,9 +1,9 @@
 import { say } from "../../client/explanations/phrase.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
-import { activeContainersOf } from "../causes/advice.js";
 import { evidenceOf } from "../causes/containers.js";
+import { activeContainersOf } from "../containers/inspected.js";
 import type { CheckRule } from "../context.js";
-import { formatList, type RawFinding } from "../finding.js";
+import { formatList, type RawFinding } from "../findings/finding.js";
 
 /** Reports the MySQL replicas that have no source, in pods where mockube has skipped a step that could have set one. */
 export const checkUnlinkedReplicas: CheckRule = (context, subject) =>

@@ -4,9 +4,9 @@ import { isKind } from "../../api/kinds/conventions.js";
 import { say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import type { CheckRule } from "../context.js";
-import type { RawFinding } from "../finding.js";
-import { findClaim } from "../storage/lookup.js";
-import { podSpecField, templateOf } from "../workloads.js";
+import type { RawFinding } from "../findings/finding.js";
+import { findClaim } from "../objects/volumes.js";
+import { podSpecField, templateOf } from "../objects/workloads.js";
 
 export const checkUnmountedVolumes: CheckRule = ({ informers }, subject) => {
   const { ref, object } = subject;

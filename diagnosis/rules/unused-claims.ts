@@ -2,13 +2,13 @@
 import type { PersistentVolumeClaim } from "../../client/api.js";
 import { say } from "../../client/explanations/phrase.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
+import { findInnermostMount, findServerDirectory } from "../containers/server-directory.js";
+import { currentConfig } from "../containers/settings.js";
 import type { CheckContext, CheckRule } from "../context.js";
-import { findInnermostMount, findServerDirectory } from "../data/server-directory.js";
+import { findSetsByClaimPrefix, listClaimsByIndex } from "../objects/volumes.js";
+import { podSpecField, templateOf } from "../objects/workloads.js";
 import { select } from "../references/selectors.js";
-import { currentConfig } from "../settings.js";
-import { findSetsByClaimPrefix, listClaimsByIndex } from "../storage/lookup.js";
 import { findLastMount } from "../storage/users.js";
-import { podSpecField, templateOf } from "../workloads.js";
 
 /** The workloads after which a claim may be named: `shop-db-data` gives `shop`, `shop-db` and itself. */
 function namesakeKeys({ metadata: { namespace, name = "" } }: PersistentVolumeClaim): string[] {

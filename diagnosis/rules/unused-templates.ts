@@ -3,7 +3,7 @@ import { isKind } from "../../api/kinds/conventions.js";
 import { say } from "../../client/explanations/phrase.js";
 import { findChains } from "../causes/index.js";
 import type { CheckRule } from "../context.js";
-import type { CheckSubject } from "../workloads.js";
+import type { CheckSubject } from "../objects/workloads.js";
 import { readinessOf } from "./readiness.js";
 
 /** Returns the update strategy of a workload that has pods, but none from its current template. */

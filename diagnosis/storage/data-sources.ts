@@ -4,10 +4,10 @@ import type { NamedObject } from "../../client/explanations/phrase.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { dataSourceOf, hasPopulator } from "../../controllers/volume/provisioner/source.js";
 import type { CheckContext } from "../context.js";
-import { formatList } from "../finding.js";
+import { formatList } from "../findings/finding.js";
+import { timeOf } from "../objects/fields.js";
 import { listCustom } from "../references/custom-kinds.js";
 import { findObject, namespacesWith, similarNames } from "../references/names.js";
-import { timeOf } from "../signs/sign.js";
 
 const MAX_SIMILAR = 3;
 

@@ -5,7 +5,7 @@ import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { findDriverModel } from "../../controllers/volume/driver/models.js";
 import type { CheckContext } from "../context.js";
-import { findBoundClaim, listAttachments, listVolumesByIndex } from "./lookup.js";
+import { findBoundClaim, listAttachments, listVolumesByIndex } from "../objects/volumes.js";
 
 /** `doomed` files still exist, so that the reclaim policy Retain would save them. */
 export type VolumeFate = "present" | "doomed" | "erased";

@@ -7,7 +7,7 @@ import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
 import { claimNames, isOrdinalInRange, newPod, ordinalOf } from "../../controllers/statefulset/identity.js";
 import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";
-import type { CheckContext } from "../context.js";
+import type { ConfigLookup } from "../../kubelet/pod/start-inputs.js";
 import {
   type ClaimMount,
   compareMount,
@@ -15,12 +15,12 @@ import {
   listClaimMounts,
   showsSameFiles,
   toAbsolute,
-} from "../data/mounts.js";
-import { configOfPod } from "../data/scope.js";
-import { formatList } from "../finding.js";
-import { currentConfig } from "../settings.js";
-import { type CheckSubject, podsOf, templateOf, topWorkloadOf } from "../workloads.js";
-import { findClaim } from "./lookup.js";
+} from "../containers/claim-mounts.js";
+import { currentConfig } from "../containers/settings.js";
+import type { CheckContext } from "../context.js";
+import { formatList } from "../findings/finding.js";
+import { findClaim } from "../objects/volumes.js";
+import { type CheckSubject, podsOf, templateOf, topWorkloadOf } from "../objects/workloads.js";
 
 type ForecastContext = Pick<CheckContext, "informers" | "configAtStart">;
 
@@ -100,3 +100,13 @@ export const rolloutLosesData = (informers: Informers, workload: CheckSubject): 
   podsOf(informers, workload).some(
     (pod) => forecastReplacement({ informers, configAtStart: () => undefined }, pod).length > 0,
   );
+
+/** Finds ConfigMaps and Secrets as a pod's running containers have read them, because later changes have no effect yet. */
+export function configOfPod(
+  { informers, configAtStart }: Pick<CheckContext, "informers" | "configAtStart">,
+  { metadata, spec }: Pod,
+): ConfigLookup {
+  const current = currentConfig(informers, metadata.namespace);
+  const atStart = spec.containers.map(({ name }) => configAtStart(metadata.uid ?? "", name));
+  return (kind, name) => atStart.map((find) => find?.(kind, name)).find(Boolean) ?? current(kind, name);
+}

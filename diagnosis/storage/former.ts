@@ -2,9 +2,9 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "../../client/api.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
-import type { VolumeRecord } from "../data/records.js";
+import { findBoundClaim, findVolume, listVolumesNaming } from "../objects/volumes.js";
+import type { VolumeRecord } from "../records/volumes/records.js";
 import { fateOf } from "./fate.js";
-import { findBoundClaim, findVolume, listVolumesNaming } from "./lookup.js";
 
 export interface FormerVolume {
   readonly volume: PersistentVolume;

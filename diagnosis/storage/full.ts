@@ -9,8 +9,8 @@ import type { Informers } from "../../client/index.js";
 import { claimClass, migratedDriver, type StorageClass } from "../../controllers/volume/api.js";
 import { findDriverModel } from "../../controllers/volume/driver/models.js";
 import type { CheckContext } from "../context.js";
-import { inSteps } from "../fix-steps.js";
-import { findClass } from "./lookup.js";
+import { inSteps } from "../findings/fix-steps.js";
+import { findClass } from "../objects/volumes.js";
 import type { ClaimStorage, VolumeUsage } from "./record.js";
 
 const UNITS = ["Ki", "Mi", "Gi", "Ti", "Pi"];

@@ -14,14 +14,14 @@ import {
   say,
 } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
-import { nameFrom } from "../cause-id.js";
 import type { CheckContext } from "../context.js";
-import { formatList, keyOfObject, nameClaims } from "../finding.js";
-import { inSteps } from "../fix-steps.js";
-import { podsOf } from "../workloads.js";
+import { nameFrom } from "../findings/cause-id.js";
+import { formatList, keyOfObject, nameClaims } from "../findings/finding.js";
+import { inSteps } from "../findings/fix-steps.js";
+import { claimNamesOf, claimRefOf, listClaims } from "../objects/volumes.js";
+import { podsOf } from "../objects/workloads.js";
 import { listDoomedVolumes } from "./fate.js";
 import { forecastReplacement, forecastTemporaryVolumes } from "./forecast.js";
-import { claimNamesOf, claimRefOf, listClaims } from "./lookup.js";
 import { followRecipe, protectVolumes, rebindVolume, settleDeletedClaim } from "./recipes.js";
 import { storageAbout, storageOf } from "./record.js";
 import { findSubject, listClaimsAtStake, listClaimsEndingWith, listDoomedClaims } from "./stakes.js";

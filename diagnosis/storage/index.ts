@@ -1,11 +1,10 @@
 /** Connects the record of a claim's storage to the chains of reasons. */
 import type { ControllerDecision } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { say } from "../../client/explanations/phrase.js";
-import type { Advice } from "../causes/advice.js";
+import { type NamedObject, say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
+import type { Advice } from "../findings/advice.js";
+import { findVolume } from "../objects/volumes.js";
 import { adviseOnBoundClaim } from "./bound.js";
-import { findVolume } from "./lookup.js";
 import { adviseOnUnusedVolume } from "./near-volumes.js";
 import { storageAbout } from "./record.js";
 import { adviseOnClaim, adviseOnLeftVolume } from "./unbound.js";

@@ -7,10 +7,10 @@ import { type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Refusal, Shortfall } from "../../client/explanations/refusals.js";
 import { claimClass, NO_PROVISIONER, volumeClass } from "../../controllers/volume/api.js";
 import { findMismatches } from "../../controllers/volume/match.js";
-import { nameOf } from "../cause-id.js";
-import type { Advice } from "../causes/advice.js";
 import type { CheckContext } from "../context.js";
-import { findClass, findVolume, listClaims } from "./lookup.js";
+import type { Advice } from "../findings/advice.js";
+import { nameOf } from "../findings/cause-id.js";
+import { findClass, findVolume, listClaims } from "../objects/volumes.js";
 import { placeOf, reachVolume } from "./place.js";
 import type { ClaimStorage } from "./record.js";
 

@@ -6,10 +6,10 @@ import { advise, type Fix } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { claimClass } from "../../controllers/volume/api.js";
 import { requestedStorage } from "../../controllers/volume/match.js";
-import { objectRef } from "../causes/advice.js";
 import type { CheckContext } from "../context.js";
-import { inSteps } from "../fix-steps.js";
-import { findVolume, listVolumesOfClass, listVolumesOnDisk } from "./lookup.js";
+import { objectRef } from "../findings/advice.js";
+import { inSteps } from "../findings/fix-steps.js";
+import { findVolume, listVolumesOfClass, listVolumesOnDisk } from "../objects/volumes.js";
 import type { ClaimStorage } from "./record.js";
 
 export function createFolder({ spec }: PersistentVolume, node: string, namespace: string | undefined): Fix {

@@ -9,9 +9,9 @@ import { advise, type Fix, type Phrase, say } from "../../client/explanations/ph
 import type { Informers } from "../../client/index.js";
 import { volumeFitsNode } from "../../controllers/volume/match.js";
 import type { CheckContext } from "../context.js";
-import { formatList } from "../finding.js";
-import { either } from "../fix-steps.js";
-import { claimRefOf } from "./lookup.js";
+import { formatList } from "../findings/finding.js";
+import { either } from "../findings/fix-steps.js";
+import { claimRefOf } from "../objects/volumes.js";
 import { followRecipe } from "./recipes.js";
 
 export interface Place {

@@ -16,7 +16,6 @@ import {
 import { podHoldsClaim } from "../../controllers/volume/protection/plan.js";
 import { fileSystemOf } from "../../kubelet/volume-manager/mount-settings.js";
 import type { CheckContext } from "../context.js";
-import { type FormerVolume, listFormerVolumes } from "./former.js";
 import {
   claimRefOf,
   findBoundClaim,
@@ -27,7 +26,8 @@ import {
   listVolumesOfClass,
   listVolumesOnDisk,
   podsUsingClaim,
-} from "./lookup.js";
+} from "../objects/volumes.js";
+import { type FormerVolume, listFormerVolumes } from "./former.js";
 import { isPlaceMissing } from "./place.js";
 
 /**

@@ -15,8 +15,15 @@ import type { Informers } from "../../client/index.js";
 import { isOrdinalInRange, ordinalOf } from "../../controllers/statefulset/identity.js";
 import { deletesWhenScaled } from "../../controllers/statefulset/retention.js";
 import type { CheckContext } from "../context.js";
-import { type CheckSubject, podsOf, subjectOf, templateOf, WORKLOADS } from "../workloads.js";
-import { claimNamesOf, findClaim, listByIndex, listClaims, listClaimsByIndex, listTemplateClaims } from "./lookup.js";
+import {
+  claimNamesOf,
+  findClaim,
+  listByIndex,
+  listClaims,
+  listClaimsByIndex,
+  listTemplateClaims,
+} from "../objects/volumes.js";
+import { type CheckSubject, podsOf, subjectOf, templateOf, WORKLOADS } from "../objects/workloads.js";
 
 const MAX_OWNER_DEPTH = 8;
 

@@ -2,7 +2,7 @@
 import { isSameObject } from "../../client/explanations/journal.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
-import { topWorkloadOf } from "../workloads.js";
+import { topWorkloadOf } from "../objects/workloads.js";
 import type { FormerVolume } from "./former.js";
 import type { ClaimStorage } from "./record.js";
 

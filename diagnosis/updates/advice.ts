@@ -12,13 +12,13 @@ import { advise, editingManifests, type Phrase, say } from "../../client/explana
 import { startOrdinal } from "../../controllers/statefulset/identity.js";
 import { claimClass } from "../../controllers/volume/api.js";
 import type { CheckContext } from "../context.js";
-import { type FindingContent, formatList, formatObject, nameClaims } from "../finding.js";
+import { type FindingContent, formatList, formatObject, nameClaims } from "../findings/finding.js";
+import { findClass, listTemplateClaims } from "../objects/volumes.js";
+import { type CheckSubject, podsOf, subjectOf } from "../objects/workloads.js";
 import { forecastInSet, podFor } from "../storage/forecast.js";
 import { hasExpandingDriver } from "../storage/full.js";
-import { findClass, listTemplateClaims } from "../storage/lookup.js";
 import { followRecipe } from "../storage/recipes.js";
 import { listClaimsDeletedWith, listClaimsOfWorkload } from "../storage/stakes.js";
-import { type CheckSubject, podsOf, subjectOf } from "../workloads.js";
 import type { FieldChange } from "./changes.js";
 
 export type RefusalAdvice = Pick<FindingContent, "facts" | "fix"> & { readonly losesData?: true };

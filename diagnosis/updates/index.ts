@@ -4,18 +4,18 @@ import { storedKind } from "../../api/kinds/kind.js";
 import { stringifyLossless } from "../../api/machinery/exact.js";
 import { incidental, type NamedObject, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { canonicalize } from "../../server/objects/normalize.js";
+import { listAppSecrets, maskValuesOf } from "../containers/secret-masking.js";
 import type { CheckContext } from "../context.js";
-import { formatList, type RawFinding } from "../finding.js";
-import { listRevisionsOf } from "../helm-records.js";
-import { ignoredCodesOf, isIgnored } from "../ignored.js";
-import { describeHistory, isRepeating, MIN_ATTEMPTS } from "../refusals/history.js";
-import { listAppSecrets, maskValuesOf } from "../secret-masking.js";
-import { type CheckSubject, ownerOf, subjectOf } from "../workloads.js";
-import { isBuiltInComponent } from "../write-loops.js";
+import { formatList, type RawFinding } from "../findings/finding.js";
+import { ignoredCodesOf, isIgnored } from "../findings/ignored.js";
+import { listRevisionsOf } from "../objects/helm-records.js";
+import { type CheckSubject, ownerOf, subjectOf } from "../objects/workloads.js";
+import { describeRepetitions, isRepeating, MIN_ATTEMPTS } from "../records/attempts.js";
+import { type RefusedUpdate, UPDATE_LIFETIME_MS } from "../records/refused-updates.js";
+import { isBuiltInComponent } from "../records/write-loops.js";
 import { adviseOnRefusal, placesData } from "./advice.js";
 import { type FieldChange, listChanges, selectRefused } from "./changes.js";
 import { findPrunedFields } from "./pruned-fields.js";
-import { type RefusedUpdate, UPDATE_LIFETIME_MS } from "./record.js";
 
 const MAX_CHANGES = 5;
 const MAX_NAMED_FIELDS = 2;
@@ -110,7 +110,7 @@ function report(
     code: "RefusedUpdate",
     object: subject.ref,
     field: "",
-    message: say`the API server refused an update of ${formatList(named)} from ${update.manager || update.user} (${incidental(describeHistory(context, entry))})`,
+    message: say`the API server refused an update of ${formatList(named)} from ${update.manager || update.user} (${incidental(describeRepetitions(context, entry))})`,
     facts: [...describeChanges(context, subject.ref, shown), ...elsewhere, ...facts],
     fix,
   };

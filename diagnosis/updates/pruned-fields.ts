@@ -2,11 +2,11 @@
 import { storedKind } from "../../api/kinds/kind.js";
 import { incidental, say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
-import { formatList, type RawFinding } from "../finding.js";
-import { ignoredCodesOf, isIgnored } from "../ignored.js";
-import { describeHistory, isRepeating, MIN_ATTEMPTS } from "../refusals/history.js";
-import { type CheckSubject, subjectOf } from "../workloads.js";
-import { UPDATE_LIFETIME_MS } from "./record.js";
+import { formatList, type RawFinding } from "../findings/finding.js";
+import { ignoredCodesOf, isIgnored } from "../findings/ignored.js";
+import { type CheckSubject, subjectOf } from "../objects/workloads.js";
+import { describeRepetitions, isRepeating, MIN_ATTEMPTS } from "../records/attempts.js";
+import { UPDATE_LIFETIME_MS } from "../records/refused-updates.js";
 
 export function findPrunedFields(context: CheckContext, isWanted: (subject: CheckSubject) => boolean): RawFinding[] {
   return context.refusedUpdates.listPruned().flatMap((entry) => {
@@ -20,7 +20,7 @@ export function findPrunedFields(context: CheckContext, isWanted: (subject: Chec
       code: "PrunedField",
       object: subject.ref,
       field: "",
-      message: say`the API server dropped ${formatList(update.prunedFields ?? [])} from an update by ${update.manager || update.user} (${incidental(describeHistory(context, entry))})`,
+      message: say`the API server dropped ${formatList(update.prunedFields ?? [])} from an update by ${update.manager || update.user} (${incidental(describeRepetitions(context, entry))})`,
       facts: [
         say`version ${update.version} of CustomResourceDefinition ${`${kind.resource}.${kind.group}`} had no such field in its schema`,
       ],

@@ -1,17 +1,17 @@
-import { FINDINGS } from "../../diagnosis/codes.js";
-import { HARMLESS_SIGNS } from "../../diagnosis/signs/harmless.js";
+import { FINDINGS } from "../../diagnosis/findings/codes.js";
+import { HARMLESS_SYMPTOMS } from "../../diagnosis/symptoms/harmless.js";
 
 export function renderFindings(): string {
   const rows = Object.entries(FINDINGS).map(
     ([code, { severities, meaning }]) => `| \`${code}\` | ${severities.join(", ")} | ${meaning} |`,
   );
-  const harmless = HARMLESS_SIGNS.map(
+  const harmless = HARMLESS_SYMPTOMS.map(
     ({ kind = "any", reasons, because }) =>
       `| ${kind} | ${reasons?.map((reason) => `\`${reason}\``).join(", ") ?? "any Event"} | ${because} |`,
   );
   return `# Findings
 
-<!-- Generated from diagnosis/codes.ts by \`npm run docs:reference\`. -->
+<!-- Generated from diagnosis/findings/codes.ts by \`npm run docs:reference\`. -->
 
 These are the codes that [\`mockube check\`](../helm.md#read-the-report) and \`mockube why\` report.
 

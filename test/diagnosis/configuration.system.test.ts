@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Cluster } from "../../cluster/index.js";
-import { findServiceNames } from "../../diagnosis/service-name-scanner.js";
+import { findServiceNames } from "../../diagnosis/containers/service-name-scanner.js";
 import {
   check,
   claim,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../../cluster/index.js";
-import type { Finding } from "../../diagnosis/finding.js";
-import { selectLines } from "../../diagnosis/log-excerpt.js";
-import { formatReport } from "../../diagnosis/report.js";
+import { formatReport } from "../../diagnosis/check/report.js";
+import { selectLines } from "../../diagnosis/evidence/log-excerpt.js";
+import type { Finding } from "../../diagnosis/findings/finding.js";
 import { reportFreeSpace } from "../support/full-disk.js";
 import { HttpClient } from "../support/http.js";
 import { claim, deployment, jobSpec, manifest, pod, script, secretVariable, start } from "./support.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { inEnglish } from "../../client/explanations/phrase.js";
-import { formatFinding } from "../../diagnosis/finding.js";
+import { formatFinding } from "../../diagnosis/findings/finding.js";
 import { check, type Manifest, manifest, service, start } from "./support.js";
 
 const NGINX = "nginx.ingress.kubernetes.io/";

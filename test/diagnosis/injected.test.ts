@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { selectLines } from "../../diagnosis/log-excerpt.js";
+import { selectLines } from "../../diagnosis/evidence/log-excerpt.js";
 import { deployment, manifest, pod, script, service, start } from "./support.js";
 
 /** The lines of the first error, after a minute. */

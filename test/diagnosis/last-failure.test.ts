@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { inEnglish, say, withError } from "../../client/explanations/phrase.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
-import { foldLines } from "../../diagnosis/folding.js";
-import { selectEnd } from "../../diagnosis/log-excerpt.js";
+import { selectEnd } from "../../diagnosis/evidence/log-excerpt.js";
+import { foldLines } from "../../diagnosis/findings/folding.js";
 import { policy, server } from "./network-support.js";
 import { manifest, OPTIONS, pod, script, service, start } from "./support.js";
 

@@ -4,7 +4,7 @@ import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { createLimiter } from "../../client/helpers/limiter.js";
 import { requireSuccess } from "../../client/remote/cluster-api.js";
-import type { Finding } from "../../diagnosis/finding.js";
+import type { Finding } from "../../diagnosis/findings/finding.js";
 import { findUnsupported } from "../../labs/class/terminal/unsupported.js";
 import { allChecksPass } from "../../labs/engine/check.js";
 import { type Lab, readLab } from "../../labs/engine/format.js";

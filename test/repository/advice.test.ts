@@ -39,7 +39,7 @@ const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
   "test/cli/record.test.ts": ["cli/data/export.ts"],
   "test/diagnosis/advice/follow.system.test.ts": [
     "diagnosis/causes/new-nodes.ts",
-    "diagnosis/causes/nodes.ts",
+    "diagnosis/fixes/nodes.ts",
     "diagnosis/causes/pods.ts",
     "diagnosis/causes/scheduling.ts",
     "diagnosis/storage/place.ts",

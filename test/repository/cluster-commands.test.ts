@@ -99,7 +99,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "cli/version.ts": "mockube $",
     "client/component/outside-clients.ts": "kubectl get, kubectl get",
     "controllers/external/index.ts": '"mockube"',
-    "diagnosis/signs/harmless.ts": "kubectl create",
+    "diagnosis/symptoms/harmless.ts": "kubectl create",
     "runtimes/local/version.ts": "mockube $, mockube $",
     "simulation/container/config.ts": "mockube run",
     "storage/sqlite/seal.ts": "mockube $",

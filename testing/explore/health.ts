@@ -1,5 +1,5 @@
 /** Reads what a custom resource's status says about its health, by the diagnosis's conventions. Everything here is pure. */
-import { BAD_PHASE, badStatusOf, ERROR_FIELD, GOOD_PART, PHASE_FIELD } from "../../diagnosis/signs/statuses.js";
+import { BAD_PHASE, badStatusOf, ERROR_FIELD, GOOD_PART, PHASE_FIELD } from "../../diagnosis/symptoms/statuses.js";
 
 const CONDITION = /^status\.conditions\[([^\]]*)\]\.status$/;
 const OBSERVED_GENERATION = /^status\.(conditions\[Ready\]\.)?observedGeneration$/;

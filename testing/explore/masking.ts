@@ -1,6 +1,6 @@
 /** Hides the values of Secrets in what an operator prints and writes. */
 import { unescape as percentDecode } from "node:querystring";
-import { maskValuesOf } from "../../diagnosis/secret-masking.js";
+import { maskValuesOf } from "../../diagnosis/containers/secret-masking.js";
 import type { WrittenObject } from "./fields.js";
 
 const WORD = /[^\s"\0]+/g;

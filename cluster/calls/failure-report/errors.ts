@@ -3,15 +3,15 @@ import { translatorFor } from "../../../client/explanations/usage.js";
 import { isAddon } from "../../../client/helpers/addons.js";
 import type { CheckContext } from "../../../diagnosis/context.js";
 import { listErasureWarnings, withErasureWarnings } from "../../../diagnosis/erasures/warnings.js";
-import { formatFinding, NOT_RUN, type RawFinding } from "../../../diagnosis/finding.js";
-import { listSubjects, runCheckRules } from "../../../diagnosis/inspect.js";
-import { completeFinding } from "../../../diagnosis/log-excerpt.js";
+import { completeFinding } from "../../../diagnosis/evidence/log-excerpt.js";
+import { formatFinding, NOT_RUN, type RawFinding } from "../../../diagnosis/findings/finding.js";
+import { withNameCache } from "../../../diagnosis/objects/similar-names.js";
+import { type CheckSubject, podsOf } from "../../../diagnosis/objects/workloads.js";
+import { listSubjects, runCheckRules } from "../../../diagnosis/rules/index.js";
 import { readinessOf } from "../../../diagnosis/rules/readiness.js";
-import { findReportedFailures } from "../../../diagnosis/signs/index.js";
-import { withNameCache } from "../../../diagnosis/similar-names.js";
+import { findReportedFailures } from "../../../diagnosis/symptoms/index.js";
 import { findRefusedUpdates } from "../../../diagnosis/updates/index.js";
-import { type CheckSubject, podsOf } from "../../../diagnosis/workloads.js";
-import { findWriteLoops } from "../../../diagnosis/write-loop-findings.js";
+import { findWriteLoops } from "../../../diagnosis/updates/write-loops.js";
 import type { CallContext } from "../context.js";
 
 /** The fixes of these findings can remove what keeps a volume's files, so the warnings about those come first. */

@@ -1,7 +1,7 @@
 /** The report for a failed test. To report something new, add a section to `SECTIONS`. */
 
 import { inEnglish } from "../../../client/explanations/phrase.js";
-import { describeFault } from "../../../diagnosis/faults.js";
+import { describeFault } from "../../../diagnosis/records/faults.js";
 import { text, validateCallOptions } from "../../options/rules.js";
 import { describeReplay } from "../../replay.js";
 import type { ControlPlane } from "../../types.js";

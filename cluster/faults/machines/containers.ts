@@ -1,7 +1,7 @@
 /** Kills and freezes containers. */
 
 import { podRef } from "../../../client/explanations/journal.js";
-import type { FaultFacts } from "../../../diagnosis/faults.js";
+import type { FaultFacts } from "../../../diagnosis/records/faults.js";
 import { killByFault } from "../../../kubelet/faults/containers.js";
 import type { ContainerRecord } from "../../../kubelet/pod/records.js";
 import { invalidFault } from "../../../server/faults/check.js";

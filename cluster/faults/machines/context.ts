@@ -1,6 +1,6 @@
 import type { ActivityTracker } from "../../../client/component/types.js";
 import type { Client, Informers } from "../../../client/index.js";
-import type { FaultFacts } from "../../../diagnosis/faults.js";
+import type { FaultFacts } from "../../../diagnosis/records/faults.js";
 import type { SimulatedPods } from "../../assembly/simulated-pods.js";
 import type { CallOrder } from "../../calls/order.js";
 import type { StartupGate } from "../../waiting/startup-gate.js";

@@ -23,7 +23,7 @@ import { errorMessage } from "../../../client/errors.js";
 import type { GatewayObjects } from "../../../controllers/gateway/objects.js";
 import { checkBackendRef } from "../../../controllers/gateway/references.js";
 import { attachedListeners, checkExtensionRefs, describeUnsupported } from "../../../controllers/gateway/routes.js";
-import type { ProxyRecord } from "../../../diagnosis/refusals/proxy-record.js";
+import type { ProxyRecord } from "../../../diagnosis/records/proxy-record.js";
 import { GATEWAY_PROXY } from "../../../kubelet/network/policies/index.js";
 import { type ProxyHeaders, parseRawHeaders } from "../../../server/proxy/headers.js";
 import { ConnectError } from "../../../simulation/kernel/attempts.js";

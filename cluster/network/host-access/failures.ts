@@ -1,8 +1,8 @@
 /** Adds the cause to a failed lookup or connection, and remembers it for the report of a failed test. */
 import { escapeControlCharacters } from "../../../api/kinds/text.js";
 import { translatorFor } from "../../../client/explanations/usage.js";
+import { explainHostConnection, explainHostLookup } from "../../../diagnosis/causes/host-connections.js";
 import type { CheckContext } from "../../../diagnosis/context.js";
-import { explainHostConnection, explainHostLookup } from "../../../diagnosis/network/host-connections.js";
 import { ConnectError } from "../../../simulation/kernel/attempts.js";
 import { API_ADDRESS } from "../../built-in-objects/loops/kubernetes-service.js";
 import { networkError } from "./resolve.js";

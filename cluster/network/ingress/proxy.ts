@@ -5,7 +5,7 @@ import path from "node:path";
 import type { Duplex } from "node:stream";
 import type { RandomStream } from "../../../api/machinery/random-stream.js";
 import { isPauseDue, withWorkLimit } from "../../../api/machinery/work.js";
-import type { ProxyRecord, ProxyRequestFailure } from "../../../diagnosis/refusals/proxy-record.js";
+import type { ProxyRecord, ProxyRequestFailure } from "../../../diagnosis/records/proxy-record.js";
 import type { ProxyHeaders } from "../../../server/proxy/headers.js";
 import { TimeSlicer } from "../../../simulation/kernel/turns.js";
 import { defaultStatusPage } from "../../../simulation/servers/nginx/messages.js";

@@ -1,6 +1,6 @@
 /** Tells the diagnosis what has become of a proxy's request. */
 import type { IncomingMessage } from "node:http";
-import type { ProxyRequestFailure } from "../../../diagnosis/refusals/proxy-record.js";
+import type { ProxyRequestFailure } from "../../../diagnosis/records/proxy-record.js";
 import { ConnectError, type NetworkRefusal } from "../../../simulation/kernel/attempts.js";
 import type { ServiceBackend } from "./endpoints.js";
 

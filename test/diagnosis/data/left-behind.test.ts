@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { digestOf } from "../../../diagnosis/data/credentials.js";
-import { MAX_RECORDS, RecordFile } from "../../../diagnosis/data/record-file.js";
+import { digestOf } from "../../../diagnosis/containers/credentials.js";
+import { MAX_RECORDS, RecordFile } from "../../../diagnosis/records/volumes/record-file.js";
 import type { Json } from "../../support/http.js";
 import {
   claim,

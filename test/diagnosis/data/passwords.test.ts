@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { formatReport } from "../../../diagnosis/report.js";
+import { formatReport } from "../../../diagnosis/check/report.js";
 import {
   claim,
   deployment,

@@ -12,8 +12,8 @@ import type { Cluster, Finding } from "../../../cluster/index.js";
 import { seededRandom } from "../../../cluster/random.js";
 import { longRunCount } from "../../support/long.js";
 import { sampled } from "../../support/sampled.js";
-import { compareWithApi } from "../signs/visible.js";
 import { start } from "../support.js";
+import { compareWithApi } from "../symptoms/visible.js";
 import { repair } from "./repair.js";
 
 const SAMPLE_SIZE = longRunCount(1000) || 30;

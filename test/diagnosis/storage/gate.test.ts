@@ -159,6 +159,6 @@ describe("the source", () => {
     const readers = files.filter(
       (file) => file.startsWith("diagnosis/") && /informer\(PERSISTENT_VOLUME\w*\)(?!\s*\.handle\()/.test(read(file)),
     );
-    expect(readers).toEqual(["diagnosis/storage/lookup.ts"]);
+    expect(readers).toEqual(["diagnosis/objects/volumes.ts"]);
   });
 });

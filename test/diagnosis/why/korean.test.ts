@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import { manualClock } from "../../../client/clock/clock.js";
 import { createJournal } from "../../../client/explanations/journal.js";
 import { type Phrase, say, verbatim } from "../../../client/explanations/phrase.js";
-import { buildDecisionChains } from "../../../diagnosis/chains.js";
+import { buildDecisionChains } from "../../../diagnosis/causes/chains.js";
+import { describeWait, formatSentence } from "../../../diagnosis/findings/sentence.js";
 import { inKorean } from "../../../diagnosis/korean/index.js";
 import { KOREAN } from "../../../diagnosis/korean/phrases.js";
-import { describeWait, formatSentence } from "../../../diagnosis/sentence.js";
 import { hasWords, templatesOf } from "../templates.js";
 
 const phrases = new Set([...templatesOf("say"), ...templatesOf("advise")]);

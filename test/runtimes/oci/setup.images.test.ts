@@ -2,7 +2,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { formatReport } from "../../../diagnosis/report.js";
+import { formatReport } from "../../../diagnosis/check/report.js";
 import { buildOnce } from "../../cli/mockube.js";
 import { check } from "../../diagnosis/support.js";
 import { scratch } from "../../storage/helpers.js";

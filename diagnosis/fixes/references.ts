@@ -1,0 +1,87 @@
+/** The fixes for a pod or a binding that names something which does not exist. */
+import { command, kubectlPatch } from "../../client/explanations/commands.js";
+import { advise, type Fix, type NamedObject, say } from "../../client/explanations/phrase.js";
+import type { CheckContext } from "../context.js";
+import { objectRef } from "../findings/advice.js";
+import { formatObject } from "../findings/finding.js";
+import { either, inSteps } from "../findings/fix-steps.js";
+import { type CheckSubject, podSpecField, topOf } from "../objects/workloads.js";
+import type { Dangling, NameReference } from "../references/reference.js";
+import { usedKeys } from "../references/table.js";
+import { changePodSpec, recreate } from "./spec-change.js";
+
+/** An empty object would only hide the mistake, so the command has placeholders for what the pod will read. */
+function listContents(subject: CheckSubject, reference: NameReference): string[] {
+  const keys = usedKeys(subject, reference);
+  if (keys.length > 0 && !keys.some((path) => path.includes("/")))
+    return keys.map((key) => `--from-literal=${key}=VALUE`);
+  return [reference.field.includes("envFrom[") ? "--from-literal=KEY=VALUE" : "--from-file=FILE"];
+}
+
+function listCreateArguments(subject: CheckSubject, reference: NameReference): string[] | undefined {
+  const { kind, name, field } = reference;
+  const target = [name, "-n", subject.ref.namespace ?? ""];
+  if (field.startsWith("imagePullSecrets")) {
+    const login = ["--docker-server=REGISTRY", "--docker-username=USER", "--docker-password=PASSWORD"];
+    return ["secret", "docker-registry", ...target, ...login];
+  }
+  if (kind === "Secret") return ["secret", "generic", ...target, ...listContents(subject, reference)];
+  if (kind === "ConfigMap") return ["configmap", ...target, ...listContents(subject, reference)];
+  return kind === "ServiceAccount" ? ["serviceaccount", ...target] : undefined;
+}
+
+function create(subject: CheckSubject, reference: NameReference, key: string | undefined): Fix | undefined {
+  const { kind, name } = reference;
+  if (key) {
+    const patch = { [kind === "Secret" ? "stringData" : "data"]: { [key]: "VALUE" } };
+    return advise`add the key ${key} to ${kind} ${name}: ${kubectlPatch(objectRef(kind, name, subject.ref.namespace), patch)}`;
+  }
+  const words = listCreateArguments(subject, reference);
+  return words && advise`create ${kind} ${name}: ${command("kubectl", "create", ...words)}`;
+}
+
+/** `reference.field` is relative to the pod spec. */
+export function fixPodReference(
+  context: CheckContext,
+  subject: CheckSubject,
+  reference: NameReference,
+  { fix, hasCreator, miss, key, meant }: Dangling,
+): Fix | undefined {
+  if (hasCreator) return fix;
+  // A claim with a similar name may have the files of another app.
+  if (reference.kind === "PersistentVolumeClaim")
+    return miss ? undefined : advise`create claim ${reference.name}, and expect it to be empty`;
+  const creation = create(subject, reference, key);
+  if (!creation || !meant) return creation;
+  const { ref } = topOf(context.informers, subject);
+  const target = key ? say`the key ${meant.name}` : `${meant.kind} ${meant.name}`;
+  const refer = advise`if you meant ${target}, name it in ${podSpecField(ref, reference.field)} of ${formatObject(ref)}`;
+  // An object with a misspelt name would only hide the mistake.
+  return changePodSpec(context, subject, miss === "near" ? refer : either(refer, creation));
+}
+
+/** A binding's `roleRef` cannot be changed. */
+export const rebindTo = (binding: NamedObject, role: Pick<NamedObject, "kind" | "name">): Fix =>
+  inSteps([
+    advise`if you meant ${role.kind} ${role.name}, name it in roleRef of ${formatObject(binding)}`,
+    recreate(binding),
+  ]);
+
+/** `rule` has the flags of `kubectl create role`. */
+export function createRole(
+  { namespace = "" }: NamedObject,
+  { kind, name }: Pick<NamedObject, "kind" | "name">,
+  rule: readonly string[] = ["--verb=VERB", "--resource=RESOURCE"],
+): Fix {
+  const scope = kind === "Role" ? ["-n", namespace] : [];
+  return advise`create ${kind} ${name}: ${command("kubectl", "create", kind.toLowerCase(), name, ...scope, ...rule)}`;
+}
+
+export function fixRoleReference(
+  { ref }: CheckSubject,
+  role: NameReference,
+  { fix, hasCreator, meant }: Dangling,
+): Fix | undefined {
+  if (hasCreator) return fix;
+  return meant ? rebindTo(ref, meant) : createRole(ref, role);
+}

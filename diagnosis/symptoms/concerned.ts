@@ -1,0 +1,90 @@
+/** Finds the workload that an object concerns, even if the object is gone. */
+
+import { type ApiObject, PODS, type Pod } from "../../client/api.js";
+import type { NamedObject } from "../../client/explanations/phrase.js";
+import type { Informers } from "../../client/index.js";
+import { textOf } from "../objects/fields.js";
+import { claimNamesOf, findClaim, findVolume } from "../objects/volumes.js";
+import { type CheckSubject, ownerOf, subjectOf, WORKLOADS } from "../objects/workloads.js";
+import type { Symptom } from "./symptom.js";
+
+/**
+ * How controllers name the objects that they create. Each row has the object's kind, the suffix that follows the
+ * owner's name, and the kinds that the owner may have.
+ */
+const NAMING: readonly (readonly [string, RegExp, readonly string[]])[] = [
+  ["Pod", /-\d+$/, ["StatefulSet"]],
+  ["Pod", /-?[a-z\d]{5}$/, ["ReplicaSet", "DaemonSet", "Job", "ReplicationController"]],
+  ["Pod", /-[a-z\d]+-[a-z\d]{5}$/, ["Job", "Deployment", "CronJob"]],
+  ["Job", /-\d+$/, ["CronJob"]],
+];
+/** A generated name keeps this much of its prefix. Source: apiserver's names.MaxGeneratedNameLength. */
+const MAX_PREFIX_LENGTH = 58;
+
+/** Create a finder for each pass over the cluster, because it caches which pods use the claims of each namespace. */
+export class ConcernFinder {
+  readonly #usersByNamespace = new Map<string, Map<string, Pod>>();
+
+  constructor(private readonly informers: Informers) {}
+
+  /**
+   * Lists the objects that lead from the symptom's object to its workload, such as a volume, its claim, a pod and its
+   * StatefulSet. Deleted objects are left out.
+   */
+  pathOf({ about, object }: Pick<Symptom, "about" | "object">): CheckSubject[] {
+    const path: CheckSubject[] = [];
+    let next = object ? { ref: about, object } : this.findFormerOwner(about);
+    for (; next; next = ownerOf(this.informers, next) ?? this.findUser(next)) path.push(next);
+    return path;
+  }
+
+  private findFormerOwner({ kind, namespace = "", name }: NamedObject): CheckSubject | undefined {
+    for (const [, suffix, ownerKinds] of NAMING.filter(([named, suffix]) => named === kind && suffix.test(name))) {
+      const prefix = name.replace(suffix, "");
+      for (const [ownerKind, resource] of [...WORKLOADS].filter(([candidate]) => ownerKinds.includes(candidate))) {
+        const informer = this.informers.informer(resource);
+        const owner =
+          prefix.length === MAX_PREFIX_LENGTH
+            ? informer.list(namespace).find(({ metadata }) => metadata.name?.startsWith(prefix))
+            : informer.get(namespace, prefix);
+        if (owner) return subjectOf(ownerKind, owner);
+      }
+    }
+    // An operator may replace a pod with one of the same name.
+    const successor = kind === "Pod" ? this.informers.informer(PODS).get(namespace, name) : undefined;
+    return successor?.metadata.ownerReferences?.length ? subjectOf(kind, successor) : undefined;
+  }
+
+  /** Takes one step from an object of the storage system towards the pod that depends on it. */
+  private findUser({ ref, object }: CheckSubject): CheckSubject | undefined {
+    const found = (kind: string, user: ApiObject | undefined) => user && subjectOf(kind, user);
+    const { namespace = "", name } = ref;
+    if (ref.kind === "PersistentVolumeClaim") return found("Pod", this.usersIn(namespace).get(name));
+    if (ref.kind === "PersistentVolume") {
+      const { namespace: home = "", name: claimName = "", uid } = Object(object.spec).claimRef ?? {};
+      const claim = findClaim(this.informers, home, claimName);
+      return claim?.metadata.uid === uid ? found("PersistentVolumeClaim", claim) : undefined;
+    }
+    const source = Object(Object(object.spec).source);
+    if (ref.kind === "VolumeSnapshot")
+      return found(
+        "PersistentVolumeClaim",
+        findClaim(this.informers, namespace, textOf(source.persistentVolumeClaimName)),
+      );
+    if (ref.kind !== "VolumeAttachment") return undefined;
+    const volume = findVolume(this.informers, textOf(source.persistentVolumeName));
+    return found("PersistentVolume", volume);
+  }
+
+  /** Maps the name of each claim that is in use to a pod that uses it. A running pod is preferred. */
+  private usersIn(namespace: string): Map<string, Pod> {
+    const known = this.#usersByNamespace.get(namespace);
+    if (known) return known;
+    const users = new Map<string, Pod>();
+    for (const pod of this.informers.informer(PODS).list(namespace))
+      for (const claim of claimNamesOf(pod).values())
+        if (!users.has(claim) || pod.status?.phase === "Running") users.set(claim, pod);
+    this.#usersByNamespace.set(namespace, users);
+    return users;
+  }
+}
