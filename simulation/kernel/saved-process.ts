@@ -22,7 +22,7 @@ export type SavedDescriptor =
   | {
       readonly kind: "path";
       readonly path: string;
-      readonly flags: Opening;
+      readonly flags: Pick<Opening, "read" | "write" | "append">;
       readonly position: number;
       readonly lock: "shared" | "exclusive" | undefined;
     };

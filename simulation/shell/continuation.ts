@@ -1,23 +1,21 @@
 /**
  * Saves a shell that runs a script, and continues it in a fork or a restored snapshot (see journal.ts). A saved snapshot
- * stores these types and the syntax trees in them, so their fields must keep their names.
+ * stores these types and the syntax trees in them, as `cluster/copies/snapshots/containers-shell.ts` declares them.
  */
+
+import type { ProcessFiles } from "../files/files.js";
 import type { ReferenceResolver, ReferenceSaver } from "../kernel/history.js";
 import type { Shell } from "./shell.js";
 import type { SubshellBody } from "./subshell.js";
 import type { Dialect } from "./syntax/dialect.js";
 
 /** What the way to the command in progress changes. A replay begins with the values from the script's start. */
-const describeBeginning = (shell: Shell) => ({
-  callStack: shell.callStack,
-  depth: shell.depth,
-  functionDepth: shell.functionDepth,
-  conditionDepth: shell.conditionDepth,
-  currentBuiltin: shell.currentBuiltin,
-  inlineSourceName: shell.inlineSourceName,
-  sourcedFileName: shell.sourcedFileName,
-  isSourcing: shell.isSourcing,
-});
+function describeBeginning(shell: Shell) {
+  const { callStack, depth, functionDepth, conditionDepth } = shell;
+  const { currentBuiltin, inlineSourceName, sourcedFileName, isSourcing } = shell;
+  const fields = { callStack, depth, functionDepth, conditionDepth };
+  return { ...fields, currentBuiltin, inlineSourceName, sourcedFileName, isSourcing };
+}
 
 function describeState(shell: Shell, references: ReferenceSaver) {
   const { process, name, hasScriptName, pid, line, positional, substitutionStatus, pipeStatus, directoryStack } = shell;
@@ -55,8 +53,10 @@ export function restoreScript(
   references: ReferenceResolver,
 ): void {
   const { process } = shell;
-  Object.assign(shell, beginning, state.fields);
-  Object.assign(process.files, { folder: state.folder, umask: state.umask });
+  const fields = { ...beginning, ...state.fields };
+  // This fails to compile if the shell no longer has a field under its stored name.
+  Object.assign(shell, fields satisfies Pick<Shell, keyof typeof fields>);
+  Object.assign(process.files, { folder: state.folder, umask: state.umask } satisfies Partial<ProcessFiles>);
   shell.exitTrap = state.exitTrap;
   shell.getoptsPosition = { ...state.getoptsPosition };
   shell.substitutionFds = [...state.substitutionFds];

@@ -11,6 +11,21 @@ import type { ReferenceResolver, ReferenceSaver } from "../kernel/history.js";
 import type { Child } from "../kernel/program.js";
 import type { SavedChild, SavedDescriptor } from "../kernel/saved-process.js";
 import type { Steps } from "./steps.js";
+import type { CommandList, ShellCommand, ShellFunction } from "./syntax/tree.js";
+
+export interface ExpandedCommand {
+  readonly args: readonly string[];
+  readonly command: ShellCommand & { readonly kind: "simple" };
+  readonly shellFunction?: ShellFunction | undefined;
+}
+
+/** A line of a script, and the text that follows it. */
+export type ParsedLine = { readonly list: CommandList | undefined; readonly rest: string; readonly line: number };
+
+/** A saved snapshot stores these as they are. */
+type PlainResult = boolean | number | bigint | string | Words | ParsedLine | ExpandedCommand;
+type Words = readonly string[] | [name: string, value: string][];
+type StepResult = PlainResult | Resources;
 
 /** The result of a step that has started processes or retained descriptors. Any other result is plain, unchanging data. */
 export class Resources {
@@ -23,14 +38,14 @@ export class Resources {
 }
 
 export type SavedEntry =
-  | { readonly value: unknown }
+  | { readonly value: PlainResult | undefined }
   | {
       readonly children: readonly SavedChild[];
       readonly descriptors: ReadonlyMap<number, SavedDescriptor | undefined>;
       readonly output: readonly Uint8Array[];
     };
 
-function saveEntry(value: unknown, references: ReferenceSaver): SavedEntry {
+function saveEntry(value: StepResult | undefined, references: ReferenceSaver): SavedEntry {
   if (!(value instanceof Resources)) return { value };
   return {
     children: value.children.map(references.child),
@@ -39,7 +54,7 @@ function saveEntry(value: unknown, references: ReferenceSaver): SavedEntry {
   };
 }
 
-function restoreEntry(entry: SavedEntry, references: ReferenceResolver): unknown {
+function restoreEntry(entry: SavedEntry, references: ReferenceResolver): StepResult | undefined {
   if ("value" in entry) return entry.value;
   const streams = new Map([...entry.descriptors].map(([fd, saved]) => [fd, saved && references.descriptor(saved)]));
   for (const stream of streams.values()) stream?.retain();
@@ -50,7 +65,7 @@ export class Journal {
   /** Where the next entry belongs. Note it before a step, for `finish` or `rewind`. */
   position = 0;
   /** Unset in a shell that no copy continues. The entry of a step in progress is undefined. */
-  private entries: unknown[] | undefined;
+  private entries: (StepResult | undefined)[] | undefined;
 
   start(): void {
     this.entries = [];
@@ -73,7 +88,7 @@ export class Journal {
   }
 
   /** Returns `value`, or in a replay the value that it had at this point. */
-  remember<T>(value: T): T {
+  remember<T extends StepResult | undefined>(value: T): T {
     const { entries } = this;
     if (!entries) return value;
     if (this.position === entries.length) entries.push(value);
@@ -88,11 +103,11 @@ export class Journal {
   }
 
   /** Returns the result of a step that ended in the origin. Otherwise the caller runs the step, and calls `finish`. */
-  begin<T>(): T | undefined {
+  begin<T extends StepResult>(): T | undefined {
     return this.remember<T | undefined>(undefined);
   }
 
-  finish<T extends NonNullable<unknown>>(position: number, result: T): T {
+  finish<T extends StepResult>(position: number, result: T): T {
     this.rewind(position);
     return this.remember(result);
   }
@@ -104,16 +119,16 @@ export class Journal {
   }
 
   /** Runs a step that never waits, unless the origin has run it. */
-  call<T extends NonNullable<unknown>>(run: () => T): T {
+  call<T extends StepResult>(run: () => T): T {
     return this.isReplaying ? (this.begin<T>() as T) : this.remember(run());
   }
 }
 
 /** Runs a step, unless it has ended in the origin. */
-export const once = <T extends NonNullable<unknown>>(journal: Journal, steps: Steps<T>): Steps<T> =>
+export const once = <T extends StepResult>(journal: Journal, steps: Steps<T>): Steps<T> =>
   journal.isStarted ? runStep(journal, steps) : steps;
 
-function* runStep<T extends NonNullable<unknown>>(journal: Journal, steps: Steps<T>): Steps<T> {
+function* runStep<T extends StepResult>(journal: Journal, steps: Steps<T>): Steps<T> {
   const { position } = journal;
   return journal.begin<T>() ?? journal.finish(position, yield* steps);
 }

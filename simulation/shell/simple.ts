@@ -10,7 +10,7 @@ import { yieldIfDue } from "./extglob.js";
 import { MAX_FIELDS } from "./fields.js";
 import { createTerminalGate, waitInForeground } from "./interactive/foreground.js";
 import type { TerminalGate } from "./interactive/gate.js";
-import { once, Resources } from "./journal.js";
+import { type ExpandedCommand, once, Resources } from "./journal.js";
 import { expandSubscript } from "./parameters.js";
 import { findProgram } from "./programs.js";
 import { redirect } from "./redirect.js";
@@ -19,16 +19,10 @@ import type { Shell } from "./shell.js";
 import { type Steps, wait } from "./steps.js";
 import { beforeCommand } from "./supervised.js";
 import { forDialect } from "./syntax/dialect.js";
-import type { Assignment, ShellCommand, ShellFunction, ShellWord } from "./syntax/tree.js";
+import type { Assignment, ShellCommand, ShellWord } from "./syntax/tree.js";
 import { printTrace, quoteForTrace } from "./trace.js";
 
 type SimpleCommand = ShellCommand & { readonly kind: "simple" };
-
-interface ExpandedCommand {
-  readonly args: readonly string[];
-  readonly command: SimpleCommand;
-  readonly shellFunction?: ShellFunction | undefined;
-}
 
 function* expandCommand(shell: Shell, parsed: SimpleCommand): Steps<ExpandedCommand> {
   shell.line = parsed.line;

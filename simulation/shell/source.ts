@@ -1,6 +1,7 @@
 /** Runs the text of scripts, command by command. */
 
 import { FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
+import type { ParsedLine } from "./journal.js";
 import { runList } from "./run.js";
 import { ScriptInput } from "./script-input.js";
 import type { Shell } from "./shell.js";
@@ -38,7 +39,9 @@ export async function runScriptText(shell: Shell, text: string, isLast = false, 
   try {
     for (;;) {
       const { isReplaying } = journal;
-      const next = journal.call(() => ({ list: parser.next(), rest: parser.rest, line: parser.currentLine }));
+      const next = journal.call(
+        (): ParsedLine => ({ list: parser.next(), rest: parser.rest, line: parser.currentLine }),
+      );
       if (isReplaying) parser = createParser(shell, next.rest, next.line);
       if (next.list) status = await runLine(shell, next.list, isLast && !/\S/.test(next.rest));
       journal.rewind(position);

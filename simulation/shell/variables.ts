@@ -45,8 +45,8 @@ const readOnlyError = (name: string): ShellError =>
   new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
 
 export interface SavedVariables {
-  readonly byName: ReadonlyMap<string, Variable>;
-  readonly scopes: readonly ReadonlyMap<string, Variable | undefined>[];
+  readonly byName: ReadonlyMap<string, Omit<Variable, "cause">>;
+  readonly scopes: readonly ReadonlyMap<string, Omit<Variable, "cause"> | undefined>[];
 }
 
 /** A cause refers to the processes of its own cluster. */

@@ -87,7 +87,7 @@ const SAVED_FIELDS = [
 ] as const;
 
 export interface SavedSupervisor {
-  readonly fields: Readonly<Record<string, unknown>>;
+  readonly fields: Pick<Supervisor, (typeof SAVED_FIELDS)[number]>;
   readonly counts: Readonly<Supervisor["counts"]>;
   readonly gapKinds: readonly Gap["kind"][];
 }
@@ -110,33 +110,33 @@ export class Supervisor {
   /** Whether the latest command has failed by such a test, or by `false` or `exit 1`. */
   hasFixedFailure = false;
   /** Unlike `hasBranched`, this leaves out the conditions that are such tests. */
-  private mayHaveTakenWrongBranch = false;
+  mayHaveTakenWrongBranch = false;
   /** Set if the command has ended with a failure that is reached whatever this skipped program does. */
   irrelevantProgram: string | undefined;
   /** Whether the latest gap is a placeholder's response, and whether a file or a server was consulted after it. */
-  private response: "latest" | "followedByInput" | undefined;
-  private hasOtherGapThanResponse = false;
-  private lastSkippedProgram: string | undefined;
+  response: "latest" | "followedByInput" | undefined;
+  hasOtherGapThanResponse = false;
+  lastSkippedProgram: string | undefined;
   private readonly gapKinds = new Set<Gap["kind"]>();
-  private latentGap: Gap | undefined;
+  latentGap: Gap | undefined;
   /**
    * Set when a script has captured the output of a program that lacked a file that the real container may have. The
    * script may use that wrong output in any later command.
    */
-  private hasUnknownData = false;
+  hasUnknownData = false;
   /**
    * Set if the latest command would also have failed on a real node. "exit" is a deliberate failure, such as `exit 1`.
    */
-  private certainFailureCause: "error" | "exit" | undefined;
+  certainFailureCause: "error" | "exit" | undefined;
   /** The error message of the latest command, if its failure may be the user's mistake. */
-  private suspectFailure: string | undefined;
-  private hasReadGuessedValue = false;
+  suspectFailure: string | undefined;
+  hasReadGuessedValue = false;
   private readonly syntaxChecks: (() => string | undefined)[] = [];
 
   constructor(readonly options: SupervisorOptions) {}
 
   save(): SavedSupervisor {
-    const fields = Object.fromEntries(SAVED_FIELDS.map((name) => [name, this[name]]));
+    const fields = Object.fromEntries(SAVED_FIELDS.map((name) => [name, this[name]])) as SavedSupervisor["fields"];
     return { fields, counts: { ...this.counts }, gapKinds: [...this.gapKinds] };
   }
 

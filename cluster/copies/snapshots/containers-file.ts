@@ -37,7 +37,7 @@ function* chunksOf(parts: readonly Uint8Array[]): Generator<Uint8Array> {
     for (let start = 0; start < part.length; start += MIB) yield part.subarray(start, start + MIB);
 }
 
-/** Kubernetes keeps the names in its own objects, and the evidence of the diagnosis stays in memory. */
+/** Kubernetes keeps the names in its own objects, the evidence stays in memory, and the processes have their own check. */
 type Unchecked =
   "spec" | "services" | "objects" | "metadata" | "allocatable" | "before" | "lastMounted" | "evidence" | "processes";
 

@@ -3,10 +3,11 @@
  * field names. Only add optional fields. Any other change needs a new format, and a migration from this one.
  * Times are in milliseconds on the cluster's clock.
  */
+
 import type { ResourceList } from "../../../api/kinds/resource-list.js";
 import type * as core from "../../../api/kinds/schema/api/core.v1.js";
 import type { ObjectMeta } from "../../../client/api.js";
-import type { ContainerProcesses } from "../../../simulation/container/index.js";
+import type { StoredProcesses } from "./containers-processes.js";
 
 /** ConfigMaps and Secrets, by `kind/name`. */
 type StoredConfigObjects = ReadonlyMap<string, core.ConfigMap>;
@@ -37,13 +38,10 @@ interface StoredFiles {
 }
 
 interface StoredMemory {
-  /**
-   * Absent in the snapshots of 1.11. Each program declares its own progress, and the order of a shell's journal is no
-   * type, so a sample guards this part instead (`test/cluster/released/processes.test.ts`).
-   */
-  processes?: ContainerProcesses;
+  /** Absent in the snapshots of 1.11. */
+  processes?: StoredProcesses;
   files: StoredFiles | undefined;
-  /** Each server declares its own values. `test/cluster/released/snapshot.test.ts` restores one of each. */
+  /** `containers-settings.ts` declares the values. */
   settings: ReadonlyMap<string, { value: unknown; isChange: boolean }> | undefined;
   isChanged: boolean;
 }

@@ -28,7 +28,7 @@ interface TailFile {
 }
 
 /** How far `tail -f` has got, for a fork of the cluster. A file has no position unless it is open, and still at its path. */
-interface TailProgress {
+export interface TailProgress {
   readonly files: readonly { readonly path: string; readonly position: number | undefined }[];
   readonly lastPrinted: number;
   readonly nextPollMs: number;

@@ -12,7 +12,7 @@ export interface HttpdListener {
   /** The addresses to which the port is bound. */
   readonly hosts: readonly string[];
   /** The certificate and key, if the port uses TLS. */
-  readonly identity?: TlsIdentity | undefined;
+  readonly identity?: Pick<TlsIdentity, "cert" | "key"> | undefined;
 }
 
 export const toAbsolutePath = (path = ""): string => posix.resolve(SERVER_ROOT, path);

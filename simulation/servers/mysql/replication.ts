@@ -69,7 +69,7 @@ async function waitForEntries(process: Process, channel: SqlChannel): Promise<vo
   await closed.finally(cancelTimer);
 }
 
-interface ReplicaThreads {
+export interface ReplicaThreads {
   readonly isIoRunning: boolean;
   readonly isSqlRunning: boolean;
 }

@@ -28,6 +28,8 @@ import { checkRelease, listUnknownEffects, upgradeSeed } from "./upgrade.js";
 import { toVariables } from "./variable-types.js";
 import { defaultSqlMode, readPersistedVariables } from "./variables.js";
 
+export type LoadedMysqlConfig = { readonly settings: Map<string, string>; readonly hosts: string[] };
+
 /** MySQL's system accounts, each with the first version that has it. */
 const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql.sys": "5.7" };
 
@@ -238,7 +240,7 @@ export async function runServer(
   runInitScripts?: (server: SqlServer) => Promise<number>,
 ): Promise<number> {
   const { files, stderr } = process;
-  const load = () => ({
+  const load = (): LoadedMysqlConfig => ({
     settings: readServerSettings(process, args),
     hosts: runInitScripts ? [] : readBindHosts(process, args, dialect.product === "MariaDB"),
   });

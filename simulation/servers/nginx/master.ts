@@ -91,7 +91,7 @@ async function logShutdown(process: Process, signal: "QUIT" | "TERM" | "INT"): P
 }
 
 /** What a fork or a snapshot keeps of a master process. */
-interface KeptMaster {
+export interface KeptMaster {
   readonly loaded: LoadedConfig;
   readonly hasReloaded: boolean;
 }

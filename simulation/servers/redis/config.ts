@@ -129,7 +129,7 @@ function toConfigLines(args: readonly string[]): string[][] {
 }
 
 /** What a server has read from its command line and its files. */
-interface LoadedRedisConfig {
+export interface LoadedRedisConfig {
   readonly values: ReadonlyMap<string, string>;
   readonly explicitNames: readonly string[];
   readonly paths: readonly string[];

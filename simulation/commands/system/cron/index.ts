@@ -26,7 +26,7 @@ function minutesBetween(from: number, to: number): number[] {
   return minutes;
 }
 
-type RunningJobs<T> = readonly (readonly [key: string, child: T])[];
+export type RunningJobs<T> = readonly (readonly [key: string, child: T])[];
 
 class Crond {
   private readonly running = new Map<string, Child>();
@@ -93,7 +93,9 @@ class Crond {
   async run(resumed: RunningJobs<Child> | undefined): Promise<never> {
     const { process, running } = this;
     for (const [key, child] of resumed ?? []) this.watch(key, child);
-    process.history?.keepProgress((references) => [...running].map(([key, child]) => [key, references.child(child)]));
+    process.history?.keepProgress(
+      (references): RunningJobs<SavedChild> => [...running].map(([key, child]) => [key, references.child(child)]),
+    );
     // Jobs without a schedule are `@reboot` jobs.
     for (const job of resumed ? [] : await this.readJobs()) {
       if (!job.schedule) await this.startJob(job);
