@@ -14,7 +14,7 @@ const IMAGES_PATTERN = "{test,examples}/**/*.images.test.ts";
 
 /** Long suites that are in both projects, and divide their cases with `sampled`. */
 export const SAMPLED_TESTS = [
-  "test/cluster/calls/rollout.test.ts",
+  "test/cluster/waiting/rollout.test.ts",
   "test/cluster/copies/carryover/generated.test.ts",
   "test/cluster/copies/comeback/generated.test.ts",
   "test/cluster/faults/refused-writes/refused-writes.test.ts",

@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
-import { parseTargetArguments } from "../cluster/calls/target-arguments.js";
+import { parseTargetArguments } from "../cluster/arguments/target-arguments.js";
 import type { Explanation } from "../cluster/index.js";
 import { languageOption } from "./language.js";
 import { linesOf, print, printJson } from "./print.js";

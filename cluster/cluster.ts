@@ -8,12 +8,20 @@ import {
 } from "../client/kubeconfig/index.js";
 import type { PodsMode } from "../dns/plugins/kubernetes/zone.js";
 import type { WriteInterceptor } from "../server/faults/writes.js";
-import { ASSUMPTION_REPORT } from "./assumption-report.js";
 import type { RecordedRequests } from "./audit/request-recorder.js";
-import { type App, createRequestHandler } from "./calls/app.js";
-import { type ClusterMethods, createClusterMethods } from "./calls/index.js";
-import type { PublicInformers } from "./calls/public-client.js";
-import { type ClusterClient, createPublicClient } from "./calls/public-client.js";
+import { restore } from "./copies/snapshots/restore.js";
+import { snapshotCluster } from "./copies/snapshots/take.js";
+import type { RestoreOptions, Snapshot } from "./copies/snapshots/types.js";
+import { ASSUMPTION_REPORT } from "./evidence/assumption-report.js";
+import type { Why } from "./evidence/why.js";
+import type { AddFault, ClusterFaults, Fault, FaultOptions } from "./faults/index.js";
+import { isMachineFault, type MachineFault } from "./faults/machines/options.js";
+import { createHostAccess, type DialCluster } from "./host-access/index.js";
+import { registerNodeNetwork } from "./host-access/node-network.js";
+import { urlHost } from "./identity/certificate-names.js";
+import { kubeconfigFileGetter, lazyKubeconfigFile } from "./identity/kubeconfig-file.js";
+import { type UserCredential, type UserOptions, validateUserOptions } from "./identity/users.js";
+import { clusterStoppedError } from "./lifecycle/lifecycle.js";
 import {
   abortedByStop,
   assertRunning,
@@ -21,26 +29,18 @@ import {
   guardCall,
   guardMethods,
   type Stoppable,
-} from "./calls/stopped.js";
-import type { Why } from "./calls/why.js";
-import { type ForkOptions, readForkOptions } from "./copies/fork/options.js";
-import { restore } from "./copies/snapshots/restore.js";
-import { snapshotCluster } from "./copies/snapshots/take.js";
-import type { RestoreOptions, Snapshot } from "./copies/snapshots/types.js";
-import type { AddFault, ClusterFaults, Fault, FaultOptions } from "./faults/index.js";
-import { isMachineFault, type MachineFault } from "./faults/machines/options.js";
-import { urlHost } from "./identity/certificate-names.js";
-import { kubeconfigFileGetter, lazyKubeconfigFile } from "./identity/kubeconfig-file.js";
-import { type UserCredential, type UserOptions, validateUserOptions } from "./identity/users.js";
-import { clusterStoppedError } from "./lifecycle.js";
+} from "./lifecycle/stopped.js";
+import { type App, createRequestHandler } from "./methods/clients/app.js";
+import type { PublicInformers } from "./methods/clients/public-client.js";
+import { type ClusterClient, createPublicClient } from "./methods/clients/public-client.js";
+import { type ClusterMethods, createClusterMethods } from "./methods/index.js";
 import { HELD_PORTS } from "./network/held-ports.js";
-import { createHostAccess, type DialCluster } from "./network/host-access/index.js";
-import type { IngressPorts } from "./network/ingress/types.js";
-import { registerNodeNetwork } from "./network/node-network.js";
-import type { SharedClusterConfig } from "./resolved-config.js";
+import { type ForkOptions, readForkOptions } from "./options/fork.js";
+import type { IngressPorts } from "./options/index.js";
+import type { SharedClusterConfig } from "./plane/config.js";
+import type { ClusterTime, ControlPlane, EtcdPort, PlaneWith } from "./plane/types.js";
 import type { ManualTime } from "./time/settle.js";
 import { trackCalls } from "./time/skipping/track-calls.js";
-import type { ClusterTime, ControlPlane, EtcdPort, PlaneWith } from "./types.js";
 import { delayingClient } from "./waiting/pod-requests.js";
 
 /** A user created by `cluster.user`, with a client certificate and a kubeconfig. */

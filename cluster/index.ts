@@ -18,6 +18,24 @@ export type { Process as PodProcess } from "../simulation/kernel/program.js";
 export type { PodProgram, ProgramContext, Programs, WebProgram } from "../simulation/modules/types.js";
 export type { AuditSettings } from "./audit/log.js";
 export type { RecordedRequests, RequestRecordingOptions } from "./audit/request-recorder.js";
+export type { Cluster, StopOptions, User } from "./cluster.js";
+export type { RestoreOptions, Snapshot } from "./copies/snapshots/types.js";
+export type { Explanation, Reason, Why, WhyOptions } from "./evidence/why.js";
+export type { AddFault, Fault, FaultOptions } from "./faults/index.js";
+export type {
+  FreezeFault,
+  KillFault,
+  MachineFault,
+  NodeFault,
+  PartitionFault,
+  PowerOffFault,
+} from "./faults/machines/options.js";
+export type { UserOptions } from "./identity/users.js";
+export type {
+  PublicClient as Client,
+  PublicInformers as Informers,
+  PublicResourceClient as ResourceClient,
+} from "./methods/clients/public-client.js";
 export {
   type AnyObject,
   type CheckOptions,
@@ -36,26 +54,8 @@ export {
   WaitError,
   type WaitOptions,
   type WaitSelectorOptions,
-} from "./calls/index.js";
-export type {
-  PublicClient as Client,
-  PublicInformers as Informers,
-  PublicResourceClient as ResourceClient,
-} from "./calls/public-client.js";
-export type { Explanation, Reason, Why, WhyOptions } from "./calls/why.js";
-export type { Cluster, StopOptions, User } from "./cluster.js";
-export type { ForkOptions } from "./copies/fork/options.js";
-export type { RestoreOptions, Snapshot } from "./copies/snapshots/types.js";
-export type { AddFault, Fault, FaultOptions } from "./faults/index.js";
-export type {
-  FreezeFault,
-  KillFault,
-  MachineFault,
-  NodeFault,
-  PartitionFault,
-  PowerOffFault,
-} from "./faults/machines/options.js";
-export type { UserOptions } from "./identity/users.js";
+} from "./methods/index.js";
+export type { ForkOptions } from "./options/fork.js";
 export {
   AUTHORIZATION_MODES,
   type AuthorizationMode,

@@ -17,37 +17,37 @@ import { DEFAULT_CLUSTER_DOMAIN } from "../dns/domain.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../host/temporary/index.js";
 import { UserError } from "../host/user-error.js";
 import type { OpenedStore, Store } from "../storage/index.js";
+import { publishedAuthorities } from "./assembly/built-in-loops.js";
 import { startClusterCompaction } from "./assembly/compaction.js";
+import { attachConfiguredMappings } from "./assembly/configured-mappings.js";
 import { createControlPlane } from "./assembly/control-plane.js";
 import { createDeferredStart, type DeferredStarter, isLargeCluster } from "./assembly/deferred-start.js";
+import { withdrawStaleReadiness } from "./assembly/stale-readiness.js";
 import { startComponentsAndDns } from "./assembly/start-components.js";
 import { describeDataLoss, describeShutdownWait, stopPods } from "./assembly/stop-components.js";
 import { openAudit } from "./audit/log.js";
 import { bootstrap } from "./built-in-objects/bootstrap.js";
-import { publishedAuthorities } from "./built-in-objects/loops/index.js";
 import { adminConnection, type Cluster, createClusterHandle, type StopOptions } from "./cluster.js";
-import { listenControlGrpc } from "./control/grpc-listener.js";
 import { createControlRoutes } from "./control/index.js";
-import { createPrivatePodData } from "./copies/fork/folder.js";
-import { forkCluster } from "./copies/fork/index.js";
 import { importStartObjects, readStartObjects, type StartObjects } from "./copies/import-export/start.js";
-import { removeStaging, rollBackFiles } from "./copies/snapshots/staging.js";
-import { listen } from "./http-server.js";
+import { forkCluster } from "./forks/index.js";
 import { kubeconfigDestinations } from "./identity/kubeconfig-file.js";
-import { launcherSettings } from "./launcher-settings.js";
+import type { StartMode } from "./lifecycle/start-mode.js";
+import { listen } from "./listeners/api-server.js";
+import { listenControlGrpc } from "./listeners/grpc/listen.js";
+import { publishPorts } from "./listeners/publish.js";
 import { loaderHooks } from "./loader-hooks.js";
-import { publishPorts } from "./network/publish.js";
-import { notify } from "./notify.js";
 import type { ResolvedOptions } from "./options/defaults.js";
 import type { ClusterOptions } from "./options/index.js";
 import { defaultNodeCount } from "./options/index.js";
+import { launcherSettings } from "./options/launcher-settings.js";
+import { notify } from "./options/notify.js";
 import { validateClusterOptions } from "./options/validate.js";
-import { attachConfiguredMappings } from "./real-processes/configured-mappings.js";
-import { withdrawStaleReadiness } from "./real-processes/stale-readiness.js";
-import { readReplayVariable } from "./replay.js";
-import { type ClusterSettings, resolveSettings, withCredentials } from "./resolved-config.js";
-import { chooseSeeds, randomStream, type Seeds } from "./seeds.js";
-import type { StartMode } from "./start-mode.js";
+import { type ClusterSettings, resolveSettings, withCredentials } from "./plane/config.js";
+import type { ClusterStorage, ControlPlane } from "./plane/types.js";
+import { adviseOnMissingVolumes, recordFilledVolumes } from "./pod-files/missing-volumes.js";
+import { readReplayVariable } from "./randomness/replay.js";
+import { chooseSeeds, randomStream, type Seeds } from "./randomness/seeds.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
 import { readClusterDomain, writeClusterDomain } from "./state/domain-file.js";
@@ -55,16 +55,16 @@ import { recordEnvironment } from "./state/environment-file.js";
 import { lockFolder } from "./state/folder-lock.js";
 import { createFullDiskRetry } from "./state/full-disk-retry.js";
 import { refreshKubeconfigs, rememberKubeconfigs } from "./state/kubeconfig-list.js";
-import { adviseOnMissingVolumes, recordFilledVolumes } from "./state/missing-volumes.js";
 import { isSnapshotPending, setPendingSnapshot } from "./state/pending-snapshot.js";
+import { createPrivatePodData } from "./state/pod-data.js";
 import { writeProcessFile } from "./state/process-file.js";
 import { assertRealImagesFit, recordRealImages } from "./state/real-images-file.js";
+import { removeStaging, rollBackFiles } from "./state/staging.js";
 import { assertFolderOwned, openClusterStore } from "./state/store.js";
 import { hasCluster } from "./state/up-options.js";
 import { beginUpgrade, type Upgrade, upgradeObjects } from "./state/upgrade.js";
 import { refuseDowngrade, resolveRelease, writeVersionFile } from "./state/version-file.js";
 import { skippingClock } from "./time/skipping/clock.js";
-import type { ClusterStorage, ControlPlane } from "./types.js";
 import { waitForIdleAtStart } from "./waiting/idle.js";
 
 /**
@@ -86,7 +86,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
   const options = validateClusterOptions(userOptions);
   const shutdown = createShutdownStack();
   if (options.config === undefined) return start(options, shutdown);
-  const { applyConfigFile } = await import("./options/config-file/library.js");
+  const { applyConfigFile } = await import("./assembly/config-file.js");
   try {
     return await start(await applyConfigFile(options.config, options, shutdown), shutdown);
   } catch (error) {
@@ -182,7 +182,7 @@ class ClusterStartup {
         "--enforce-limits (enforceLimits) applies only to real containers: add --real-images (realImages)",
       );
     if (!options.realImages?.length) return;
-    const { openRealImages } = await import("./real-processes/real-images.js");
+    const { openRealImages } = await import("./pods/real-images.js");
     this.realImages = await openRealImages(
       {
         names: options.realImages,
@@ -409,7 +409,7 @@ class ClusterStartup {
     await publishPorts(plane, this.onNotice);
     const { kind } = launcherSettings(options);
     if (kind?.portMappings.length)
-      await (await import("./kind/port-mappings.js")).openPortMappings(plane, kind, port, this.onNotice);
+      await (await import("./listeners/kind-ports.js")).openPortMappings(plane, kind, port, this.onNotice);
   }
 
   private async importObjects({ plane, port }: StartingApiServer): Promise<void> {

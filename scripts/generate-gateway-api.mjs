@@ -9,7 +9,7 @@ import path from "node:path";
 import { parseAllDocuments } from "yaml";
 
 const VERSION = "v1.7.1";
-const OUTPUT = new URL("../cluster/network/gateway/generated/gateway-api.json", import.meta.url);
+const OUTPUT = new URL("../cluster/gateway/generated/gateway-api.json", import.meta.url);
 
 const download = execFileSync("go", ["mod", "download", "-json", `sigs.k8s.io/gateway-api@${VERSION}`], {
   cwd: os.tmpdir(),

@@ -1,4 +1,4 @@
-// Writes cluster/calls/kinds-by-name.ts: the types of the built-in kinds by the names that kubectl accepts. The
+// Writes cluster/arguments/kinds-by-name.ts: the types of the built-in kinds by the names that kubectl accepts. The
 // registry is TypeScript, so esbuild bundles it first.
 import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -18,4 +18,4 @@ const { outputFiles } = await build({
 const { renderKindsByName } = await import(
   `data:text/javascript;base64,${Buffer.from(outputFiles[0].text).toString("base64")}`
 );
-writeFileSync("cluster/calls/kinds-by-name.ts", renderKindsByName());
+writeFileSync("cluster/arguments/kinds-by-name.ts", renderKindsByName());

@@ -4,7 +4,7 @@ import path from "node:path";
 
 const kubernetes = JSON.parse(readFileSync(new URL("../api/kinds/schema/facts.json", import.meta.url), "utf8")).version;
 const gatewayApi = JSON.parse(
-  readFileSync(new URL("../cluster/network/gateway/generated/gateway-api.json", import.meta.url), "utf8"),
+  readFileSync(new URL("../cluster/gateway/generated/gateway-api.json", import.meta.url), "utf8"),
 ).version;
 const certManager = JSON.parse(
   readFileSync(new URL("../cluster/cert-manager/generated/cert-manager.json", import.meta.url), "utf8"),

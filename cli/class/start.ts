@@ -3,7 +3,7 @@
 import path from "node:path";
 import { releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { ClusterOptions } from "../../cluster/index.js";
-import { readUserFile } from "../../cluster/options/text-file.js";
+import { readUserFile } from "../../cluster/manifests/text-file.js";
 import { describeError, UserError } from "../../host/user-error.js";
 import { externalAddresses, isLocal, resolveClassAddress } from "../../labs/class/address.js";
 import { type LabClass, openClass } from "../../labs/class/class.js";

@@ -6,7 +6,6 @@ import { parse } from "yaml";
 import { textOfFile } from "../../api/kinds/text.js";
 import { validateLabels } from "../../api/kinds/validation/metadata.js";
 import { isRecord } from "../../api/machinery/exact.js";
-import { parseDocument, splitDocuments } from "../../cluster/manifests/documents.js";
 import {
   findOptionProblems,
   flag,
@@ -15,8 +14,9 @@ import {
   type OptionRule,
   oneOf,
   text,
-} from "../../cluster/options/rules.js";
-import { readTextFile } from "../../cluster/options/text-file.js";
+} from "../../cluster/arguments/rules.js";
+import { parseDocument, splitDocuments } from "../../cluster/manifests/documents.js";
+import { readTextFile } from "../../cluster/manifests/text-file.js";
 import { UserError } from "../../host/user-error.js";
 
 const API_VERSION = "kind.x-k8s.io/v1alpha4";

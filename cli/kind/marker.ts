@@ -4,10 +4,10 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import type { KindSettings } from "../../cluster/kind/settings.js";
-import { LAUNCHER_SETTINGS, type LauncherOptions, launcherSettings } from "../../cluster/launcher-settings.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import type { ClusterOptions } from "../../cluster/options/index.js";
+import type { KindSettings } from "../../cluster/options/kind-settings.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions, launcherSettings } from "../../cluster/options/launcher-settings.js";
 import { hasCluster } from "../../cluster/state/up-options.js";
 import { removeFileSync, removeTreeSync } from "../../host/files/remove-tree.js";
 import { replaceFileSync } from "../../host/files/replace-file.js";

@@ -1,9 +1,9 @@
 /** Decides the options of `mockube up` for `kind create cluster`. */
 import { getRelease, KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../api/kinds/releases/index.js";
-import type { KindSettings } from "../../cluster/kind/settings.js";
 import { decodeConfig } from "../../cluster/options/config-file/decode.js";
 import type { FlagKey, FlagValues } from "../../cluster/options/flags/types.js";
 import { activeKeys, filterFlags, overrideFlags } from "../../cluster/options/flags/values.js";
+import type { KindSettings } from "../../cluster/options/kind-settings.js";
 import { countNodes } from "../../cluster/options/node-pools.js";
 import { namedClusterFolder } from "../../host/named-clusters.js";
 import { UserError } from "../../host/user-error.js";

@@ -6,15 +6,15 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import type { Command } from "commander";
-import { describeAllAssumptions } from "../../cluster/assumption-report.js";
 import { openAuditLog } from "../../cluster/audit/flags.js";
+import { describeAllAssumptions } from "../../cluster/evidence/assumption-report.js";
 import { limitHeapGrowth, releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { Cluster, ClusterOptions } from "../../cluster/index.js";
-import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/launcher-settings.js";
 import { createControllerFilter } from "../../cluster/options/controller-names.js";
 import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js";
 import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { shortestStopFor } from "../../cluster/options/index.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/options/launcher-settings.js";
 import { unsupportedNodeMessage } from "../../cluster/options/node-version.js";
 import { folderInUseError, isFolderInUse } from "../../cluster/state/folder-lock.js";
 import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";

@@ -25,20 +25,20 @@ import { recordRequests, resolveRecordingOptions } from "../audit/request-record
 import { lazyObjects } from "../built-in-objects/lazy-objects.js";
 import { IdentityLeaseRenewal } from "../built-in-objects/loops/identity-lease.js";
 import { metricsReaderRole } from "../built-in-objects/metrics-server.js";
-import { createLibraryClient } from "../calls/library-client.js";
-import type { UpdateRecords } from "../evidence/index.js";
 import { faultInjectingClient } from "../faults/fault-injecting-client.js";
 import { createFaults } from "../faults/index.js";
 import type { MachineContext } from "../faults/machines/context.js";
 import { adminCertificateAuthenticator } from "../identity/admin.js";
-import { certificateClock, credentialClock } from "../identity/credential-clock.js";
 import { createLegacyTokenTracker } from "../identity/service-accounts.js";
 import { issueClientCertificate } from "../identity/users.js";
-import { createLocalWarnings } from "../local-warnings.js";
 import { isHeapLow } from "../options/heap-limits.js";
-import { randomUuid, seededRandom } from "../random.js";
+import type { ClusterTime, ControlPlane, InProcessApi, PlaneBasis, PlaneWith } from "../plane/types.js";
+import { randomUuid, seededRandom } from "../randomness/random.js";
 import { isSkipping } from "../time/skipping/clock.js";
-import type { ClusterTime, ControlPlane, InProcessApi, PlaneBasis, PlaneWith } from "../types.js";
+import { certificateClock, credentialClock } from "./credential-clock.js";
+import type { UpdateRecords } from "./evidence.js";
+import { createLibraryClient } from "./library-client.js";
+import { createLocalWarnings } from "./local-warnings.js";
 
 /** Probabilistic faults use a separate random sequence, so that they do not affect generated pod names. */
 const FAULT_SEED = 0x666c74;

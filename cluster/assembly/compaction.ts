@@ -1,5 +1,5 @@
 import { startCompaction } from "../../storage/index.js";
-import type { PlaneWith } from "../types.js";
+import type { PlaneWith } from "../plane/types.js";
 
 /** Compacts the store until the cluster stops. */
 export function startClusterCompaction(plane: PlaneWith<"config" | "storage" | "time" | "lifecycle">): void {

@@ -1,4 +1,4 @@
-/** Assembles the control plane of a cluster or fork, one group of `cluster/types.ts` after the other. */
+/** Assembles the control plane of a cluster or fork, one group of `cluster/plane/types.ts` after the other. */
 
 import { canAdvance } from "../../client/clock/clock.js";
 import { Heartbeats } from "../../client/component/heartbeats.js";
@@ -12,15 +12,15 @@ import { RefusedUpdateRecord } from "../../diagnosis/records/refused-updates.js"
 import { WriteLoopDetector } from "../../diagnosis/records/write-loops.js";
 import { boundPodOf } from "../../server/auth/serviceaccounts/claims.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
-import { createClusterEvidence } from "../evidence/index.js";
-import { ClusterLifecycle } from "../lifecycle.js";
-import { seededRandom } from "../random.js";
-import { randomStream } from "../seeds.js";
-import type { ClusterListeners, ControlPlane, InProcessApi, PlaneBasis, PlaneWith } from "../types.js";
+import { ClusterLifecycle } from "../lifecycle/lifecycle.js";
+import type { ClusterListeners, ControlPlane, InProcessApi, PlaneBasis, PlaneWith } from "../plane/types.js";
+import type { SimulatedPods } from "../pods/simulated-pods.js";
+import { seededRandom } from "../randomness/random.js";
+import { randomStream } from "../randomness/seeds.js";
 import { createClusterApi } from "./api.js";
+import { createClusterEvidence } from "./evidence.js";
 import { createClusterPods, createClusterUsage, createGateways } from "./pods.js";
 import { quietAfterStop } from "./quiet-log.js";
-import type { SimulatedPods } from "./simulated-pods.js";
 import { createClusterTime } from "./time.js";
 
 /**

@@ -12,8 +12,8 @@ import { DeferredInitialSync } from "../../client/in-process/deferred-initial-sy
 import { forEachYielding, scheduleTask } from "../../server/cooperative-tasks.js";
 import { decodeEntry } from "../../server/objects/entries.js";
 import type { Store } from "../../storage/index.js";
-import type { DeferredStart } from "../start-mode.js";
-import type { ControlPlane, PlaneWith } from "../types.js";
+import type { DeferredStart } from "../lifecycle/start-mode.js";
+import type { ControlPlane, PlaneWith } from "../plane/types.js";
 import { componentStartSteps } from "./start-components.js";
 
 /**

@@ -8,22 +8,22 @@ import { createUsageProvider, type UsageProvider, withDeclaredUsage } from "../.
 import { DiskBudget } from "../../simulation/files/disk-budget.js";
 import { REAL_OWNERS, SIMULATED_OWNERS } from "../../simulation/files/volume-owners.js";
 import type { ImageInventory } from "../../simulation/images/real-image-advice.js";
-import { VOLUME_FOLDERS } from "../copies/fork/folder.js";
-import { describeUnsavedData } from "../copies/unsaved-data.js";
 import { createAssumptionHandler, isInHelmTest } from "../evidence/assumed-successes.js";
 import { failingAssumptionsOf } from "../evidence/assumption-policy.js";
 import { followPlaceholders } from "../evidence/follow-placeholders.js";
-import { launcherSettings } from "../launcher-settings.js";
-import { createInstalledIngress } from "../network/ingress/installed.js";
-import { notify } from "../notify.js";
-import { seededRandom } from "../random.js";
-import type { SharedClusterConfig } from "../resolved-config.js";
-import { randomStream } from "../seeds.js";
+import { createInstalledIngress } from "../ingress/installed.js";
+import { launcherSettings } from "../options/launcher-settings.js";
+import { notify } from "../options/notify.js";
+import type { SharedClusterConfig } from "../plane/config.js";
+import type { ClusterComponents, ControlPlane, PlaneBasis, PlaneWith } from "../plane/types.js";
+import { trackVolumeUse } from "../pod-files/missing-volumes.js";
+import { describeUnsavedData } from "../pod-files/unsaved-data.js";
+import { createSimulatedPods, type SimulatedPods } from "../pods/simulated-pods.js";
+import { seededRandom } from "../randomness/random.js";
+import { randomStream } from "../randomness/seeds.js";
 import { flushInVolume } from "../state/flush.js";
-import { trackVolumeUse } from "../state/missing-volumes.js";
-import type { ClusterComponents, ControlPlane, PlaneBasis, PlaneWith } from "../types.js";
+import { VOLUME_FOLDERS } from "../state/pod-data.js";
 import { servedResources } from "./controllers.js";
-import { createSimulatedPods, type SimulatedPods } from "./simulated-pods.js";
 
 /** Service connections use a separate random sequence, so that they do not affect generated pod names. */
 const PROXY_SEED = 0x70726f;

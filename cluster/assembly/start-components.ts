@@ -9,16 +9,16 @@ import { rememberWorkingRevisions } from "../../diagnosis/fixes/working-revision
 import { rememberFormerAddresses } from "../../diagnosis/records/former-addresses.js";
 import { startDns } from "../../dns/index.js";
 import { signRequest } from "../../server/auth/sign.js";
-import { apiServerLoops } from "../built-in-objects/loops/index.js";
-import { createVolumeCopier } from "../copies/files/index.js";
-import { createCorefileReporter } from "../evidence/corefile-event.js";
-import { certificateClock } from "../identity/credential-clock.js";
-import { launcherSettings } from "../launcher-settings.js";
-import { seededRandom } from "../random.js";
+import { launcherSettings } from "../options/launcher-settings.js";
+import type { ControlPlane, RunningComponents } from "../plane/types.js";
+import { createVolumeCopier } from "../pod-files/index.js";
+import { seededRandom } from "../randomness/random.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import { startSkipping } from "../time/skipping/index.js";
-import type { ControlPlane, RunningComponents } from "../types.js";
+import { apiServerLoops } from "./built-in-loops.js";
 import { apiServerControllers, createControllers, servedResources } from "./controllers.js";
+import { createCorefileReporter } from "./corefile-event.js";
+import { certificateClock } from "./credential-clock.js";
 import { stopPods } from "./stop-components.js";
 
 /** DNS uses a separate random sequence, so that queries do not affect generated pod names. */

@@ -3,9 +3,9 @@
 import type { GracefulStopResult } from "../../kubelet/containers/graceful-stop.js";
 import type { FirstStart } from "../../kubelet/pod/first-start.js";
 import type { KilledContainer } from "../../runtimes/oci/shutdown.js";
-import { describeUnsavedData } from "../copies/unsaved-data.js";
-import { describeInterruptedWork, formatNames } from "../evidence/interrupted-work.js";
-import type { ClusterComponents, PlaneWith, RunningComponents, StoppedPods } from "../types.js";
+import type { ClusterComponents, PlaneWith, RunningComponents, StoppedPods } from "../plane/types.js";
+import { describeInterruptedWork, formatNames } from "../pod-files/interrupted-work.js";
+import { describeUnsavedData } from "../pod-files/unsaved-data.js";
 import { awaitFirstStarts, createWaitTerms, describeCutStarts, listFirstStarts } from "../waiting/first-starts.js";
 
 const NOTHING_STOPPED: StoppedPods = { unsaved: [], killed: [], uninitialised: [], notices: [] };

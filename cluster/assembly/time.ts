@@ -4,14 +4,14 @@ import { canAdvance } from "../../client/clock/clock.js";
 import { createActivity } from "../../client/component/activity.js";
 import { OutsideClients } from "../../client/component/outside-clients.js";
 import type { Clock } from "../../client/component/types.js";
-import { CallOrder } from "../calls/order.js";
-import type { ClusterLifecycle } from "../lifecycle.js";
+import { CallOrder } from "../lifecycle/call-order.js";
+import type { ClusterLifecycle } from "../lifecycle/lifecycle.js";
+import { StartupGate } from "../lifecycle/startup-gate.js";
+import type { ClusterTime, PlaneBasis } from "../plane/types.js";
+import type { SimulatedPods } from "../pods/simulated-pods.js";
 import { watchRelevantChanges } from "../time/changes.js";
 import { createManualTime } from "../time/settle.js";
 import { isManualClock } from "../time/skipping/clock.js";
-import type { ClusterTime, PlaneBasis } from "../types.js";
-import { StartupGate } from "../waiting/startup-gate.js";
-import type { SimulatedPods } from "./simulated-pods.js";
 
 export function createClusterTime(
   { start, storage }: PlaneBasis,

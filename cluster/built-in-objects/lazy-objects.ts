@@ -3,7 +3,7 @@
 import type { Kind } from "../../api/kinds/kind.js";
 import type { Heartbeats } from "../../client/component/heartbeats.js";
 import type { LazyObjects } from "../../server/pipeline/contracts/types.js";
-import type { StartMode } from "../start-mode.js";
+import type { StartMode } from "../lifecycle/start-mode.js";
 import { isEndpointsKind } from "./bootstrap.js";
 import type { IdentityLeaseRenewal } from "./loops/identity-lease.js";
 

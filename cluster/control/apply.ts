@@ -1,14 +1,6 @@
 import { ApiError, badRequest } from "../../server/errors.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
-import type { Apply } from "../calls/apply.js";
-import type { ClusterOptions } from "../options/index.js";
-
-/**
- * The limit for the manifests of one request. The clusters of a class share a process, so they keep the limit of an
- * ordinary request.
- */
-export const maxManifestBytes = ({ outside }: ClusterOptions): number | undefined =>
-  outside === false ? undefined : 64 * 1024 * 1024;
+import type { Apply } from "../methods/objects/apply.js";
 
 /**
  * Applies the manifests in the body: YAML or JSON, one object or several. It uses the library's `apply`, with the same

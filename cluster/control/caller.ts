@@ -3,8 +3,8 @@
 import { CALLERS } from "../../client/explanations/phrase.js";
 import type { AdviceReader } from "../../client/explanations/usage.js";
 import { badRequest } from "../../server/errors.js";
-import { type CallerSettings, readerOf } from "../calls/context.js";
-import { defaultWaitTimeoutMs } from "../calls/wait-timeout.js";
+import { type CallerSettings, readerOf } from "../methods/context/call-context.js";
+import { defaultWaitTimeoutMs } from "../time/wait-timeout.js";
 
 /** `waitTimeoutMs` is the client's MOCKUBE_WAIT_TIMEOUT_MS. Under `mockube exec`, it may differ from the server's. */
 export function readCallerSettings(query: URLSearchParams): CallerSettings {

@@ -1,5 +1,5 @@
 import type { ControlEndpoints } from "../../server/http/control.js";
-import type { Check } from "../calls/check.js";
+import type { Check } from "../methods/check.js";
 import { booleanParameter, timeoutParameter } from "./parameters.js";
 
 /**

@@ -2,9 +2,9 @@ import { inEnglish } from "../../client/explanations/phrase.js";
 import { addressedTo, USAGE } from "../../client/explanations/usage.js";
 import { badRequest } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
+import type { ClusterTime } from "../plane/types.js";
 import type { TimeControls } from "../time/settle.js";
 import { isSkipping } from "../time/skipping/clock.js";
-import type { ClusterTime } from "../types.js";
 import { readCallerSettings } from "./caller.js";
 import { durationParameter, parseDurationMs } from "./parameters.js";
 

@@ -1,5 +1,5 @@
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
-import type { ClusterEvidence } from "../types.js";
+import type { ClusterEvidence } from "../plane/types.js";
 
 /** No object records a disk whose PersistentVolume is gone, so only this route can tell whether it was erased. */
 export const diskRoutes = ({ checkContext }: ClusterEvidence): ControlEndpoints => ({

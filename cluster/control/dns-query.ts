@@ -20,7 +20,7 @@ import { NAME_SERVER } from "../../kubelet/network/policies/index.js";
 import { badRequest } from "../../server/errors.js";
 import type { FaultPreview } from "../../server/faults/faults.js";
 import { failureOf, isOutage, type QueryOutcome, searchName } from "../../simulation/lib/dns/search.js";
-import type { PlaneWith } from "../types.js";
+import type { PlaneWith } from "../plane/types.js";
 import { readReader } from "./caller.js";
 
 /** The response of `GET /mockube/dns/query`. */

@@ -1,7 +1,7 @@
 import type { DnsResponder } from "../../dns/index.js";
 import { badRequest } from "../../server/errors.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
-import type { PlaneWith } from "../types.js";
+import type { PlaneWith } from "../plane/types.js";
 import { toLocalHost } from "./address.js";
 import { runDnsQuery } from "./dns-query.js";
 

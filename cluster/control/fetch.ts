@@ -1,7 +1,7 @@
 /** Offers `cluster.fetch` as a route. The pod's response is returned whole, as JSON. */
 import { badRequest, customError } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
-import type { FetchCall } from "../calls/fetch.js";
+import type { FetchCall } from "../methods/containers/fetch.js";
 import { booleanParameter, timeoutParameter } from "./parameters.js";
 
 const DEFAULT_TIMEOUT_MS = 60_000;

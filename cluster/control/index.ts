@@ -1,13 +1,12 @@
 /** Assembles the control API, which offers mockube's extra features to clients in any language. */
 import type { ControlEndpoints } from "../../server/http/control.js";
-import { type ClusterMethods, createClusterMethods } from "../calls/index.js";
 import { createSnapshots } from "../copies/snapshots/index.js";
-import { launcherSettings } from "../launcher-settings.js";
-import { createHostAccess } from "../network/host-access/index.js";
+import { createHostAccess } from "../host-access/index.js";
+import { type ClusterMethods, createClusterMethods } from "../methods/index.js";
 import type { ClusterOptions } from "../options/index.js";
-import { runRoutes } from "../real-processes/run-routes.js";
+import { launcherSettings } from "../options/launcher-settings.js";
+import type { ClusterTime, ControlPlane, PlaneWith } from "../plane/types.js";
 import { trackCalls } from "../time/skipping/track-calls.js";
-import type { ClusterTime, ControlPlane, PlaneWith } from "../types.js";
 import { loadRoutes } from "./apply.js";
 import { assumptionRoutes } from "./assumptions.js";
 import { readCallerSettings } from "./caller.js";
@@ -24,6 +23,7 @@ import { webUiRoutes } from "./page.js";
 import { problemRoutes } from "./problems.js";
 import { renumberRoutes } from "./renumber.js";
 import { recordedRequestRoutes, requestRoutes } from "./requests.js";
+import { runRoutes } from "./run.js";
 import { settleRoutes } from "./settle.js";
 import { snapshotRoutes } from "./snapshots.js";
 import { userRoutes } from "./users.js";

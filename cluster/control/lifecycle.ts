@@ -2,10 +2,10 @@ import { describeError, UserError } from "../../host/user-error.js";
 import { bareInternalError } from "../../server/errors.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
 import { describeDataLoss, describeShutdownWait, stopPods } from "../assembly/stop-components.js";
-import { describeUnsavedData } from "../copies/unsaved-data.js";
-import { launcherSettings } from "../launcher-settings.js";
 import type { ClusterOptions } from "../options/index.js";
-import type { ControlPlane, PlaneWith } from "../types.js";
+import { launcherSettings } from "../options/launcher-settings.js";
+import type { ControlPlane, PlaneWith } from "../plane/types.js";
+import { describeUnsavedData } from "../pod-files/unsaved-data.js";
 
 interface StopResponse {
   readonly warning?: string | undefined;

@@ -7,7 +7,7 @@
 import { parseExactly } from "../../api/machinery/json.js";
 import { badRequest } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
-import type { ClusterMethods } from "../calls/index.js";
+import type { ClusterMethods } from "../methods/index.js";
 import { booleanParameter, integerParameter, withinParameter } from "./parameters.js";
 import { DELETED_RESPONSE, rethrowAsTimeout } from "./wait.js";
 

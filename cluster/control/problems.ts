@@ -10,7 +10,7 @@ import { describeFault } from "../../diagnosis/records/faults.js";
 import { loadTranslator } from "../../diagnosis/why/index.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
-import type { PlaneWith } from "../types.js";
+import type { PlaneWith } from "../plane/types.js";
 import { readReader } from "./caller.js";
 
 /** A skip that names what is `missing` is only a part of a command, whose other parts have run. */

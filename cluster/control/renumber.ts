@@ -1,6 +1,6 @@
 import type { ControlEndpoints } from "../../server/http/control.js";
-import { diffObjects } from "../copies/snapshots/objects.js";
-import type { PlaneWith } from "../types.js";
+import type { PlaneWith } from "../plane/types.js";
+import { diffObjects } from "../state/stored-objects.js";
 import { booleanParameter, integerParameter } from "./parameters.js";
 
 /** Gives each object a new resourceVersion, without changing it. */

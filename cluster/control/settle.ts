@@ -1,5 +1,5 @@
 import type { ControlEndpoints } from "../../server/http/control.js";
-import type { PlaneWith } from "../types.js";
+import type { PlaneWith } from "../plane/types.js";
 import { durationParameter } from "./parameters.js";
 
 const MAX_WAIT_MS = 60_000;

@@ -2,7 +2,7 @@ import { renderUserKubeconfig } from "../../client/kubeconfig/index.js";
 import { badRequest } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
 import { adminConnection } from "../cluster.js";
-import type { PlaneWith } from "../types.js";
+import type { PlaneWith } from "../plane/types.js";
 import { durationParameter } from "./parameters.js";
 
 export const userRoutes = (plane: PlaneWith<"config" | "api" | "listeners">): ControlEndpoints => ({

@@ -1,8 +1,8 @@
 import { badRequest, customError } from "../../server/errors.js";
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
-import type { AnyObject } from "../calls/types.js";
-import type { Wait } from "../calls/wait.js";
-import { WaitError } from "../calls/wait-error.js";
+import type { AnyObject } from "../arguments/object-types.js";
+import type { Wait } from "../methods/wait/wait.js";
+import { WaitError } from "../time/wait-timeout.js";
 import { integerParameter, withinParameter } from "./parameters.js";
 
 /** The success response for an object that has been deleted. */

@@ -1,5 +1,5 @@
 import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
-import type { ClusterEvidence } from "../types.js";
+import type { ClusterEvidence } from "../plane/types.js";
 import { readReader } from "./caller.js";
 
 export function whyRoutes({ whyFor, checkContext }: ClusterEvidence): ControlEndpoints {

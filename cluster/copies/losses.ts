@@ -3,8 +3,8 @@ import type { PodLoss } from "../../kubelet/containers/container-access.js";
 import { CARRIED_FILE_LIMITS, type RerunReason } from "../../simulation/container/index.js";
 import type { FaultOptions } from "../faults/index.js";
 import type { MachineFault } from "../faults/machines/options.js";
-import { launcherSettings } from "../launcher-settings.js";
-import type { PlaneWith } from "../types.js";
+import { launcherSettings } from "../options/launcher-settings.js";
+import type { PlaneWith } from "../plane/types.js";
 
 const IN_COPY = "in a fork or after a restore";
 const MISSING = `will be missing ${IN_COPY}`;

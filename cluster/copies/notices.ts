@@ -1,8 +1,8 @@
 /** What users must know about a copy, although nothing has failed. */
 
-import { describeInterruptedWork } from "../evidence/interrupted-work.js";
-import { notify } from "../notify.js";
-import type { PlaneWith } from "../types.js";
+import { notify } from "../options/notify.js";
+import type { PlaneWith } from "../plane/types.js";
+import { describeInterruptedWork } from "../pod-files/interrupted-work.js";
 import { describeCutStarts, listFirstStarts } from "../waiting/first-starts.js";
 import { describeContainerLosses, describeLostFaults } from "./losses.js";
 

@@ -14,13 +14,13 @@ import { isPlaceholderSkip } from "../../kubelet/logs/skipped.js";
 import { resolveImage } from "../../kubelet/pod/identity.js";
 import { parseReference } from "../../kubelet/pod/image-reference.js";
 import type { ImageInventory } from "../../simulation/images/real-image-advice.js";
-import type { SimulatedPods } from "../assembly/simulated-pods.js";
-import type { SharedClusterConfig } from "../resolved-config.js";
+import type { ResolvedOptions } from "../options/defaults.js";
+import type { SimulatedPods } from "../pods/simulated-pods.js";
 
 type ProgramKnowledge = SimulatedPods["programs"];
 
 interface SimulatedImagesOptions extends Pick<CheckContext, "isMapped" | "skippedCommands"> {
-  readonly options: Pick<SharedClusterConfig["options"], "images" | "realImages">;
+  readonly options: Pick<ResolvedOptions, "images" | "realImages">;
   readonly informers: Informers;
   getPrograms(): ProgramKnowledge | undefined;
 }

@@ -17,7 +17,7 @@ import {
 import { Faults, type HitCount } from "../../server/faults/faults.js";
 import { checkFault, type RequestFault, resolveUnitAliases } from "../../server/faults/options.js";
 import { RequestFaults } from "../../server/faults/requests.js";
-import { assertRunning, type Stoppable } from "../calls/stopped.js";
+import { assertRunning, type Stoppable } from "../lifecycle/stopped.js";
 import type { AppliedFault, MachineContext } from "./machines/context.js";
 import { applyMachineFault, checkMachineFault, endMachineFault } from "./machines/index.js";
 import { listStoredFaults } from "./machines/nodes.js";

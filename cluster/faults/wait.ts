@@ -2,11 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Caller } from "../../client/explanations/phrase.js";
 import { checkInteger } from "../../server/faults/check.js";
 import type { HitCount } from "../../server/faults/faults.js";
-import { TIMEOUT_RULE } from "../calls/options.js";
-import { WaitError } from "../calls/wait-error.js";
-import { defaultWaitTimeoutMs, describeTimeoutOption } from "../calls/wait-timeout.js";
-import { assertClientWaits } from "../lifecycle.js";
-import { validateCallOptions } from "../options/rules.js";
+import { TIMEOUT_RULE } from "../arguments/common-options.js";
+import { validateCallOptions } from "../arguments/rules.js";
+import { assertClientWaits } from "../lifecycle/lifecycle.js";
+import { defaultWaitTimeoutMs, describeTimeoutOption, WaitError } from "../time/wait-timeout.js";
 
 const POLL_INTERVAL_MS = 5;
 

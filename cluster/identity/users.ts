@@ -3,7 +3,7 @@ import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { subjectOf } from "../../api/kinds/certificates/subject.js";
 import type { KeyAndCert } from "../../server/auth/certificate.js";
 import { issueCertificate } from "../../server/auth/sign.js";
-import { isNonEmptyString, type OptionRule, stringList, validateCallOptions } from "../options/rules.js";
+import { isNonEmptyString, type OptionRule, stringList, validateCallOptions } from "../arguments/rules.js";
 
 /** The options of `cluster.user`. */
 export interface UserOptions {

@@ -6,8 +6,8 @@
 import { MultilineError } from "../../api/kinds/text.js";
 import { type ExactJson, toPlainJson } from "../../api/machinery/json.js";
 import { yamlToJson } from "../../server/codec/yaml.js";
-import { readTextFile } from "../options/text-file.js";
 import { describePastingMistake } from "./pasted-text.js";
+import { readTextFile } from "./text-file.js";
 
 export interface SourceDocument {
   readonly text: string;

@@ -4,11 +4,11 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import { MultilineError, textOfFile } from "../../api/kinds/text.js";
 import { isRecord } from "../../api/machinery/exact.js";
 import { commandLine } from "../../client/explanations/commands.js";
-import { RECORDED_PODS_FILE, readExportRecord } from "../copies/import-export/folder.js";
-import { readTextFile } from "../options/text-file.js";
 import { parseDocument, type SourceDocument, splitDocuments } from "./documents.js";
+import { RECORDED_PODS_FILE, readExportRecord } from "./export-folder.js";
 import { objectIdentity } from "./order.js";
 import { findTemplateLine, isTemplate } from "./templates.js";
+import { readTextFile } from "./text-file.js";
 
 /** A parsed object with its source location, such as `all.yaml, line 12`. */
 export interface ManifestObject {

@@ -34,3 +34,10 @@ export function withDefaults(options: ClusterOptions): ResolvedOptions {
   if (values.authorization === "AlwaysAllow") values.anonymousAuth = false;
   return { ...options, ...values } as ResolvedOptions;
 }
+
+/**
+ * The limit for the manifests of one request. The clusters of a class share a process, so they keep the limit of an
+ * ordinary request.
+ */
+export const maxManifestBytes = ({ outside }: ClusterOptions): number | undefined =>
+  outside === false ? undefined : 64 * 1024 * 1024;

@@ -9,7 +9,6 @@ import type { Programs } from "../../simulation/modules/types.js";
 import type { AuditSettings } from "../audit/log.js";
 import type { RequestRecordingOptions } from "../audit/request-recorder.js";
 import type { ServiceAccountOptions } from "../identity/service-accounts.js";
-import type { IngressSettings } from "../network/ingress/types.js";
 
 /** An authorization mode, named as in kube-apiserver. */
 export type AuthorizationMode = "RBAC" | "AlwaysAllow";
@@ -331,3 +330,14 @@ export const shortestStopFor = ({ clock }: ClusterOptions): number => (clock ===
 
 export const defaultNodeCount = (environment: ClusterOptions["environment"]): number =>
   environment === "local" ? 1 : 3;
+
+/** The local ports that serve Ingresses. */
+export interface IngressSettings {
+  /** The HTTP port. 0 picks a free port. */
+  readonly port: number;
+  /** The HTTPS port, which uses the TLS Secrets of the Ingresses. Default: no HTTPS. */
+  readonly tlsPort?: number;
+}
+
+/** The ports that were actually opened. */
+export type IngressPorts = Required<Pick<IngressSettings, "port">> & Pick<IngressSettings, "tlsPort">;

@@ -2,7 +2,7 @@
 import { isRecord } from "../../api/machinery/exact.js";
 import { parseReference } from "../../kubelet/pod/image-reference.js";
 import { CWD_ACCESS_MODES, type ImageMapping } from "../../runtimes/local/mapping.js";
-import { findOptionProblems, flag, isNonEmptyString, isPort, type OptionRule, oneOf } from "./rules.js";
+import { findOptionProblems, flag, isNonEmptyString, isPort, type OptionRule, oneOf } from "../arguments/rules.js";
 
 export const isImageName = (value: unknown): boolean =>
   typeof value === "string" && !value.includes("@") && typeof parseReference(value) !== "string";

@@ -8,8 +8,14 @@ import { validateLabels } from "../../api/kinds/validation/metadata.js";
 import { byteLength, isDNS1123Label, isDNS1123Subdomain } from "../../api/machinery/names.js";
 import { compareQuantity, isQuantity } from "../../api/machinery/quantity.js";
 import { buildNode, type NodePool, poolNodeNames } from "../../kubelet/node/pools.js";
+import {
+  formatOptionValue,
+  isNonEmptyString,
+  isNonNegativeInteger,
+  isObject,
+  type OptionRule,
+} from "../arguments/rules.js";
 import { readYamlFile } from "../manifests/documents.js";
-import { formatOptionValue, isNonEmptyString, isNonNegativeInteger, isObject, type OptionRule } from "./rules.js";
 
 /** The maximum number of nodes of a new cluster, as for `--nodes`. */
 const MAX_NODES = 5000;

@@ -9,20 +9,6 @@ import { PODS_MODES } from "../../dns/plugins/kubernetes/zone.js";
 import { CONTAINER_MODES } from "../../kubelet/placeholder/annotations.js";
 import { FORMATS } from "../../server/audit/event.js";
 import { ADMISSION_PLUGIN_NAMES, unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
-import type { AuditSettings } from "../audit/log.js";
-import type { RequestRecordingOptions } from "../audit/request-recorder.js";
-import { parsePublishedListener } from "../network/gateway/published-ports.js";
-import {
-  AUTHORIZATION_MODES,
-  type ClusterOptions,
-  type DnsSettings,
-  ENVIRONMENT_CHOICES,
-  IMAGE_MODES,
-  PACES,
-  WEBHOOKS_MODES,
-} from "./index.js";
-import { findMappingProblems, isImageName } from "./mappings.js";
-import { validateNodePools } from "./node-pools.js";
 import {
   findOptionProblems,
   flag,
@@ -40,7 +26,21 @@ import {
   quoted,
   stringList,
   text,
-} from "./rules.js";
+} from "../arguments/rules.js";
+import type { AuditSettings } from "../audit/log.js";
+import type { RequestRecordingOptions } from "../audit/request-recorder.js";
+import { parsePublishedListener } from "./gateway-ports.js";
+import {
+  AUTHORIZATION_MODES,
+  type ClusterOptions,
+  type DnsSettings,
+  ENVIRONMENT_CHOICES,
+  IMAGE_MODES,
+  PACES,
+  WEBHOOKS_MODES,
+} from "./index.js";
+import { findMappingProblems, isImageName } from "./mappings.js";
+import { validateNodePools } from "./node-pools.js";
 
 const file: OptionRule = { expected: "a file path", isValid: isNonEmptyString };
 const callback: OptionRule = { expected: "a function", isValid: (value) => typeof value === "function" };

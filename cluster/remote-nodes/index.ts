@@ -31,7 +31,7 @@ import { LEASES, type NodeLease } from "../../kubelet/node/lease.js";
 import { type Sharing, shareByLeases } from "../../kubelet/sharding/index.js";
 import { createOwnNodes, type OwnNodes } from "../../kubelet/sharding/own-nodes.js";
 import type { Programs } from "../../simulation/modules/types.js";
-import { createSimulatedPods } from "../assembly/simulated-pods.js";
+import { createSimulatedPods } from "../pods/simulated-pods.js";
 import { reachableAddress } from "./address.js";
 import { apiEndpoints, createApiServerProxy } from "./api-server-proxy.js";
 import { createKubeletAuth } from "./auth.js";

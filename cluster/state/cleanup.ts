@@ -4,7 +4,6 @@ import { removeTreeSync } from "../../host/files/remove-tree.js";
 import { KIND_AUDIT_FOLDER, KIND_MARKER_FILE } from "../../host/named-clusters.js";
 import { isWorkFolder } from "../../runtimes/oci/names.js";
 import { lockStore } from "../../storage/index.js";
-import { isStagingFolder } from "../copies/snapshots/staging.js";
 import { DOMAIN_FILE } from "./domain-file.js";
 import { LOCAL_ENVIRONMENT_FILE } from "./environment-file.js";
 import { KUBECONFIG_LIST } from "./kubeconfig-list.js";
@@ -13,6 +12,7 @@ import { PORT_CLAIMS_FILE } from "./port-claims.js";
 import { PROCESS_FILE } from "./process-file.js";
 import { REAL_IMAGES_FILE } from "./real-images-file.js";
 import { RESTART_COUNT_FILE } from "./restart-count.js";
+import { isStagingFolder } from "./staging.js";
 import { UP_OPTIONS_FILE } from "./up-options.js";
 
 /**

@@ -9,13 +9,13 @@ import { cleanKubeconfig } from "../../client/kubeconfig/index.js";
 import { removeFileSync, removeTree } from "../../host/files/remove-tree.js";
 import { isSameFolder } from "../../host/local-machine.js";
 import { hasStorageCode, isDiskFullError, lockStore, openStore, type Store } from "../../storage/index.js";
-import { removeStagingFolders } from "../copies/snapshots/staging.js";
 import { isClusterFile, isStoreFile, removeStoreFiles } from "./cleanup.js";
 import { clusterEntryPredicates } from "./entries.js";
 import { lockFolder } from "./folder-lock.js";
 import { KUBECONFIG_LIST, rememberedKubeconfigs } from "./kubeconfig-list.js";
 import { removeEmptyFolders } from "./make-folder.js";
 import { hasRealOwners } from "./real-images-file.js";
+import { removeStagingFolders } from "./staging.js";
 
 export interface ClusterDeletion {
   /** The kubeconfigs that had contexts of the cluster. */

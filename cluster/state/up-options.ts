@@ -3,8 +3,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { replaceFileSync } from "../../host/files/replace-file.js";
+import { isObject } from "../arguments/rules.js";
 import type { FlagKey, FlagValues } from "../options/flags/types.js";
-import { isObject } from "../options/rules.js";
 
 export const UP_OPTIONS_FILE = "up-options.json";
 

@@ -11,8 +11,7 @@ import { encodeAtRevision, readWrittenObject } from "../../server/objects/entrie
 import { canonicalize } from "../../server/objects/normalize.js";
 import { openStore, type Store } from "../../storage/index.js";
 import type { WriteDecision } from "../../storage/store.js";
-import { readStoredKinds } from "../copies/snapshots/disk.js";
-import { commitAll, diffObjects } from "../copies/snapshots/objects.js";
+import { commitAll, diffObjects, readStoredKinds } from "./stored-objects.js";
 import { writeVersionFile } from "./version-file.js";
 
 export interface Upgrade {

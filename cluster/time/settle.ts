@@ -12,7 +12,7 @@ import { REACTION_POLL_MS } from "../../client/component/outside-clients.js";
 import type { ActivityTracker } from "../../client/component/types.js";
 import { createLimiter } from "../../client/helpers/limiter.js";
 import { badRequest } from "../../server/errors.js";
-import { assertClientWaits, clusterStoppedError } from "../lifecycle.js";
+import { assertClientWaits, clusterStoppedError } from "../lifecycle/lifecycle.js";
 
 /** The result of `cluster.time.settle`. */
 interface SettleResult {

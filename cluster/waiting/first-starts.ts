@@ -1,7 +1,7 @@
 /** Keeps a copy or a stop from silently cutting a first start. Each container decides how long it is worth awaiting. */
 import type { FirstStart, FirstStartSign, FirstStartWatch, WaitTerms } from "../../kubelet/pod/first-start.js";
+import type { ClusterComponents, ClusterTime, PlaneWith } from "../plane/types.js";
 import { isManualClock, isSkipping } from "../time/skipping/clock.js";
-import type { ClusterComponents, ClusterTime, PlaneWith } from "../types.js";
 
 /** The end of one first start can begin another, as in a StatefulSet. A Job could keep that up forever. */
 const MAX_ROUNDS = 20;

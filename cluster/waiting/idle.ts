@@ -4,7 +4,7 @@ import { BUDGETS, TASKS_PER_MS } from "../../api/machinery/budgets.js";
 import { OUTSIDE_CLIENT_WAIT_MS } from "../../client/component/outside-clients.js";
 import { inEnglish } from "../../client/explanations/phrase.js";
 import { formatNameList } from "../../controllers/runtime/explanations.js";
-import type { PlaneWith } from "../types.js";
+import type { PlaneWith } from "../plane/types.js";
 
 export interface IdleResult {
   /** False if the wait has reached its limit. */

@@ -7,7 +7,7 @@ import { interceptClient } from "../../client/interceptor.js";
 import { boundPodOf } from "../../server/auth/serviceaccounts/claims.js";
 import type { ResourceRequest } from "../../server/http/handlers/call.js";
 import { isInProcessSocket } from "../../server/http/tls-terminator.js";
-import type { PlaneWith } from "../types.js";
+import type { PlaneWith } from "../plane/types.js";
 
 type GatedPlane = PlaneWith<"storage" | "time" | "components">;
 type Resource = Pick<ResourceRef, "group" | "resource">;

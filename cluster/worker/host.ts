@@ -1,14 +1,14 @@
 /** Runs clusters in the worker thread, and performs the operations that the main thread asks for. */
 
-import { assumptionReportOf } from "../assumption-report.js";
 import type { StopOptions } from "../cluster.js";
 import { type Cluster, clusterDialers } from "../cluster.js";
-import type { ForkOptions } from "../copies/fork/options.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
+import { assumptionReportOf } from "../evidence/assumption-report.js";
 import type { Fault } from "../faults/index.js";
 import type { UserOptions } from "../identity/users.js";
-import { LAUNCHER_SETTINGS, type LauncherOptions } from "../launcher-settings.js";
+import type { ForkOptions } from "../options/fork.js";
 import type { ClusterOptions } from "../options/index.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../options/launcher-settings.js";
 import { startCluster } from "../start.js";
 import {
   type CallbackRequest,

@@ -42,7 +42,7 @@ export async function startClusterInThread(options: ThreadOptions = {}): Promise
 
   assertValidOptions("startClusterInThread", options, UNSUPPORTED_OPTIONS);
   const { kubeconfig, ...threadOptions } = options.config
-    ? await (await import("../options/config-file/library.js")).withConfigLocations(options.config, options)
+    ? await (await import("../assembly/config-file.js")).withConfigLocations(options.config, options)
     : options;
   const { state } = threadOptions;
 

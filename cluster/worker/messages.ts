@@ -4,7 +4,7 @@
  */
 import type { MessagePort } from "node:worker_threads";
 import { ApiError } from "../../client/index.js";
-import { WaitError } from "../calls/wait-error.js";
+import { WaitError } from "../time/wait-timeout.js";
 
 /** The `workerData` of the worker thread. */
 export interface ThreadPorts {

@@ -6,7 +6,7 @@
 import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "node:worker_threads";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
-import { clusterStoppedError } from "../lifecycle.js";
+import { clusterStoppedError } from "../lifecycle/lifecycle.js";
 import {
   type CallbackHandle,
   type CallbackRequest,

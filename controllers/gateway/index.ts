@@ -1,4 +1,4 @@
-/** Writes the status of the Gateway API's objects. The proxy in `cluster/network/gateway` applies the same rules. */
+/** Writes the status of the Gateway API's objects. The proxy in `cluster/gateway` applies the same rules. */
 
 import { ROUTE_KINDS } from "../../api/kinds/gateway-api.js";
 import type { ApiObject } from "../../api/kinds/object.js";

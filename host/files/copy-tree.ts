@@ -1,6 +1,6 @@
 /**
  * Copies volume folders without starting a process. That keeps everything that simulated programs can create, which
- * `fs.cpSync` does not. cluster/copies/files copies the files of real processes.
+ * `fs.cpSync` does not. cluster/pod-files copies the files of real processes.
  */
 import {
   type BigIntStats,

@@ -2,8 +2,8 @@
 import path from "node:path";
 import { PERSISTENT_VOLUMES, type PersistentVolume, PODS } from "../../client/api.js";
 import { createDiskFolders } from "../../client/disks/disk-folders.js";
-import { VOLUME_FOLDERS } from "../../cluster/copies/fork/folder.js";
 import type { Cluster } from "../../cluster/index.js";
+import { VOLUME_FOLDERS } from "../../cluster/state/pod-data.js";
 import { ENTRY_COST } from "../../simulation/files/disk-budget.js";
 import { type BoardTexts, textsFor } from "../../ui/class/texts.js";
 import type { FullStorage } from "../../ui/lab/state.js";

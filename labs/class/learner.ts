@@ -5,7 +5,7 @@ import { createShutdownStack } from "../../client/helpers/shutdown-stack.js";
 import { renderKubeconfig } from "../../client/kubeconfig/render.js";
 import { urlHost } from "../../cluster/identity/certificate-names.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
-import type { LauncherOptions } from "../../cluster/launcher-settings.js";
+import type { LauncherOptions } from "../../cluster/options/launcher-settings.js";
 import { UserError } from "../../host/user-error.js";
 import type { DiskLimit } from "../../simulation/files/disk-budget.js";
 import type { ExamClock, Kit, LearnerRow, Withholding } from "../../ui/class/state.js";

@@ -1,7 +1,7 @@
 /** The cluster that a lab asks for. It is the same alone, in a class and under `mockube lab test`. */
 import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api.js";
-import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/launcher-settings.js";
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/options/launcher-settings.js";
 import { buildNode, ZONES } from "../../kubelet/node/pools.js";
 import type { Lab } from "./format.js";
 

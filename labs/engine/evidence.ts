@@ -3,7 +3,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { GATEWAY_GROUP } from "../../api/kinds/gateway-api.js";
 import { shorten } from "../../api/machinery/shorten.js";
-import type { Explanation, Reason } from "../../cluster/calls/why.js";
+import type { Explanation, Reason } from "../../cluster/evidence/why.js";
 import type { Finding } from "../../diagnosis/findings/finding.js";
 import type { CheckMessage } from "../../ui/lab/state.js";
 import { type CheckFailure, isUnchecked } from "./check.js";

@@ -46,7 +46,7 @@ export const DEFERRED_MODULES = [
   "simulation/commands/text/jq/builtins.ts",
   "simulation/commands/text/jq/evaluate.ts",
   // the diagnosis
-  "cluster/calls/failure-report/index.ts",
+  "cluster/methods/failure-report/index.ts",
   "diagnosis/causes/index.ts",
   "diagnosis/causes/pods.ts",
   "diagnosis/check/index.ts",
@@ -71,8 +71,8 @@ export const DEFERRED_MODULES = [
   "api/regexp/index.ts",
   "server/pipeline/admission/scope.ts",
   // other features that few clusters use
-  "cluster/copies/files/copier.ts",
-  "cluster/manifests/batch.ts",
+  "cluster/pod-files/copier.ts",
+  "cluster/copies/import-export/batch.ts",
   "cluster/copies/import-export/import.ts",
   "cluster/network/kubelet-server.ts",
   "cluster/network/remote-kubelets/streams.ts",

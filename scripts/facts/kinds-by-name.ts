@@ -10,7 +10,7 @@ function locateType(name: string): { readonly file: string; readonly alias: stri
   return { file, alias: file.replace(/\.(\w)/g, (_, first: string) => first.toUpperCase()), type };
 }
 
-/** The text of cluster/calls/kinds-by-name.ts: the types of objects by the names that kubectl accepts. */
+/** The text of cluster/arguments/kinds-by-name.ts: the types of objects by the names that kubectl accepts. */
 export function renderKindsByName(): string {
   // In the default version, the name of a newer kind may belong to a custom resource.
   const kinds = getBuiltInKinds(DEFAULT_RELEASE);

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { parseTargetArguments } from "../../cluster/calls/target-arguments.js";
+import { parseTargetArguments } from "../../cluster/arguments/target-arguments.js";
 import type { Explanation } from "../../cluster/index.js";
 import { simulateAnnotation, workload } from "../diagnosis/why/support.js";
 import { HttpClient } from "../support/http.js";

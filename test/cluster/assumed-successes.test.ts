@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import { describeAllAssumptions } from "../../cluster/assumption-report.js";
 import { AssumedSuccesses } from "../../cluster/evidence/assumed-successes.js";
+import { describeAllAssumptions } from "../../cluster/evidence/assumption-report.js";
 import { ReadyPlaceholders } from "../../cluster/evidence/ready-placeholders.js";
 import type { Cluster } from "../../cluster/index.js";
 import {

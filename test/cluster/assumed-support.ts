@@ -1,6 +1,6 @@
 import { onTestFinished } from "vitest";
 import type { Pod } from "../../client/api.js";
-import { assumptionReportOf } from "../../cluster/assumption-report.js";
+import { assumptionReportOf } from "../../cluster/evidence/assumption-report.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
 import { serviceFor } from "./parity/scenario.js";
 

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { seededRandom } from "../../cluster/random.js";
+import { seededRandom } from "../../cluster/randomness/random.js";
 import { openStore } from "../../storage/index.js";
 import { type BuiltPackage, buildPackage, ServerProcess } from "../support/built.js";
 import { pollUntil } from "../support/cluster.js";

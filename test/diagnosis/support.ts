@@ -1,6 +1,6 @@
 import { onTestFinished } from "vitest";
 import type { Cluster, ClusterOptions, Finding } from "../../cluster/index.js";
-import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/launcher-settings.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/options/launcher-settings.js";
 import type { CheckReport } from "../../diagnosis/check/index.js";
 import { freshCluster } from "../support/fresh-cluster.js";
 import { HttpClient } from "../support/http.js";

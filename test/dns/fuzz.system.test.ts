@@ -1,6 +1,6 @@
 import dns2 from "dns2";
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../cluster/random.js";
+import { seededRandom } from "../../cluster/randomness/random.js";
 import { createMetrics } from "../../dns/metrics.js";
 import { DIRECTIVE_DEFAULTS } from "../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../dns/plugins/kubernetes/serve.js";

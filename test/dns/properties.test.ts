@@ -1,6 +1,6 @@
 import * as other from "dns-packet";
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../cluster/random.js";
+import { seededRandom } from "../../cluster/randomness/random.js";
 import { answer, DEFAULT_OPTIONS } from "../../dns/plugins/kubernetes/answer.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { formatAddress } from "../../dns/wire/address.js";

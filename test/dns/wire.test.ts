@@ -1,6 +1,6 @@
 import * as other from "dns-packet";
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../cluster/random.js";
+import { seededRandom } from "../../cluster/randomness/random.js";
 import { readMessage } from "../../dns/wire/read.js";
 import { encodeMessage } from "../../dns/wire/write.js";
 import { longRunCount } from "../support/long.js";

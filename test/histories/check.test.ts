@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../cluster/random.js";
+import { seededRandom } from "../../cluster/randomness/random.js";
 import { violationsOf } from "./check.js";
 import type { Answer, Change, History, Operation } from "./history.js";
 import { shorten } from "./shorten.js";

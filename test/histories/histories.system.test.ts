@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { seededRandom } from "../../cluster/random.js";
+import { seededRandom } from "../../cluster/randomness/random.js";
 import { type BuiltPackage, buildPackage } from "../support/built.js";
 import { longRunCount } from "../support/long.js";
 import { violationsOf } from "./check.js";

@@ -1,6 +1,6 @@
 /** Runs generated pods with their programs deferred and started at once. A user must see no difference. */
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../cluster/random.js";
+import { seededRandom } from "../../cluster/randomness/random.js";
 import { runContainer, type SimulatedNode, sh, simulatedNode } from "./simulated-node.js";
 
 const SEEDS = Number(process.env.MOCKUBE_DEFERRAL_SEEDS ?? 300);

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Cluster, manualClock, startCluster } from "../../cluster/index.js";
-import { seededRandom } from "../../cluster/random.js";
+import { seededRandom } from "../../cluster/randomness/random.js";
 import { longRunCount } from "../support/long.js";
 
 const HOUR = 3_600_000;

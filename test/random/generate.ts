@@ -1,4 +1,4 @@
-import { seededRandom } from "../../cluster/random.js";
+import { seededRandom } from "../../cluster/randomness/random.js";
 import { type Action, CLUSTER_ACTIONS, PAUSES, USER_ACTIONS } from "./actions.js";
 import { NODES } from "./manifests.js";
 import type { Settings } from "./simulation.js";

@@ -47,7 +47,7 @@ const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
   ],
   "test/runtimes/oci/commands.images.test.ts": [
     "cluster/state/real-images-file.ts",
-    "cluster/local-warnings.ts",
+    "cluster/assembly/local-warnings.ts",
     "diagnosis/rules/simulated-images.ts",
     "simulation/images/real-image-advice.ts",
   ],
@@ -59,7 +59,7 @@ const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
  */
 const POINTERS: Readonly<Record<string, string>> = {
   "cli/lifecycle/known-clusters.ts": "list",
-  "cluster/calls/target-arguments.ts": "why TYPE/NAME",
+  "cluster/arguments/target-arguments.ts": "why TYPE/NAME",
   "diagnosis/rules/host-paths.ts": "--nodes 1",
   "labs/engine/progress.ts": "lab list, lab start NAME",
   "server/webhooks/services.ts": "--service",
@@ -90,9 +90,9 @@ const NO_ADVICE = [
   "cli/up/start-lock.ts",
   "cli/version.ts",
   "cli/why.ts",
-  "cluster/calls/local-ready.ts",
+  "cluster/methods/wait/local-ready.ts",
   "cluster/options/flags/definitions.ts",
-  "cluster/real-processes/run-routes.ts",
+  "cluster/control/run.ts",
   "controllers/cert-manager/types.ts",
   "diagnosis/rules/real-programs.ts",
   "labs/engine/buttons.ts",

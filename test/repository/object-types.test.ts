@@ -34,7 +34,7 @@ describe("object types", () => {
     const sources = projectFiles().filter((file) => /\.tsx?$/.test(file) && !/^(test|examples|scripts)\//.test(file));
     expect(sources.filter((file) => /\bKubeObject\b/.test(read(file))).sort()).toEqual([
       "api/kinds/object.ts",
-      "cluster/calls/public-client.ts",
+      "cluster/methods/clients/public-client.ts",
       "cluster/index.ts",
       "server/faults/writes.ts",
     ]);

@@ -1,6 +1,6 @@
-import type { InternalForkOptions } from "../../cluster/copies/fork/options.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
-import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/launcher-settings.js";
+import type { InternalForkOptions } from "../../cluster/options/fork.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/options/launcher-settings.js";
 import { origins } from "./origins.js";
 
 /** Options that mean the same in a fork. Others, such as `state` and `kubeconfig`, would apply only to its origin. */

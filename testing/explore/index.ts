@@ -6,10 +6,10 @@
  * Nothing passes by default: a step that has not reached the state "done" is reported as unexplored.
  */
 
-import type { InternalForkOptions } from "../../cluster/copies/fork/options.js";
+import { type OptionRule, validateCallOptions } from "../../cluster/arguments/rules.js";
 import type { Cluster } from "../../cluster/index.js";
-import { LAUNCHER_SETTINGS } from "../../cluster/launcher-settings.js";
-import { type OptionRule, validateCallOptions } from "../../cluster/options/rules.js";
+import type { InternalForkOptions } from "../../cluster/options/fork.js";
+import { LAUNCHER_SETTINGS } from "../../cluster/options/launcher-settings.js";
 import { UserError } from "../../host/user-error.js";
 import { refuseOwnKubeconfig } from "../guard/wrapped-command.js";
 import { requirePosixShell } from "../process/posix-shell.js";

@@ -3,7 +3,7 @@ import { createReadStream } from "node:fs";
 import { pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { assertText, compressionOf, encodingOf } from "../../api/kinds/text.js";
-import { describeReadError } from "../../cluster/options/text-file.js";
+import { describeReadError } from "../../cluster/manifests/text-file.js";
 
 /** The line length limit in characters. It is large because an audit event can contain an entire list response. */
 export const MAX_LINE_LENGTH = 32_000_000;

@@ -1,7 +1,7 @@
 /**
  * Plans which objects to create, scale, update and delete, and when. The same description always yields the same plan.
  */
-import { type Random, seededRandom } from "../../cluster/random.js";
+import { type Random, seededRandom } from "../../cluster/randomness/random.js";
 import type { LoadDescription, LoadObjects } from "./description.js";
 import { requestTimes } from "./rate.js";
 import { randomInteger } from "./template.js";

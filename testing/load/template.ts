@@ -2,7 +2,7 @@
  * Fills the placeholders of a template: `{{index}}`, `{{1..5}}` for a whole number, and `{{small|large}}` for one of
  * several words. Pure.
  */
-import type { Random } from "../../cluster/random.js";
+import type { Random } from "../../cluster/randomness/random.js";
 
 /** A compiled template: a function that returns the value for the object with this index. */
 export type CompiledLoadTemplate = (index: number, random: Random) => unknown;

@@ -1,6 +1,6 @@
 /** The closing report of the JavaScript helpers, which names the containers whose success was assumed. */
 
-import { assumptionReportOf } from "../../cluster/assumption-report.js";
+import { assumptionReportOf } from "../../cluster/evidence/assumption-report.js";
 import { realProcess } from "../../host/processes/real-process.js";
 
 /** Bypasses `console`, whose output a runner may hide for tests that pass. */

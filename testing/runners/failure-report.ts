@@ -1,6 +1,6 @@
 /**
  * Builds the report that is appended to a failed test's error. Its cluster diagnostics come from `cluster.diagnose`
- * (`cluster/calls/failure-report`), which the clients for other languages also use.
+ * (`cluster/methods/failure-report`), which the clients for other languages also use.
  */
 import type { Cluster, ThreadCluster } from "mockube";
 import { watchForBlocking } from "./blocked-thread.js";

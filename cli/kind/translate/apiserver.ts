@@ -1,12 +1,12 @@
 /** Translates kube-apiserver's flags in a ClusterConfiguration to mockube's options. */
 import path from "node:path";
 import type { Release } from "../../../api/kinds/releases/index.js";
-import type { KindSettings } from "../../../cluster/kind/settings.js";
 import { readYamlText } from "../../../cluster/manifests/documents.js";
 import { FLAGS } from "../../../cluster/options/flags/definitions.js";
 import type { FlagKey } from "../../../cluster/options/flags/types.js";
 import { parseNameList } from "../../../cluster/options/flags/value-types.js";
 import { flagName } from "../../../cluster/options/flags/values.js";
+import type { KindSettings } from "../../../cluster/options/kind-settings.js";
 import { KIND_AUDIT_FOLDER } from "../../../host/named-clusters.js";
 import { describeError } from "../../../host/user-error.js";
 import { readConfiguration } from "../../../server/pipeline/admission/configuration.js";

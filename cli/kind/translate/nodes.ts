@@ -1,7 +1,7 @@
 /** Translates a node of a kind configuration to a node pool and port mappings. */
 import type { Taint } from "../../../api/kinds/schema/api/core.v1.js";
-import type { NodePortMapping } from "../../../cluster/kind/settings.js";
 import { parseNameList } from "../../../cluster/options/flags/value-types.js";
+import type { NodePortMapping } from "../../../cluster/options/kind-settings.js";
 import { MAX_NODE_NAME_LENGTH } from "../../../cluster/options/node-pools.js";
 import { UserError } from "../../../host/user-error.js";
 import type { NodePool } from "../../../kubelet/index.js";

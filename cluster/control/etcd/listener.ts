@@ -8,10 +8,10 @@ import { createEtcd } from "../../../storage/etcd/index.js";
 import { serverNames, urlHost, withClusterDomain } from "../../identity/certificate-names.js";
 import { issueClientCertificate } from "../../identity/users.js";
 import { listenTcp } from "../../network/tcp-listener.js";
+import type { EtcdPort, PlaneWith } from "../../plane/types.js";
 import { writeFileAtomic } from "../../state/atomic-write.js";
 import { ETCD_FILES } from "../../state/entries.js";
 import { removeEmptyFolders } from "../../state/make-folder.js";
-import type { EtcdPort, PlaneWith } from "../../types.js";
 import { createValueCodec } from "./value-codec.js";
 
 /** Builds the `env` shell script for etcdctl. The folder name is quoted because it may contain any character. */

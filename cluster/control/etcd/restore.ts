@@ -3,8 +3,7 @@ import { customResourceDefinition } from "../../../api/kinds/apiextensions/custo
 import { storagePrefix } from "../../../api/kinds/kind.js";
 import { readSnapshot } from "../../../storage/etcd/index.js";
 import { openStore, type Store, type WriteDecision } from "../../../storage/index.js";
-import { readStoredKinds } from "../../copies/snapshots/disk.js";
-import { commitAll } from "../../copies/snapshots/objects.js";
+import { commitAll, readStoredKinds } from "../../state/stored-objects.js";
 import { createValueCodec } from "./value-codec.js";
 
 /**

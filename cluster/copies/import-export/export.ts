@@ -3,6 +3,7 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import { getRelease, type Release } from "../../../api/kinds/releases/index.js";
 import { stringifyLossless } from "../../../api/machinery/exact.js";
 import { jsonToYaml } from "../../../server/codec/yaml.js";
+import { type FolderSyncResult, RECORDED_PODS_FILE, syncExportFolder } from "../../manifests/export-folder.js";
 import { objectIdentity } from "../../manifests/order.js";
 import { ApiResponseError, type JsonApiClient } from "./api-client.js";
 import {
@@ -14,7 +15,6 @@ import {
 } from "./discovery.js";
 import { isEmptyDefaultObject, isExcludedFromExport, isTransientKind } from "./exclusions.js";
 import { exportFilePath } from "./file-path.js";
-import { type FolderSyncResult, RECORDED_PODS_FILE, syncExportFolder } from "./folder.js";
 import { type ClusterLookup, createClusterLookup } from "./lookup.js";
 import { toPortable } from "./portable.js";
 import { selectRecordedPods } from "./recorded-pods.js";

@@ -7,12 +7,12 @@ import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { isRecord } from "../../../api/machinery/exact.js";
 import { ignoreErrors } from "../../../client/errors.js";
 import { POLICIES_AT_PARAMETER } from "../../../server/pipeline/contracts/types.js";
-import { loadBatch } from "../../manifests/batch.js";
 import { isBuiltInKind, isCrd, objectIdentity } from "../../manifests/order.js";
 import type { ManifestObject } from "../../manifests/read.js";
 import { describeRefusedManifest } from "../../manifests/refusal.js";
 import type { BatchWriter } from "../../manifests/writer.js";
 import { ApiResponseError, type JsonApiClient } from "./api-client.js";
+import { loadBatch } from "./batch.js";
 import { collectionPath, discoverResources, type ResourceDescription } from "./discovery.js";
 import { isJobFinished, isSystemFinalizer, portableStatus, toPortableManifests } from "./portable.js";
 

@@ -1,6 +1,6 @@
 import { MultilineError } from "../../../api/kinds/text.js";
 import type { ServerAccess } from "../../../client/kubeconfig/server-access.js";
-import type { CallOrder } from "../../calls/order.js";
+import type { CallOrder } from "../../lifecycle/call-order.js";
 import { type ManifestObject, readManifestsAtPath } from "../../manifests/read.js";
 import { createJsonApiClient, type JsonApiClient } from "./api-client.js";
 import { importInto } from "./import.js";

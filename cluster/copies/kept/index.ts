@@ -6,7 +6,7 @@ import path from "node:path";
 import { commandLine } from "../../../client/explanations/commands.js";
 import { removeTree } from "../../../host/files/remove-tree.js";
 import { mockubeHome } from "../../../host/named-clusters.js";
-import type { ControlPlane } from "../../types.js";
+import type { ControlPlane } from "../../plane/types.js";
 import { MAX_COPIES, removeOldCopies } from "./old-copies.js";
 import { saveAsStateFolder } from "./state-folder.js";
 

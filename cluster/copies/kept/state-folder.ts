@@ -5,19 +5,19 @@ import { assertDiskRoom } from "../../../host/files/disk-headroom.js";
 import { openStore } from "../../../storage/index.js";
 import { BEHAVIOUR_KEYS } from "../../options/flags/saved.js";
 import { DIRECT_FLAGS, type FlagValues } from "../../options/flags/types.js";
+import type { ControlPlane } from "../../plane/types.js";
+import { whenCopyable } from "../../pod-files/index.js";
+import { savePodDataForCopy } from "../../pod-files/unsaved-data.js";
 import { writeFileAtomic } from "../../state/atomic-write.js";
 import { clockFile } from "../../state/clock-file.js";
 import { saveCredentials } from "../../state/credentials.js";
 import { writeClusterDomain } from "../../state/domain-file.js";
 import { recordEnvironment } from "../../state/environment-file.js";
+import { copyPodData, createPrivatePodData } from "../../state/pod-data.js";
 import { recordRealImages } from "../../state/real-images-file.js";
+import { commitAll, diffObjects } from "../../state/stored-objects.js";
 import { writeVersionFile } from "../../state/version-file.js";
 import { isManualClock, isSkipping } from "../../time/skipping/clock.js";
-import type { ControlPlane } from "../../types.js";
-import { whenCopyable } from "../files/index.js";
-import { copyPodData, createPrivatePodData } from "../fork/folder.js";
-import { commitAll, diffObjects } from "../snapshots/objects.js";
-import { savePodDataForCopy } from "../unsaved-data.js";
 
 function clockNameOf({ time: { clock } }: ControlPlane): FlagValues["clock"] {
   if (isSkipping(clock)) return "skipping";

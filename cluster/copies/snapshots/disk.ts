@@ -2,8 +2,6 @@ import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync } from "node:fs";
 import { open, readdir, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
-import { KindCatalogue } from "../../../api/kinds/catalogue.js";
-import { getRelease, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
 import { isRecord } from "../../../api/machinery/exact.js";
 import { hasFiles } from "../../../client/disks/disk-folders.js";
 import { lacksFiles } from "../../../client/disks/used-volumes.js";
@@ -14,16 +12,16 @@ import { renameWithRetries } from "../../../host/files/rename.js";
 import { syncFile } from "../../../host/files/replace-file.js";
 import type { Checkpoint } from "../../../kubelet/restore/checkpoint.js";
 import { parseServingRecord } from "../../../kubelet/restore/simulated/serving.js";
-import { syncCatalogueWithCrds } from "../../../server/bootstrap/definitions.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { hasStorageCode, isDiskFullError, openStore, type Store } from "../../../storage/index.js";
-import { launcherSettings } from "../../launcher-settings.js";
+import { launcherSettings } from "../../options/launcher-settings.js";
+import type { PlaneWith, StateFolderStorage } from "../../plane/types.js";
 import { syncFolder, writeFileAtomic } from "../../state/atomic-write.js";
 import { flushCopy, flushCopyInBackground } from "../../state/flush.js";
+import { copyPodData } from "../../state/pod-data.js";
 import { assertRealImagesFit, recordRealImages } from "../../state/real-images-file.js";
 import { assertFolderOwned } from "../../state/store.js";
-import type { PlaneWith, StateFolderStorage } from "../../types.js";
-import { copyPodData } from "../fork/folder.js";
+import { readStoredKinds } from "../../state/stored-objects.js";
 import { CONTAINERS_FILE, readContainersFile, writeContainersFile } from "./containers-file.js";
 import { checkpointOf } from "./take.js";
 import type { SnapshotContent, SnapshotRepository, SnapshotSummary } from "./types.js";
@@ -233,16 +231,4 @@ export function createDiskSnapshots(
       await removeTree(partialFolder);
     },
   };
-}
-
-/**
- * Lists the kinds in a snapshot, including those of its CRDs. Objects are read in their stored version, so the
- * conversion webhook is a stub.
- */
-export function readStoredKinds(store: Store) {
-  const kinds = new KindCatalogue(undefined, getRelease(NEWEST_VERSION));
-  const createConverter = () => () => Promise.reject(new Error("a snapshot converts nothing"));
-  // Starting registers the stored CRDs in `kinds`. A snapshot never changes, so stop at once.
-  syncCatalogueWithCrds(store, kinds, createConverter).stop();
-  return kinds.stored;
 }

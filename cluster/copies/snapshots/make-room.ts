@@ -7,7 +7,7 @@ import path from "node:path";
 import { type FileSteps, runInSlices } from "../../../host/files/steps.js";
 import { bareInternalError } from "../../../server/errors.js";
 import { removeReserve } from "../../../storage/index.js";
-import { POD_DATA_FOLDERS } from "../fork/folder.js";
+import { POD_DATA_FOLDERS } from "../../state/pod-data.js";
 
 const MIB = 1024 * 1024;
 /** Room for the store's commit, and for the containers to start again. */

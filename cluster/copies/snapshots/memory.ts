@@ -1,5 +1,5 @@
-import { assertRunning } from "../../calls/stopped.js";
-import type { PlaneWith } from "../../types.js";
+import { assertRunning } from "../../lifecycle/stopped.js";
+import type { PlaneWith } from "../../plane/types.js";
 import { takeSnapshot } from "./take.js";
 import type { SnapshotContent, SnapshotRepository, SnapshotSummary } from "./types.js";
 

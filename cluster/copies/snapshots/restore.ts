@@ -5,14 +5,12 @@ import { bareInternalError } from "../../../server/errors.js";
 import { startComponents } from "../../assembly/start-components.js";
 import { describeDataLoss, stopPods } from "../../assembly/stop-components.js";
 import { isEndpointsKind } from "../../built-in-objects/bootstrap.js";
-import { launcherSettings } from "../../launcher-settings.js";
-import { clusterStoppedError } from "../../lifecycle.js";
-import { notify } from "../../notify.js";
-import { describeMissingVolumes } from "../../state/missing-volumes.js";
-import { assertFolderOwned } from "../../state/store.js";
-import type { ControlPlane } from "../../types.js";
-import { whenRestorable } from "../files/index.js";
-import { diffObjects } from "./objects.js";
+import { clusterStoppedError } from "../../lifecycle/lifecycle.js";
+import { launcherSettings } from "../../options/launcher-settings.js";
+import { notify } from "../../options/notify.js";
+import type { ControlPlane } from "../../plane/types.js";
+import { whenRestorable } from "../../pod-files/index.js";
+import { describeMissingVolumes } from "../../pod-files/missing-volumes.js";
 import {
   removeStaging,
   reserveScratch,
@@ -20,7 +18,9 @@ import {
   type StagedFiles,
   stageFiles,
   stageFilesInSlices,
-} from "./staging.js";
+} from "../../state/staging.js";
+import { assertFolderOwned } from "../../state/store.js";
+import { diffObjects } from "../../state/stored-objects.js";
 import { checkpointOf } from "./take.js";
 import type { RestoreOptions, Snapshot, SnapshotContent } from "./types.js";
 

@@ -3,11 +3,11 @@
 import type { CopyTree } from "../../../host/files/copy-tree.js";
 import { removeTemporaryFolder } from "../../../host/temporary/index.js";
 import type { Checkpoint } from "../../../kubelet/restore/checkpoint.js";
-import type { ClusterComponents, ControlPlane, PlaneWith } from "../../types.js";
-import { whenCopyable } from "../files/index.js";
-import { copyPodDataToTemp } from "../fork/folder.js";
+import type { ClusterComponents, ControlPlane, PlaneWith } from "../../plane/types.js";
+import { whenCopyable } from "../../pod-files/index.js";
+import { savePodDataForCopy } from "../../pod-files/unsaved-data.js";
+import { copyPodDataToTemp } from "../../state/pod-data.js";
 import { reportSnapshotNotices } from "../notices.js";
-import { savePodDataForCopy } from "../unsaved-data.js";
 import type { Snapshot, SnapshotContent } from "./types.js";
 
 export const checkpointOf = ({ pods }: ClusterComponents): Checkpoint =>

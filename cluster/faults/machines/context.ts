@@ -1,9 +1,9 @@
 import type { ActivityTracker } from "../../../client/component/types.js";
 import type { Client, Informers } from "../../../client/index.js";
 import type { FaultFacts } from "../../../diagnosis/records/faults.js";
-import type { SimulatedPods } from "../../assembly/simulated-pods.js";
-import type { CallOrder } from "../../calls/order.js";
-import type { StartupGate } from "../../waiting/startup-gate.js";
+import type { CallOrder } from "../../lifecycle/call-order.js";
+import type { StartupGate } from "../../lifecycle/startup-gate.js";
+import type { SimulatedPods } from "../../pods/simulated-pods.js";
 import type { MachineFault } from "./options.js";
 
 /** The parts of the control plane that these faults act on. */

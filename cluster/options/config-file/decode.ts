@@ -1,6 +1,7 @@
 /** Validates the content of a config file, and converts it to flag values. */
 import { didYouMean } from "../../../api/kinds/nearest.js";
 import type { ImageMapping } from "../../../runtimes/local/mapping.js";
+import { formatOptionValue, isNonEmptyString, isObject, joinWithOr } from "../../arguments/rules.js";
 import { createControllerFilter } from "../controller-names.js";
 import { FLAGS } from "../flags/definitions.js";
 import type { FlagKey, FlagValues, ValueSchema } from "../flags/types.js";
@@ -8,7 +9,6 @@ import { resolveConfigPath } from "../flags/value-types.js";
 import { activeKeys, areInConflict, flagKeys, isFlagKey, resolveFlagPaths } from "../flags/values.js";
 import { findMappingProblems } from "../mappings.js";
 import { validateNodePools } from "../node-pools.js";
-import { formatOptionValue, isNonEmptyString, isObject, joinWithOr } from "../rules.js";
 
 /** Keys and list indexes from the top of the file. */
 export type ConfigPath = readonly string[];

@@ -6,10 +6,10 @@ import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocume
 import { textOfFile } from "../../../api/kinds/text.js";
 import { describeError, prefixError, UserError } from "../../../host/user-error.js";
 import { splitDocuments } from "../../manifests/documents.js";
+import { readTextFile } from "../../manifests/text-file.js";
 import { FLAGS } from "../flags/definitions.js";
 import type { FlagValues } from "../flags/types.js";
 import { filterFlags, flagKeys } from "../flags/values.js";
-import { readTextFile } from "../text-file.js";
 import { findExceededYamlLimit } from "../yaml-limits.js";
 import { type ConfigPath, decodeConfig } from "./decode.js";
 

@@ -5,9 +5,9 @@ import { parseDuration } from "../../../api/kinds/time.js";
 import { UserError } from "../../../host/user-error.js";
 import { readTokenFile } from "../../../server/auth/token-file.js";
 import { validatePluginFlags } from "../../../server/pipeline/admission/plugin-flags.js";
+import { readTextFile } from "../../manifests/text-file.js";
 import { loadAdmissionSettings } from "../admission-config.js";
 import type { ClusterOptions } from "../index.js";
-import { readTextFile } from "../text-file.js";
 import { createPrograms } from "./image-modules.js";
 import { DIRECT_FLAGS, type FlagValues } from "./types.js";
 

@@ -16,8 +16,8 @@ import { readHead } from "../../../host/files/read-head.js";
 import { CLUSTER_NAME_PATTERN } from "../../../host/named-clusters.js";
 import { ADMISSION_PLUGIN_NAMES } from "../../../server/pipeline/admission/plugin-flags.js";
 import { normalizeHost } from "../../identity/certificate-names.js";
-import { parsePublishedListener } from "../../network/gateway/published-ports.js";
-import { parseServiceOverrides } from "../../network/service-overrides.js";
+import { parsePublishedListener } from "../gateway-ports.js";
+import { parseServiceOverrides } from "../service-overrides.js";
 import type { FlagValueType, ValueSchema } from "./types.js";
 
 const MAX_PORT = 65535;

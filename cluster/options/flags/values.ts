@@ -1,5 +1,5 @@
 /** Pure operations on sets of flag values. */
-import { isObject } from "../rules.js";
+import { isObject } from "../../arguments/rules.js";
 import { FLAGS } from "./definitions.js";
 import type { FlagKey, FlagValues } from "./types.js";
 

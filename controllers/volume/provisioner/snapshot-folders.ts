@@ -12,7 +12,7 @@ import { removeTreeSync } from "../../../host/files/remove-tree.js";
 import { renameWithRetries } from "../../../host/files/rename.js";
 import { DriverError } from "../driver/errors.js";
 
-/** How the cluster copies folders (cluster/copies/files). */
+/** How the cluster copies folders (cluster/pod-files). */
 export interface VolumeCopier {
   /** Calls `copy` when no real process can write to `source`. It must finish its work synchronously. */
   whenCopyable<T>(source: string, copy: (copyTree: CopyTree) => T): Promise<T>;

@@ -4,7 +4,7 @@
  */
 import { escapeControlCharacters } from "../../../api/kinds/text.js";
 import { decodeKubeconfig } from "../../../client/kubeconfig/fields.js";
-import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
+import { parseTargetArguments } from "../../../cluster/arguments/target-arguments.js";
 import { POWERED_OFF_ANNOTATION, STOPPED_ANNOTATION } from "../../../kubelet/node/status.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
 import type { Process, Program } from "../../../simulation/kernel/program.js";

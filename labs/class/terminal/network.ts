@@ -2,7 +2,7 @@
  * What the simulated programs of a learner's machine can reach: the machine itself and, with `nodeNetwork: true`, the
  * simulated network of the learner's own cluster. Neither leads to the host or to another learner.
  */
-import { type NodeNetwork, nodeNetworks } from "../../../cluster/network/node-network.js";
+import { type NodeNetwork, nodeNetworks } from "../../../cluster/host-access/node-network.js";
 import { SystemError } from "../../../simulation/errors.js";
 import type { ProcessFiles } from "../../../simulation/files/files.js";
 import { isLoopback } from "../../../simulation/kernel/loopback.js";

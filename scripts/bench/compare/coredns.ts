@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import type { DnsReply } from "../../../dns/wire/read.js";
 import { type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 import { formatRecord } from "../../../dns/wire/text.js";

@@ -7,6 +7,7 @@ import type { Authorizer } from "../../auth/authorizer.js";
 import type { UserInfo } from "../../auth/user.js";
 import type { WriteInterceptor } from "../../faults/writes.js";
 import type { ExternalCaller } from "../../objects/pending.js";
+import type { RequestDeadline } from "../options/deadline.js";
 import type { Admission } from "./admission.js";
 import type { ResourceHooks } from "./resource-hooks.js";
 
@@ -122,12 +123,6 @@ export interface DecisionServices extends ReadServices, ExternalCaller {
 }
 
 export type FieldValidation = "Strict" | "Warn" | "Ignore";
-
-/** A request's deadline in `performance.now()` time, and the error to return when it passes. */
-export interface RequestDeadline {
-  readonly expiresAt: number;
-  timeoutError(): Error;
-}
 
 /** The query parameter that sets `RequestContext.policiesAt`. */
 export const POLICIES_AT_PARAMETER = "mockubePoliciesAt";

@@ -1,7 +1,6 @@
 /** Limits how long a write may wait for webhooks or other servers. */
 import { parseDuration } from "../../../api/kinds/time.js";
 import { ApiError, type Status, timeout } from "../../errors.js";
-import type { RequestDeadline } from "../contracts/types.js";
 
 /** Source: handlers.requestTimeoutUpperBound. */
 const MAX_TIMEOUT_MS = 34_000;
@@ -32,4 +31,10 @@ export function getRequestDeadline(query: URLSearchParams): RequestDeadline {
     expiresAt: performance.now() + MAX_TIMEOUT_MS,
     timeoutError: () => timeout("request did not complete within requested timeout - context deadline exceeded"),
   };
+}
+
+/** A request's deadline in `performance.now()` time, and the error to return when it passes. */
+export interface RequestDeadline {
+  readonly expiresAt: number;
+  timeoutError(): Error;
 }

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import { KINDS } from "../../../api/kinds/registry.js";
 import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { DecodeError } from "../../../api/machinery/decode-error.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { validateCreate } from "../../../server/pipeline/write/strategy.js";
 import { decodeJson } from "../../server/codec/decode-json.js";
 import { filled } from "../../server/codec/filled.js";

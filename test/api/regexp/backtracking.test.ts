@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { WorkLimitError, withWorkLimit } from "../../../api/machinery/work.js";
 import { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { longRunCount } from "../../support/long.js";
 
 const LEAVES =

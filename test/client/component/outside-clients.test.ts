@@ -2,8 +2,8 @@ import { EventEmitter } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { describe, expect, it } from "vitest";
 import { OutsideClients } from "../../../client/component/outside-clients.js";
-import type { CallContext } from "../../../cluster/calls/context.js";
-import { WaitClock } from "../../../cluster/calls/wait-clock.js";
+import type { CallContext } from "../../../cluster/methods/context/call-context.js";
+import { WaitClock } from "../../../cluster/methods/wait/clock.js";
 
 const PODS = "/api/v1/namespaces/default/pods";
 

@@ -17,7 +17,7 @@ import {
 } from "../../../api/kinds/resources.js";
 import { bootstrap } from "../../../cluster/built-in-objects/bootstrap.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
-import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../cluster/launcher-settings.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../cluster/options/launcher-settings.js";
 import { pollUntil } from "../../support/cluster.js";
 import { freshCluster } from "../../support/fresh-cluster.js";
 import { HttpClient } from "../../support/http.js";

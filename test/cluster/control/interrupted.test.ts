@@ -4,7 +4,7 @@ import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { LATEST_TIME, manualClock } from "../../../client/clock/clock.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../cluster/index.js";
-import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../cluster/launcher-settings.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../cluster/options/launcher-settings.js";
 import { clockFile } from "../../../cluster/state/clock-file.js";
 import { skippingClock } from "../../../cluster/time/skipping/clock.js";
 import type { ControlEndpoints } from "../../../server/http/control.js";

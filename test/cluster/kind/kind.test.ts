@@ -2,10 +2,10 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Cluster, ClusterOptions } from "../../../cluster/index.js";
-import { describeListenError } from "../../../cluster/kind/port-mappings.js";
-import type { NodePortMapping } from "../../../cluster/kind/settings.js";
-import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../cluster/launcher-settings.js";
+import { describeListenError } from "../../../cluster/listeners/kind-ports.js";
 import { listenTcp } from "../../../cluster/network/tcp-listener.js";
+import type { NodePortMapping } from "../../../cluster/options/kind-settings.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../cluster/options/launcher-settings.js";
 import { check, deployment, manifest, pod, start } from "../../diagnosis/support.js";
 import { HttpClient } from "../../support/http.js";
 

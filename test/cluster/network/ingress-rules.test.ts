@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { backendTarget, matchHost, matchRoute } from "../../../cluster/network/ingress/match.js";
-import { buildRoutingTable } from "../../../cluster/network/ingress/table.js";
+import { backendTarget, matchHost, matchRoute } from "../../../cluster/ingress/match.js";
+import { buildRoutingTable } from "../../../cluster/ingress/table.js";
 
 type Path = readonly [type: string, path: string, service: string];
 

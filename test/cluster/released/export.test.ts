@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { RECORDED_PODS_FILE } from "../../../cluster/copies/import-export/folder.js";
+import { RECORDED_PODS_FILE } from "../../../cluster/manifests/export-folder.js";
 import { listUnhealthyPods, startAt } from "./contents.js";
 import { unpackSample, unpackState } from "./samples.js";
 

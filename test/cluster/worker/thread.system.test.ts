@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ThreadCluster } from "../../../cluster/index.js";
 import { buildOnce } from "../../cli/mockube.js";
 import { WAIT_MS } from "../../support/wait-for.js";
-import { expectStopToRejectPendingCalls } from "../calls/pending-calls.js";
+import { expectStopToRejectPendingCalls } from "../methods/pending-calls.js";
 
 // worker threads need JavaScript files, so this uses the built library
 let library: typeof import("../../../cluster/index.js");

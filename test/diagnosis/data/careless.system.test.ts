@@ -8,7 +8,7 @@ import { readdirSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import type { Json } from "../../support/http.js";
 import { longRunCount } from "../../support/long.js";
 import { canFollowAdvice, FORBIDDEN_COMMAND, IN_NAMESPACE, PROMISE } from "../advice/follow.js";

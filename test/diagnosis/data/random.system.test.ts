@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import { expect, it } from "vitest";
 import { PODS } from "../../../client/api.js";
 import type { Cluster } from "../../../cluster/index.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import type { Json } from "../../support/http.js";
 import { longRunCount } from "../../support/long.js";
 import { canFollowAdvice, commandsOf, IN_NAMESPACE, shell, stepsOf } from "../advice/follow.js";

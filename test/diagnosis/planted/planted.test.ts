@@ -9,7 +9,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parseAllDocuments, visit } from "yaml";
 import type { Cluster, Finding } from "../../../cluster/index.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { longRunCount } from "../../support/long.js";
 import { sampled } from "../../support/sampled.js";
 import { start } from "../support.js";

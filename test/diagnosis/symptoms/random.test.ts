@@ -4,7 +4,7 @@
  */
 import { expect, it, onTestFinished } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { perform } from "../../random/actions.js";
 import { generate } from "../../random/generate.js";
 import { Simulation } from "../../random/simulation.js";

@@ -4,7 +4,7 @@
  */
 import { expect, it } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { listAll } from "../../random/state.js";
 import type { Json } from "../../support/http.js";
 import {

@@ -2,7 +2,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
-import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../cluster/launcher-settings.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../cluster/options/launcher-settings.js";
 import { reportFreeSpace } from "../../support/full-disk.js";
 import { HttpClient } from "../../support/http.js";
 import { useClassFolder } from "./open.js";

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { stringify } from "csv-stringify/sync";
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { loadCredentials } from "../../../cluster/state/credentials.js";
 import type { LabClass } from "../../../labs/class/class.js";
 import { migrateNames } from "../../../labs/class/earlier-names.js";

@@ -1,6 +1,6 @@
 /** Generates scripts that combine runaway commands with traps, signals, pipes, loops and recursion. */
 import { singleQuote } from "../../../api/machinery/single-quote.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { commandsByImage } from "./commands.js";
 
 /** Each gets a function that generates an inner command. */

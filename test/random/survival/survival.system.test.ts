@@ -5,7 +5,7 @@ import { inspect } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { silentLog } from "../../../client/controller/context.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { ApiError } from "../../../server/errors.js";
 import { longRunCount } from "../../support/long.js";
 import { BASE_OBJECTS, SCENARIOS, type Setup } from "./scenarios.js";

@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import { NODES as NODE_RESOURCE, PODS } from "../../../client/api.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import type { Cluster, ExecResult, ManualClock } from "../../../cluster/index.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { STOPPED_ANNOTATION } from "../../../kubelet/node/status.js";
 import { WAIT_MS, waitFor } from "../../support/wait-for.js";
 import { NODES } from "../manifests.js";

@@ -1,5 +1,5 @@
 /** Turns a seed into workloads and steps. They never depend on what the cluster does. */
-import { type Random, seededRandom } from "../../../cluster/random.js";
+import { type Random, seededRandom } from "../../../cluster/randomness/random.js";
 import type { DatabaseName } from "./databases.js";
 import { isLocal, type Kind, LOCAL_KINDS, REAL, runsInForks, SIMULATED, supports } from "./kinds.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { compareWithCoreDns } from "../../../scripts/bench/compare/coredns.js";
 import { namesOf } from "../../../scripts/bench/compare/names.js";
 

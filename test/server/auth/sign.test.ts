@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { beforeAll, describe, expect, it } from "vitest";
 import { parseCertificateRequest } from "../../../api/kinds/certificates/request.js";
 import { context, element, oid, sequence, set } from "../../../api/kinds/certificates/write.js";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { type Certificates, generateCertificates } from "../../../server/auth/ca.js";
 import { signRequest } from "../../../server/auth/sign.js";
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { IncrementalJsonParser } from "../../../server/codec/incremental-json.js";
 
 const pod = (i: number) => ({

@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../api/kinds/object.js";
 import type { KubernetesVersion } from "../../../api/kinds/releases/index.js";
 import { cloneJson } from "../../../api/machinery/exact.js";
 import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
-import { randomUuid, seededRandom } from "../../../cluster/random.js";
+import { randomUuid, seededRandom } from "../../../cluster/randomness/random.js";
 import { type ApiServer, createApiServer, type HttpOptions } from "../../../server/apiserver.js";
 import type { Authenticator } from "../../../server/auth/authenticator.js";
 import { ADMIN } from "../../../server/auth/user.js";

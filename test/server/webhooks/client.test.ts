@@ -1,7 +1,7 @@
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { parseServiceOverrides } from "../../../cluster/network/service-overrides.js";
+import { parseServiceOverrides } from "../../../cluster/options/service-overrides.js";
 import { generateCertificates } from "../../../server/auth/ca.js";
 import { createWebhookClient, SimulatedServiceError, type WebhookAddress } from "../../../server/webhooks/client.js";
 import { formatGoNetworkError } from "../../../server/webhooks/go-errors.js";

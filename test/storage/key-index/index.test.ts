@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { StoredEntry } from "../../../storage/entries/entry.js";
 import { KeyIndex } from "../../../storage/key-index/index.js";
 import { LazyKeyRange } from "../../../storage/large/lazy-key-range.js";

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../cluster/random.js";
+import { seededRandom } from "../../../cluster/randomness/random.js";
 import { parseLoadDescription, readDescription } from "../../../testing/load/description.js";
 import { distributeSelections, type LoadStep, planLoad } from "../../../testing/load/plan.js";
 import { type LoadRate, requestTimes } from "../../../testing/load/rate.js";

@@ -34,7 +34,7 @@ def _seconds_from(variable: str, default_ms: int) -> float:
 
 
 def default_wait_seconds() -> float:
-    """Return the default timeout, as in ``cluster/calls/wait-timeout.ts``, for a wait that spans several requests."""
+    """Return the default timeout, as in ``cluster/time/wait-timeout.ts``, for a wait that spans several requests."""
     return _seconds_from(TIMEOUT_VARIABLE, 4000)
 
 

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync 
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../../cluster/index.js";
-import { LAUNCHER_SETTINGS } from "../../../../cluster/launcher-settings.js";
+import { LAUNCHER_SETTINGS } from "../../../../cluster/options/launcher-settings.js";
 import { issueCertificate } from "../../../support/pki.js";
 import { createStateFolder } from "../../faults/machines.js";
 import { libraryTarget, must } from "../../parity/target.js";

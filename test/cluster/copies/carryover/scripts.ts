@@ -1,5 +1,5 @@
 /** Generates scripts whose every command has an effect, and which can be waiting in any construct of the shell. */
-import { seededRandom } from "../../../../cluster/random.js";
+import { seededRandom } from "../../../../cluster/randomness/random.js";
 
 export interface GeneratedScript {
   readonly image: string;

@@ -1,7 +1,7 @@
 /** Generates what a `before` hook could leave in a cluster. Each setup has pods of its own. */
 import { expect } from "vitest";
 import type { Cluster } from "../../../../cluster/index.js";
-import { seededRandom } from "../../../../cluster/random.js";
+import { seededRandom } from "../../../../cluster/randomness/random.js";
 import { waitFor } from "../../../support/wait-for.js";
 import { MYSQL, object, pod, script, sh, statusOf, storedPod } from "./support.js";
 

@@ -1,5 +1,5 @@
 /** Generates apps of web servers that start slowly, depend on each other, or have no probe. */
-import { seededRandom } from "../../../../cluster/random.js";
+import { seededRandom } from "../../../../cluster/randomness/random.js";
 
 export interface GeneratedApp {
   /** Each server is a pod with a Service, and answers with its name. They are in the order of their dependencies. */

@@ -1,13 +1,13 @@
 import { readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { EXPORT_INDEX_FILE, RECORDED_PODS_FILE } from "../../../../cluster/copies/import-export/folder.js";
 import {
   createJsonApiClient,
   importInto,
   readManifestsAtPath,
 } from "../../../../cluster/copies/import-export/index.js";
 import type { Cluster } from "../../../../cluster/index.js";
+import { EXPORT_INDEX_FILE, RECORDED_PODS_FILE } from "../../../../cluster/manifests/export-folder.js";
 import {
   claim,
   crd,

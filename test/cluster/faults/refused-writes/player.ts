@@ -5,7 +5,7 @@ import type { Clock } from "../../../../client/component/types.js";
 import type { Controller } from "../../../../client/controller/types.js";
 import { type ClientCall, type ClientInterceptor, interceptClient } from "../../../../client/interceptor.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../../../cluster/index.js";
-import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../../cluster/launcher-settings.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../../../cluster/options/launcher-settings.js";
 import { createFaultError } from "../../../../server/faults/errors.js";
 import { settledFork } from "../../../support/fresh-cluster.js";
 import { describeObject, difference } from "./state.js";

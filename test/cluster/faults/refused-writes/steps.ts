@@ -1,6 +1,6 @@
 /** The building blocks of scenarios. Objects are written in YAML's flow style, without the outer braces. */
 import { parse } from "yaml";
-import type { DeleteCallOptions } from "../../../../cluster/calls/delete.js";
+import type { DeleteCallOptions } from "../../../../cluster/methods/objects/delete.js";
 import type { Step } from "./player.js";
 
 /** Some controllers do not run in the default version. */

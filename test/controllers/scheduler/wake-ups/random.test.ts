@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { Controller, ControllerContext } from "../../../../client/controller/types.js";
-import { seededRandom } from "../../../../cluster/random.js";
+import { seededRandom } from "../../../../cluster/randomness/random.js";
 import { resourceClaimController } from "../../../../controllers/resourceclaim/index.js";
 import { Scheduler } from "../../../../controllers/scheduler/reconcile.js";
 import { SELECTED_NODE_ANNOTATION } from "../../../../controllers/volume/api.js";

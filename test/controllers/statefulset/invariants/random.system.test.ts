@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seededRandom } from "../../../../cluster/random.js";
+import { seededRandom } from "../../../../cluster/randomness/random.js";
 import { longRunCount } from "../../../support/long.js";
 import { Arena, BROKEN } from "./arena.js";
 import { FAULTS } from "./faults.js";

@@ -1,5 +1,5 @@
 /** Generates labels, Services, NetworkPolicies and faults for a fixed set of pods, so that seeds can share their processes. */
-import { seededRandom } from "../../../../cluster/random.js";
+import { seededRandom } from "../../../../cluster/randomness/random.js";
 import type { Frontend } from "../../../../kubelet/kube-proxy/index.js";
 
 export const NAMESPACES = ["east", "west"];

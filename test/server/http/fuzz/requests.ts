@@ -2,7 +2,7 @@
 
 import { apiVersionOf } from "../../../../api/kinds/kind.js";
 import { builtInSchema } from "../../../../api/kinds/schema/schema.js";
-import { seededRandom } from "../../../../cluster/random.js";
+import { seededRandom } from "../../../../cluster/randomness/random.js";
 import { decodeValue } from "../../../../server/codec/decode.js";
 import { wrapInEnvelope } from "../../../../server/codec/protobuf/envelope.js";
 import { encodeMessage } from "../../../../server/codec/protobuf/members.js";

@@ -41,7 +41,7 @@ final class Settings {
     return words(get("mockube.manifests", ""));
   }
 
-  /** As in cluster/calls/wait-timeout.ts. */
+  /** As in cluster/time/wait-timeout.ts. */
   static Duration waitTimeout() {
     return duration("mockube.waitTimeoutMs", "MOCKUBE_WAIT_TIMEOUT_MS", DEFAULT_WAIT_TIMEOUT);
   }

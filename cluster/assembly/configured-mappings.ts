@@ -1,0 +1,54 @@
+/** Gives each mapping of the `run` option a launcher in the cluster's own process. */
+
+import path from "node:path";
+import { canonicalImage } from "../../kubelet/pod/identity.js";
+import { findOuterIds } from "../../runtimes/host/user-ids.js";
+import type { ProcessLauncher } from "../../runtimes/local/launcher/index.js";
+import type { ImageMapping } from "../../runtimes/local/mapping.js";
+import { resolveProgram } from "../../runtimes/local/resolve-program.js";
+import { findImageName } from "../../simulation/modules/names.js";
+import type { Programs } from "../../simulation/modules/types.js";
+import { notify } from "../options/notify.js";
+import type { PlaneWith } from "../plane/types.js";
+
+/** These are only warnings, because the program may be built before a pod needs it. */
+function* checkMapping({ image, command }: ImageMapping, cwd: string, programs: Programs = {}): Iterable<string> {
+  for (const name of Object.keys(programs).filter((module) =>
+    findImageName(canonicalImage(module), (matched) => matched === image),
+  ))
+    yield `image ${name} has both a module and a run entry, so the module is ignored`;
+  try {
+    resolveProgram(command, cwd);
+  } catch (error) {
+    yield `containers with image ${image} cannot start: ${(error as Error).message}`;
+  }
+}
+
+/** `server` returns the API server's URL, which is known before any container starts. */
+export function attachConfiguredMappings(
+  plane: PlaneWith<"config" | "start" | "components">,
+  server: () => string,
+): void {
+  if (!plane.components.pods) return;
+  const isFork = plane.start.kind === "fork";
+  const images = plane.components.pods.mappedImages;
+  const warn = (notice: string): void => notify(plane.config.options, notice);
+  for (const mapping of plane.config.options.run) {
+    // On the host's network, a fork's process would need the ports of its origin's.
+    const isForked = mapping.network === "pod";
+    if (isFork && !isForked) continue;
+
+    const cwd = path.resolve(mapping.cwd ?? "");
+    if (!isFork) for (const problem of checkMapping(mapping, cwd, plane.config.options.programs)) warn(problem);
+    const createLauncher = async (): Promise<ProcessLauncher> => {
+      const { ProcessLauncher } = await import("../../runtimes/local/launcher/index.js");
+      const settings = { ...mapping, cwd, server: server(), warn, outerIds: findOuterIds(plane.config.options) };
+      return new ProcessLauncher(settings, link.directTransport());
+    };
+    let launcher: Promise<ProcessLauncher> | undefined;
+    const link = images.attach({ ...mapping, isForked }, (message) => {
+      launcher ??= createLauncher();
+      void launcher.then((created) => created.receive(message));
+    });
+  }
+}

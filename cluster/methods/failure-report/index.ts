@@ -1,0 +1,101 @@
+/** The report for a failed test. To report something new, add a section to `SECTIONS`. */
+
+import { inEnglish } from "../../../client/explanations/phrase.js";
+import { describeFault } from "../../../diagnosis/records/faults.js";
+import { text, validateCallOptions } from "../../arguments/rules.js";
+import type { ControlPlane } from "../../plane/types.js";
+import { describeReplay } from "../../randomness/replay.js";
+import type { CallContext } from "../context/call-context.js";
+import { describeCollectedObjects } from "./collected-objects.js";
+import { describeDroppedFields } from "./dropped-fields.js";
+import {
+  describeOtherErrors,
+  describeRefusedUpdates,
+  describeReportedFailures,
+  describeSkippedCommands,
+  describeWriteLoops,
+} from "./errors.js";
+import { describeKeptCluster } from "./kept-cluster.js";
+import { describeMissingObjects } from "./missing-objects.js";
+import { describeRefusedRequests } from "./refused-requests.js";
+import { describeUnreadyObjects } from "./unready-objects.js";
+
+/** The options of `cluster.diagnose`. */
+export interface DiagnoseOptions {
+  /**
+   * The test's error message. Details that it already contains are omitted from the report. With a message, the report
+   * also lists the last 404s, and says how to open the test's cluster. With a manual clock, it says how to replay the test.
+   */
+  readonly failure?: string;
+}
+
+/** The type of `cluster.diagnose`. */
+export type Diagnose = (options?: DiagnoseOptions) => Promise<string>;
+
+interface DiagnosisSection {
+  readonly title: string;
+  /** The maximum number of entries that are shown. */
+  readonly max: number;
+  /** Returns one message per finding, most important first. A message may span several lines. */
+  find(context: CallContext, afterFailure: boolean): readonly string[] | Promise<readonly string[]>;
+}
+
+/** The latest come first. */
+const describeInjectedFaults = ({ checkContext }: CallContext): string[] =>
+  checkContext.faults
+    .describe()
+    .map((fault) => `${fault.id}: ${inEnglish(describeFault(fault))}`)
+    .reverse();
+
+const SECTIONS: readonly DiagnosisSection[] = [
+  { title: "Still waiting", max: 3, find: ({ pendingWaits }) => [...pendingWaits].map((describe) => describe()) },
+  { title: "Injected faults", max: 5, find: describeInjectedFaults },
+  {
+    title: "Failed calls of fetch",
+    max: 3,
+    find: ({ failedConnections }) => [...failedConnections.values()].reverse(),
+  },
+  { title: "Objects that report a failure", max: 3, find: describeReportedFailures },
+  { title: "Not ready in this test's cluster", max: 3, find: describeUnreadyObjects },
+  { title: "Other errors", max: 3, find: describeOtherErrors },
+  { title: "Write loops", max: 3, find: describeWriteLoops },
+  { title: "Skipped commands", max: 3, find: describeSkippedCommands },
+  { title: "Refused requests", max: 5, find: describeRefusedRequests },
+  {
+    title: "Objects that were not found",
+    max: 3,
+    find: (context, afterFailure) => (afterFailure ? describeMissingObjects(context) : []),
+  },
+  { title: "Fields of refused updates", max: 3, find: describeRefusedUpdates },
+  { title: "Fields that were not stored", max: 5, find: describeDroppedFields },
+  { title: "Deleted by the garbage collector", max: 3, find: describeCollectedObjects },
+];
+
+const MAX_LINE_LENGTH = 2100;
+
+function formatSection({ title, max }: DiagnosisSection, entries: readonly string[]): string {
+  const lines = entries.slice(0, max).flatMap((entry) => entry.split("\n"));
+  const truncated = lines.map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)} …` : line));
+  if (entries.length > max) truncated.push(`and ${entries.length - max} more`);
+  return [`${title}:`, ...truncated].join("\n  ");
+}
+
+export const createDiagnoseCall =
+  (context: CallContext, plane: ControlPlane): Diagnose =>
+  async (options = {}) => {
+    validateCallOptions("diagnose", options, { failure: text });
+    const isMissingFromFailure = (entry: string): boolean => {
+      const [firstLine] = entry.split("\n");
+      return !options.failure?.includes(firstLine);
+    };
+    const report: string[] = [];
+    for (const section of SECTIONS) {
+      const entries = (await section.find(context, Boolean(options.failure))).filter(isMissingFromFailure);
+      if (entries.length > 0) report.push(formatSection(section, entries));
+    }
+    const { replay } = plane.seeds;
+    const kept = options.failure && (await describeKeptCluster(plane));
+    if (kept) report.push(kept);
+    if (replay && options.failure) report.push(describeReplay(replay));
+    return report.join("\n\n");
+  };
