@@ -1,10 +1,10 @@
 import { Command } from "commander";
 import type { Node, Pod } from "../api/kinds/schema/api/core.v1.js";
+import { canonicalImage, parseReference, toReference } from "../api/machinery/image-reference.js";
 import { isAddon } from "../client/helpers/addons.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../host/user-error.js";
-import { canonicalImage, imageID, imageSize } from "../kubelet/pod/identity.js";
-import { parseReference } from "../kubelet/pod/image-reference.js";
+import { imageID, imageSize } from "../kubelet/pod/identity.js";
 import { matchesImage } from "../runtimes/host/image-names.js";
 import { describeMapping } from "../runtimes/local/mapping.js";
 import type { MappingSummary } from "../simulation/container/index.js";
@@ -173,7 +173,9 @@ async function listImages(flags: ListFlags, self: Command): Promise<void> {
   const { mappings, modules, realImages } = await fetchReplacements(api);
   const systemImages = listSystemImages(pods);
   const mappingOf = (name: string): MappingSummary | undefined => {
-    const mappedName = findImageName(name, (candidate) => mappings.some(({ image }) => image === candidate));
+    const mappedName = findImageName(toReference(name), (candidate) =>
+      mappings.some(({ image }) => image === candidate),
+    );
     return mappings.find(({ image }) => image === mappedName);
   };
   const isReal = (name: string): boolean =>

@@ -4,6 +4,7 @@
  * its folders; without it, no programs run in containers. Source: pkg/kubelet/kubelet.go.
  */
 
+import { toReference } from "../api/machinery/image-reference.js";
 import {
   keyOf,
   NODES,
@@ -164,7 +165,7 @@ function createManagers(ctx: ControllerContext, caches: KubeletCaches, options: 
 
   /** Whether an image needs no pull, because the user supplied its program or the node's status lists it. */
   const isLoaded = (node: string, image: string): boolean =>
-    programRuntime?.containers.hasUserProgram(image) === true ||
+    programRuntime?.containers.hasUserProgram(toReference(image)) === true ||
     programRuntime?.isMappedImage?.(image) === true ||
     (nodes.get("", node)?.status?.images?.some(({ names }) => names?.includes(image)) ?? false);
   const images = createImageManager({

@@ -16,6 +16,7 @@ import { ApiServerFiles } from "./translate/mounts.js";
 import { isControlPlane, type PatchedNode, translateNode, translatePortMappings } from "./translate/nodes.js";
 import { TranslationReport } from "./translate/report.js";
 import { reportContainerd, reportNetworking, reportRemaining } from "./translate/untranslated.js";
+import { splitReference } from "../../api/machinery/image-reference.js";
 
 /** kind's command line decides where the cluster is, and how long it lives. */
 const IGNORED_KEYS: readonly FlagKey[] = ["name", "state", "memory", "kubeconfig", "ifNotRunning", "endWithParent"];
@@ -100,7 +101,7 @@ function translateNetworking({ networking }: KindClusterConfig, cluster: Kubeadm
 }
 
 function versionOfImage(image: string): string {
-  const [, minorVersion = ""] = /:v?(\d+\.\d+)[^/]*$/.exec(image) ?? [];
+  const [, minorVersion = ""] = /^v?(\d+\.\d+)/.exec(splitReference(image).tag ?? "") ?? [];
   const version = parseKubernetesVersion(minorVersion);
   if (version) return version;
   throw new UserError(

@@ -2,8 +2,8 @@
 import { execFile } from "node:child_process";
 import { symlink } from "node:fs/promises";
 import path from "node:path";
+import { canonicalImage } from "../../api/machinery/image-reference.js";
 import { UserError } from "../../host/user-error.js";
-import { canonicalImage } from "../../kubelet/pod/identity.js";
 import { matchesImage } from "../../runtimes/host/image-names.js";
 import { searchTool } from "../../runtimes/host/tool-search.js";
 import { chooseNewest, type ImageBuild, storeNames } from "../../runtimes/oci/names.js";

@@ -1,7 +1,7 @@
 /** Gives each mapping of the `run` option a launcher in the cluster's own process. */
 
 import path from "node:path";
-import { canonicalImage } from "../../kubelet/pod/identity.js";
+import { toReference } from "../../api/machinery/image-reference.js";
 import { findOuterIds } from "../../runtimes/host/user-ids.js";
 import type { ProcessLauncher } from "../../runtimes/local/launcher/index.js";
 import type { ImageMapping } from "../../runtimes/local/mapping.js";
@@ -14,7 +14,7 @@ import type { PlaneWith } from "../plane/types.js";
 /** These are only warnings, because the program may be built before a pod needs it. */
 function* checkMapping({ image, command }: ImageMapping, cwd: string, programs: Programs = {}): Iterable<string> {
   for (const name of Object.keys(programs).filter((module) =>
-    findImageName(canonicalImage(module), (matched) => matched === image),
+    findImageName(toReference(module), (matched) => matched === image),
   ))
     yield `image ${name} has both a module and a run entry, so the module is ignored`;
   try {

@@ -1,6 +1,7 @@
 /** Follows which images of a cluster are placeholders or simulated databases, for the advice to make them real. */
 
 import type { Container, PodSpec } from "../../api/kinds/schema/api/core.v1.js";
+import { parseReference } from "../../api/machinery/image-reference.js";
 import { type ApiObject, PODS, type Pod } from "../../client/api.js";
 import { CHANGES_ONLY, type Informers } from "../../client/client.js";
 import { isAddon } from "../../client/helpers/addons.js";
@@ -12,7 +13,6 @@ import { classifyContainer } from "../../kubelet/containers/drivers/classify.js"
 import { findMissingPart } from "../../kubelet/images/index.js";
 import { isPlaceholderSkip } from "../../kubelet/logs/skipped.js";
 import { resolveImage } from "../../kubelet/pod/identity.js";
-import { parseReference } from "../../kubelet/pod/image-reference.js";
 import type { ImageInventory } from "../../simulation/images/real-image-advice.js";
 import type { ResolvedOptions } from "../options/defaults.js";
 import type { SimulatedPods } from "../pods/simulated-pods.js";
@@ -139,10 +139,10 @@ export class SimulatedImages {
       // A pod may run an image that cannot be pulled, after `kind load`.
       if (hasBecomePlaceholder?.(name)) placeholders.push(image);
       else if (this.canPull(image)) {
-        const { canonicalName } = resolveImage(image);
-        if (programs.hasUserProgram(canonicalName)) continue;
+        const { reference } = resolveImage(image);
+        if (programs.hasUserProgram(reference)) continue;
         if (willBePlaceholder(programs, container, spec)) placeholders.push(image);
-        else if (programs.hasOwnWireProtocol(canonicalName)) databases.push(image);
+        else if (programs.hasOwnWireProtocol(reference)) databases.push(image);
       }
     }
     return { placeholders, databases };

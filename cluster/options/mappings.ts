@@ -1,6 +1,6 @@
 /** Validates the `run` option. */
 import { isRecord } from "../../api/machinery/exact.js";
-import { parseReference } from "../../kubelet/pod/image-reference.js";
+import { parseReference } from "../../api/machinery/image-reference.js";
 import { CWD_ACCESS_MODES, type ImageMapping } from "../../runtimes/local/mapping.js";
 import { findOptionProblems, flag, isNonEmptyString, isPort, type OptionRule, oneOf } from "../arguments/rules.js";
 

@@ -208,7 +208,7 @@ function createTokenCheck(
   hasTokens: NonNullable<SimulatedPodsOptions["hasTokens"]>,
 ): (pod: Pod, wake: () => void) => boolean {
   const runsImmediately = ({ image = "", command, args }: Container): boolean =>
-    containers.classifyCommand(resolveImage(image).taggedName, command, args) === "acts";
+    containers.classifyCommand(resolveImage(image).reference, command, args) === "acts";
   return (pod, wake) => !pod.spec.containers.some(runsImmediately) || hasTokens(pod, wake);
 }
 
@@ -371,7 +371,7 @@ export function createSimulatedPods({
     const { image = "" } = container;
     options.realImageUsage?.record(pod, image);
     if (!realRuntime?.matches(pod, image) || mappedImages.isMapped(image)) return undefined;
-    const isReplaced = containers.hasUserProgram(resolveImage(image).canonicalName) || standIns.find(pod, container);
+    const isReplaced = containers.hasUserProgram(resolveImage(image).reference) || standIns.find(pod, container);
     return isReplaced ? undefined : realRuntime;
   };
   let lostData: readonly UnsavedData[] = [];

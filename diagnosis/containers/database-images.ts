@@ -1,5 +1,5 @@
 /** The data directories of the Docker Official Images of databases. */
-import { parseReference } from "../../kubelet/pod/image-reference.js";
+import { parseReference } from "../../api/machinery/image-reference.js";
 
 export interface DatabaseImage {
   /** A regular expression for the name of the server's executable. */

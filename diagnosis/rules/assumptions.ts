@@ -2,13 +2,13 @@
 
 import { posix } from "node:path";
 import type { Container, Volume } from "../../api/kinds/schema/api/core.v1.js";
+import { parseReference } from "../../api/machinery/image-reference.js";
 import { quantityValue } from "../../api/machinery/quantity.js";
 import { type Pod, SERVICES } from "../../client/api.js";
 import { type Phrase, say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { findImageProfile } from "../../kubelet/images/index.js";
 import { stopSignalOf } from "../../kubelet/launch-config/stop-signal.js";
-import { parseReference } from "../../kubelet/pod/image-reference.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
 import { isAssumedToExist } from "../../kubelet/volume-manager/disk.js";
 import { claimOf, usedVolumes } from "../../kubelet/volume-manager/volumes.js";

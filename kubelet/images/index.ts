@@ -1,6 +1,6 @@
 /** Looks up well-known images, to tell which tags exist and how a container without a command behaves. */
 
-import type { ImageReference } from "../pod/image-reference.js";
+import type { ImageReference } from "../../api/machinery/image-reference.js";
 import { COMMUNITY_IMAGES } from "./community.js";
 import type { ImageProfile } from "./facts.js";
 import { KUBERNETES_IMAGES, MIRRORS } from "./kubernetes.js";

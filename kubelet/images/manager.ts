@@ -4,6 +4,7 @@
 
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
+import { parseReference } from "../../api/machinery/image-reference.js";
 import type { Pod } from "../../client/api.js";
 import { PerNode } from "../node/per-node.js";
 import {
@@ -16,7 +17,6 @@ import {
   unusableImageEvents,
 } from "../pod/events.js";
 import { resolveImage } from "../pod/identity.js";
-import { parseReference } from "../pod/image-reference.js";
 import type { ImagePullResult } from "../pod/prediction.js";
 import type { RealRuntime } from "../pod/real-runtime.js";
 import type { ContainerRecord, RealPull } from "../pod/records.js";

@@ -1,6 +1,6 @@
 /** Why a simulated pull fails, in the words of containerd and the kubelet. */
 
-import { fullName, type ImageReference } from "../pod/image-reference.js";
+import { fullName, type ImageReference } from "../../api/machinery/image-reference.js";
 import type { ImagePullResult } from "../pod/prediction.js";
 import { findMissingPart } from "./index.js";
 

@@ -1,5 +1,6 @@
 /** Looks up and pulls real images. That takes real time, during which the sync of the pod waits. */
 
+import { canonicalImage } from "../../api/machinery/image-reference.js";
 import {
   alreadyPresentEvent,
   type NeededImage,
@@ -8,7 +9,6 @@ import {
   pullingEvent,
   pullSucceededEvent,
 } from "../pod/events.js";
-import { canonicalImage } from "../pod/identity.js";
 import type { ImageStore } from "../pod/real-runtime.js";
 import type { ContainerRecord, RealPull } from "../pod/records.js";
 import { imageNeverPullError } from "./pull-errors.js";

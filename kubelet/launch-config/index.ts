@@ -58,7 +58,7 @@ export function buildBaseConfig(start: ContainerStart): LaunchConfig {
   const sysctls = sysctlsOf(pod);
   const { command, args, workingDir, stdin, stdinOnce, tty, terminationMessagePath, ports } = container;
   return {
-    image: resolveImage(container.image ?? "").taggedName,
+    image: resolveImage(container.image).reference,
     ...(command?.length ? { command: expandVariables(command) } : {}),
     ...(args?.length ? { args: expandVariables(args) } : {}),
     env,

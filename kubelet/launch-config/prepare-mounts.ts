@@ -47,7 +47,7 @@ function hasPlainMounts({ spec }: Pod, container: Container, { lookUpFolder }: M
   return mounts.every((mount, i) => {
     if (mount.subPath || mount.subPathExpr) return false;
     if ([...RESERVED_PATHS, ...paths.slice(i + 1)].some((other) => overlap(paths[i], other))) return false;
-    const target = lookUpFolder(resolveImage(image).taggedName, paths[i]);
+    const target = lookUpFolder(resolveImage(image).reference, paths[i]);
     return target === "missing" || (target === "folder" && !mayBeFile(mount));
   });
 }

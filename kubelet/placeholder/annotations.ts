@@ -1,6 +1,7 @@
+import { repositoryOf } from "../../api/machinery/image-reference.js";
 import type { Pod } from "../../client/api.js";
 import { describeMissingRepository, describeMissingTag, imageNeverPullError } from "../images/pull-errors.js";
-import { canonicalImage } from "../pod/identity.js";
+import { resolveImage } from "../pod/identity.js";
 import type { ContainerEnding, ImagePullResult } from "../pod/prediction.js";
 import type { ContainerSpec } from "../pod/spec.js";
 import { type Behaviour, createImageBehaviour, type ImageChoice } from "./behaviour.js";
@@ -67,12 +68,10 @@ export function parseExit(text = ""): ContainerEnding | undefined {
  * missing repositories from private ones.
  */
 function missingImageError(image: string): string {
-  const canonical = canonicalImage(image);
-  // Remove the tag or digest.
-  const [repository = ""] = canonical.split(/[:@][^/]*$/);
-  return canonical.startsWith("docker.io/") && MISSING_IMAGE.test(repository)
-    ? describeMissingRepository(canonical)
-    : describeMissingTag(canonical);
+  const { canonicalName, reference } = resolveImage(image);
+  return reference.domain === "docker.io" && MISSING_IMAGE.test(repositoryOf(reference))
+    ? describeMissingRepository(canonicalName)
+    : describeMissingTag(canonicalName);
 }
 
 /**

@@ -1,8 +1,8 @@
+import { type ImageReference, parseReference } from "../../api/machinery/image-reference.js";
 import type { Pod } from "../../client/api.js";
 import { findImageProfile, type ImageProfile } from "../images/index.js";
 import { imageNeverPullError, pullFromRegistry } from "../images/pull-errors.js";
 import { pullsAlways } from "../pod/identity.js";
-import { type ImageReference, parseReference } from "../pod/image-reference.js";
 import type { ContainerEnding, ContainerPrediction, ImagePullResult } from "../pod/prediction.js";
 import type { ContainerRecord } from "../pod/records.js";
 import { type ContainerRole, type ContainerSpec, isBatchPod, type ProbeType } from "../pod/spec.js";

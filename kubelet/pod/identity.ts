@@ -1,25 +1,11 @@
 import { createHash } from "node:crypto";
-import { fullName, parseReference } from "./image-reference.js";
+import { defaultPullPolicy } from "../../api/kinds/core/pod/image.js";
+import { canonicalImage, type ImageReference, repositoryOf, toReference } from "../../api/machinery/image-reference.js";
 
 const sha256 = (text: string): string => createHash("sha256").update(text).digest("hex");
 
-/**
- * Returns the full image name that a container runtime reports (`nginx` → `docker.io/library/nginx:latest`). An invalid
- * name is returned unchanged.
- */
-export function canonicalImage(image: string): string {
-  const reference = parseReference(image);
-  return typeof reference === "string" ? image : fullName(reference);
-}
-
-/**
- * Replaces an image's tag with a simulated digest, unless it already has a digest. The digest is a hash of the name, so
- * it never changes.
- */
-const withDigest = (full: string): string =>
-  full.includes("@") ? full : `${full.replace(/:[^/:]*$/, "")}@sha256:${sha256(full)}`;
-
-export const imageID = (image: string): string => withDigest(canonicalImage(image));
+/** Returns the name with a digest. A simulated digest is a hash of the name, so it never changes. */
+export const imageID = (image: string): string => resolveImage(image).id;
 
 /** The image of a container. */
 export interface ResolvedImage {
@@ -27,8 +13,8 @@ export interface ResolvedImage {
   readonly name: string;
   /** The name with its registry and its tag or digest. */
   readonly canonicalName: string;
-  /** The same, but it keeps a tag that precedes the digest. Only the tag says which version to simulate. */
-  readonly taggedName: string;
+  /** The parts of the name. They keep a tag that precedes a digest, which says which version to simulate. */
+  readonly reference: ImageReference;
   /** The name with a digest, as in the `imageID` of a container status. */
   readonly id: string;
 }
@@ -36,12 +22,12 @@ export interface ResolvedImage {
 // Cache the last resolved image, because the pods of a workload share their image.
 let lastResolved: ResolvedImage | undefined;
 
-export function resolveImage(name: string): ResolvedImage {
+export function resolveImage(name = ""): ResolvedImage {
   if (lastResolved?.name !== name) {
-    const canonical = canonicalImage(name);
-    const [tagBeforeDigest = "@"] = /:[^/:@]+@/.exec(name) ?? [];
-    const taggedName = canonical.replace(/(?::[^/:@]+)?@/, () => tagBeforeDigest);
-    lastResolved = { name, canonicalName: canonical, taggedName, id: withDigest(canonical) };
+    const reference = toReference(name);
+    const canonicalName = canonicalImage(name);
+    const id = `${repositoryOf(reference)}@${reference.digest ?? `sha256:${sha256(canonicalName)}`}`;
+    lastResolved = { name, canonicalName, reference, id };
   }
   return lastResolved;
 }
@@ -80,12 +66,6 @@ export const networkNamespacePath = (podUID: string): string =>
 export const isLegacyContainerID = (id: string, podUID: string, container: string, attempt: number): boolean =>
   id === `containerd://${sha256(`${podUID}/${container}/${attempt}`)}`;
 
-/**
- * Whether the image is pulled even if the node already has it. If no policy is set, that applies to images without a
- * digest whose tag is `latest` or absent.
- */
-export function pullsAlways(image: string, policy: string | undefined): boolean {
-  if (policy) return policy === "Always";
-  const reference = parseReference(image);
-  return typeof reference !== "string" && reference.digest === undefined && (reference.tag ?? "latest") === "latest";
-}
+/** Whether the image is pulled even if the node already has it. */
+export const pullsAlways = (image: string, policy: string | undefined): boolean =>
+  (policy || defaultPullPolicy(image)) === "Always";

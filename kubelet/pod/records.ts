@@ -358,7 +358,7 @@ export function startContainer(podRecord: PodRecord, container: ContainerRecord,
   // startContainer.
   if (container.id) container.restartCount++;
   if (container.state.kind === "terminated") container.lastExit = container.state;
-  if (container.image?.name !== container.spec.image) container.image = resolveImage(container.spec.image ?? "");
+  if (container.image?.name !== container.spec.image) container.image = resolveImage(container.spec.image);
   container.id = containerID(podRecord.uid, container.spec.name, container.restartCount);
   container.state = { kind: "running", startedAt: formatTimestamp(now) };
   container.runningSince = now;

@@ -68,7 +68,7 @@ function predictDeferredProbe(
   const idle = program?.isDeferred ? program.idle : undefined;
   if (!idle) return undefined;
   if (probe.exec) {
-    const image = resolveImage(spec.image ?? "").taggedName;
+    const image = resolveImage(spec.image).reference;
     return containers.isNoOp(image, probe.exec.command ?? []) ? SUCCESS : undefined;
   }
 

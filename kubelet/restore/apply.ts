@@ -61,7 +61,7 @@ function continueRun(
 function revertImage(podRecord: PodRecord, container: ContainerRecord, image: string | undefined): void {
   if (container.spec.image === image) return;
   (container as { spec: ContainerSpec }).spec = { ...container.spec, image };
-  container.image = resolveImage(image ?? "");
+  container.image = resolveImage(image);
   podRecord.generation = undefined;
 }
 

@@ -37,7 +37,7 @@ function recoverContainer(container: ContainerRecord, containerStatus: core.Cont
   container.started = containerStatus.started ?? false;
   if (containerStatus.containerID) {
     container.id = containerStatus.containerID;
-    container.image = resolveImage(container.spec.image ?? "");
+    container.image = resolveImage(container.spec.image);
   }
 
   const { state, lastState } = containerStatus;

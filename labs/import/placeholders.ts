@@ -1,7 +1,7 @@
 /** Finds the container images of a scenario whose programs are not simulated. Pure. */
 import { posix } from "node:path";
+import { parseReference } from "../../api/machinery/image-reference.js";
 import { findMissingPart } from "../../kubelet/images/index.js";
-import { fullName, parseReference } from "../../kubelet/pod/image-reference.js";
 import { resolveCommand } from "../../simulation/images/image.js";
 import { imageOf } from "../../simulation/images/index.js";
 import { type ImportNote, type ScenarioFiles, textIn } from "./folder.js";
@@ -17,7 +17,7 @@ function isPlaceholder(name: string): boolean {
   const reference = parseReference(name);
   // Troubleshooting tasks misspell images on purpose, and those pulls fail here too.
   if (typeof reference === "string" || findMissingPart(reference)) return false;
-  const image = imageOf(fullName(reference));
+  const image = imageOf(reference);
   const [program = ""] = resolveCommand(image);
   return image.unsimulatedPrograms?.has(posix.basename(program)) === true;
 }

@@ -95,7 +95,7 @@ export class MappedImages {
   private find(image: string): MappedImage | undefined {
     if (this.images.size === 0) return undefined;
     const isAttached = (name: string): boolean => this.images.get(name)?.link.isDetaching === false;
-    return this.images.get(findImageName(resolveImage(image).canonicalName, isAttached) ?? "");
+    return this.images.get(findImageName(resolveImage(image).reference, isAttached) ?? "");
   }
 
   readonly isMapped = (image: string): boolean => this.find(image) !== undefined;

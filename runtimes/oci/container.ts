@@ -4,6 +4,7 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
+import { taggedName } from "../../api/machinery/image-reference.js";
 import type { Pod } from "../../client/api.js";
 import { UserError } from "../../host/user-error.js";
 import { computeLimits } from "../../kubelet/launch-config/limits.js";
@@ -184,8 +185,9 @@ export class OciContainer implements RealContainer, PodMember, StoppingContainer
     const { pod, spec, config } = this.request;
     const { host, store, pauses } = this.context;
     const { signal } = this.killing;
-    const stored = await store.findAgain(config.imageId ?? config.image, config.image);
-    if (!stored) throw new UserError(`${config.image} is no longer in Podman's store`);
+    const name = taggedName(config.image);
+    const stored = await store.findAgain(config.imageId ?? name, name);
+    if (!stored) throw new UserError(`${name} is no longer in Podman's store`);
     signal.throwIfAborted();
     const [sandbox, image, volumeImages] = await Promise.all([
       this.pod.openSandbox(this.mounts),

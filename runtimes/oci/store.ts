@@ -1,8 +1,8 @@
 /** Finds, pulls and mounts images with Podman. A cluster shares one store with its forks. */
 
 import { statSync } from "node:fs";
+import { canonicalImage, splitReference } from "../../api/machinery/image-reference.js";
 import { createLimiter } from "../../client/helpers/limiter.js";
-import { canonicalImage } from "../../kubelet/pod/identity.js";
 import type { OnPullRetry, StoredImage } from "../../kubelet/pod/real-runtime.js";
 import { type CommandRunOptions, runCommand } from "../host/commands.js";
 import { type FolderHolder, startFolderHolder } from "../host/holder.js";
@@ -112,11 +112,11 @@ export class PodmanStore {
     });
     if (!output) return undefined;
     const [{ Id, Created, Digest, RepoDigests, Size, Config = {} }]: InspectedImage[] = JSON.parse(output);
-    const [, digest = Digest] = name.split("@");
+    const { path: repository, digest = Digest } = splitReference(name);
     if (digest !== Digest && !RepoDigests?.some((reference) => reference.endsWith(`@${digest}`))) return undefined;
     const user = Config.User?.split(":")[0] || "0";
     const image = {
-      id: `${name.replace(/@.*|:[^/:]*$/, "")}@${digest}`,
+      id: `${repository}@${digest}`,
       sizeBytes: Size,
       user: /^\d+$/.test(user) ? Number(user) : user,
       storeId: Id,

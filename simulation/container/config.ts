@@ -1,5 +1,6 @@
 /** What the kubelet gives the runtime to start a container. */
 
+import type { ImageReference } from "../../api/machinery/image-reference.js";
 import type { CapabilityChanges } from "../files/capabilities.js";
 import type { ImageInventory } from "../images/real-image-advice.js";
 import type { OnAttempt } from "../kernel/attempts.js";
@@ -96,8 +97,7 @@ export interface ContainerConfig extends ContainerPrivileges, SimulationTerms, C
   readonly runId?: string;
   /** Whether this run began before a fork, restart or restore. */
   readonly isResumed?: boolean;
-  /** The fully qualified name, such as `docker.io/library/nginx:1.27`. */
-  readonly image: string;
+  readonly image: ImageReference;
   /** The image's name with its digest. */
   readonly imageId?: string | undefined;
   /** Replaces the image's entry point. */

@@ -1,3 +1,4 @@
+import type { ImageReference } from "../../api/machinery/image-reference.js";
 import type { UnsavedData } from "../kernel/checkpoint.js";
 import type { RelayedUdp, UdpRelay } from "../kernel/datagrams.js";
 import type { Connected, NetworkAddress } from "../kernel/network.js";
@@ -11,25 +12,25 @@ import type { FileSource, FolderSource, GroupChangePolicy, Mount, SetUpError } f
 interface ImageKnowledge {
   /** Decides when the program of a container with this image and command must start. */
   classifyCommand(
-    image: string,
+    image: ImageReference,
     command: readonly string[] | undefined,
     args: readonly string[] | undefined,
     context?: CommandContext,
   ): ProgramActivity;
   /** Whether a command is certain to succeed in this image without doing anything. */
-  isNoOp(image: string, command: readonly string[]): boolean;
+  isNoOp(image: ImageReference, command: readonly string[]): boolean;
   /** Whether a failure counts even if it may be due to something that is not simulated. */
   readonly isStrict: boolean;
   /** Whether a host name is on the public internet, so that the result of a request to it is unknown. */
   isOnInternet(host: string): boolean;
   /** Whether the user has registered a program for the image. */
-  hasUserProgram(image: string): boolean;
+  hasUserProgram(image: ImageReference): boolean;
   /** See `Image.hasOwnWireProtocol`. */
-  hasOwnWireProtocol(image: string): boolean;
+  hasOwnWireProtocol(image: ImageReference): boolean;
   /** The ports that an image's simulated servers listen on. */
-  portsOf(image: string): readonly number[];
+  portsOf(image: ImageReference): readonly number[];
   /** What the image has at a path. `other` is a file or a link, at the path or on the way to it. */
-  lookUpFolder(image: string, path: string): "folder" | "missing" | "other";
+  lookUpFolder(image: ImageReference, path: string): "folder" | "missing" | "other";
 }
 
 /** The volumes' files on the host. */

@@ -1,5 +1,6 @@
 /** Finds mockube's description of an image. */
 
+import { baseNameOf, type ImageReference, repositoryOf, taggedName } from "../../api/machinery/image-reference.js";
 import { COMMANDS } from "../commands/index.js";
 import type { FolderEntry } from "../files/layer.js";
 import { memoizeRecent } from "../lib/text/memoize.js";
@@ -86,10 +87,9 @@ function guessDistribution(imageName: string): "alpine" | "debian" | "unknown" {
 }
 
 /** Builds the fallback for an image that mockube does not know. Its entry point is named after the image. */
-function unknownImage(name: string): Image {
-  // Take the last path segment without its tag or digest: `app` in `example.com/team/app:1.0`.
-  const [program = ""] = /[^/:@]+(?=(?::[^/]*)?$)/.exec(name.replace(/@.*/, "")) ?? [];
-  const system = baseSystem(guessDistribution(name));
+function unknownImage(reference: ImageReference): Image {
+  const program = baseNameOf(reference);
+  const system = baseSystem(guessDistribution(taggedName(reference)));
   const image = { entrypoint: [program], runsArguments: true, isUnknown: true } as const;
   if (SYSTEM_TOOLS.test(program)) return { ...image, layer: system };
   if (Object.hasOwn(CLIENTS, program)) {
@@ -103,15 +103,11 @@ function unknownImage(name: string): Image {
   };
 }
 
-/**
- * Finds an image by its full name, such as `docker.io/library/nginx:1.27`, or by a suffix of it. Undefined if it is
- * unknown.
- */
-function lookUp(fullName: string): Image | undefined {
-  const hasDigest = fullName.includes("@");
-  const defaultTag = hasDigest ? UNKNOWN_TAG : "latest";
-  // Split `path[:tag][@digest]`.
-  const [, path = "", tag = defaultTag] = /^(.*?)(?::(\w[\w.-]*))?(?:@.*)?$/.exec(fullName) ?? [];
+/** Finds an image by its repository, or by a suffix of that. Undefined if it is unknown. */
+function lookUp(reference: ImageReference): Image | undefined {
+  const hasDigest = reference.digest !== undefined;
+  const { tag = hasDigest ? UNKNOWN_TAG : "latest" } = reference;
+  const path = repositoryOf(reference);
   const name = nameSuffixes(path).find((suffix) => Object.hasOwn(CATALOGUE, suffix));
   if (name !== undefined) return withUnsimulatedPrograms(CATALOGUE[name](tag, hasDigest), name);
   return path.includes("/distroless/") ? DISTROLESS : undefined;
@@ -124,11 +120,12 @@ const cache = new Map<string, Image>();
 /**
  * Returns the simulated image for a name. It is cached, so that all containers and clusters share its immutable files.
  */
-export function imageOf(name: string): Image {
+export function imageOf(reference: ImageReference): Image {
+  const name = taggedName(reference);
   let image = cache.get(name);
   if (!image) {
     if (cache.size === MAX_CACHED_IMAGES) cache.clear();
-    image = lookUp(name) ?? markIncomplete(unknownImage(name));
+    image = lookUp(reference) ?? markIncomplete(unknownImage(reference));
     cache.set(name, image);
   }
   return image;

@@ -1,5 +1,7 @@
 /** Decides which images a user should make real, so that one command runs the whole app. Pure. */
 
+import { splitReference } from "../../api/machinery/image-reference.js";
+
 /** What a cluster runs for real, and what it simulates that a real app could not do without. */
 export interface ImageInventory {
   /** The names in the `realImages` option. */
@@ -24,11 +26,7 @@ const MAX_CLUSTER_SUFFIX_LENGTH = 50;
 
 /** Names the images without their tags and Docker Hub's prefix, as `--real-images` accepts them. */
 const namesOf = (images: readonly string[]): string[] =>
-  [
-    ...new Set(
-      images.map((image) => image.replace(/(?::[^/@]*)?(?:@.*)?$/, "").replace(/^docker\.io\/(?:library\/)?/, "")),
-    ),
-  ].sort();
+  [...new Set(images.map((image) => splitReference(image).path.replace(/^docker\.io\/(?:library\/)?/, "")))].sort();
 
 function toClusterName(name: string): string {
   const suffix = name.replace(/.*\//, "").replaceAll("_", "-").slice(-MAX_CLUSTER_SUFFIX_LENGTH);

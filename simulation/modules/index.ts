@@ -1,4 +1,6 @@
 /** Images for user-supplied programs. They are registered per cluster, and take precedence over built-in images. */
+
+import { baseNameOf, type ImageReference, splitReference } from "../../api/machinery/image-reference.js";
 import { debianSystem } from "../images/base/debian.js";
 import { ALL_PACKAGES } from "../images/base/packages.js";
 import { createProgramLayer, mergeLayers } from "../images/base/system.js";
@@ -17,8 +19,7 @@ const webProgramServer = ({ port }: WebProgram): IdleServer => ({
 
 /** Builds the image for a user's program. A web program is idle until its first request, so it starts on demand. */
 function buildUserImage(name: string, program: PodProgram | WebProgram): Image {
-  // The command is the image's last path segment without its tag.
-  const [command = name] = /[^/:]+(?=(?::[^/]*)?$)/.exec(name) ?? [];
+  const command = baseNameOf(splitReference(name)) || name;
   const run = wrapPodProgram(typeof program === "function" ? program : wrapWebProgram(program));
   const main: Program = (process) => {
     process.trace?.supervisor.handOver();
@@ -35,10 +36,10 @@ function buildUserImage(name: string, program: PodProgram | WebProgram): Image {
 }
 
 /** Creates a lookup for the images of user-supplied programs. */
-export function createUserImageLookup(programs: Programs): (fullName: string) => Image | undefined {
+export function createUserImageLookup(programs: Programs): (image: ImageReference) => Image | undefined {
   const images = new Map(Object.entries(programs).map(([name, program]) => [name, buildUserImage(name, program)]));
-  return (fullName) => {
-    const matchedName = findImageName(fullName, (name) => images.has(name));
+  return (image) => {
+    const matchedName = findImageName(image, (name) => images.has(name));
     return matchedName === undefined ? undefined : images.get(matchedName);
   };
 }

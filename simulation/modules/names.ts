@@ -1,11 +1,11 @@
+import { fullName, type ImageReference, repositoryOf } from "../../api/machinery/image-reference.js";
 import { nameSuffixes } from "../images/image.js";
 
 /**
  * Finds the name under which the user has registered an image. For `docker.io/library/shop:1`, it tries
  * `library/shop:1`, `shop:1`, `library/shop` and `shop`, after the full names. A digest replaces the tag.
  */
-export function findImageName(fullName: string, isRegistered: (name: string) => boolean): string | undefined {
-  const withoutDigest = fullName.replace(/(?::[^/:@]*)?@.*$/, "");
-  const withoutTag = withoutDigest.replace(/:[^/:]*$/, "");
-  return [withoutDigest, withoutTag].flatMap(nameSuffixes).find(isRegistered);
+export function findImageName(image: ImageReference, isRegistered: (name: string) => boolean): string | undefined {
+  const names = image.digest === undefined ? [fullName(image), repositoryOf(image)] : [repositoryOf(image)];
+  return names.flatMap(nameSuffixes).find(isRegistered);
 }

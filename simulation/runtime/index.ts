@@ -1,5 +1,6 @@
 /** The container runtime for the kubelet: makes containers from images and starts their programs. */
 
+import type { ImageReference } from "../../api/machinery/image-reference.js";
 import type { RandomStream } from "../../api/machinery/random-stream.js";
 import type { ContainerConfig, Containers } from "../container/index.js";
 import { FileSystemSetUpError } from "../errors.js";
@@ -129,7 +130,7 @@ export function createContainers({
 
   const findUserImage = programs && createUserImageLookup(programs);
   const workstationImage = laptopCommands && laptopImage(laptopCommands);
-  const resolveImage = (name: string): Image => workstationImage ?? findUserImage?.(name) ?? ourImageOf(name);
+  const resolveImage = (name: ImageReference): Image => workstationImage ?? findUserImage?.(name) ?? ourImageOf(name);
   const networkStackOf = (address: string, ports?: readonly number[]): NetworkStack =>
     podNetwork.createStack(address, (message, onDenied) => ask(message, address, onDenied), ports);
 

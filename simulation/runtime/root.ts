@@ -1,5 +1,6 @@
 /** Builds a container's file system from its image, a writable layer and its mounts. */
 
+import { type ImageReference, toReference } from "../../api/machinery/image-reference.js";
 import { createNvidiaSmi } from "../commands/system/nvidia.js";
 import type { ContainerConfig, FileSystemConfig } from "../container/index.js";
 import { withSetUpError } from "../errors.js";
@@ -70,13 +71,13 @@ export function lookUpFolder(layer: FolderEntry, path: string): "folder" | "miss
  */
 export function createRootFileSystem(
   config: FileSystemConfig & Partial<ContainerConfig>,
-  imageOf: (name: string) => Image,
+  imageOf: (reference: ImageReference) => Image,
   kernel: Kernel,
   { disks, quota }: ContainerStorage,
 ): Readonly<Record<"root" | "writableRoot" | "start", ProcessFiles>> & { readonly ownMounts: readonly TreeMount[] } {
   const now = (): number => kernel.now();
   const image = imageOf(config.image);
-  const layerOf = (name: string): FolderEntry => imageOf(name).layer;
+  const layerOf = (name: string): FolderEntry => imageOf(toReference(name)).layer;
   const root: ContainerVolume & { readonly quota?: FileQuota } = config.rootFolder
     ? folderVolume(config.rootFolder, disks)
     : memoryVolume({

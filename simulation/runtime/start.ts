@@ -1,3 +1,4 @@
+import type { ImageReference } from "../../api/machinery/image-reference.js";
 import { type ContainerConfig, LOWEST_PORT_SYSCTL, type RunningContainer } from "../container/index.js";
 import { computeCapabilities, includesCapability } from "../files/capabilities.js";
 import { resolveHostPath } from "../files/mounts.js";
@@ -117,7 +118,7 @@ const createThrottleTerms = (
 /** Makes a container and starts its program. Throws SystemError when the program does not exist. */
 export function startContainer(
   config: ContainerConfig,
-  imageOf: (name: string) => Image,
+  imageOf: (reference: ImageReference) => Image,
   { isStrict, ...kernelOptions }: ContainerStartOptions,
   storage: ContainerStorage,
   pidNamespaces: PidNamespaces,

@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
+import { canonicalImage } from "../../api/machinery/image-reference.js";
 import type { Pod } from "../../client/api.js";
 import { createAddressAllocator } from "../../kubelet/network/address-allocator.js";
 import { needsStatus, nodeStatus } from "../../kubelet/node/status.js";
-import { canonicalImage, imageID, pullsAlways } from "../../kubelet/pod/identity.js";
+import { imageID, pullsAlways } from "../../kubelet/pod/identity.js";
 import { newPodRecord, startContainer, stopContainer } from "../../kubelet/pod/records.js";
 import { podPhase } from "../../kubelet/status-manager/status.js";
 import type { Fixture } from "../support/fixture.js";

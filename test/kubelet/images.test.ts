@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { type ImageReference, parseReference } from "../../api/machinery/image-reference.js";
 import { findImageProfile, findMissingPart } from "../../kubelet/images/index.js";
-import { type ImageReference, parseReference } from "../../kubelet/pod/image-reference.js";
 
 const DIGEST = `sha256:${"0123456789abcdef".repeat(4)}`;
 const known = (image: string): ImageReference => {

@@ -1,12 +1,10 @@
 import { describe, expect, it } from "vitest";
-import type { ContainerConfig } from "../../simulation/container/index.js";
-import { cluster, execute } from "./containers.js";
+import { type ContainerSettings, cluster, execute } from "./containers.js";
 
-const idle = (config: Partial<Omit<ContainerConfig, "env">>) =>
-  cluster().start({ command: ["sleep", "9"], ...config }).container;
+const idle = (config: ContainerSettings) => cluster().start({ command: ["sleep", "9"], ...config }).container;
 
 describe("container capabilities", () => {
-  it.each<[string, Partial<Omit<ContainerConfig, "env">>, string, string, number]>([
+  it.each<[string, ContainerSettings, string, string, number]>([
     ["the default set", {}, "00000000a80425fb", "00000000a80425fb", 0],
     ["a seccomp profile", { hasSeccompFilter: true }, "00000000a80425fb", "00000000a80425fb", 2],
     ["a privileged container", { isPrivileged: true }, "000001ffffffffff", "000001ffffffffff", 0],

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { ContainerConfig, Mount } from "../../simulation/container/index.js";
-import { cluster } from "./containers.js";
+import type { Mount } from "../../simulation/container/index.js";
+import { type ContainerSettings, cluster } from "./containers.js";
 
-type Settings = Partial<Omit<ContainerConfig, "env">> & { readonly hasVolume?: boolean };
+type Settings = ContainerSettings & { readonly hasVolume?: boolean };
 
 const FILES = [
   { path: "a", content: "a=1\n", mode: 0o644 },

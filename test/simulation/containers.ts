@@ -2,6 +2,7 @@
 
 import { request } from "node:http";
 import { PassThrough } from "node:stream";
+import { toReference } from "../../api/machinery/image-reference.js";
 import { manualClock } from "../../client/clock/clock.js";
 import type { ContainerConfig, RunningContainer } from "../../simulation/container/index.js";
 import { createContainers } from "../../simulation/runtime/index.js";
@@ -16,6 +17,8 @@ export interface Started {
   readonly error: { readonly text: string };
 }
 
+export type ContainerSettings = Omit<Partial<ContainerConfig>, "env" | "image"> & { readonly image?: string };
+
 export interface Page {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
@@ -29,13 +32,11 @@ export function cluster(state = "/nowhere", options = {}) {
   return {
     clock,
     containers,
-    start(
-      config: Omit<Partial<ContainerConfig>, "env"> & { readonly env?: Readonly<Record<string, string>> },
-    ): Started {
+    start(config: ContainerSettings & { readonly env?: Readonly<Record<string, string>> }): Started {
       const [out, error] = [collector(), collector()];
-      const { env = {}, ...rest } = config;
+      const { env = {}, image = "busybox:1.36", ...rest } = config;
       const container = containers.start({
-        image: "docker.io/library/busybox:1.36",
+        image: toReference(image),
         env: new Map(Object.entries(env)),
         hostname: "web-0",
         address: "10.244.1.2",

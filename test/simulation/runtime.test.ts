@@ -1,5 +1,6 @@
 import { PassThrough, Writable } from "node:stream";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { toReference } from "../../api/machinery/image-reference.js";
 import { readBuffered } from "../support/streams.js";
 import { cluster, execute, START } from "./containers.js";
 import { type StartTime, startTimeOf } from "./start-time.js";
@@ -325,7 +326,9 @@ describe("classifyCommand", () => {
   for (const [nature, image, command, args] of cases) {
     const line = [...(command ?? []), ...(args ?? [])].join(" ").replaceAll("\n", " ");
     it(`returns '${nature}' for ${image} with ${line || "its default command"}`, () => {
-      expect(startTimeOf(containers.classifyCommand(image, command, args, { volumeMounts: [] }))).toBe(nature);
+      expect(startTimeOf(containers.classifyCommand(toReference(image), command, args, { volumeMounts: [] }))).toBe(
+        nature,
+      );
     });
   }
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { ContainerConfig, Mount, RunningContainer } from "../../simulation/container/index.js";
-import { cluster, execute } from "./containers.js";
+import type { Mount, RunningContainer } from "../../simulation/container/index.js";
+import { type ContainerSettings, cluster, execute } from "./containers.js";
 
 const UNKNOWN = "example.com/shop:2";
 const NGINX = "docker.io/library/nginx:1.27";
@@ -31,7 +31,7 @@ const queryDns = async (query: Uint8Array): Promise<Uint8Array> =>
 
 const sh = (script: string): string[] => ["sh", "-c", script];
 
-function launch(image: string, command: string[], config: Partial<Omit<ContainerConfig, "env">> = {}, strict = false) {
+function launch(image: string, command: string[], config: ContainerSettings = {}, strict = false) {
   const sandbox = cluster("/nowhere", { ask: queryDns, strict });
   const skipped = new Set<string | undefined>();
   const peer = sandbox.start({ image: UNKNOWN, address: PEER });

@@ -2,6 +2,7 @@
 
 import { isKind } from "../../../api/kinds/conventions.js";
 import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
+import { baseNameOf, splitReference } from "../../../api/machinery/image-reference.js";
 import type { PersistentVolume, Pod } from "../../../client/api.js";
 import type { NamedObject } from "../../../client/explanations/phrase.js";
 import { controllerOf } from "../../../client/helpers/pod-template.js";
@@ -88,7 +89,7 @@ export interface HookRecord extends DataCredential {
 }
 
 /** The image without its registry, its folders and its tag, all of which change while the program stays the same. */
-export const programOf = ({ image = "" }: Container): string => image.split("@")[0].replace(/^.*\/|:[^/]*$/g, "");
+export const programOf = ({ image = "" }: Container): string => baseNameOf(splitReference(image));
 
 /** Jobs and other pods that are meant to end leave their volumes as a matter of course. */
 export const isLongRunning = ({ spec }: Pod): boolean => (spec.restartPolicy ?? "Always") === "Always";

@@ -34,7 +34,7 @@ export function classifyContainer(
   const needsConfig = hasReferences || (spec.envFrom?.length ?? 0) > 0;
   const config = needsConfig ? launchConfig?.() : undefined;
   const { command, args } = config ?? spec;
-  const activity = containers.classifyCommand(resolveImage(spec.image ?? "").taggedName, command, args, {
+  const activity = containers.classifyCommand(resolveImage(spec.image).reference, command, args, {
     volumeMounts: spec.volumeMounts,
     variables: config ? [...config.env.keys()] : spec.env?.map(({ name }) => name),
     writeRestriction: findWriteRestriction(pod, spec),

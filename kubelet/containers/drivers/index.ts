@@ -24,7 +24,7 @@ export function createProgram(target: DriverTarget): ContainerProgram | undefine
   if (runtime && realRun) return new RealDriver(target, runtime, realRun);
   if (standIn) return record.prediction?.fault === undefined ? new LocalDriver(target, standIn) : undefined;
 
-  const isModule = host.containers.hasUserProgram(resolveImage(spec.image ?? "").canonicalName);
+  const isModule = host.containers.hasUserProgram(resolveImage(spec.image).reference);
   // Ephemeral containers are never opaque, because `kubectl debug` must work just as `kubectl exec` does.
   const isOpaque =
     role !== "ephemeral" && (readContainerMode(pod, spec) ?? host.containerMode) === "opaque" && !isModule;

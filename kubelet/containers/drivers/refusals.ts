@@ -116,7 +116,7 @@ export class RefusalRecorder {
   /** Adds what the program cannot know. */
   private complete({ spec }: ContainerRecord, attempt: Attempt): Attempt {
     if (attempt.kind === "file" && attempt.code === "ENOENT") {
-      const lookUp = (path: string) => this.containers.lookUpFolder(resolveImage(spec.image ?? "").taggedName, path);
+      const lookUp = (path: string) => this.containers.lookUpFolder(resolveImage(spec.image).reference, path);
       const isInImage = lookUp(posix.dirname(attempt.target)) === "folder" && lookUp(attempt.target) !== "missing";
       return { ...attempt, isInImage };
     }
@@ -135,7 +135,7 @@ export class RefusalRecorder {
     const running = podRecord?.containers.filter(isRunning) ?? [];
     const c =
       running.find(({ program }) => program?.isSimulated === false) ??
-      running.find(({ spec }) => this.containers.hasUserProgram(resolveImage(spec.image ?? "").taggedName));
+      running.find(({ spec }) => this.containers.hasUserProgram(resolveImage(spec.image).reference));
     if (!c || (isAllowed && !c.refusals)) return;
     const target = JSON.stringify({ ...request, user: undefined });
     this.record(c, "command", { kind: "api", target, denied: request, error: isAllowed ? undefined : "403 Forbidden" });

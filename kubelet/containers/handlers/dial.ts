@@ -51,7 +51,7 @@ function isOwnPort({ pod, container, containers }: HandlerTarget, port: number):
     return !pod.spec.containers.some(
       ({ name, ports }) => name !== container.spec.name && ports?.some(({ containerPort }) => containerPort === port),
     );
-  const image = resolveImage(container.spec.image ?? "").taggedName;
+  const image = resolveImage(container.spec.image).reference;
   return !mayHideServer(container) && containers.portsOf(image).includes(port);
 }
 

@@ -5,6 +5,7 @@
 import { connect } from "node:net";
 import path from "node:path";
 import type { Duplex } from "node:stream";
+import { splitReference } from "../../../api/machinery/image-reference.js";
 import { renderKubeconfig } from "../../../client/kubeconfig/render.js";
 import type { Cluster } from "../../../cluster/index.js";
 import { UserError } from "../../../host/user-error.js";
@@ -164,7 +165,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
 
   function containerConfig(): ContainerConfig {
     return {
-      image: "laptop",
+      image: splitReference("laptop"),
       env: new Map(Object.entries({ USER: user, TERM: "xterm-256color", LANG: "C.UTF-8" })),
       hostname: hostnameOf(owner),
       address,

@@ -3,6 +3,7 @@
  * or cluster, so a learner cannot move a check out of the sandbox.
  */
 import path from "node:path";
+import { splitReference } from "../../../api/machinery/image-reference.js";
 import { systemClock } from "../../../client/clock/clock.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
@@ -67,7 +68,7 @@ async function dryRun(script: string, labFilesFolder: string): Promise<string> {
       laptopCommands: DRY_RUN_PROGRAMS,
     });
     const container = await containers.start({
-      image: "laptop",
+      image: splitReference("laptop"),
       env: new Map(),
       hostname: "laptop",
       address: "10.0.0.1",

@@ -3,6 +3,7 @@
  * container's main command: it keeps the container running, and answers HTTP on unused ports.
  */
 import type { Duplex } from "node:stream";
+import { taggedName } from "../../../api/machinery/image-reference.js";
 import type { ContainerConfig } from "../../container/index.js";
 import { SystemError } from "../../errors.js";
 import { DEV_NULL } from "../../kernel/descriptor.js";
@@ -27,12 +28,12 @@ const greetingOf = (args: readonly string[]): string =>
 type PlaceholderOwner = Pick<ContainerConfig, "image" | "hostname" | "listImages">;
 
 const adviseOn = ({ image, listImages }: PlaceholderOwner): RealImageAdvice =>
-  adviseRealImages([image], listImages?.());
+  adviseRealImages([taggedName(image)], listImages?.());
 
 /** The tag and the host name let the reader of a tutorial see routing, load balancing and rollouts. */
 function explainPlaceholder({ image, hostname }: PlaceholderOwner, advice: string, exitsImmediately = false): string {
   const assumption = exitsImmediately ? "is assumed to have succeeded" : "its probes are assumed to pass";
-  return `This is a placeholder for ${image} in ${hostname}: the image's program did not run, and ${assumption}.\n${advice}\n`;
+  return `This is a placeholder for ${taggedName(image)} in ${hostname}: the image's program did not run, and ${assumption}.\n${advice}\n`;
 }
 
 /**

@@ -1,5 +1,6 @@
 /** A container runtime for tests: images have the programs that the test gives them, and files in memory. */
 import type { Writable } from "node:stream";
+import { baseNameOf } from "../../../api/machinery/image-reference.js";
 import type { Clock } from "../../../client/component/types.js";
 import type {
   ContainerConfig,
@@ -141,7 +142,7 @@ export function fakeContainers({
     started,
     start,
     classifyCommand(image, command) {
-      const nature = natures[command?.[0] ?? ""] ?? natures[image.replace(/^.*\/|:.*$/g, "")] ?? "acts";
+      const nature = natures[command?.[0] ?? ""] ?? natures[baseNameOf(image)] ?? "acts";
       return nature === "waits" ? IDLE_SERVER : nature;
     },
     isNoOp: () => false,

@@ -1,5 +1,6 @@
 /** Servers that cannot start: how they are classified in advance, and what they log. */
 import { describe, expect, it } from "vitest";
+import { toReference } from "../../../api/machinery/image-reference.js";
 import type { ContainerConfig, Mount } from "../../../simulation/container/index.js";
 import { cluster } from "../containers.js";
 import { type StartTime, startTimeOf } from "../start-time.js";
@@ -23,7 +24,7 @@ describe("servers without write access", () => {
     open: readonly string[],
   ): StartTime =>
     startTimeOf(
-      containers.classifyCommand(image, undefined, undefined, {
+      containers.classifyCommand(toReference(image), undefined, undefined, {
         writeRestriction: { uid, isRootReadOnly, writablePaths: open },
       }),
     );
@@ -178,7 +179,9 @@ describe("commands that the image does not have", () => {
     ["simulates gunicorn in python", "none", "docker.io/library/python:3.13", ["gunicorn"]],
   ])("%s", (_name, nature, image, command) => {
     const { containers, start } = cluster();
-    expect(startTimeOf(containers.classifyCommand(image, command, undefined, { volumeMounts: places }))).toBe(nature);
+    expect(
+      startTimeOf(containers.classifyCommand(toReference(image), command, undefined, { volumeMounts: places })),
+    ).toBe(nature);
     const run = () => start({ image, command, mounts: [written("/scripts/readme", "")] }).container;
     if (nature === "acts") expect(run).toThrow("No such file or directory");
     else run().kill();

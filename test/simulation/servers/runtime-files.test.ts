@@ -1,7 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { ContainerConfig } from "../../../simulation/container/index.js";
-import { execute } from "../containers.js";
+import { type ContainerSettings, execute } from "../containers.js";
 import { databases } from "./sql/servers.js";
 
 const ENV = { MYSQL_ROOT_PASSWORD: "x", MYSQL_PWD: "x", POSTGRES_PASSWORD: "x", PGDATA: "/data/db/pg" };
@@ -10,7 +9,7 @@ const READ_ONLY = { isRootReadOnly: true };
 /** Returns a function that starts containers in one pod. Mounts with the same path share a volume. */
 function createPod() {
   const { start, state } = databases();
-  return async (image: string, paths: readonly string[], config: Omit<Partial<ContainerConfig>, "env"> = {}) => {
+  return async (image: string, paths: readonly string[], config: ContainerSettings = {}) => {
     const mounts = ["/data/db", "/var/lib/mysql", ...paths].map((path) => ({
       path,
       source: { kind: "folder" as const, folder: join(state, "volumes", path.replaceAll("/", "_")) },

@@ -19,7 +19,7 @@ import type {
   Volume,
   VolumeProjection,
 } from "../../schema/api/core.v1.js";
-import { imageTag } from "./image.js";
+import { defaultPullPolicy } from "./image.js";
 import { aggregateContainerResources } from "./requirements.js";
 import { isHugePageName, isPodLevelResource, roundUpQuantities } from "./resources.js";
 import { listAllContainers } from "./visit.js";
@@ -74,9 +74,6 @@ export function dropInitContainerAnnotations(annotations: Record<string, string>
 
 const FILE_MODE = 0o644;
 
-const pullPolicyFor = (image: string | undefined): string =>
-  imageTag(image ?? "") === "latest" ? "Always" : "IfNotPresent";
-
 function defaultFieldRef({ fieldRef }: Pick<DownwardAPIVolumeFile, "fieldRef">): void {
   if (fieldRef) fieldRef.apiVersion ||= "v1";
 }
@@ -104,7 +101,7 @@ function defaultProbe(probe: Probe | undefined, httpProtocol: string | undefined
 }
 
 function defaultContainer(container: Container, httpProtocol: string | undefined): void {
-  container.imagePullPolicy ||= pullPolicyFor(container.image);
+  container.imagePullPolicy ||= defaultPullPolicy(container.image);
   container.resources ??= {};
   container.terminationMessagePath ||= "/dev/termination-log";
   container.terminationMessagePolicy ||= "File";
@@ -128,7 +125,7 @@ function defaultVolume(volume: Volume): void {
   if (!hasSource(volume)) volume.emptyDir = {};
   defaultSharedSources(volume);
   const { configMap, downwardAPI, ephemeral, image, projected, secret } = volume;
-  if (image) image.pullPolicy ||= pullPolicyFor(image.reference);
+  if (image) image.pullPolicy ||= defaultPullPolicy(image.reference);
   for (const files of [configMap, downwardAPI, projected, secret]) {
     if (files) files.defaultMode ??= FILE_MODE;
   }

@@ -10,8 +10,8 @@ import {
   required,
   tooManyCharacters,
 } from "../../../machinery/field.js";
+import { parseCanonicalReference } from "../../../machinery/image-reference.js";
 import type { Container, PodSpec, SeccompProfile } from "../../schema/api/core.v1.js";
-import { parseCanonicalReference } from "./image.js";
 import { validateLocalDescendingPath } from "./paths.js";
 import { listContainersWithPaths } from "./visit.js";
 
@@ -70,10 +70,11 @@ function validateProfileReference(ref: string | undefined, path: string): FieldE
   if (!ref) return [required(path)];
   if ([...ref].length > MAX_REFERENCE_LENGTH) return [tooManyCharacters(path, MAX_REFERENCE_LENGTH)];
   const form = "(<registry>/<repository>@<algorithm>:<digest>)";
-  const { error, tag, digest } = parseCanonicalReference(ref);
-  if (error) return [invalid(path, ref, `must be a digest-pinned reference in canonical form ${form}: ${error}`)];
-  if (tag) return [invalid(path, ref, "must not contain a tag")];
-  return digest ? [] : [invalid(path, ref, `must be pinned by digest ${form}`)];
+  const parsed = parseCanonicalReference(ref);
+  if (typeof parsed === "string")
+    return [invalid(path, ref, `must be a digest-pinned reference in canonical form ${form}: ${parsed}`)];
+  if (parsed.tag) return [invalid(path, ref, "must not contain a tag")];
+  return parsed.digest ? [] : [invalid(path, ref, `must be pinned by digest ${form}`)];
 }
 
 export function validateSeccompOCI({ type, oci }: SeccompProfile, profilePath: string): FieldError[] {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { parseCanonicalReference } from "../../../../api/kinds/core/pod/image.js";
+import { parseCanonicalReference } from "../../../../api/machinery/image-reference.js";
 
 describe("canonical image references", () => {
   it.each(["localhost/shop", "Mirror/shop", "mirror:5000/a/b", "docker.io/library/shop"])("accepts %s", (name) => {
     const digest = `sha256:${"7".repeat(64)}`;
-    expect(parseCanonicalReference(`${name}:V2@${digest}`)).toEqual({ tag: "V2", digest });
+    expect(parseCanonicalReference(`${name}:V2@${digest}`)).toMatchObject({ tag: "V2", digest });
   });
 
   it.each([
@@ -16,6 +16,6 @@ describe("canonical image references", () => {
     ["a missing library", "docker.io/shop", "must be canonical"],
     ["the legacy registry", "index.docker.io/team/shop", "must be canonical"],
   ])("rejects %s", (_title, text, message) => {
-    expect(parseCanonicalReference(text).error).toContain(message);
+    expect(parseCanonicalReference(text)).toContain(message);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { imageTag } from "../../../../api/kinds/core/pod/image.js";
+import { defaultPullPolicy } from "../../../../api/kinds/core/pod/image.js";
 import { pod } from "../../../../api/kinds/core/pod/index.js";
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { rawPod } from "./fixtures.js";
@@ -137,14 +137,16 @@ describe("pod defaulting", () => {
   });
 
   it.each([
-    ["nginx", "latest"],
-    ["nginx:1.27", "1.27"],
-    ["host:5000/a/b", "latest"],
-    ["host:5000/a/b:v2", "v2"],
-    ["a@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef", ""],
-    ["Not An Image", ""],
-    ["nginx:", ""],
-  ])("extracts the image tag of '%s'", (image, tag) => {
-    expect(imageTag(image)).toBe(tag);
+    ["nginx", "Always"],
+    ["nginx:1.27", "IfNotPresent"],
+    ["host:5000/a/b", "Always"],
+    ["host:5000/a/b:v2", "IfNotPresent"],
+    ["my_registry.test/a", "Always"],
+    [`a@sha256:${"0123456789abcdef".repeat(4)}`, "IfNotPresent"],
+    [`a:latest@sha256:${"0123456789abcdef".repeat(4)}`, "Always"],
+    ["Not An Image", "IfNotPresent"],
+    ["nginx:", "IfNotPresent"],
+  ])("derives the pull policy of '%s'", (image, policy) => {
+    expect(defaultPullPolicy(image)).toBe(policy);
   });
 });

@@ -2,6 +2,7 @@ import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { toReference } from "../../../../api/machinery/image-reference.js";
 import { cluster, execute, type Started, typed } from "../../containers.js";
 import { startTimeOf } from "../../start-time.js";
 
@@ -175,7 +176,11 @@ describe("mongo: a replica set", () => {
   it("starts members at once, because an option can make the server fail", () => {
     expect(
       startTimeOf(
-        cluster().containers.classifyCommand("docker.io/library/mongo:7", ["mongod", "--replSet", "rs0"], undefined),
+        cluster().containers.classifyCommand(
+          toReference("docker.io/library/mongo:7"),
+          ["mongod", "--replSet", "rs0"],
+          undefined,
+        ),
       ),
     ).toBe("acts");
   });

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { toReference } from "../../../../api/machinery/image-reference.js";
 import type { RunningContainer } from "../../../../simulation/container/index.js";
 import { cluster, execute, type Started, typed } from "../../containers.js";
 import { startTimeOf } from "../../start-time.js";
@@ -253,7 +254,7 @@ Waiting for the cluster to join
 
   it("starts cluster nodes eagerly", () => {
     const natureOf = (...args: readonly string[]): string =>
-      startTimeOf(cluster().containers.classifyCommand("docker.io/library/redis:7", undefined, args));
+      startTimeOf(cluster().containers.classifyCommand(toReference("docker.io/library/redis:7"), undefined, args));
     expect([natureOf("redis-server", "--cluster-enabled", "yes"), natureOf("redis-server")]).toEqual(["acts", "waits"]);
   });
 

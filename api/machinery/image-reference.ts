@@ -1,7 +1,7 @@
-/** Parses image names like the Go package distribution/reference 0.6, which kubelets and container runtimes use. */
+/** Parses image names like the Go package distribution/reference 0.6, which Kubernetes and container runtimes use. */
 
 export interface ImageReference {
-  /** The registry host. Defaults to `docker.io`. */
+  /** The registry host. `parseReference` defaults it to `docker.io`, and leaves it empty if it is no valid host name. */
   readonly domain: string;
   /** The repository path, such as `library/nginx` for the image `nginx`. */
   readonly path: string;
@@ -14,9 +14,9 @@ const PATH_COMPONENT = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
 const DNS_LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
 const DOMAIN = `(?:${DNS_LABEL}(?:\\.${DNS_LABEL})*|\\[[a-fA-F0-9:]+\\])(?::[0-9]+)?`;
 const DIGEST = "[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}";
-/** Matches `domain/path[:tag][@digest]`, and captures the four parts. */
+/** Matches `[domain/]path[:tag][@digest]`, and captures the four parts. */
 const REFERENCE = new RegExp(
-  `^(${DOMAIN})/(${PATH_COMPONENT}(?:/${PATH_COMPONENT})*)(?::(\\w[\\w.-]{0,127}))?(?:@(${DIGEST}))?$`,
+  `^(?:(${DOMAIN})/)?(${PATH_COMPONENT}(?:/${PATH_COMPONENT})*)(?::(\\w[\\w.-]{0,127}))?(?:@(${DIGEST}))?$`,
 );
 /** Number of hex digits by algorithm. Source: opencontainers/go-digest. */
 const DIGEST_LENGTHS: Readonly<Record<string, number>> = { sha256: 64, sha384: 96, sha512: 128 };
@@ -49,7 +49,7 @@ export function parseReference(image: string): ImageReference | string {
   const [repository] = name.slice(name.indexOf("/") + 1).split(":", 1);
   if (hasCapitals(repository)) return `invalid reference format: repository name (${repository}) must be lowercase`;
 
-  const [, domain, path, tag, digest] = REFERENCE.exec(name) ?? [];
+  const [, domain = "", path, tag, digest] = REFERENCE.exec(name) ?? [];
   if (path === undefined)
     return REFERENCE.test(name.toLowerCase()) ? "repository name must be lowercase" : "invalid reference format";
   if (path.length > MAX_PATH_LENGTH) return `repository name must not be more than ${MAX_PATH_LENGTH} characters`;
@@ -57,6 +57,50 @@ export function parseReference(image: string): ImageReference | string {
   return digest === undefined ? reference : (findDigestProblem(digest) ?? { ...reference, digest });
 }
 
+/** Splits a name as it is written, without defaults or checks. The registry stays part of the path. */
+export function splitReference(image: string): ImageReference {
+  const [, path, tag, digest] = /^([^@]*?)(?::([^/:@]*))?(?:@(.*))?$/s.exec(image)!;
+  return { domain: "", path, tag, digest };
+}
+
+/** Parses a name, or only splits it if it is invalid. */
+export function toReference(image: string): ImageReference {
+  const reference = parseReference(image);
+  return typeof reference === "string" ? splitReference(image) : reference;
+}
+
+/** The name without its tag and digest, such as `docker.io/library/nginx`. */
+export const repositoryOf = ({ domain, path }: ImageReference): string => (domain ? `${domain}/${path}` : path);
+
+/** The last component of the path: `app` in `example.com/team/app:1.0`. */
+export const baseNameOf = ({ path }: ImageReference): string => path.slice(path.lastIndexOf("/") + 1);
+
+/** Whether the image is `latest`, also by default. That makes `Always` its default pull policy. */
+export const isLatest = ({ tag, digest }: ImageReference): boolean => (tag ?? digest ?? "latest") === "latest";
+
 /** The name with which a runtime pulls the image. A digest replaces the tag. Source: normalize.go ParseDockerRef. */
-export const fullName = ({ domain, path, tag = "latest", digest }: ImageReference): string =>
-  `${domain}/${path}${digest === undefined ? `:${tag}` : `@${digest}`}`;
+export function fullName(reference: ImageReference): string {
+  const { tag = "latest", digest } = reference;
+  return repositoryOf(reference) + (digest === undefined ? `:${tag}` : `@${digest}`);
+}
+
+/** Like `fullName`, but it keeps a tag that precedes a digest. */
+export const taggedName = (reference: ImageReference): string =>
+  reference.tag && reference.digest
+    ? `${repositoryOf(reference)}:${reference.tag}@${reference.digest}`
+    : fullName(reference);
+
+/** Parses a name that must be written out in full. Source: reference.go ParseNamed. */
+export function parseCanonicalReference(image: string): ImageReference | string {
+  const reference = parseReference(image);
+  return typeof reference === "string" || qualify(image) === image ? reference : "repository name must be canonical";
+}
+
+/**
+ * Returns the full image name that a container runtime reports (`nginx` → `docker.io/library/nginx:latest`). An invalid
+ * name is returned unchanged.
+ */
+export function canonicalImage(image: string): string {
+  const reference = parseReference(image);
+  return typeof reference === "string" ? image : fullName(reference);
+}
