@@ -1,5 +1,6 @@
 /** Decides the options of `mockube up` for `kind create cluster`. */
 import { getRelease, KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../api/kinds/releases/index.js";
+import { splitReference } from "../../api/machinery/image-reference.js";
 import { decodeConfig } from "../../cluster/options/config-file/decode.js";
 import type { FlagKey, FlagValues } from "../../cluster/options/flags/types.js";
 import { activeKeys, filterFlags, overrideFlags } from "../../cluster/options/flags/values.js";
@@ -16,7 +17,6 @@ import { ApiServerFiles } from "./translate/mounts.js";
 import { isControlPlane, type PatchedNode, translateNode, translatePortMappings } from "./translate/nodes.js";
 import { TranslationReport } from "./translate/report.js";
 import { reportContainerd, reportNetworking, reportRemaining } from "./translate/untranslated.js";
-import { splitReference } from "../../api/machinery/image-reference.js";
 
 /** kind's command line decides where the cluster is, and how long it lives. */
 const IGNORED_KEYS: readonly FlagKey[] = ["name", "state", "memory", "kubeconfig", "ifNotRunning", "endWithParent"];

@@ -3,6 +3,7 @@
  * milliseconds since the epoch.
  */
 
+import { isTerminalPhase } from "../../api/kinds/core/pod/phase.js";
 import type { PodCondition } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../api.js";
 import type { Informer } from "../client.js";
@@ -54,7 +55,7 @@ export function isPodAvailable(pod: Pod, minReadySeconds: number, now: number): 
 }
 
 /** Whether a pod has Failed or Succeeded, so that its containers will not run again. */
-export const isPodTerminal = (pod: Pod): boolean => pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
+export const isPodTerminal = (pod: Pod): boolean => isTerminalPhase(pod.status?.phase);
 /** Whether a pod is being deleted, regardless of its phase. */
 export const isTerminating = (pod: Pod): boolean => pod.metadata.deletionTimestamp !== undefined;
 /** Whether a pod is neither finished nor being deleted. */

@@ -3,12 +3,12 @@
 import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
+import { parseReference } from "../../api/machinery/image-reference.js";
 import { refOf } from "../../client/explanations/journal.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import { translatorFor } from "../../client/explanations/usage.js";
 import { isControllerImage } from "../../client/helpers/ingress-nginx.js";
 import { findImageProfile } from "../../kubelet/images/index.js";
-import { parseReference } from "../../kubelet/pod/image-reference.js";
 import { findProgram } from "../../runtimes/host/tools.js";
 import type { Services } from "../../server/pipeline/contracts/types.js";
 import { adviseRealImages, formatAdvice, type ImageInventory } from "../../simulation/images/real-image-advice.js";

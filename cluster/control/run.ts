@@ -74,7 +74,7 @@ async function findReplacedContainer(
 }
 
 function requireSameVersion(query: URLSearchParams): void {
-  const conflict = describeVersionConflict(OWN_VERSION, query.get("version") ?? undefined);
+  const conflict = describeVersionConflict(query.get("version") ?? undefined);
   if (conflict) throw badRequest(conflict);
 }
 

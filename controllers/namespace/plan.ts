@@ -1,4 +1,6 @@
 /** Computes the conditions of a terminating namespace, and how long its content needs to disappear. */
+
+import { isTerminalPhase } from "../../api/kinds/core/pod/phase.js";
 import type { NamespaceCondition, Pod } from "../../api/kinds/schema/api/core.v1.js";
 
 /** The content that remains in a terminating namespace after a round of deletions. */
@@ -89,7 +91,7 @@ export function planDeletionConditions(
  */
 export function estimateTerminationSeconds(pods: readonly Pod[], deletedAt: number, now: number): number {
   const gracePeriods = pods
-    .filter((pod) => pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed")
+    .filter((pod) => !isTerminalPhase(pod.status?.phase))
     .map((pod) => Number(pod.spec?.terminationGracePeriodSeconds ?? 0));
   const estimate = Math.max(0, ...gracePeriods);
   return now - deletedAt >= estimate * 1000 ? 0 : estimate;

@@ -1,7 +1,7 @@
 /** The default StorageClasses of each environment, matching `kubectl get sc -o yaml` on the real platform. */
 
 import { DEFAULT_CLASS_ANNOTATION } from "../../api/kinds/storage/storageclass/default-class.js";
-import { byEntryKey } from "../../api/machinery/compare.js";
+import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import type { StorageClass } from "./api.js";
 
@@ -26,20 +26,13 @@ interface ClassPreset {
   readonly applied?: readonly ("reclaimPolicy" | "volumeBindingMode")[];
 }
 
-function sortKeysDeep(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sortKeysDeep);
-  if (!value || typeof value !== "object") return value;
-  const sortedEntries = Object.entries(value).sort(byEntryKey);
-  return Object.fromEntries(sortedEntries.map(([key, child]) => [key, sortKeysDeep(child)]));
-}
-
 /**
  * Serializes a manifest for the last-applied annotation as client-side apply does, with sorted keys and a trailing
  * newline.
  */
 function lastApplied(storageClass: Partial<StorageClass>): string {
   const metadata = { annotations: {}, ...storageClass.metadata };
-  return `${JSON.stringify(sortKeysDeep({ ...storageClass, metadata }))}\n`;
+  return `${JSON.stringify(withSortedKeys({ ...storageClass, metadata }))}\n`;
 }
 
 function buildStorageClass(preset: ClassPreset): StorageClass {

@@ -1,6 +1,7 @@
 /** Explains a container that has ended or fails a probe, from what the kubelet recorded. */
 
 import type { ContainerStateTerminated, Probe } from "../../api/kinds/schema/api/core.v1.js";
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { shorten } from "../../api/machinery/shorten.js";
 import type { Pod } from "../../client/api.js";
 import { advise, type Fix, type Phrase, say, verbatim, withError } from "../../client/explanations/phrase.js";
@@ -27,7 +28,6 @@ type ContainerAdvice = Advice & Required<Pick<Advice, "cause" | "isFailure">>;
 
 /** The exit codes of a program that the kubelet stops: a clean exit, SIGKILL and SIGTERM. */
 const STOPPED_EXIT_CODES = [0, 137, 143];
-const SIGKILL_EXIT_CODE = 137;
 const MAX_COMMAND_LENGTH = 120;
 /** A longer handler is left out of the first line. */
 const MAX_SHORT_HANDLER_LENGTH = 45;

@@ -1,5 +1,6 @@
 /** Explains what is wrong with a claim that is bound. Its controllers wait for nothing, so they record no reason. */
 
+import { isTerminalPhase } from "../../api/kinds/core/pod/phase.js";
 import { keyOf, NODES, type PersistentVolume, type Pod } from "../../client/api.js";
 import { hasUserPath } from "../../client/disks/disk-identity.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
@@ -58,7 +59,7 @@ export function adviseOnDeletion(storage: ClaimStorage, volume: PersistentVolume
   if (volume.metadata.deletionTimestamp)
     return { cause, facts: [say`its volume is being deleted too`], fix: replaceDeletedVolume(ref) };
 
-  const finished = namesOf(holders.filter(({ status }) => status?.phase === "Succeeded" || status?.phase === "Failed"));
+  const finished = namesOf(holders.filter(({ status }) => isTerminalPhase(status?.phase)));
   // No new claim can take the place of a claim that belongs to a pod, or that ends with its namespace.
   const isEphemeral = storage.pods.some(
     (pod) =>

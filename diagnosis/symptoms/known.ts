@@ -4,6 +4,7 @@
  */
 
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
+import { isTerminalPhase } from "../../api/kinds/core/pod/phase.js";
 import { type ApiObject, CONTROLLER_REVISIONS, type Pod, type PodDisruptionBudget } from "../../client/api.js";
 import { addControllerIndex, listControlledBy } from "../../controllers/runtime/adoption.js";
 import type { CheckContext } from "../context.js";
@@ -54,7 +55,7 @@ function trueSince(object: ConventionalObject, ...types: string[]): number {
  * Whether a pod has finished or is being deleted. That ends its earlier symptoms, and a failed pod gets a separate symptom.
  */
 const isOver = ({ metadata, status }: ConventionalObject): boolean =>
-  Boolean(metadata.deletionTimestamp) || status?.phase === "Succeeded" || status?.phase === "Failed";
+  Boolean(metadata.deletionTimestamp) || isTerminalPhase(status?.phase);
 
 const isReadyAgain = (_context: CheckContext, { object }: CheckSubject, { lastAt }: Symptom): boolean =>
   isOver(object) || trueSince(object, "Ready") >= lastAt;

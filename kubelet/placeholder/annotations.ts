@@ -1,3 +1,4 @@
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { repositoryOf } from "../../api/machinery/image-reference.js";
 import type { Pod } from "../../client/api.js";
 import { describeMissingRepository, describeMissingTag, imageNeverPullError } from "../images/pull-errors.js";
@@ -20,7 +21,6 @@ export const ANNOTATION_PREFIX = "simulate.mockube.dev/";
 /** Matches image names and tags that simulate a missing image. */
 const MISSING_IMAGE = /does-?not-?exist|non-?existent|no-such|not-?found/;
 const MAX_EXIT_CODE = 255;
-const SIGKILL_EXIT_CODE = 137;
 
 /** Reads a simulation annotation, preferring the container-specific key to the pod-wide key. */
 export const readContainerAnnotation = (

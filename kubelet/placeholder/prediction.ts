@@ -3,8 +3,9 @@
  * expected to run to completion, such as a Job's.
  */
 
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import type { ImageProfile } from "../images/index.js";
-import { type ContainerEnding, type ContainerPrediction, FOREVER, SIGKILL_EXIT_CODE } from "../pod/prediction.js";
+import { type ContainerEnding, type ContainerPrediction, FOREVER } from "../pod/prediction.js";
 import { startErrorMessage } from "../pod/runtime-errors.js";
 import type { ContainerRole, ContainerSpec } from "../pod/spec.js";
 import { analyzeCommand, isBareShell, isQuiet } from "./command.js";

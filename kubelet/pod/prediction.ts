@@ -29,9 +29,6 @@ export interface ContainerPrediction {
   readonly outlivesProgram?: true;
 }
 
-/** Exit code after SIGKILL. */
-export const SIGKILL_EXIT_CODE = 137;
-
 export const FOREVER: ContainerEnding = { exitCode: 0, seconds: Number.POSITIVE_INFINITY };
 
 /** The result of an image pull. `message` is the runtime's error, as Events and the waiting state show it. */

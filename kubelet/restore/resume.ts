@@ -1,11 +1,12 @@
 /** Runs the commands of restored containers again. Their status does not change, so this is not a restart. */
 
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import type { Pod } from "../../client/api.js";
 import { formatTimestamp } from "../../client/helpers/time.js";
 import { describeRealRun } from "../containers/drivers/real.js";
 import type { Runner } from "../containers/runner.js";
 import type { Behaviour } from "../placeholder/behaviour.js";
-import { FOREVER, SIGKILL_EXIT_CODE } from "../pod/prediction.js";
+import { FOREVER } from "../pod/prediction.js";
 import type { RealRuntime } from "../pod/real-runtime.js";
 import {
   allContainers,

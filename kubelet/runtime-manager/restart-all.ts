@@ -3,8 +3,8 @@
  * RestartAllContainersOnContainerExits (on in 1.36), in kuberuntime_manager.go SyncPod.
  */
 
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { atPace, type PacedDuration } from "../pod/pace.js";
-import { SIGKILL_EXIT_CODE } from "../pod/prediction.js";
 import { clearBackOff, type PodRecord } from "../pod/records.js";
 import { RESTARTING_ALL_REASON, restartsAll } from "../pod/restart-policy.js";
 import type { RuntimeView } from "./view.js";

@@ -3,6 +3,7 @@
  * kuberuntime_container.go killContainer, kuberuntime_termination_order.go.
  */
 
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { secondsToMs } from "../../api/machinery/int64.js";
 import type { Pod } from "../../client/api.js";
 import { MIN_GRACE_MS } from "../../client/helpers/grace-period.js";
@@ -11,7 +12,6 @@ import { stopSignalOf } from "../launch-config/stop-signal.js";
 import { analyzeCommand } from "../placeholder/command.js";
 import { killingEvent, type PodEvent } from "../pod/events.js";
 import { atPace, type PacedDuration } from "../pod/pace.js";
-import { SIGKILL_EXIT_CODE } from "../pod/prediction.js";
 import {
   allContainers,
   type ContainerRecord,

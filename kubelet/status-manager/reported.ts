@@ -1,7 +1,7 @@
 /** How the status shows containers, where that differs from their records. */
 import type { Features } from "../../api/kinds/releases/types.js";
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import type { Pod } from "../../client/api.js";
-import { SIGKILL_EXIT_CODE } from "../pod/prediction.js";
 import { type ContainerRecord, isRunning, newContainer, type PodRecord } from "../pod/records.js";
 import { shouldContainerStart } from "../pod/restart-policy.js";
 import { statusesOf } from "../pod/spec.js";

@@ -1,3 +1,4 @@
+import { isTerminalPhase } from "../../api/kinds/core/pod/phase.js";
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import type { ContainerStateTerminated, ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 import { compareValues } from "../../api/machinery/compare.js";
@@ -124,14 +125,12 @@ const FOREIGN_FIELDS = [
 const foreignFields = (status: PodStatus): Partial<PodStatus> =>
   Object.fromEntries(FOREIGN_FIELDS.flatMap((name) => (status[name] === undefined ? [] : [[name, status[name]]])));
 
-const isTerminal = (phase: string | undefined): phase is string => phase === "Succeeded" || phase === "Failed";
-
 /**
  * A pod gets a terminal phase exactly when it has terminated, and is Failed if it was still Pending. Its conditions keep
  * the computed phase. Source: status_manager.go mergePodStatus, TerminatePod.
  */
 function writtenPhase(computed: string, old: PodStatus, { terminated }: PodRecord): string {
-  if (isTerminal(computed)) return terminated ? computed : (old.phase ?? "Pending");
+  if (isTerminalPhase(computed)) return terminated ? computed : (old.phase ?? "Pending");
   return terminated ? "Failed" : computed;
 }
 
@@ -144,7 +143,7 @@ export function podStatus(pod: Pod, actual: PodRecord, node: StatusContext): Pod
   const podRecord = reportedPodRecord(pod, actual, node.features);
   const old = pod.status ?? {};
   // A pod never leaves a terminal phase, whichever client has set it.
-  const computedPhase = isTerminal(old.phase) ? old.phase : podPhase(pod, podRecord);
+  const computedPhase = isTerminalPhase(old.phase) ? old.phase : podPhase(pod, podRecord);
   const phase = writtenPhase(computedPhase, old, podRecord);
 
   const containers = podRecord.terminated ? withUnknownExits(podRecord) : podRecord.containers;

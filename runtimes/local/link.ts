@@ -5,12 +5,12 @@
 
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { createDeferred } from "../../client/helpers/deferred.js";
 import type { ProcessSample } from "../../simulation/container/index.js";
 import { hasVolumeIn } from "../host/copy-pauses.js";
 import type { FromProcess, ProcessExit, RequestedPort, RunContainer, ToProcess } from "./messages.js";
 
-export const SIGKILL_EXIT_CODE = 128 + 9;
 /** How long the cluster waits for a launcher, which its user may have suspended with Ctrl-Z. */
 export const LAUNCHER_TIMEOUT_MS = 10_000;
 

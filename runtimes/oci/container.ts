@@ -4,11 +4,11 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { taggedName } from "../../api/machinery/image-reference.js";
 import type { Pod } from "../../client/api.js";
 import { UserError } from "../../host/user-error.js";
 import { computeLimits } from "../../kubelet/launch-config/limits.js";
-import { SIGKILL_EXIT_CODE } from "../../kubelet/pod/prediction.js";
 import type {
   ContainerUser,
   RealContainer,

@@ -3,9 +3,10 @@
 import type { GoSpecial } from "../../api/kinds/schema/types.js";
 import { canonicalMicroTime, canonicalTime, formatDuration, parseDuration } from "../../api/kinds/time.js";
 import { messageOrRethrow } from "../../api/machinery/engine-errors.js";
-import { setOwnProperty, stringifyLossless } from "../../api/machinery/exact.js";
+import { stringifyLossless } from "../../api/machinery/exact.js";
 import { type ExactJson, JsonEntries, NumberText, RawJson, toPlainJson } from "../../api/machinery/json.js";
 import { canonicalQuantity } from "../../api/machinery/quantity.js";
+import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import type { TypeMismatch } from "./tracker.js";
 
 /** A decoding failure: a complete message, or a type mismatch to which the caller adds the field path. */
@@ -49,17 +50,6 @@ function decodeIntOrString(value: ExactJson): unknown {
   const isInt32 = typeof value === "number" && Number.isInteger(value) && value >= -(2 ** 31) && value < 2 ** 31;
   if (isInt32) return value;
   return typeMismatch(value, "int32", true);
-}
-
-/** Sorts map keys at all levels, as Go does for a value in an `interface{}`. */
-export function sortKeysDeep(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sortKeysDeep);
-  if (value === null || typeof value !== "object" || value instanceof RawJson || value instanceof NumberText)
-    return value;
-  const result: Record<string, unknown> = {};
-  for (const key of Object.keys(value).sort())
-    setOwnProperty(result, key, sortKeysDeep((value as Record<string, unknown>)[key]));
-  return result;
 }
 
 /** Reads an own property, so that user-supplied keys such as "constructor" do not match inherited properties. */
@@ -115,7 +105,7 @@ export const SPECIAL_DECODERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaPro
   FieldsV1: decodeFieldsV1,
   // A `JSON` value is stored parsed, and not as raw text. Source: apiextensions conversion.go
   // Convert_v1_JSON_To_apiextensions_JSON.
-  JSON: (value) => sortKeysDeep(toPlainJson(value)),
+  JSON: (value) => withSortedKeys(toPlainJson(value)),
 };
 
 /** The serialized zero value of each special type. */

@@ -9,7 +9,7 @@ import {
   RawJson,
   toPlainJson,
 } from "../../api/machinery/json.js";
-import { sortKeysDeep } from "./specials.js";
+import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import { readYaml, type YamlJson } from "./yaml/read.js";
 import { decodeSource } from "./yaml/source.js";
 import { emitYaml } from "./yaml-out.js";
@@ -29,10 +29,10 @@ function jsonInYaml(text: string): YamlJson | undefined {
     const needsLosslessParser = keys < 0;
     if (needsLosslessParser) {
       const exact = parseExactly(text);
-      return needsYaml(exact) ? undefined : { value: sortKeysDeep(toPlainJson(exact)), duplicateKeyErrors: [] };
+      return needsYaml(exact) ? undefined : { value: withSortedKeys(toPlainJson(exact)), duplicateKeyErrors: [] };
     }
     // If the parsed value has fewer keys than the text, there are duplicate keys, which the YAML parser must report.
-    return keys === countKeysDeep(value) ? { value: sortKeysDeep(value), duplicateKeyErrors: [] } : undefined;
+    return keys === countKeysDeep(value) ? { value: withSortedKeys(value), duplicateKeyErrors: [] } : undefined;
   } catch {
     return undefined;
   }

@@ -1,8 +1,8 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import { quote } from "../../api/machinery/field.js";
+import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import type { KeyValue } from "../../storage/store.js";
-import { withSortedKeys } from "../codec/custom.js";
 import { indentJson, listFrame, mapListFrame, stringify, withTypeMeta } from "../codec/encode.js";
 import { loadOnce } from "../codec/lazy.js";
 import { forEachYielding } from "../cooperative-tasks.js";

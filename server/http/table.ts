@@ -1,7 +1,7 @@
 import type { Kind, Printer, TableColumn } from "../../api/kinds/kind.js";
 import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import { DEFAULT_PRINTER } from "../../api/kinds/printing.js";
-import { withSortedKeys } from "../codec/custom.js";
+import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 
 /** How much of its object each Table row includes. */
 export type IncludeObject = "None" | "Metadata" | "Object";

@@ -1,7 +1,7 @@
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
+import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import type { KeyValue } from "../../storage/store.js";
-import { withSortedKeys } from "../codec/custom.js";
 import { stringify, withTypeMeta } from "../codec/encode.js";
 import { type ApiError, bareInternalError, notAcceptable } from "../errors.js";
 import { decodeEntry } from "../objects/entries.js";

@@ -15,10 +15,10 @@ import {
 import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import { DecodeError } from "../../api/machinery/decode-error.js";
+import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import { isShrinkableEntry } from "../../storage/entries/entry.js";
 import type { EncodedValue, KeyValue, MemoFormat as ParsedForm } from "../../storage/store.js";
 import { canonical } from "../codec/canonical.js";
-import { withSortedKeys } from "../codec/custom.js";
 import { decodeExact, decodeLoosely } from "../codec/decode.js";
 import { encodeStored, hasInexactMarker, storedText } from "../codec/encode.js";
 import { IncrementalJsonParser } from "../codec/incremental-json.js";

@@ -1,4 +1,6 @@
 /** The kubelet's checks of a container before it returns a log or opens a stream. */
+
+import { isTerminalPhase } from "../../api/kinds/core/pod/phase.js";
 import type { ContainerStatus, Pod, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 
 const findContainerStatus = (
@@ -16,8 +18,7 @@ export const isRunning = (pod: Pod, container: string): boolean =>
  * Whether the pod has a sandbox, and therefore an IP address. The sandbox is created before the first container starts,
  * and lasts until the last one has ended.
  */
-export const hasSandbox = ({ status }: Pod): boolean =>
-  status?.podIP !== undefined && status.phase !== "Succeeded" && status.phase !== "Failed";
+export const hasSandbox = ({ status }: Pod): boolean => status?.podIP !== undefined && !isTerminalPhase(status.phase);
 
 const MESSAGE_BY_WAITING_REASON: Readonly<Record<string, string>> = {
   ErrImagePull: "image can't be pulled",

@@ -11,7 +11,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import { formatGroupVersionKind } from "../../api/kinds/reviews.js";
 import type { WebhookConversion } from "../../api/kinds/schema/api/apiextensions.v1.js";
 import { DecodeError } from "../../api/machinery/decode-error.js";
-import { withSortedKeys } from "../codec/custom.js";
+import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import { storedText } from "../codec/encode.js";
 import { bareInternalError } from "../errors.js";
 import { SimulatedServiceError, type WebhookClient, WebhookError } from "./client.js";

@@ -1,4 +1,5 @@
 import type { Duplex } from "node:stream";
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { RandomStream } from "../../api/machinery/random-stream.js";
 import { countWork } from "../../api/machinery/work.js";
 import { ProcessEnded, SystemError } from "../errors.js";
@@ -109,7 +110,6 @@ const FREE_PROCESSES = 16;
 const NEGLIGIBLE_BYTES = 1024 * 1024;
 /** Beyond this backlog, a frozen container loses datagrams, as with a full receive buffer. */
 const MAX_FROZEN_BACKLOG = 1000;
-const SIGKILL_EXIT_CODE = 137;
 
 const refuseToSkip = (): boolean => false;
 

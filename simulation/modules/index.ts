@@ -1,5 +1,6 @@
 /** Images for user-supplied programs. They are registered per cluster, and take precedence over built-in images. */
 
+import { SIGTERM_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { baseNameOf, type ImageReference, splitReference } from "../../api/machinery/image-reference.js";
 import { debianSystem } from "../images/base/debian.js";
 import { ALL_PACKAGES } from "../images/base/packages.js";
@@ -8,7 +9,7 @@ import { markIncomplete } from "../images/catalogue/present.js";
 import type { IdleServer, Image } from "../images/image.js";
 import type { Program } from "../kernel/program.js";
 import { findImageName } from "./names.js";
-import { SIGTERM_EXIT_CODE, wrapPodProgram, wrapWebProgram } from "./run.js";
+import { wrapPodProgram, wrapWebProgram } from "./run.js";
 import type { PodProgram, Programs, WebProgram } from "./types.js";
 
 /** The response of a web program is not known, so an HTTP probe always starts it. Without `port`, it takes no port away. */

@@ -1,12 +1,12 @@
 /** Runs a user's own programs. An error fails only their container, or one request. */
+
+import { SIGTERM_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { ProcessEnded } from "../errors.js";
 import type { Program } from "../kernel/program.js";
 import { serveHttp, type WebRequest, type WebResponse } from "../lib/net/http-server.js";
 import { reportServer } from "../supervision/servers.js";
 import { createProgramContext } from "./pod.js";
 import type { PodProgram, WebProgram } from "./types.js";
-
-export const SIGTERM_EXIT_CODE = 128 + 15;
 
 /** Adapts a user's program to run as a container's main process. */
 export const wrapPodProgram =

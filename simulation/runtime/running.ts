@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import { BUDGETS, inSteps } from "../../api/machinery/budgets.js";
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import type {
   ContainerCommand,
   ContainerCommandStreams,
@@ -36,7 +37,6 @@ import type { ContainerOutput } from "./output.js";
 import { commandStdio, setForeground } from "./stdio.js";
 import { startSupervised } from "./supervised-exec.js";
 
-const SIGKILL_EXIT_CODE = 137;
 /** A wait for init scripts can be interrupted after this many steps. */
 const INIT_WAIT_STEPS = inSteps(BUDGETS.slice);
 

@@ -10,7 +10,6 @@ import type { RunSettings } from "../../runtimes/local/launcher/description.js";
 import { type LaunchObserver, ProcessLauncher } from "../../runtimes/local/launcher/index.js";
 import { exchangeMessages, type FromProcess, type ToProcess } from "../../runtimes/local/messages.js";
 import { resolveProgram } from "../../runtimes/local/resolve-program.js";
-import { describeVersionConflict, OWN_VERSION } from "../../runtimes/local/version.js";
 import { type OpenConnection, upgradeConnector } from "./connection.js";
 
 export interface RunCommandOptions extends Omit<RunSettings, "cwd" | "server" | "warn"> {
@@ -114,15 +113,6 @@ async function findServiceAt(kubeconfig: readonly string[], hostPort: number): P
   return ports.find(({ port, protocol }) => port === hostPort && protocol === "TCP")?.service;
 }
 
-/** A cluster of 1.x would attach a command of any version. Other errors are left to the request that attaches. */
-async function connectToSameVersion(kubeconfig: readonly string[]): ReturnType<typeof connect> {
-  const api = await connect(kubeconfig);
-  const { code, body } = await api.request("GET", "/mockube/run/image");
-  const conflict = code === 200 && describeVersionConflict(body.version, OWN_VERSION);
-  if (conflict) throw new UserError(conflict);
-  return api;
-}
-
 /** Runs a local command in place of a workload's container, and returns its exit code. */
 export async function runWorkload(
   kubeconfig: readonly string[],
@@ -136,7 +126,7 @@ export async function runWorkload(
     );
   checkOptions(options);
 
-  const api = await connectToSameVersion(kubeconfig);
+  const api = await connect(kubeconfig);
   const namespace = options.namespace || api.namespace;
   const open = upgradeConnector(api.access);
   const socket = await open("run", { workload, namespace, container, network });
@@ -191,7 +181,7 @@ export async function runImage(
 ): Promise<number> {
   const { network, ports, warn } = options;
   checkOptions(options);
-  const open = upgradeConnector((await connectToSameVersion(kubeconfig)).access);
+  const open = upgradeConnector((await connect(kubeconfig)).access);
   const socket = await open("run/image", { image, program: options.command[0], network, ports: JSON.stringify(ports) });
   const settings: RunCommandOptions = { ...options, findServiceAt: (port) => findServiceAt(kubeconfig, port) };
   const run = new RemoteLauncher(socket, open, settings, {

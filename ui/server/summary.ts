@@ -1,6 +1,7 @@
 /** Reduces objects to what the web UI shows. */
 
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
+import { isTerminalPhase } from "../../api/kinds/core/pod/phase.js";
 import { podSummary } from "../../api/kinds/core/pod/printer.js";
 import type { TemplateOwner } from "../../api/kinds/core/podtemplate/workload.js";
 import {
@@ -99,7 +100,7 @@ function summarizePod(pod: Pod): ObjectSummary {
     kind: "Pod",
     status,
     ready: hasTrueCondition(pod, "Ready"),
-    ...(phase === "Succeeded" || phase === "Failed" ? { ended: true } : {}),
+    ...(isTerminalPhase(phase) ? { ended: true } : {}),
     // kubectl's column, such as `3 (5s ago)`, also counts an init container that keeps failing.
     restarts: Number.parseInt(restarts, 10),
     node: nodeName || undefined,

@@ -5,8 +5,8 @@
 
 import { type Kind, storageKey, storagePrefix, storedKind } from "../../../api/kinds/kind.js";
 import { DecodeError } from "../../../api/machinery/decode-error.js";
+import { withSortedKeys } from "../../../api/machinery/sorted-keys.js";
 import { decodeBody, expectedTypeOf } from "../../../server/codec/body.js";
-import { withSortedKeys } from "../../../server/codec/custom.js";
 import { stringify } from "../../../server/codec/encode.js";
 import { encodeAtRevision, readWrittenObject } from "../../../server/objects/entries.js";
 import { canonicalize } from "../../../server/objects/normalize.js";

@@ -1,4 +1,5 @@
 import type { ConventionalObject } from "../../../api/kinds/conventions.js";
+import { isTerminalPhase } from "../../../api/kinds/core/pod/phase.js";
 import type { KindHook } from "../../../api/kinds/kind.js";
 import { groupOf } from "../../../api/kinds/kind.js";
 import { METRICS_API_SERVICE_NAME, METRICS_READER_ROLE } from "../../../api/kinds/metrics/index.js";
@@ -115,7 +116,7 @@ export const isTransientKind = ({ apiVersion, kind }: Pick<ApiObject, "apiVersio
 /** Whether to skip an object because a new cluster would already have it or would regenerate it. */
 export function isExcludedFromExport(object: ConventionalObject, lookup: ClusterLookup): boolean {
   const key = `${groupOf(object.apiVersion)}/${object.kind}`;
-  const isFinishedPod = key === "/Pod" && ["Succeeded", "Failed"].includes(object.status?.phase ?? "");
+  const isFinishedPod = key === "/Pod" && isTerminalPhase(object.status?.phase);
   return (
     isTransientKind(object) ||
     (isBuiltInKind(object, RUNTIME_KINDS) && isComponentState(object)) ||

@@ -3,6 +3,7 @@
  * policies judge a pod only when it is created, so a cluster can have pods that they would now refuse or change.
  */
 import type { ConventionalObject } from "../../../api/kinds/conventions.js";
+import { isTerminalPhase } from "../../../api/kinds/core/pod/phase.js";
 import {
   chargeQuotas,
   evaluatorOf,
@@ -28,10 +29,7 @@ export function selectRecordedPods(
   lookup: ClusterLookup,
   release: Release,
 ): Map<ApiObject, ApiObject[]> {
-  const live = objects.filter(
-    ({ metadata, status }) =>
-      !metadata.deletionTimestamp && status?.phase !== "Succeeded" && status?.phase !== "Failed",
-  );
+  const live = objects.filter(({ metadata, status }) => !metadata.deletionTimestamp && !isTerminalPhase(status?.phase));
   const hasPodPolicy = live.some(mayJudgeGeneratedObjects);
   const namespaced = live.filter(({ metadata }) => metadata.namespace);
   const generated = [...groupBy(namespaced, ({ metadata }) => metadata.namespace ?? "")]

@@ -1,5 +1,6 @@
 /** The life cycle that the programs of all kinds of containers share. A subclass adds what is particular to its kind. */
 
+import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import type { Pod } from "../../../client/api.js";
 import type { ActivityTracker, Clock } from "../../../client/component/types.js";
 import type {
@@ -14,7 +15,6 @@ import type { RuntimeHelper } from "../../launch-config/runtime-helper.js";
 import { stopSignalOf } from "../../launch-config/stop-signal.js";
 import type { PodEvent } from "../../pod/events.js";
 import type { FirstStart, FirstStartWatch } from "../../pod/first-start.js";
-import { SIGKILL_EXIT_CODE } from "../../pod/prediction.js";
 import type { ContainerProgram } from "../../pod/program.js";
 import {
   type ContainerAttempt,

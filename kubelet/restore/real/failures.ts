@@ -3,7 +3,7 @@
  * may have caused, such as that of an app whose database is not back yet, must cost neither the pod nor its image's VOLUMEs.
  * All times are real, in milliseconds.
  */
-import { SIGKILL_EXIT_CODE } from "../../pod/prediction.js";
+import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 
 /** How long a process without a readiness probe may take to serve, or to find that another does not. */
 const SETTLING_MS = 10_000;

@@ -1,10 +1,10 @@
 /** One start of a local process, from preparing its environment to removing it. */
 import type { Socket } from "node:net";
+import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
 import { createLimiter, type Limiter } from "../../../client/helpers/limiter.js";
 import type { ProcessSample } from "../../../simulation/container/index.js";
 import { listProcessIds, type ProcessRoots, sampleProcesses } from "../../host/process-tree.js";
-import { SIGKILL_EXIT_CODE } from "../link.js";
 import type { ProcessExit, RequestedPort, RunContainer } from "../messages.js";
 import type { RunEnvironment } from "./environment.js";
 import type { OutputHandler, UserProcess } from "./process.js";

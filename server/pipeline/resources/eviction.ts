@@ -1,4 +1,6 @@
 /** The eviction subresource of pods. */
+
+import { isTerminalPhase } from "../../../api/kinds/core/pod/phase.js";
 import { storageKey } from "../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Pod, PodCondition } from "../../../api/kinds/schema/api/core.v1.js";
@@ -68,7 +70,7 @@ interface PodEvictionTerms {
 
 function planEviction(services: Services, pod: Pod, hasClientVersion: boolean): PodEvictionTerms {
   const { phase, conditions } = pod.status ?? {};
-  if (phase === "Succeeded" || phase === "Failed" || pod.metadata.deletionTimestamp) return { isRetried: true };
+  if (isTerminalPhase(phase) || pod.metadata.deletionTimestamp) return { isRetried: true };
   if (phase === "Pending") return { isRetried: true, isPinned: !hasClientVersion };
   const budget = findDisruptionBudget(services, pod);
   if (!budget) return {};

@@ -10,13 +10,12 @@ import type { BuiltInSchema, KindSchema } from "../../../api/kinds/schema/schema
 import { DecodeError } from "../../../api/machinery/decode-error.js";
 import { invalid as invalidValue, quote } from "../../../api/machinery/field.js";
 import { parsePatch as parsePatchText } from "../../../api/machinery/json.js";
+import { withSortedKeys } from "../../../api/machinery/sorted-keys.js";
 import { checkPatchedGvk } from "../../codec/body.js";
-import { withSortedKeys } from "../../codec/custom.js";
 import { type Decoded, decodeValue } from "../../codec/decode.js";
 import { stringify } from "../../codec/encode.js";
 import { findDuplicateFields, parsePatchBody } from "../../codec/patch-body.js";
 import { decodeForRelease } from "../../codec/run.js";
-import { sortKeysDeep } from "../../codec/specials.js";
 import { fromUnstructured } from "../../codec/unstructured.js";
 import {
   type ApiError,
@@ -413,7 +412,7 @@ function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
 function patchedText(value: unknown, touched: TouchedPaths): string {
   // Upstream's patch library fully decodes a list that comes from a merge patch, so all keys inside the list are
   // sorted.
-  if (Array.isArray(touched) && Array.isArray(value)) return stringify(sortKeysDeep(value));
+  if (Array.isArray(touched) && Array.isArray(value)) return stringify(withSortedKeys(value));
   if (!isObject(touched) || !isObject(value)) return stringify(value);
   const keys = Object.keys(value).filter((key) => value[key] !== undefined);
   const members = keys.sort().map((key) => {

@@ -1,4 +1,6 @@
 /** Commands that run other commands. */
+
+import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { isGnu } from "../../files/users.js";
@@ -14,7 +16,6 @@ import { parseDuration } from "./sleep.js";
 const TIMED_OUT_EXIT_CODE = 124;
 const NOT_EXECUTABLE_EXIT_CODE = 126;
 const NOT_FOUND_EXIT_CODE = 127;
-const SIGKILL_EXIT_CODE = 137;
 
 /** Starts a command; when that fails, prints the reason and returns the exit code. */
 export async function startOrReport(

@@ -3,6 +3,7 @@
  * container's main command: it keeps the container running, and answers HTTP on unused ports.
  */
 import type { Duplex } from "node:stream";
+import { SIGINT_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import { taggedName } from "../../../api/machinery/image-reference.js";
 import type { ContainerConfig } from "../../container/index.js";
 import { SystemError } from "../../errors.js";
@@ -17,8 +18,6 @@ import { adviseRealImages, formatAdvice, formatAdviceForPage, type RealImageAdvi
 const MAX_COMMAND_LENGTH = 200;
 /** The limit on a request's headers. */
 const MAX_REQUEST_LENGTH = 65_536;
-
-const SIGINT_EXIT_CODE = 130;
 
 export const formatCommandLine = ({ args }: Pick<Process, "args">): string =>
   args.join(" ").replace(/\s+/g, " ").slice(0, MAX_COMMAND_LENGTH);

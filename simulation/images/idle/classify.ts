@@ -5,6 +5,7 @@
  */
 
 import { posix } from "node:path";
+import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import type { CommandContext, IdleProgram, ProgramActivity } from "../../container/index.js";
 import type { FolderEntry, LayerEntry } from "../../files/layer.js";
 import { PACKAGE_FOLDER } from "../../kernel/find.js";
@@ -23,7 +24,6 @@ const PROGRAM_PATHS = ["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/local/bin
 /** The variables that change which program runs, or what a shell does first. */
 const STARTUP_VARIABLES = /^(?:PATH|ENV|BASH_ENV|SHELLOPTS)$/;
 const NO_PORTS: readonly number[] = [];
-const SIGKILL_EXIT_CODE = 137;
 
 interface ProgramNames {
   /** All known programs, including the commands of uninstalled packages. */

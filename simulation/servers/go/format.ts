@@ -1,7 +1,6 @@
 /** Values as Go's standard library prints them. */
 import { parseDuration } from "../../../api/kinds/time.js";
-import { byEntryKey } from "../../../api/machinery/compare.js";
-import { isRecord } from "../../../api/machinery/exact.js";
+import { withSortedKeys } from "../../../api/machinery/sorted-keys.js";
 import type { Stat } from "../../files/files.js";
 import { formatMode } from "../../lib/text/modes.js";
 
@@ -30,14 +29,8 @@ export function readDuration(text: string): number | undefined {
   }
 }
 
-/** A replacer for JSON.stringify that sorts the keys of each object. */
-function sortKeys(_key: string, value: unknown): unknown {
-  if (!isRecord(value)) return value;
-  return Object.fromEntries(Object.entries(value).sort(byEntryKey));
-}
-
 const toUnicodeEscape = (char: string): string => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
 /** Serializes like Go's json.Marshal, which sorts map keys and escapes HTML characters. */
 export const marshalJson = (value: unknown): string =>
-  JSON.stringify(value, sortKeys).replace(/[<>&\u2028\u2029]/g, toUnicodeEscape);
+  JSON.stringify(withSortedKeys(value)).replace(/[<>&\u2028\u2029]/g, toUnicodeEscape);

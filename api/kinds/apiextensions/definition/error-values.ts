@@ -6,8 +6,8 @@
 import { byEntryKey } from "../../../machinery/compare.js";
 import { PrintedValue } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
+import { withSortedKeys } from "../../../machinery/sorted-keys.js";
 import type { JSONSchemaProps, ValidationRule } from "../../schema/api/apiextensions.v1.js";
-import { sortKeysDeep } from "../objects/go-text.js";
 import type { DefinitionVersion } from "./spec.js";
 
 /** Converts a value from its JSON form to the shape of the internal Go type. */
@@ -84,7 +84,7 @@ export const SCHEMA_FIELDS: readonly GoField[] = [
   ["Nullable", "nullable", false],
   ["Format", "format", ""],
   ["Title", "title", ""],
-  ["Default", "default", null, sortKeysDeep],
+  ["Default", "default", null, withSortedKeys],
   ["Maximum", "maximum"],
   ["ExclusiveMaximum", "exclusiveMaximum", false],
   ["Minimum", "minimum"],
@@ -96,7 +96,7 @@ export const SCHEMA_FIELDS: readonly GoField[] = [
   ["MinItems", "minItems"],
   ["UniqueItems", "uniqueItems", false],
   ["MultipleOf", "multipleOf"],
-  ["Enum", "enum", null, sortKeysDeep],
+  ["Enum", "enum", null, withSortedKeys],
   ["MaxProperties", "maxProperties"],
   ["MinProperties", "minProperties"],
   ["Required", "required"],
@@ -112,7 +112,7 @@ export const SCHEMA_FIELDS: readonly GoField[] = [
   ["AdditionalItems", "additionalItems", null, schemaOrBoolean],
   ["Definitions", "definitions", null, mapOf(formatSchema)],
   ["ExternalDocs", "externalDocs", null, EXTERNAL_DOCS],
-  ["Example", "example", null, sortKeysDeep],
+  ["Example", "example", null, withSortedKeys],
   ["XPreserveUnknownFields", "x-kubernetes-preserve-unknown-fields"],
   ["XEmbeddedResource", "x-kubernetes-embedded-resource", false],
   ["XIntOrString", "x-kubernetes-int-or-string", false],

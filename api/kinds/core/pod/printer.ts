@@ -3,6 +3,7 @@
 import type { PrintContext, Printer } from "../../kind.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, translateTimestampSince } from "../../printing.js";
 import type { ContainerStatus, Pod, PodStatus } from "../../schema/api/core.v1.js";
+import { isTerminalPhase } from "./phase.js";
 import { isSidecar } from "./visit.js";
 
 const POD_IP = "podIP address allocated to the pod. Routable at least within the cluster. Empty if not yet allocated.";
@@ -110,7 +111,7 @@ function initProgress({ spec, status }: Pod): InitProgress {
 function describeDeletion({ metadata, status }: Pod): string | undefined {
   if (!metadata.deletionTimestamp) return undefined;
   if (status?.reason === "NodeLost") return "Unknown";
-  return status?.phase === "Failed" || status?.phase === "Succeeded" ? undefined : "Terminating";
+  return isTerminalPhase(status?.phase) ? undefined : "Terminating";
 }
 
 /** One completed container does not make the pod "Completed" while another is up or has failed. */

@@ -10,6 +10,7 @@ import { formatTime } from "../../time.js";
 import { APPARMOR_PREFIX, appArmorFromAnnotation } from "./annotations.js";
 import { defaultPodLevelResources } from "./defaults.js";
 import { internalEqual } from "./internal.js";
+import { isTerminalPhase } from "./phase.js";
 import { podQOS } from "./resources.js";
 import type { LabelKeyedTerm } from "./scheduling.js";
 import { isValidAppArmorProfile } from "./security.js";
@@ -90,7 +91,7 @@ export const podSpecChanged = (object: Pod, old: Pod): boolean => !internalEqual
 export const podDeletion: GracefulDeletion<Pod> = {
   gracePeriod(object, requested) {
     if (!object.spec?.nodeName) return 0;
-    if (object.status?.phase === "Failed" || object.status?.phase === "Succeeded") return 0;
+    if (isTerminalPhase(object.status?.phase)) return 0;
     const period = requested ?? object.spec.terminationGracePeriodSeconds ?? 0;
     return period < 0 ? 1 : period;
   },

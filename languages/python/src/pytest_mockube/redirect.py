@@ -104,4 +104,4 @@ class Redirect:
                 return json.loads(line)
         self._log.seek(0)
         output = self._log.read().decode(errors="replace").strip()
-        raise MockubeError(f"`mockube redirect` has ended. Versions up to 1.2 do not have that command. Its output:\n{output}")
+        raise MockubeError(f"`mockube redirect` has ended. Its output:\n{output}")

@@ -17,7 +17,7 @@ import { knownReviewVersion, type ReviewVersion, validateReviewType } from "../.
 import { builtInSchema } from "../../../../api/kinds/schema/schema.js";
 import { DecodeError } from "../../../../api/machinery/decode-error.js";
 import { quote } from "../../../../api/machinery/field.js";
-import { withSortedKeys } from "../../../codec/custom.js";
+import { withSortedKeys } from "../../../../api/machinery/sorted-keys.js";
 import { decodeLoosely } from "../../../codec/decode.js";
 import { storedText } from "../../../codec/encode.js";
 import { type ApiError, badRequest, internalError } from "../../../errors.js";

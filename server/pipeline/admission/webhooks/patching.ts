@@ -13,7 +13,7 @@ import { messageOrRethrow } from "../../../../api/machinery/engine-errors.js";
 import { quote } from "../../../../api/machinery/field.js";
 import { goJson } from "../../../../api/machinery/go-json.js";
 import { parsePatch } from "../../../../api/machinery/json.js";
-import { withSortedKeys } from "../../../codec/custom.js";
+import { withSortedKeys } from "../../../../api/machinery/sorted-keys.js";
 import { decodeLoosely } from "../../../codec/decode.js";
 import { decodeForRelease } from "../../../codec/run.js";
 import { bareInternalError, internalError } from "../../../errors.js";

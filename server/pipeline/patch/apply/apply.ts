@@ -10,8 +10,8 @@ import { findFields, valueAt } from "../../../../api/kinds/releases/fields.js";
 import { DEFAULT_RELEASE, type Release } from "../../../../api/kinds/releases/index.js";
 import { unqualifiedTypeName } from "../../../../api/kinds/schema/index.js";
 import { messageOrRethrow } from "../../../../api/machinery/engine-errors.js";
+import { withSortedKeys } from "../../../../api/machinery/sorted-keys.js";
 import { stringify } from "../../../codec/encode.js";
-import { sortKeysDeep } from "../../../codec/specials.js";
 import { badRequest, bareInternalError } from "../../../errors.js";
 import { assertNoConflicts, LAST_APPLIED } from "./conflicts.js";
 import { filterSet } from "./field-filter.js";
@@ -251,7 +251,7 @@ function buildApplyResult(
 function equalIgnoringTimestamps(a: readonly object[] | undefined, b: readonly object[] | undefined): boolean {
   if (a === b) return true;
   const textWithoutTimes = (list: readonly object[] | undefined) =>
-    stringify(sortKeysDeep((list ?? []).map((entry) => ({ ...entry, time: undefined }))));
+    stringify(withSortedKeys((list ?? []).map((entry) => ({ ...entry, time: undefined }))));
   return textWithoutTimes(a) === textWithoutTimes(b);
 }
 
@@ -272,4 +272,4 @@ function withLastApplied(object: ApiObject, applied: ApiObject): ApiObject {
 }
 
 /** Serializes a value as encoding/json does, with sorted keys and `<`, `>` and `&` escaped. */
-const goJson = (value: unknown): string => stringify(sortKeysDeep(value));
+const goJson = (value: unknown): string => stringify(withSortedKeys(value));

@@ -3,6 +3,7 @@
 import { secondsToMs } from "../../../../machinery/int64.js";
 import { canonicalResourceList, quantityOf, type ResourceList } from "../../../resource-list.js";
 import type { Pod } from "../../../schema/api/core.v1.js";
+import { isTerminalPhase } from "../../pod/phase.js";
 import { hasPodLevelResources, podRequirements } from "../../pod/requirements.js";
 import { isExtendedResource, isHugePageName, isNativeResource, podQOS } from "../../pod/resources.js";
 import { listPodAffinityTerms } from "../../pod/visit.js";
@@ -39,7 +40,7 @@ export const hasActiveDeadline = (pod: Pod): boolean => (pod.spec?.activeDeadlin
  * Source: QuotaV1Pod.
  */
 export function isCharged(pod: Pod, now: number): boolean {
-  if (pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded") return false;
+  if (isTerminalPhase(pod.status?.phase)) return false;
   const { deletionTimestamp, deletionGracePeriodSeconds: grace } = pod.metadata;
   if (!deletionTimestamp || grace === undefined || grace === null) return true;
   return now <= Date.parse(deletionTimestamp) + secondsToMs(grace);
