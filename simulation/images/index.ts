@@ -4,7 +4,6 @@ import { baseNameOf, type ImageReference, repositoryOf, taggedName } from "../..
 import { COMMANDS } from "../commands/index.js";
 import type { FolderEntry } from "../files/layer.js";
 import { memoizeRecent } from "../lib/text/memoize.js";
-import { SAMPLE_API_SERVER } from "../servers/sample-apiserver/index.js";
 import { UNKNOWN_TAG } from "../servers/versions.js";
 import { ALPINE, alpineSystem } from "./base/alpine.js";
 import { BUSYBOX } from "./base/busybox.js";
@@ -13,7 +12,7 @@ import { ALL_PACKAGES } from "./base/packages.js";
 import { unknownImageProgram } from "./base/stand-ins.js";
 import { createProgramLayer, mergeLayers } from "./base/system.js";
 import { UBUNTU } from "./base/ubuntu.js";
-import { AGNHOST } from "./catalogue/agnhost.js";
+import { AGNHOST, SAMPLE_API_SERVER } from "./catalogue/agnhost.js";
 import { BARE_IMAGES, DISTROLESS } from "./catalogue/bare.js";
 import { CERTGEN } from "./catalogue/certgen.js";
 import { DEMOS } from "./catalogue/demos.js";

@@ -1,7 +1,6 @@
 /** Passes the cause of an exit status through a script, along the same ways as the status (see kernel/causes.ts). */
 import type { Cause } from "../kernel/causes.js";
-import type { Child } from "../kernel/program.js";
-import type { Shell } from "./shell.js";
+import type { Child, Process } from "../kernel/program.js";
 import type { Steps } from "./steps.js";
 import type { CommandList, Pipeline, ShellCommand } from "./syntax/tree.js";
 
@@ -52,7 +51,7 @@ export class ShellCauses {
   private test: "check" | "counter" | undefined;
 
   constructor(
-    private readonly shell: Shell,
+    private readonly shell: { readonly process: Process; readonly functionDepth: number },
     parent: ShellCauses | undefined,
   ) {
     this.ofStatus = parent?.ofStatus;

@@ -6,8 +6,8 @@
 import type { ProcessFiles } from "../files/files.js";
 import type { ReferenceResolver, ReferenceSaver } from "../kernel/history.js";
 import type { Shell } from "./shell.js";
-import type { SubshellBody } from "./subshell.js";
 import type { Dialect } from "./syntax/dialect.js";
+import type { SubshellBody } from "./syntax/tree.js";
 
 /** What the way to the command in progress changes. A replay begins with the values from the script's start. */
 function describeBeginning(shell: Shell) {

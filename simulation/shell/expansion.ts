@@ -12,6 +12,7 @@ import { once } from "./journal.js";
 import { isStar, parameterValue, resolveIndex, unsetVariableError } from "./parameters.js";
 import type { Shell } from "./shell.js";
 import { type Steps, wait } from "./steps.js";
+import { substituteCommand, substituteProcess } from "./subshell.js";
 import type { Parameter, ShellWord, WordPart } from "./syntax/tree.js";
 
 const DEFAULT_SEPARATORS = " \t\n";
@@ -142,7 +143,7 @@ function* expandParts(
         break;
       }
       case "output":
-        addExpanded(collector, yield* wait(shell.substituteCommand(part.body)), isQuoted);
+        addExpanded(collector, yield* wait(substituteCommand(shell, part.body)), isQuoted);
         break;
       case "number":
         // An expression can assign variables.
@@ -151,7 +152,7 @@ function* expandParts(
       default:
         addExpanded(
           collector,
-          shell.journal.call(() => shell.substituteProcess(part)),
+          shell.journal.call(() => substituteProcess(shell, part)),
           isQuoted,
         );
     }

@@ -3,7 +3,6 @@ import type { Child } from "../kernel/program.js";
 import type { SavedChild } from "../kernel/saved-process.js";
 import { describeSignal } from "../kernel/signals.js";
 import type { TerminalGate } from "./interactive/gate.js";
-import type { Shell } from "./shell.js";
 
 export interface ShellJob {
   readonly number: number;
@@ -93,17 +92,4 @@ export function describeJobState({ status, children, gate }: ShellJob): string {
 function describeStatus(status: ShellJob["status"]): string {
   if (status === undefined) return "Running";
   return status === 0 ? "Done" : `Done(${status})`;
-}
-
-/** Formats a line of `jobs`. Dash and busybox include the command only in interactive shells. */
-export function formatJobLine(
-  { isBash, isDash, isInteractive }: Shell,
-  { number, text, status }: ShellJob,
-  state: string,
-  mark: string,
-): string {
-  if (isBash)
-    return `[${number}]${mark}  ${state.padEnd(23)} ${text}${status === undefined && state === "Running" ? " &" : ""}\n`;
-  const head = isDash ? `[${number}] ${mark} ${state}` : `[${number}]${mark}  ${state}`;
-  return `${head.padEnd(33)}${isInteractive ? text : ""}\n`;
 }

@@ -2,6 +2,7 @@
  * The shell program: `sh`, `ash`, `dash` or `bash`. It runs the string after `-c`, a script file, or standard input,
  * which is interactive on a terminal.
  */
+
 import { SystemError } from "../errors.js";
 import { DEV_NULL } from "../kernel/descriptor.js";
 import type { Program } from "../kernel/program.js";
@@ -13,7 +14,7 @@ import { ShellError, ShellExit } from "./errors.js";
 import { runInteractive } from "./interactive/session.js";
 import { runStartupFiles, type StartupOptions } from "./interactive/startup.js";
 import { Shell } from "./shell.js";
-import { importFunctions, runFromStdin, runScriptText } from "./source.js";
+import { importFunctions, runFromStdin, runMain, runScriptText } from "./source.js";
 import { runSubshellBody } from "./subshell.js";
 import { type Dialect, forDialect } from "./syntax/dialect.js";
 
@@ -21,7 +22,7 @@ export const createShellProgram =
   (dialect: Dialect): Program =>
   (process) => {
     const shell = new Shell(process, dialect);
-    return shell.runMain(() => runShell(shell));
+    return runMain(shell, () => runShell(shell));
   };
 
 /** Runs in a fork or a restored snapshot, in place of a shell or a subshell that was running a script. */
@@ -32,7 +33,7 @@ export const continueScript: Program = (process) => {
   const shell = new Shell(process, dialect);
   restoreScript(shell, resumed.progress, resumed.references);
   // The journal has the rest of the script's text.
-  return shell.runMain(() => (body ? runSubshellBody(shell, body) : runScriptText(shell, "", true)));
+  return runMain(shell, () => (body ? runSubshellBody(shell, body) : runScriptText(shell, "", true)));
 };
 
 async function runShell(shell: Shell): Promise<number> {

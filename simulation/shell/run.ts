@@ -19,7 +19,9 @@ import { once, Resources } from "./journal.js";
 import { redirect } from "./redirect.js";
 import type { Shell } from "./shell.js";
 import { runSimple } from "./simple.js";
+import { runPreservingStatus } from "./source.js";
 import { type Steps, wait } from "./steps.js";
+import { forkSubshell } from "./subshell.js";
 import {
   abandonSimulation,
   afterPipeline,
@@ -118,7 +120,7 @@ function* startJob(shell: Shell, chain: AndOrList): Steps<void> {
   const isSinglePipeline = rest.length === 0 && !first.isNegated;
   const children = isSinglePipeline
     ? startPipeline(shell, first.commands, jobDescriptors, prepareBackground)
-    : [shell.fork({ kind: "chain", chain }, options)];
+    : [forkSubshell(shell, { kind: "chain", chain }, options)];
   const job = shell.jobs.add(children, chain.text, gated?.gate);
   shell.status = 0;
   shell.causes.current = undefined;
@@ -149,7 +151,9 @@ function startPipeline(
       subshell.conditionDepth = conditionDepth;
     };
     const isGroupLeader = prepare !== undefined && shell.isInteractive;
-    children.push(shell.fork({ kind: "command", command }, { descriptors, isGroupLeader, prepare: prepareCommand }));
+    children.push(
+      forkSubshell(shell, { kind: "command", command }, { descriptors, isGroupLeader, prepare: prepareCommand }),
+    );
     input = outputPipe?.reader;
   }
   return children;
@@ -280,7 +284,7 @@ function* runErrorTrap(shell: Shell): Steps<void> {
   if (!action || traps.isHandlingError) return;
   traps.isHandlingError = true;
   try {
-    yield* wait(shell.runPreservingStatus(action, shell.causes.ofStatus));
+    yield* wait(runPreservingStatus(shell, action, shell.causes.ofStatus));
   } finally {
     traps.isHandlingError = false;
   }
@@ -303,7 +307,7 @@ export function* runTraps(shell: Shell): Steps<void> {
   traps.depth++;
   try {
     for (let text = takeAction(); text !== ""; text = takeAction()) {
-      yield* wait(shell.runPreservingStatus(text));
+      yield* wait(runPreservingStatus(shell, text));
       journal.rewind(position);
     }
   } finally {
@@ -398,7 +402,7 @@ function* runSubshell(shell: Shell, body: CommandList): Steps<number> {
   const prepare = (subshell: Shell): void => {
     subshell.conditionDepth = conditionDepth;
   };
-  const child = shell.startOnce(() => shell.fork({ kind: "list", list: body }, { prepare }));
+  const child = shell.startOnce(() => forkSubshell(shell, { kind: "list", list: body }, { prepare }));
   const status = yield* wait(waitForChild(shell.process, child));
   yield* reportFatalSignal(shell, child);
   return status;

@@ -1,45 +1,21 @@
-/**
- * A running shell: its state, and its subshells. Every subshell, and every part of a pipeline, is a process of its own.
- */
-import { OutOfMemory, SystemError } from "../errors.js";
-import { type Cause, waitForChild } from "../kernel/causes.js";
+/** The state of a running shell, and how it reports errors. A subshell gets a copy of that state. */
+import { SystemError } from "../errors.js";
 import type { Descriptor } from "../kernel/descriptor.js";
-import { pipe } from "../kernel/pipe.js";
 import type { Child, Process, ProcessStart } from "../kernel/program.js";
-import { fromBytes, toBytes } from "../lib/io/bytes.js";
-import { ChunkBuffer } from "../lib/io/chunk-buffer.js";
 import { readNextChunk } from "../lib/io/streams.js";
-import { decode } from "../lib/text/encoding.js";
-import type { CompletionRule } from "./builtins/complete.js";
 import { ShellCauses } from "./causes.js";
-import { beginScript } from "./continuation.js";
-import { ExecRequest, ShellError, ShellExit, ShellSyntaxError, UnsetVariableError } from "./errors.js";
-import type { CommandHistory } from "./interactive/history.js";
+import type { CommandHistory } from "./command-history.js";
+import { ShellError, ShellSyntaxError, UnsetVariableError } from "./errors.js";
+import type { CompletionRule } from "./interactive/completion-rule.js";
 import { Jobs } from "./jobs.js";
 import { Journal, Resources } from "./journal.js";
-import { runScriptText } from "./source.js";
+import type { ShellOption } from "./options.js";
 import { specialParameter } from "./special.js";
 import { runCoroutine, type Steps } from "./steps.js";
-import { runSubshellBody, type SubshellBody } from "./subshell.js";
 import { type Dialect, forDialect, type PerDialect } from "./syntax/dialect.js";
-import type { CommandList, ShellCommand, ShellFunction, WordPart } from "./syntax/tree.js";
+import type { ShellFunction } from "./syntax/tree.js";
 import { Traps } from "./traps.js";
 import { ShellVariables } from "./variables.js";
-
-export type ShellOption =
-  | "allexport"
-  | "errexit"
-  | "ignoreeof"
-  | "monitor"
-  | "noclobber"
-  | "noexec"
-  | "noglob"
-  | "notify"
-  | "nounset"
-  | "pipefail"
-  | "verbose"
-  | "vi"
-  | "xtrace";
 
 /** A pending `break`, `continue` or `return`. */
 interface ControlTransfer {
@@ -48,49 +24,9 @@ interface ControlTransfer {
   levels: number;
 }
 
-interface SubshellOptions {
-  readonly descriptors?: ReadonlyMap<number, Descriptor>;
-  readonly isGroupLeader?: boolean;
-  prepare?(subshell: Shell): void;
-}
-
-/** The maximum output size of a command substitution. */
-const MAX_OUTPUT_BYTES = 32 * 1024 * 1024;
 /** The maximum nesting depth of functions, sourced files and `eval`. */
 const MAX_DEPTH = 1000;
 const STACK_UNWIND_INTERVAL = 16;
-/** A process substitution gets the highest free descriptor up to this one. */
-const MAX_SUBSTITUTION_FD = 63;
-
-const withoutNulBytes = (bytes: Uint8Array): Uint8Array =>
-  bytes.includes(0) ? toBytes(fromBytes(bytes).replace(/\0+/g, "")) : bytes;
-
-/** Decodes the output of a command substitution, without its trailing newlines. */
-function decodeSubstitutionOutput(chunks: readonly Uint8Array[]): string {
-  const text = decode(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks));
-  let end = text.length;
-  while (text[end - 1] === "\n") end--;
-  return text.slice(0, end);
-}
-
-/** Rewrites bash's `$(<file)` as `$(cat <file)`. */
-function rewriteFileRead(list: CommandList): CommandList {
-  const [chain] = list;
-  const [command] = chain?.first.commands ?? [];
-  if (command?.kind !== "simple") return list;
-
-  const { words, assignments, redirections } = command;
-  const isOnlyCommand = list.length === 1 && chain.rest.length === 0 && chain.first.commands.length === 1;
-  const isLoneRedirection = words.length === 0 && assignments.length === 0 && redirections.length === 1;
-  if (!isOnlyCommand || !isLoneRedirection || redirections[0].operator !== "<") return list;
-
-  const cat: ShellCommand = {
-    ...command,
-    words: [{ parts: [{ kind: "text", text: "cat", isQuoted: false }], plain: "cat" }],
-  };
-  return [{ ...chain, first: { ...chain.first, commands: [cat] } }];
-}
-
 export class Shell {
   readonly variables: ShellVariables;
   readonly functions: Map<string, ShellFunction>;
@@ -273,60 +209,6 @@ export class Shell {
     }
   }
 
-  /** Runs the shell's main body, and returns the process's exit code. */
-  async runMain(run: () => Promise<number>): Promise<number> {
-    try {
-      if (!this.exitTrap) {
-        await this.runUntilExit(run);
-        this.reset();
-        const text = this.traps.take("EXIT");
-        if (text === undefined) return this.status;
-        this.exitTrap = { text, status: this.status };
-        this.journal.rewind(0);
-      }
-      const { text, status } = this.exitTrap;
-      this.status = status;
-      await this.runUntilExit(() => this.runPreservingStatus(text));
-      return this.status;
-    } catch (error) {
-      if (error instanceof ExecRequest) return this.process.become(error.args, error.env);
-      throw error;
-    }
-  }
-
-  /** Runs `run` until it returns or calls `exit`, and stores the status. */
-  private async runUntilExit(run: () => Promise<number>): Promise<void> {
-    try {
-      this.status = await this.runGuarded(run);
-    } catch (error) {
-      if (!(error instanceof ShellExit)) throw error;
-      this.status = error.status;
-    }
-    this.process.trace?.reportFileFailure(this.status);
-    this.causes.ofStatus = this.causes.current;
-  }
-
-  /** Calls `run`. If it throws a shell error, prints the error and exits the shell. */
-  async runGuarded(run: () => Promise<number>): Promise<number> {
-    try {
-      return await run();
-    } catch (error) {
-      if (!(error instanceof ShellSyntaxError || error instanceof ShellError)) throw error;
-      throw new ShellExit(await this.reportError(error));
-    }
-  }
-
-  /** Runs a trap's code in this shell, preserving `$?`. */
-  async runPreservingStatus(text: string, selectedBy?: Cause): Promise<number> {
-    const { status } = this;
-    const supervisor = this.process.trace?.supervisor;
-    if (!this.journal.isReplaying) supervisor?.recordBranch(supervisor.hasFixedFailure);
-    const restoreFailure = supervisor?.saveFailure();
-    await this.causes.inTrap(selectedBy, () => runScriptText(this, text, false, this.line)).finally(restoreFailure);
-    this.status = status;
-    return status;
-  }
-
   /** Prepares an interactive shell to continue after an error. */
   reset(): void {
     this.pendingJump = undefined;
@@ -354,26 +236,6 @@ export class Shell {
     return this.journal.call(() => new Resources([start()])).children[0];
   }
 
-  /** Starts a subshell. `prepare` is called in it before its body. */
-  fork(body: SubshellBody, { descriptors, isGroupLeader, prepare }: SubshellOptions = {}): Child {
-    // Copy the state now, because the parent may change it before the subshell starts.
-    const shell = new Shell(this.process, this.dialect, this);
-    return this.start({
-      args: this.process.args,
-      program: (process) => {
-        shell.process = process;
-        shell.traps.process = process;
-        process.allocate(shell.variables.bytesPerCopy);
-        prepare?.(shell);
-        beginScript(shell, body);
-        return shell.runMain(() => runSubshellBody(shell, body));
-      },
-      env: this.process.env,
-      ...(descriptors ? { descriptors } : {}),
-      ...(isGroupLeader ? { leads: isGroupLeader } : {}),
-    });
-  }
-
   /**
    * Starts a child process. Throws SystemError if the program no longer exists, and ShellError at the process limit.
    */
@@ -386,65 +248,15 @@ export class Shell {
     }
   }
 
-  /** Runs a command substitution, `$(…)`. */
-  async substituteCommand(list: CommandList): Promise<string> {
-    const { journal } = this;
-    const { position } = journal;
-    const output = journal.begin<string>();
-    if (output !== undefined) return output;
-    const { children, descriptors, output: chunks } = journal.call(() => this.startSubstitution(list));
-    const [child] = children;
-    const reader = descriptors.get(0) as Descriptor;
-    const buffer = new ChunkBuffer(this.process, chunks);
-    try {
-      this.process.causes.foreground = children;
-      for (let bytes = await this.readChunk(reader); bytes; bytes = await this.readChunk(reader)) {
-        const kept = withoutNulBytes(bytes);
-        if (kept.length > 0) buffer.add(kept);
-        if (buffer.length > MAX_OUTPUT_BYTES) throw new OutOfMemory();
-      }
-      this.substitutionStatus = await waitForChild(this.process, child);
-      this.causes.endSubstitution(child);
-      return journal.finish(position, decodeSubstitutionOutput(chunks));
-    } finally {
-      buffer.clear();
-      reader.release();
-    }
-  }
-
-  private startSubstitution(list: CommandList): Resources {
-    const { reader, writer } = pipe();
-    const child = this.fork(
-      { kind: "list", list: this.isBash ? rewriteFileRead(list) : list },
-      {
-        descriptors: new Map([...this.process.descriptors, [1, writer]]),
-        prepare({ isDash, shoptOptions, options }) {
-          if (!isDash && !shoptOptions.has("inherit_errexit")) options.delete("errexit");
-        },
-      },
-    );
-    reader.retain();
-    return new Resources([child], new Map([[0, reader]]));
-  }
-
   /** Reads the next bytes of a stream; undefined at its end. */
   async readChunk({ source }: Descriptor): Promise<Uint8Array | undefined> {
     if (!source) throw new SystemError("EBADF");
     await this.process.turn();
     return readNextChunk(this.process, source);
   }
-
-  /** Starts a process substitution, `<(…)` or `>(…)`, and returns its path. */
-  substituteProcess({ isRead, body }: WordPart & { readonly kind: "stream" }): string {
-    const { reader, writer } = pipe();
-    let fd = MAX_SUBSTITUTION_FD;
-    while (this.process.descriptors.has(fd)) fd--;
-
-    // The subshell gets one end of the pipe as its standard output or input, and this shell gets the other end.
-    const subshellDescriptors = new Map([...this.process.descriptors, isRead ? [1, writer] : [0, reader]]);
-    this.fork({ kind: "list", list: body }, { descriptors: subshellDescriptors });
-    this.process.assign(fd, isRead ? reader : writer);
-    this.substitutionFds.push(fd);
-    return `/dev/fd/${fd}`;
-  }
 }
+
+/**
+ * `args[0]` is the command's name. Returns the exit status. A ShellError ends the script, and a SystemError is printed.
+ */
+export type ShellBuiltin = (shell: Shell, args: readonly string[]) => number | Promise<number>;

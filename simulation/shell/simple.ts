@@ -1,9 +1,10 @@
 /** Runs a simple command: assignments, functions, built-in commands and programs. */
+
 import { OutOfMemory, SystemError, WriteError } from "../errors.js";
 import { waitForChild } from "../kernel/causes.js";
 import type { Child } from "../kernel/program.js";
 import { STRING_OVERHEAD } from "../lib/process/memory.js";
-import { findBuiltin, type ShellBuiltin } from "./builtins/index.js";
+import { findBuiltin } from "./builtins/index.js";
 import { ExecRequest, FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import { expandToNumber, expandToString, expandWords } from "./expansion.js";
 import { yieldIfDue } from "./extglob.js";
@@ -15,7 +16,8 @@ import { expandSubscript } from "./parameters.js";
 import { findProgram } from "./programs.js";
 import { redirect } from "./redirect.js";
 import { reportFatalSignal, runCommand } from "./run.js";
-import type { Shell } from "./shell.js";
+import type { Shell, ShellBuiltin } from "./shell.js";
+import { runPreservingStatus } from "./source.js";
 import { type Steps, wait } from "./steps.js";
 import { beforeCommand } from "./supervised.js";
 import { forDialect } from "./syntax/dialect.js";
@@ -112,7 +114,7 @@ function* runHook(shell: Shell, event: "DEBUG" | "RETURN"): Steps<void> {
   if (!text || shell.isInDebugOrReturnTrap) return;
   shell.isInDebugOrReturnTrap = true;
   try {
-    yield* wait(shell.runPreservingStatus(text));
+    yield* wait(runPreservingStatus(shell, text));
   } finally {
     shell.isInDebugOrReturnTrap = false;
   }

@@ -1,6 +1,7 @@
 /** Runs the text of scripts, command by command. */
 
-import { FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
+import type { Cause } from "../kernel/causes.js";
+import { ExecRequest, FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import type { ParsedLine } from "./journal.js";
 import { runList } from "./run.js";
 import { ScriptInput } from "./script-input.js";
@@ -95,4 +96,58 @@ export async function runFromStdin(shell: Shell): Promise<number> {
     if (list) status = await runLine(shell, list, false);
     if (shell.pendingJump) return status;
   }
+}
+
+/** Runs the shell's main body, and returns the process's exit code. */
+export async function runMain(shell: Shell, run: () => Promise<number>): Promise<number> {
+  try {
+    if (!shell.exitTrap) {
+      await runUntilExit(shell, run);
+      shell.reset();
+      const text = shell.traps.take("EXIT");
+      if (text === undefined) return shell.status;
+      shell.exitTrap = { text, status: shell.status };
+      shell.journal.rewind(0);
+    }
+    const { text, status } = shell.exitTrap;
+    shell.status = status;
+    await runUntilExit(shell, () => runPreservingStatus(shell, text));
+    return shell.status;
+  } catch (error) {
+    if (error instanceof ExecRequest) return shell.process.become(error.args, error.env);
+    throw error;
+  }
+}
+
+/** Runs `run` until it returns or calls `exit`, and stores the status. */
+async function runUntilExit(shell: Shell, run: () => Promise<number>): Promise<void> {
+  try {
+    shell.status = await runGuarded(shell, run);
+  } catch (error) {
+    if (!(error instanceof ShellExit)) throw error;
+    shell.status = error.status;
+  }
+  shell.process.trace?.reportFileFailure(shell.status);
+  shell.causes.ofStatus = shell.causes.current;
+}
+
+/** Calls `run`. If it throws a shell error, prints the error and exits the shell. */
+async function runGuarded(shell: Shell, run: () => Promise<number>): Promise<number> {
+  try {
+    return await run();
+  } catch (error) {
+    if (!(error instanceof ShellSyntaxError || error instanceof ShellError)) throw error;
+    throw new ShellExit(await shell.reportError(error));
+  }
+}
+
+/** Runs a trap's code in this shell, preserving `$?`. */
+export async function runPreservingStatus(shell: Shell, text: string, selectedBy?: Cause): Promise<number> {
+  const { status } = shell;
+  const supervisor = shell.process.trace?.supervisor;
+  if (!shell.journal.isReplaying) supervisor?.recordBranch(supervisor.hasFixedFailure);
+  const restoreFailure = supervisor?.saveFailure();
+  await shell.causes.inTrap(selectedBy, () => runScriptText(shell, text, false, shell.line)).finally(restoreFailure);
+  shell.status = status;
+  return status;
 }

@@ -1,9 +1,29 @@
 /** The parameters that the shell itself sets. */
-import { OPTIONS_BY_LETTER } from "./builtins/settings.js";
-import type { Shell } from "./shell.js";
+
+import type { Process } from "../kernel/program.js";
+import type { ShellOption } from "./options.js";
+import { OPTIONS_BY_LETTER } from "./options.js";
 import type { Dialect } from "./syntax/dialect.js";
 
-type SpecialParameters = Readonly<Record<string, (shell: Shell) => string | number | undefined>>;
+/** The parts of a shell's state that these parameters show. */
+interface ShellFacts {
+  readonly process: Process;
+  readonly dialect: Dialect;
+  readonly options: ReadonlySet<ShellOption>;
+  readonly jobs: { readonly lastPid: number | undefined };
+  readonly name: string;
+  readonly positional: readonly string[];
+  readonly callStack: readonly string[];
+  readonly sourcedFileName: string | undefined;
+  readonly hasScriptName: boolean;
+  readonly isInteractive: boolean;
+  readonly status: number;
+  readonly pid: number;
+  readonly line: number;
+  readonly startedAt: number;
+}
+
+type SpecialParameters = Readonly<Record<string, (shell: ShellFacts) => string | number | undefined>>;
 
 const COMMON: SpecialParameters = {
   "?": ({ status }) => status,
@@ -44,7 +64,7 @@ const PARAMETERS_BY_DIALECT: Readonly<Record<Dialect, SpecialParameters>> = {
   bash: BASH_PARAMETERS,
 };
 
-export function specialParameter(shell: Shell, name: string): string | undefined {
+export function specialParameter(shell: ShellFacts, name: string): string | undefined {
   const parameters = PARAMETERS_BY_DIALECT[shell.dialect];
   const value = Object.hasOwn(parameters, name) ? parameters[name](shell) : undefined;
   return value === undefined ? undefined : String(value);

@@ -7,10 +7,10 @@ import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import { forEachOperand } from "../../lib/command-line/complain.js";
 import { checkedWidth } from "../../lib/command-line/numbers.js";
 import { CommandError, readOptions, UsageError } from "../../lib/command-line/options.js";
+import { decodeSedEscapes } from "../../lib/regex/replace.js";
 import { parseTimeZone, strftime } from "../../lib/text/dates.js";
 import { formatMode } from "../../lib/text/modes.js";
 import { roundUpToBlocks } from "../../lib/text/sizes.js";
-import { decodeSedEscapes } from "../text/sed/replace.js";
 
 const KINDS = { file: "regular file", directory: "directory", link: "symbolic link", socket: "socket" } as const;
 const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000, socket: 0o140000 } as const;

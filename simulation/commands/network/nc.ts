@@ -5,6 +5,7 @@ import { readableDescriptor, writableDescriptor } from "../../kernel/descriptor.
 import { toByteSink, toByteSource } from "../../kernel/node-streams.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { printError } from "../../lib/command-line/complain.js";
+import { parseDuration } from "../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
 import { resolveAddresses } from "../../lib/dns/resolver.js";
 import { readChunks } from "../../lib/io/streams.js";
@@ -18,7 +19,6 @@ import {
   wrapConnection,
 } from "../../lib/net/connection.js";
 import { acceptUdp, connectUdp } from "../../lib/net/datagrams.js";
-import { parseDuration } from "../system/sleep.js";
 
 /**
  * Copies stdin to the connection and the connection to stdout, until the peer closes it or sends nothing for

@@ -4,6 +4,7 @@ import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { withErrorReporting } from "../../lib/command-line/complain.js";
+import { parseDuration } from "../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
 import { NameResolutionError } from "../../lib/dns/failures.js";
 import { getAddressInfo } from "../../lib/dns/resolver.js";
@@ -15,7 +16,6 @@ import {
   wrapConnection,
 } from "../../lib/net/connection.js";
 import { connectUdp } from "../../lib/net/datagrams.js";
-import { parseDuration } from "../system/sleep.js";
 import { exchange, listen, parsePort } from "./nc.js";
 
 /** Service names by port number, as in /etc/services. */

@@ -1,10 +1,10 @@
 import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
+import { parseDuration } from "../../lib/command-line/numbers.js";
 import { CommandError, type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
 import { NameResolutionError } from "../../lib/dns/failures.js";
 import { getAddressInfo } from "../../lib/dns/resolver.js";
-import { parseDuration } from "../system/sleep.js";
 
 /**
  * Ping is simulated by a TCP connection to this port, on which no program listens. A refusal shows that the host

@@ -4,6 +4,7 @@ import type { Process, Program } from "../../kernel/program.js";
 import { TlsError, type TlsTrust } from "../../kernel/secure.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
 import { printError } from "../../lib/command-line/complain.js";
+import { parseDuration } from "../../lib/command-line/numbers.js";
 import { CommandError, type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
 import { openOutputFile } from "../../lib/io/streams.js";
 import {
@@ -22,7 +23,6 @@ import {
   sendRequest,
 } from "../../lib/net/http-client.js";
 import { baseName } from "../files/copying.js";
-import { parseDuration } from "../system/sleep.js";
 
 const MAX_REDIRECTS = 10;
 

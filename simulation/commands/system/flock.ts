@@ -5,8 +5,8 @@ import { holderOf, type OpenedFile, tryLock, unlock, watchLock } from "../../ker
 import { open } from "../../kernel/open.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
+import { parseDuration } from "../../lib/command-line/numbers.js";
 import { CommandError, type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
-import { parseDuration } from "./sleep.js";
 
 /** Opens the file on a free descriptor, so that the command inherits it and its lock. */
 function openInheritable(process: Process, path: string): OpenedFile | undefined {

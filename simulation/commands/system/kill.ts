@@ -1,9 +1,10 @@
 /** `kill`, `killall` and `pidof`. */
 
-import type { ContainerMachine, Process, ProcessInfo, Program } from "../../kernel/program.js";
+import type { Process, ProcessInfo, Program } from "../../kernel/program.js";
 import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
 import { printError } from "../../lib/command-line/complain.js";
 import { UsageError } from "../../lib/command-line/options.js";
+import { sendSignal, splitSignal } from "../../lib/process/signals.js";
 import { shortName } from "./ps.js";
 
 const NAMES = Object.keys(SIGNALS) as Signal[];
@@ -14,15 +15,6 @@ interface SignalArguments {
   readonly rest: readonly string[];
 }
 
-/** Splits off a leading signal option, such as `-9`, `-TERM` or `-s TERM`. */
-export function splitSignal(words: readonly string[]): { readonly name: string; readonly rest: readonly string[] } {
-  const [first = "", second = ""] = words;
-  const operandsFrom = (index: number): readonly string[] => words.slice(words[index] === "--" ? index + 1 : index);
-  if (first === "-s" || first === "-n") return { name: second, rest: operandsFrom(2) };
-  if (/^-[^-]/.test(first)) return { name: first.slice(1), rest: operandsFrom(1) };
-  return { name: "TERM", rest: operandsFrom(0) };
-}
-
 /** Parses the signal option and the remaining arguments. Throws UsageError. */
 function parseSignalArgs(words: readonly string[]): SignalArguments {
   const { name, rest } = splitSignal(words);
@@ -30,15 +22,6 @@ function parseSignalArgs(words: readonly string[]): SignalArguments {
   if (!signal && name !== "0") throw new UsageError(`bad signal name '${name}'`);
   return { signal, rest };
 }
-
-/**
- * Sends a signal, and returns whether the process exists. A negative `pid` names a process group. If `signal` is
- * undefined, nothing is sent.
- */
-export const sendSignal = (machine: ContainerMachine, pid: number, signal: Signal | undefined): boolean =>
-  signal
-    ? machine.signal(pid, signal)
-    : machine.processes().some((info) => (pid < 0 ? info.group === -pid : info.pid === pid));
 
 /** Implements `kill -l`. Lists all signals, or converts between signal names and numbers. */
 function listSignals(words: readonly string[]): string {

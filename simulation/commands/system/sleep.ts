@@ -1,17 +1,8 @@
 import { keepDeadline } from "../../kernel/history.js";
 import type { Program } from "../../kernel/program.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
+import { parseDuration } from "../../lib/command-line/numbers.js";
 import { UsageError } from "../../lib/command-line/options.js";
-
-const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
-
-/** Parses a duration such as `1.5`, `10m` or `infinity` into milliseconds. Throws UsageError. */
-export function parseDuration(text: string): number {
-  if (/^inf(inity)?$/i.test(text)) return Number.POSITIVE_INFINITY;
-  const [, digits, unit = ""] = /^(\d+\.?\d*|\.\d+)([smhd]?)$/.exec(text) ?? [];
-  if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
-  return Number(digits) * SECONDS_PER_UNIT[unit] * 1000;
-}
 
 /** Ten years. A longer sleep takes several timers, because a timer needs a finite date. */
 const MAX_TIMER_MS = 3.15e11;

@@ -4,6 +4,7 @@ import { isGnu } from "../../files/users.js";
 import { type ByteSource, DEV_NULL } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
 import type { Child, Process, Program } from "../../kernel/program.js";
+import { parseDuration } from "../../lib/command-line/numbers.js";
 import { readOptions, UsageError } from "../../lib/command-line/options.js";
 import { readChunks, toProgramInput } from "../../lib/io/streams.js";
 import { type FullScreen, findTerminal, runFullScreen, type ScreenFrame } from "../../lib/terminal/full-screen.js";
@@ -11,7 +12,6 @@ import { prefixWithin, textWidth } from "../../lib/terminal/width.js";
 import { parseTimeZone, strftime } from "../../lib/text/dates.js";
 import { decode } from "../../lib/text/encoding.js";
 import { renderRow } from "../editors/characters.js";
-import { parseDuration } from "./sleep.js";
 
 /** The limit on captured output, which is more than fits on any screen. */
 const MAX_OUTPUT = 1024 * 1024;

@@ -9,9 +9,9 @@ import { keepDeadline } from "../../kernel/history.js";
 import type { Child, Process, Program } from "../../kernel/program.js";
 import { parseSignal } from "../../kernel/signals.js";
 import { printError, tryOrReport } from "../../lib/command-line/complain.js";
+import { parseDuration } from "../../lib/command-line/numbers.js";
 import { readOptions, UsageError } from "../../lib/command-line/options.js";
 import { execProgram } from "./env.js";
-import { parseDuration } from "./sleep.js";
 
 const TIMED_OUT_EXIT_CODE = 124;
 const NOT_EXECUTABLE_EXIT_CODE = 126;

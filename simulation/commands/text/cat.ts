@@ -1,7 +1,7 @@
 import type { Process, Program } from "../../kernel/program.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { BufferedOutput, lineBatches } from "../../lib/io/bytes.js";
-import { eachInput, readChunks } from "../../lib/io/streams.js";
+import { eachInput, printFiles } from "../../lib/io/streams.js";
 
 /** `-v`: shows invisible characters as `^A` and `M-x`. */
 function showNonPrinting(line: string, withTabs: boolean): string {
@@ -70,12 +70,6 @@ function printFormatted(process: Process, options: CommandOptions): Promise<numb
     }
   });
 }
-
-/** Prints files as they are. */
-export const printFiles = (process: Process, paths: readonly string[]): Promise<number> =>
-  eachInput(process, paths, async (input) => {
-    for await (const bytes of readChunks(input)) await process.stdout.write(bytes);
-  });
 
 export const cat: Program = async (process) => {
   const options = readOptions(process.args, "n,number b,number-nonblank A,show-all s,squeeze-blank vteETu");

@@ -1,7 +1,7 @@
 import type { Process, Program } from "../../kernel/program.js";
 import { readOptions } from "../../lib/command-line/options.js";
 import { BufferedOutput, eachLine, requireInput, toBinaryString } from "../../lib/io/bytes.js";
-import { decodeSedEscapes } from "./sed/replace.js";
+import { decodeSedEscapes } from "../../lib/regex/replace.js";
 
 /** Splits the value of `-d` into single characters. `\0` means no delimiter. */
 function parseDelimiters(list: string): readonly string[] {

@@ -33,13 +33,14 @@ import {
 } from "../../servers/agnhost/servers.js";
 import { inClusterClient, issuerDiscovery } from "../../servers/agnhost/service-account.js";
 import { webhook } from "../../servers/agnhost/webhook/index.js";
-import { coredns } from "../../servers/coredns.js";
 import { FlagError } from "../../servers/go/flags.js";
+import { sampleApiServer } from "../../servers/sample-apiserver/index.js";
 import { alpineSystem } from "../base/alpine.js";
 import { debianSystem } from "../base/debian.js";
 import { unsimulatedProgram } from "../base/stand-ins.js";
 import { mergeLayers } from "../base/system.js";
 import type { Image, ImageCatalogue } from "../image.js";
+import { coredns } from "./coredns.js";
 
 /** Prints the effective UID, to test whether no_new_privs has blocked the setuid bit. */
 const nonewprivs: Program = ({ files, stdout }) => writeAndReturn(stdout, `Effective uid: ${files.user.uid}\n`);
@@ -151,4 +152,11 @@ export const AGNHOST: ImageCatalogue = {
   "e2e-test-images/nautilus": () => createPetImage("nautilus"),
   "e2e-test-images/nonewprivs": createNoNewPrivsImage,
   "e2e-test-images/nonroot": () => ({ command: ["bash"], layer: debianSystem("12"), uid: 1234 }),
+};
+
+export const SAMPLE_API_SERVER: ImageCatalogue = {
+  "e2e-test-images/sample-apiserver": () => ({
+    entrypoint: ["/sample-apiserver"],
+    layer: mergeLayers(debianSystem("12"), folder({ "sample-apiserver": executable(sampleApiServer) })),
+  }),
 };

@@ -4,9 +4,9 @@ import { executable, file, folder, nested } from "../../files/layer.js";
 import type { Program } from "../../kernel/program.js";
 import { unsimulatedStub } from "../../kernel/unsimulated.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
-import { coredns } from "../../servers/coredns.js";
 import { unsimulatedProgram } from "../base/stand-ins.js";
 import type { Image, ImageCatalogue } from "../image.js";
+import { coredns } from "./coredns.js";
 
 const ACCOUNT_FILES = {
   etc: folder({

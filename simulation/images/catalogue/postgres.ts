@@ -30,6 +30,7 @@ import {
 } from "../../servers/postgres/server.js";
 import { readConfiguration } from "../../servers/postgres/settings.js";
 import { findReplicaFile, pgBasebackup } from "../../servers/postgres/standby.js";
+import { POSTGRES_STARTUP_RULES } from "../../servers/postgres/startup-rules.js";
 import { describeNonEmptyFolder } from "../../servers/sql/attempts.js";
 import {
   listInitScripts,
@@ -150,7 +151,14 @@ async function setUp(
   const { stdout, stderr } = process;
   const setupError = findSetupError(process, build, dataDir);
   if (setupError !== undefined) return writeAndReturn(stderr, setupError, 1);
-  if (!(await passesStartupRules("setup", { process, dialect: dialectOf(build), args: command, folder: dataDir })))
+  if (
+    !(await passesStartupRules(POSTGRES_STARTUP_RULES, "setup", {
+      process,
+      dialect: dialectOf(build),
+      args: command,
+      folder: dataDir,
+    }))
+  )
     return 1;
 
   if (process.trace?.supervisor.options.knowledge.isInForeignVolume(dataDir))
@@ -205,7 +213,7 @@ const entrypoint =
     ignoreSystemError(() => makeFolders(process.files, POSTGRES_SOCKET_DIR));
     if (readSeed(process, dataDir)?.checksMode) restrictDataFolder(process, dataDir);
     const startup = { process, dialect: dialectOf(build), args: command, folder: dataDir };
-    if (!(await passesStartupRules("entrypoint", startup))) return 1;
+    if (!(await passesStartupRules(POSTGRES_STARTUP_RULES, "entrypoint", startup))) return 1;
     const isInitialized =
       (process.files.kind(`${dataDir}/PG_VERSION`) ?? findReplicaFile(process, dataDir)) !== undefined;
     const code = isInitialized

@@ -15,6 +15,7 @@ import { writeAndReturn } from "../../lib/io/write.js";
 import { acceptConnections, listenWhile } from "../../lib/net/listener.js";
 import { assignDataOwner } from "../../servers/database/data-owner.js";
 import { reportDataFolder } from "../../servers/database/data-volume.js";
+import { createEntrypoint } from "../../servers/database/entrypoint.js";
 import { type RuntimeFilePlan, withRuntimeFiles } from "../../servers/database/runtime-files.js";
 import { commandLineKey, keepChanges, loadOnce, reportReplication } from "../../servers/kept-settings.js";
 import { folders as bitnamiFolders, run as bitnamiRunScript } from "../../servers/redis/bitnami.js";
@@ -31,7 +32,7 @@ import { resolveVersion } from "../../servers/versions.js";
 import { isConfigurationKnown, reportServer } from "../../supervision/servers.js";
 import { alpineSystem } from "../base/alpine.js";
 import { debianSystem } from "../base/debian.js";
-import { createEntrypoint, createProgramLayer, mergeLayers } from "../base/system.js";
+import { createProgramLayer, mergeLayers } from "../base/system.js";
 import type { Image, ImageCatalogue } from "../image.js";
 import { createStubLayer, REDIS_TOOLS } from "./present.js";
 
@@ -77,13 +78,13 @@ function openTlsPort({ process, config }: RedisServer): (() => void) | undefined
 
 /** Hands the keys of a Redis without persistence to its copies. A replica gets them from its master again. */
 function keepUnsavedKeys(server: RedisServer): void {
-  const { process, persistence, masterLink } = server;
+  const { process, persistence } = server;
   const key = `keys ${commandLineKey(process)}`;
   const inherited = process.takeSetting(key) as string | undefined;
   if (inherited !== undefined) persistence.loadUnsaved(inherited);
   let latest: { readonly changeCount: number; readonly value: string } | undefined;
   process.keepSetting(key, () => {
-    if (!persistence.isLeavingChangesUnsaved || masterLink.master) return undefined;
+    if (!persistence.isLeavingChangesUnsaved || server.master) return undefined;
     const { changeCount } = server;
     if (latest?.changeCount !== changeCount) latest = { changeCount, value: persistence.snapshot() };
     return { value: latest.value, isChange: true };
@@ -95,10 +96,10 @@ async function runUntilShutdown(server: RedisServer, stopped: Promise<number>): 
   const { process, log, isVersionAtLeast } = server;
   process.onCheckpoint(() => server.persistence.checkpoint());
   // A replica gets its data from its master again.
-  reportDataFolder(process, process.files.folder, () => server.dataSize > 0 && !server.masterLink.master);
+  reportDataFolder(process, process.files.folder, () => server.dataSize > 0 && !server.master);
   keepUnsavedKeys(server);
   server.persistence.warnOfUnreadData();
-  reportReplication(process, () => server.masterLink.master && server.masterLink.state === "connected");
+  reportReplication(process, () => server.master && server.masterLink.state === "connected");
   log("*", `Ready to accept connections${isVersionAtLeast(7, 2) ? " tcp" : ""}`);
   const closeTlsPort = openTlsPort(server);
   const closeClusterBus = server.cluster?.open();
@@ -157,7 +158,7 @@ async function serve(server: RedisServer): Promise<number> {
   if (isCluster) server.cluster = new ClusterBus(server);
   log(server.lifecycleLogLevel, "Server initialized");
 
-  const load = server.persistence.load();
+  const load = server.loadData();
   const firstSlice = load.next();
   if (firstSlice.done && !firstSlice.value) return 1;
   const finishLoading = firstSlice.done ? undefined : deferLoading(server, load, stopped);

@@ -23,3 +23,13 @@ export function checkedWidth(width: number): number {
  */
 export const expandNumericOption = (args: readonly string[], letter = "n"): string[] =>
   args.map((word, i) => (i === 1 ? word.replace(/^(?:-(?=\d)|(?=\+\d))/, `-${letter}`) : word));
+
+const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
+
+/** Parses a duration such as `1.5`, `10m` or `infinity` into milliseconds. Throws UsageError. */
+export function parseDuration(text: string): number {
+  if (/^inf(inity)?$/i.test(text)) return Number.POSITIVE_INFINITY;
+  const [, digits, unit = ""] = /^(\d+\.?\d*|\.\d+)([smhd]?)$/.exec(text) ?? [];
+  if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
+  return Number(digits) * SECONDS_PER_UNIT[unit] * 1000;
+}

@@ -228,3 +228,9 @@ export async function eachInput(
   }
   return code;
 }
+
+/** Prints files as they are. */
+export const printFiles = (process: Process, paths: readonly string[]): Promise<number> =>
+  eachInput(process, paths, async (input) => {
+    for await (const bytes of readChunks(input)) await process.stdout.write(bytes);
+  });

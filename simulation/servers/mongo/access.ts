@@ -2,7 +2,7 @@
 import { isLoopback } from "../../kernel/loopback.js";
 import type { SocketPeer } from "../../kernel/network.js";
 import { isAtLeast } from "../sql/tokens.js";
-import type { MongoCall } from "./commands.js";
+import type { MongoCall } from "./call.js";
 import { MongoError, refuse } from "./errors.js";
 import { findUser, hasUsers, type MongoUserRole, readRoles } from "./users.js";
 

@@ -5,26 +5,16 @@
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { isAtLeast } from "../sql/tokens.js";
 import { mayListDatabase } from "./access.js";
-import { setFeatureCompatibilityVersion } from "./compatibility.js";
+import type { MongoCall, MongoHandler } from "./call.js";
+import { acceptedVersions, dataRecordChange, findVersionError, readDataRecord, seriesOf } from "./compatibility.js";
 import { MongoError, refuse } from "./errors.js";
 import { checkFields, isAnything, isBoolean, isCount, isOneOf } from "./fields.js";
 import { compileFilter, compileSort, hasOperators } from "./queries.js";
-import type { MongoServer } from "./server.js";
 import type { MongoChange } from "./store.js";
 import { buildUpsertBase, compileUpdate } from "./updates.js";
-import { type MongoSession, USER_COMMANDS } from "./users.js";
+import { USER_COMMANDS } from "./users.js";
 import { isDocument, long, type MongoDocument, type MongoValue, numericValue } from "./values.js";
 import { MongoWriteBatch } from "./write-batch.js";
-
-export interface MongoCall {
-  readonly server: MongoServer;
-  readonly session: MongoSession;
-  readonly db: string;
-  /** The command's first value, such as the collection in `insert: "users"`. */
-  readonly target: MongoValue;
-  readonly command: MongoDocument;
-}
-export type MongoHandler = (call: MongoCall) => MongoDocument | Promise<MongoDocument>;
 
 const VALID_NAMESPACE = /^[^.]+\.[^.$\0][^$\0]*$/;
 const MAX_NAMESPACE_BYTES = 255;
@@ -147,6 +137,26 @@ const listCollectionNames = ({ server, db }: MongoCall): readonly string[] =>
 
 /** A change without a key drops the whole collection. */
 const dropChange = (collection: string): Omit<MongoChange, "id"> => ({ collection });
+
+const setFeatureCompatibilityVersion: MongoHandler = ({ server, target, command }) => {
+  const { knownVersion, store } = server;
+  if (knownVersion === undefined) refuse("the version of an image without a tag");
+  if (typeof target !== "string") refuse("a version that is not a string");
+  const error = findVersionError(knownVersion, target);
+  if (error) throw new MongoError("Location4926900", error);
+  const needsConfirmation = isAtLeast(knownVersion, "7.0");
+  if (!needsConfirmation && "confirm" in command) refuse("the option 'confirm' before MongoDB 7.0");
+  if (needsConfirmation && command.confirm !== true)
+    throw new MongoError(
+      "Location7369100",
+      "Please re-run this command with 'confirm: true' to acknowledge this and continue.",
+    );
+  const record = readDataRecord(store);
+  const isToMinorRelease = target !== seriesOf(knownVersion) && target !== acceptedVersions(knownVersion)[0];
+  if (isToMinorRelease && target !== record?.version) refuse(`a change to the version ${target}`);
+  server.write([dataRecordChange({ ...record, version: target })]);
+  return { ok: 1 };
+};
 
 export const READ_COMMANDS: Readonly<Record<string, MongoHandler>> = {
   count: (call) => ({ n: find(call, call.command.query).length, ok: 1 }),

@@ -3,8 +3,6 @@
  * and only a command changes it. Source: "setFeatureCompatibilityVersion" in MongoDB's manual.
  */
 import { isAtLeast } from "../sql/tokens.js";
-import type { MongoHandler } from "./commands.js";
-import { MongoError, refuse } from "./errors.js";
 import type { MongoChange, MongoStore } from "./store.js";
 import type { MongoDocument } from "./values.js";
 
@@ -37,7 +35,7 @@ const EARLY_SERIES = ["3.2", "3.4", "3.6", "4.0", "4.2", "4.4", "5.0"];
 const LAST_MINOR = 3;
 
 /** Lists the FCVs that a release accepts: the previous major release's, the previous minor release's, and its own. */
-function acceptedVersions(version: string): string[] {
+export function acceptedVersions(version: string): string[] {
   const series = seriesOf(version);
   const [major, minor] = series.split(".").map(Number);
   if (!isAtLeast(version, "5.1")) return [...EARLY_SERIES.filter((old) => !isAtLeast(old, series)).slice(-1), series];
@@ -52,29 +50,3 @@ export function findVersionError(release: string | undefined, wanted: string | u
   if (accepted.includes(wanted)) return undefined;
   return `Invalid feature compatibility version value '${wanted}'; expected '${accepted.join("' or '")}'.`;
 }
-
-export const getParameter: MongoHandler = ({ server, command }) => {
-  if (!command.featureCompatibilityVersion) refuse("getParameter without featureCompatibilityVersion");
-  const version = readDataRecord(server.store)?.version ?? refuse("the version of an image without a tag");
-  return { featureCompatibilityVersion: { version }, ok: 1 };
-};
-
-export const setFeatureCompatibilityVersion: MongoHandler = ({ server, target, command }) => {
-  const { knownVersion, store } = server;
-  if (knownVersion === undefined) refuse("the version of an image without a tag");
-  if (typeof target !== "string") refuse("a version that is not a string");
-  const error = findVersionError(knownVersion, target);
-  if (error) throw new MongoError("Location4926900", error);
-  const needsConfirmation = isAtLeast(knownVersion, "7.0");
-  if (!needsConfirmation && "confirm" in command) refuse("the option 'confirm' before MongoDB 7.0");
-  if (needsConfirmation && command.confirm !== true)
-    throw new MongoError(
-      "Location7369100",
-      "Please re-run this command with 'confirm: true' to acknowledge this and continue.",
-    );
-  const record = readDataRecord(store);
-  const isToMinorRelease = target !== seriesOf(knownVersion) && target !== acceptedVersions(knownVersion)[0];
-  if (isToMinorRelease && target !== record?.version) refuse(`a change to the version ${target}`);
-  server.write([dataRecordChange({ ...record, version: target })]);
-  return { ok: 1 };
-};

@@ -1,4 +1,5 @@
 /** What the image's entry point does with a new data directory. Source: github.com/docker-library/mongo. */
+
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
 import { CommandError } from "../../lib/command-line/options.js";
@@ -8,7 +9,8 @@ import { SqlInitialization } from "../sql/initialization.js";
 import { isAtLeast } from "../sql/tokens.js";
 import { dataRecordChange, readDataRecord, seriesOf } from "./compatibility.js";
 import { DEFAULT_PORT } from "./config.js";
-import { MongoServer, type MongoSettings } from "./server.js";
+import { MongoCommandServer } from "./dispatch.js";
+import { type MongoSettings } from "./server.js";
 import type { MongoChange, MongoStore } from "./store.js";
 import { rootUserChange } from "./users.js";
 import { digestOf } from "./values.js";
@@ -56,7 +58,7 @@ async function runInitScripts(
 ): Promise<number> {
   const [port, hosts] = [DEFAULT_PORT, ["127.0.0.1"]];
   const temporary = { ...settings, port, hosts, set: undefined, requiresAuthentication: false, unsimulated: undefined };
-  const server = new MongoServer(process, store, temporary);
+  const server = new MongoCommandServer(process, store, temporary);
   const client = isAtLeast(settings.version, "6.0") ? "mongosh" : "mongo";
   const database = process.env.get("MONGO_INITDB_DATABASE") || "test";
   const [name = "", password = ""] = readRootUser(process) ?? [];

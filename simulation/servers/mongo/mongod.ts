@@ -2,7 +2,6 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import { runUnobserved } from "../../files/observer.js";
-import { createEntrypoint } from "../../images/base/system.js";
 import { DEV_NULL } from "../../kernel/descriptor.js";
 import { resolveBindAddresses } from "../../kernel/network.js";
 import type { Process, Program } from "../../kernel/program.js";
@@ -14,6 +13,7 @@ import { trapStopSignals } from "../../lib/process/signals.js";
 import { isConfigurationKnown, reportServer, type ServerReport } from "../../supervision/servers.js";
 import { assignDataOwner } from "../database/data-owner.js";
 import { lacksRoomFor, reportDataFolder } from "../database/data-volume.js";
+import { createEntrypoint } from "../database/entrypoint.js";
 import { tryLockFile } from "../database/lock.js";
 import { refusesRealData } from "../database/real-data.js";
 import { refusesIncompleteData, requireFiles } from "../database/required-files.js";
@@ -21,6 +21,7 @@ import { type RuntimeFilePlan, withRuntimeFiles } from "../database/runtime-file
 import { loadOnce } from "../kept-settings.js";
 import { reportInitScripts } from "../sql/entrypoint.js";
 import { readDataRecord } from "./compatibility.js";
+import { MongoCommandServer } from "./dispatch.js";
 import { initializeData, readRootUser } from "./initdb.js";
 import {
   clusterRoleOf,
@@ -31,7 +32,7 @@ import {
   requiresAuthentication,
   UNPARSED_CONFIG,
 } from "./options.js";
-import { MongoServer, type MongoSettings } from "./server.js";
+import { type MongoServer, type MongoSettings } from "./server.js";
 import { checkStart, MongodStartError, readKeyFile, storageError } from "./startup.js";
 import { MongoStore } from "./store.js";
 
@@ -241,7 +242,7 @@ async function runServer(process: Process, launch: MongodLaunch, onReady: () => 
   lockFolder(process, folder);
 
   const store = new MongoStore(process.files, `${folder}/${OPLOG_FILE}`);
-  const server = new MongoServer(process, store, settings);
+  const server = new MongoCommandServer(process, store, settings);
   try {
     if (server.versionError) {
       // The data decides this, so a placeholder must not take over and become ready.

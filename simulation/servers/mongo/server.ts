@@ -1,26 +1,18 @@
-/** One MongoDB server: its data and its replica set membership. */
+/** One MongoDB server: its data and its replica set membership. dispatch.ts adds the commands of clients. */
 
 import type { Duplex } from "node:stream";
-import { SystemError, WriteError } from "../../errors.js";
+import { WriteError } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
-import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { replaceFile } from "../../lib/io/write.js";
 import { describeSave } from "../database/data-volume.js";
 import { DecisionTimer } from "../database/decision-timer.js";
 import { type PeerHandler, PeerLinks, type SendValue } from "../database/peers.js";
 import { requireFiles } from "../database/required-files.js";
-import { authorize } from "./access.js";
-import type { MongoRequest } from "./client.js";
-import { checkWrite, type MongoCall, READ_COMMANDS, WRITE_COMMANDS } from "./commands.js";
 import { findVersionError, readDataRecord } from "./compatibility.js";
 import { type MongoSetConfig, splitHost } from "./config.js";
-import { MongoError, refuse } from "./errors.js";
-import { checkCommandFields } from "./fields.js";
 import { isNewer, type MongoHeartbeat, ReplicaSetView } from "./replicaset.js";
-import { REPLICA_SET_COMMANDS } from "./set-commands.js";
 import type { MongoChange, MongoStore } from "./store.js";
-import { type MongoSession, USER_COMMANDS } from "./users.js";
-import { isDocument, type MongoDocument, type MongoValue } from "./values.js";
+import { isDocument, type MongoValue } from "./values.js";
 
 /** A message between members: the sender's state, or the primary's oplog entries. */
 interface MemberMessage {
@@ -67,9 +59,6 @@ export interface MongoSettings {
   log(text: string): void;
 }
 
-const DATABASE_NAME = /^[^/\\. "$\0]{1,63}$/;
-const ADMIN_COMMAND = /^(?:replSet|(?:listDatabases|getParameter|setFeatureCompatibilityVersion)$)/;
-
 const isMessage = (value: unknown): value is MemberMessage =>
   isDocument(value) && typeof value.host === "string" && typeof value.to === "string";
 
@@ -78,7 +67,7 @@ const FULL_VOLUME_WARNING =
 
 const REPLICA_SET_FILE = "replset.json";
 
-export class MongoServer implements PeerHandler {
+export abstract class MongoServer implements PeerHandler {
   /** Set from a write that the volume had no room for until the next that succeeds. */
   private isVolumeFull = false;
   /** A random ID by which the server recognizes itself, whichever host name it is reached under. */
@@ -86,7 +75,6 @@ export class MongoServer implements PeerHandler {
   readonly startedAt: number;
   /** When the oplog last changed, or else when the server started. */
   writtenAt: number;
-  private readonly sessions = new WeakMap<Duplex, MongoSession>();
   readonly view: ReplicaSetView;
   readonly links: PeerLinks;
   /** The last heartbeat that was broadcast, as JSON. */
@@ -188,63 +176,7 @@ export class MongoServer implements PeerHandler {
     if (isVolumeFull) process.reportAttempt(describeSave(process, folder, undefined));
   }
 
-  /** Handles a client's command. Returns false if the message is not a command. */
-  serve(message: unknown, send: SendValue, connection: Duplex): boolean {
-    const { db, command } = (message ?? {}) as Partial<MongoRequest>;
-    if (typeof db !== "string" || !isDocument(command)) return false;
-    const toErrorReply = (error: unknown): MongoDocument => {
-      if (error instanceof SystemError) return { ok: 0, errmsg: error.message, code: 8, codeName: "UnknownError" };
-      if (!(error instanceof MongoError)) throw error;
-      return { ok: 0, errmsg: error.message, code: error.code, codeName: error.codeName };
-    };
-    const session = this.sessions.get(connection) ?? { connection };
-    this.sessions.set(connection, session);
-    try {
-      const reply = this.runCommand(session, db, command);
-      if (reply instanceof Promise) this.process.background(reply.catch(toErrorReply).then(send));
-      else send(reply);
-    } catch (error) {
-      send(toErrorReply(error));
-    }
-    return true;
-  }
-
-  private runCommand(
-    session: MongoSession,
-    db: string,
-    command: MongoDocument,
-  ): MongoDocument | Promise<MongoDocument> {
-    // A command's first key is its name.
-    const [[name, target] = [""]] = Object.entries(command);
-    const call: MongoCall = { server: this, session, db, target, command };
-    if (name !== "replSetTest") this.assertIsSimulated();
-    if (![REPLICA_SET_COMMANDS, READ_COMMANDS, WRITE_COMMANDS].some((commands) => Object.hasOwn(commands, name)))
-      throw new MongoError("CommandNotFound", notSimulatedMessage(`the command '${name}'`));
-    if (!DATABASE_NAME.test(db)) refuse(`the database name '${db}'`);
-    if (db !== "admin" && ADMIN_COMMAND.test(name))
-      throw new MongoError("Unauthorized", `${name} may only be run against the admin database.`);
-    authorize(name, call);
-    checkCommandFields(name, command);
-    if (Object.hasOwn(REPLICA_SET_COMMANDS, name)) return REPLICA_SET_COMMANDS[name](call);
-    if (this.settings.isInShardedCluster && !Object.hasOwn(USER_COMMANDS, name))
-      refuse("the data of a sharded cluster");
-    if (Object.hasOwn(READ_COMMANDS, name)) {
-      if (this.replicaSetName !== undefined && !this.view.config)
-        throw new MongoError("NotPrimaryOrSecondary", "node is not in primary or recovering state");
-      return READ_COMMANDS[name](call);
-    }
-    if (this.replicaSetName !== undefined && this.view.role !== "PRIMARY")
-      throw new MongoError("NotWritablePrimary", "not primary");
-    checkWrite(call);
-    return WRITE_COMMANDS[name](call);
-  }
-
-  private assertIsSimulated(): void {
-    if (this.settings.unsimulated) refuse(this.settings.unsimulated);
-    // The server has started, so this version has come from its primary.
-    if (this.versionError)
-      refuse(`a member of version ${this.version} in a set with another featureCompatibilityVersion`);
-  }
+  abstract serve(message: unknown, send: SendValue, connection: Duplex): boolean;
 
   /** Builds the message that reports this member's heartbeat and last oplog entry to the member `to`. */
   stateFor(to = ""): MemberMessage {

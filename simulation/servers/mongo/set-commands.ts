@@ -2,8 +2,8 @@
 import { isLoopback } from "../../kernel/loopback.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { isAtLeast } from "../sql/tokens.js";
-import type { MongoCall, MongoHandler } from "./commands.js";
-import { getParameter } from "./compatibility.js";
+import type { MongoCall, MongoHandler } from "./call.js";
+import { readDataRecord } from "./compatibility.js";
 import { type MongoSetConfig, readConfig } from "./config.js";
 import { MongoError, refuse } from "./errors.js";
 import { checkQuorum } from "./quorum.js";
@@ -217,6 +217,12 @@ function stepDown({ server, target, command }: MongoCall): MongoDocument {
   server.onChange();
   return { ok: 1 };
 }
+
+const getParameter: MongoHandler = ({ server, command }) => {
+  if (!command.featureCompatibilityVersion) refuse("getParameter without featureCompatibilityVersion");
+  const version = readDataRecord(server.store)?.version ?? refuse("the version of an image without a tag");
+  return { featureCompatibilityVersion: { version }, ok: 1 };
+};
 
 export const REPLICA_SET_COMMANDS: Readonly<Record<string, MongoHandler>> = {
   authenticate,

@@ -1,7 +1,6 @@
 /** The users of a server, which are stored and replicated like any other documents. */
-import type { Duplex } from "node:stream";
 import { markRefusedLogin, variablesWith } from "../../kernel/logins.js";
-import type { MongoCall, MongoHandler } from "./commands.js";
+import type { MongoCall, MongoHandler } from "./call.js";
 import { readDataRecord } from "./compatibility.js";
 import { MongoError, refuse } from "./errors.js";
 import type { MongoChange, MongoStore } from "./store.js";
@@ -17,12 +16,6 @@ export interface MongoUser extends MongoDocument {
   readonly _id: string;
   readonly digest: string;
   readonly roles: readonly MongoUserRole[];
-}
-
-/** A client's connection. */
-export interface MongoSession {
-  readonly connection: Duplex;
-  userId?: string;
 }
 
 const COLLECTION = "admin.system.users";

@@ -12,6 +12,7 @@ import { logFormatOf, type MysqlLogValues } from "./messages.js";
 import { pidFileOf, socketPathOf } from "./runtime-files.js";
 import { initialize, readImageEnv, runServer } from "./server.js";
 import { PACKAGE_SOCKET, readServerSettings } from "./settings.js";
+import { MYSQL_STARTUP_RULES } from "./startup-rules.js";
 
 /** The PID of the temporary server that the entry point starts to initialize the database. */
 const TEMPORARY_SERVER_PID = 82;
@@ -50,7 +51,7 @@ class MysqlEntrypoint {
     if (await refusesRealData(process, dataDir)) return 1;
     assignDataOwner(process.files, dataDir, "mysql");
     const startup = { process, dialect: this.dialect, args: command, folder: dataDir };
-    if (!(await passesStartupRules("entrypoint", startup))) return 1;
+    if (!(await passesStartupRules(MYSQL_STARTUP_RULES, "entrypoint", startup))) return 1;
     // MariaDB's entry point does not create these folders. If they cannot be created, the server reports it.
     if (this.dialect.product === "MySQL") {
       for (const path of [socketPathOf(settings), pidFileOf(settings)])
@@ -100,7 +101,7 @@ class MysqlEntrypoint {
     const passwordVariables = [...this.suggestedPasswordVariables(), "ALLOW_EMPTY_PASSWORD", "ROOT_PASSWORD_HASH"];
     if (!passwordVariables.some(this.setting)) return this.reportMissingPassword();
     const startup = { process, dialect, args: command, folder: dataDir };
-    if (!(await passesStartupRules("setup", startup))) return 1;
+    if (!(await passesStartupRules(MYSQL_STARTUP_RULES, "setup", startup))) return 1;
 
     await this.log("Initializing database files");
     const logFormat = logFormatOf(dialect);
@@ -113,7 +114,7 @@ class MysqlEntrypoint {
 
     const isRandom = Boolean(this.setting("RANDOM_ROOT_PASSWORD"));
     const password = isRandom ? process.random.bytes(24).toString("base64") : (this.setting("ROOT_PASSWORD") ?? "");
-    if (!(await passesStartupRules("firstLogin", startup))) {
+    if (!(await passesStartupRules(MYSQL_STARTUP_RULES, "firstLogin", startup))) {
       // When the real entry point fails here, it has created only the root account. Remove the variables for the other
       // user and database, so that `initialize` does the same.
       for (const name of process.env.keys()) if (/^MYSQL_(?:DATABASE|USER)/.test(name)) process.env.delete(name);

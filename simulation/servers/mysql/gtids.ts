@@ -1,6 +1,8 @@
 /** The variables that show which transactions a server has, in the notation of MySQL or of MariaDB. */
+
 import type { Gtid } from "../sql/binlog.js";
 import type { SqlServer } from "../sql/server.js";
+import { type SqlSessionHost } from "../sql/session.js";
 import { isAtLeast } from "../sql/tokens.js";
 
 /** Formats `uuid:1-last` for each server at which transactions began. */
@@ -32,7 +34,7 @@ export function addGtidVariables(server: SqlServer): void {
 }
 
 /** The field that MySQL adds to the status of a replica and of a binary log. */
-export function gtidSetField(server: SqlServer): { Executed_Gtid_Set?: string } {
+export function gtidSetField(server: SqlSessionHost): { Executed_Gtid_Set?: string } {
   const set = server.lookUp("@@gtid_executed");
   return set === undefined ? {} : { Executed_Gtid_Set: String(set) };
 }

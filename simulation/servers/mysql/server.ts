@@ -1,4 +1,5 @@
 /** Simulates mysqld: initializes its data directory and accounts, sets its variables, and serves clients. */
+
 import type { Process, Program } from "../../kernel/program.js";
 import { initializeFolder, listFiles, makeFolders, replaceFile, writeAndReturn } from "../../lib/io/write.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
@@ -23,6 +24,7 @@ import { MysqlReplica } from "./replication.js";
 import { planRuntimeFiles } from "./runtime-files.js";
 import { createReport, MYSQL_PORT, parsePort, readBindHosts, readServerSettings } from "./settings.js";
 import { sendBinlog } from "./source.js";
+import { MYSQL_STARTUP_RULES } from "./startup-rules.js";
 import { executeMysql } from "./statements.js";
 import { checkRelease, listUnknownEffects, upgradeSeed } from "./upgrade.js";
 import { toVariables } from "./variable-types.js";
@@ -261,7 +263,7 @@ export async function runServer(
   if (await refusesRealData(process, folder)) return 1;
   if (await refusesIncompleteData(process, folder, listLostFiles(process, folder))) return 1;
   const startup = { process, dialect, args, folder };
-  if (!(await passesStartupRules("server", startup))) return 1;
+  if (!(await passesStartupRules(MYSQL_STARTUP_RULES, "server", startup))) return 1;
   makeFolders(files, folder, 0o750);
   if (!(await lockDataDirectory(process, dialect, folder))) return abort("Cannot open datafile './ibdata1'");
 

@@ -1,10 +1,9 @@
 /** The statements that only MySQL has: USE, SHOW, SET, LOCK and those of replication. */
 import { isGranted, type SqlDatabase, type SqlUser } from "../sql/accounts.js";
 import { type SqlReply, tableReply } from "../sql/channel.js";
+import type { SqlCatalog, SqlContext } from "../sql/context.js";
 import { fail } from "../sql/errors.js";
-import type { SqlContext } from "../sql/expressions.js";
 import type { SqlSession } from "../sql/session.js";
-import type { SqlCatalog } from "../sql/store.js";
 import { findTable, readTableName, type SqlTable, SYSTEM_DATABASE } from "../sql/tables.js";
 import { isAtLeast, type SqlTokens } from "../sql/tokens.js";
 import { formatType, isLike } from "../sql/types.js";

@@ -4,11 +4,12 @@ import { replaceFile } from "../../lib/io/write.js";
 import { isGranted } from "../sql/accounts.js";
 import type { SqlReply } from "../sql/channel.js";
 import { asText } from "../sql/coercion.js";
+import type { SqlContext } from "../sql/context.js";
 import { readText } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
-import { parseExpression, type SqlContext } from "../sql/expressions.js";
-import type { SqlServer } from "../sql/server.js";
+import { parseExpression } from "../sql/expressions.js";
 import type { SqlSession } from "../sql/session.js";
+import { type SqlSessionHost } from "../sql/session.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 import { isTemporal, LARGE_UNSIGNED, type SqlScalar } from "../sql/types.js";
 import { isBoolean } from "./variable-types.js";
@@ -50,7 +51,7 @@ function parseSetting(text: string): SqlScalar {
 }
 
 /** Reads the variables saved by SET PERSIST. */
-export const readPersistedVariables = ({ process, folder }: SqlServer): Record<string, SqlScalar> =>
+export const readPersistedVariables = ({ process, folder }: SqlSessionHost): Record<string, SqlScalar> =>
   process.files.kind(`${folder}/mysqld-auto.cnf`) ? JSON.parse(readText(process, `${folder}/mysqld-auto.cnf`)) : {};
 
 function evaluate(session: SqlSession, sql: string): SqlScalar {

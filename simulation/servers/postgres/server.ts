@@ -21,9 +21,9 @@ import {
   userKey,
 } from "../sql/accounts.js";
 import { GREETING, type SqlReply, tableReply } from "../sql/channel.js";
+import type { SqlContext } from "../sql/context.js";
 import { readEnvSetting, readText, reportInitScripts } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
-import type { SqlContext } from "../sql/expressions.js";
 import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
 import { watchPasswords } from "../sql/stale-passwords.js";
 import { formatToleratedError, passesStartupRules, predatesStartupRules } from "../sql/startup-rules.js";
@@ -47,6 +47,7 @@ import { findOptionValue } from "./option.js";
 import { migratePinnedData } from "./pinned-data.js";
 import { createReport, hbaFileOf, listenHostsOf, readConfiguration, readOptionalFile } from "./settings.js";
 import { asReplica, describeReplica, findReplicaFile, isStandbyFile } from "./standby.js";
+import { POSTGRES_STARTUP_RULES } from "./startup-rules.js";
 import { executePostgresSet } from "./variables.js";
 
 export const POSTGRES_PORT = 5432;
@@ -287,7 +288,7 @@ export async function runServer(
   if (await refusesRealData(process, folder)) return 1;
   if (await refusesIncompleteData(process, folder, listLostFiles(process, folder))) return 1;
   await migratePinnedData(process, build, folder);
-  if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
+  if (!(await passesStartupRules(POSTGRES_STARTUP_RULES, "server", { process, dialect, args, folder }))) return 1;
   const abort = (text: string, level: string, followUp: string) =>
     writeAndReturn(stderr, fatalLog(process.now(), pid, text, level, followUp), 1);
 

@@ -1,10 +1,9 @@
 /** Loads an AOF in slices, so that a long history neither fills the heap nor blocks the cluster. */
 import { countWork, type Pausable } from "../../../api/machinery/work.js";
 import type { Handle } from "../../files/files.js";
-import { createReplayer } from "./aof-replay.js";
+import type { Process } from "../../kernel/program.js";
 import { encode, RedisReader, type RedisReply } from "./protocol.js";
 import { parseRdb, TruncatedRdbError } from "./rdb.js";
-import type { RedisServer } from "./server.js";
 
 /** The field of a base snapshot which says that the commands after it include a DEL for each expired key. */
 export const LOGS_EXPIRY_FIELD = "mockube-logs-expiry";
@@ -38,16 +37,20 @@ function measurePreamble(file: Handle): number {
   return size;
 }
 
+/** Runs a command of an AOF. */
+export type AofReplayer = (words: readonly string[], logsExpiry: boolean) => void;
+
 export class AofLoader {
   logsExpiry = false;
   /** The commands since a `MULTI` that has no `EXEC` yet, including that `MULTI`. */
   openTransaction: string[][] | undefined;
   private readonly reader = new RedisReader();
-  private readonly replay: ReturnType<typeof createReplayer>;
 
-  constructor(private readonly server: RedisServer) {
-    this.replay = createReplayer(server);
-  }
+  constructor(
+    private readonly process: Process,
+    private readonly loadSnapshot: (snapshot: string) => ReturnType<typeof parseRdb>,
+    private readonly replay: AofReplayer,
+  ) {}
 
   /** The number of bytes at the end that were not applied. */
   get incompleteLength(): number {
@@ -59,7 +62,7 @@ export class AofLoader {
 
   /** A short history is loaded without a pause. Throws RdbError, RedisError or SystemError. */
   *loadFile(path: string): Pausable<void> {
-    const file = this.server.process.files.open(path, { read: true });
+    const file = this.process.files.open(path, { read: true });
     try {
       file.seek(this.loadBase(file, path));
       for (let slice = file.read(SLICE_BYTES); slice.length > 0; slice = file.read(SLICE_BYTES)) {
@@ -75,10 +78,9 @@ export class AofLoader {
 
   /** Loads the snapshot with which the file may start, and returns its length. */
   private loadBase(file: Handle, path: string): number {
-    const { persistence } = this.server;
     if (readStart(file, 5) !== "REDIS") return 0;
     const length = path.endsWith(".base.rdb") ? file.stat().size : measurePreamble(file);
-    const { auxFields, endOffset } = persistence.loadSnapshot(readStart(file, length));
+    const { auxFields, endOffset } = this.loadSnapshot(readStart(file, length));
     this.logsExpiry = auxFields.has(LOGS_EXPIRY_FIELD);
     return endOffset;
   }

@@ -4,11 +4,18 @@
  * that are refused today, so they have rules of their own.
  */
 
+import type { AofReplayer } from "./aof-loader.js";
+import type { CommandHost, RedisCommand } from "./command.js";
 import type { RedisKeyspace } from "./keyspace.js";
+import type { RedisResult } from "./protocol.js";
 import { RedisError } from "./protocol.js";
-import type { RedisServer } from "./server.js";
 import { RedisSession } from "./session.js";
 import { isUnsimulated } from "./unsimulated.js";
+
+interface ReplayHost extends CommandHost {
+  resolveCommand(words: readonly string[]): RedisCommand;
+  replayWrite(session: RedisSession, command: RedisCommand, args: readonly string[]): RedisResult;
+}
 
 /** These were logged only if their key was alive. Any other command may have created its key anew. */
 const PROVES_KEY_ALIVE = /^(?:PEXPIREAT|PERSIST|RENAME)$/i;
@@ -50,7 +57,7 @@ function errorOf(run: () => void): RedisError | undefined {
 }
 
 /** The returned function throws RedisError for an unknown command. A command that merely fails is logged. */
-export function createReplayer(server: RedisServer): (words: readonly string[], logsExpiry: boolean) => void {
+export function createReplayer(server: ReplayHost): AofReplayer {
   const session = new RedisSession(server, 0);
   session.isMaster = true;
   const run = (words: readonly string[]): void => server.discardReply(server.run(session, words));

@@ -1,17 +1,33 @@
 /** The type of commands, and functions that parse their arguments. */
 
+import type { BlockedClients } from "./blocked-clients.js";
+import type { ClusterBus } from "./cluster/bus.js";
 import type { RedisKeyspace } from "./keyspace.js";
+import type { ReplicationHost, ReplicationLink } from "./master-link.js";
 import { fitsInt64, parseInteger } from "./numbers.js";
 import { compileKeyPattern } from "./pattern.js";
-import { RedisError, type RedisReply } from "./protocol.js";
-import type { RedisServer } from "./server.js";
+import { arityError, RedisError, type RedisResult, syntaxError } from "./protocol.js";
 import type { RedisSession } from "./session.js";
 import { isRealOption, unsimulatedError } from "./unsimulated.js";
+
+/** What commands need of their server. */
+export interface CommandHost extends ReplicationHost {
+  readonly masterLink: ReplicationLink;
+  readonly cluster: ClusterBus | undefined;
+  readonly blockedClients: BlockedClients;
+  readonly sessions: ReadonlySet<RedisSession>;
+  readonly totalConnections: number;
+  totalCommandsReceived: number;
+  readonly knownCommandCount: number;
+  run(session: RedisSession, argv: readonly string[]): RedisResult;
+  propagate(db: number, words: readonly string[]): void;
+  propagateTogether<T>(session: RedisSession, transaction: () => T): T;
+}
 
 export interface RedisCall {
   /** The database that the client has selected. */
   readonly db: RedisKeyspace;
-  readonly server: RedisServer;
+  readonly server: CommandHost;
   readonly session: RedisSession;
   /**
    * A handler sets this to replace the command that is sent to replicas and the AOF. The replacement must be
@@ -20,8 +36,6 @@ export interface RedisCall {
   propagateAs?: readonly string[];
 }
 
-/** A handler's reply, or undefined if the command sends none. */
-export type RedisResult = RedisReply | undefined | Promise<RedisReply>;
 export type RedisHandler = (call: RedisCall, ...words: string[]) => RedisResult;
 
 /**
@@ -76,11 +90,6 @@ export function buildCommandTable(groups: readonly CommandGroup[]): ReadonlyMap<
   }
   return commands;
 }
-
-export const syntaxError = (): RedisError => new RedisError("ERR syntax error");
-
-export const arityError = (command: string): RedisError =>
-  new RedisError(`ERR wrong number of arguments for '${command}' command`);
 
 export const expiryError = (command: string): RedisError =>
   new RedisError(`ERR invalid expire time in '${command}' command`);

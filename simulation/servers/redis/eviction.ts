@@ -1,7 +1,9 @@
 /** Keeps a server within `maxmemory`, by evicting keys in the order of `maxmemory-policy`. */
+import type { RedisInstance } from "./instance.js";
 import type { RedisEntry, RedisKeyspace } from "./keyspace.js";
 import { RedisError } from "./protocol.js";
-import type { RedisServer } from "./server.js";
+
+type EvictionHost = RedisInstance & { propagate(db: number, words: readonly string[]): void };
 
 /** The maximum data size of one server in bytes, regardless of `maxmemory`. */
 const MAX_DATA_BYTES = 64 * 1024 * 1024;
@@ -28,7 +30,7 @@ export class RedisEviction {
   /** The last one is evicted first. */
   private candidates: EvictionCandidate[] = [];
 
-  constructor(private readonly server: RedisServer) {}
+  constructor(private readonly server: EvictionHost) {}
 
   recordUse(db: RedisKeyspace, keys: readonly string[]): void {
     for (const key of keys) {

@@ -1,5 +1,5 @@
 /** The reply to `INFO`. Source: server.c, genRedisInfoString. */
-import type { RedisServer } from "./server.js";
+import type { CommandHost } from "./command.js";
 
 type InfoSection = Readonly<Record<string, string | number>>;
 
@@ -20,14 +20,20 @@ function formatBytes(bytes: number): string {
 const PING_SECONDS = 10;
 
 /** Describes a replica's link to its master. Returns undefined if the server is a master. */
-function masterLinkFields({ masterLink, replicationStream, process, config }: RedisServer): InfoSection | undefined {
-  if (!masterLink.master) return undefined;
+function masterLinkFields({
+  master,
+  masterLink,
+  replicationStream,
+  process,
+  config,
+}: CommandHost): InfoSection | undefined {
+  if (!master) return undefined;
   const now = process.now();
   const isUp = masterLink.state === "connected";
   const downSeconds = masterLink.downSince === undefined ? -1 : seconds(now - masterLink.downSince);
   return {
-    master_host: masterLink.master.host,
-    master_port: masterLink.master.port,
+    master_host: master.host,
+    master_port: master.port,
     master_link_status: isUp ? "up" : "down",
     master_last_io_seconds_ago: isUp ? seconds(now - masterLink.lastReceivedAt) % PING_SECONDS : -1,
     master_sync_in_progress: masterLink.state === "sync" ? 1 : 0,
@@ -40,7 +46,7 @@ function masterLinkFields({ masterLink, replicationStream, process, config }: Re
   };
 }
 
-function replication(server: RedisServer): InfoSection {
+function replication(server: CommandHost): InfoSection {
   const { replicationStream, replicas } = server;
   const linkFields = masterLinkFields(server);
   const replicaEntries = replicas
@@ -68,7 +74,7 @@ function replication(server: RedisServer): InfoSection {
   };
 }
 
-const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> = {
+const SECTIONS: Readonly<Record<string, (server: CommandHost) => InfoSection>> = {
   Server: ({ version, process, runId, config, startedAt, cluster }) => ({
     redis_version: version,
     redis_git_sha1: "00000000",
@@ -132,7 +138,7 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
 const ALL_SECTIONS = /^(?:all|default|everything)$/i;
 
 /** Builds the `INFO` reply for the named sections, or for all sections if none is named. */
-export function info(server: RedisServer, names: readonly string[]): string {
+export function info(server: CommandHost, names: readonly string[]): string {
   const isSelected = (section: string): boolean =>
     names.length === 0 || names.some((name) => ALL_SECTIONS.test(name) || name.toLowerCase() === section.toLowerCase());
   const shown = Object.entries(SECTIONS).flatMap(([section, getFields]) => {

@@ -1,6 +1,7 @@
 /** Keeps commands with many arguments or much data from ending the server, or blocking the cluster. */
 import { countWork } from "../../../api/machinery/work.js";
-import type { RedisCall, RedisCommand, RedisResult } from "./command.js";
+import type { RedisCall, RedisCommand } from "./command.js";
+import type { RedisResult } from "./protocol.js";
 import { RedisError } from "./protocol.js";
 
 /** Handlers get their arguments on the stack, which has room for about 100,000. */

@@ -5,14 +5,18 @@ import { traceCredentials } from "../../kernel/logins.js";
 import { serverOf } from "../../kernel/network.js";
 import { closeWhenSilent } from "../../kernel/stalls.js";
 import { type ClientConnection, connect, HostUnreachableError, NameResolutionError } from "../../lib/net/connection.js";
+import type { MasterAddress } from "./instance.js";
+import type { RedisPersistence } from "./persistence.js";
 import { encode, RedisError, RedisReader, type RedisReply, StatusReply } from "./protocol.js";
 import { findFormatError } from "./rdb.js";
-import type { RedisServer } from "./server.js";
+import type { RedisReplicas } from "./replicas.js";
+import type { SessionHost } from "./session.js";
 import { RedisSession } from "./session.js";
 
-interface MasterAddress {
-  readonly host: string;
-  readonly port: number;
+/** What a replica's link needs of its server. */
+export interface ReplicationHost extends SessionHost {
+  readonly persistence: RedisPersistence;
+  readonly replicas: RedisReplicas;
 }
 
 /** The states that `ROLE` reports. */
@@ -27,7 +31,6 @@ class LinkLostError extends Error {}
 type MasterCommandSender = (...args: readonly string[]) => Promise<RedisReply>;
 
 export class ReplicationLink {
-  master: MasterAddress | undefined;
   state: LinkState = "connect";
   /** When the master last sent data, in milliseconds. */
   lastReceivedAt = 0;
@@ -35,18 +38,15 @@ export class ReplicationLink {
   private connection: ClientConnection | undefined;
   private onMasterChanged: () => void = () => {};
 
-  constructor(private readonly server: RedisServer) {
+  constructor(private readonly server: ReplicationHost) {
     const [, host, port] = /^(\S+)\s+(\d+)$/.exec(server.config.get("replicaof")) ?? [];
-    if (host) this.master = { host, port: Number(port) };
+    if (host) server.master = { host, port: Number(port) };
   }
-
-  /** How long either side of a replication link may be silent. */
-  readonly timeoutMs = (): number => Number(this.server.config.get("repl-timeout")) * 1000;
 
   /** Sets the master to replicate. Undefined promotes this server to master. */
   setMaster(master: MasterAddress | undefined): void {
     this.server.releaseHeldChanges();
-    this.master = master;
+    this.server.master = master;
     this.server.config.set("replicaof", master ? `${master.host} ${master.port}` : "");
     if (!master) this.server.replicationStream.forceSelect();
     this.state = "connect";
@@ -73,7 +73,7 @@ export class ReplicationLink {
   async run(): Promise<never> {
     const { process, log } = this.server;
     for (;;) {
-      const { master } = this;
+      const { master } = this.server;
       if (!master) {
         await process.until(new Promise<void>((resolve) => (this.onMasterChanged = resolve)));
         continue;
@@ -81,7 +81,7 @@ export class ReplicationLink {
       log("*", `Connecting to MASTER ${master.host}:${master.port}`);
       const wasConnected = await this.connectOnce(master);
       // If the master was changed in the meantime, switch to the new one immediately.
-      if (this.master !== master) continue;
+      if (this.server.master !== master) continue;
       if (wasConnected) log("*", `Reconnecting to MASTER ${master.host}:${master.port}`);
       else await process.sleep(RECONNECT_MS);
     }
@@ -92,11 +92,12 @@ export class ReplicationLink {
     const { process, log } = this.server;
     this.state = "connecting";
     const startedAt = process.now();
-    const isWanted = (): boolean => this.master === master && process.now() - startedAt < this.timeoutMs();
+    const isWanted = (): boolean =>
+      this.server.master === master && process.now() - startedAt < this.server.replicationTimeoutMs();
     try {
       // Resolve the host name on every attempt, because the master's IP address changes if its pod is replaced.
       this.connection = await connect(process, master.host, master.port, undefined, isWanted);
-      closeWhenSilent(process, this.connection.stream, this.timeoutMs, () =>
+      closeWhenSilent(process, this.connection.stream, this.server.replicationTimeoutMs, () =>
         log("#", "MASTER timeout: no data nor PING received..."),
       );
       log("*", "MASTER <-> REPLICA sync started");
@@ -104,7 +105,7 @@ export class ReplicationLink {
       await this.replicate(this.connection);
     } catch (error) {
       this.logFailure(error);
-      if (this.master === master && error instanceof Error && error.message) this.report(error.message);
+      if (this.server.master === master && error instanceof Error && error.message) this.report(error.message);
     } finally {
       this.connection?.stream.destroy();
       this.connection = undefined;

@@ -11,11 +11,11 @@ import { tryCall } from "../../lib/command-line/complain.js";
 import { replaceFile } from "../../lib/io/write.js";
 import { describeSave, isOnVolume } from "../database/data-volume.js";
 import { AppendOnlyFile } from "./aof.js";
-import { AofLoader, LOGS_EXPIRY_FIELD } from "./aof-loader.js";
+import { AofLoader, type AofReplayer, LOGS_EXPIRY_FIELD } from "./aof-loader.js";
+import type { RedisInstance } from "./instance.js";
 import { createLogger } from "./log.js";
 import { RedisError } from "./protocol.js";
 import { FORMAT_FIELD, findFormatError, parseRdb, RdbError, serializeRdb } from "./rdb.js";
-import type { RedisServer } from "./server.js";
 
 const FORK_MEMORY_MESSAGE = "Fork CoW for RDB: current 0 MB, peak 0 MB, average 0 MB";
 /** Redis waits for 64 MiB (auto-aof-rewrite-min-size), but it replays commands much faster than mockube. */
@@ -71,7 +71,7 @@ export class RedisPersistence {
   private readonly startsFromAof: boolean;
   readonly aof: AppendOnlyFile;
 
-  constructor(private readonly server: RedisServer) {
+  constructor(private readonly server: RedisInstance) {
     const { process, config, isVersionAtLeast } = server;
     this.lastSaveSeconds = Math.floor(process.now() / 1000);
     this.startsFromAof = config.get("appendonly") === "yes";
@@ -92,7 +92,7 @@ export class RedisPersistence {
 
   /** Serializes all data in RDB format. `isBase` marks it as the base of an AOF. */
   snapshot(isBase = false): string {
-    const { databases, replicationStream, process, version, masterLink, rdbFormat } = this.server;
+    const { databases, replicationStream, process, version, master, rdbFormat } = this.server;
     const replicationFields = {
       "repl-stream-db": String(replicationStream.db ?? 0),
       "repl-id": replicationStream.id,
@@ -104,7 +104,7 @@ export class RedisPersistence {
       ...(rdbFormat ? { [FORMAT_FIELD]: String(rdbFormat) } : {}),
       ctime: String(Math.floor(process.now() / 1000)),
       "used-mem": String(this.server.totalMemory),
-      ...(replicationStream.hasBacklog || masterLink.master ? replicationFields : {}),
+      ...(replicationStream.hasBacklog || master ? replicationFields : {}),
       "aof-base": isBase ? "1" : "0",
       ...(isBase ? { [LOGS_EXPIRY_FIELD]: "1" } : {}),
     };
@@ -143,11 +143,11 @@ export class RedisPersistence {
   }
 
   /** Loads persisted data at startup. Returns false if it is unreadable. */
-  *load(): Pausable<boolean> {
+  *load(replay: AofReplayer): Pausable<boolean> {
     const { log, process } = this.server;
     try {
       this.unreadData = runUnobserved(process.files, () => this.findUnreadData());
-      if (this.startsFromAof) yield* this.loadAof();
+      if (this.startsFromAof) yield* this.loadAof(replay);
       else if (process.files.kind(this.path) === "file")
         this.loadRdb(Buffer.from(process.files.read(this.path)).toString("latin1"));
     } catch (error) {
@@ -203,12 +203,12 @@ export class RedisPersistence {
   }
 
   private loadRdb(snapshot: string): void {
-    const { log, replicationStream, masterLink } = this.server;
+    const { log, replicationStream, master } = this.server;
     const { auxFields } = this.loadSnapshot(snapshot);
     const id = auxFields.get("repl-id");
     if (id !== undefined) {
       replicationStream.adopt(id, Number(auxFields.get("repl-offset")), Number(auxFields.get("repl-stream-db") ?? 0));
-      if (!masterLink.master) {
+      if (!master) {
         replicationStream.rotateId();
         replicationStream.forceSelect();
       }
@@ -216,7 +216,7 @@ export class RedisPersistence {
     log("*", "DB loaded from disk: 0.000 seconds");
   }
 
-  private *loadAof(): Pausable<void> {
+  private *loadAof(replay: AofReplayer): Pausable<void> {
     const { log, config, process } = this.server;
     const [name, folder] = [config.get("appendfilename"), config.get("appenddirname")];
     if (this.aof.migrate())
@@ -232,7 +232,7 @@ export class RedisPersistence {
       this.startAof(" on server start");
       return;
     }
-    const loader = new AofLoader(this.server);
+    const loader = new AofLoader(process, (snapshot) => this.loadSnapshot(snapshot), replay);
     for (const path of paths) yield* loader.loadFile(path);
     const { logsExpiry, openTransaction, incompleteLength } = loader;
     this.logsExpiry = logsExpiry;

@@ -286,3 +286,10 @@ export class RedisReader {
     }
   }
 }
+
+/** A handler's reply, or undefined if the command sends none. */
+export type RedisResult = RedisReply | undefined | Promise<RedisReply>;
+export const syntaxError = (): RedisError => new RedisError("ERR syntax error");
+
+export const arityError = (command: string): RedisError =>
+  new RedisError(`ERR wrong number of arguments for '${command}' command`);

@@ -1,6 +1,5 @@
 /** What older releases of Redis lack. Source: the history of each command in Redis's documentation. */
-import { arityError, syntaxError } from "./command.js";
-import { RedisError } from "./protocol.js";
+import { arityError, RedisError, syntaxError } from "./protocol.js";
 
 type VersionTest = (major: number, minor?: number) => boolean;
 

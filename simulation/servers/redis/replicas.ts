@@ -1,8 +1,13 @@
 /** The replicas of this server. Source: replication.c, masterTryPartialResynchronization and syncCommand. */
+
 import { closeWhenSilent } from "../../kernel/stalls.js";
+import type { BlockedClients } from "./blocked-clients.js";
+import type { RedisInstance } from "./instance.js";
+import type { RedisPersistence } from "./persistence.js";
 import { encode, type RedisReply } from "./protocol.js";
-import type { RedisServer } from "./server.js";
 import type { RedisSession } from "./session.js";
+
+type ReplicasHost = RedisInstance & { readonly persistence: RedisPersistence; readonly blockedClients: BlockedClients };
 
 interface RedisReplica {
   readonly session: RedisSession;
@@ -17,7 +22,7 @@ const nameOf = ({ session, port }: RedisReplica): string => `${session.replicaHo
 export class RedisReplicas {
   private readonly bySession = new Map<RedisSession, RedisReplica>();
 
-  constructor(private readonly server: RedisServer) {}
+  constructor(private readonly server: ReplicasHost) {}
 
   /** The replicas that have completed their sync. */
   list(): readonly RedisReplica[] {
@@ -49,7 +54,7 @@ export class RedisReplicas {
     this.bySession.set(session, replica);
     const onTimeout = (): void => log("#", `Disconnecting timedout replica (streaming sync): ${name}`);
     if (session.connection)
-      closeWhenSilent(this.server.process, session.connection, this.server.masterLink.timeoutMs, onTimeout);
+      closeWhenSilent(this.server.process, session.connection, this.server.replicationTimeoutMs, onTimeout);
     session.onClose(() => {
       this.bySession.delete(session);
       log("*", `Connection with replica ${name} lost.`);
@@ -80,7 +85,7 @@ export class RedisReplicas {
     }
 
     // A replica only forwards its master's stream, so the snapshot must name the selected database.
-    if (!this.server.masterLink.master) replicationStream.forceSelect();
+    if (!this.server.master) replicationStream.forceSelect();
     replica.ackOffset = replicationStream.offset;
     replica.session.send(
       `+FULLRESYNC ${replicationStream.id} ${replicationStream.offset}\r\n${encode(persistence.snapshot())}`,

@@ -1,12 +1,12 @@
 /** The settings that keep a server from running a command, and those whose effect on it is not simulated. */
+
 import type { Duplex } from "node:stream";
 import { isLoopback } from "../../kernel/loopback.js";
 import type { SocketPeer } from "../../kernel/network.js";
 import { isStalled } from "../../kernel/stalls.js";
-import type { RedisCommand } from "./command.js";
+import type { CommandHost, RedisCommand } from "./command.js";
 import { type RedisConfig, RedisConfigError } from "./config.js";
 import { RedisError } from "./protocol.js";
-import type { RedisServer } from "./server.js";
 import { unsimulatedCommandError } from "./unsimulated.js";
 
 /** These commands do not depend on any data. */
@@ -38,7 +38,7 @@ const UNSIMULATED_SETTINGS: readonly (readonly [what: string, governs: GovernsCo
 
 /** Returns the setting that governs a command, but is not simulated. */
 export const findUnsimulatedSetting = (
-  { config, users }: RedisServer,
+  { config, users }: CommandHost,
   { name }: RedisCommand,
   args: readonly string[],
 ): string | undefined =>
@@ -50,11 +50,11 @@ const ALLOWED_WHEN_STALE =
 
 /** Applies `replica-serve-stale-data` and `min-replicas-to-write`. Throws RedisError. */
 export function assertReplicationAllows(
-  { config, masterLink, replicas }: RedisServer,
+  { config, master, masterLink, replicas }: CommandHost,
   name: string,
   isWrite: boolean,
 ): void {
-  if (masterLink.master) {
+  if (master) {
     const refusesStale = masterLink.state !== "connected" && config.get("replica-serve-stale-data") === "no";
     if (refusesStale && !ALLOWED_WHEN_STALE.test(name))
       throw new RedisError("MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.");
@@ -70,7 +70,7 @@ export function assertReplicationAllows(
 }
 
 /** Returns the error with which a server in protected mode closes a new connection. The real one adds advice. */
-export function findProtectedModeError(server: RedisServer, connection: Duplex): string | undefined {
+export function findProtectedModeError(server: CommandHost, connection: Duplex): string | undefined {
   const { config, users, isVersionAtLeast } = server;
   const { remoteAddress = "127.0.0.1" } = connection as Partial<SocketPeer>;
   if (config.get("protected-mode") !== "yes" || isLoopback(remoteAddress)) return undefined;

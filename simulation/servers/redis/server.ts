@@ -1,13 +1,15 @@
-/** One server: its data, and how it runs commands. */
+/** One server: it creates the components, runs commands, and propagates their changes. */
 
 import type { Duplex } from "node:stream";
-import { withWorkLimit } from "../../../api/machinery/work.js";
+import { type Pausable, withWorkLimit } from "../../../api/machinery/work.js";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
+import { createReplayer } from "./aof-replay.js";
 import { BlockedClients } from "./blocked-clients.js";
 import type { ClusterBus } from "./cluster/bus.js";
 import { extractKeys, findRedirection } from "./cluster/route.js";
-import { arityError, buildCommandTable, type RedisCall, type RedisCommand, type RedisResult } from "./command.js";
+import type { CommandHost } from "./command.js";
+import { buildCommandTable, type RedisCall, type RedisCommand } from "./command.js";
 import { CLUSTER } from "./commands/cluster.js";
 import { CONNECTION } from "./commands/connection.js";
 import { HASHES } from "./commands/hashes.js";
@@ -22,13 +24,12 @@ import { STRINGS } from "./commands/strings.js";
 import { TRANSACTIONS } from "./commands/transactions.js";
 import type { RedisConfig } from "./config.js";
 import { RedisEviction } from "./eviction.js";
-import { type ExpiryPolicy, RedisKeyspace } from "./keyspace.js";
+import { RedisInstance } from "./instance.js";
 import { callHandler } from "./large-commands.js";
-import { createLogger, type RedisLog, type RedisLogLevel } from "./log.js";
 import { ReplicationLink } from "./master-link.js";
 import { RedisPersistence } from "./persistence.js";
-import { RedisError, StatusReply } from "./protocol.js";
-import { assertInRelease, rdbFormatOf, unknownCommandError } from "./releases.js";
+import { arityError, RedisError, type RedisResult, StatusReply } from "./protocol.js";
+import { assertInRelease, unknownCommandError } from "./releases.js";
 import { RedisReplicas } from "./replicas.js";
 import {
   assertReplicationAllows,
@@ -37,7 +38,6 @@ import {
   planAliases,
 } from "./restrictions.js";
 import { RedisSession } from "./session.js";
-import { newId, ReplicationStream } from "./stream.js";
 import { isRealCommand, unsimulatedCommandError } from "./unsimulated.js";
 import { RedisUsers } from "./users.js";
 
@@ -65,8 +65,6 @@ const COMMANDS = buildCommandTable([
 /** Whether a real server has a command of this upper-case name. */
 export const isKnownCommand = (name: string): boolean => COMMANDS.has(name) || isRealCommand(name);
 
-/** The memory of a server without data. */
-const BASE_MEMORY_BYTES = 1_000_000;
 /** The commands that run immediately even after `MULTI`. All others are queued until `EXEC`. */
 const UNQUEUED_COMMANDS = new Set(["EXEC", "DISCARD", "MULTI", "QUIT"]);
 const ALLOWED_FOR_SUBSCRIBERS = /^(?:P?(?:UN)?SUBSCRIBE|PING|QUIT)$/;
@@ -102,15 +100,10 @@ type RecordedChange = readonly [db: number, words: readonly string[]];
 const asTransaction = (changes: readonly RecordedChange[]): readonly RecordedChange[] =>
   changes.length < 2 ? changes : [[changes[0][0], ["MULTI"]], ...changes, [changes[changes.length - 1][0], ["EXEC"]]];
 
-export class RedisServer {
-  readonly runId: string;
-  readonly startedAt: number;
-  readonly log: RedisLog;
-  readonly databases: readonly RedisKeyspace[];
-  readonly replicationStream: ReplicationStream;
+export class RedisServer extends RedisInstance implements CommandHost {
   readonly blockedClients: BlockedClients;
   readonly replicas = new RedisReplicas(this);
-  /** The connection to this server's master. `link.master` is set only on a replica. */
+  /** The connection to this server's master. */
   readonly masterLink: ReplicationLink;
   readonly persistence: RedisPersistence;
   readonly users: RedisUsers;
@@ -126,86 +119,15 @@ export class RedisServer {
   private readonly eviction = new RedisEviction(this);
   /** The changes of the running transaction, which are recorded at its end. */
   private heldChanges: RecordedChange[] | undefined;
-  /** Set while a command runs. Its time stands still, so that no key expires halfway through it. */
-  private running: { readonly now: number; readonly expiryPolicy: ExpiryPolicy } | undefined;
-  hasStopped = false;
-  /** Undefined if the image's tag does not tell the release. */
-  readonly rdbFormat: number | undefined;
-  /** Set while the server listens, but is still loading a long AOF. Resolves only if that succeeds. */
-  loading: Promise<undefined> | undefined;
-  lastHttpWarningAt = Number.NEGATIVE_INFINITY;
   /** Set when the server is a node of a Redis Cluster. */
   cluster: ClusterBus | undefined;
-  /** Is called with the exit code when the server stops itself. */
-  onStop: (code: number) => void = () => {};
-
-  constructor(
-    readonly process: Process,
-    readonly config: RedisConfig,
-    readonly version: string,
-    isVersionKnown: boolean,
-  ) {
-    this.rdbFormat = isVersionKnown ? rdbFormatOf(this.isVersionAtLeast) : undefined;
+  constructor(process: Process, config: RedisConfig, version: string, isVersionKnown: boolean) {
+    super(process, config, version, isVersionKnown);
     this.users = new RedisUsers(config, this.isVersionAtLeast, isKnownCommand);
     this.aliases = planAliases(config, isKnownCommand);
-    this.runId = newId(process.random);
-    this.replicationStream = new ReplicationStream(process.random, () => Number(config.get("repl-backlog-size")));
-    this.startedAt = process.now();
-    // The log shows the role as S for a replica and M for a master.
-    this.log = createLogger(process, () => (this.masterLink.master ? "S" : "M"), config);
-    this.databases = Array.from(
-      { length: Math.min(1024, Number(config.get("databases")) || 16) },
-      (_, db) =>
-        new RedisKeyspace({
-          now: () => this.running?.now ?? process.now(),
-          expiryPolicy: () => this.running?.expiryPolicy ?? this.readersExpiryPolicy,
-          // The record can wait for the next write, because the key would also expire again after a restart.
-          onExpired: (key) => this.recordChange(db, ["DEL", key]),
-        }),
-    );
     this.blockedClients = new BlockedClients(process);
     this.masterLink = new ReplicationLink(this);
     this.persistence = new RedisPersistence(this);
-  }
-
-  /** Versions up to 7.0 log the startup and shutdown messages as warnings (`#`), and later ones as notices (`*`). */
-  get lifecycleLogLevel(): RedisLogLevel {
-    return this.isVersionAtLeast(7, 2) ? "*" : "#";
-  }
-
-  /** No command gets a reply from now on, because its changes would not be saved. */
-  stop(code: number): void {
-    this.hasStopped = true;
-    this.onStop(code);
-  }
-
-  /** Whether the server's version is at least `major.minor`. */
-  isVersionAtLeast = (major: number, minor = 0): boolean => {
-    const [ownMajor, ownMinor] = this.version.split(".").map(Number);
-    return ownMajor > major || (ownMajor === major && ownMinor >= minor);
-  };
-
-  /** The total number of changes to the data. */
-  get changeCount(): number {
-    return this.databases.reduce((sum, db) => sum + db.changeCount, 0);
-  }
-
-  /** The size of the data in bytes. */
-  get dataSize(): number {
-    return this.databases.reduce((sum, db) => sum + db.usedBytes, 0);
-  }
-
-  /** The data size plus the server's base memory. */
-  get totalMemory(): number {
-    return BASE_MEMORY_BYTES + this.dataSize;
-  }
-
-  private get readersExpiryPolicy(): ExpiryPolicy {
-    return this.masterLink.master ? "hide" : "remove";
-  }
-
-  removeExpiredKeys(): void {
-    for (const db of this.databases) db.removeExpired();
   }
 
   serve(connection: Duplex): void {
@@ -249,9 +171,9 @@ export class RedisServer {
     throw unknownCommandError(this.isVersionAtLeast, argv);
   }
 
-  /** Discards the reply to a replayed or replicated command. */
-  discardReply(reply: RedisResult): void {
-    if (reply instanceof Promise) this.process.background(reply);
+  /** Loads persisted data at startup. Returns false if it is unreadable. */
+  loadData(): Pausable<boolean> {
+    return this.persistence.load(createReplayer(this));
   }
 
   /** Looks up a command, and checks the number of its arguments. Throws RedisError. */
@@ -347,14 +269,14 @@ export class RedisServer {
   private assertStateAllows(session: RedisSession, { kind, name }: RedisCommand, isBeingQueued: boolean): void {
     const isWrite = kind === "writes" || BLOCKING_WRITES.has(name);
     if (isWrite || name === "PING") this.persistence.assertWritable();
-    if (isWrite && this.masterLink.master && this.config.get("replica-read-only") !== "no")
+    if (isWrite && this.master && this.config.get("replica-read-only") !== "no")
       throw new RedisError("READONLY You can't write against a read only replica.");
     assertReplicationAllows(this, name, isWrite);
     // Before Redis 7.4, a full server queues no command at all.
     const needsMemory =
       (kind === "writes" && !ALLOWED_WHEN_FULL.test(name)) || (isBeingQueued && !this.isVersionAtLeast(7, 4));
     // `maxmemory` never stops a transaction halfway, and a replica leaves eviction to its master.
-    const isExempt = session.isInTransaction || this.masterLink.master !== undefined;
+    const isExempt = session.isInTransaction || this.master !== undefined;
     if (isExempt && !needsMemory) return;
     const error = this.eviction.makeRoom(isExempt ? 0 : Number(this.config.get("maxmemory")));
     if (error && needsMemory) throw error;
@@ -434,7 +356,7 @@ export class RedisServer {
 
   private writeChanges(changes: readonly RecordedChange[]): void {
     // A replica's stream is an exact copy of its master's, which the replication link forwards.
-    if (!this.masterLink.master)
+    if (!this.master)
       for (const change of asTransaction(changes))
         this.replicas.propagate(this.replicationStream.encodeCommand(...change));
     for (const change of asTransaction(changes.filter(([, [name]]) => name !== "PUBLISH")))

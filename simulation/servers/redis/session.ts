@@ -5,6 +5,8 @@ import { isYieldDue } from "../../../api/machinery/work.js";
 import { markRefusedLogin, referencesIn, variablesWith } from "../../kernel/logins.js";
 import type { SocketPeer } from "../../kernel/network.js";
 import { DecisionTimer } from "../database/decision-timer.js";
+import type { RedisInstance } from "./instance.js";
+import type { RedisResult } from "./protocol.js";
 import {
   encodeReply,
   MAX_OUTPUT_LENGTH,
@@ -13,7 +15,14 @@ import {
   type RedisReply,
   type RespVersion,
 } from "./protocol.js";
-import type { RedisServer } from "./server.js";
+import type { RedisUsers } from "./users.js";
+
+/** What a session needs of its server. */
+export interface SessionHost extends RedisInstance {
+  readonly users: RedisUsers;
+  readonly replicas: { list(): readonly { readonly session: RedisSession }[] };
+  handleCommand(session: RedisSession, argv: readonly string[]): RedisResult;
+}
 
 const STEPS_PER_COMMAND = 1000;
 const MAX_UNSENT_LENGTH = 65_536;
@@ -76,7 +85,7 @@ export class RedisSession {
   isQuitting = false;
 
   constructor(
-    private readonly server: RedisServer,
+    private readonly server: SessionHost,
     readonly id: number,
     /** Absent when the server runs commands itself. */
     readonly connection?: Duplex,

@@ -1,5 +1,5 @@
 /** Ends a server after a signal or `SHUTDOWN`. Source: server.c, prepareForShutdown and finishShutdown. */
-import type { RedisServer } from "./server.js";
+import type { CommandHost } from "./command.js";
 
 interface ShutdownOptions {
   /** Default: whether the server has `save` rules. */
@@ -9,7 +9,7 @@ interface ShutdownOptions {
 }
 
 /** Saves the data and stops the server. Returns false if the server keeps running, because it could not save. */
-export function shutDown(server: RedisServer, options: ShutdownOptions = {}): boolean {
+export function shutDown(server: CommandHost, options: ShutdownOptions = {}): boolean {
   const { process, log, replicas, replicationStream, persistence, config } = server;
   const { savesSnapshot = config.get("save") !== "", isForced = false } = options;
   log(server.lifecycleLogLevel, "User requested shutdown...");

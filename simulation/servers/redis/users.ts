@@ -1,9 +1,7 @@
 /** The users of `requirepass`, `user` and `aclfile`, and what they may run. Source: "ACL" in Redis's documentation. */
 import { createHash } from "node:crypto";
-import type { RedisCommand } from "./command.js";
 import type { RedisConfig } from "./config.js";
 import { RedisError } from "./protocol.js";
-import type { RedisSession } from "./session.js";
 import { unsimulatedCommandError } from "./unsimulated.js";
 
 export interface RedisUser {
@@ -101,6 +99,13 @@ function judgeCommand({ hasAllCommands, commandRules }: RedisUser, name: string)
   return verdict;
 }
 
+/** Who a client is. */
+interface RedisLogin {
+  readonly isAuthenticated: boolean;
+  readonly userName: string;
+  reportRefusedLogin(about: "password"): void;
+}
+
 export class RedisUsers {
   private readonly declared = new Map<string, RedisUser>();
   /** Set if the server's users are not known. It says what is not simulated. */
@@ -134,7 +139,7 @@ export class RedisUsers {
   }
 
   /** Throws RedisError. */
-  assertMayRun(session: RedisSession, { name, hasKey }: RedisCommand): void {
+  assertMayRun(session: RedisLogin, { name, hasKey }: { readonly name: string; readonly hasKey: boolean }): void {
     if (!session.isAuthenticated && this.requiresLogin) {
       session.reportRefusedLogin("password");
       throw new RedisError("NOAUTH Authentication required.");

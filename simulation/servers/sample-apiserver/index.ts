@@ -6,10 +6,6 @@
 import { SelectorError } from "../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { goJson } from "../../../api/machinery/go-json.js";
-import { executable, folder } from "../../files/layer.js";
-import { debianSystem } from "../../images/base/debian.js";
-import { mergeLayers } from "../../images/base/system.js";
-import type { ImageCatalogue } from "../../images/image.js";
 import type { Program } from "../../kernel/program.js";
 import type { WebHandler, WebRequest, WebResponse } from "../../lib/net/http-server.js";
 import { FATAL_EXIT_CODE, LOG_FLAGS, loadTlsIdentity, TLS_FLAGS } from "../agnhost/identity.js";
@@ -155,7 +151,7 @@ const FLAGS = {
   "audit-log-maxbackup": 0,
 };
 
-const sampleApiServer: Program = async (process) => {
+export const sampleApiServer: Program = async (process) => {
   const { flags } = parseGoFlags(process.args.slice(1), FLAGS, { v: "v" });
   const identity = await loadTlsIdentity(process, flags, "run.go:72");
   if (!identity) return FATAL_EXIT_CODE;
@@ -163,13 +159,4 @@ const sampleApiServer: Program = async (process) => {
   const respond: WebHandler = (request) => handleRequest(objects, request);
   await writeKlog(process, `Serving securely on [::]:${flags["secure-port"]}`, "I", "secure_serving.go:210");
   return serve(process, [[flags["secure-port"], respond, identity]]);
-};
-
-const PROGRAM = "sample-apiserver";
-
-export const SAMPLE_API_SERVER: ImageCatalogue = {
-  "e2e-test-images/sample-apiserver": () => ({
-    entrypoint: [`/${PROGRAM}`],
-    layer: mergeLayers(debianSystem("12"), folder({ [PROGRAM]: executable(sampleApiServer) })),
-  }),
 };

@@ -1,8 +1,8 @@
 /** Translates the statements about databases, users and privileges. */
 import { createHash } from "node:crypto";
+import type { SqlContext } from "./context.js";
 import { dropStatements, skipIgnoredOption } from "./definitions.js";
 import { fail } from "./errors.js";
-import type { SqlContext } from "./expressions.js";
 import { setCatalogEntrySql } from "./store.js";
 import { findTable, readTableName, type SqlPlan, type SqlTable } from "./tables.js";
 

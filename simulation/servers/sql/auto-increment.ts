@@ -1,5 +1,5 @@
 /** MySQL's AUTO_INCREMENT. The counters are in the table `sqlite_sequence`. */
-import type { SqlConnection } from "./connection.js";
+
 import { quoteName } from "./tokens.js";
 import type { SqlScalar } from "./types.js";
 
@@ -38,7 +38,7 @@ export class IdAllocator {
   private row = 0;
 
   constructor(
-    private readonly connection: SqlConnection,
+    private readonly connection: { query(sql: string, ...values: SqlScalar[]): SqlScalar[][] },
     private readonly target: AutoIncrementTarget,
   ) {
     // Also check the table's highest ID, because SQLite's counter does not advance when an UPDATE sets an ID.

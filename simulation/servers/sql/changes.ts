@@ -4,8 +4,9 @@
  * comma-separated SQL lists.
  */
 import { asText, castForAssignment, withColumnCheck } from "./coercion.js";
+import type { SqlContext, SqlValue } from "./context.js";
 import { fail, SqlError } from "./errors.js";
-import { parseExpression, type SqlContext, type SqlValue } from "./expressions.js";
+import { parseExpression } from "./expressions.js";
 import { constantChecks, readAlias, readColumns, readCondition, translateQuery, untypedValues } from "./queries.js";
 import {
   findColumn,

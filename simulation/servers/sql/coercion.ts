@@ -4,21 +4,26 @@
  * value does not fit its type, `convert_or_refuse` refuses such a value, and `refuse` always refuses. To refuse means
  * to fail with a "not simulated" error. A family is a group of related types, such as all numbers (see `familyOf`).
  */
+
+import type { SqlContext, SqlSource, SqlValue } from "./context.js";
+import { formatDecimal, parseDecimal } from "./decimal.js";
 import { fail, SqlError } from "./errors.js";
-import { constantValue, type SqlContext, type SqlValue } from "./expressions.js";
 import { leadingNumber } from "./runtime.js";
 import type { SqlColumn } from "./tables.js";
-import { isAtLeast, quoteText } from "./tokens.js";
+import { isAtLeast, quoteName, quoteText } from "./tokens.js";
 import {
   BIGINT,
   BOOLEAN,
   DECIMAL,
   FLOAT,
   familyOf,
+  INTEGER,
   isNumeric,
   isTemporal,
   isTextual,
   isUnsigned,
+  LARGE_UNSIGNED,
+  type SqlScalar,
   type SqlType,
   serializeType,
   TEXT,
@@ -422,4 +427,35 @@ function textSortCollation(context: SqlContext, type: SqlType): string {
   if (isPostgres) return " COLLATE en_us";
   if (type.isNational && product === "MySQL") return " COLLATE general_ci";
   return isAtLeast(version, product === "MySQL" ? "8" : "11.5") ? " COLLATE unicode_ci" : " COLLATE general_ci";
+}
+
+export function numberValue(text: string, isPostgres: boolean): SqlValue {
+  if (!isPostgres && /e/i.test(text)) return { sql: withConversion(quoteText(text), FLOAT), type: FLOAT };
+  const decimal = parseDecimal(text);
+  const fits = (bits: number): boolean => BigInt.asIntN(bits, decimal.digits) === decimal.digits;
+  if (/^-?\d+$/.test(text) && fits(64)) return { sql: text, type: fits(32) ? INTEGER : BIGINT, isRequired: true };
+  const isLargeUnsigned = !isPostgres && /^\d+$/.test(text) && decimal.digits < 2n ** 64n;
+  const type = isLargeUnsigned ? LARGE_UNSIGNED : { ...DECIMAL, scale: decimal.scale };
+  return { sql: quoteText(formatDecimal(decimal)), type };
+}
+
+export function constantValue(value: SqlScalar): SqlValue {
+  if (value === null) return { sql: "NULL", type: { ...UNKNOWN, name: "null" } };
+  if (typeof value === "string") return { sql: quoteText(value), type: TEXT };
+  return { ...numberValue(String(value), false), isRequired: false };
+}
+
+export function columnValue(source: SqlSource, column: SqlSource["columns"][number]): SqlValue {
+  const { name, type, isRequired, isConstant, mayBeIndexed } = column;
+  const sqlName = source.isDerived ? `column${source.columns.indexOf(column) + 1}` : name;
+  const value = {
+    sql: `${source.sql ?? quoteName(source.alias)}.${quoteName(sqlName)}`,
+    type,
+    name,
+    isRequired,
+    isConstant,
+    mayBeIndexed,
+  };
+  if (type.kind !== "decimal" || type.isExact) return value;
+  return { ...value, sql: asText(value), type: { ...type, isExact: true } };
 }

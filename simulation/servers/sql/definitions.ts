@@ -5,9 +5,10 @@
  */
 
 import { asCondition, castForAssignment, collationClause, withColumnCheck } from "./coercion.js";
+import type { SqlContext, SqlValue } from "./context.js";
 import { roundDecimal } from "./decimal.js";
 import { fail } from "./errors.js";
-import { parseExpression, precedenceOf, type SqlContext, type SqlValue } from "./expressions.js";
+import { parseExpression, precedenceOf } from "./expressions.js";
 import { setCatalogEntrySql } from "./store.js";
 import {
   findColumn,

@@ -8,7 +8,6 @@ import { listFiles } from "../../lib/io/write.js";
 import { Supervisor } from "../../supervision/supervisor.js";
 import { descriptorsWithoutLock } from "../database/lock.js";
 import { SqlInitialization } from "./initialization.js";
-import type { SqlServer } from "./server.js";
 import { readSeed, type SqlSeed, writeSeed } from "./store.js";
 
 export const readText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
@@ -146,7 +145,7 @@ export async function runOrSkipScript(
  * executes SQL from stdin.
  */
 export async function runInitScriptFiles(
-  server: SqlServer,
+  server: { readonly process: Process; readonly folder: string; initialization: SqlInitialization | undefined },
   clientArgs: readonly string[],
   env: ReadonlyMap<string, string>,
   log: (text: string) => Promise<void>,

@@ -2,11 +2,19 @@
  * Parses MySQL and PostgreSQL expressions by precedence climbing, and translates them straight to SQLite's SQL, without
  * a syntax tree. Also infers their types, which decide how values are compared and printed.
  */
-import { asCondition, asText, explicitCast, refuseIf, withConversion, withScale } from "./coercion.js";
-import { formatDecimal, parseDecimal } from "./decimal.js";
+import {
+  asCondition,
+  asText,
+  columnValue,
+  constantValue,
+  explicitCast,
+  numberValue,
+  refuseIf,
+  withScale,
+} from "./coercion.js";
+import { isSameName, type SqlContext, SqlScope, type SqlValue } from "./context.js";
 import { fail, failAt } from "./errors.js";
 import { numericOperand, translateCall } from "./functions.js";
-import type { SqlDependency } from "./grouping.js";
 import {
   coerceForComparison,
   compare,
@@ -20,140 +28,8 @@ import {
   translateLike,
 } from "./operators.js";
 import { selectedValues, translateQuery } from "./queries.js";
-import type { SqlCatalog } from "./store.js";
 import { quoteName, quoteText, type SqlTokens } from "./tokens.js";
-import {
-  BIGINT,
-  BOOLEAN,
-  DECIMAL,
-  FLOAT,
-  INTEGER,
-  isTemporal,
-  isTextual,
-  LARGE_UNSIGNED,
-  readType,
-  type SqlScalar,
-  type SqlType,
-  TEXT,
-  UNKNOWN,
-} from "./types.js";
-
-/** A translated expression: its SQL for SQLite, and the type that it has on the simulated server. */
-export interface SqlValue {
-  readonly sql: string;
-  readonly type: SqlType;
-  /** The name of the column, or the heading that PostgreSQL gives the value. */
-  readonly name?: string;
-  /** Whether the value cannot be NULL. `mysql` then does not reserve column width for "NULL". */
-  readonly isRequired?: boolean;
-  /**
-   * Set for a CASE expression. Rebuilds its SQL with `translate` applied to each branch. This is needed because MySQL
-   * converts the chosen branch directly to the required type, not by way of the CASE's own type.
-   */
-  readonly mapBranches?: (translate: (branch: SqlValue) => string) => string;
-  /** Whether a column of a subquery depends on no table. */
-  readonly isConstant?: boolean;
-  /** The value as a float, if MySQL computes that separately instead of converting the decimal. */
-  readonly floatSql?: string;
-  /** Whether the value is a column on which a real server may have an index. */
-  readonly mayBeIndexed?: boolean;
-  /** The pairs of translated expressions that are equal if this condition is true. */
-  readonly equalities?: readonly (readonly [string, string])[];
-  /** For a string literal, its text and its offset in the statement. */
-  readonly literal?: { readonly text: string; readonly at: number };
-}
-
-/** A table or subquery in FROM. */
-export interface SqlSource {
-  readonly alias: string;
-  /** The source's name in the translated SQL, if it differs from the alias. */
-  readonly sql?: string;
-  readonly columns: readonly (Omit<SqlValue, "sql"> & { readonly name: string })[];
-  /** Whether this is a subquery. Its columns are named column1, column2 and so on in SQLite. */
-  readonly isDerived?: boolean;
-  readonly primaryKey?: readonly string[];
-  /** The unique keys whose columns are all NOT NULL. */
-  readonly uniqueKeys?: readonly (readonly string[])[];
-  /** Whether only some of the columns are simulated, which is the case for system tables. */
-  readonly isPartial?: boolean;
-}
-
-/** The tables and aliases that one query can refer to, and the facts collected while it is translated. */
-export class SqlScope {
-  readonly sources: SqlSource[] = [];
-  aliases: readonly SqlValue[] = [];
-  /** The columns that were used outside of aggregate functions. */
-  readonly unaggregatedColumns: { readonly source: SqlSource; readonly value: SqlValue; readonly offset: number }[] =
-    [];
-  readonly dependencies: SqlDependency[] = [];
-  isDistinct = false;
-  hasAggregate = false;
-  /**
-   * Whether the select list has an aggregate whose rounding depends on the GROUP BY keys. If so, the list is translated
-   * again once they are known.
-   */
-  dependsOnGroupKeys = false;
-  /** The clause that is being read, as MySQL names it in errors. */
-  clause = "field list";
-
-  /** The keys of GROUP BY. */
-  groupKeys: readonly SqlValue[] = [];
-  /** In statements that write, MySQL turns warnings such as a division by zero into errors. */
-  isStrict: boolean;
-  /** The SQLite name of the table that an UPDATE or DELETE changes. */
-  targetTable: string | undefined;
-
-  constructor(readonly outer?: SqlScope) {
-    this.isStrict = outer?.isStrict ?? false;
-    this.targetTable = outer?.targetTable;
-  }
-}
-
-export interface SqlContext {
-  readonly tokens: SqlTokens;
-  readonly isPostgres: boolean;
-  readonly database: string | undefined;
-  readonly catalog: SqlCatalog;
-  scope: SqlScope;
-  /** A value that is fixed during a statement, such as `@@hostname` or `version()`. */
-  lookUpConstant(name: string): SqlScalar | undefined;
-  /** Throws if the user lacks the privilege. */
-  authorize(privilege: string, database: string, table?: string): void;
-}
-
-function numberValue(text: string, isPostgres: boolean): SqlValue {
-  if (!isPostgres && /e/i.test(text)) return { sql: withConversion(quoteText(text), FLOAT), type: FLOAT };
-  const decimal = parseDecimal(text);
-  const fits = (bits: number): boolean => BigInt.asIntN(bits, decimal.digits) === decimal.digits;
-  if (/^-?\d+$/.test(text) && fits(64)) return { sql: text, type: fits(32) ? INTEGER : BIGINT, isRequired: true };
-  const isLargeUnsigned = !isPostgres && /^\d+$/.test(text) && decimal.digits < 2n ** 64n;
-  const type = isLargeUnsigned ? LARGE_UNSIGNED : { ...DECIMAL, scale: decimal.scale };
-  return { sql: quoteText(formatDecimal(decimal)), type };
-}
-
-export function constantValue(value: SqlScalar): SqlValue {
-  if (value === null) return { sql: "NULL", type: { ...UNKNOWN, name: "null" } };
-  if (typeof value === "string") return { sql: quoteText(value), type: TEXT };
-  return { ...numberValue(String(value), false), isRequired: false };
-}
-
-export function columnValue(source: SqlSource, column: SqlSource["columns"][number]): SqlValue {
-  const { name, type, isRequired, isConstant, mayBeIndexed } = column;
-  const sqlName = source.isDerived ? `column${source.columns.indexOf(column) + 1}` : name;
-  const value = {
-    sql: `${source.sql ?? quoteName(source.alias)}.${quoteName(sqlName)}`,
-    type,
-    name,
-    isRequired,
-    isConstant,
-    mayBeIndexed,
-  };
-  if (type.kind !== "decimal" || type.isExact) return value;
-  return { ...value, sql: asText(value), type: { ...type, isExact: true } };
-}
-
-export const isSameName = ({ isPostgres }: SqlContext, a: string, b = ""): boolean =>
-  isPostgres ? a === b : a.toLowerCase() === b.toLowerCase();
+import { BOOLEAN, DECIMAL, isTemporal, isTextual, readType, TEXT, UNKNOWN } from "./types.js";
 
 /** Reads a column reference, and resolves it from the innermost query outward. */
 function readColumnReference(context: SqlContext): SqlValue {

@@ -10,6 +10,7 @@ import {
   collationClause,
   commonType,
   comparisonType,
+  constantValue,
   enumPosition,
   explicitCast,
   isColumn,
@@ -23,8 +24,9 @@ import {
   withoutHiddenDigits,
   withScale,
 } from "./coercion.js";
+import type { SqlContext, SqlValue } from "./context.js";
 import { fail } from "./errors.js";
-import { constantValue, parseExpression, type SqlContext, type SqlValue } from "./expressions.js";
+import { parseExpression } from "./expressions.js";
 import { needsTemporaryTable, storageOrder } from "./grouping.js";
 import { compare, isPlainText, translateArithmetic, translateCase } from "./operators.js";
 import { isAtLeast, quoteName } from "./tokens.js";

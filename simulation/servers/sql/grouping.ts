@@ -1,14 +1,8 @@
 /** Rejects queries in which SQLite would take a value from an arbitrary row of a group. */
-import { isConstant } from "./coercion.js";
+import { columnValue, isConstant } from "./coercion.js";
+import type { SqlContext, SqlScope, SqlSource, SqlValue } from "./context.js";
 import { fail, failAt } from "./errors.js";
-import { columnValue, type SqlContext, type SqlScope, type SqlSource, type SqlValue } from "./expressions.js";
 import { isAtLeast, quoteName } from "./tokens.js";
-
-/** Rows that agree in the `determinants` also agree in the `dependents`. Both are columns in translated SQL. */
-export interface SqlDependency {
-  readonly determinants: readonly string[];
-  readonly dependents: readonly string[];
-}
 
 /** Returns the translated SQL of a table's columns: those in `names`, or by default all of them. */
 const columnsOf = (source: SqlSource, names?: readonly string[]): string[] =>

@@ -5,7 +5,6 @@
  */
 import type { SqlReply } from "./channel.js";
 import { fail, SqlError } from "./errors.js";
-import type { SqlSession } from "./session.js";
 import { tokenize } from "./tokens.js";
 
 // The following patterns match the output of `outline`.
@@ -52,7 +51,7 @@ function outline(sql: string, isPostgres: boolean): string {
   return words.join(" ").replaceAll(" . ", ".").toLowerCase();
 }
 
-function qualifyTable({ database }: SqlSession, table: string): string {
+function qualifyTable({ database }: ScriptSession, table: string): string {
   const name = table.replace(/^public\./, "");
   return name.includes(".") || !database ? name : `${database.toLowerCase()}.${name}`;
 }
@@ -65,6 +64,13 @@ function mayUseDefaults(sql: string, isPostgres: boolean, columns: readonly stri
   const listed = INSERT_COLUMNS.exec(outline(sql, isPostgres))?.[1].split(" ");
   if (listed && columns.some((column) => !listed.includes(column))) return true;
   return [...tokenize(sql, isPostgres)].some(({ text }) => /^default$/i.test(text));
+}
+
+/** The session that runs an init script. */
+interface ScriptSession {
+  readonly server: { readonly dialect: { readonly isPostgres: boolean } };
+  readonly user: { readonly name: string };
+  database: string | undefined;
 }
 
 /** The part of a session's state that differs from a real server's. */
@@ -102,7 +108,7 @@ export class SqlInitialization {
   private readonly staleDefaults = new Map<string, string[]>();
   /** The databases and roles for which a change of the default `search_path` was skipped. */
   private readonly namesWithOtherSchema = new Set<string>();
-  private readonly divergences = new WeakMap<SqlSession, SessionDivergence>();
+  private readonly divergences = new WeakMap<ScriptSession, SessionDivergence>();
 
   /**
    * Whether a statement that failed with this error is skipped. At first, only unsimulated statements are. After one
@@ -113,7 +119,7 @@ export class SqlInitialization {
   }
 
   /** Runs a statement with `run`, or skips it. */
-  async execute(session: SqlSession, sql: string, run: () => Promise<SqlReply>): Promise<SqlReply> {
+  async execute(session: ScriptSession, sql: string, run: () => Promise<SqlReply>): Promise<SqlReply> {
     const { isPostgres } = session.server.dialect;
     const statementOutline = outline(sql, isPostgres);
     const divergence = this.divergenceOf(session);
@@ -133,7 +139,7 @@ export class SqlInitialization {
     }
   }
 
-  private divergenceOf(session: SqlSession): SessionDivergence {
+  private divergenceOf(session: ScriptSession): SessionDivergence {
     const names = [session.user.name, session.database ?? ""];
     const isInOtherSchema = names.some((name) => this.namesWithOtherSchema.has(name.toLowerCase()));
     const divergence = this.divergences.get(session) ?? { isInOtherSchema, openConditions: 0, staleValues: new Set() };
@@ -142,7 +148,7 @@ export class SqlInitialization {
   }
 
   /** Throws if an earlier skip would make the statement write to the wrong table, or write a wrong value. */
-  private assertUnaffected(session: SqlSession, statementOutline: string, sql: string): void {
+  private assertUnaffected(session: ScriptSession, statementOutline: string, sql: string): void {
     const { isInOtherSchema, openConditions, staleValues } = this.divergenceOf(session);
     if (openConditions > 0) fail("other", "it depends on a skipped \\if");
     const usedValues = statementOutline.replace(ASSIGNS_VARIABLE, "").match(USES_SESSION_VALUE);
@@ -159,7 +165,7 @@ export class SqlInitialization {
       fail("other", `a default of ${table} was skipped`);
   }
 
-  private recordSkip(session: SqlSession, statementOutline: string): void {
+  private recordSkip(session: ScriptSession, statementOutline: string): void {
     this.hasSkipped = true;
     const divergence = this.divergenceOf(session);
     if (statementOutline.startsWith("\\ if ")) divergence.openConditions++;

@@ -19,8 +19,8 @@ import {
   withoutHiddenDigits,
   withScale,
 } from "./coercion.js";
+import type { SqlContext, SqlValue } from "./context.js";
 import { fail } from "./errors.js";
-import type { SqlContext, SqlValue } from "./expressions.js";
 import type { SqlArithmetic } from "./runtime.js";
 import { quoteText } from "./tokens.js";
 import {

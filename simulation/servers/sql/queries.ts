@@ -7,6 +7,7 @@ import {
   asStoredText,
   cast,
   collationClause,
+  columnValue,
   commonType,
   enumPosition,
   isConstant,
@@ -15,28 +16,14 @@ import {
   withDecimalPadding,
   withoutHiddenDigits,
 } from "./coercion.js";
+import type { SqlQuery } from "./context.js";
+import { isSameName, type SqlContext, SqlScope, type SqlSource, type SqlValue } from "./context.js";
 import { fail } from "./errors.js";
-import {
-  columnValue,
-  isSameName,
-  parseExpression,
-  precedenceOf,
-  RESERVED,
-  type SqlContext,
-  SqlScope,
-  type SqlSource,
-  type SqlValue,
-} from "./expressions.js";
+import { parseExpression, precedenceOf, RESERVED } from "./expressions.js";
 import { addDependencies, checkDistinctOrder, checkGrouping, needsTemporaryTable } from "./grouping.js";
 import { findTable, readTableName, sqliteName, tableAsSource } from "./tables.js";
 import { quoteName, quoteText } from "./tokens.js";
 import { type SqlType, TEXT } from "./types.js";
-
-/** A translated query. In its SQL, the result columns are named column1, column2 and so on. */
-export interface SqlQuery {
-  readonly sql: string;
-  readonly columns: readonly (SqlValue & { readonly name: string })[];
-}
 
 /** Commonly queried system tables: the prefix of their catalog entries, and the field behind each column. */
 const SYSTEM_TABLES: Readonly<Record<string, readonly [string, Readonly<Record<string, string>>]>> = {

@@ -7,38 +7,38 @@ import { hashPassword, type SqlUser } from "./accounts.js";
 import type { SqlLogin } from "./channel.js";
 import { INIT_SCRIPT, listInitScripts, readText } from "./entrypoint.js";
 import { SqlError } from "./errors.js";
-import type { SqlServer } from "./server.js";
+import type { SqlSessionHost } from "./session.js";
 
 type LoginPart = LoginRefusal["about"];
 
 const MAX_FILES = 9;
 
 /** Lists the variables from which the entry point takes a part of this login. */
-function variablesFor({ dialect }: SqlServer, about: LoginPart, { user }: SqlLogin): string[] {
+function variablesFor({ dialect }: SqlSessionHost, about: LoginPart, { user }: SqlLogin): string[] {
   if (dialect.isPostgres) return [`POSTGRES_${about === "database" ? "DB" : about.toUpperCase()}`];
   const name = about === "password" && user === "root" ? "ROOT_PASSWORD" : about.toUpperCase();
   return dialect.product === "MariaDB" ? [`MARIADB_${name}`, `MYSQL_${name}`] : [`MYSQL_${name}`];
 }
 
-function readVariable({ process }: SqlServer, name: string): string | undefined {
+function readVariable({ process }: SqlSessionHost, name: string): string | undefined {
   const value = process.env.get(name);
   return value && name.endsWith("_FILE") ? tryCall(() => readText(process, value).replace(/\n+$/, "")) : value;
 }
 
-const accountsOf = ({ store }: SqlServer, name: string): SqlUser[] =>
+const accountsOf = ({ store }: SqlSessionHost, name: string): SqlUser[] =>
   store
     .catalog()
     .list<SqlUser>(`user:${name}@`)
     .filter((account) => account.name === name);
 
-function isInEffect(server: SqlServer, about: LoginPart, { user }: SqlLogin, value = ""): boolean {
+function isInEffect(server: SqlSessionHost, about: LoginPart, { user }: SqlLogin, value = ""): boolean {
   if (about === "database") return server.store.catalog().get(`database:${value}`) !== undefined;
   if (about === "user") return accountsOf(server, value).length > 0;
   return accountsOf(server, user).some(({ password }) => password === hashPassword(value));
 }
 
 /** Servers give the same error for a missing account, a wrong password and, in MySQL, a host that may not connect. */
-function findRefusedPart(server: SqlServer, login: SqlLogin, { kind, values }: SqlError): LoginPart | undefined {
+function findRefusedPart(server: SqlSessionHost, login: SqlLogin, { kind, values }: SqlError): LoginPart | undefined {
   if (kind === "noDatabase" || kind === "databaseDenied")
     return isInEffect(server, "database", login, login.database) ? undefined : "database";
   if (String(values[0]).startsWith("fe_sendauth")) return "password";
@@ -47,7 +47,7 @@ function findRefusedPart(server: SqlServer, login: SqlLogin, { kind, values }: S
   return isInEffect(server, "password", login, login.password) ? undefined : "password";
 }
 
-function describeInitScripts({ process }: SqlServer): Pick<LoginRefusal, "ignoredFiles" | "unrunScripts"> {
+function describeInitScripts({ process }: SqlSessionHost): Pick<LoginRefusal, "ignoredFiles" | "unrunScripts"> {
   const paths = tryCall(() => listInitScripts(process)) ?? [];
   const hasRun = process.trace?.supervisor.options.knowledge.servers.hasRunInitScripts ?? true;
   return {
@@ -56,7 +56,7 @@ function describeInitScripts({ process }: SqlServer): Pick<LoginRefusal, "ignore
   };
 }
 
-export function explainRefusedLogin(server: SqlServer, login: SqlLogin, error: unknown): LoginRefusal | undefined {
+export function explainRefusedLogin(server: SqlSessionHost, login: SqlLogin, error: unknown): LoginRefusal | undefined {
   const about = error instanceof SqlError && findRefusedPart(server, login, error);
   if (!about) return undefined;
   const { env, files } = server.process;

@@ -8,18 +8,22 @@ import type { Process } from "../../kernel/program.js";
 import { runInTurn } from "../../kernel/turns.js";
 import { Allocation } from "../../lib/process/memory.js";
 import { isGranted, type SqlUser, translateDatabase, translateGrant, translateUser } from "./accounts.js";
+import type { SqlBinlog } from "./binlog.js";
 import { explainViolation, translateDelete, translateInsert, translateUpdate } from "./changes.js";
 import { answerConstantSelect, type SqlReply } from "./channel.js";
 import { MAX_RESULT_SIZE, type SqlEvent } from "./connection.js";
+import { type SqlContext, SqlScope } from "./context.js";
 import { alterTable, createIndex, createTable, dropTable, truncateTable } from "./definitions.js";
 import { fail, SqlError } from "./errors.js";
 import { type BinlogEvent, type DefinitionEvent, MAX_ROW_BYTES, RowRecorder, toLogText } from "./events.js";
-import { type SqlContext, SqlScope } from "./expressions.js";
+import type { SqlInitialization } from "./initialization.js";
 import { constantChecks, translateQuery } from "./queries.js";
-import type { SqlServer } from "./server.js";
+import type { SqlStore } from "./store.js";
 import { type SqlPlan, tableKey } from "./tables.js";
+import type { SqlDialect } from "./tokens.js";
 import { isAtLeast, SqlTokens } from "./tokens.js";
 import { isNumeric, type SqlScalar } from "./types.js";
+import type { UnsimulatedSettings } from "./unsimulated-settings.js";
 import { formatValue } from "./values.js";
 
 const STEPS_PER_STATEMENT = 50_000;
@@ -87,6 +91,21 @@ function buildReply(
   };
 }
 
+/** What a session needs of its server. */
+export interface SqlSessionHost {
+  readonly process: Process;
+  readonly dialect: SqlDialect;
+  readonly folder: string;
+  readonly store: SqlStore;
+  readonly binlog: SqlBinlog;
+  readonly variables: Map<string, SqlScalar>;
+  readonly computedVariables: ReadonlyMap<string, () => SqlScalar>;
+  readonly unsimulated: UnsimulatedSettings;
+  readonly initialization: SqlInitialization | undefined;
+  readonly flavor: { execute(session: SqlSession, tokens: SqlTokens): Promise<SqlReply | undefined> };
+  lookUp(name: string): SqlScalar | undefined;
+}
+
 export class SqlSession {
   /**
    * The session's user variables (`@name`), system variables (`@@name`), and the results of functions such as
@@ -107,7 +126,7 @@ export class SqlSession {
   private readonly memory: Allocation;
 
   constructor(
-    readonly server: SqlServer,
+    readonly server: SqlSessionHost,
     readonly process: Process,
     readonly user: SqlUser,
     /** The client's address. */

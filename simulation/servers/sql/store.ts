@@ -8,6 +8,7 @@ import type { Process } from "../../kernel/program.js";
 import { replaceFile } from "../../lib/io/write.js";
 import { readRequiredFiles, requireFiles } from "../database/required-files.js";
 import { SqlConnection, type SqlEvent } from "./connection.js";
+import type { SqlCatalog } from "./context.js";
 import { fail } from "./errors.js";
 import { openSqlite, type SqliteFile } from "./sqlite.js";
 import type { SqlTableName } from "./tables.js";
@@ -47,13 +48,6 @@ export interface SqlSeed {
   readonly skippedScripts?: readonly string[];
   /** The tables and scripts that were not loaded completely during initialization. */
   readonly incompleteData?: readonly string[];
-}
-
-/** Looks up entries with keys such as `table:shop.orders`. */
-export interface SqlCatalog {
-  get<T>(key: string): T | undefined;
-  /** The entries whose keys start with a prefix, in the order of their keys. */
-  list<T>(prefix: string): T[];
 }
 
 export function readSeed({ files }: Pick<Process, "files">, folder: string): SqlSeed | undefined {

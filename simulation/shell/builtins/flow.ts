@@ -9,11 +9,10 @@ import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
 import { openInput, readAll } from "../../lib/io/streams.js";
 import { decode } from "../../lib/text/encoding.js";
 import { ShellError, ShellExit, ShellSyntaxError } from "../errors.js";
-import type { Shell } from "../shell.js";
+import type { Shell, ShellBuiltin } from "../shell.js";
 import { runScriptText } from "../source.js";
 import { runCoroutine, wait } from "../steps.js";
 import type { TrapEvent } from "../traps.js";
-import type { ShellBuiltin } from "./index.js";
 
 function parseExitStatus(shell: Shell, word: string | undefined): number {
   if (word === undefined) return shell.status;

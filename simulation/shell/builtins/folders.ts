@@ -1,8 +1,7 @@
 import { SystemError } from "../../errors.js";
 import { tryCall } from "../../lib/command-line/complain.js";
 import { ShellError } from "../errors.js";
-import type { Shell } from "../shell.js";
-import type { ShellBuiltin } from "./index.js";
+import type { Shell, ShellBuiltin } from "../shell.js";
 
 /** Removes `.` and `..` without resolving symlinks. */
 function normalizePath(path: string): string {

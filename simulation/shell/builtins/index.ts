@@ -2,7 +2,7 @@
 import { formatColumns } from "../../lib/text/columns.js";
 import { decode } from "../../lib/text/encoding.js";
 import { unsimulatedError } from "../errors.js";
-import type { Shell } from "../shell.js";
+import type { ShellBuiltin } from "../shell.js";
 import type { Dialect } from "../syntax/dialect.js";
 import { variableHasValue } from "../tests.js";
 import { complete } from "./complete.js";
@@ -20,11 +20,6 @@ import { shopt } from "./shopt.js";
 import { dirs, popd, pushd } from "./stack.js";
 import { test } from "./test.js";
 import { declare, exportBuiltin, letBuiltin, readonly, setElement, unset } from "./variables.js";
-
-/**
- * `args[0]` is the command's name. Returns the exit status. A ShellError ends the script, and a SystemError is printed.
- */
-export type ShellBuiltin = (shell: Shell, args: readonly string[]) => number | Promise<number>;
 
 const echo: ShellBuiltin = async ({ process, dialect }, args) => {
   await process.stdout.write(formatEcho(args, dialect));

@@ -3,14 +3,13 @@
  * the values for dash, ash and bash, in that order.
  */
 
-import { sendSignal, splitSignal } from "../../commands/system/kill.js";
 import { describeSignal, parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
+import { sendSignal, splitSignal } from "../../lib/process/signals.js";
 import { ShellError } from "../errors.js";
-import { waitInForeground } from "../interactive/foreground.js";
-import { describeJobState, formatJobLine, type ShellJob } from "../jobs.js";
-import type { Shell } from "../shell.js";
+import { formatJobLine, waitInForeground } from "../interactive/foreground.js";
+import { describeJobState, type ShellJob } from "../jobs.js";
+import type { Shell, ShellBuiltin } from "../shell.js";
 import { forDialect } from "../syntax/dialect.js";
-import type { ShellBuiltin } from "./index.js";
 
 const lastProcessOf = ({ children }: ShellJob): ShellJob["children"][number] => children[children.length - 1];
 

@@ -3,8 +3,9 @@ import { NEWLINE } from "../../lib/io/streams.js";
 import { Allocation, ENTRY_OVERHEAD } from "../../lib/process/memory.js";
 import { decode } from "../../lib/text/encoding.js";
 import { ShellError } from "../errors.js";
+import type { ShellBuiltin } from "../shell.js";
+import { runPreservingStatus } from "../source.js";
 import { quoteForTrace } from "../trace.js";
-import type { ShellBuiltin } from "./index.js";
 import { parseBuiltinOptions, readUpTo } from "./read.js";
 
 /** The default number of lines between calls of the `-C` callback. */
@@ -51,7 +52,7 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
 
     const line = hasInputEnded ? text : text + lineEnding;
     if (callback !== undefined && (index + 1) % quantum === 0)
-      await shell.runPreservingStatus(`${callback} ${firstIndex + index} ${quoteForTrace(line, "bash")}`);
+      await runPreservingStatus(shell, `${callback} ${firstIndex + index} ${quoteForTrace(line, "bash")}`);
     memory.grow(ENTRY_OVERHEAD + line.length);
     lines.set(String(firstIndex + index), line);
     if (hasInputEnded) break;

@@ -5,8 +5,8 @@ import { resolveExecutablePath } from "../../kernel/find.js";
 import { tryCall } from "../../lib/command-line/complain.js";
 import { ExecRequest, ShellError } from "../errors.js";
 import { findProgram } from "../programs.js";
-import type { Shell } from "../shell.js";
-import { findBuiltin, type ShellBuiltin } from "./index.js";
+import type { Shell, ShellBuiltin } from "../shell.js";
+import { findBuiltin } from "./index.js";
 
 const RESERVED = /^(?:if|then|else|elif|fi|do|done|case|esac|while|until|for|\{|\}|!|in|\[\[|function|time)$/;
 

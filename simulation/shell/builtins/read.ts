@@ -9,10 +9,10 @@ import { beforeRead, NEWLINE } from "../../lib/io/streams.js";
 import { Allocation } from "../../lib/process/memory.js";
 import { decode } from "../../lib/text/encoding.js";
 import { ShellError } from "../errors.js";
-import type { Shell } from "../shell.js";
+import type { Shell, ShellBuiltin } from "../shell.js";
+import { forkSubshell } from "../subshell.js";
 import { endsInEscape } from "../syntax/tokens.js";
 import { isVariableName } from "../variables.js";
-import type { ShellBuiltin } from "./index.js";
 import { setElement } from "./variables.js";
 
 /** The longest line that is accepted. */
@@ -174,7 +174,7 @@ function parseReadOptions(shell: Shell, args: readonly string[]): CommandOptions
 /** Starts a child process that exits after the given time. */
 function startTimer(shell: Shell, seconds: number): Child {
   const untilAgeMs = shell.process.dateNow() - shell.startedAt + seconds * 1000;
-  return shell.startOnce(() => shell.fork({ kind: "timer", untilAgeMs }));
+  return shell.startOnce(() => forkSubshell(shell, { kind: "timer", untilAgeMs }));
 }
 
 /**

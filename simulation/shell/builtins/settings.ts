@@ -1,22 +1,10 @@
 /** Builtins for the shell's settings and arguments: `set`, `shift`, `getopts`, `umask` and `ulimit`. */
 import { notSimulatedMessage, unsimulatedOrUnknown, warnOfIgnored } from "../../kernel/unsimulated.js";
 import { ShellError } from "../errors.js";
-import type { Shell, ShellOption } from "../shell.js";
-import type { ShellBuiltin } from "./index.js";
+import type { ShellOption } from "../options.js";
+import { OPTIONS_BY_LETTER } from "../options.js";
+import type { Shell, ShellBuiltin } from "../shell.js";
 
-export const OPTIONS_BY_LETTER: Readonly<Record<string, ShellOption>> = {
-  a: "allexport",
-  b: "notify",
-  C: "noclobber",
-  e: "errexit",
-  f: "noglob",
-  I: "ignoreeof",
-  m: "monitor",
-  n: "noexec",
-  u: "nounset",
-  v: "verbose",
-  x: "xtrace",
-};
 const OPTION_NAMES: readonly ShellOption[] = [
   ...Object.values(OPTIONS_BY_LETTER),
   "pipefail",

@@ -1,9 +1,8 @@
 /** Bash's directory stack. */
 import { isWithin } from "../../../api/machinery/paths.js";
 import { ShellError } from "../errors.js";
-import type { Shell } from "../shell.js";
+import type { Shell, ShellBuiltin } from "../shell.js";
 import { cd, logicalWorkingDir } from "./folders.js";
-import type { ShellBuiltin } from "./index.js";
 
 async function enter(shell: Shell, path: string): Promise<void> {
   await cd(shell, ["cd", "--", path]);

@@ -1,7 +1,8 @@
 /** Programs in the foreground of a terminal: ^C ends them, and ^Z stops them. */
 import type { Descriptor } from "../../kernel/descriptor.js";
 import type { Child } from "../../kernel/program.js";
-import { describeJobState, formatJobLine } from "../jobs.js";
+import type { ShellJob } from "../jobs.js";
+import { describeJobState } from "../jobs.js";
 import type { Shell } from "../shell.js";
 import { TerminalGate } from "./gate.js";
 
@@ -62,4 +63,17 @@ export async function waitInForeground(
     for (const { pid } of children) terminal.groups.delete(pid);
     terminal.stop = previousStopHandler;
   }
+}
+
+/** Formats a line of `jobs`. Dash and busybox include the command only in interactive shells. */
+export function formatJobLine(
+  { isBash, isDash, isInteractive }: Shell,
+  { number, text, status }: ShellJob,
+  state: string,
+  mark: string,
+): string {
+  if (isBash)
+    return `[${number}]${mark}  ${state.padEnd(23)} ${text}${status === undefined && state === "Running" ? " &" : ""}\n`;
+  const head = isDash ? `[${number}] ${mark} ${state}` : `[${number}]${mark}  ${state}`;
+  return `${head.padEnd(33)}${isInteractive ? text : ""}\n`;
 }

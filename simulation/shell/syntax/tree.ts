@@ -131,3 +131,11 @@ export interface AndOrList {
 }
 
 export type CommandList = readonly AndOrList[];
+
+/** What a subshell runs. That is data and not a function, so that a fork of the cluster can continue the subshell. */
+export type SubshellBody =
+  | { readonly kind: "list"; readonly list: CommandList }
+  | { readonly kind: "chain"; readonly chain: AndOrList }
+  | { readonly kind: "command"; readonly command: ShellCommand }
+  /** Exits when the shell has this age, which stays the same in a copy. */
+  | { readonly kind: "timer"; readonly untilAgeMs: number };

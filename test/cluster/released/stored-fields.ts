@@ -22,7 +22,7 @@ import type { NginxDirective } from "../../../simulation/servers/nginx/config.js
 import type { KeptMaster } from "../../../simulation/servers/nginx/master.js";
 import type { LoadedRedisConfig } from "../../../simulation/servers/redis/config.js";
 import type { SavedShell } from "../../../simulation/shell/continuation.js";
-import type { ShellOption } from "../../../simulation/shell/shell.js";
+import type { ShellOption } from "../../../simulation/shell/options.js";
 import type {
   AndOrList,
   Assignment,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { replace } from "../../../simulation/commands/text/sed/replace.js";
 import { Regex } from "../../../simulation/lib/regex/index.js";
+import { replace } from "../../../simulation/lib/regex/replace.js";
 
 describe("sed: substitution", () => {
   it.each([

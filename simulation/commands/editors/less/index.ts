@@ -3,10 +3,9 @@ import type { Process, Program } from "../../../kernel/program.js";
 import { tryOrReport } from "../../../lib/command-line/complain.js";
 import { CommandError, readOptions } from "../../../lib/command-line/options.js";
 import { lineBatches, MAX_VALUE_LENGTH } from "../../../lib/io/bytes.js";
-import { openInput } from "../../../lib/io/streams.js";
+import { openInput, printFiles } from "../../../lib/io/streams.js";
 import { STRING_OVERHEAD } from "../../../lib/process/memory.js";
 import { findTerminal, runFullScreen } from "../../../lib/terminal/full-screen.js";
-import { printFiles } from "../../text/cat.js";
 import { fromRegexText } from "../find.js";
 import { LessPager } from "./pager.js";
 

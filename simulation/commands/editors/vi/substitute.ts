@@ -1,7 +1,7 @@
 /** vi's substitute command, `:s`. */
 
 import type { Regex } from "../../../lib/regex/index.js";
-import { parseReplacementParts, replace } from "../../text/sed/replace.js";
+import { parseReplacementParts, replace } from "../../../lib/regex/replace.js";
 import { fromRegexText, toRegexText } from "../find.js";
 import { viRegex } from "./search.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";

@@ -3,6 +3,7 @@ import { SystemError } from "../../../errors.js";
 import type { Process, Program, ProgramOutput } from "../../../kernel/program.js";
 import { TlsError } from "../../../kernel/secure.js";
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
+import { parseDuration } from "../../../lib/command-line/numbers.js";
 import type { CommandOptions } from "../../../lib/command-line/options.js";
 import { openOutputFile } from "../../../lib/io/streams.js";
 import {
@@ -19,7 +20,6 @@ import {
   sendRequest,
 } from "../../../lib/net/http-client.js";
 import { baseName } from "../../files/copying.js";
-import { parseDuration } from "../../system/sleep.js";
 import { buildRequest, CurlError, readCurlOptions } from "./options.js";
 import { findUnknownVariables, formatWriteOut, type Transfer } from "./write-out.js";
 

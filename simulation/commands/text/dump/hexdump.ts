@@ -2,8 +2,8 @@ import type { Program } from "../../../kernel/program.js";
 import { commandName } from "../../../lib/command-line/complain.js";
 import { parseCount } from "../../../lib/command-line/numbers.js";
 import { readOptions } from "../../../lib/command-line/options.js";
+import { decodeSedEscapes } from "../../../lib/regex/replace.js";
 import { formatNumber } from "../../../lib/text/format.js";
-import { decodeSedEscapes } from "../sed/replace.js";
 import { dump } from "./lines.js";
 import { CHARACTER_UNIT, type DumpUnit, formatUnits, integerUnit, toPrintable } from "./units.js";
 

@@ -3,8 +3,8 @@ import type { Process } from "../../../kernel/program.js";
 import { CommandError } from "../../../lib/command-line/options.js";
 import { fromBinaryString } from "../../../lib/io/bytes.js";
 import { compiledSize, Regex, type RegexSyntax } from "../../../lib/regex/index.js";
+import { decodeSedEscapes, parseReplacementParts } from "../../../lib/regex/replace.js";
 import { TextScanner } from "../scanner.js";
-import { decodeSedEscapes, parseReplacementParts } from "./replace.js";
 import type { Action, Jump, SedAddress, SedCommand } from "./script.js";
 
 /** Matches the rest of a bracket expression after `[`, including a leading `]` and classes such as `[:alpha:]`. */

@@ -8,10 +8,11 @@ import { eachLine, MAX_VALUE_LENGTH, toBinaryString } from "../../../lib/io/byte
 import { openInput } from "../../../lib/io/streams.js";
 import { STRING_OVERHEAD, textSize, VariableMemory } from "../../../lib/process/memory.js";
 import type { Regex } from "../../../lib/regex/index.js";
+import type { Substitution } from "../../../lib/regex/replace.js";
+import { replaceInSteps } from "../../../lib/regex/replace.js";
 import type { LineSource } from "./lines.js";
 import { formatUnambiguous, type SedFiles, type SedOutput } from "./output.js";
-import { replaceInSteps } from "./replace.js";
-import type { Action, FileAction, SedAddress, SedCommand, Substitution, TextAction } from "./script.js";
+import type { Action, FileAction, SedAddress, SedCommand, TextAction } from "./script.js";
 
 function joinLines(left: string, right: string): string {
   if (left.length + right.length > MAX_VALUE_LENGTH) throw new OutOfMemory();

@@ -1,5 +1,7 @@
 /** The syntax tree of a sed script. Its strings are binary strings (see simulation/lib/io/bytes.ts). */
+
 import type { Regex } from "../../../lib/regex/index.js";
+import { type Substitution } from "../../../lib/regex/replace.js";
 
 export type SedAddress =
   | { readonly kind: "line"; readonly line: number }
@@ -15,22 +17,6 @@ export type SedAddress =
   | { readonly kind: "more"; readonly lines: number }
   /** Ends a range at a multiple of N, written `,~N`. */
   | { readonly kind: "multiple"; readonly divisor: number };
-
-/** The letter of a case conversion in a replacement, such as `\U`. */
-export type CaseChange = "U" | "L" | "u" | "l" | "E";
-export type ReplacementPart = string | { readonly group: number } | { readonly change: CaseChange };
-
-export interface Substitution {
-  readonly regex: Regex | undefined;
-  readonly parts: readonly ReplacementPart[];
-  readonly isGlobal: boolean;
-  /** The number of the first match to replace. */
-  readonly nth: number;
-  /** The `p` flag: print the line if a replacement was made. */
-  readonly prints: boolean;
-  /** The file of the `w` flag, to which changed lines are written. */
-  readonly file?: string;
-}
 
 /** A command that can jump. `targetIndex` is the index of the target command. */
 export interface Jump {

@@ -6,7 +6,7 @@ import { parseCount } from "../../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions, UsageError } from "../../../lib/command-line/options.js";
 import { fromBinaryString, requireInput, toBinaryString } from "../../../lib/io/bytes.js";
 import { openInput } from "../../../lib/io/streams.js";
-import { decodeSedEscapes } from "../sed/replace.js";
+import { decodeSedEscapes } from "../../../lib/regex/replace.js";
 import { MAX_COMMAND_LENGTH, splitAtDelimiter, splitWords, type XargsWord } from "./split.js";
 
 const EXIT_CODES = { commandFailed: 123, commandAborted: 124, commandKilled: 125, cannotRun: 126, notFound: 127 };

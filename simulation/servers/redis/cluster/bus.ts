@@ -2,17 +2,21 @@
  * The Redis Cluster bus. It connects the nodes, saves the cluster state to `nodes.conf`, and points replicas at their
  * masters.
  */
+
 import { SystemError } from "../../../errors.js";
 import { replaceFile } from "../../../lib/io/write.js";
 import { acceptConnections } from "../../../lib/net/listener.js";
 import { DecisionTimer } from "../../database/decision-timer.js";
 import { type PeerHandler, PeerLinks } from "../../database/peers.js";
-import type { RedisServer } from "../server.js";
+import type { RedisInstance } from "../instance.js";
+import type { ReplicationLink } from "../master-link.js";
 import { newId } from "../stream.js";
 import type { ClusterMessage, RedisNodeInfo } from "./messages.js";
 import { formatNodesFile, readNodesFile } from "./nodes-file.js";
 import { SLOT_COUNT } from "./slots.js";
 import { ClusterView } from "./view.js";
+
+type ClusterHost = RedisInstance & { readonly masterLink: ReplicationLink };
 
 const BUS_PORT_OFFSET = 10_000;
 
@@ -47,7 +51,7 @@ export class ClusterBus implements PeerHandler {
   private lastSaved = "";
   private readonly decisionTimer: DecisionTimer;
 
-  constructor(private readonly server: RedisServer) {
+  constructor(private readonly server: ClusterHost) {
     const { config, process, log } = server;
     const announceSetting = (name: string): string => config.get(`cluster-announce-${name}`);
     const announcedAddress = {
@@ -216,9 +220,9 @@ export class ClusterBus implements PeerHandler {
 
   /** Points replication at a new master, or promotes this server if `master` is undefined. */
   private replicateFrom(master: RedisNodeInfo | undefined): void {
-    const { masterLink, replicationStream } = this.server;
-    if (master?.host === masterLink.master?.host && master?.port === masterLink.master?.port) return;
-    const becomesReplica = master && !masterLink.master;
+    const { master: current, masterLink, replicationStream } = this.server;
+    if (master?.host === current?.host && master?.port === current?.port) return;
+    const becomesReplica = master && !current;
     if (becomesReplica) replicationStream.hasBacklog = true;
     masterLink.setMaster(master && { host: master.host, port: master.port });
     if (!master) replicationStream.rotateId();

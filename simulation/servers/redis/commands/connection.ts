@@ -1,6 +1,15 @@
-import { arityError, type CommandGroup, type RedisCall, syntaxError } from "../command.js";
+import type { CommandGroup, RedisCall } from "../command.js";
 import { MAX_INT32, parseInteger, parseIntegerBetween } from "../numbers.js";
-import { mapReply, OK, RedisError, type RedisReply, StatusReply, verbatimReply } from "../protocol.js";
+import {
+  arityError,
+  mapReply,
+  OK,
+  RedisError,
+  type RedisReply,
+  StatusReply,
+  syntaxError,
+  verbatimReply,
+} from "../protocol.js";
 import type { RedisSession } from "../session.js";
 import { unknownError } from "../unsimulated.js";
 import { acceptsLogin } from "../users.js";
@@ -111,7 +120,7 @@ function hello(call: RedisCall, version = String(call.session.protocol), ...args
     proto: protocol,
     id: session.id,
     mode: server.cluster ? "cluster" : "standalone",
-    role: server.masterLink.master ? "replica" : "master",
+    role: server.master ? "replica" : "master",
     modules: [],
   });
 }

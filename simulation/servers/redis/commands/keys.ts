@@ -4,13 +4,12 @@ import {
   parseScanOptions,
   type RedisCall,
   type RedisHandler,
-  syntaxError,
   toExpiryTime,
 } from "../command.js";
 import { typeOf } from "../keyspace.js";
 import { parseInt64 } from "../numbers.js";
 import { compileKeyPattern } from "../pattern.js";
-import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
+import { OK, RedisError, type RedisReply, StatusReply, syntaxError } from "../protocol.js";
 
 const SECONDS = 1000;
 const MILLISECONDS = 1;

@@ -1,14 +1,7 @@
-import {
-  arityError,
-  type CommandGroup,
-  parseIndexRange,
-  type RedisCall,
-  type RedisHandler,
-  syntaxError,
-} from "../command.js";
+import { type CommandGroup, parseIndexRange, type RedisCall, type RedisHandler } from "../command.js";
 import { estimateBytes, type RedisKeyspace } from "../keyspace.js";
 import { MAX_INT64, parseCount, parseDouble, parseInteger, parseSignedCount } from "../numbers.js";
-import { NULL_ARRAY, OK, RedisError, type RedisReply } from "../protocol.js";
+import { arityError, NULL_ARRAY, OK, RedisError, type RedisReply, syntaxError } from "../protocol.js";
 
 type ListEnd = "LEFT" | "RIGHT";
 

@@ -20,13 +20,13 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
   if (server.cluster) throw new RedisError("ERR REPLICAOF not allowed in cluster mode.");
   const requesterNote = `(user request from '${describeClient(session, call)}')`;
   if (host.toUpperCase() === "NO" && port.toUpperCase() === "ONE") {
-    if (masterLink.master) promoteToMaster(server, requesterNote);
+    if (server.master) promoteToMaster(server, requesterNote);
     return OK;
   }
 
   const portNumber = parseInteger(port, "ERR Invalid master port");
   if (portNumber < 0 || portNumber > 65_535) throw new RedisError("ERR Invalid master port");
-  if (masterLink.master?.host === host && masterLink.master.port === portNumber) {
+  if (server.master?.host === host && server.master.port === portNumber) {
     log(
       "*",
       "REPLICAOF would result into synchronization with the master we are already connected with. No operation performed.",
@@ -34,7 +34,7 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
     return new StatusReply("OK Already connected to specified master");
   }
 
-  if (!masterLink.master) {
+  if (!server.master) {
     replicationStream.hasBacklog = true;
     const reason = "I may be able to synchronize with the new master with just a partial transfer.";
     log("*", `Before turning into a replica, using my own master parameters to synthesize a cached master: ${reason}`);
@@ -64,7 +64,7 @@ function replconf({ server, session }: RedisCall, ...args: string[]): RedisReply
 export const REPLICATION: CommandGroup = {
   reads: {
     "PSYNC replicationid offset": ({ server, session }, id, offset) => {
-      if (server.masterLink.master && server.masterLink.state !== "connected")
+      if (server.master && server.masterLink.state !== "connected")
         throw new RedisError("NOMASTERLINK Can't SYNC while not connected with my master");
       server.replicas.handlePsync(session, id, parseInteger(offset));
       return undefined;
@@ -73,11 +73,11 @@ export const REPLICATION: CommandGroup = {
     "REPLICAOF host port": replicaOf,
     ROLE: ({ server }) => {
       const { masterLink, replicationStream, replicas } = server;
-      if (masterLink.master)
+      if (server.master)
         return [
           "slave",
-          masterLink.master.host,
-          masterLink.master.port,
+          server.master.host,
+          server.master.port,
           masterLink.state,
           masterLink.state === "connected" ? replicationStream.offset : -1,
         ];
@@ -89,7 +89,7 @@ export const REPLICATION: CommandGroup = {
     },
     "SLAVEOF host port": replicaOf,
     "WAIT numreplicas timeout": ({ server, session }, count, ms) => {
-      if (server.masterLink.master)
+      if (server.master)
         throw new RedisError(
           "ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica is configured to be writable (which is not the default) writes to replicas are just local and are not propagated.",
         );

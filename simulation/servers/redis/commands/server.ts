@@ -1,7 +1,7 @@
 import { SystemError } from "../../../errors.js";
-import { type CommandGroup, parseCommandOptions, type RedisCall, syntaxError, toPairs } from "../command.js";
+import { type CommandGroup, parseCommandOptions, type RedisCall, toPairs } from "../command.js";
 import { info } from "../info.js";
-import { mapReply, OK, RedisError, type RedisReply, StatusReply, verbatimReply } from "../protocol.js";
+import { mapReply, OK, RedisError, type RedisReply, StatusReply, syntaxError, verbatimReply } from "../protocol.js";
 import { planSettings, settingError } from "../settings.js";
 import { shutDown } from "../shutdown.js";
 import { unknownError, unsimulatedError } from "../unsimulated.js";

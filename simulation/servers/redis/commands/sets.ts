@@ -1,15 +1,8 @@
 import type { RandomStream } from "../../../../api/machinery/random-stream.js";
-import {
-  assertCursor,
-  type CommandGroup,
-  parseScanOptions,
-  type RedisCall,
-  type RedisHandler,
-  syntaxError,
-} from "../command.js";
+import { assertCursor, type CommandGroup, parseScanOptions, type RedisCall, type RedisHandler } from "../command.js";
 import { estimateBytes, type RedisKeyspace } from "../keyspace.js";
 import { parseCount, parseSignedCount } from "../numbers.js";
-import { type RedisReply, setReply } from "../protocol.js";
+import { type RedisReply, setReply, syntaxError } from "../protocol.js";
 import { unsimulatedError } from "../unsimulated.js";
 
 /** Limits the reply to SRANDMEMBER with a negative count. */

@@ -1,15 +1,13 @@
 import {
-  arityError,
   type CommandGroup,
   parseCommandOptions,
   parseIndexRange,
   type RedisCall,
   type RedisHandler,
-  syntaxError,
 } from "../command.js";
 import { estimateBytes, type RedisKeyspace, RedisSortedSet } from "../keyspace.js";
 import { formatScore, parseCount, parseDouble, parseInteger, parseRoundedDouble } from "../numbers.js";
-import { RedisError, type RedisReply, TextReply } from "../protocol.js";
+import { arityError, RedisError, type RedisReply, syntaxError, TextReply } from "../protocol.js";
 
 type ScoredMember = readonly [member: string, score: number];
 

@@ -4,13 +4,12 @@ import {
   parseCommandOptions,
   parseIndexRange,
   type RedisCall,
-  syntaxError,
   toExpiryTime,
   toPairs,
 } from "../command.js";
 import type { RedisKeyspace } from "../keyspace.js";
 import { addExtendedFloats, addInt64, fitsInt64, parseExtendedFloat, parseInt64, parseInteger } from "../numbers.js";
-import { OK, RedisError, type RedisReply } from "../protocol.js";
+import { OK, RedisError, type RedisReply, syntaxError } from "../protocol.js";
 import { setExpiry } from "./keys.js";
 
 /** The longest value that a server accepts. */

@@ -1,11 +1,11 @@
 /** Runs CoreDNS in a pod with a custom Corefile. The cluster provides the DNS server; this file binds its ports. */
 
-import { unsimulatedProgram } from "../images/base/stand-ins.js";
-import type { PodNames, Process, Program } from "../kernel/program.js";
-import { serveHttp } from "../lib/net/http-server.js";
-import { acceptConnections } from "../lib/net/listener.js";
-import { trapStopSignals } from "../lib/process/signals.js";
-import { reportServer } from "../supervision/servers.js";
+import type { PodNames, Process, Program } from "../../kernel/program.js";
+import { serveHttp } from "../../lib/net/http-server.js";
+import { acceptConnections } from "../../lib/net/listener.js";
+import { trapStopSignals } from "../../lib/process/signals.js";
+import { reportServer } from "../../supervision/servers.js";
+import { unsimulatedProgram } from "../base/stand-ins.js";
 
 const PORT = 53;
 

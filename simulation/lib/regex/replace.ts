@@ -1,8 +1,8 @@
 /** Replaces the matches of a regular expression, for sed, awk and vi. */
-import { isYieldDue, type Pausable, runWithoutPauses } from "../../../../api/machinery/work.js";
-import { TextBuilder } from "../../../lib/io/builder.js";
-import type { Regex, RegexMatch } from "../../../lib/regex/index.js";
-import type { CaseChange, ReplacementPart, Substitution } from "./script.js";
+
+import { isYieldDue, type Pausable, runWithoutPauses } from "../../../api/machinery/work.js";
+import { TextBuilder } from "../io/builder.js";
+import type { Regex, RegexMatch } from "./index.js";
 
 const CHARS: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", f: "\f", v: "\v", a: "\x07" };
 
@@ -99,4 +99,20 @@ export function* replaceInSteps(
     match = following;
   }
   return { text: result.toString(), count };
+}
+
+/** The letter of a case conversion in a replacement, such as `\U`. */
+export type CaseChange = "U" | "L" | "u" | "l" | "E";
+export type ReplacementPart = string | { readonly group: number } | { readonly change: CaseChange };
+
+export interface Substitution {
+  readonly regex: Regex | undefined;
+  readonly parts: readonly ReplacementPart[];
+  readonly isGlobal: boolean;
+  /** The number of the first match to replace. */
+  readonly nth: number;
+  /** The `p` flag: print the line if a replacement was made. */
+  readonly prints: boolean;
+  /** The file of the `w` flag, to which changed lines are written. */
+  readonly file?: string;
 }

@@ -1,0 +1,69 @@
+/** The operators that `test`, `[` and `[[ … ]]` share. */
+import type { Stat } from "../files/files.js";
+import type { Process } from "../kernel/program.js";
+import { tryCall } from "../lib/command-line/complain.js";
+
+const statOf = ({ files }: Process, path: string): Stat | undefined =>
+  files.kind(path) === undefined ? undefined : files.stat(path);
+const exists = ({ files }: Process, path: string): boolean =>
+  files.kind(path) !== undefined || /^\/dev\/(?:null|zero|u?random|std(?:in|out|err)|tty|fd\/\d+)$/.test(path);
+const isLink = ({ files }: Process, path: string): boolean => tryCall(() => files.lstat(path))?.kind === "link";
+const hasBit =
+  (bit: number) =>
+  (process: Process, path: string): boolean =>
+    ((statOf(process, path)?.mode ?? 0) & bit) !== 0;
+
+/** Unary tests of a string or file. */
+export const UNARY_TESTS: Readonly<Record<string, (process: Process, text: string) => boolean>> = {
+  "-n": (_, text) => text !== "",
+  "-z": (_, text) => text === "",
+  "-a": exists,
+  "-e": exists,
+  "-f": ({ files }, path) => files.kind(path) === "file" && !files.stat(path).isSocket,
+  "-d": ({ files }, path) => files.kind(path) === "directory",
+  "-r": ({ files }, path) => files.may(path, "read"),
+  "-w": ({ files }, path) => files.may(path, "write"),
+  "-x": ({ files }, path) => files.may(path, "execute"),
+  "-s": (process, path) => (statOf(process, path)?.size ?? 0) > 0,
+  "-h": isLink,
+  "-L": isLink,
+  "-c": (_, path) => /^\/dev\/(?:null|zero|u?random|tty|std(?:in|out|err))$/.test(path),
+  "-p": (process, path) => statOf(process, path)?.pipe !== undefined,
+  "-b": () => false,
+  "-S": (process, path) => statOf(process, path)?.isSocket === true,
+  "-u": hasBit(0o4000),
+  "-g": hasBit(0o2000),
+  "-k": hasBit(0o1000),
+  "-O": (process, path) => statOf(process, path)?.uid === process.files.user.uid,
+  "-G": (process, path) => statOf(process, path)?.gid === process.files.user.gid,
+  "-t": ({ descriptors }, text) => descriptors.get(Number(text))?.terminal !== undefined,
+};
+
+/** Implements `-nt`. Only bash treats a missing file as older than an existing one. */
+const isNewer = (process: Process, path: string, otherPath: string, isBash: boolean): boolean =>
+  (statOf(process, path)?.modified ?? -1) > (statOf(process, otherPath)?.modified ?? -1) &&
+  (isBash || process.files.kind(otherPath) !== undefined);
+
+/** Comparisons of two strings or files. */
+export const COMPARISONS: Readonly<
+  Record<string, (process: Process, left: string, right: string, isBash: boolean) => boolean>
+> = {
+  "=": (_, left, right) => left === right,
+  "==": (_, left, right) => left === right,
+  "!=": (_, left, right) => left !== right,
+  "<": (_, left, right) => left < right,
+  ">": (_, left, right) => left > right,
+  "-nt": isNewer,
+  "-ot": (process, left, right, isBash) => isNewer(process, right, left, isBash),
+  "-ef": ({ files }, left, right) =>
+    files.kind(left) !== undefined && files.kind(right) !== undefined && files.real(left) === files.real(right),
+};
+
+export const NUMBER_COMPARISONS: Readonly<Record<string, (left: bigint, right: bigint) => boolean>> = {
+  "-eq": (left, right) => left === right,
+  "-ne": (left, right) => left !== right,
+  "-lt": (left, right) => left < right,
+  "-le": (left, right) => left <= right,
+  "-gt": (left, right) => left > right,
+  "-ge": (left, right) => left >= right,
+};
