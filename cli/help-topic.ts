@@ -3,13 +3,13 @@ import { Command } from "commander";
 import { findClosestWord } from "../api/kinds/nearest.js";
 import { formatKubeconfigFlag } from "../client/explanations/commands.js";
 import { UserError } from "../host/user-error.js";
-import { markdownLines, plainStyle } from "../labs/engine/terminal-text.js";
+import { markdownLines, plainStyle } from "../labs/text/terminal-text.js";
 import { findHelpTopic, HELP_TOPICS, topicTextFor } from "../ui/help/topics.js";
-import { COMMAND_NAMES } from "./commands.js";
-import { terminalStyle } from "./lab/markdown.js";
-import { print, usesColors } from "./print.js";
-import { printUsageError } from "./print-error.js";
-import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
+import { terminalStyle } from "./output/markdown.js";
+import { print, usesColors } from "./output/print.js";
+import { printUsageError } from "./output/print-error.js";
+import { COMMAND_NAMES } from "./program.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./selection/target.js";
 
 /** Without a flag, a recipe is for kubectl's current cluster. It can be read after its cluster has gone. */
 async function readKubeconfigFlag(name: string, args: readonly string[]): Promise<string> {

@@ -1,11 +1,11 @@
-import { createPageApi } from "./api.js";
-import { startApp } from "./app.js";
+import { startApp } from "./app/index.js";
+import { applySavedTheme } from "./browser/theme.js";
+import { takeToken } from "./browser/token.js";
 import { hasJoinPage, showJoinPage } from "./class/join.js";
-import { hasKit, isBoardToken } from "./class/tokens.js";
 import { startCurrentLab } from "./course/current-lab.js";
-import { isCourseToken } from "./course/tokens.js";
-import { applySavedTheme } from "./theme.js";
-import { takeToken } from "./token.js";
+import { hasKit, isBoardToken } from "./protocol/class-tokens.js";
+import { isCourseToken } from "./protocol/course-tokens.js";
+import { createPageApi } from "./requests/api.js";
 
 applySavedTheme();
 // Opening another link in this tab changes only the URL fragment, so force a reload to use its token.

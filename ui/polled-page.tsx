@@ -1,7 +1,7 @@
 /** The core of a page that polls its data: the teacher's board and the course page. */
 import { type ComponentChild, render } from "preact";
-import { PageRequestError } from "./api.js";
-import { Notice } from "./views/notice.js";
+import { Notice } from "./markdown/notice.js";
+import { PageRequestError } from "./requests/api.js";
 
 const POLL_MS = 2000;
 

@@ -13,7 +13,7 @@ export interface ProcessRecord {
   readonly pid?: number;
   /** Missing while the cluster starts. */
   readonly url?: string;
-  /** Set by `mockube up`. See cli/lifecycle/process-identity.ts. */
+  /** Set by `mockube up`. See cli/background/process-identity.ts. */
   readonly identity?: string;
 }
 

@@ -2,16 +2,16 @@
 
 import { UserError } from "../../host/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { Board, ResultsFile } from "../../ui/class/state.js";
-import { textsFor } from "../../ui/class/texts.js";
-import { teacherVisitToken } from "../../ui/class/tokens.js";
+import type { Board, ResultsFile } from "../../ui/protocol/class.js";
+import { teacherVisitToken } from "../../ui/protocol/class-tokens.js";
+import { textsFor } from "../../ui/texts/class.js";
 import { findListedLab } from "../course/routes.js";
-import { labReference, textsInLanguage } from "../engine/format.js";
+import { labReference, textsInLanguage } from "../definition/format.js";
 import { requestedStep } from "../engine/routes.js";
 import type { Classroom } from "./classroom.js";
 import type { Enrollment } from "./enrollment.js";
-import type { ClassCourse } from "./learner.js";
 import { recordsOf } from "./notes.js";
+import type { ClassCourse } from "./pace.js";
 import { detailedResultsCsv, resultsCsv } from "./results.js";
 
 const MAX_ADDED_MINUTES = 24 * 60;

@@ -12,12 +12,14 @@ import { lockFolder } from "../../cluster/state/folder-lock.js";
 import { makeFolder, removeEmptyFolders } from "../../cluster/state/make-folder.js";
 import { UserError } from "../../host/user-error.js";
 import type { DiskLimit } from "../../simulation/files/disk-budget.js";
-import { boardToken } from "../../ui/class/tokens.js";
+import { boardToken } from "../../ui/protocol/class-tokens.js";
 import { type PageServer, startPageServer } from "../../ui/server/server.js";
-import { absoluteEntry, BUILT_IN, type Catalog, findSavedLab, readCatalog } from "../engine/catalog.js";
-import { findLab, type Lab, labReference } from "../engine/format.js";
-import { phrasesFor } from "../engine/phrases.js";
+import { absoluteEntry, BUILT_IN, type Catalog, findSavedLab, readCatalog } from "../definition/catalog.js";
+import { findLab, type Lab, labReference } from "../definition/format.js";
 import type { ClusterBug } from "../engine/supervisor.js";
+import { createLaptops } from "../laptop/laptops.js";
+import type { OpenSandbox } from "../sandbox/types.js";
+import { phrasesFor } from "../text/phrases.js";
 import type { ClassAddress } from "./address.js";
 import { boardRoutes } from "./board.js";
 import { createClassroom } from "./classroom.js";
@@ -32,18 +34,17 @@ import {
   readKnownLearners,
   recordOwner,
 } from "./known-learners.js";
-import type { ClassCourse, ClassRules, LearnerSeat } from "./learner.js";
+import type { LearnerSeat } from "./learner.js";
 import type { Lesson } from "./lesson.js";
 import { createCheckLimiter, DEFAULT_DISK_LIMIT } from "./limits.js";
 import type { NameCells } from "./list/index.js";
 import { describeLostFiles } from "./lost-files.js";
 import { assignLearnerIds, describeRenames, type KnownLearner, type LearnerName } from "./names.js";
+import type { ClassCourse, ClassRules } from "./pace.js";
 import { assertPortsUsable, assignPorts } from "./ports.js";
 import { resumeRequest } from "./request.js";
 import { type Roster, readRoster, writeRoster } from "./roster.js";
-import type { OpenSandbox } from "./sandbox/types.js";
 import { createSiteFinder } from "./sites.js";
-import { createLaptops } from "./terminal/laptops.js";
 
 interface ClassSettings extends Pick<Lesson, "onSetupWarning" | "onSetupProgress"> {
   readonly folder: string;

@@ -1,10 +1,10 @@
 /** Takes the learners of a class from one lab to the next. */
 import { createLimiter } from "../../client/helpers/limiter.js";
 import { UserError } from "../../host/user-error.js";
-import type { Withholding } from "../../ui/class/state.js";
-import type { Lab } from "../engine/format.js";
+import type { Withholding } from "../../ui/protocol/class.js";
+import type { Lab } from "../definition/format.js";
 import type { ClassRound, Enrollment } from "./enrollment.js";
-import type { ClassCourse, ClassRules } from "./learner.js";
+import type { ClassCourse, ClassRules } from "./pace.js";
 import { refusalToStart } from "./pace.js";
 
 export interface Classroom {

@@ -2,13 +2,14 @@
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { describeError, UserError } from "../../host/user-error.js";
-import type { LearnerRow } from "../../ui/class/state.js";
-import type { LabRun } from "../../ui/course/state.js";
+import type { LearnerRow } from "../../ui/protocol/class.js";
+import type { LabRun } from "../../ui/protocol/course.js";
 import type { PageSite } from "../../ui/server/site.js";
-import { findSavedLab } from "../engine/catalog.js";
+import { findSavedLab } from "../definition/catalog.js";
+import { type Lab, labReference, textsInLanguage } from "../definition/format.js";
 import { clearClusterState } from "../engine/forget.js";
-import { type Lab, labReference, textsInLanguage } from "../engine/format.js";
 import { type ClusterBug, LabSupervisor } from "../engine/supervisor.js";
+import { rootFolderOf } from "../laptop/root.js";
 import { OWNER_FILE } from "./known-learners.js";
 import { type Learner, type LearnerSeat, startLearner } from "./learner.js";
 import type { LearnerName } from "./names.js";
@@ -23,7 +24,6 @@ import {
   recordVisit,
 } from "./notes.js";
 import { scoreStoppedExam } from "./stopped-exam.js";
-import { rootFolderOf } from "./terminal/root.js";
 
 /** One run of a lab by the whole class, with the state that all learners share. */
 export interface ClassRound extends Pick<LearnerSeat, "lesson"> {

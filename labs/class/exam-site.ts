@@ -2,14 +2,14 @@
 import type { WebSocket } from "ws";
 import { UserError } from "../../host/user-error.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import type { ExamSummary, LabCourse } from "../../ui/lab/state.js";
+import type { ExamSummary, LabCourse } from "../../ui/protocol/lab.js";
 import type { PageSite } from "../../ui/server/site.js";
-import { type Lab, textsInLanguage } from "../engine/format.js";
-import { imagesOf } from "../engine/images.js";
-import { phrasesFor } from "../engine/phrases.js";
+import { type Lab, textsInLanguage } from "../definition/format.js";
+import { imagesOf } from "../definition/images.js";
 import { requestedLanguage } from "../engine/routes.js";
-import type { ClassCourse } from "./learner.js";
+import { phrasesFor } from "../text/phrases.js";
 import type { Notebook } from "./notes.js";
+import type { ClassCourse } from "./pace.js";
 import type { Proctor } from "./proctor.js";
 import { withholdsHelp } from "./withheld-causes.js";
 

@@ -5,10 +5,10 @@ import { createDiskFolders } from "../../client/disks/disk-folders.js";
 import type { Cluster } from "../../cluster/index.js";
 import { VOLUME_FOLDERS } from "../../cluster/state/pod-data.js";
 import { ENTRY_COST } from "../../simulation/files/disk-budget.js";
-import { type BoardTexts, textsFor } from "../../ui/class/texts.js";
-import type { FullStorage } from "../../ui/lab/state.js";
+import type { FullStorage } from "../../ui/protocol/lab.js";
+import { type BoardTexts, textsFor } from "../../ui/texts/class.js";
+import type { LimitedFolder } from "../laptop/quota.js";
 import { type FolderUsage, listFolder, measureFolder } from "./storage-usage.js";
-import type { LimitedFolder } from "./terminal/quota.js";
 
 const MIB = 1024 ** 2;
 /** A program removes the file that it could not finish, so writes fail before the limit is reached. */

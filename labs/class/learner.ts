@@ -8,25 +8,25 @@ import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/i
 import type { LauncherOptions } from "../../cluster/options/launcher-settings.js";
 import { UserError } from "../../host/user-error.js";
 import type { DiskLimit } from "../../simulation/files/disk-budget.js";
-import type { ExamClock, Kit, LearnerRow, Withholding } from "../../ui/class/state.js";
-import { textsFor } from "../../ui/class/texts.js";
-import { learnerToken } from "../../ui/class/tokens.js";
-import type { FullStorage } from "../../ui/lab/state.js";
+import type { ExamClock, Kit, LearnerRow } from "../../ui/protocol/class.js";
+import { learnerToken } from "../../ui/protocol/class-tokens.js";
+import type { FullStorage } from "../../ui/protocol/lab.js";
 import { createClusterSite, pageToken } from "../../ui/server/index.js";
 import type { PageSite } from "../../ui/server/site.js";
+import { textsFor } from "../../ui/texts/class.js";
+import type { Lab } from "../definition/format.js";
 import { editorRoutes } from "../editor/routes.js";
-import { clusterOptionsOf } from "../engine/cluster.js";
+import { clusterOptionsOf, LEARNER_LIMITS } from "../engine/cluster.js";
 import { hasLeftStep, recordPass, restartStep } from "../engine/course.js";
-import type { Lab } from "../engine/format.js";
-import { phrasesFor } from "../engine/phrases.js";
 import { type StepProgress, watchProgress } from "../engine/progress.js";
-import { labRoutes, requestedLanguage } from "../engine/routes.js";
-import type { LabSession } from "../engine/steps.js";
+import { labRoutes, requestedLanguage, withLanguageRecording } from "../engine/routes.js";
+import type { LabSession } from "../engine/session.js";
+import type { Laptops } from "../laptop/laptops.js";
+import { phrasesFor } from "../text/phrases.js";
 import { type ClassAddress, isOnlyProxied } from "./address.js";
 import { createTerminalGate, describeWithheldExam, withProctor } from "./exam-site.js";
 import { watchStorage } from "./full-storage.js";
 import { clampCount, type Lesson, openLesson, readLabFiles } from "./lesson.js";
-import { LEARNER_LIMITS } from "./limits.js";
 import { createTerminalMirror } from "./mirror.js";
 import type { LearnerName } from "./names.js";
 import {
@@ -38,13 +38,12 @@ import {
   recordPassedSteps,
   recordStep,
 } from "./notes.js";
-import { nextLabInClass } from "./pace.js";
+import { type ClassCourse, nextLabInClass } from "./pace.js";
 import { startProctor, withAddedTime } from "./proctor.js";
-import { withHelpRecording, withLanguageRecording } from "./recording.js";
+import { withHelpRecording } from "./recording.js";
 import { skipStep } from "./skip.js";
 import { withTeacherHints } from "./teacher-hints.js";
-import type { Laptops } from "./terminal/laptops.js";
-import { guardCauses, withDiagnosisKey, withholdsHelp } from "./withheld-causes.js";
+import { withDiagnosisKey, withholdCauses, withholdsHelp } from "./withheld-causes.js";
 
 export interface Learner {
   /** The token that grants access to this learner's page only. */
@@ -67,17 +66,6 @@ export interface Learner {
   /** Moves the learner past the step with this index, which must be the current one. */
   skip(step: number): Promise<void>;
   stop(): Promise<void>;
-}
-
-/** The labs that a class offers, and whether learners may start them. The teacher can change that at any time. */
-export interface ClassCourse extends ClassRules {
-  readonly labs: readonly Lab[];
-  /** The reference of the lab that the class had when it was stopped. */
-  readonly previousLab?: string;
-}
-
-export interface ClassRules extends Withholding {
-  readonly isSelfPaced: boolean;
 }
 
 /** The settings for starting one learner's cluster and lab. */
@@ -106,7 +94,7 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
   const { folder, address, port, pace, log, link } = seat;
   // The token is derived from the running cluster, so `page` reads it lazily.
   let token = "";
-  const { lesson, wrapControlRoutes } = guardCauses(seat.lesson, seat.course);
+  const { lesson, wrapControlRoutes } = withholdCauses(seat.lesson, seat.course);
   const options: LauncherOptions = {
     state: folder,
     host: address.bindAddress,

@@ -6,8 +6,8 @@ import type { Limiter } from "../../client/helpers/limiter.js";
 import { connect } from "../../client/remote/cluster-api.js";
 import { childProcessEnv } from "../../cluster/identity/environment.js";
 import type { Cluster } from "../../cluster/index.js";
-import type { Kit } from "../../ui/class/state.js";
-import { copyLabFiles, isStrayFile, type Lab } from "../engine/format.js";
+import type { Kit } from "../../ui/protocol/class.js";
+import { copyLabFiles, isStrayFile, type Lab } from "../definition/format.js";
 import {
   hasStepSnapshot,
   initialProgress,
@@ -16,8 +16,9 @@ import {
   restoreProgressOnDelete,
   snapshotStep,
 } from "../engine/progress.js";
+import type { LabSession } from "../engine/session.js";
 import { recoverSetup } from "../engine/setup-snapshot.js";
-import { beginStep, type LabSession } from "../engine/steps.js";
+import { beginStep } from "../engine/steps.js";
 
 export interface Lesson {
   readonly lab: Lab;

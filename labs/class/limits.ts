@@ -6,15 +6,6 @@ import { UserError } from "../../host/user-error.js";
 
 const MIB = 1024 * 1024;
 
-/** The options that restrict a learner's cluster. */
-export const LEARNER_LIMITS = {
-  // A learner administers the cluster, but must not reach this machine's network or files.
-  outside: false,
-  // These are low because all learners share one heap, and may all make the same mistake at once.
-  maxPods: 1000,
-  programMemory: 32 * MIB,
-} as const;
-
 /** What the pods of one learner may store on the disk, unless the teacher chooses otherwise. */
 export const DEFAULT_DISK_LIMIT = 256 * MIB;
 

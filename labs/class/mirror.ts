@@ -1,5 +1,5 @@
 /** Keeps the recent output of a learner's terminals in memory, for the teacher. It has no way to send input. */
-import type { MirroredOutput } from "../../ui/class/state.js";
+import type { MirroredOutput } from "../../ui/protocol/class.js";
 import type { TerminalObserver } from "../../ui/server/terminal.js";
 import { clampCount } from "./lesson.js";
 

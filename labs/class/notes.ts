@@ -8,11 +8,11 @@ import { createLimiter } from "../../client/helpers/limiter.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { parseJsonRecord } from "../../host/files/json-record.js";
 import { UserError } from "../../host/user-error.js";
-import type { LearnerRow } from "../../ui/class/state.js";
-import { completionOf } from "../../ui/lab/completion.js";
-import type { ExamSummary } from "../../ui/lab/state.js";
-import type { Lab } from "../engine/format.js";
-import { identityOf, isSameLab, type LabIdentity } from "../engine/identity.js";
+import type { LearnerRow } from "../../ui/protocol/class.js";
+import { completionOf } from "../../ui/protocol/completion.js";
+import type { ExamSummary } from "../../ui/protocol/lab.js";
+import type { Lab } from "../definition/format.js";
+import { identityOf, isSameLab, type LabIdentity } from "../definition/identity.js";
 import { UNCHECKED } from "../engine/progress.js";
 
 /** A learner's attempt at the current exam. */

@@ -1,9 +1,21 @@
 /** Decides which labs a learner in a class may start, when the teacher lets learners go on at their own pace. */
-import type { LabStanding } from "../../ui/course/state.js";
-import { completionOf } from "../../ui/lab/completion.js";
-import type { Lab } from "../engine/format.js";
-import type { ClassCourse, ClassRules } from "./learner.js";
+
+import type { Withholding } from "../../ui/protocol/class.js";
+import { completionOf } from "../../ui/protocol/completion.js";
+import type { LabStanding } from "../../ui/protocol/course.js";
+import type { Lab } from "../definition/format.js";
 import { hasNotBegun, isRecordOf, type LabRecord, type LearnerNotes, recordsOf, statusOf } from "./notes.js";
+
+export interface ClassRules extends Withholding {
+  readonly isSelfPaced: boolean;
+}
+
+/** The labs that a class offers, and whether learners may start them. The teacher can change that at any time. */
+export interface ClassCourse extends ClassRules {
+  readonly labs: readonly Lab[];
+  /** The reference of the lab that the class had when it was stopped. */
+  readonly previousLab?: string;
+}
 
 /** Returns why the learner cannot start a lab from its first step, or undefined if nothing prevents it. */
 export function refusalToStart(

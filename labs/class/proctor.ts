@@ -5,13 +5,13 @@
 
 import type { Cluster } from "../../cluster/index.js";
 import { describeError } from "../../host/user-error.js";
-import type { ExamClock } from "../../ui/class/state.js";
+import type { ExamClock } from "../../ui/protocol/class.js";
+import type { Lab } from "../definition/format.js";
 import { computeExamResult, timeLimitMs, toMinutes } from "../engine/exam.js";
-import type { Lab } from "../engine/format.js";
 import { gradeExam, lockCluster, RESUME_GRACE_MS } from "../engine/grading.js";
-import { phrasesFor } from "../engine/phrases.js";
 import { saveProgress, UNCHECKED } from "../engine/progress.js";
-import type { LabSession } from "../engine/steps.js";
+import type { LabSession } from "../engine/session.js";
+import { phrasesFor } from "../text/phrases.js";
 import { createUptimeMeter } from "./exam-clock.js";
 import { hasNotBegun, type LearnerNotes, type Notebook, recordExam, recordVisit, type Sitting } from "./notes.js";
 

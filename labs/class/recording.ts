@@ -1,22 +1,8 @@
 /** Wraps the routes of a learner's page, so that the language and the help used are recorded before the response. */
 import type { ControlRoutes } from "../../server/http/control.js";
 import { areCausesHidden } from "../engine/course.js";
-import { requestedLanguage } from "../engine/routes.js";
-import type { LabSession } from "../engine/steps.js";
+import type { LabSession } from "../engine/session.js";
 import { type Notebook, recordHelp } from "./notes.js";
-
-/**
- * Wraps the routes so that `record` receives the language of each `GET lab` request. The page sends that request again
- * whenever its language changes.
- */
-export const withLanguageRecording = (routes: ControlRoutes, record: (language: string) => void): ControlRoutes => ({
-  ...routes,
-  "GET lab"(query, body) {
-    const language = requestedLanguage(query);
-    if (language) record(language);
-    return routes["GET lab"](query, body);
-  },
-});
 
 /** The number under which revealed causes are recorded. A step's own hints count from 1. */
 const REVEAL_HINT = 0;

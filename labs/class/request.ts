@@ -2,7 +2,7 @@
  * Lets the command that started a class resume it. `--lab` and `--withhold` say how a class begins, so repeating them
  * does not undo what the teacher has done on the board since. Pure.
  */
-import { type Lab, labReference } from "../engine/format.js";
+import { type Lab, labReference } from "../definition/format.js";
 import type { Roster } from "./roster.js";
 
 const ALL_WITHHELD = { isExamWithheld: true, areSolutionsWithheld: true };

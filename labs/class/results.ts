@@ -1,7 +1,7 @@
 /** The results of a class as a CSV file for spreadsheets. Pure. */
 import { stringify } from "csv-stringify/sync";
-import type { BoardTexts } from "../../ui/class/texts.js";
-import { completionOf } from "../../ui/lab/completion.js";
+import { completionOf } from "../../ui/protocol/completion.js";
+import type { BoardTexts } from "../../ui/texts/class.js";
 import type { LearnerName } from "./names.js";
 import { countHelp, type LabRecord, statusOf } from "./notes.js";
 

@@ -7,7 +7,7 @@ import path from "node:path";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { parseJsonRecord } from "../../host/files/json-record.js";
 import { UserError } from "../../host/user-error.js";
-import type { Withholding } from "../../ui/class/state.js";
+import type { Withholding } from "../../ui/protocol/class.js";
 import type { KnownLearner } from "./names.js";
 
 export interface Roster extends Withholding {

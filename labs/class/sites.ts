@@ -3,16 +3,16 @@
  * only that learner's page. The join page needs no token, and exchanges a code for one.
  */
 import { requiredParameter } from "../../server/http/control.js";
-import type { JoinResponse } from "../../ui/class/state.js";
-import { teacherVisitToken } from "../../ui/class/tokens.js";
+import type { JoinResponse } from "../../ui/protocol/class.js";
+import { teacherVisitToken } from "../../ui/protocol/class-tokens.js";
 import { createSiteLookup } from "../../ui/server/server.js";
 import type { PageSite, SiteFinder } from "../../ui/server/site.js";
 import { type CourseHost, withCourse } from "../course/routes.js";
 import type { Classroom } from "./classroom.js";
+import { createCodeLimiter } from "./code-limiter.js";
 import { normalizeCode } from "./codes.js";
 import type { Enrollment } from "./enrollment.js";
-import { createCodeGuard } from "./guard.js";
-import type { ClassCourse } from "./learner.js";
+import type { ClassCourse } from "./pace.js";
 import { standingInClass } from "./pace.js";
 
 interface ClassSites {
@@ -40,7 +40,7 @@ export function createSiteFinder({ token, board, classroom, course, learners, co
       if (again || !isRunning) await classroom.moveLearner(learner, lab, isTeacher);
     },
   });
-  const guard = createCodeGuard();
+  const limiter = createCodeLimiter();
   const findSiteByToken = createSiteLookup([
     [token, () => board],
     ...learners.flatMap(({ learner, token: learnerToken }) => [
@@ -55,11 +55,11 @@ export function createSiteFinder({ token, board, classroom, course, learners, co
     routes: {
       "GET door": () => ({}),
       "POST door": (query): JoinResponse => {
-        const waitMs = guard.requiredWaitMs(address);
+        const waitMs = limiter.requiredWaitMs(address);
         if (waitMs > 0) return { waitMs };
         const learnerToken = codes.get(normalizeCode(requiredParameter(query, "code")));
         if (learnerToken !== undefined) return { token: learnerToken };
-        guard.recordFailure(address);
+        limiter.recordFailure(address);
         return {};
       },
     },

@@ -1,10 +1,11 @@
 /** Lets the teacher move a learner past a step, which then does not count as passed. */
 import { UserError } from "../../host/user-error.js";
-import { textsFor } from "../../ui/class/texts.js";
-import { runHostScript } from "../engine/commands.js";
+import { textsFor } from "../../ui/texts/class.js";
+import { runHostScript } from "../commands/run.js";
 import { nextStep } from "../engine/course.js";
+import { currentStep, type LabSession } from "../engine/session.js";
 import { prepareFileCommands, prependCommands } from "../engine/step-files.js";
-import { currentStep, type LabSession, QUIET_MS, waitForStep } from "../engine/steps.js";
+import { QUIET_MS, waitForStep } from "../engine/steps.js";
 import { type Notebook, recordSkip } from "./notes.js";
 
 /** How long the cluster gets to act on a solution. */

@@ -2,8 +2,8 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { describeError, UserError } from "../../host/user-error.js";
-import { findSavedLab } from "../engine/catalog.js";
-import type { Lab } from "../engine/format.js";
+import { findSavedLab } from "../definition/catalog.js";
+import type { Lab } from "../definition/format.js";
 import { type LearnerSeat, startLearner } from "./learner.js";
 import { hasNotBegun, isRecordOf, type LabRecord } from "./notes.js";
 

@@ -1,11 +1,11 @@
 /** Lets a teacher open hints and reveal causes on a learner's page without changing the learner's progress. */
 import type { ControlRoutes } from "../../server/http/control.js";
-import type { LabCourse } from "../../ui/lab/state.js";
+import type { LabCourse } from "../../ui/protocol/lab.js";
+import { textsAt } from "../definition/format.js";
 import { withButtonNames } from "../engine/buttons.js";
 import { isExamRunning } from "../engine/course.js";
-import { textsAt } from "../engine/format.js";
 import { requestedLanguage } from "../engine/routes.js";
-import { type LabSession, localizedProgress } from "../engine/steps.js";
+import { type LabSession, localizedProgress } from "../engine/session.js";
 
 export function withTeacherHints(routes: ControlRoutes, session: () => Promise<LabSession>): ControlRoutes {
   // How many hints the teacher has opened, and for which step. The step is identified by its start time, so that the

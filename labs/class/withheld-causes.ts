@@ -5,9 +5,9 @@ import { DIAGNOSIS_KEY_HEADER } from "../../client/remote/diagnosis-key.js";
 import type { Cluster } from "../../cluster/index.js";
 import { ApiError, customError } from "../../server/errors.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
-import type { Withholding } from "../../ui/class/state.js";
-import { phrasesFor } from "../engine/phrases.js";
+import type { Withholding } from "../../ui/protocol/class.js";
 import { requestedLanguage } from "../engine/routes.js";
+import { phrasesFor } from "../text/phrases.js";
 import type { Lesson } from "./lesson.js";
 
 export const withholdsHelp = (rules: Withholding): boolean =>
@@ -29,12 +29,12 @@ const withMessage = (error: unknown, message: string): Error =>
  * Returns a wrapper for the control API of a learner's cluster, and the lesson to play in it. That lesson has a key, with
  * which the lab's own commands still get the diagnosis.
  */
-export function guardCauses(lesson: Lesson, rules: Withholding) {
+export function withholdCauses(lesson: Lesson, rules: Withholding) {
   const { lab, language } = lesson;
   const diagnosisKey = randomUUID();
   const isWithheld = (): boolean => lab.exam !== undefined && withholdsHelp(rules);
 
-  const guard =
+  const withhold =
     ({ namesCauses, handle }: ControlEndpoints[string]): typeof handle =>
     async (query, body, client) => {
       if (client.headers?.[DIAGNOSIS_KEY_HEADER] === diagnosisKey) return handle(query, body, client);
@@ -50,6 +50,6 @@ export function guardCauses(lesson: Lesson, rules: Withholding) {
   return {
     lesson: { ...lesson, diagnosisKey },
     wrapControlRoutes: (routes: ControlEndpoints): ControlEndpoints =>
-      Object.fromEntries(Object.entries(routes).map(([name, route]) => [name, { ...route, handle: guard(route) }])),
+      Object.fromEntries(Object.entries(routes).map(([name, route]) => [name, { ...route, handle: withhold(route) }])),
   };
 }

@@ -5,15 +5,15 @@ import path from "node:path";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { describeError, UserError } from "../../host/user-error.js";
 import { hasStorageCode } from "../../storage/index.js";
-import { courseToken, isCourseToken } from "../../ui/course/tokens.js";
+import { courseToken, isCourseToken } from "../../ui/protocol/course-tokens.js";
 import { assertPortFree, servePage } from "../../ui/server/index.js";
-import { type Catalog, readCatalog } from "../engine/catalog.js";
+import { type Catalog, readCatalog } from "../definition/catalog.js";
+import type { Lab } from "../definition/format.js";
 import { readStanding } from "../engine/done.js";
-import type { Lab } from "../engine/format.js";
-import { phrasesFor } from "../engine/phrases.js";
 import { type LabOptions, runLab, type StartedLab } from "../engine/start.js";
 import { labsFolder, recordMissingOwners } from "../engine/state-folder.js";
 import { type ClusterBug, LabSupervisor } from "../engine/supervisor.js";
+import { phrasesFor } from "../text/phrases.js";
 import { type CourseHost, withCourse } from "./routes.js";
 
 export interface CourseOptions

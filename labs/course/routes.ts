@@ -1,9 +1,9 @@
 /** The routes with which a page lists the labs and moves between them, for one learner or for a learner in a class. */
 import { UserError } from "../../host/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { Course, LabRun, LabStanding } from "../../ui/course/state.js";
+import type { Course, LabRun, LabStanding } from "../../ui/protocol/course.js";
 import type { PageSite } from "../../ui/server/site.js";
-import { type Lab, labReference, textsInLanguage } from "../engine/format.js";
+import { type Lab, labReference, textsInLanguage } from "../definition/format.js";
 import { requestedLanguage } from "../engine/routes.js";
 
 export interface CourseHost extends Pick<Course, "keepsWork" | "language" | "isLanguageSet" | "problems"> {

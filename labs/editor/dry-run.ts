@@ -3,7 +3,7 @@ import { isRecord } from "../../api/machinery/exact.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { parseDocument, type SourceDocument, splitDocuments } from "../../cluster/manifests/documents.js";
 import { createLineFinder } from "../../cluster/manifests/field-lines.js";
-import type { DryRun, ManifestProblem } from "../../ui/editor/protocol.js";
+import type { DryRun, ManifestProblem } from "../../ui/protocol/editor.js";
 
 const MAX_DOCUMENTS = 50;
 const MAX_PROBLEMS = 20;

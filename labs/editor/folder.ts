@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import { createHash, randomUUID } from "node:crypto";
 import { posix } from "node:path";
 import type { ProcessFiles } from "../../simulation/files/files.js";
-import { type FileList, MAX_FILE_BYTES, type SavedFile } from "../../ui/editor/protocol.js";
+import { type FileList, MAX_FILE_BYTES, type SavedFile } from "../../ui/protocol/editor.js";
 
 /** The part of a container's file system that the editor uses. Paths are relative to the lab's folder. */
 export interface LabFolder extends Pick<ProcessFiles, "names" | "read" | "write" | "rename" | "remove"> {

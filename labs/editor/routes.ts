@@ -1,13 +1,16 @@
 /** The HTTP routes of the editor, for one run of a lab. */
 import { createLimiter } from "../../client/helpers/limiter.js";
+import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import type { LabSession } from "../engine/steps.js";
 import { type LabFolder, listFiles, readFile, saveFile } from "./folder.js";
 
-export function editorRoutes(
-  { api, lab, progress }: Pick<LabSession, "api" | "lab" | "progress">,
-  openFolder: () => Promise<LabFolder>,
-): ControlRoutes {
+interface EditedLab {
+  readonly api: ClusterApi;
+  readonly lab: { readonly name: string };
+  readonly progress: { readonly started: number };
+}
+
+export function editorRoutes({ api, lab, progress }: EditedLab, openFolder: () => Promise<LabFolder>): ControlRoutes {
   const run = `${lab.name} ${progress.started}`;
   const oneAtATime = createLimiter();
   const onFile = (use: typeof saveFile) => (query: URLSearchParams, body: Buffer) => {

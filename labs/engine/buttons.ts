@@ -1,7 +1,7 @@
 /** Rewords a lab's texts for the page, which has buttons in place of the `mockube lab` commands. Pure. */
 import { withParticle } from "../../diagnosis/korean/particles.js";
 import { textsFor } from "../../ui/texts/index.js";
-import type { Lab } from "./format.js";
+import type { Lab } from "../definition/format.js";
 
 const COMMAND = /`mockube lab (check|hint|solution|next|reset|finish|step \d+)`/.source;
 /** Captures the verb that goes with a command. */

@@ -10,11 +10,11 @@ import { type CelProgram, compileProgram, PER_CALL_COST_LIMIT } from "../../api/
 import { CelEnvironment } from "../../api/cel/index.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
-import { type CommandEnvironment, runHostScript, type ScriptResult, withLimit } from "./commands.js";
-import type { Lab, LabCheck, StepDefinition } from "./format.js";
-import { type GetResult, runGetCommand } from "./get.js";
-import { type LabCommands, type LearnerHome, requiredSandbox, usesOnlySimulatedShell } from "./home.js";
-import { commandOf } from "./scripts.js";
+import { type GetResult, runGetCommand } from "../commands/get.js";
+import { type CommandEnvironment, runHostScript, type ScriptResult, withLimit } from "../commands/run.js";
+import type { Lab, LabCheck, StepDefinition } from "../definition/format.js";
+import { commandOf } from "../definition/scripts.js";
+import { type LabCommands, type LearnerHome, requiredSandbox, usesOnlySimulatedShell } from "../laptop/learner-home.js";
 import { savedUids, saveUids } from "./variables/before.js";
 import { CHECK_VARIABLES } from "./variables/index.js";
 

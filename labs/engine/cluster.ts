@@ -3,7 +3,7 @@ import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/options/launcher-settings.js";
 import { buildNode, ZONES } from "../../kubelet/node/pools.js";
-import type { Lab } from "./format.js";
+import type { Lab } from "../definition/format.js";
 
 export const clusterOptionsOf = (
   { environment = "kind", nodes, gatewayApi, nodeNetwork, nodeMonitorGraceSeconds, controlPlanePods, metrics }: Lab,
@@ -45,3 +45,12 @@ export async function createNodes(api: ClusterApi, { nodes = [], nodeCapacity: c
     while (node.spec?.taints?.length) node = await waitFor(`changed=${node.metadata.resourceVersion}`);
   }
 }
+
+/** The options that restrict a learner's cluster. */
+export const LEARNER_LIMITS = {
+  // A learner administers the cluster, but must not reach this machine's network or files.
+  outside: false,
+  // These are low because all learners share one heap, and may all make the same mistake at once.
+  maxPods: 1000,
+  programMemory: 32 * 1024 * 1024,
+} as const;

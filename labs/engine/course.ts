@@ -1,30 +1,22 @@
 /** The learner's actions in a lab, shared by the CLI and the web page. */
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../host/user-error.js";
-import { completionOf } from "../../ui/lab/completion.js";
-import type { ExamSummary } from "../../ui/lab/state.js";
-import { readCatalog } from "./catalog.js";
+import { completionOf } from "../../ui/protocol/completion.js";
+import type { ExamSummary } from "../../ui/protocol/lab.js";
+import { runHostScript } from "../commands/run.js";
+import { readCatalog } from "../definition/catalog.js";
+import { findByReference, type Lab, textsAt } from "../definition/format.js";
+import { foldsIn } from "../definition/markup.js";
+import { onlyInBrowserError, requiredSandbox, usesOnlySimulatedShell } from "../laptop/learner-home.js";
+import { phrasesFor } from "../text/phrases.js";
 import type { CheckFailure } from "./check.js";
-import { runHostScript } from "./commands.js";
 import { isLabDone, markDone } from "./done.js";
 import { computeExamResult } from "./exam.js";
-import { findByReference, type Lab, textsAt } from "./format.js";
-import { onlyInBrowserError, requiredSandbox, usesOnlySimulatedShell } from "./home.js";
-import { foldsIn } from "./markup.js";
-import { phrasesFor } from "./phrases.js";
 import { loadProgress, type Progress, restoreStep, saveProgress, saveProgressFields } from "./progress.js";
+import { currentStep, type LabSession, localizedProgress } from "./session.js";
 import { forgetSetup } from "./setup-snapshot.js";
 import { prepareFileCommands, prependCommands } from "./step-files.js";
-import {
-  beginStep,
-  currentStep,
-  type LabSession,
-  localizedProgress,
-  prepareStep,
-  QUIET_MS,
-  scoreExam,
-  waitForStep,
-} from "./steps.js";
+import { beginStep, prepareStep, QUIET_MS, scoreExam, waitForStep } from "./steps.js";
 
 /** How long a check waits for the cluster to do what the learner asked for. */
 const CHECK_TIMEOUT_MS = 5000;

@@ -4,9 +4,9 @@ import { existsSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
-import type { LabStanding } from "../../ui/course/state.js";
-import { completionOf } from "../../ui/lab/completion.js";
-import type { Lab } from "./format.js";
+import { completionOf } from "../../ui/protocol/completion.js";
+import type { LabStanding } from "../../ui/protocol/course.js";
+import type { Lab } from "../definition/format.js";
 import type { Progress, StepProgress } from "./progress.js";
 import { PROGRESS_FILE, stateFolder } from "./state-folder.js";
 

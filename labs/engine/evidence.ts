@@ -5,13 +5,13 @@ import { GATEWAY_GROUP } from "../../api/kinds/gateway-api.js";
 import { shorten } from "../../api/machinery/shorten.js";
 import type { Explanation, Reason } from "../../cluster/evidence/why.js";
 import type { Finding } from "../../diagnosis/findings/finding.js";
-import type { CheckMessage } from "../../ui/lab/state.js";
+import type { CheckMessage } from "../../ui/protocol/lab.js";
+import { parseGetArgs } from "../commands/get.js";
+import { type Lab, textsAt } from "../definition/format.js";
+import { type LabPhrases, phrasesFor } from "../text/phrases.js";
 import { type CheckFailure, isUnchecked } from "./check.js";
-import { type Lab, textsAt } from "./format.js";
-import { parseGetArgs } from "./get.js";
-import { type LabPhrases, phrasesFor } from "./phrases.js";
 import type { Progress } from "./progress.js";
-import { type LabSession, localizedProgress } from "./steps.js";
+import { type LabSession, localizedProgress } from "./session.js";
 
 const MAX_LINES = 3;
 const MAX_LINE_LENGTH = 240;

@@ -1,7 +1,7 @@
 /** Computes an exam's remaining time and its result. */
-import type { ExamSummary } from "../../ui/lab/state.js";
-import { type Lab, textsInLanguage } from "./format.js";
-import { phrasesFor } from "./phrases.js";
+import type { ExamSummary } from "../../ui/protocol/lab.js";
+import { type Lab, textsInLanguage } from "../definition/format.js";
+import { phrasesFor } from "../text/phrases.js";
 import { type Progress, UNCHECKED } from "./progress.js";
 
 const MINUTE_MS = 60_000;

@@ -9,11 +9,12 @@ import { connect } from "../../client/remote/cluster-api.js";
 import type { Cluster } from "../../cluster/index.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { ADMIN } from "../../server/auth/user.js";
-import { withLimit } from "./commands.js";
-import type { LearnerHome } from "./home.js";
-import { phrasesFor } from "./phrases.js";
+import { withLimit } from "../commands/run.js";
+import type { LearnerHome } from "../laptop/learner-home.js";
+import { phrasesFor } from "../text/phrases.js";
 import type { ExamScore } from "./progress.js";
-import { type LabSession, scoreExam } from "./steps.js";
+import type { LabSession } from "./session.js";
+import { scoreExam } from "./steps.js";
 
 /** How long the pods of a resumed cluster get to become ready again before they are scored. */
 export const RESUME_GRACE_MS = 10_000;

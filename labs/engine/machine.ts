@@ -1,11 +1,11 @@
 /** The sandboxed machine of a single learner, outside a class. It works like those in a class. */
 import path from "node:path";
 import { UserError } from "../../host/user-error.js";
-import type { OpenSandbox } from "../class/sandbox/types.js";
-import type { LaptopOwner } from "../class/terminal/laptop.js";
-import type { OpenLaptop } from "../class/terminal/laptops.js";
-import type { Lab } from "./format.js";
-import { phrasesFor } from "./phrases.js";
+import type { Lab } from "../definition/format.js";
+import type { OpenLaptop } from "../laptop/laptops.js";
+import type { LaptopOwner } from "../laptop/owner.js";
+import type { OpenSandbox } from "../sandbox/types.js";
+import { phrasesFor } from "../text/phrases.js";
 
 /** Returns a sandbox factory, or the reason why there is none. */
 export type FindSandbox = () => Promise<OpenSandbox | string>;
@@ -23,8 +23,7 @@ export async function findSandboxFor(
   language: string,
   findSandbox: FindSandbox = async () => "none was configured",
 ): Promise<OpenSandbox | undefined> {
-  if (!lab.sandbox)
-    return lab.lacksHostShell ? (await import("../class/unconfined/index.js")).openUnconfined : undefined;
+  if (!lab.sandbox) return lab.lacksHostShell ? (await import("../unconfined/index.js")).openUnconfined : undefined;
   const found = await findSandbox();
   if (typeof found === "string") throw new UserError(phrasesFor({ language }).needsSandbox(lab.name, found));
   return found;
@@ -36,7 +35,7 @@ export async function openMachine(
   openSandbox: OpenSandbox,
   owner: Omit<LaptopOwner, "learner">,
 ): Promise<SoloMachine> {
-  const { createLaptops } = await import("../class/terminal/laptops.js");
+  const { createLaptops } = await import("../laptop/laptops.js");
   const laptops = createLaptops(path.join(folder, "homes"), openSandbox);
   return { ...laptops.open({ ...owner, learner: LEARNER }), close: () => laptops.close(LEARNER) };
 }

@@ -5,7 +5,7 @@ import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
 import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api.js";
 import type { Cluster } from "../../cluster/index.js";
 import { UserError } from "../../host/user-error.js";
-import { type Lab, labReference } from "./format.js";
+import { type Lab, labReference } from "../definition/format.js";
 
 export interface Progress {
   /** The lab's name, or its folder if it is not one of mockube's. */

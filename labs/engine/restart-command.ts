@@ -1,6 +1,6 @@
 import path from "node:path";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
-import { type Lab, labReference } from "./format.js";
+import { type Lab, labReference } from "../definition/format.js";
 import type { Progress } from "./progress.js";
 import { stateFolder } from "./state-folder.js";
 

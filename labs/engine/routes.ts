@@ -3,7 +3,12 @@
 import { createLimiter, type Limiter } from "../../client/helpers/limiter.js";
 import { UserError } from "../../host/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
-import type { CheckResult, ExamSummary, LabCourse, ShownSolution, StepChange } from "../../ui/lab/state.js";
+import type { CheckResult, ExamSummary, LabCourse, ShownSolution, StepChange } from "../../ui/protocol/lab.js";
+import { type Lab, labReference, textsAt, textsInLanguage } from "../definition/format.js";
+import { readImage } from "../definition/images.js";
+import { findNamespaceKeys, findSubjects } from "../definition/subjects.js";
+import type { StepTexts } from "../definition/texts.js";
+import { phrasesFor } from "../text/phrases.js";
 import { nameButtons, withButtonNames } from "./buttons.js";
 import type { CheckFailure } from "./check.js";
 import {
@@ -23,13 +28,8 @@ import {
 } from "./course.js";
 import { describeFailures, failureMessage, scriptOutputOf } from "./evidence.js";
 import { minutesLeft } from "./exam.js";
-import { type Lab, labReference, textsAt, textsInLanguage } from "./format.js";
-import { readImage } from "./images.js";
-import { phrasesFor } from "./phrases.js";
 import { restartCommand } from "./restart-command.js";
-import { currentStep, type LabSession, localizedProgress } from "./steps.js";
-import { findNamespaceKeys, findSubjects } from "./subjects.js";
-import type { StepTexts } from "./texts.js";
+import { currentStep, type LabSession, localizedProgress } from "./session.js";
 
 interface LabRouteOptions {
   /** The lab and its current progress. */
@@ -274,3 +274,16 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
   };
   return Object.fromEntries(Object.entries(routes).map(([name, route]) => [name, withButtonsInErrors(route)]));
 }
+
+/**
+ * Wraps the routes so that `record` receives the language of each `GET lab` request. The page sends that request again
+ * whenever its language changes.
+ */
+export const withLanguageRecording = (routes: ControlRoutes, record: (language: string) => void): ControlRoutes => ({
+  ...routes,
+  "GET lab"(query, body) {
+    const language = requestedLanguage(query);
+    if (language) record(language);
+    return routes["GET lab"](query, body);
+  },
+});

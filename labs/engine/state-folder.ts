@@ -4,8 +4,8 @@ import path from "node:path";
 import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { mockubeHome } from "../../host/named-clusters.js";
-import { findByReference, isBuiltIn, type Lab, LESSONS } from "./format.js";
-import { identityOf, isAtSamePlace, type LabIdentity, resembles } from "./identity.js";
+import { findByReference, isBuiltIn, type Lab, LESSONS } from "../definition/format.js";
+import { identityOf, isAtSamePlace, type LabIdentity, resembles } from "../definition/identity.js";
 import { PROGRESS_KEY, stepProgressOf } from "./progress.js";
 
 const OWNER_FILE = "lab.json";

@@ -3,12 +3,12 @@
  * copy the learner's versions and restore the step's. So merely reading a solution changes none of the learner's work.
  */
 import path, { posix } from "node:path";
-import { MAX_FILE_BYTES } from "../../ui/editor/protocol.js";
+import { MAX_FILE_BYTES } from "../../ui/protocol/editor.js";
+import { quoteForSh } from "../commands/run.js";
 import { type LabFolder, listFiles, readFile, saveFile } from "../editor/folder.js";
 import { hostFolder } from "../editor/host-folder.js";
-import { quoteForSh } from "./commands.js";
-import { usesOnlySimulatedShell } from "./home.js";
-import type { LabSession } from "./steps.js";
+import { usesOnlySimulatedShell } from "../laptop/learner-home.js";
+import type { LabSession } from "./session.js";
 
 /** A file in the learner's folder, with the texts that the solution's files had when the step began. */
 const RECORD = ".step-files";

@@ -1,5 +1,10 @@
 /** Prepares, starts and checks the steps of a lab, independently of the user interface. */
+
 import { UserError } from "../../host/user-error.js";
+import { type ScriptResult, withLimit } from "../commands/run.js";
+import type { StepDefinition } from "../definition/format.js";
+import { type LabCommands, shareSetupFiles, usesOnlySimulatedShell } from "../laptop/learner-home.js";
+import { phrasesFor } from "../text/phrases.js";
 import {
   type CheckFailure,
   isUnchecked,
@@ -10,11 +15,8 @@ import {
   runLabCommands,
 } from "./check.js";
 import { createNodes } from "./cluster.js";
-import { type ScriptResult, withLimit } from "./commands.js";
-import type { StepDefinition } from "./format.js";
-import { type LabCommands, shareSetupFiles, usesOnlySimulatedShell } from "./home.js";
-import { phrasesFor } from "./phrases.js";
-import { type ExamScore, type Progress, saveProgress, snapshotStep, UNCHECKED } from "./progress.js";
+import { type ExamScore, saveProgress, snapshotStep, UNCHECKED } from "./progress.js";
+import { currentStep, type LabSession, localizedProgress } from "./session.js";
 import { forgetSetup, withSetupSnapshot } from "./setup-snapshot.js";
 import { recordStepFiles } from "./step-files.js";
 
@@ -25,27 +27,6 @@ export const QUIET_MS = 2000;
 const SCENARIO_SETUP_SECONDS = 180;
 const MAX_FAILURE_LENGTH = 400;
 const MAX_COMMAND_LENGTH = 160;
-
-/** A lab that a learner works on. */
-export interface LabSession extends LabCheckContext {
-  readonly progress: Progress;
-  /** The language that a page requested. Unlike `progress.language`, it is not saved. */
-  readonly language?: string;
-  /** Called if a setup in the sandbox meets a command that is missing or not simulated, or if its failure is ignored. */
-  readonly onSetupWarning?: (step: number, message: string) => void;
-  /** Called with each setup script that starts, and in the sandbox with each of its commands. */
-  readonly onSetupProgress?: (step: number, position: string) => void;
-  /** Whether the error of a failed setup script has the end of its output, which only the lab's author may see. */
-  readonly showsSetupOutput?: boolean;
-}
-
-/** Returns the progress with the session's language applied, for looking up translations. */
-export const localizedProgress = ({ progress, language = progress.language }: LabSession): Progress => ({
-  ...progress,
-  language,
-});
-
-export const currentStep = ({ lab, progress }: LabSession): StepDefinition | undefined => lab.steps[progress.step];
 
 /** Returns the context for checking the given step, which need not be the current one. */
 const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...session, progress: { step } });

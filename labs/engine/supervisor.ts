@@ -113,12 +113,12 @@ export class LabSupervisor<Lab extends SupervisedLab> {
     const { lab, attempt } = this.running;
     const { routes, cluster, terminals } = siteOf(lab);
     const inBoundary = (work: () => void): void => runInBoundary(attempt.boundary, work);
-    const guard =
+    const supervise =
       (route: ControlRoutes[string]): ControlRoutes[string] =>
       (...args) =>
         this.call(() => route(...args), lab);
     return {
-      routes: Object.fromEntries(Object.entries(routes).map(([name, route]) => [name, guard(route)])),
+      routes: Object.fromEntries(Object.entries(routes).map(([name, route]) => [name, supervise(route)])),
       cluster: cluster && { token: cluster.token, app: (...args) => inBoundary(() => cluster.app(...args)) },
       terminals:
         terminals &&

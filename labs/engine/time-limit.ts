@@ -4,7 +4,7 @@ import { saveExamScore } from "./course.js";
 import { timeLimitMs } from "./exam.js";
 import { gradeExam, lockCluster, RESUME_GRACE_MS } from "./grading.js";
 import { watchProgress } from "./progress.js";
-import type { LabSession } from "./steps.js";
+import type { LabSession } from "./session.js";
 
 /** The time is polled, because a single timer would be late by as long as the machine has slept. */
 const POLL_MS = 250;

@@ -1,6 +1,6 @@
 /** Derives the files that make a scenario a lab. The scenario itself becomes the lab's `scripts` folder. Pure. */
 import { stringify } from "yaml";
-import { LEVELS } from "../engine/format.js";
+import { LEVELS } from "../definition/format.js";
 import { type ScenarioFiles, textIn } from "./folder.js";
 import { formatMachineScript } from "./machine.js";
 import { hasWorkerNode, type Scenario, type ScenarioPage, sourcesOf } from "./scenario.js";

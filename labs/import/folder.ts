@@ -4,8 +4,8 @@ import path, { posix } from "node:path";
 import { decodeText } from "../../api/kinds/text.js";
 import { isWithin } from "../../api/machinery/paths.js";
 import { UserError } from "../../host/user-error.js";
-import { isStrayFile } from "../engine/format.js";
-import { MAX_FOLDER_MIB } from "../engine/scripts.js";
+import { isStrayFile } from "../definition/format.js";
+import { MAX_FOLDER_MIB } from "../definition/scripts.js";
 import type { ImportCause, ImportPhrases } from "./phrases.js";
 
 const MAX_ENTRIES = 2000;

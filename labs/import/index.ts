@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { UserError } from "../../host/user-error.js";
-import { readLab } from "../engine/format.js";
+import { readLab } from "../definition/format.js";
 import { convertScenario } from "./convert.js";
 import { readScenarioFolder, textIn } from "./folder.js";
 import { relocateImages } from "./images.js";

@@ -5,7 +5,7 @@
 import { posix } from "node:path";
 import { BETA_REGION_LABEL, BETA_ZONE_LABEL, REGION_LABEL, ZONE_LABEL } from "../../api/kinds/core/node/labels.js";
 import { LAB_SCRIPTS_PATH } from "../../simulation/images/catalogue/laptop.js";
-import { quoteForSh } from "../engine/commands.js";
+import { quoteForSh } from "../commands/run.js";
 import { type ScenarioFiles, textIn } from "./folder.js";
 import { hasWorkerNode, type Scenario, type ScenarioAsset, scriptsOf } from "./scenario.js";
 

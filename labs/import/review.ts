@@ -4,7 +4,7 @@ import { ALL_PACKAGES } from "../../simulation/images/base/packages.js";
 import type { ShellCommand } from "../../simulation/shell/syntax/index.js";
 import { ShellParser } from "../../simulation/shell/syntax/parser.js";
 import { isInternetHost } from "../../simulation/supervision/knowledge.js";
-import { commandsIn, terminalCommandTest } from "../class/terminal/unsupported.js";
+import { commandsIn, terminalCommandTest } from "../laptop/unsupported.js";
 import { textOf } from "../play/review.js";
 import { clusterHostTest } from "./cluster-hosts.js";
 import { type ImportNote, type ScenarioFiles, textIn } from "./folder.js";

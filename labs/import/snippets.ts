@@ -1,5 +1,5 @@
 /** Finds the commands in a scenario's Markdown, with their line numbers, which its parsed form has lost. Pure. */
-import { markedUse } from "../../ui/lab/shell-block.js";
+import { markedUse } from "../../ui/markdown/shell-block.js";
 
 export interface Snippet {
   /** The number of the code's first line in its file. */

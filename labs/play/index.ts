@@ -2,10 +2,11 @@
  * Tests labs by running their solutions and checks, both for a single learner and under the restrictions of a class.
  */
 import { createLimiter } from "../../client/helpers/limiter.js";
-import type { Lab } from "../engine/format.js";
-import { usesOnlySimulatedShell } from "../engine/home.js";
+import type { Lab } from "../definition/format.js";
 import { type FindSandbox, findSandboxFor } from "../engine/machine.js";
-import { beginStep, type LabSession } from "../engine/steps.js";
+import type { LabSession } from "../engine/session.js";
+import { beginStep } from "../engine/steps.js";
+import { usesOnlySimulatedShell } from "../laptop/learner-home.js";
 import { type ClassConditions, type LabFixture, needsRealTime, withLabFixture } from "./stage.js";
 import { testAlternatives, testHalfFinished, testSolution, testUnsolved, testWrongAnswers } from "./step.js";
 

@@ -2,9 +2,9 @@
 import path from "node:path";
 import { parseScript } from "../../simulation/shell/syntax/index.js";
 import type { WordPart } from "../../simulation/shell/syntax/tree.js";
-import { type MarkdownNode, parseMarkdown } from "../../ui/lab/markdown-tree.js";
-import { commandsIn, findUnsupported } from "../class/terminal/unsupported.js";
-import type { Lab, LabCheck } from "../engine/format.js";
+import { type MarkdownNode, parseMarkdown } from "../../ui/markdown/tree.js";
+import type { Lab, LabCheck } from "../definition/format.js";
+import { commandsIn, findUnsupported } from "../laptop/unsupported.js";
 
 /** Lists the commands that run on the teacher's machine, even in a class that has the sandbox. */
 export async function listHostCommands({ steps, folder, sandbox }: Lab): Promise<string[]> {

@@ -5,15 +5,14 @@ import { connect } from "../../client/remote/cluster-api.js";
 import { childProcessEnv } from "../../cluster/identity/environment.js";
 import { startCluster } from "../../cluster/index.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
-import { LEARNER_LIMITS } from "../class/limits.js";
-import type { OpenSandbox } from "../class/sandbox/types.js";
-import { clusterOptionsOf } from "../engine/cluster.js";
-import { runHostScript, type ScriptResult } from "../engine/commands.js";
-import { copyLabFiles, type Lab } from "../engine/format.js";
-import { type LearnerHome, requiredSandbox } from "../engine/home.js";
+import { runHostScript, type ScriptResult } from "../commands/run.js";
+import { copyLabFiles, type Lab } from "../definition/format.js";
+import { clusterOptionsOf, LEARNER_LIMITS } from "../engine/cluster.js";
 import { openMachine, type SoloMachine } from "../engine/machine.js";
 import { initialProgress, restoreStep } from "../engine/progress.js";
-import type { LabSession } from "../engine/steps.js";
+import type { LabSession } from "../engine/session.js";
+import { type LearnerHome, requiredSandbox } from "../laptop/learner-home.js";
+import type { OpenSandbox } from "../sandbox/types.js";
 
 export interface ClassConditions {
   /** Without a sandbox, a class has no terminals, and learners keep their files on their own machines. */

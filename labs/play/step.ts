@@ -1,13 +1,13 @@
 /** The tests of one step. Each returns the problems that it finds. */
 import { UserError } from "../../host/user-error.js";
 import { parseScript } from "../../simulation/shell/syntax/index.js";
+import { type ScriptResult, shellOf } from "../commands/run.js";
+import type { StepDefinition } from "../definition/format.js";
 import { allChecksPass, type CheckFailure } from "../engine/check.js";
-import { type ScriptResult, shellOf } from "../engine/commands.js";
 import { compareOutput, firstError, lastOutputLines } from "../engine/evidence.js";
-import type { StepDefinition } from "../engine/format.js";
-import { usesOnlySimulatedShell } from "../engine/home.js";
-import { phrasesFor } from "../engine/phrases.js";
 import { prepareStep, waitForStep } from "../engine/steps.js";
+import { usesOnlySimulatedShell } from "../laptop/learner-home.js";
+import { phrasesFor } from "../text/phrases.js";
 import { type LabFixture, needsRealTime } from "./stage.js";
 
 /**

@@ -8,8 +8,8 @@
  */
 export const DEFERRED_MODULES = [
   // what help, and commands that only talk to a cluster, rarely need
-  "cli/lifecycle/control-request.ts",
-  "cli/lifecycle/find.ts",
+  "cli/selection/control-request.ts",
+  "cli/selection/find.ts",
   "client/kubeconfig/server-access.ts",
   "cluster/state/entries.ts",
   "controllers/volume/index.ts",

@@ -1,7 +1,7 @@
 /** Renders docs/reference/commands.md from the definitions that `--help` shows. */
 import { type Command, Help } from "commander";
-import { createProgram, flattenCommands } from "../../cli/commands.js";
-import { DEFAULT_STATE_FOLDER } from "../../cli/flags.js";
+import { DEFAULT_STATE_FOLDER } from "../../cli/flags/common.js";
+import { createProgram, flattenCommands } from "../../cli/program.js";
 import { blocks, code, fence, GENERATED, link, table } from "./markdown.js";
 import { renderVariables } from "./variables.js";
 

@@ -2,7 +2,7 @@
  * Exposes folders in the state folder as container file systems. Paths cannot escape: each component is checked with
  * lstat, and symlinks are resolved within the container. All calls are synchronous, so no program can swap in a symlink
  * between check and use. Only a hard link that a user creates on the host goes undetected. Real programs that share a
- * disk must neither create nor move symlinks; see labs/class/sandbox/seccomp.ts.
+ * disk must neither create nor move symlinks; see labs/sandbox/seccomp.ts.
  */
 import { lutimesSync, mkdirSync, renameSync, rmdirSync, type Stats, unlinkSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -3,14 +3,14 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { detectMethod, detectResolver, type MachineFiles } from "../../cli/dns/detect.js";
+import { detectMethod, detectResolver, type MachineFiles } from "../../cli/commands/dns/detect.js";
 import {
   createResolverMachine,
   findInstalled,
   installResolverSetup,
   type ResolverMachine,
   removeResolverSetup,
-} from "../../cli/dns/install.js";
+} from "../../cli/commands/dns/install.js";
 import {
   installLocations,
   planSetup,
@@ -19,7 +19,7 @@ import {
   type ResolverName,
   type ResolverRemoval,
   renderInstallScript,
-} from "../../cli/dns/plan.js";
+} from "../../cli/commands/dns/plan.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
 const AT = { address: "127.0.0.1", port: 10053, domain: "cluster.local" };

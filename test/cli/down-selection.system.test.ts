@@ -4,7 +4,7 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { ClusterStatus } from "../../cli/lifecycle/types.js";
+import type { ClusterStatus } from "../../cli/selection/status.js";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { startCluster } from "../../cluster/index.js";
 import { buildOnce, type Ended } from "./mockube.js";

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import type { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { commandsFor } from "../../cli/commands.js";
+import { commandsFor } from "../../cli/program.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import { STOPPED_ANNOTATION } from "../../kubelet/node/status.js";
 import { clearLabState } from "../../labs/engine/forget.js";

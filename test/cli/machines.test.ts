@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import os from "node:os";
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest";
-import { openInBrowser } from "../../cli/ui.js";
+import { openInBrowser } from "../../cli/commands/ui.js";
 import { mockubeHome } from "../../host/named-clusters.js";
 import { describeError } from "../../host/user-error.js";
 import { scratch } from "../storage/helpers.js";

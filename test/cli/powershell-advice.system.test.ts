@@ -1,8 +1,8 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { DEFAULT_STATE_FOLDER } from "../../cli/flags.js";
-import { helpForHost } from "../../cli/host-examples.js";
+import { DEFAULT_STATE_FOLDER } from "../../cli/flags/common.js";
+import { helpForHost } from "../../cli/help/host-examples.js";
 import { formatPatch, kubectl, kubectlCreate, kubectlPatch, localCommand } from "../../client/explanations/commands.js";
 import { translatorFor } from "../../client/explanations/usage.js";
 import { startCluster } from "../../cluster/index.js";

@@ -3,7 +3,7 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { acquireStartLock } from "../../cli/up/start-lock.js";
+import { acquireStartLock } from "../../cli/background/start-lock.js";
 import { startCluster } from "../../cluster/index.js";
 import { listenTcp } from "../../cluster/network/tcp-listener.js";
 import { isFolderInUse, lockFolder } from "../../cluster/state/folder-lock.js";

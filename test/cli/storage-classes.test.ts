@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { describeMissingClasses } from "../../cli/data/storage-classes.js";
+import { describeMissingClasses } from "../../cli/commands/data/storage-classes.js";
 import type { Fixture } from "../support/fixture.js";
 
 const claim = (name: string, storageClassName?: string) => ({

@@ -1,4 +1,5 @@
 /** Imitates the errors that libuv reports on Windows. */
+
 import { ChildProcess } from "node:child_process";
 import { Socket } from "node:dgram";
 import fs from "node:fs";
@@ -6,7 +7,7 @@ import { syncBuiltinESMExports } from "node:module";
 import { Server } from "node:net";
 import path from "node:path";
 import { afterEach, describe, expect, inject, it, vi } from "vitest";
-import { forwardSignals } from "../../cli/forward-signals.js";
+import { forwardSignals } from "../../cli/process/forward-signals.js";
 import { describeListenError } from "../../cluster/listeners/kind-ports.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import { moveTree } from "../../cluster/state/move-tree.js";

@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { controlRequest } from "../../cli/lifecycle/control-request.js";
-import { findClusterAtServer } from "../../cli/lifecycle/find.js";
-import { describeStatus } from "../../cli/lifecycle/status.js";
+import { describeStatus } from "../../cli/commands/lifecycle/status.js";
+import { controlRequest } from "../../cli/selection/control-request.js";
+import { findClusterAtServer } from "../../cli/selection/find.js";
 import { generateCertificates, issueServerCertificate } from "../../server/auth/ca.js";
 import type { KeyAndCert } from "../../server/auth/certificate.js";
 

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { transform } from "esbuild";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { createProgram, flattenCommands } from "../../cli/commands.js";
+import { createProgram, flattenCommands } from "../../cli/program.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import { type Api, readApi } from "../../scripts/reference/api.js";
 import { fullName, helpText, renderCommands } from "../../scripts/reference/commands.js";

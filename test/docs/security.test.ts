@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { upCommand } from "../../cli/up/command.js";
+import { upCommand } from "../../cli/commands/up/command.js";
 import { read } from "../repository/files.js";
 import { CORE_DEFAULT, JSON_PATCH, type Method, type RequestOptions, useTestServer } from "../server/http/support.js";
 

@@ -5,13 +5,13 @@ import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { connect } from "../../client/remote/cluster-api.js";
-import { createPageApi } from "../../ui/api.js";
-import type { Board } from "../../ui/class/state.js";
-import type { LabRun } from "../../ui/course/state.js";
+import type { Board } from "../../ui/protocol/class.js";
+import type { LabRun } from "../../ui/protocol/course.js";
+import { createPageApi } from "../../ui/requests/api.js";
 import { servePage } from "../../ui/server/index.js";
 import { mockube } from "../cli/mockube.js";
-import { describeSandboxed } from "./class/terminal/sandbox.js";
 import { writeLab } from "./course/own-labs.js";
+import { describeSandboxed } from "./laptop/sandbox.js";
 
 const CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
 const at = (link: string) => createPageApi(link.split("#")[1], new URL(link).origin);

@@ -1,4 +1,4 @@
-import { type Lab, LESSONS, labFoldersIn, readLab, sortLabs } from "../../labs/engine/format.js";
+import { type Lab, LESSONS, labFoldersIn, readLab, sortLabs } from "../../labs/definition/format.js";
 
 /** Loads the built-in labs in course order. Throws if one is broken. */
 export const builtInLabs = async (): Promise<readonly Lab[]> =>

@@ -6,14 +6,14 @@ import path from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { type ClusterApi, connect } from "../../client/remote/cluster-api.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
-import type { LaptopOwner } from "../../labs/class/terminal/laptop.js";
-import { createLaptops, type Laptops } from "../../labs/class/terminal/laptops.js";
 import { dryRun } from "../../labs/editor/dry-run.js";
 import type { LabFolder } from "../../labs/editor/folder.js";
 import { hostFolder } from "../../labs/editor/host-folder.js";
 import { editorRoutes } from "../../labs/editor/routes.js";
-import type { LabSession } from "../../labs/engine/steps.js";
-import { type FileList, MAX_FILE_BYTES, type SavedFile } from "../../ui/editor/protocol.js";
+import type { LabSession } from "../../labs/engine/session.js";
+import { createLaptops, type Laptops } from "../../labs/laptop/laptops.js";
+import type { LaptopOwner } from "../../labs/laptop/owner.js";
+import { type FileList, MAX_FILE_BYTES, type SavedFile } from "../../ui/protocol/editor.js";
 
 const SESSION = { lab: { name: "yaml" }, progress: { started: 1 } } as LabSession;
 

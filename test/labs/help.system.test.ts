@@ -5,12 +5,12 @@ import path from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { connect } from "../../client/remote/cluster-api.js";
 import { openClass } from "../../labs/class/class.js";
-import { runHostScript } from "../../labs/engine/commands.js";
+import { runHostScript } from "../../labs/commands/run.js";
 import { loadSession, nextStep, solutions, solveStep } from "../../labs/engine/course.js";
 import { openLab } from "../../labs/engine/start.js";
-import { createPageApi } from "../../ui/api.js";
-import { describeSandboxed, SANDBOX } from "./class/terminal/sandbox.js";
+import { createPageApi } from "../../ui/requests/api.js";
 import { writeLabFiles } from "./course/own-labs.js";
+import { describeSandboxed, SANDBOX } from "./laptop/sandbox.js";
 
 function newFolder(): string {
   const folder = mkdtempSync(path.join(os.tmpdir(), "help-"));

@@ -13,21 +13,21 @@ import os from "node:os";
 import path from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { openClass } from "../../labs/class/class.js";
-import type { OpenSandbox } from "../../labs/class/sandbox/types.js";
-import { readCatalog } from "../../labs/engine/catalog.js";
-import { readLab, textsInLanguage } from "../../labs/engine/format.js";
-import { imagesOf, readImage } from "../../labs/engine/images.js";
+import { readCatalog } from "../../labs/definition/catalog.js";
+import { readLab, textsInLanguage } from "../../labs/definition/format.js";
+import { imagesOf, readImage } from "../../labs/definition/images.js";
 import { openLab } from "../../labs/engine/start.js";
 import { importCourse, importOneScenario } from "../../labs/import/course.js";
 import { importScenario } from "../../labs/import/index.js";
 import { importPhrasesFor } from "../../labs/import/phrases.js";
 import { formatNotes } from "../../labs/import/report.js";
 import { playLab } from "../../labs/play/index.js";
+import type { OpenSandbox } from "../../labs/sandbox/types.js";
 import { CHROMIUM } from "../../scripts/bench/browser.js";
 import { useChromium } from "../support/chromium.js";
 import { press, SMALL_LAPTOP, shown, type } from "../ui/server/lab-page/page.js";
-import { describeSandboxed, SANDBOX } from "./class/terminal/sandbox.js";
 import { writeLabFiles } from "./course/own-labs.js";
+import { describeSandboxed, SANDBOX } from "./laptop/sandbox.js";
 
 const TAINT = "kubectl taint node controlplane node-role.kubernetes.io/control-plane:NoSchedule";
 

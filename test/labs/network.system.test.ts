@@ -6,13 +6,12 @@ import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { type Cluster, startCluster } from "../../cluster/index.js";
-import { LEARNER_LIMITS } from "../../labs/class/limits.js";
-import type { OpenSandbox } from "../../labs/class/sandbox/types.js";
-import { createLaptops, type Laptops } from "../../labs/class/terminal/laptops.js";
-import { clusterOptionsOf } from "../../labs/engine/cluster.js";
-import { readLab } from "../../labs/engine/format.js";
-import { describeSandboxed, SANDBOX } from "./class/terminal/sandbox.js";
+import { readLab } from "../../labs/definition/format.js";
+import { clusterOptionsOf, LEARNER_LIMITS } from "../../labs/engine/cluster.js";
+import { createLaptops, type Laptops } from "../../labs/laptop/laptops.js";
+import type { OpenSandbox } from "../../labs/sandbox/types.js";
 import { writeLabFiles } from "./course/own-labs.js";
+import { describeSandboxed, SANDBOX } from "./laptop/sandbox.js";
 
 const manifests = (owner: string): string =>
   [

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
+import { findLab } from "../../labs/definition/format.js";
 import type { CheckFailure } from "../../labs/engine/check.js";
 import { firstError } from "../../labs/engine/evidence.js";
-import { findLab } from "../../labs/engine/format.js";
 import { beginStep, waitForStep } from "../../labs/engine/steps.js";
 import { withLabFixture } from "../../labs/play/stage.js";
 import { testAlternatives, testSolution } from "../../labs/play/step.js";

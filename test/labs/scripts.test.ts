@@ -2,15 +2,15 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { findLab, readLab } from "../../labs/definition/format.js";
 import { pollChecks } from "../../labs/engine/check.js";
 import { describeFailures } from "../../labs/engine/evidence.js";
-import { findLab, readLab } from "../../labs/engine/format.js";
 import { waitForStep } from "../../labs/engine/steps.js";
 import { playLab } from "../../labs/play/index.js";
 import { listHostCommands, reviewLab } from "../../labs/play/review.js";
 import { withLabFixture } from "../../labs/play/stage.js";
-import { describeSandboxed, SANDBOX } from "./class/terminal/sandbox.js";
 import { writeLabFiles } from "./course/own-labs.js";
+import { describeSandboxed, SANDBOX } from "./laptop/sandbox.js";
 
 const folder = mkdtempSync(path.join(os.tmpdir(), "scripts-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -4,39 +4,39 @@ import { projectFiles, read } from "./files.js";
 
 /** Each test takes commands from the messages of these files, and runs them. */
 const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
-  "test/cli/down-selection.system.test.ts": ["cli/lifecycle/ambiguity.ts"],
+  "test/cli/down-selection.system.test.ts": ["cli/selection/ambiguity.ts"],
   "test/cli/advised-commands.system.test.ts": [
-    "cli/advised-command.ts",
-    "cli/commands.ts",
-    "cli/default-class-notice.ts",
-    "cli/dns/setup.ts",
-    "cli/exec.ts",
-    "cli/first-screen.ts",
-    "cli/kind/clusters.ts",
-    "cli/kubeconfig.ts",
-    "cli/lab/actions.ts",
-    "cli/lab/text.ts",
-    "cli/nodes/index.ts",
-    "cli/run.ts",
-    "cli/target.ts",
-    "cli/up/ignored-flags.ts",
-    "cli/up/index.ts",
-    "cli/up/resume-command.ts",
-    "cli/up/separate-cluster.ts",
-    "cli/up/summary.ts",
+    "cli/advice/advised-command.ts",
+    "cli/program.ts",
+    "cli/commands/up/default-class-notice.ts",
+    "cli/commands/dns/setup.ts",
+    "cli/commands/exec.ts",
+    "cli/help/first-screen.ts",
+    "cli/commands/kind/clusters.ts",
+    "cli/commands/kubeconfig.ts",
+    "cli/commands/lab/actions.ts",
+    "cli/commands/lab/text.ts",
+    "cli/commands/nodes/index.ts",
+    "cli/commands/run.ts",
+    "cli/selection/target.ts",
+    "cli/commands/up/ignored-flags.ts",
+    "cli/commands/up/index.ts",
+    "cli/advice/resume-command.ts",
+    "cli/advice/separate-cluster.ts",
+    "cli/commands/up/summary.ts",
     "client/explanations/usage.ts",
     "cluster/options/config-file/decode.ts",
     "cluster/options/flags/value-types.ts",
     "controllers/volume/default-class.ts",
     "kubelet/pod-workers/why.ts",
-    "labs/engine/phrases.ts",
+    "labs/text/phrases.ts",
     "labs/engine/restart-command.ts",
     "labs/import/phrases.ts",
     "testing/process/launcher-scripts.ts",
   ],
-  "test/cli/lab/teacher.system.test.ts": ["cli/class/setup-warnings.ts"],
-  "test/cli/powershell-advice.system.test.ts": ["cli/host-examples.ts"],
-  "test/cli/record.test.ts": ["cli/data/export.ts"],
+  "test/cli/commands/lab/teacher.system.test.ts": ["cli/commands/class/setup-warnings.ts"],
+  "test/cli/powershell-advice.system.test.ts": ["cli/help/host-examples.ts"],
+  "test/cli/record.test.ts": ["cli/commands/data/export.ts"],
   "test/diagnosis/advice/follow.system.test.ts": [
     "diagnosis/causes/new-nodes.ts",
     "diagnosis/fixes/nodes.ts",
@@ -58,7 +58,7 @@ const FOLLOWED_BY: Readonly<Record<string, readonly string[]>> = {
  * or repeat a command that the tests above run.
  */
 const POINTERS: Readonly<Record<string, string>> = {
-  "cli/lifecycle/known-clusters.ts": "list",
+  "cli/selection/known-clusters.ts": "list",
   "cluster/arguments/target-arguments.ts": "why TYPE/NAME",
   "diagnosis/rules/host-paths.ts": "--nodes 1",
   "labs/engine/progress.ts": "lab list, lab start NAME",
@@ -73,23 +73,23 @@ const POINTERS: Readonly<Record<string, string>> = {
 
 /** These files only name mockube or a command, as in a help text or a label. */
 const NO_ADVICE = [
-  "cli/data/record.ts",
-  "cli/dns/plan.ts",
-  "cli/fault.ts",
-  "cli/kind/marker.ts",
-  "cli/lab/index.ts",
-  "cli/lab/labs-option.ts",
-  "cli/lab/start.ts",
-  "cli/lifecycle/down.ts",
-  "cli/lifecycle/find.ts",
-  "cli/lifecycle/list.ts",
-  "cli/node-add.ts",
-  "cli/node.ts",
-  "cli/snapshot.ts",
-  "cli/up/command.ts",
-  "cli/up/start-lock.ts",
-  "cli/version.ts",
-  "cli/why.ts",
+  "cli/commands/data/record.ts",
+  "cli/commands/dns/plan.ts",
+  "cli/commands/fault.ts",
+  "cli/selection/kind-marker.ts",
+  "cli/commands/lab/index.ts",
+  "cli/commands/lab/labs-option.ts",
+  "cli/commands/lab/start.ts",
+  "cli/commands/lifecycle/down.ts",
+  "cli/selection/find.ts",
+  "cli/commands/lifecycle/list.ts",
+  "cli/commands/node/add.ts",
+  "cli/commands/node/index.ts",
+  "cli/commands/snapshot.ts",
+  "cli/commands/up/command.ts",
+  "cli/background/start-lock.ts",
+  "cli/commands/version.ts",
+  "cli/commands/why.ts",
   "cluster/methods/wait/local-ready.ts",
   "cluster/options/flags/definitions.ts",
   "cluster/control/run.ts",
@@ -102,8 +102,8 @@ const NO_ADVICE = [
   "storage/sqlite/file.ts",
   "storage/sqlite/seal.ts",
   "testing/load/source.ts",
-  "ui/class/texts.ts",
-  "ui/course/texts.ts",
+  "ui/texts/class.ts",
+  "ui/texts/course.ts",
 ];
 
 const SKIPPED_FILES = /^(test|scripts|examples|\.ci)\/|\/(generated|korean)\/|\/ko\.ts$/;
@@ -111,7 +111,7 @@ const SKIPPED_FILES = /^(test|scripts|examples|\.ci)\/|\/(generated|korean)\/|\/
 const SKIPPED_LINES = /^\s*(\/\/|\/?\*|\$ |requirePosixShell).*$/gm;
 
 it("lists every source file that prints a mockube command", () => {
-  const names = [...read("cli/commands.ts").matchAll(/^ +"?([a-z-]+)"?: async/gm)].map(([, name]) => name);
+  const names = [...read("cli/program.ts").matchAll(/^ +"?([a-z-]+)"?: async/gm)].map(([, name]) => name);
   const command = new RegExp(
     `mockube ((${names.join("|")})\\b|with --|\\$\\{)|advisedCommand\\(|(command|clusterCommandLine)\\("mockube"`,
   );

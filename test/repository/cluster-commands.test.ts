@@ -10,7 +10,7 @@ import { projectFiles, read } from "./files.js";
 const WITHOUT_CLUSTER = "up exec explore list lab class course completion version envtest-assets kind-assets".split(
   " ",
 );
-const WITH_CLUSTER = [...read("cli/commands.ts").matchAll(/^ +"?([a-z-]+)"?: async/gm)]
+const WITH_CLUSTER = [...read("cli/program.ts").matchAll(/^ +"?([a-z-]+)"?: async/gm)]
   .map(([, name]) => name)
   .filter((name) => !WITHOUT_CLUSTER.includes(name));
 
@@ -34,15 +34,15 @@ const SKIPPED_FILES = /^(test|scripts|examples|\.ci|labs|ui\/class)\/|\/generate
 /** For each reason, the texts that are left in each file. */
 const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "It selects its cluster with flags of its own": {
-    "cli/advised-command.ts": '"mockube"',
-    "cli/dns/setup.ts": "mockube dns, mockube dns, mockube dns",
-    "cli/explore.ts": '"mockube"',
-    "cli/kubeconfig.ts": "mockube down",
-    "cli/lifecycle/ambiguity.ts": "mockube down",
-    "cli/run.ts": "kubectl logs, mockube $",
-    "cli/up/index.ts": "mockube down",
-    "cli/up/summary.ts": "kubectl --kubeconfig, mockube kubeconfig",
-    "cli/user.ts": "kubectl --kubeconfig, kubectl$",
+    "cli/advice/advised-command.ts": '"mockube"',
+    "cli/commands/dns/setup.ts": "mockube dns, mockube dns, mockube dns",
+    "cli/commands/explore.ts": '"mockube"',
+    "cli/commands/kubeconfig.ts": "mockube down",
+    "cli/selection/ambiguity.ts": "mockube down",
+    "cli/commands/run.ts": "kubectl logs, mockube $",
+    "cli/commands/up/index.ts": "mockube down",
+    "cli/commands/up/summary.ts": "kubectl --kubeconfig, mockube kubeconfig",
+    "cli/commands/user.ts": "kubectl --kubeconfig, kubectl$",
     "cluster/copies/kept/index.ts": '"mockube"',
   },
   "It gets its flag later": {
@@ -55,23 +55,23 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "ui/views/commands.tsx": "kubectl exec, kubectl edit",
   },
   "It is help, which is about no cluster in particular": {
-    "cli/commands.ts":
+    "cli/program.ts":
       'mockube down, mockube down, mockube kubeconfig, "kubectl", mockube kubeconfig, mockube url, mockube url, mockube url, kubectl debug, mockube ui',
-    "cli/exec.ts": "kubectl get",
-    "cli/fault.ts": "mockube fault, mockube fault",
-    "cli/first-screen.ts": "mockube ui, mockube url, mockube why, mockube down",
-    "cli/host-examples.ts": "mockube kubeconfig",
-    "cli/node.ts": "mockube fault",
-    "cli/snapshot.ts": "mockube snapshot, mockube snapshot",
-    "cli/up/command.ts": "mockube down",
-    "cli/why.ts": "mockube check",
+    "cli/commands/exec.ts": "kubectl get",
+    "cli/commands/fault.ts": "mockube fault, mockube fault",
+    "cli/help/first-screen.ts": "mockube ui, mockube url, mockube why, mockube down",
+    "cli/help/host-examples.ts": "mockube kubeconfig",
+    "cli/commands/node/index.ts": "mockube fault",
+    "cli/commands/snapshot.ts": "mockube snapshot, mockube snapshot",
+    "cli/commands/up/command.ts": "mockube down",
+    "cli/commands/why.ts": "mockube check",
     "cluster/arguments/target-arguments.ts": "mockube why, mockube why",
     "cluster/manifests/read.ts": "kubectl kustomize, helm template, helm template",
     "cluster/options/flags/definitions.ts": "mockube export, mockube export, mockube clock",
     "cluster/options/flags/value-types.ts": "mockube run",
   },
   "It only names a command, without the arguments that would change a cluster": {
-    "cli/dns/plan.ts": "mockube dns, mockube dns",
+    "cli/commands/dns/plan.ts": "mockube dns, mockube dns",
     "client/kubeconfig/select-context.ts": "kubectl config",
     "client/remote/cluster-api.ts": "kubectl config",
     "cluster/methods/wait/local-ready.ts": "mockube run, mockube run",
@@ -93,10 +93,10 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "It is no command": {
     "testing/guard/environment.ts": '"kubectl"',
-    "cli/class/start.ts": '"kubectl"',
+    "cli/commands/class/start.ts": '"kubectl"',
     "cli/help-topic.ts": "mockube help",
-    "cli/lab/start.ts": "mockube ui, mockube ui",
-    "cli/version.ts": "mockube $",
+    "cli/commands/lab/start.ts": "mockube ui, mockube ui",
+    "cli/commands/version.ts": "mockube $",
     "client/component/outside-clients.ts": "kubectl get, kubectl get",
     "controllers/external/index.ts": '"mockube"',
     "diagnosis/symptoms/harmless.ts": "kubectl create",
@@ -104,7 +104,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "simulation/container/config.ts": "mockube run",
     "storage/sqlite/seal.ts": "mockube $",
     "testing/process/launcher-scripts.ts": "mockube $, mockube $, mockube $",
-    "ui/views/inline-code.tsx": "mockube help",
+    "ui/markdown/inline-code.tsx": "mockube help",
   },
 };
 

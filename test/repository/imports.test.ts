@@ -158,7 +158,7 @@ describe("the import check", () => {
   });
 
   it("requires commands to load the API server lazily", () => {
-    const commands = [...read("cli/commands.ts").matchAll(/import\("\.\/(.+)\.js"\)/g)].map(
+    const commands = [...read("cli/program.ts").matchAll(/import\("\.\/(.+)\.js"\)/g)].map(
       ([, file]) => `cli/${file}.ts`,
     );
     const loaded = new Set(["cli/main.ts", ...commands].flatMap((file) => [...loadedWith(file)]));

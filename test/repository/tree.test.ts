@@ -35,9 +35,9 @@ describe("the repository", () => {
       });
     expect(found).toEqual([]);
   });
-  it("writes CLI output only through cli/print.ts", () => {
+  it("writes CLI output only through cli/output/print.ts", () => {
     const printing = /process\.std(out|err)\.write|\bconsole\./;
-    expect(files.filter((f) => f.startsWith("cli/") && printing.test(read(f)))).toEqual(["cli/print.ts"]);
+    expect(files.filter((f) => f.startsWith("cli/") && printing.test(read(f)))).toEqual(["cli/output/print.ts"]);
   });
   it("has a lock file with pinned versions and no URLs", () => {
     const lock = JSON.parse(read("package-lock.json")) as {

@@ -5,7 +5,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe } from "vitest";
 import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/index.js";
-import { runGetCommand } from "../../labs/engine/get.js";
+import { runGetCommand } from "../../labs/commands/get.js";
 import { findProgram } from "../../scripts/bench/program.js";
 import type { Json, WatchEvent } from "./http.js";
 import { formatAsKubectl } from "./kubectl-format.js";

@@ -1,12 +1,12 @@
 import { h, render } from "preact";
 import { act } from "preact/test-utils";
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Actions } from "../../ui/actions.js";
 import { ClusterHistory } from "../../ui/history/history.js";
 import { type ObjectSummary, type PodSummary, type ServiceSummary, summaryKey } from "../../ui/history/summary.js";
-import type { ReportedProblem } from "../../ui/model/problems.js";
 import { summarizeFindings } from "../../ui/model/reasons.js";
-import type { PageState } from "../../ui/state.js";
+import type { ReportedProblem } from "../../ui/protocol/problems.js";
+import type { Actions } from "../../ui/state/actions.js";
+import type { PageState } from "../../ui/state/page-state.js";
 import { en } from "../../ui/texts/en.js";
 import { Cluster } from "../../ui/views/cluster.js";
 import { Details } from "../../ui/views/details.js";

@@ -1,9 +1,9 @@
 /** The editor's drafts, and the rules for a lesson's blocks and file names. */
 import { beforeEach, describe, expect, it } from "vitest";
-import { MAX_FILE_BYTES } from "../../ui/editor/protocol.js";
-import { EditingSession } from "../../ui/editor/session.js";
 import { isFileName } from "../../ui/lab/files.js";
-import { isReadyToRun } from "../../ui/lab/shell-block.js";
+import { isReadyToRun } from "../../ui/markdown/shell-block.js";
+import { MAX_FILE_BYTES } from "../../ui/protocol/editor.js";
+import { EditingSession } from "../../ui/state/editing-session.js";
 import { openBrowser } from "./browser.js";
 
 describe("an editor session", () => {

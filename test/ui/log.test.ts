@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { createPageApi, type PageApi } from "../../ui/api.js";
 import { interpretLine } from "../../ui/log/colours.js";
 import { followLog, type ShownLog } from "../../ui/log/follow.js";
 import { LogTail, MAX_CHARACTERS } from "../../ui/log/tail.js";
+import { createPageApi, type PageApi } from "../../ui/requests/api.js";
 import { openBrowser } from "./browser.js";
 
 describe("the escape sequences of a log", () => {

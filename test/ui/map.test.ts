@@ -6,12 +6,12 @@ import {
   type PolicySummary,
   summaryKey,
 } from "../../ui/history/summary.js";
-import type { ShownReason } from "../../ui/history/wait-reasons.js";
 import { summaryWithoutCauses } from "../../ui/model/causes.js";
 import { layOutMaps } from "../../ui/model/map/map.js";
 import { buildPolicyModels } from "../../ui/model/policies.js";
 import { relatedTo } from "../../ui/model/related.js";
 import { buildViewModel } from "../../ui/model/view-model.js";
+import type { ShownReason } from "../../ui/model/wait-reasons.js";
 
 const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((object) => [summaryKey(object), object]));
 const everywhere = () => true;

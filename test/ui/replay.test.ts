@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { ClusterHistory, type HistoryChange } from "../../ui/history/history.js";
-import { buildMarks, findFailures, MAX_MARKS } from "../../ui/history/marks.js";
 import { replayStartTime, timelineStops } from "../../ui/history/moments.js";
-import { createPlayer } from "../../ui/history/player.js";
 import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/history/summary.js";
-import { appendReasons, reasonsAt, recordedReasonsAt } from "../../ui/history/wait-reasons.js";
 import { summarizeChanges } from "../../ui/model/changes.js";
 import { waitReason } from "../../ui/model/reasons.js";
-import type { PageState } from "../../ui/state.js";
+import { buildMarks, findFailures, MAX_MARKS } from "../../ui/model/timeline-marks.js";
+import { appendReasons, reasonsAt, recordedReasonsAt } from "../../ui/model/wait-reasons.js";
+import type { PageState } from "../../ui/state/page-state.js";
+import { createPlayer } from "../../ui/state/player.js";
 import { en } from "../../ui/texts/en.js";
 
 const named = (name: string) => ({ namespace: "default", name });

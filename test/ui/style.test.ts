@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 
-const css = readFileSync(new URL("../../ui/style.css", import.meta.url), "utf8");
+const css = readFileSync(new URL("../../ui/styles/index.css", import.meta.url), "utf8");
 /** The light and dark value of each colour, by name. */
 const colours = new Map(
   [...css.matchAll(/--([\w-]+): light-dark\((#\w{6}), (#\w{6})\)/g)].map(([, name = "", light = "", dark = ""]) => [

@@ -1,11 +1,12 @@
 /** Starts the teacher's board, which polls the class's progress. */
-import type { PageApi } from "../api.js";
-import { confirmInDialog } from "../dialog.js";
+
+import { confirmInDialog } from "../components/dialog.js";
 import { PolledPage } from "../polled-page.js";
+import type { Board, LearnerRow, ResultsFile } from "../protocol/class.js";
+import type { PageApi } from "../requests/api.js";
+import { textsFor } from "../texts/class.js";
 import { saveFile } from "./save-file.js";
-import type { Board, LearnerRow, ResultsFile } from "./state.js";
 import { isFinished } from "./stuck.js";
-import { textsFor } from "./texts.js";
 import { type BoardActions, BoardPage, type BoardState } from "./view.js";
 
 /** Says where the teacher has seen a learner, so that the server can refuse if the learner has moved on. */

@@ -1,9 +1,9 @@
 /** Asks for a learner's code, and opens the learner's page. */
 import { render } from "preact";
-import type { PageApi } from "../api.js";
-import { initialLanguage } from "../language.js";
-import type { JoinResponse } from "./state.js";
-import { type BoardTexts, textsFor } from "./texts.js";
+import { initialLanguage } from "../browser/language.js";
+import type { JoinResponse } from "../protocol/class.js";
+import type { PageApi } from "../requests/api.js";
+import { type BoardTexts, textsFor } from "../texts/class.js";
 
 interface JoinFormProps {
   readonly texts: BoardTexts;

@@ -1,8 +1,8 @@
 /** Explains how a learner uses kubectl on their own machine. */
 import { useState } from "preact/hooks";
-import { Code, Markdown } from "../lab/markdown.js";
-import type { Kit } from "./state.js";
-import { textsFor } from "./texts.js";
+import { Code, Markdown } from "../markdown/markdown.js";
+import type { Kit } from "../protocol/class.js";
+import { textsFor } from "../texts/class.js";
 
 export const KUBECONFIG = "kubeconfig";
 

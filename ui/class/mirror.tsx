@@ -1,7 +1,7 @@
 /** The pane in which the teacher sees a learner's terminal, and the notice that tells the learner. */
 import { useEffect, useRef } from "preact/hooks";
-import type { PageProps } from "../views/page.js";
-import { textsFor } from "./texts.js";
+import type { PageProps } from "../state/page-state.js";
+import { textsFor } from "../texts/class.js";
 
 export function Mirror({ state: { kit, language }, actions }: PageProps) {
   const container = useRef<HTMLDivElement>(null);

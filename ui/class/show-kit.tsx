@@ -1,9 +1,9 @@
 /** A bar above the cluster view that explains how learners can work on their own machines. */
 import { useState } from "preact/hooks";
-import { loadPreference, savePreference } from "../storage.js";
+import { loadPreference, savePreference } from "../browser/storage.js";
+import type { Kit } from "../protocol/class.js";
 import { KitView, KUBECONFIG } from "./kit.js";
 import { saveFile } from "./save-file.js";
-import type { Kit } from "./state.js";
 
 /**
  * The localStorage key that is set once the learner has downloaded the kubeconfig. The instructions then start

@@ -1,5 +1,5 @@
-import { completionOf } from "../lab/completion.js";
-import type { Board, LearnerRow } from "./state.js";
+import type { Board, LearnerRow } from "../protocol/class.js";
+import { completionOf } from "../protocol/completion.js";
 
 const MAX_FAILED_CHECKS = 3;
 const STEP_TIME_FACTOR = 2;

@@ -1,11 +1,11 @@
 /** The teacher's board, with a row for each learner. */
 import { useState } from "preact/hooks";
-import { completionOf } from "../lab/completion.js";
-import { renderInline } from "../lab/markdown.js";
-import { ThemeButton } from "../views/theme.js";
-import type { Board, ExamClock, LearnerRow, Withholding } from "./state.js";
+import { ThemeButton } from "../components/theme-button.js";
+import { renderInline } from "../markdown/markdown.js";
+import type { Board, ExamClock, LearnerRow, Withholding } from "../protocol/class.js";
+import { completionOf } from "../protocol/completion.js";
+import type { BoardTexts } from "../texts/class.js";
 import { isFinished, isStuck } from "./stuck.js";
-import type { BoardTexts } from "./texts.js";
 
 const MINUTE_MS = 60_000;
 /** The minutes that one press of the button adds to an exam. */

@@ -1,14 +1,14 @@
 /** Opens the running lab of a course or class, after waiting for it to start. */
 import { render } from "preact";
-import { createPageApi, type PageApi, PageRequestError } from "../api.js";
-import { startApp } from "../app.js";
-import { textsFor as classTextsFor } from "../class/texts.js";
-import { hasKit } from "../class/tokens.js";
-import { initialLanguage } from "../language.js";
+import { startApp } from "../app/index.js";
+import { initialLanguage } from "../browser/language.js";
+import { Notice } from "../markdown/notice.js";
+import { hasKit } from "../protocol/class-tokens.js";
+import type { LabRun } from "../protocol/course.js";
+import { isCourseToken, tokenForRun } from "../protocol/course-tokens.js";
+import { createPageApi, type PageApi, PageRequestError } from "../requests/api.js";
+import { textsFor as classTextsFor } from "../texts/class.js";
 import { textsFor } from "../texts/index.js";
-import { Notice } from "../views/notice.js";
-import type { LabRun } from "./state.js";
-import { isCourseToken, tokenForRun } from "./tokens.js";
 
 const POLL_MS = 500;
 

@@ -1,10 +1,11 @@
 /** Starts the course page, which polls the list of labs. */
-import type { PageApi } from "../api.js";
-import { confirmInDialog } from "../dialog.js";
-import { initialLanguage, presetLanguageOf, saveLanguage } from "../language.js";
+
+import { initialLanguage, presetLanguageOf, saveLanguage } from "../browser/language.js";
+import { confirmInDialog } from "../components/dialog.js";
 import { PolledPage } from "../polled-page.js";
-import type { Course, LabRun, ListedLab } from "./state.js";
-import { type CourseTexts, textsFor } from "./texts.js";
+import type { Course, LabRun, ListedLab } from "../protocol/course.js";
+import type { PageApi } from "../requests/api.js";
+import { type CourseTexts, textsFor } from "../texts/course.js";
 import { type CourseActions, CoursePage, type CourseState } from "./view.js";
 
 /** Returns the question to ask before a lab is opened, if that deletes work or starts a clock. */

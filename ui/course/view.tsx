@@ -1,12 +1,13 @@
 /** The course page: the labs in order, with the learner's progress. */
+
+import { LanguageSelect } from "../app/header.js";
+import { offeredLanguages } from "../browser/language.js";
+import { ThemeButton } from "../components/theme-button.js";
 import { KubectlNotice } from "../lab/kubectl-notice.js";
-import { renderInline } from "../lab/markdown.js";
-import { offeredLanguages } from "../language.js";
+import { renderInline } from "../markdown/markdown.js";
+import type { Course, ListedLab } from "../protocol/course.js";
+import type { CourseTexts } from "../texts/course.js";
 import { textsFor as pageTextsFor } from "../texts/index.js";
-import { LanguageSelect } from "../views/header.js";
-import { ThemeButton } from "../views/theme.js";
-import type { Course, ListedLab } from "./state.js";
-import type { CourseTexts } from "./texts.js";
 
 export interface CourseActions {
   /** Opens a lab. `again` starts it from its first step. */

@@ -13,7 +13,7 @@ import {
 } from "@codemirror/view";
 import { classHighlighter } from "@lezer/highlight";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import type { EditingSession } from "./session.js";
+import type { EditingSession } from "../state/editing-session.js";
 
 const setProblems = StateEffect.define<DecorationSet>();
 /** The errors of the last dry run, which move with their lines. */

@@ -1,14 +1,14 @@
 /** The editor of a lab's files. It is loaded on first use, because CodeMirror is larger than the rest of the UI. */
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { promptInDialog } from "../dialog.js";
-import type { PageProps } from "../views/page.js";
-import { MaximizeButton, Pane } from "../views/pane.js";
+import { promptInDialog } from "../components/dialog.js";
+import { MaximizeButton, Pane } from "../components/pane.js";
+import type { EditingSession } from "../state/editing-session.js";
+import type { PageProps } from "../state/page-state.js";
 import { CodeArea } from "./code.js";
-import type { EditingSession } from "./session.js";
 import { STYLE } from "./style.js";
 import { textsFor } from "./texts.js";
 
-export { EditingSession } from "./session.js";
+export { EditingSession } from "../state/editing-session.js";
 
 /** How often the editor looks for changes that were made in a terminal, and for errors that no longer apply. */
 const POLL_MS = 2000;

@@ -1,10 +1,7 @@
 /** The actions of a lab's buttons. */
-import type { Actions } from "../actions.js";
-import { type PageApi, PageRequestError } from "../api.js";
-import { confirmInDialog } from "../dialog.js";
+
+import { confirmInDialog } from "../components/dialog.js";
 import type { ClusterHistory } from "../history/history.js";
-import type { Texts } from "../texts/index.js";
-import { throttle } from "../throttle.js";
 import type {
   CheckResult,
   ExamSummary,
@@ -14,7 +11,11 @@ import type {
   NoCourse,
   ShownSolution,
   StepChange,
-} from "./state.js";
+} from "../protocol/lab.js";
+import { type PageApi, PageRequestError } from "../requests/api.js";
+import { throttle } from "../requests/throttle.js";
+import type { Actions } from "../state/actions.js";
+import type { Texts } from "../texts/index.js";
 
 interface LabView extends LabPanelState {
   readonly history: ClusterHistory;

@@ -1,6 +1,6 @@
+import { Markdown, renderInline } from "../markdown/markdown.js";
+import type { LabCourse } from "../protocol/lab.js";
 import type { Texts } from "../texts/index.js";
-import { Markdown, renderInline } from "./markdown.js";
-import type { LabCourse } from "./state.js";
 
 /** Renders the steps that the learner has left, collapsed. Their commands have no buttons, because they are done. */
 export const EarlierSteps = ({ course: { earlier, intro }, texts }: { course: LabCourse; texts: Texts }) =>

@@ -1,12 +1,13 @@
 /** Lists the files of a lab, and loads the editor when it is first opened. */
-import type { Actions } from "../actions.js";
-import type { PageApi } from "../api.js";
-import { confirmInDialog } from "../dialog.js";
-import { loadDrafts } from "../editor/drafts.js";
-import type { FileList } from "../editor/protocol.js";
-import type { EditingSession } from "../editor/session.js";
-import type { PageState } from "../state.js";
-import { loadPreference, savePreference } from "../storage.js";
+
+import { loadPreference, savePreference } from "../browser/storage.js";
+import { confirmInDialog } from "../components/dialog.js";
+import type { FileList } from "../protocol/editor.js";
+import type { PageApi } from "../requests/api.js";
+import type { Actions } from "../state/actions.js";
+import { loadDrafts } from "../state/drafts.js";
+import type { EditingSession } from "../state/editing-session.js";
+import type { PageState } from "../state/page-state.js";
 
 /** Whether a word of a lesson names a file that exists, or that the learner may have to create. */
 export const isFileName = (word: string, { names }: FileList): boolean =>

@@ -1,6 +1,6 @@
 import type { RenderableProps } from "preact";
+import type { LabCourse } from "../protocol/lab.js";
 import type { Texts } from "../texts/index.js";
-import type { LabCourse } from "./state.js";
 
 const MAX_OPEN_LENGTH = 240;
 const MAX_OPEN_LINES = 4;

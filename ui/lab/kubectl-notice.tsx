@@ -1,5 +1,5 @@
+import { Markdown } from "../markdown/markdown.js";
 import type { Texts } from "../texts/index.js";
-import { Markdown } from "./markdown.js";
 
 /** Says how to install kubectl. The server looks for it again at each poll, so the notice goes away by itself. */
 export const KubectlNotice = ({ texts }: { readonly texts: Texts }) => (

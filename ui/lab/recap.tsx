@@ -1,7 +1,7 @@
-import type { Actions } from "../actions.js";
+import { Markdown, renderInline } from "../markdown/markdown.js";
+import type { LabCourse } from "../protocol/lab.js";
+import type { Actions } from "../state/actions.js";
 import type { Texts } from "../texts/index.js";
-import { Markdown, renderInline } from "./markdown.js";
-import type { LabCourse } from "./state.js";
 
 interface RecapProps {
   readonly course: LabCourse;

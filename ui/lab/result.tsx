@@ -1,10 +1,10 @@
 /** The views that replace an exam's tasks: before its release, while it is scored, and its result. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
+import { renderInline } from "../markdown/markdown.js";
+import type { ExamSummary, LabCourse } from "../protocol/lab.js";
 import type { Texts } from "../texts/index.js";
-import { renderInline } from "./markdown.js";
 import { AllLabs } from "./recap.js";
-import type { ExamSummary, LabCourse } from "./state.js";
 
 interface ExamProps {
   readonly course: LabCourse;

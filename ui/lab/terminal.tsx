@@ -1,8 +1,8 @@
 import type { RenderableProps } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { Actions } from "../actions.js";
+import type { Actions } from "../state/actions.js";
+import type { TerminalTabs } from "../state/page-state.js";
 import type { Texts } from "../texts/index.js";
-import type { TerminalTabs } from "./terminals.js";
 
 interface ScreenProps {
   readonly id: number;

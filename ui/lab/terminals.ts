@@ -1,13 +1,9 @@
 /** Manages a lab's terminal tabs, and decides which terminal receives pasted commands. */
-import type { Actions } from "../actions.js";
-import type { PageApi } from "../api.js";
-import type { PageState } from "../state.js";
-import type { TerminalScreen } from "../terminal/index.js";
 
-export interface TerminalTabs {
-  readonly ids: readonly number[];
-  readonly activeId: number;
-}
+import type { PageApi } from "../requests/api.js";
+import type { Actions } from "../state/actions.js";
+import type { PageState, TerminalTabs } from "../state/page-state.js";
+import type { TerminalScreen } from "../terminal/index.js";
 
 export const FIRST_TAB: TerminalTabs = { ids: [1], activeId: 1 };
 

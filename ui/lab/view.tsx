@@ -2,22 +2,22 @@
 
 import type { ComponentChild, ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Actions } from "../actions.js";
-import { textsFor as classTextsFor } from "../class/texts.js";
-import type { FileList } from "../editor/protocol.js";
+import { CodeButton } from "../markdown/code-button.js";
+import { InlineCode, WithCode } from "../markdown/inline-code.js";
+import { Code, InlineCodeRenderer, Markdown, renderInline } from "../markdown/markdown.js";
+import type { CodeUse } from "../markdown/shell-block.js";
+import { completionOf } from "../protocol/completion.js";
+import type { FileList } from "../protocol/editor.js";
+import type { LabCourse, LabState } from "../protocol/lab.js";
+import type { Actions } from "../state/actions.js";
+import { textsFor as classTextsFor } from "../texts/class.js";
 import type { Texts } from "../texts/index.js";
-import { InlineCode, WithCode } from "../views/inline-code.js";
-import { CodeButton } from "./code-button.js";
-import { completionOf } from "./completion.js";
 import { EarlierSteps } from "./earlier.js";
 import { isFileName } from "./files.js";
 import { Intro } from "./intro.js";
 import { KubectlNotice } from "./kubectl-notice.js";
-import { Code, InlineCodeRenderer, Markdown, renderInline } from "./markdown.js";
 import { Recap } from "./recap.js";
 import { ExamNotice, Result } from "./result.js";
-import type { CodeUse } from "./shell-block.js";
-import type { LabCourse, LabState } from "./state.js";
 
 interface ButtonProps {
   readonly label: string;

@@ -1,8 +1,8 @@
 /** Follows the log of a container. */
 
-import { type PageApi, PageRequestError } from "../api.js";
-import { pauseBeforeReconnecting, whileVisible } from "../follow.js";
-import { apiPathOf } from "../paths.js";
+import { type PageApi, PageRequestError } from "../requests/api.js";
+import { pauseBeforeReconnecting, whileVisible } from "../requests/follow.js";
+import { apiPathOf } from "../requests/paths.js";
 import { type LogExcerpt, LogTail } from "./tail.js";
 
 const FLUSH_DELAY_MS = 100;

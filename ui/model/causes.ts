@@ -1,8 +1,8 @@
 /** Removes the causes of faults, which learners are to find themselves. The state of each object stays. Pure. */
 import type { ClusterSnapshot } from "../history/history.js";
 import type { ObjectSummary } from "../history/summary.js";
-import type { LabPanelState } from "../lab/state.js";
-import type { Details } from "../state.js";
+import type { LabPanelState } from "../protocol/lab.js";
+import type { Details } from "./reasons.js";
 import type { ViewModel } from "./view-model.js";
 
 export const hidesCauses = ({ lab, isLabPending }: LabPanelState): boolean =>

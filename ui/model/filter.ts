@@ -3,12 +3,12 @@
  * slot is an existing or expected pod, and `look` is its display state. Pure.
  */
 import { keyOf, summaryKey } from "../history/summary.js";
-import type { ShownReason } from "../history/wait-reasons.js";
 import { parentsOf } from "./gateways.js";
 import { nodeProblem } from "./nodes.js";
 import { warningsOf } from "./problems.js";
 import { createMatcher, findExactNames, type SearchMatcher, searchTextOf } from "./search.js";
 import { listViewKeys, type ViewModel } from "./view-model.js";
+import type { ShownReason } from "./wait-reasons.js";
 import type { PodSlot, WorkloadModel } from "./workloads.js";
 
 export interface ViewFilter {

@@ -1,30 +1,9 @@
 /** Applies the problems that the server's diagnosis reports to the view model. Pure. */
 import { keyOf } from "../history/summary.js";
+import type { ReportedProblem } from "../protocol/problems.js";
 import type { IngressModel } from "./ingresses.js";
 import type { ViewModel } from "./view-model.js";
 import type { WorkloadModel } from "./workloads.js";
-
-/** An item in the response to `GET /mockube/problems`. */
-export interface ReportedProblem {
-  readonly object: { readonly kind: string; readonly namespace?: string; readonly name: string };
-  readonly message: string;
-  /** What is wrong with the storage of a bound claim. */
-  readonly condition?: "full" | "deleting" | "unreachable" | "shared";
-  /** Set if the message warns that files are about to be erased. */
-  readonly isAboutFiles?: true;
-  readonly refusedBackends: readonly {
-    readonly namespace: string;
-    readonly name: string;
-    readonly port?: string | number;
-  }[];
-}
-
-/** An item in the response to `GET /mockube/problems/placeholders`. */
-export interface PodWithPlaceholders {
-  readonly namespace: string;
-  readonly name: string;
-  readonly images: readonly string[];
-}
 
 function withRefusedBackends(ingress: IngressModel, problem: ReportedProblem | undefined): IngressModel {
   if (!problem) return ingress;

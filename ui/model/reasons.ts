@@ -194,3 +194,25 @@ export function waitReason(
 /** Whether a pod has changed since the server gave the reason, so that the text may be wrong. */
 export const isOutdated = ({ causes: pods }: WaitReason, snapshot: ClusterSnapshot): boolean =>
   pods.some(([pod, state]) => podState(snapshot, pod) !== state);
+
+/** What the server says about the selected object. It describes the present, whatever moment is shown. */
+export interface Details {
+  readonly key: string;
+  /** The explanation from `mockube why`. */
+  readonly why?: string;
+  /** Whether the object is not waiting for anything. */
+  readonly isSettled?: boolean;
+  /** All that `mockube why` prints for a healthy Service or Ingress, or else only its URLs. */
+  readonly notes?: string;
+  /** The findings of `mockube check`. */
+  readonly findings?: readonly ShownFinding[];
+  /** Takes the place of `why` if a fix has several steps. */
+  readonly causes?: readonly ShownFinding[];
+  /** One message for each container command that was skipped rather than run. */
+  readonly skipped?: readonly string[];
+  /** The facts about a volume, or about the volume of a claim. */
+  readonly storage?: StorageFacts;
+  readonly yaml?: string;
+  /** The message to show if the object has neither YAML nor an explanation. */
+  readonly gone?: string;
+}

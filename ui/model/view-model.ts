@@ -1,11 +1,11 @@
 /** The view model of a snapshot, computed once and shared by all views. Pure. */
 import type { ClusterSnapshot } from "../history/history.js";
 import { CONFIG_KINDS, keyOf } from "../history/summary.js";
+import type { ReportedProblem } from "../protocol/problems.js";
 import { buildGatewayModels, type GatewayModel } from "./gateways.js";
 import { buildIngressModels, type IngressModel } from "./ingresses.js";
 import { buildNodeModels, type NodeModel } from "./nodes.js";
 import { buildPolicyModels, type PolicyModel } from "./policies.js";
-import type { ReportedProblem } from "./problems.js";
 import { buildServiceModels, collectDnsNames, type ServiceModel } from "./services.js";
 import { buildVolumesModel, type MeasuredVolume, type VolumesModel } from "./volumes.js";
 import { buildWorkloadModels, type WorkloadModel } from "./workloads.js";

@@ -4,7 +4,7 @@ import type { Cluster } from "../../cluster/index.js";
 import { listenTcp } from "../../cluster/network/tcp-listener.js";
 import { isPortUnavailable } from "../../host/ports/host-ports.js";
 import type { ControlRoutes } from "../../server/http/control.js";
-import type { NoCourse } from "../lab/state.js";
+import type { NoCourse } from "../protocol/lab.js";
 import { type HistoryStream, recordHistory } from "./history.js";
 import { createSiteLookup, startPageServer } from "./server.js";
 import type { PageSite } from "./site.js";

@@ -14,8 +14,8 @@ import Fastify, {
 import { describeError, UserError } from "../../host/user-error.js";
 import { ApiError } from "../../server/errors.js";
 import { type ControlRoutes, FROM_PAGE_HEADER } from "../../server/http/control.js";
-import type { LateFailure } from "../api.js";
-import { MAX_FILE_BYTES } from "../editor/protocol.js";
+import { MAX_FILE_BYTES } from "../protocol/editor.js";
+import type { LateFailure } from "../requests/api.js";
 import { addFileRoutes } from "./files.js";
 import { isCrossOrigin, isServedHost, type PageHosts } from "./hosts.js";
 import type { PageSite, SiteFinder } from "./site.js";

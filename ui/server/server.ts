@@ -7,7 +7,7 @@ import { assertNoListener } from "../../host/ports/host-ports.js";
 import { holdIpv6Loopback } from "../../host/ports/ipv6-loopback.js";
 import { describeError } from "../../host/user-error.js";
 import { loadOnce } from "../../server/codec/lazy.js";
-import { splitRunToken } from "../course/tokens.js";
+import { splitRunToken } from "../protocol/course-tokens.js";
 import type { PageSite, SiteFinder } from "./site.js";
 import { acceptSockets } from "./sockets.js";
 

@@ -2,7 +2,7 @@
 import type { Server } from "node:http";
 import { unescape as percentDecode } from "node:querystring";
 import type { WebSocket, WebSocketServer } from "ws";
-import { MAX_INPUT_BYTES, SOCKET_PROTOCOL } from "../terminal/protocol.js";
+import { MAX_INPUT_BYTES, SOCKET_PROTOCOL } from "../protocol/terminal.js";
 import { isCrossOrigin, isServedHost, type PageHosts } from "./hosts.js";
 import type { SiteFinder } from "./site.js";
 import { refuseTerminal } from "./terminal.js";

@@ -1,10 +1,10 @@
 /** The web UI's terminal. It is loaded only for labs, because xterm.js is larger than the rest of the UI. */
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
+import { MAX_INPUT_BYTES, type TerminalMessage } from "../protocol/terminal.js";
 import type { Texts } from "../texts/index.js";
 import { textsFor } from "../texts/index.js";
 import { PromptWatcher } from "./prompt.js";
-import { MAX_INPUT_BYTES, type TerminalMessage } from "./protocol.js";
 import { limitRepeats } from "./repeats.js";
 
 export interface TerminalScreen {

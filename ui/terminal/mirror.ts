@@ -1,7 +1,7 @@
 /** Shows the output of a learner's terminal to the teacher, as text that wraps to the teacher's window. */
 import { type IBuffer, Terminal } from "@xterm/xterm";
-import type { PageApi } from "../api.js";
-import type { MirroredOutput } from "../class/state.js";
+import type { MirroredOutput } from "../protocol/class.js";
+import type { PageApi } from "../requests/api.js";
 import { limitRepeats } from "./repeats.js";
 
 const POLL_MS = 500;

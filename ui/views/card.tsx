@@ -1,10 +1,10 @@
+import { List } from "../components/list.js";
 import { keyOf, parseSummaryKey } from "../history/summary.js";
 import type { PodNotes } from "../model/notes.js";
 import { SYMBOLS } from "../model/pods.js";
 import { statusOf } from "../model/volumes.js";
 import type { PodSlot } from "../model/workloads.js";
 import type { Texts } from "../texts/index.js";
-import { List } from "./list.js";
 import { Notes } from "./notes.js";
 import { ObjectButton } from "./object-button.js";
 

@@ -1,5 +1,5 @@
-import type { Actions } from "../actions.js";
 import { parseSummaryKey } from "../history/summary.js";
+import type { Actions } from "../state/actions.js";
 import type { Texts } from "../texts/index.js";
 
 interface CommandsProps {

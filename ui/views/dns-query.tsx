@@ -1,10 +1,10 @@
 /** A form that sends a query to the cluster's DNS as a pod would. */
 import type { TargetedSubmitEvent } from "preact";
-import type { Actions } from "../actions.js";
 import { parseSummaryKey } from "../history/summary.js";
 import { hidesCauses } from "../model/causes.js";
 import { podAt } from "../model/services.js";
-import type { DnsLookup, PageState } from "../state.js";
+import type { Actions } from "../state/actions.js";
+import type { DnsLookup, PageState } from "../state/page-state.js";
 import { ObjectButton } from "./object-button.js";
 import { Reason } from "./reason.js";
 

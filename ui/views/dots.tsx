@@ -1,7 +1,7 @@
 import { Component } from "preact";
+import { List } from "../components/list.js";
 import { type PodDisplayState, SYMBOLS, shouldShowPodCounts } from "../model/pods.js";
 import type { Texts } from "../texts/index.js";
-import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 
 interface DotProps {

@@ -1,12 +1,12 @@
+import { List } from "../components/list.js";
+import { usePaging } from "../components/paging.js";
 import { type EventSummary, parseSummaryKey } from "../history/summary.js";
 import { hidesCauses, summaryWithoutCauses } from "../model/causes.js";
 import type { ViewFilter } from "../model/filter.js";
 import { createMatcher } from "../model/search.js";
-import { namespaceFilter, type PageState, shownSnapshot } from "../state.js";
+import { namespaceFilter, type PageState, shownSnapshot } from "../state/page-state.js";
 import type { Texts } from "../texts/index.js";
-import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
-import { usePaging } from "./paging.js";
 import { formatClockTime } from "./timeline.js";
 
 const PAGE_SIZE = 50;

@@ -1,6 +1,6 @@
+import { List } from "../components/list.js";
 import { parseSummaryKey } from "../history/summary.js";
-import { namespaceToDisplay, type PageState } from "../state.js";
-import { List } from "./list.js";
+import { namespaceToDisplay, type PageState } from "../state/page-state.js";
 import { ObjectButton } from "./object-button.js";
 
 const MAX_LISTED = 30;

@@ -1,5 +1,5 @@
-import type { Actions } from "../actions.js";
-import type { PageState } from "../state.js";
+import type { Actions } from "../state/actions.js";
+import type { PageState } from "../state/page-state.js";
 
 interface HiddenCausesProps {
   readonly state: PageState;

@@ -1,14 +1,14 @@
 /** Lists the injected faults above a view. They are polled, because partitions and freezes are in no API object. */
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
-import type { Actions } from "../actions.js";
+import { KubeconfigFlag } from "../components/kubeconfig-flag.js";
+import { List } from "../components/list.js";
 import { keyOf } from "../history/summary.js";
 import { hidesCauses } from "../model/causes.js";
 import type { ShownFault } from "../model/injected-faults.js";
-import type { PageState } from "../state.js";
+import type { Actions } from "../state/actions.js";
+import type { PageState } from "../state/page-state.js";
 import type { Texts } from "../texts/index.js";
-import { KubeconfigFlag } from "./kubeconfig-flag.js";
-import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 import { usePolledList } from "./problems.js";
 

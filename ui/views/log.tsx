@@ -1,12 +1,12 @@
 import type { ComponentChildren } from "preact";
 import { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Actions } from "../actions.js";
+import { KubeconfigFlag } from "../components/kubeconfig-flag.js";
 import { type ContainerSummary, type PodSummary, summaryKey } from "../history/summary.js";
 import type { ShownLog } from "../log/follow.js";
 import type { LogLine } from "../log/tail.js";
+import { WithCode } from "../markdown/inline-code.js";
+import type { Actions } from "../state/actions.js";
 import type { Texts } from "../texts/index.js";
-import { WithCode } from "./inline-code.js";
-import { KubeconfigFlag } from "./kubeconfig-flag.js";
 
 interface LogProps {
   readonly pod: PodSummary;

@@ -1,11 +1,11 @@
+import { List } from "../components/list.js";
+import { usePaging } from "../components/paging.js";
 import { type NodeModel, nodeProblem } from "../model/nodes.js";
 import { problemTextOf } from "../model/problems.js";
 import type { ViewModel } from "../model/view-model.js";
 import type { Texts } from "../texts/index.js";
 import { PodDotsOrCounts } from "./dots.js";
-import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
-import { usePaging } from "./paging.js";
 import { Reason } from "./reason.js";
 
 const PAGE_SIZE = 36;

@@ -1,10 +1,10 @@
+import { List } from "../components/list.js";
+import { usePaging } from "../components/paging.js";
 import { parseSummaryKey } from "../history/summary.js";
+import { WithCode } from "../markdown/inline-code.js";
 import type { ListedProblem } from "../model/problems.js";
-import { namespaceToDisplay, type PageState } from "../state.js";
-import { WithCode } from "./inline-code.js";
-import { List } from "./list.js";
+import { namespaceToDisplay, type PageState } from "../state/page-state.js";
 import { ObjectButton } from "./object-button.js";
-import { usePaging } from "./paging.js";
 
 const PAGE_SIZE = 3;
 

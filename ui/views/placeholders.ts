@@ -1,10 +1,10 @@
 /** Polls which pods have placeholders, because no API object says so. */
 import { useMemo } from "preact/hooks";
-import type { Actions } from "../actions.js";
 import { keyOf } from "../history/summary.js";
 import { hidesCauses } from "../model/causes.js";
 import type { ViewModel } from "../model/view-model.js";
-import type { PageState } from "../state.js";
+import type { Actions } from "../state/actions.js";
+import type { PageState } from "../state/page-state.js";
 import { usePolledList } from "./problems.js";
 
 export function usePlaceholders(state: PageState, actions: Actions): ViewModel["placeholders"] {

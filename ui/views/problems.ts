@@ -1,9 +1,9 @@
 /** Polls the server's diagnosis. It also depends on objects that the page does not watch, such as ReferenceGrants. */
 import { useEffect, useState } from "preact/hooks";
-import type { Actions } from "../actions.js";
-import type { ReportedProblem } from "../model/problems.js";
 import type { ViewModel } from "../model/view-model.js";
-import type { PageState } from "../state.js";
+import type { ReportedProblem } from "../protocol/problems.js";
+import type { Actions } from "../state/actions.js";
+import type { PageState } from "../state/page-state.js";
 
 const MIN_PAUSE_MS = 1500;
 /** The pause is at least this multiple of a request's time, so that a page never keeps a large cluster busy. */

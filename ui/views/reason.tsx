@@ -1,5 +1,5 @@
+import { WithCode } from "../markdown/inline-code.js";
 import type { Texts } from "../texts/index.js";
-import { WithCode } from "./inline-code.js";
 
 interface ReasonProps {
   readonly text: string;

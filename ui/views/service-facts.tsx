@@ -1,3 +1,4 @@
+import { List } from "../components/list.js";
 import type { ClusterSnapshot } from "../history/history.js";
 import { parseSummaryKey, type ServiceSummary } from "../history/summary.js";
 import {
@@ -10,7 +11,6 @@ import {
   selectorOf,
 } from "../model/services.js";
 import type { Texts } from "../texts/index.js";
-import { List } from "./list.js";
 import { DnsName, Labels } from "./notes.js";
 import { ObjectButton } from "./object-button.js";
 

@@ -1,13 +1,13 @@
+import { Icon, serviceIcon } from "../components/icon.js";
+import { List } from "../components/list.js";
+import { usePaging } from "../components/paging.js";
 import { problemTextOf } from "../model/problems.js";
 import { describeAccess, isHeadless, type ServiceModel, selectorOf, shortDnsName } from "../model/services.js";
 import type { ViewModel } from "../model/view-model.js";
-import { namespaceToDisplay, type PageState } from "../state.js";
+import { namespaceToDisplay, type PageState } from "../state/page-state.js";
 import type { Texts } from "../texts/index.js";
-import { Icon, serviceIcon } from "./icon.js";
 import { Ingresses } from "./ingresses.js";
-import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
-import { usePaging } from "./paging.js";
 import { Reason } from "./reason.js";
 
 const PAGE_SIZE = 60;

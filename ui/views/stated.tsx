@@ -1,6 +1,6 @@
+import { WithCode } from "../markdown/inline-code.js";
 import type { ShownFinding, ShownStep } from "../model/reasons.js";
 import type { Texts } from "../texts/index.js";
-import { WithCode } from "./inline-code.js";
 import { Reason } from "./reason.js";
 
 /** Puts each alternative with the step whose place it can take. */

@@ -1,8 +1,8 @@
+import { List } from "../components/list.js";
+import { WithCode } from "../markdown/inline-code.js";
 import type { StorageFacts as Facts } from "../model/reasons.js";
 import { formatPercent } from "../model/volumes.js";
 import type { Texts } from "../texts/index.js";
-import { WithCode } from "./inline-code.js";
-import { List } from "./list.js";
 
 /** Renders who uses a claim or volume, where it is, how full it is, and what would erase it, in the words of `why`. */
 export function StorageFacts({ of: facts, texts }: { readonly of: Facts; readonly texts: Texts }) {

@@ -4,15 +4,15 @@
  */
 import type { TargetedMouseEvent } from "preact";
 import { useEffect } from "preact/hooks";
-import type { Actions } from "../actions.js";
-import { buildMarks, findFailures } from "../history/marks.js";
 import { timelineStops } from "../history/moments.js";
-import { SPEEDS } from "../history/player.js";
 import { parseSummaryKey } from "../history/summary.js";
 import { hidesCauses, summaryWithoutCauses } from "../model/causes.js";
 import { type ChangeDescription, summarizeChanges } from "../model/changes.js";
 import { SYMBOLS } from "../model/pods.js";
-import { namespaceFilter, type PageState } from "../state.js";
+import { buildMarks, findFailures } from "../model/timeline-marks.js";
+import type { Actions } from "../state/actions.js";
+import { namespaceFilter, type PageState } from "../state/page-state.js";
+import { SPEEDS } from "../state/player.js";
 import type { Texts } from "../texts/index.js";
 import { ObjectButton } from "./object-button.js";
 

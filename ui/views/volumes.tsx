@@ -1,13 +1,13 @@
 import { type ComponentChild, Fragment } from "preact";
+import { usePaging } from "../components/paging.js";
 import { type ClaimSummary, keyOf, parseSummaryKey, summaryKey, type VolumeSummary } from "../history/summary.js";
 import { hidesCauses } from "../model/causes.js";
 import { listProblemsOf } from "../model/problems.js";
 import type { ViewModel } from "../model/view-model.js";
 import { type ClaimModel, formatPercent, type MeasuredVolume, type UnboundVolume } from "../model/volumes.js";
-import { namespaceToDisplay, type PageState } from "../state.js";
+import { namespaceToDisplay, type PageState } from "../state/page-state.js";
 import type { Texts } from "../texts/index.js";
 import { ObjectButton } from "./object-button.js";
-import { usePaging } from "./paging.js";
 import { Reason } from "./reason.js";
 import { isGeneratedVolumeName } from "./short-name.js";
 

@@ -1,19 +1,19 @@
+import { Icon } from "../components/icon.js";
+import { List } from "../components/list.js";
+import { usePaging } from "../components/paging.js";
 import { summaryKey } from "../history/summary.js";
-import type { ShownReason } from "../history/wait-reasons.js";
+import { Mention } from "../markdown/inline-code.js";
 import { findFailingPod } from "../model/faults.js";
 import { countPods, isLarge } from "../model/map/groups.js";
 import { buildPodNotes } from "../model/notes.js";
 import { warningsOf } from "../model/problems.js";
 import type { ViewModel } from "../model/view-model.js";
+import type { ShownReason } from "../model/wait-reasons.js";
 import { findWaitingKeys, type WorkloadModel } from "../model/workloads.js";
-import { namespaceToDisplay, type PageState } from "../state.js";
+import { namespaceToDisplay, type PageState } from "../state/page-state.js";
 import { PodCard } from "./card.js";
 import { PodDotsOrCounts } from "./dots.js";
-import { Icon } from "./icon.js";
-import { Mention } from "./inline-code.js";
-import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
-import { usePaging } from "./paging.js";
 import { Reason } from "./reason.js";
 
 /** The maximum number of pods that are shown as cards; more are shown as dots. */

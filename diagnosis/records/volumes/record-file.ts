@@ -24,10 +24,10 @@ export class RecordFile<T> {
   #lineCount = 0;
   #hasUnsavedChanges = false;
 
-  /** `guard` runs a write, and handles its error. The entries that `isMinor` selects are dropped before the others. */
+  /** `tryWrite` runs a write, and handles its error. The entries that `isMinor` selects are dropped before the others. */
   constructor(
     private readonly file: string,
-    private readonly guard: (write: () => void) => void,
+    private readonly tryWrite: (write: () => void) => void,
     private readonly isMinor: (value: T) => boolean = () => true,
   ) {
     for (const line of readLines(file)) {
@@ -54,7 +54,7 @@ export class RecordFile<T> {
     this.#change(key, value);
     const mustRewrite = this.#hasUnsavedChanges || this.#lineCount > 2 * MAX_RECORDS;
     this.#hasUnsavedChanges = true;
-    this.guard(() => {
+    this.tryWrite(() => {
       const folder = path.dirname(this.file);
       const text = mustRewrite ? [...this.#entries].map(formatLine).join("") : formatLine([key, value]);
       mkdirSync(folder, { recursive: true, mode: 0o700 });

@@ -100,29 +100,33 @@ export class DataHistory {
     const known = this.#cache.get(uid);
     if (known) return known;
     const folder = path.join(this.deps.folder, uid);
-    const volumes = new RecordFile(path.join(folder, "volumes.jsonl"), this.#guard, isMinor);
+    const volumes = new RecordFile(path.join(folder, "volumes.jsonl"), this.#tryWrite, isMinor);
     this.#mergeFormerVolumes(path.join(folder, "former-volumes.jsonl"), volumes);
-    const history = { volumes, hooks: new RecordFile<HookRecord>(path.join(folder, "hooks.jsonl"), this.#guard) };
+    const history = { volumes, hooks: new RecordFile<HookRecord>(path.join(folder, "hooks.jsonl"), this.#tryWrite) };
     this.#cache.set(uid, history);
     return history;
   }
 
   /** mockube 1.10 kept the last states of volumes in a file of their own. */
   #mergeFormerVolumes(file: string, volumes: RecordFile<VolumeRecord>): void {
-    const former = new RecordFile<{ volume: PersistentVolume; isErased: boolean }>(file, this.#guard).entries;
+    const former = new RecordFile<{ volume: PersistentVolume; isErased: boolean }>(file, this.#tryWrite).entries;
     for (const { volume, isErased } of former.values()) {
       const ownId = storageIdOf(volume, volumes.entries);
       const namesake = [...volumes.entries].findLast(([, { name }]) => name === volume.metadata.name);
       const [id, known] = volumes.entries.has(ownId) ? [ownId, volumes.entries.get(ownId)] : (namesake ?? [ownId]);
       if (!known?.lastState) volumes.set(id, { isErased, ...(known ?? newRecord(volume)), lastState: volume });
     }
-    if (former.size > 0 && volumes.isSaved) this.#guard(() => removeTreeSync(file));
+    if (former.size > 0 && volumes.isSaved) this.#tryWrite(() => removeTreeSync(file));
   }
 
   #openDropped(): RecordFile<VolumeRecord> | undefined {
     const { uid = "" } = this.#metadataOf(LASTING_NAMESPACE);
     if (!isPodFolder(uid)) return undefined;
-    this.#dropped ??= new RecordFile(path.join(this.deps.folder, uid, "dropped-volumes.jsonl"), this.#guard, isMinor);
+    this.#dropped ??= new RecordFile(
+      path.join(this.deps.folder, uid, "dropped-volumes.jsonl"),
+      this.#tryWrite,
+      isMinor,
+    );
     return this.#dropped;
   }
 
@@ -138,7 +142,7 @@ export class DataHistory {
   }
 
   /** On a full disk, the history stays in memory, and is saved with a later change. */
-  readonly #guard = (write: () => void): void => {
+  readonly #tryWrite = (write: () => void): void => {
     try {
       if (this.deps.store.findLoss?.() === undefined) write();
     } catch (error) {

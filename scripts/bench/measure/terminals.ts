@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { WebSocket } from "ws";
-import { SOCKET_PROTOCOL, type TerminalMessage } from "../../../ui/terminal/protocol.js";
+import { SOCKET_PROTOCOL, type TerminalMessage } from "../../../ui/protocol/terminal.js";
 import { withClass } from "../classes.js";
 import { latencyOf, withCpu } from "../load.js";
 import { cpuOf, pause, rssOf } from "../server.js";

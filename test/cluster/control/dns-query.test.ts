@@ -1,6 +1,6 @@
 import { Resolver } from "node:dns/promises";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { formatDnsQuery } from "../../../cli/dns/query.js";
+import { formatDnsQuery } from "../../../cli/commands/dns/query.js";
 import type { runDnsQuery } from "../../../cluster/control/dns-query.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { defaultCorefile } from "../../../dns/corefile/default.js";

@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import os from "node:os";
 import path from "node:path";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
-import { removeNodes } from "../../../cli/nodes/target.js";
+import { removeNodes } from "../../../cli/commands/nodes/target.js";
 import { PODS, type Pod } from "../../../client/api.js";
 import { manualClock } from "../../../client/clock/clock.js";
 import { silentLog } from "../../../client/controller/context.js";

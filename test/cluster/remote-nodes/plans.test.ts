@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
 import { describe, expect, it } from "vitest";
-import { parseTaintFlag } from "../../../cli/nodes/taint.js";
+import { parseTaintFlag } from "../../../cli/commands/nodes/taint.js";
 import type { Node } from "../../../client/api.js";
 import { reachableAddress } from "../../../cluster/remote-nodes/address.js";
 import { allocateMissingPodCIDRs } from "../../../cluster/remote-nodes/register.js";

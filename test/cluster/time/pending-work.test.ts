@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { describeStatus } from "../../../cli/lifecycle/status.js";
+import { describeStatus } from "../../../cli/commands/lifecycle/status.js";
 import { type Cluster, type ClusterOptions, manualClock, startCluster } from "../../../cluster/index.js";
 import { Throttle } from "../../../simulation/kernel/throttle.js";
 import { HttpClient } from "../../support/http.js";

@@ -2,8 +2,8 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import os from "node:os";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { downCommand } from "../../../cli/lifecycle/down.js";
-import { upCommand } from "../../../cli/up/command.js";
+import { downCommand } from "../../../cli/commands/lifecycle/down.js";
+import { upCommand } from "../../../cli/commands/up/command.js";
 import { buildOnce, mockube, run } from "../../cli/mockube.js";
 import { projectFiles, ROOT, read } from "../../repository/files.js";
 import { hasTool } from "../../support/tools.js";

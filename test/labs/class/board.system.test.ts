@@ -5,14 +5,14 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest
 import { connect } from "../../../client/remote/cluster-api.js";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
 import { CHROMIUM } from "../../../scripts/bench/browser.js";
-import { createPageApi, type PageApi } from "../../../ui/api.js";
-import type { Board, ResultsFile } from "../../../ui/class/state.js";
-import type { Course, LabRun } from "../../../ui/course/state.js";
-import { tokenForRun } from "../../../ui/course/tokens.js";
-import type { ExamSummary, LabCourse } from "../../../ui/lab/state.js";
+import type { Board, ResultsFile } from "../../../ui/protocol/class.js";
+import type { Course, LabRun } from "../../../ui/protocol/course.js";
+import { tokenForRun } from "../../../ui/protocol/course-tokens.js";
+import type { ExamSummary, LabCourse } from "../../../ui/protocol/lab.js";
+import { createPageApi, type PageApi } from "../../../ui/requests/api.js";
 import { buildOnce } from "../../cli/mockube.js";
 import { accessibilityViolations, ENDED_RUN, useChromium } from "../../support/chromium.js";
-import { describeSandboxed, SANDBOX } from "./terminal/sandbox.js";
+import { describeSandboxed, SANDBOX } from "../laptop/sandbox.js";
 
 /** The lab does not start for a learner while there is a file `learners/ID.blocked`. */
 const STEPS = `level: beginner

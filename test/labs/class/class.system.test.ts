@@ -7,9 +7,9 @@ import { connect } from "../../../client/remote/cluster-api.js";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
 import { writeHandouts } from "../../../labs/class/handouts.js";
 import { clearClusterState } from "../../../labs/engine/forget.js";
-import { createPageApi, type PageApi } from "../../../ui/api.js";
-import type { Board, Kit } from "../../../ui/class/state.js";
-import type { CheckResult, LabCourse } from "../../../ui/lab/state.js";
+import type { Board, Kit } from "../../../ui/protocol/class.js";
+import type { CheckResult, LabCourse } from "../../../ui/protocol/lab.js";
+import { createPageApi, type PageApi } from "../../../ui/requests/api.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
 import { HttpClient } from "../../support/http.js";
 

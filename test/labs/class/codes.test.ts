@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { createCodeLimiter } from "../../../labs/class/code-limiter.js";
 import { deriveJoinCodes, normalizeCode } from "../../../labs/class/codes.js";
-import { createCodeGuard } from "../../../labs/class/guard.js";
 
 describe("a learner's login code", () => {
   const tokens = Array.from({ length: 200 }, (_, i) => `learner.${i}`);
@@ -23,7 +23,7 @@ describe("a learner's login code", () => {
 describe("the rate limit for login codes", () => {
   it("delays an address after 100 wrong codes, but not other addresses", () => {
     let now = 0;
-    const guard = createCodeGuard(() => now);
+    const guard = createCodeLimiter(() => now);
     for (let i = 0; i < 99; i++) guard.recordFailure("a");
     expect(guard.requiredWaitMs("a")).toBe(0);
     guard.recordFailure("a");
@@ -34,7 +34,7 @@ describe("the rate limit for login codes", () => {
     expect(guard.requiredWaitMs("a")).toBe(2000);
   });
   it("delays everyone after many wrong codes from different addresses", () => {
-    const guard = createCodeGuard(() => 0);
+    const guard = createCodeLimiter(() => 0);
     for (let i = 0; i < 500; i++) guard.recordFailure(String(i));
     expect(guard.requiredWaitMs("new")).toBe(1000);
   });

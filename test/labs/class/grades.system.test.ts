@@ -9,13 +9,13 @@ import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { connect, requireSuccess } from "../../../client/remote/cluster-api.js";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
-import { createCommandSlots } from "../../../labs/class/sandbox/command-slots.js";
-import { createPageApi } from "../../../ui/api.js";
-import type { Board, ResultsFile } from "../../../ui/class/state.js";
+import { createCommandSlots } from "../../../labs/sandbox/command-slots.js";
+import type { Board, ResultsFile } from "../../../ui/protocol/class.js";
+import { createPageApi } from "../../../ui/requests/api.js";
 import { mockube } from "../../cli/mockube.js";
 import { longRunCount } from "../../support/long.js";
 import { writeLabFiles } from "../course/own-labs.js";
-import { describeSandboxed, SANDBOX } from "./terminal/sandbox.js";
+import { describeSandboxed, SANDBOX } from "../laptop/sandbox.js";
 
 const folder = mkdtempSync(path.join(os.tmpdir(), "grades-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readClassList } from "../../../labs/class/list/index.js";
 import { assignLearnerIds } from "../../../labs/class/names.js";
-import { promptNameOf } from "../../../labs/class/terminal/laptop.js";
+import { promptNameOf } from "../../../labs/laptop/laptop.js";
 
 describe("student numbers", () => {
   it.each([

@@ -4,8 +4,8 @@ import path from "node:path";
 import { parse } from "csv-parse/sync";
 import { onTestFinished } from "vitest";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
-import { createPageApi } from "../../../ui/api.js";
-import type { ResultsFile } from "../../../ui/class/state.js";
+import type { ResultsFile } from "../../../ui/protocol/class.js";
+import { createPageApi } from "../../../ui/requests/api.js";
 
 export const tokenOf = (link: string): string => link.split("/#")[1];
 export const pageAt = (link: string) => createPageApi(tokenOf(link), link.split("/#")[0]);

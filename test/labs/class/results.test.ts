@@ -2,7 +2,7 @@ import { parse } from "csv-parse/sync";
 import { describe, expect, it } from "vitest";
 import type { LabRecord } from "../../../labs/class/notes.js";
 import { resultsCsv } from "../../../labs/class/results.js";
-import { textsFor } from "../../../ui/class/texts.js";
+import { textsFor } from "../../../ui/texts/class.js";
 
 const record: LabRecord = { lab: { name: "pods", steps: 3, isExam: false }, step: 1, hasOpenedPage: true, help: [] };
 const cellOf = (name: string): string =>

@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { createLimiter } from "../../../client/helpers/limiter.js";
 import { diagnosisKeyHeaders } from "../../../client/remote/diagnosis-key.js";
-import { guardCauses } from "../../../labs/class/withheld-causes.js";
-import type { Lab } from "../../../labs/engine/format.js";
+import { withholdCauses } from "../../../labs/class/withheld-causes.js";
+import type { Lab } from "../../../labs/definition/format.js";
 
 const lab = { exam: { pass: 50 }, steps: [{ checks: [{ run: "mockube why pod/a" }] }] } as unknown as Lab;
-const { lesson, wrapControlRoutes } = guardCauses(
+const { lesson, wrapControlRoutes } = withholdCauses(
   { lab, language: "en", checkLimiter: createLimiter(1), setupLimiter: createLimiter(1) },
   { areSolutionsWithheld: true },
 );

@@ -6,13 +6,13 @@ import type { Page } from "playwright-core";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
 import { CHROMIUM } from "../../../scripts/bench/browser.js";
-import { createPageApi } from "../../../ui/api.js";
-import type { ResultsFile } from "../../../ui/class/state.js";
+import type { ResultsFile } from "../../../ui/protocol/class.js";
+import { createPageApi } from "../../../ui/requests/api.js";
 import { mockube } from "../../cli/mockube.js";
 import { accessibilityViolations, ENDED_RUN, type TestBrowser, useChromium } from "../../support/chromium.js";
 import { hasTool } from "../../support/tools.js";
 import { WAIT_MS } from "../../support/wait-for.js";
-import { describeSandboxed, SANDBOX } from "../class/terminal/sandbox.js";
+import { describeSandboxed, SANDBOX } from "../laptop/sandbox.js";
 
 const THREE_LABS_MS = 600_000;
 

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, truncateSync,
 import os from "node:os";
 import path from "node:path";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { absoluteEntry, readCatalog } from "../../../labs/engine/catalog.js";
-import { copyLabFiles, findLab, readLab } from "../../../labs/engine/format.js";
-import { readImage } from "../../../labs/engine/images.js";
+import { absoluteEntry, readCatalog } from "../../../labs/definition/catalog.js";
+import { copyLabFiles, findLab, readLab } from "../../../labs/definition/format.js";
+import { readImage } from "../../../labs/definition/images.js";
 import { stateFolder } from "../../../labs/engine/state-folder.js";
 import { builtInLabs } from "../built-in.js";
 import { writeLab } from "./own-labs.js";

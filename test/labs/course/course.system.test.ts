@@ -6,11 +6,11 @@ import WebSocket from "ws";
 import { connect } from "../../../client/remote/cluster-api.js";
 import { type OpenCourse, openCourse } from "../../../labs/course/index.js";
 import { openLab } from "../../../labs/engine/start.js";
-import { createPageApi, type PageApi } from "../../../ui/api.js";
-import type { Course, LabRun, ListedLab } from "../../../ui/course/state.js";
-import { tokenForRun } from "../../../ui/course/tokens.js";
-import type { LabCourse } from "../../../ui/lab/state.js";
-import { SOCKET_PROTOCOL } from "../../../ui/terminal/protocol.js";
+import type { Course, LabRun, ListedLab } from "../../../ui/protocol/course.js";
+import { tokenForRun } from "../../../ui/protocol/course-tokens.js";
+import type { LabCourse } from "../../../ui/protocol/lab.js";
+import { SOCKET_PROTOCOL } from "../../../ui/protocol/terminal.js";
+import { createPageApi, type PageApi } from "../../../ui/requests/api.js";
 import { builtInLabs } from "../built-in.js";
 
 const OPTIONS = { language: "en", executable: "mockube" };

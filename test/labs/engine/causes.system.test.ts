@@ -4,9 +4,9 @@ import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type ClusterApi, connect, requireSuccess } from "../../../client/remote/cluster-api.js";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
-import { createPageApi, type PageApi } from "../../../ui/api.js";
-import type { Board, ResultsFile } from "../../../ui/class/state.js";
-import type { CheckResult, LabCourse } from "../../../ui/lab/state.js";
+import type { Board, ResultsFile } from "../../../ui/protocol/class.js";
+import type { CheckResult, LabCourse } from "../../../ui/protocol/lab.js";
+import { createPageApi, type PageApi } from "../../../ui/requests/api.js";
 
 const STEPS = `level: beginner
 minutes: 10

@@ -3,8 +3,8 @@ import os from "node:os";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { startCluster } from "../../../cluster/index.js";
+import type { Lab } from "../../../labs/definition/format.js";
 import { clusterOptionsOf } from "../../../labs/engine/cluster.js";
-import type { Lab } from "../../../labs/engine/format.js";
 
 const PAGE = "/usr/share/nginx/html/index.html";
 const HOOKED = { lifecycle: { postStart: { exec: { command: ["sh", "-c", `echo hook >${PAGE}`] } } } };

@@ -1,7 +1,7 @@
 import { chmodSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
-import { copyLabFiles, type Lab } from "../../../labs/engine/format.js";
+import { copyLabFiles, type Lab } from "../../../labs/definition/format.js";
 import { project } from "../../packaging/packages.js";
 
 it("gives the learner writable copies of a read-only lab's files", async () => {

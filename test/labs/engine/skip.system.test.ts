@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { openClass } from "../../../labs/class/class.js";
 import { openLab } from "../../../labs/engine/start.js";
 import { CHROMIUM } from "../../../scripts/bench/browser.js";
-import { createPageApi, type PageApi } from "../../../ui/api.js";
+import { createPageApi, type PageApi } from "../../../ui/requests/api.js";
 import { useChromium } from "../../support/chromium.js";
 import { press, shown } from "../../ui/server/lab-page/page.js";
 import { writeLabFiles } from "../course/own-labs.js";

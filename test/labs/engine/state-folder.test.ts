@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { readLab } from "../../../labs/engine/format.js";
+import { readLab } from "../../../labs/definition/format.js";
 import { runLab } from "../../../labs/engine/start.js";
 import { writeLabFiles } from "../course/own-labs.js";
 

@@ -5,12 +5,13 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { type ClusterApi, connect, requireSuccess } from "../../../client/remote/cluster-api.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
+import type { Lab, LabCheck } from "../../../labs/definition/format.js";
 import { pollChecks } from "../../../labs/engine/check.js";
 import { restartStep } from "../../../labs/engine/course.js";
 import { describeFailures } from "../../../labs/engine/evidence.js";
-import type { Lab, LabCheck } from "../../../labs/engine/format.js";
 import { initialProgress } from "../../../labs/engine/progress.js";
-import { beginStep, type LabSession, scoreExam, waitForStep } from "../../../labs/engine/steps.js";
+import type { LabSession } from "../../../labs/engine/session.js";
+import { beginStep, scoreExam, waitForStep } from "../../../labs/engine/steps.js";
 import { dailyTime } from "../../../labs/engine/variables/index.js";
 import { addedPermissions } from "../../../labs/engine/variables/permissions.js";
 

@@ -2,8 +2,8 @@ import { readFileSync, rmSync } from "node:fs";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type OpenCourse, openCourse } from "../../../labs/course/index.js";
-import { createPageApi, type PageApi } from "../../../ui/api.js";
-import type { Course } from "../../../ui/course/state.js";
+import type { Course } from "../../../ui/protocol/course.js";
+import { createPageApi, type PageApi } from "../../../ui/requests/api.js";
 import { listObjects, RELEASES, readDiary, readJson, unpackSample } from "./samples.js";
 
 /** What the release reported before it was stopped. */

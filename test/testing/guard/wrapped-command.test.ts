@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { chmodSync, existsSync } from "node:fs";
 import net from "node:net";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { runHostScript } from "../../../labs/engine/commands.js";
+import { runHostScript } from "../../../labs/commands/run.js";
 import { guardForkingEnvironment } from "../../../testing/guard/wrapped-command.js";
 import { kubeconfigFor, OWN_SERVER, scratchHome } from "./scratch-home.js";
 

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { type PageApi, PageRequestError } from "../../../ui/api.js";
 import { startBoard } from "../../../ui/class/board.js";
+import { type PageApi, PageRequestError } from "../../../ui/requests/api.js";
 import { waitFor } from "../../support/wait-for.js";
 import { answerDialog, openBrowser, readAloud } from "../browser.js";
 import { boardWith, row } from "./samples.js";

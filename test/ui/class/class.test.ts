@@ -1,11 +1,17 @@
 import { type ComponentChild, h, render } from "preact";
 import { describe, expect, it } from "vitest";
 import { KitView } from "../../../ui/class/kit.js";
-import type { LearnerRow } from "../../../ui/class/state.js";
 import { isStuck } from "../../../ui/class/stuck.js";
-import { textsFor } from "../../../ui/class/texts.js";
-import { boardToken, hasKit, isBoardToken, learnerToken, teacherVisitToken } from "../../../ui/class/tokens.js";
 import { BoardPage } from "../../../ui/class/view.js";
+import type { LearnerRow } from "../../../ui/protocol/class.js";
+import {
+  boardToken,
+  hasKit,
+  isBoardToken,
+  learnerToken,
+  teacherVisitToken,
+} from "../../../ui/protocol/class-tokens.js";
+import { textsFor } from "../../../ui/texts/class.js";
 import { openBrowser } from "../browser.js";
 import { boardWith, row } from "./samples.js";
 

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from "vitest";
-import type { PageApi } from "../../../ui/api.js";
 import { showJoinPage } from "../../../ui/class/join.js";
-import type { JoinResponse } from "../../../ui/class/state.js";
+import type { JoinResponse } from "../../../ui/protocol/class.js";
+import type { PageApi } from "../../../ui/requests/api.js";
 import { openBrowser, readAloud } from "../browser.js";
 
 afterEach(() => void vi.useRealTimers());

@@ -1,4 +1,4 @@
-import type { Board, LearnerRow } from "../../../ui/class/state.js";
+import type { Board, LearnerRow } from "../../../ui/protocol/class.js";
 
 export const row = (change: Partial<LearnerRow> = {}): LearnerRow => ({
   ...{ id: "ana", name: "Ana", page: "/#x", code: "abc-def", step: 0, vain: 0, quietMs: 0, hasOpenedPage: true },

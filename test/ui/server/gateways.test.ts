@@ -7,7 +7,7 @@ import { layOutMaps } from "../../../ui/model/map/map.js";
 import { splitIntoComponents } from "../../../ui/model/map/parts.js";
 import { withProblems } from "../../../ui/model/problems.js";
 import { buildViewModel, type ViewModel } from "../../../ui/model/view-model.js";
-import { apiPathOf, whyPath } from "../../../ui/paths.js";
+import { apiPathOf, whyPath } from "../../../ui/requests/paths.js";
 import { type HistoryStream, recordHistory } from "../../../ui/server/history.js";
 import { libraryTarget, must } from "../../cluster/parity/target.js";
 import { gateway, manifest, route, service, to } from "../../controllers/gateway/objects.js";

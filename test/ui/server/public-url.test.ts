@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { get } from "node:http";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { classCommand } from "../../../cli/class/index.js";
+import { classCommand } from "../../../cli/commands/class/index.js";
 import { type PageServer, startPageServer } from "../../../ui/server/server.js";
 import type { PageSite } from "../../../ui/server/site.js";
 

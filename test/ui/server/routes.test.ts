@@ -3,7 +3,7 @@ import { Readable } from "node:stream";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { UserError } from "../../../host/user-error.js";
 import { badRequest } from "../../../server/errors.js";
-import { createPageApi } from "../../../ui/api.js";
+import { createPageApi } from "../../../ui/requests/api.js";
 import { createSiteLookup, type PageServer, startPageServer } from "../../../ui/server/server.js";
 import type { PageSite } from "../../../ui/server/site.js";
 

@@ -4,9 +4,9 @@ import { hostname, tmpdir } from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import WebSocket from "ws";
+import { MAX_INPUT_BYTES, type TerminalMessage } from "../../../ui/protocol/terminal.js";
 import { createSiteLookup, type PageServer, startPageServer } from "../../../ui/server/server.js";
 import { createTerminalHandler } from "../../../ui/server/terminal.js";
-import { MAX_INPUT_BYTES, type TerminalMessage } from "../../../ui/terminal/protocol.js";
 import { waitFor } from "../../support/wait-for.js";
 
 let pages: PageServer;

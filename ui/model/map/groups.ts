@@ -5,7 +5,6 @@
  */
 import type { ClusterSnapshot } from "../../history/history.js";
 import { keyOf } from "../../history/summary.js";
-import type { ShownReason } from "../../history/wait-reasons.js";
 import { type FaultModel, findFailingPod, kubeletMessage } from "../faults.js";
 import { addTo } from "../lists.js";
 import { buildPodNotes, compareWithSelection, type PodNotes } from "../notes.js";
@@ -14,6 +13,7 @@ import type { PolicyModel } from "../policies.js";
 import { warningsOf } from "../problems.js";
 import { type LabelMatch, shortDnsName } from "../services.js";
 import type { ViewModel } from "../view-model.js";
+import type { ShownReason } from "../wait-reasons.js";
 import type { PodSlot, WorkloadModel } from "../workloads.js";
 import { GAP as CARD_GAP, countWrappedLines, LINE_HEIGHT } from "./cards.js";
 

@@ -194,7 +194,7 @@ function svgPathOf({ from, to }: MapLine, label: MapCard | undefined): string {
   // A line within one column loops out to the right and back.
   if (from.column === to.column) return `M0 ${startY}C70 ${startY} 70 ${endY} 0 ${endY}`;
   if (!label) return `M0 ${startY}C50 ${startY} 50 ${endY} 100 ${endY}`;
-  // The line is level behind its label, which `ui/map.css` puts between 22 and 92.
+  // The line is level behind its label, which `ui/styles/map.css` puts between 22 and 92.
   const y = rounded(label.top + (label.height - GAP) / 2);
   return `M0 ${startY}C14 ${startY} 8 ${y} 22 ${y}H92C96 ${y} 96 ${endY} 100 ${endY}`;
 }

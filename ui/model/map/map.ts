@@ -4,10 +4,10 @@
  * band. Pure.
  */
 import { parseSummaryKey } from "../../history/summary.js";
-import type { ShownReason } from "../../history/wait-reasons.js";
 import { parentsOf } from "../gateways.js";
 import { addTo } from "../lists.js";
 import type { ViewModel } from "../view-model.js";
+import type { ShownReason } from "../wait-reasons.js";
 import { type MapCard, type MapColumn, placeServicesAndIngresses, targetsPods } from "./cards.js";
 import { countPods, type GroupLayoutInput, isLarge, longestTextLength, type MapGroup, placeGroups } from "./groups.js";
 import { buildPolicyLines, buildStrokes, cardAnchors, linesBetween, type MapStroke, podAnchors } from "./lines.js";

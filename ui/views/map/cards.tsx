@@ -1,11 +1,12 @@
 /** The cards beside the pods of a map. */
+
+import { Icon } from "../../components/icon.js";
+import { List } from "../../components/list.js";
 import { parseSummaryKey } from "../../history/summary.js";
 import { countProblemLines, GAP, type MapCard, type MapColumn } from "../../model/map/cards.js";
 import { problemTextOf } from "../../model/problems.js";
 import type { ViewModel } from "../../model/view-model.js";
 import type { Texts } from "../../texts/index.js";
-import { Icon } from "../icon.js";
-import { List } from "../list.js";
 import { ObjectButton } from "../object-button.js";
 import { ShortName, volumeFacts } from "../short-name.js";
 import { type CardText, cardTextsOf, columnTitle } from "./texts.js";

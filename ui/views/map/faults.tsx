@@ -1,14 +1,15 @@
 /** Lists failing and stuck workloads above maps that are too large to take in at a glance. */
+
+import { List } from "../../components/list.js";
 import { parseSummaryKey } from "../../history/summary.js";
-import type { ShownReason } from "../../history/wait-reasons.js";
+import { WithCode } from "../../markdown/inline-code.js";
 import { type FaultModel, findFailingPod, kubeletMessage } from "../../model/faults.js";
 import { type PodDisplayState, SYMBOLS } from "../../model/pods.js";
 import { warningsOf } from "../../model/problems.js";
 import type { ViewModel } from "../../model/view-model.js";
+import type { ShownReason } from "../../model/wait-reasons.js";
 import type { WorkloadModel } from "../../model/workloads.js";
 import type { Texts } from "../../texts/index.js";
-import { WithCode } from "../inline-code.js";
-import { List } from "../list.js";
 import { ObjectButton } from "../object-button.js";
 
 const MAX_LISTED = 3;

@@ -1,6 +1,6 @@
 /** Handles a band of the map that is wider than its pane. */
 
-/** Sets `--fit`, by which ui/map.css may shrink the band. If it is still too wide, scrolls the pods into view. */
+/** Sets `--fit`, by which ui/styles/map.css may shrink the band. If it is still too wide, scrolls the pods into view. */
 export function fitBand(band: HTMLElement): void {
   const sheet = band.querySelector(".sheet");
   const neededWidth = sheet && Number.parseFloat(getComputedStyle(sheet).minWidth);

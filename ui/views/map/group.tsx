@@ -1,5 +1,7 @@
 /** Renders a workload's box on the map, with its pods. The CSS class `said` marks text that only screen readers get. */
 import { useContext } from "preact/hooks";
+import { Icon } from "../../components/icon.js";
+import { List } from "../../components/list.js";
 import { parseSummaryKey } from "../../history/summary.js";
 import { findFaultOf } from "../../model/injected-faults.js";
 import { LINE_HEIGHT } from "../../model/map/cards.js";
@@ -9,9 +11,7 @@ import type { ViewModel } from "../../model/view-model.js";
 import type { Texts } from "../../texts/index.js";
 import { podStateLabel } from "../card.js";
 import { PodCounts, PodDots } from "../dots.js";
-import { Icon } from "../icon.js";
 import { ShownFaults } from "../injected-faults.js";
-import { List } from "../list.js";
 import { Labels, Notes, PlaceholderMark } from "../notes.js";
 import { ObjectButton } from "../object-button.js";
 import { faultText } from "./faults.js";

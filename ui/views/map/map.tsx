@@ -5,8 +5,10 @@
  */
 
 import { useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { Icon } from "../../components/icon.js";
+import { List } from "../../components/list.js";
+import { ShowMore } from "../../components/paging.js";
 import { keyOf } from "../../history/summary.js";
-import type { ShownReason } from "../../history/wait-reasons.js";
 import type { MapColumn } from "../../model/map/cards.js";
 import { layOutMaps, type MapBand, type MapSheet, type NamespaceMap } from "../../model/map/map.js";
 import { narrowBand } from "../../model/map/stacked.js";
@@ -14,11 +16,9 @@ import { problemTextOf } from "../../model/problems.js";
 import { relatedTo } from "../../model/related.js";
 import { describeAccess } from "../../model/services.js";
 import type { ViewModel } from "../../model/view-model.js";
+import type { ShownReason } from "../../model/wait-reasons.js";
 import type { Texts } from "../../texts/index.js";
-import { Icon } from "../icon.js";
-import { List } from "../list.js";
 import { RelatedKeys } from "../object-button.js";
-import { ShowMore } from "../paging.js";
 import { Cards } from "./cards.js";
 import { Faults } from "./faults.js";
 import { fitBand, onWidthChange } from "./fit.js";
@@ -95,7 +95,7 @@ const showsProblem = (sheets: readonly MapSheet[], column: MapColumn): boolean =
   sheets.some(({ cards, model }) => cards[column].some(({ key }) => problemTextOf(model, key)));
 
 /**
- * Returns the CSS variables that size a band's grid. `ui/map.css` defines each column's minimum width as `--<name>` and
+ * Returns the CSS variables that size a band's grid. `ui/styles/map.css` defines each column's minimum width as `--<name>` and
  * its maximum as `--<name>-most`.
  */
 function gridVariablesOf({ columns, podColumnChars, sheets }: MapBand) {

@@ -1,6 +1,6 @@
 import type { RefObject } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { LabCourse } from "../../lab/state.js";
+import type { LabCourse } from "../../protocol/lab.js";
 
 /** Scrolls an object into view, together with its whole workload if that fits. */
 function reveal(button: Element): void {

@@ -1,13 +1,13 @@
 /** The rows that replace a map's outer columns on a phone. */
 import { useEffect, useState } from "preact/hooks";
+import { Icon } from "../../components/icon.js";
+import { List } from "../../components/list.js";
 import { parseSummaryKey } from "../../history/summary.js";
 import { GAP } from "../../model/map/cards.js";
 import type { MapStroke } from "../../model/map/lines.js";
 import type { MapSheet } from "../../model/map/map.js";
 import { storageRowsOf } from "../../model/map/stacked.js";
 import type { Texts } from "../../texts/index.js";
-import { Icon } from "../icon.js";
-import { List } from "../list.js";
 import { createCardRenderer } from "./cards.js";
 import { columnTitle } from "./texts.js";
 import { formatRoute } from "./track.js";

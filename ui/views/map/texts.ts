@@ -1,11 +1,12 @@
 /** The text on a map's cards, other than their names. */
+
+import { serviceIcon } from "../../components/icon.js";
 import { keyOf } from "../../history/summary.js";
 import { hasHttpRoute, hostsOf } from "../../model/ingresses.js";
 import type { MapColumn } from "../../model/map/cards.js";
 import { describeAccess, isHeadless, selectorOf } from "../../model/services.js";
 import type { ViewModel } from "../../model/view-model.js";
 import type { Texts } from "../../texts/index.js";
-import { serviceIcon } from "../icon.js";
 import { STATUS_CSS_CLASSES } from "../volumes.js";
 
 export interface CardText {

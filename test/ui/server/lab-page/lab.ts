@@ -6,7 +6,7 @@ import type { BrowserContextOptions, Page } from "playwright-core";
 import { afterEach, beforeEach, describe, vi } from "vitest";
 import { type LabClass, openClass } from "../../../../labs/class/class.js";
 import { openLab, type RunningLab } from "../../../../labs/engine/start.js";
-import { describeSandboxed, SANDBOX } from "../../../labs/class/terminal/sandbox.js";
+import { describeSandboxed, SANDBOX } from "../../../labs/laptop/sandbox.js";
 import { useChromium } from "../../../support/chromium.js";
 import { hasTool } from "../../../support/tools.js";
 import { WAIT_MS } from "../../../support/wait-for.js";

@@ -1,7 +1,0 @@
-import { switchTheme } from "../theme.js";
-
-export const ThemeButton = ({ label }: { readonly label: string }) => (
-  <button type="button" class="theme" aria-label={label} title={label} onClick={switchTheme}>
-    ☾
-  </button>
-);
