@@ -30,8 +30,8 @@ import { readTextFile } from "../../cluster/manifests/text-file.js";
 import { type ClusterOptions, ENVIRONMENT_CHOICES } from "../../cluster/options/index.js";
 import { findExceededYamlLimit } from "../../cluster/options/yaml-limits.js";
 import { UserError } from "../../host/user-error.js";
+import { mapKeyOf } from "./map-key.js";
 import { type LabScript, readScript } from "./scripts.js";
-import { mapKeyOf } from "./subjects.js";
 import { type LabTexts, parseLabTexts, type StepTexts } from "./texts.js";
 
 /** A condition that must be true when a step is done. */

@@ -6,7 +6,6 @@ import { type ControlRoutes, requiredParameter } from "../../server/http/control
 import type { CheckResult, ExamSummary, LabCourse, ShownSolution, StepChange } from "../../ui/protocol/lab.js";
 import { type Lab, labReference, textsAt, textsInLanguage } from "../definition/format.js";
 import { readImage } from "../definition/images.js";
-import { findNamespaceKeys, findSubjects } from "../definition/subjects.js";
 import type { StepTexts } from "../definition/texts.js";
 import { phrasesFor } from "../text/phrases.js";
 import { nameButtons, withButtonNames } from "./buttons.js";
@@ -30,6 +29,7 @@ import { describeFailures, failureMessage, scriptOutputOf } from "./evidence.js"
 import { minutesLeft } from "./exam.js";
 import { restartCommand } from "./restart-command.js";
 import { currentStep, type LabSession, localizedProgress } from "./session.js";
+import { findNamespaceKeys, findSubjects } from "./subjects.js";
 
 interface LabRouteOptions {
   /** The lab and its current progress. */

@@ -5,7 +5,7 @@ import type { Lab } from "../definition/format.js";
 /** What a laptop knows of its learner, and of the lab that it serves. */
 export interface LaptopOwner {
   /** The ID is the name of the learner's folder, and of the user in the shell. */
-  readonly learner: { readonly id: string };
+  readonly learner: { readonly name: string; readonly id: string };
   readonly cluster: Pick<Cluster, "url" | "port" | "ca" | "token" | "why">;
   readonly lab: Pick<Lab, "folder" | "sandbox" | "exam" | "nodes" | "nodeNetwork" | "dialect">;
   /** Returns the language in which the learner reads the page. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { KOREAN } from "../../diagnosis/korean/phrases.js";
-import { findSubjects } from "../../labs/definition/subjects.js";
 import { nameButtons, withButtonNames } from "../../labs/engine/buttons.js";
+import { findSubjects } from "../../labs/engine/subjects.js";
 import { read } from "../repository/files.js";
 import { builtInLabs } from "./built-in.js";
 
