@@ -16,7 +16,7 @@ import { makeFolder } from "../../cluster/state/make-folder.js";
 import { toShellExitCode } from "../../host/processes/exit-code.js";
 import { createTemporaryFolder, keepFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { UserError } from "../../host/user-error.js";
-import { findOuterIds, withIds } from "../../runtimes/host/user-ids.js";
+import { findOuterIds, withIds } from "../../runtimes/common/user-ids.js";
 import { withWatchdog } from "../../runtimes/local/watchdog.js";
 import { guardForkingEnvironment, refuseOwnKubeconfig } from "../../testing/guard/wrapped-command.js";
 import { addClusterFlags, anonymousAccessWarning, commandLineFlags } from "../flags/cluster-flags.js";

@@ -5,7 +5,7 @@ import { isAddon } from "../../client/helpers/addons.js";
 import { type ClusterApi, connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../host/user-error.js";
 import { imageID, imageSize } from "../../kubelet/pod/identity.js";
-import { matchesImage } from "../../runtimes/host/image-names.js";
+import { matchesImage } from "../../runtimes/common/image-names.js";
 import { describeMapping } from "../../runtimes/local/mapping.js";
 import type { MappingSummary } from "../../simulation/container/index.js";
 import type { ImageInventory } from "../../simulation/images/real-image-advice.js";

@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { toReference } from "../../api/machinery/image-reference.js";
-import { findOuterIds } from "../../runtimes/host/user-ids.js";
+import { findOuterIds } from "../../runtimes/common/user-ids.js";
 import type { ProcessLauncher } from "../../runtimes/local/launcher/index.js";
 import type { ImageMapping } from "../../runtimes/local/mapping.js";
 import { resolveProgram } from "../../runtimes/local/resolve-program.js";

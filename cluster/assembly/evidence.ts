@@ -8,7 +8,7 @@ import { createJournal } from "../../client/explanations/journal.js";
 import type { BuiltInObject, CheckContext } from "../../diagnosis/context.js";
 import { SkipHistory } from "../../diagnosis/records/skip-history.js";
 import { DataHistory } from "../../diagnosis/records/volumes/store.js";
-import { matchesImage } from "../../runtimes/host/image-names.js";
+import { matchesImage } from "../../runtimes/common/image-names.js";
 import { lazyContainerEvidence } from "../evidence/container-evidence.js";
 import { SimulatedImages } from "../evidence/simulated-images.js";
 import { listWarningEvents } from "../evidence/warning-events.js";

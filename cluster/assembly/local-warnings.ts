@@ -9,7 +9,7 @@ import type { NamedObject } from "../../client/explanations/phrase.js";
 import { translatorFor } from "../../client/explanations/usage.js";
 import { isControllerImage } from "../../client/helpers/ingress-nginx.js";
 import { findImageProfile } from "../../kubelet/images/index.js";
-import { findProgram } from "../../runtimes/host/tools.js";
+import { findProgram } from "../../runtimes/common/tools.js";
 import type { Services } from "../../server/pipeline/contracts/types.js";
 import { adviseRealImages, formatAdvice, type ImageInventory } from "../../simulation/images/real-image-advice.js";
 import type { ObjectImages } from "../evidence/simulated-images.js";

@@ -10,7 +10,7 @@ import { quote } from "../../api/machinery/field.js";
 import { PODS, type Pod } from "../../client/api.js";
 import { isNotFound } from "../../client/index.js";
 import { parseJsonRecord } from "../../host/files/json-record.js";
-import { pipeBothWays } from "../../runtimes/host/pipe.js";
+import { pipeBothWays } from "../../runtimes/common/pipe.js";
 import { LauncherLink } from "../../runtimes/local/link.js";
 import { exchangeMessages, type FromProcess, type ToProcess } from "../../runtimes/local/messages.js";
 import { serviceTargetPorts, watchClusterPorts } from "../../runtimes/local/ports.js";

@@ -2,7 +2,7 @@
 
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { pipeBothWays } from "../../runtimes/host/pipe.js";
+import { pipeBothWays } from "../../runtimes/common/pipe.js";
 import { badRequest } from "../../server/errors.js";
 import { assertRunning } from "../lifecycle/stopped.js";
 import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";

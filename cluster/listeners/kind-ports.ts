@@ -8,7 +8,7 @@ import { NODES, SERVICES } from "../../client/api.js";
 import { explainListenCode, FIRST_UNPRIVILEGED_PORT } from "../../host/ports/host-ports.js";
 import { describeError } from "../../host/user-error.js";
 import { internalAddress } from "../../kubelet/network/address-owners.js";
-import { pipeBothWays } from "../../runtimes/host/pipe.js";
+import { pipeBothWays } from "../../runtimes/common/pipe.js";
 import { API_ADDRESS } from "../built-in-objects/loops/kubernetes-service.js";
 import { openIngress, startIngressStatus } from "../ingress/index.js";
 import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";

@@ -11,7 +11,7 @@ import { keyOf, NODES, type Node, SERVICES } from "../../client/api.js";
 import type { Informer, Informers } from "../../client/client.js";
 import { explainListenCode, LOOPBACK } from "../../host/ports/host-ports.js";
 import { internalAddress } from "../../kubelet/network/address-owners.js";
-import { pipeBothWays } from "../../runtimes/host/pipe.js";
+import { pipeBothWays } from "../../runtimes/common/pipe.js";
 import type { StreamingRuntime } from "../../server/transport/streaming-runtime.js";
 import type { Datagrams } from "../../simulation/container/index.js";
 import { ConnectError } from "../../simulation/kernel/attempts.js";

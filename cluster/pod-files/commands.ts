@@ -2,7 +2,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import type { Logger } from "../../client/component/types.js";
-import { listTrees, signalIfAlive } from "../../runtimes/host/process-tree.js";
+import { listTrees, signalIfAlive } from "../../runtimes/common/process-tree.js";
 
 /** A copy pauses real processes, so it fails after this long without progress, and lets them continue. */
 const STALL_SECONDS = 30;

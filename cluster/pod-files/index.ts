@@ -12,7 +12,7 @@ import { createDeferred } from "../../client/helpers/deferred.js";
 import { copyAtOnce, type VolumeCopier } from "../../controllers/volume/provisioner/snapshot-folders.js";
 import type { CopyTree } from "../../host/files/copy-tree.js";
 import { removeTemporaryFolder, reserveTempPath } from "../../host/temporary/index.js";
-import { isInFolder, pauseTogether } from "../../runtimes/host/copy-pauses.js";
+import { isInFolder, pauseTogether } from "../../runtimes/common/copy-pauses.js";
 import { ApiError, bareInternalError } from "../../server/errors.js";
 import { clusterStoppedError } from "../lifecycle/lifecycle.js";
 import { launcherSettings } from "../options/launcher-settings.js";

@@ -5,7 +5,7 @@ import { containersWithFields } from "../../client/helpers/config-references.js"
 import type { Informers } from "../../client/index.js";
 import type { UnmatchedImages } from "../../diagnosis/context.js";
 import { formatList } from "../../diagnosis/findings/finding.js";
-import { matchesImage } from "../../runtimes/host/image-names.js";
+import { matchesImage } from "../../runtimes/common/image-names.js";
 
 const MAX_SEEN_IMAGES = 1000;
 

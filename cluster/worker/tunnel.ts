@@ -1,5 +1,5 @@
 import type { Duplex } from "node:stream";
-import { pipeBothWays } from "../../runtimes/host/pipe.js";
+import { pipeBothWays } from "../../runtimes/common/pipe.js";
 import { listenTcp } from "../network/tcp-listener.js";
 
 /** Exposes an in-process connection to the main thread on a loopback port that accepts one client. Returns the port. */

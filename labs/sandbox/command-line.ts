@@ -1,6 +1,6 @@
 /** Builds the command line, resource limits and environment for a program in the sandbox. */
 
-import type { SandboxTools } from "../../runtimes/host/tools.js";
+import type { SandboxTools } from "../../runtimes/common/tools.js";
 import { rootOf, type SandboxNamespaces } from "./namespaces.js";
 import { EMPTY_FOLDER, type SandboxedCommand, type SandboxPrograms } from "./types.js";
 

@@ -3,8 +3,8 @@
  * commands inside and removes all mounts.
  */
 import { posix } from "node:path";
-import { startNamespaceHolder } from "../../runtimes/host/holder.js";
-import type { SandboxTools } from "../../runtimes/host/tools.js";
+import { startNamespaceHolder } from "../../runtimes/common/holder.js";
+import type { SandboxTools } from "../../runtimes/common/tools.js";
 import {
   BRIDGE_PORT,
   CHECK_KUBECONFIG,

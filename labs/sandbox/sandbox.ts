@@ -2,8 +2,8 @@
 import { closeSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { release as kernelRelease } from "node:os";
-import { createSocketBroker, type SocketBroker } from "../../runtimes/host/socket-broker.js";
-import type { SandboxTools } from "../../runtimes/host/tools.js";
+import { createSocketBroker, type SocketBroker } from "../../runtimes/common/socket-broker.js";
+import type { SandboxTools } from "../../runtimes/common/tools.js";
 import { adoptConnection, bindToBoundary } from "../../server/error-boundary.js";
 import { sandboxCommandLine, sandboxEnvironment } from "./command-line.js";
 import type { CommandSlots } from "./command-slots.js";

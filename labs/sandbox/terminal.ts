@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
 import { toShellExitCode } from "../../host/processes/exit-code.js";
-import { InputQueue, offerToPty } from "../../runtimes/host/terminal-input.js";
+import { InputQueue, offerToPty } from "../../runtimes/common/terminal-input.js";
 import type { WindowSize } from "../../simulation/container/index.js";
 import { createEndFinder } from "./end-mark.js";
 import { childrenOf, createProcessControls, type SandboxStart, signalAll } from "./start.js";

@@ -8,7 +8,7 @@ import type { ContainerConfig, StandInImage, VolumeFile } from "../../simulation
 import { readUsers } from "../../simulation/files/users.js";
 import { DEFAULT_PATH } from "../../simulation/kernel/find.js";
 import type { Process } from "../../simulation/kernel/program.js";
-import { toVolumeMount, type VolumeMount } from "../host/volumes.js";
+import { toVolumeMount, type VolumeMount } from "../common/volumes.js";
 import { DATA_VARIABLES, type RunContainer, type RunFile, type RunImage, type RunMount } from "./messages.js";
 
 /** A running container whose program is a local process. */

@@ -8,7 +8,7 @@ import type { Duplex } from "node:stream";
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { createDeferred } from "../../client/helpers/deferred.js";
 import type { ProcessSample } from "../../simulation/container/index.js";
-import { hasVolumeIn } from "../host/copy-pauses.js";
+import { hasVolumeIn } from "../common/copy-pauses.js";
 import type { FromProcess, ProcessExit, RequestedPort, RunContainer, ToProcess } from "./messages.js";
 
 /** How long the cluster waits for a launcher, which its user may have suspended with Ctrl-Z. */

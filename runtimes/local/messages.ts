@@ -3,7 +3,7 @@
 import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 import type { ProcessSample, VolumeFile } from "../../simulation/container/index.js";
-import type { VolumeMount } from "../host/volumes.js";
+import type { VolumeMount } from "../common/volumes.js";
 
 /** A file of a volume. `content` is in base64. */
 export interface RunFile {

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { UserError } from "../../host/user-error.js";
-import { findProgram } from "../host/tools.js";
+import { findProgram } from "../common/tools.js";
 
 /** Returns the command with its program resolved to a path. */
 export function resolveProgram([name = "", ...args]: readonly string[], cwd: string): readonly string[] {

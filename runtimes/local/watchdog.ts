@@ -5,7 +5,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { listCommandLines } from "../host/process-tree.js";
+import { listCommandLines } from "../common/process-tree.js";
 import SCRIPT from "./watchdog.sh" with { type: "text" };
 
 const NAME = "mockube-watchdog";

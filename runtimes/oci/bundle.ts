@@ -3,9 +3,9 @@
 import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
 import type { ContainerConfig } from "../../simulation/container/index.js";
-import type { PlannedMount } from "../host/description.js";
-import { createFiles } from "../host/files.js";
-import { fstabLine, HostMounts } from "../host/host-mounts.js";
+import type { PlannedMount } from "../common/description.js";
+import { createFiles } from "../common/files.js";
+import { fstabLine, HostMounts } from "../common/host-mounts.js";
 import { chooseCapabilities } from "./capabilities.js";
 import type { ContainerCgroup } from "./cgroups/container.js";
 import { CGROUP_ROOT } from "./cgroups/files.js";

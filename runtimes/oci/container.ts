@@ -26,11 +26,11 @@ import type {
 } from "../../simulation/container/index.js";
 import { SystemError } from "../../simulation/errors.js";
 import { ANY_ADDRESS } from "../../simulation/kernel/network.js";
-import { runCommand } from "../host/commands.js";
-import type { PlannedMount } from "../host/description.js";
-import { readTerminationMessage } from "../host/files.js";
-import { listTrees, sampleProcesses, signalIfAlive, suspendProcesses } from "../host/process-tree.js";
-import { listStoredVolumes, placeVolumes, toVolumeMount, updateVolume, type VolumeMount } from "../host/volumes.js";
+import { runCommand } from "../common/commands.js";
+import type { PlannedMount } from "../common/description.js";
+import { readTerminationMessage } from "../common/files.js";
+import { listTrees, sampleProcesses, signalIfAlive, suspendProcesses } from "../common/process-tree.js";
+import { listStoredVolumes, placeVolumes, toVolumeMount, updateVolume, type VolumeMount } from "../common/volumes.js";
 import { writeBundle } from "./bundle.js";
 import { ContainerCgroup } from "./cgroups/container.js";
 import { removeCgroup } from "./cgroups/files.js";

@@ -7,9 +7,9 @@ import path from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { readHead } from "../../host/files/read-head.js";
 import { UserError } from "../../host/user-error.js";
-import type { PlannedMount } from "../host/description.js";
-import { findMount, resolveInContainer, toHostPath } from "../host/resolve-path.js";
-import { scriptPath } from "../host/tools.js";
+import type { PlannedMount } from "../common/description.js";
+import { findMount, resolveInContainer, toHostPath } from "../common/resolve-path.js";
+import { scriptPath } from "../common/tools.js";
 import { findHome } from "./account.js";
 import { type ImageDescription, MAX_ACCOUNT_FILE_BYTES } from "./describe.js";
 

@@ -10,9 +10,9 @@ import { UserError } from "../../host/user-error.js";
 import type { ContainerUser } from "../../kubelet/pod/real-runtime.js";
 import type { ContainerConfig } from "../../simulation/container/index.js";
 import { DEFAULT_PATH } from "../../simulation/kernel/find.js";
-import type { GeneratedFile, PlannedMount, ProcessDescription } from "../host/description.js";
-import { terminationLogIn } from "../host/files.js";
-import { findMount, resolveInContainer } from "../host/resolve-path.js";
+import type { GeneratedFile, PlannedMount, ProcessDescription } from "../common/description.js";
+import { terminationLogIn } from "../common/files.js";
+import { findMount, resolveInContainer } from "../common/resolve-path.js";
 import { resolveUser } from "./account.js";
 import type { ImageConfig } from "./store.js";
 

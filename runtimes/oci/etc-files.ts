@@ -1,6 +1,6 @@
 /** /etc/hosts, /etc/hostname and /etc/resolv.conf belong to the pod, so its containers see each other's changes. */
 import type { ContainerConfig } from "../../simulation/container/index.js";
-import type { PlannedMount } from "../host/description.js";
+import type { PlannedMount } from "../common/description.js";
 import type { ClusterServices } from "./context.js";
 
 /** Replaces the container's own copies among `volumes` with the pod's files. */

@@ -4,8 +4,8 @@ import { readFileSync, statSync } from "node:fs";
 import type { Logger } from "../../client/component/types.js";
 import { shellQuote } from "../../client/explanations/commands.js";
 import { UserError } from "../../host/user-error.js";
-import { type SearchOptions, searchTool, searchTools, type ToolSearch } from "../host/tool-search.js";
-import { findProgram, type NamespaceTools, TOOL_PATH } from "../host/tools.js";
+import { type SearchOptions, searchTool, searchTools, type ToolSearch } from "../common/tool-search.js";
+import { findProgram, type NamespaceTools, TOOL_PATH } from "../common/tools.js";
 import { announceSlowPodman } from "./slow-podman.js";
 
 export interface ImageTools extends NamespaceTools<"podman" | "nft" | "ip" | "setpriv" | "flock" | "umount"> {

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import type { PlannedMount } from "../host/description.js";
+import type { PlannedMount } from "../common/description.js";
 import { resolveInImage } from "./describe.js";
 import PREPARE from "./prepare-image-volumes.sh" with { type: "text" };
 import type { ImageConfig } from "./store.js";

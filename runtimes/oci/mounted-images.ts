@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { UserError } from "../../host/user-error.js";
 import type { RealContainerRequest } from "../../kubelet/pod/real-runtime.js";
-import type { PlannedMount } from "../host/description.js";
+import type { PlannedMount } from "../common/description.js";
 import { resolveInImage } from "./describe.js";
 import type { MountedImage, PodmanStore } from "./store.js";
 

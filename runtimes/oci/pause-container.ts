@@ -1,7 +1,7 @@
 /** The pause container: process 1 of a pod whose containers share their PID namespace. */
 
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
-import { startNamespaceHolder } from "../host/holder.js";
+import { startNamespaceHolder } from "../common/holder.js";
 import HIDE_HOST from "./hide-host.sh" with { type: "text" };
 import type { ImageHost } from "./host.js";
 import PAUSE from "./pause-container.sh" with { type: "text" };

@@ -3,7 +3,7 @@
  * suspended with everything else, so a pause waits for none of them.
  */
 import { createDeferred } from "../../client/helpers/deferred.js";
-import { type ProcessRoots, suspendProcesses } from "../host/process-tree.js";
+import { type ProcessRoots, suspendProcesses } from "../common/process-tree.js";
 
 interface Pause {
   readonly suspended: Promise<() => void>;

@@ -1,9 +1,9 @@
 /** Lets a container write to its volumes without changing them. Its changes are in its bundle, and end with it. */
 import { chmodSync, chownSync, copyFileSync, statSync } from "node:fs";
 import path from "node:path";
-import type { PlannedMount } from "../host/description.js";
-import { createFiles } from "../host/files.js";
-import { fstabLine } from "../host/host-mounts.js";
+import type { PlannedMount } from "../common/description.js";
+import { createFiles } from "../common/files.js";
+import { fstabLine } from "../common/host-mounts.js";
 
 function copyOwnerAndMode(source: string, target: string): void {
   const { uid, gid, mode } = statSync(source);

@@ -1,7 +1,7 @@
 /** One pull, which all containers that need the image share. The pull is aborted if it makes no progress. */
 import { readHead } from "../../host/files/read-head.js";
 import type { OnPullRetry } from "../../kubelet/pod/real-runtime.js";
-import type { CommandRunOptions } from "../host/commands.js";
+import type { CommandRunOptions } from "../common/commands.js";
 
 /** Source: the default of containerd's image_pull_progress_timeout. */
 const STALL_SECONDS = 300;

@@ -3,12 +3,12 @@
 import { existsSync, mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
-import { runCommand } from "../host/commands.js";
-import { createFiles } from "../host/files.js";
-import HOLD_AS_INIT from "../host/hold-as-init.sh" with { type: "text" };
-import { startNamespaceHolder } from "../host/holder.js";
-import { keepNamespaces, type NamespaceFiles, namespacesOf, toEnterArguments } from "../host/namespace-files.js";
-import { hasBegunToExit } from "../host/process-tree.js";
+import { runCommand } from "../common/commands.js";
+import { createFiles } from "../common/files.js";
+import HOLD_AS_INIT from "../common/hold-as-init.sh" with { type: "text" };
+import { startNamespaceHolder } from "../common/holder.js";
+import { keepNamespaces, type NamespaceFiles, namespacesOf, toEnterArguments } from "../common/namespace-files.js";
+import { hasBegunToExit } from "../common/process-tree.js";
 import { createParentCgroup, removeCgroup } from "./cgroups/files.js";
 import type { ImageMachine } from "./context.js";
 import type { IdRange, ImageHost } from "./host.js";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { readHead } from "../../host/files/read-head.js";
 import { UserError } from "../../host/user-error.js";
-import { APPARMOR_REMEDY, areUserNamespacesRestricted } from "../host/apparmor.js";
+import { APPARMOR_REMEDY, areUserNamespacesRestricted } from "../common/apparmor.js";
 import type { ImageTools } from "./host.js";
 
 const NAMESPACE_REMEDY =

@@ -6,8 +6,8 @@ import { PassThrough, type Readable, Writable } from "node:stream";
 import { toShellExitCode } from "../../host/processes/exit-code.js";
 import { loadPty } from "../../host/processes/pty.js";
 import type { WindowSize } from "../../simulation/container/index.js";
-import { commandEnv } from "../host/commands.js";
-import { InputQueue, isPtyOpen, offerToPty } from "../host/terminal-input.js";
+import { commandEnv } from "../common/commands.js";
+import { InputQueue, isPtyOpen, offerToPty } from "../common/terminal-input.js";
 
 type PtyLibrary = Exclude<Awaited<ReturnType<typeof loadPty>>, string>;
 

@@ -9,8 +9,8 @@ import type { Pod } from "../../client/api.js";
 import { readHead } from "../../host/files/read-head.js";
 import type { NodeSysctls, PrivateSysctl } from "../../kubelet/pod/real-runtime.js";
 import type { ContainerConfig } from "../../simulation/container/index.js";
-import type { PlannedMount } from "../host/description.js";
-import { createFiles } from "../host/files.js";
+import type { PlannedMount } from "../common/description.js";
+import { createFiles } from "../common/files.js";
 import type { ClusterServices } from "./context.js";
 
 /** The settings that a privileged container may write. docs/reference/real-images.md lists them. */

@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, realpathSync, statfsSync } from "node:fs";
 import path from "node:path";
 import { text } from "node:stream/consumers";
 import { createShutdownStack, type ShutdownStack } from "../../client/helpers/shutdown-stack.js";
-import LINK_POD from "../host/link-pod.sh" with { type: "text" };
+import LINK_POD from "../common/link-pod.sh" with { type: "text" };
 import { writeBundle } from "./bundle.js";
 import { ContainerCgroup } from "./cgroups/container.js";
 import type { ImageMachine } from "./context.js";

@@ -5,7 +5,7 @@
 import os from "node:os";
 import path from "node:path";
 import { UserError } from "../../host/user-error.js";
-import { type FolderHolder, startFolderHolder } from "../host/holder.js";
+import { type FolderHolder, startFolderHolder } from "../common/holder.js";
 import HOLD_FOLDER from "./hold-work-folder.sh" with { type: "text" };
 import type { ImageHost } from "./host.js";
 import { WORK_FOLDER_PREFIX } from "./names.js";

@@ -1,7 +1,7 @@
 import request from "supertest";
 import { describe, expect, it } from "vitest";
 import type { Cluster } from "../../cluster/index.js";
-import { findProgram } from "../../runtimes/host/tools.js";
+import { findProgram } from "../../runtimes/common/tools.js";
 import { adviseRealImages } from "../../simulation/images/real-image-advice.js";
 import { deployment, jobSpec, manifest, pod, script, start } from "../diagnosis/support.js";
 

@@ -85,28 +85,22 @@ describe("pages that the source names", () => {
 
 describe("files and folders", () => {
   const top = new Set(files.map((file) => file.split("/")[0]));
-  const folderPages = [
-    "api",
-    "cluster",
-    "simulation",
-    "controllers",
-    "diagnosis",
-    "entry",
-    "labs",
-    "host",
-    "runtimes",
-    "server",
-    "test",
-  ].map((folder) => `${folder}/README.md`);
+  const folderPages = files.filter((file) =>
+    /^(?!docs|examples|languages|scripts|test\/.*\/|labs\/lessons).*\/README\.md$/.test(file),
+  );
   it.each(["ARCHITECTURE.md", "CONTRIBUTING.md", "docs/contributing/one-apply.md", ...folderPages])(
     "named in %s exist",
     (page) => {
       // such as `api/kinds/registry.ts`, and not `api/kinds/<group>/`
       const named = [...read(page).matchAll(/`([\w.-]+\/[\w./-]*)`/g)]
         .map(([, name]) => name.replace(/\/$/, ""))
-        .filter((name) => top.has(name.split("/")[0]));
+        .filter((name) => top.has(name.split("/")[0]) || /\.tsx?$/.test(name));
+      // A folder's page may leave out the beginning of a path in that folder.
+      const folder = page.slice(0, page.indexOf("/") + 1);
+      const isNamed = (file: string, name: string): boolean =>
+        `${file}/`.startsWith(`${name}/`) || (file.startsWith(folder) && `${file}/`.includes(`/${name}/`));
       expect(named.length).toBeGreaterThan(0);
-      expect(named.filter((name) => !files.some((file) => file === name || file.startsWith(`${name}/`)))).toEqual([]);
+      expect(named.filter((name) => !files.some((file) => isNamed(file, name)))).toEqual([]);
     },
   );
 });

@@ -96,7 +96,7 @@ const NO_ADVICE = [
   "controllers/cert-manager/types.ts",
   "diagnosis/rules/real-programs.ts",
   "labs/engine/buttons.ts",
-  "runtimes/host/volumes.ts",
+  "runtimes/common/volumes.ts",
   "runtimes/local/version.ts",
   "simulation/container/config.ts",
   "storage/sqlite/file.ts",

@@ -82,7 +82,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "diagnosis/korean/network.ts": "kubectl exec, kubectl exec",
     "diagnosis/refusals/running.ts": "kubectl exec",
     "diagnosis/rules/real-programs.ts": "mockube run",
-    "runtimes/host/volumes.ts": "mockube run",
+    "runtimes/common/volumes.ts": "mockube run",
     "server/webhooks/services.ts": "mockube run",
     "simulation/images/real-image-advice.ts": "mockube run",
     "simulation/commands/editors/nano/index.ts": "kubectl exec",

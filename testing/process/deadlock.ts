@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import type { MessagePort } from "node:worker_threads";
-import { parseTcpSockets } from "../../runtimes/host/tcp-sockets.js";
+import { parseTcpSockets } from "../../runtimes/common/tcp-sockets.js";
 
 /** Stands for a cluster that is still starting. Its clients wait at the forwarder. */
 export const NO_PORT = 0;

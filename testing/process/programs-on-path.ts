@@ -1,5 +1,5 @@
 import path from "node:path";
-import { listPrograms } from "../../runtimes/host/tools.js";
+import { listPrograms } from "../../runtimes/common/tools.js";
 
 /** Lists the programs of this name on the user's PATH, in order. As in a shell, a folder may be relative. */
 export function programsOnPath(name: string): string[] {

@@ -5,7 +5,7 @@ import type { Socket } from "node:net";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import type { HeldPort } from "../../cluster/network/held-ports.js";
 import { UserError } from "../../host/user-error.js";
-import { pipeBothWays } from "../../runtimes/host/pipe.js";
+import { pipeBothWays } from "../../runtimes/common/pipe.js";
 import type { RunSettings } from "../../runtimes/local/launcher/description.js";
 import { type LaunchObserver, ProcessLauncher } from "../../runtimes/local/launcher/index.js";
 import { exchangeMessages, type FromProcess, type ToProcess } from "../../runtimes/local/messages.js";

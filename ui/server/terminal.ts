@@ -3,7 +3,7 @@ import type { IPty } from "@lydell/node-pty";
 import type { WebSocket } from "ws";
 import { loadPty } from "../../host/processes/pty.js";
 import { describeError } from "../../host/user-error.js";
-import { discardPtyInput, InputQueue, type OfferInput, offerToPty } from "../../runtimes/host/terminal-input.js";
+import { discardPtyInput, InputQueue, type OfferInput, offerToPty } from "../../runtimes/common/terminal-input.js";
 import { MAX_INPUT_BYTES, type TerminalMessage, type TerminalProblem } from "../protocol/terminal.js";
 
 /** Learns what a terminal shows. It is not told which keys are typed. */

@@ -5,8 +5,8 @@ import { symlink } from "node:fs/promises";
 import path from "node:path";
 import { canonicalImage } from "../../../api/machinery/image-reference.js";
 import { UserError } from "../../../host/user-error.js";
-import { matchesImage } from "../../../runtimes/host/image-names.js";
-import { searchTool } from "../../../runtimes/host/tool-search.js";
+import { matchesImage } from "../../../runtimes/common/image-names.js";
+import { searchTool } from "../../../runtimes/common/tool-search.js";
 import { chooseNewest, type ImageBuild, storeNames } from "../../../runtimes/oci/names.js";
 import { announceSlowPodman } from "../../../runtimes/oci/slow-podman.js";
 import {

@@ -1,6 +1,6 @@
 /** What one start of a local program needs, as plain data. */
-import type { MountAccess, PlannedMount, ProcessDescription } from "../../host/description.js";
-import type { UserIds } from "../../host/user-ids.js";
+import type { MountAccess, PlannedMount, ProcessDescription } from "../../common/description.js";
+import type { UserIds } from "../../common/user-ids.js";
 import type { ImageMapping } from "../mapping.js";
 import type { RunContainer } from "../messages.js";
 

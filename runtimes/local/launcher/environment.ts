@@ -6,11 +6,17 @@ import type { Socket } from "node:net";
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { UserError } from "../../../host/user-error.js";
-import { createFiles, readTerminationMessage, refuseCrlfScript } from "../../host/files.js";
-import { readListeningPorts } from "../../host/tcp-sockets.js";
-import { findTools } from "../../host/tool-search.js";
-import { withIds } from "../../host/user-ids.js";
-import { linkMountedVolumes, linkVolumes, listStoredVolumes, placeVolumes, updateVolume } from "../../host/volumes.js";
+import { createFiles, readTerminationMessage, refuseCrlfScript } from "../../common/files.js";
+import { readListeningPorts } from "../../common/tcp-sockets.js";
+import { findTools } from "../../common/tool-search.js";
+import { withIds } from "../../common/user-ids.js";
+import {
+  linkMountedVolumes,
+  linkVolumes,
+  listStoredVolumes,
+  placeVolumes,
+  updateVolume,
+} from "../../common/volumes.js";
 import { decodeFiles, decodeMount, type RequestedPort, type RunContainer, type RunFile } from "../messages.js";
 import { resolveProgram } from "../resolve-program.js";
 import { waitForAbandonedProcesses } from "../watchdog.js";

@@ -5,8 +5,8 @@
 import type { Socket } from "node:net";
 import { createDeferred } from "../../../client/helpers/deferred.js";
 import { createLimiter } from "../../../client/helpers/limiter.js";
-import { hasVolumeIn } from "../../host/copy-pauses.js";
-import { type ProcessRoots, suspendProcesses } from "../../host/process-tree.js";
+import { hasVolumeIn } from "../../common/copy-pauses.js";
+import { type ProcessRoots, suspendProcesses } from "../../common/process-tree.js";
 import type { LauncherTransport } from "../link.js";
 import type { RunContainer, ToProcess } from "../messages.js";
 import type { RunSettings } from "./description.js";

@@ -4,7 +4,7 @@ import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import { MIN_GRACE_MS } from "../../../client/helpers/grace-period.js";
 import { createLimiter, type Limiter } from "../../../client/helpers/limiter.js";
 import type { ProcessSample } from "../../../simulation/container/index.js";
-import { listProcessIds, type ProcessRoots, sampleProcesses } from "../../host/process-tree.js";
+import { listProcessIds, type ProcessRoots, sampleProcesses } from "../../common/process-tree.js";
 import type { ProcessExit, RequestedPort, RunContainer } from "../messages.js";
 import type { RunEnvironment } from "./environment.js";
 import type { OutputHandler, UserProcess } from "./process.js";

@@ -4,7 +4,7 @@ import { existsSync, lstatSync, readlinkSync, realpathSync, statSync } from "nod
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { withoutGuardVariables } from "../../../client/kubeconfig/guards.js";
-import type { MountAccess, PlannedMount } from "../../host/description.js";
+import type { MountAccess, PlannedMount } from "../../common/description.js";
 import type { LocalStart } from "./description.js";
 
 /** If a mount hides a folder of the machine, that folder appears again below this path. */

@@ -2,10 +2,10 @@
 import { mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { UserError } from "../../../host/user-error.js";
-import type { PlannedMount } from "../../host/description.js";
-import HOLD_AS_INIT from "../../host/hold-as-init.sh" with { type: "text" };
-import { type NamespaceHolder, startNamespaceHolder } from "../../host/holder.js";
-import type { NamespaceTools } from "../../host/tools.js";
+import type { PlannedMount } from "../../common/description.js";
+import HOLD_AS_INIT from "../../common/hold-as-init.sh" with { type: "text" };
+import { type NamespaceHolder, startNamespaceHolder } from "../../common/holder.js";
+import type { NamespaceTools } from "../../common/tools.js";
 import type { LocalDescription } from "./description.js";
 import { MachinePaths } from "./machine-paths.js";
 import { PrivateWrites } from "./private-writes.js";

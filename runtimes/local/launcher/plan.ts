@@ -4,7 +4,7 @@ import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { pointToKubeconfig } from "../../../client/kubeconfig/variables.js";
 import { DEFAULT_CLUSTER_DOMAIN } from "../../../dns/domain.js";
-import { readResolvConf } from "../../host/resolv-conf.js";
+import { readResolvConf } from "../../common/resolv-conf.js";
 import type { RunContainer } from "../messages.js";
 
 /**

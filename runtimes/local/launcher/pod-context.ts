@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { TOKEN_MOUNT } from "../../../kubelet/placeholder/ports.js";
-import type { GeneratedFile, PlannedMount } from "../../host/description.js";
+import type { GeneratedFile, PlannedMount } from "../../common/description.js";
 import type { LocalStart } from "./description.js";
 import { kubeconfigFor, prefixMountPaths, processEnv } from "./plan.js";
 

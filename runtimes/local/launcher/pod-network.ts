@@ -5,14 +5,14 @@
  */
 import { connect, isIPv4, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { type NamespaceHolder, startNamespaceHolder } from "../../host/holder.js";
-import LINK_POD from "../../host/link-pod.sh" with { type: "text" };
-import { pipeBothWays } from "../../host/pipe.js";
-import { BROKER_IDLE_MS, connectToLoopback, DNS_PORT, ForwardedPorts } from "../../host/pod-link.js";
-import { readResolvConf } from "../../host/resolv-conf.js";
-import { createSocketBroker } from "../../host/socket-broker.js";
-import { readListeningPorts } from "../../host/tcp-sockets.js";
-import type { NamespaceTools } from "../../host/tools.js";
+import { type NamespaceHolder, startNamespaceHolder } from "../../common/holder.js";
+import LINK_POD from "../../common/link-pod.sh" with { type: "text" };
+import { pipeBothWays } from "../../common/pipe.js";
+import { BROKER_IDLE_MS, connectToLoopback, DNS_PORT, ForwardedPorts } from "../../common/pod-link.js";
+import { readResolvConf } from "../../common/resolv-conf.js";
+import { createSocketBroker } from "../../common/socket-broker.js";
+import { readListeningPorts } from "../../common/tcp-sockets.js";
+import type { NamespaceTools } from "../../common/tools.js";
 import type { RequestedPort, RunContainer } from "../messages.js";
 import { createResolver, MACHINE_ADDRESS } from "./dns.js";
 

@@ -1,8 +1,8 @@
 /** The files that the process of a mapped image does not share with this machine: /dev, the termination log and its account. */
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import type { GeneratedFile, PlannedMount, ProcessDescription } from "../../host/description.js";
-import { terminationLogIn } from "../../host/files.js";
+import type { GeneratedFile, PlannedMount, ProcessDescription } from "../../common/description.js";
+import { terminationLogIn } from "../../common/files.js";
 import type { RunImage } from "../messages.js";
 import { fromMachine } from "./machine-paths.js";
 

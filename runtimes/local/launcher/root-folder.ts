@@ -20,10 +20,10 @@ import {
 import path from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
 import { UserError } from "../../../host/user-error.js";
-import type { MountAccess, PlannedMount } from "../../host/description.js";
-import { fstabLine, HostMounts } from "../../host/host-mounts.js";
-import { findMount, resolveInContainer } from "../../host/resolve-path.js";
-import { entryExists } from "../../host/volumes.js";
+import type { MountAccess, PlannedMount } from "../../common/description.js";
+import { fstabLine, HostMounts } from "../../common/host-mounts.js";
+import { findMount, resolveInContainer } from "../../common/resolve-path.js";
+import { entryExists } from "../../common/volumes.js";
 
 /** These folders hold none of the user's files. */
 const KERNEL_FOLDERS = ["/proc", "/sys"];

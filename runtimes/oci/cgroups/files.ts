@@ -5,7 +5,7 @@ import type { Logger } from "../../../client/component/types.js";
 import { readHead } from "../../../host/files/read-head.js";
 import type { Limits } from "../../../simulation/container/index.js";
 import { sharesToWeight } from "../../../simulation/files/cgroup.js";
-import { runCommand } from "../../host/commands.js";
+import { runCommand } from "../../common/commands.js";
 import REMOVE_CGROUP from "./remove-cgroup.sh" with { type: "text" };
 
 export const CGROUP_ROOT = "/sys/fs/cgroup";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import type { Place } from "../../../simulation/container/index.js";
 import { ANY_ADDRESS } from "../../../simulation/kernel/network.js";
-import { parseTcpSockets } from "../../host/tcp-sockets.js";
+import { parseTcpSockets } from "../../common/tcp-sockets.js";
 
 /** 127.0.0.0/8, also mapped to IPv6, and ::1, in little-endian words. */
 const LOOPBACK = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;

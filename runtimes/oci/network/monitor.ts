@@ -5,9 +5,9 @@ import { readFile } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { startCommand } from "../../host/commands.js";
-import { IGNORE_STOP_SIGNALS } from "../../host/holder.js";
-import { toEnterArguments } from "../../host/namespace-files.js";
+import { startCommand } from "../../common/commands.js";
+import { IGNORE_STOP_SIGNALS } from "../../common/holder.js";
+import { toEnterArguments } from "../../common/namespace-files.js";
 import type { RouterNamespace } from "./namespace.js";
 import { createReportParser, type PacketReport } from "./reports.js";
 

@@ -4,9 +4,9 @@
  */
 
 import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
-import { runCommand } from "../../host/commands.js";
-import { startNamespaceHolder } from "../../host/holder.js";
-import { keepNamespaces, type NamespaceFiles, toEnterArguments } from "../../host/namespace-files.js";
+import { runCommand } from "../../common/commands.js";
+import { startNamespaceHolder } from "../../common/holder.js";
+import { keepNamespaces, type NamespaceFiles, toEnterArguments } from "../../common/namespace-files.js";
 import type { ImageHost } from "../host.js";
 import SETUP from "./set-up-router.sh" with { type: "text" };
 

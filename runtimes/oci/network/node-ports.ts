@@ -6,7 +6,7 @@
 
 import type { Frontend } from "../../../kubelet/kube-proxy/index.js";
 import { isLoopback } from "../../../simulation/kernel/loopback.js";
-import { GATEWAY_ADDRESS } from "../../host/pod-link.js";
+import { GATEWAY_ADDRESS } from "../../common/pod-link.js";
 
 export const LOOPBACK_ADDRESS = "127.0.0.1";
 const LOOPBACK_ALIAS = "169.254.1.2";

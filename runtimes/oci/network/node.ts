@@ -3,9 +3,9 @@
 import { createLimiter } from "../../../client/helpers/limiter.js";
 import { createShutdownStack, type ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import type { Frontend } from "../../../kubelet/kube-proxy/index.js";
-import { runCommand } from "../../host/commands.js";
-import { startNamespaceHolder } from "../../host/holder.js";
-import { toEnterArguments } from "../../host/namespace-files.js";
+import { runCommand } from "../../common/commands.js";
+import { startNamespaceHolder } from "../../common/holder.js";
+import { toEnterArguments } from "../../common/namespace-files.js";
 import type { ImageMachine } from "../context.js";
 import type { NetworkedPod, NetworkOwner, PodAttachment } from "./attachment.js";
 import { planNodeRules } from "./node-ports.js";

@@ -7,7 +7,7 @@
  * - A packet's mark is `FORWARD`, or else the address that SNAT will give it.
  * - A connection's mark is 0 if it is relayed, the ID of the frontend that was dialled, or else `FORWARD`.
  */
-import { GATEWAY_ADDRESS } from "../../host/pod-link.js";
+import { GATEWAY_ADDRESS } from "../../common/pod-link.js";
 
 export const TABLE = "ip mockube";
 export const FORWARD = 1;

@@ -8,7 +8,7 @@ import type { Socket } from "node:dgram";
 import { isIPv4 } from "node:net";
 import type { Place } from "../../../simulation/container/index.js";
 import { isLoopback } from "../../../simulation/kernel/loopback.js";
-import type { SocketBroker } from "../../host/socket-broker.js";
+import type { SocketBroker } from "../../common/socket-broker.js";
 import { fromAlias, toAlias } from "./node-ports.js";
 
 /**

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, statfsSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, inject, it, onTestFinished, vi } from "vitest";
-import { findProgram, TOOL_PATH } from "../../../runtimes/host/tools.js";
+import { findProgram, TOOL_PATH } from "../../../runtimes/common/tools.js";
 import { container, DATA_MOUNT, DATA_VOLUME, exitOf, ONCE, pod, script, startPod, statusOf } from "../fixtures.js";
 import { podman, SERVING, SMALL, shell, startWithImages } from "./fixtures.js";
 

@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { assertRealImagesFit, recordRealImages } from "../../../cluster/state/real-images-file.js";
-import type { MountAccess } from "../../../runtimes/host/description.js";
+import type { MountAccess } from "../../../runtimes/common/description.js";
 import { resolveUser } from "../../../runtimes/oci/account.js";
 import { choosePingGroups } from "../../../runtimes/oci/bundle.js";
 import { chooseCapabilities, listIgnoredCapabilities } from "../../../runtimes/oci/capabilities.js";

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, realpathSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
-import { listChildren, listTrees } from "../../../runtimes/host/process-tree.js";
-import { listPrograms, TOOL_PATH } from "../../../runtimes/host/tools.js";
+import { listChildren, listTrees } from "../../../runtimes/common/process-tree.js";
+import { listPrograms, TOOL_PATH } from "../../../runtimes/common/tools.js";
 import { exitOf, ONCE, pod, script, startPod, statusOf } from "../fixtures.js";
 import { SMALL, shell, startWithImages } from "./fixtures.js";
 

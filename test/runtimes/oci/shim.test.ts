@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { searchTool } from "../../../runtimes/host/tool-search.js";
+import { searchTool } from "../../../runtimes/common/tool-search.js";
 import { installShim, shimCommand } from "../../../runtimes/oci/shim.js";
 import { scratch } from "../../storage/helpers.js";
 

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
-import { linkVolumes, writeVolume } from "../../../../runtimes/host/volumes.js";
+import { linkVolumes, writeVolume } from "../../../../runtimes/common/volumes.js";
 import { createResolver } from "../../../../runtimes/local/launcher/dns.js";
 import { argumentsOf, prefixMountPaths, processEnv } from "../../../../runtimes/local/launcher/plan.js";
 import { scratch } from "../../../storage/helpers.js";

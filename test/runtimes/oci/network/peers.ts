@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { onTestFinished, vi } from "vitest";
 import type { ClusterOptions } from "../../../../cluster/index.js";
 import type { Frontend } from "../../../../kubelet/kube-proxy/index.js";
-import * as commands from "../../../../runtimes/host/commands.js";
+import * as commands from "../../../../runtimes/common/commands.js";
 import { RuleUpdater } from "../../../../runtimes/oci/network/updater.js";
 import type { SocketPeer } from "../../../../simulation/kernel/network.js";
 import type { NetworkStack } from "../../../../simulation/kernel/program.js";

@@ -1,6 +1,6 @@
 /** MOCKUBE_SEED=7 replays that seed. MOCKUBE_LONG=1 runs 200 seeds, starting at MOCKUBE_SEED. */
 import { describe, expect, it, vi } from "vitest";
-import { GATEWAY_ADDRESS } from "../../../../runtimes/host/pod-link.js";
+import { GATEWAY_ADDRESS } from "../../../../runtimes/common/pod-link.js";
 import { PodAttachment } from "../../../../runtimes/oci/network/attachment.js";
 import { longRunCount } from "../../../support/long.js";
 import { NAMESPACES, NODES, PODS, Scenario } from "./generate.js";

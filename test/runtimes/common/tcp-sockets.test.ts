@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { parseTcpSockets } from "../../../runtimes/host/tcp-sockets.js";
+import { parseTcpSockets } from "../../../runtimes/common/tcp-sockets.js";
 
 const TABLE = `  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
    0: 00000000:0050 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 192 1 0 100 0 0 10 0

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createSocketBroker } from "../../../runtimes/host/socket-broker.js";
+import { createSocketBroker } from "../../../runtimes/common/socket-broker.js";
 import { scratch } from "../../storage/helpers.js";
 
 describe.runIf(process.platform === "linux")("a socket broker", () => {
