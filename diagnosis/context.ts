@@ -11,7 +11,7 @@ import type { Client } from "../client/index.js";
 import type { ClusterNames } from "../dns/corefile/cluster-names.js";
 import type { ContainerAccess } from "../kubelet/containers/container-access.js";
 import type { ContainerAttempt } from "../kubelet/pod/program-state.js";
-import type { ImageInventory } from "../simulation/images/real-image-advice.js";
+import type { ImageInventory } from "../simulation/container/config.js";
 import type { Advice } from "./findings/advice.js";
 import type { RawFinding } from "./findings/finding.js";
 import type { PhraseTranslator } from "./findings/sentence.js";

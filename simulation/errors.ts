@@ -128,3 +128,13 @@ export class ProcessEnded extends Error {
     super("the process has ended");
   }
 }
+
+/** Returns the result of `action`, or undefined if a system call fails. */
+export function tryCall<T>(action: () => T): T | undefined {
+  try {
+    return action();
+  } catch (error) {
+    if (error instanceof SystemError) return undefined;
+    throw error;
+  }
+}

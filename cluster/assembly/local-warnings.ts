@@ -11,7 +11,8 @@ import { isControllerImage } from "../../client/helpers/ingress-nginx.js";
 import { findImageProfile } from "../../kubelet/images/index.js";
 import { findProgram } from "../../runtimes/common/tools.js";
 import type { Services } from "../../server/pipeline/contracts/types.js";
-import { adviseRealImages, formatAdvice, type ImageInventory } from "../../simulation/images/real-image-advice.js";
+import type { ImageInventory } from "../../simulation/container/config.js";
+import { adviseRealImages, formatAdvice } from "../../simulation/images/real-image-advice.js";
 import type { ObjectImages } from "../evidence/simulated-images.js";
 import type { ClusterEvidence, ClusterListeners, ControlPlane, PlaneWith } from "../plane/types.js";
 

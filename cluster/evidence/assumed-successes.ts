@@ -14,8 +14,9 @@ import { formatObject } from "../../diagnosis/findings/finding.js";
 import { isHelmTest, topWorkloadOf } from "../../diagnosis/objects/workloads.js";
 import { toRecordField } from "../../kubelet/logs/skipped.js";
 import { parseExit, readContainerAnnotation, readSpecificAnnotation } from "../../kubelet/placeholder/annotations.js";
+import type { ImageInventory } from "../../simulation/container/config.js";
 import type { Assumption, OnAssumption } from "../../simulation/container/index.js";
-import { adviseRealImages, explainDatabases, type ImageInventory } from "../../simulation/images/real-image-advice.js";
+import { adviseRealImages, explainDatabases } from "../../simulation/images/real-image-advice.js";
 import { type FailingAssumptions, judgeAssumptions } from "./assumption-policy.js";
 import { ReadyPlaceholders } from "./ready-placeholders.js";
 

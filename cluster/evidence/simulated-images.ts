@@ -13,7 +13,7 @@ import { classifyContainer } from "../../kubelet/containers/drivers/classify.js"
 import { findMissingPart } from "../../kubelet/images/index.js";
 import { isPlaceholderSkip } from "../../kubelet/logs/skipped.js";
 import { resolveImage } from "../../kubelet/pod/identity.js";
-import type { ImageInventory } from "../../simulation/images/real-image-advice.js";
+import type { ImageInventory } from "../../simulation/container/config.js";
 import type { ResolvedOptions } from "../options/defaults.js";
 import type { SimulatedPods } from "../pods/simulated-pods.js";
 

@@ -7,7 +7,7 @@ import type { RandomStream } from "../../api/machinery/random-stream.js";
 import { isPauseDue, withWorkLimit } from "../../api/machinery/work.js";
 import type { ProxyRecord, ProxyRequestFailure } from "../../diagnosis/records/proxy-record.js";
 import type { ProxyHeaders } from "../../server/proxy/headers.js";
-import { TimeSlicer } from "../../simulation/kernel/turns.js";
+import { TimeSlicer } from "../../simulation/kernel/scheduling/turns.js";
 import { defaultStatusPage } from "../../simulation/servers/nginx/messages.js";
 import type { BackendAddress, ServiceBackend } from "../network/reverse-proxy/endpoints.js";
 import { backendKey, connectionFailure, requestKey } from "../network/reverse-proxy/record.js";

@@ -12,7 +12,7 @@ import type {
   PowerWatch,
   StreamingRuntime,
 } from "../../server/transport/streaming-runtime.js";
-import { silencePeer } from "../../simulation/kernel/stalls.js";
+import { silencePeer } from "../../simulation/kernel/network/stalls.js";
 
 /** `onLoss` is called before any container of the node has ended. */
 function watchPower(faults: NetworkFaults, node: string, onLoss = (): void => {}): PowerWatch {

@@ -1,9 +1,9 @@
 /** Finds what a scenario needs and the terminal lacks, by parsing its scripts and the code in its text. Pure. */
 import { posix } from "node:path";
 import { ALL_PACKAGES } from "../../simulation/images/base/packages.js";
+import { isInternetHost } from "../../simulation/kernel/supervision/knowledge.js";
 import type { ShellCommand } from "../../simulation/shell/syntax/index.js";
 import { ShellParser } from "../../simulation/shell/syntax/parser.js";
-import { isInternetHost } from "../../simulation/supervision/knowledge.js";
 import { commandsIn, terminalCommandTest } from "../laptop/unsupported.js";
 import { textOf } from "../play/review.js";
 import { clusterHostTest } from "./cluster-hosts.js";

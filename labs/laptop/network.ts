@@ -6,10 +6,10 @@ import { type NodeNetwork, nodeNetworks } from "../../cluster/host-access/node-n
 import { SystemError } from "../../simulation/errors.js";
 import type { ProcessFiles } from "../../simulation/files/files.js";
 import { isLoopback } from "../../simulation/kernel/loopback.js";
-import { MAX_TCP_PORT } from "../../simulation/kernel/network.js";
-import type { NetworkStack } from "../../simulation/kernel/program.js";
+import type { NetworkStack } from "../../simulation/kernel/network/stack.js";
+import { MAX_TCP_PORT } from "../../simulation/kernel/network/virtual-network.js";
+import { isInternetHost } from "../../simulation/kernel/supervision/knowledge.js";
 import { readHostsFile } from "../../simulation/lib/dns/resolver.js";
-import { isInternetHost } from "../../simulation/supervision/knowledge.js";
 import { phrasesFor } from "../text/phrases.js";
 import type { LaptopOwner } from "./owner.js";
 

@@ -3,8 +3,8 @@
 import { posix } from "node:path";
 import type { Readable } from "node:stream";
 import type { ProcessFiles } from "../../simulation/files/files.js";
-import type { Descriptor } from "../../simulation/kernel/descriptor.js";
 import type { Process, Program, ProgramOutput } from "../../simulation/kernel/program.js";
+import type { Descriptor } from "../../simulation/kernel/streams/descriptor.js";
 import {
   findFileArguments,
   findHelmPaths,

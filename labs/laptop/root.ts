@@ -2,6 +2,7 @@
  * The file system of a learner's machine outside the home folder. It is on disk, so an answer below /opt or /tmp survives
  * a crash. Only the programs come from the image, read-only, so a learner cannot replace one that a check calls.
  */
+
 import { existsSync } from "node:fs";
 import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
@@ -11,7 +12,7 @@ import { ignoreSystemError } from "../../simulation/errors.js";
 import type { ProcessFiles } from "../../simulation/files/files.js";
 import type { LayerEntry } from "../../simulation/files/layer.js";
 import { laptopImage } from "../../simulation/images/catalogue/laptop.js";
-import { PACKAGE_FOLDER } from "../../simulation/kernel/find.js";
+import { PACKAGE_FOLDER } from "../../simulation/kernel/supervision/real-image.js";
 
 export const MAX_ROOT_BYTES = 256 * 1024 * 1024;
 /** Maps each mount point to its folder in the image. */

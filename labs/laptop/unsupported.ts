@@ -10,7 +10,8 @@ import { createTemporaryFolder, removeTemporaryFolder } from "../../host/tempora
 import { laptopImage } from "../../simulation/images/catalogue/laptop.js";
 import { listPrograms } from "../../simulation/images/idle/classify.js";
 import type { Program } from "../../simulation/kernel/program.js";
-import { isNotSimulatedError, unsimulatedStub } from "../../simulation/kernel/unsimulated.js";
+import { unsimulatedStub } from "../../simulation/kernel/stubs.js";
+import { isNotSimulatedError } from "../../simulation/kernel/unsimulated.js";
 import { createContainers } from "../../simulation/runtime/index.js";
 import { isBuiltin } from "../../simulation/shell/builtins/index.js";
 import { parseScript, type ShellCommand } from "../../simulation/shell/syntax/index.js";

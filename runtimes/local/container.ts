@@ -6,8 +6,8 @@ import type { Pod } from "../../client/api.js";
 import { ownProbePort } from "../../kubelet/placeholder/ports.js";
 import type { ContainerConfig, StandInImage, VolumeFile } from "../../simulation/container/index.js";
 import { readUsers } from "../../simulation/files/users.js";
-import { DEFAULT_PATH } from "../../simulation/kernel/find.js";
 import type { Process } from "../../simulation/kernel/program.js";
+import { DEFAULT_PATH } from "../../simulation/kernel/supervision/real-image.js";
 import { toVolumeMount, type VolumeMount } from "../common/volumes.js";
 import { DATA_VARIABLES, type RunContainer, type RunFile, type RunImage, type RunMount } from "./messages.js";
 

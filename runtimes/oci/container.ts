@@ -25,7 +25,7 @@ import type {
   WindowSize,
 } from "../../simulation/container/index.js";
 import { SystemError } from "../../simulation/errors.js";
-import { ANY_ADDRESS } from "../../simulation/kernel/network.js";
+import { ANY_ADDRESS } from "../../simulation/kernel/network/virtual-network.js";
 import { runCommand } from "../common/commands.js";
 import type { PlannedMount } from "../common/description.js";
 import { readTerminationMessage } from "../common/files.js";

@@ -9,7 +9,7 @@ import { readHead } from "../../host/files/read-head.js";
 import { UserError } from "../../host/user-error.js";
 import type { ContainerUser } from "../../kubelet/pod/real-runtime.js";
 import type { ContainerConfig } from "../../simulation/container/index.js";
-import { DEFAULT_PATH } from "../../simulation/kernel/find.js";
+import { DEFAULT_PATH } from "../../simulation/kernel/supervision/real-image.js";
 import type { GeneratedFile, PlannedMount, ProcessDescription } from "../common/description.js";
 import { terminationLogIn } from "../common/files.js";
 import { findMount, resolveInContainer } from "../common/resolve-path.js";

@@ -1,11 +1,11 @@
 /** What a simulated container hands to its copy in a fork or a snapshot, and what it cannot hand over. */
 
 import type { CarriedFiles } from "../files/saved/carried.js";
-import type { ContainerHistory } from "../kernel/history.js";
-import type { SavedProcess } from "../kernel/saved-process.js";
-import type { CarriedSetting } from "../kernel/server-settings.js";
-import type { SavedKnowledge } from "../supervision/knowledge.js";
-import type { Gap, SavedSupervisor } from "../supervision/supervisor.js";
+import type { SavedEffects } from "../kernel/checkpoint/container-effects.js";
+import type { SavedProcess } from "../kernel/checkpoint/saved-process.js";
+import type { CarriedSetting } from "../kernel/checkpoint/server-settings.js";
+import type { SavedKnowledge } from "../kernel/supervision/knowledge.js";
+import type { Gap, SavedSupervisor } from "../kernel/supervision/supervisor.js";
 
 /** What the supervision of a container's command has found out so far. */
 export interface SavedCommand {
@@ -24,7 +24,7 @@ export interface ContainerProcesses {
   readonly orphans: readonly SavedProcess[];
   readonly hook: { readonly process: SavedProcess; readonly supervisor: SavedSupervisor | undefined } | undefined;
   readonly command: SavedCommand;
-  readonly history: Readonly<ContainerHistory>;
+  readonly history: Readonly<SavedEffects>;
   readonly lastPid: number;
 }
 
@@ -55,6 +55,3 @@ export type ContainerLoss =
   | { readonly kind: "command" | "input"; readonly name: string }
   /** The memory of a user's module. */
   | { readonly kind: "module" };
-
-/** The limits for the files that one container hands over. docs/reference/pods.md states them. */
-export const CARRIED_FILE_LIMITS = { paths: 10_000, bytes: 64 * 1024 * 1024 } as const;

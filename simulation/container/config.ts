@@ -2,14 +2,16 @@
 
 import type { ImageReference } from "../../api/machinery/image-reference.js";
 import type { CapabilityChanges } from "../files/capabilities.js";
-import type { ImageInventory } from "../images/real-image-advice.js";
+import type { Limits } from "../files/cgroup.js";
+import type { SharedSysctls } from "../files/sysctl.js";
+import type { FolderSource, Mount } from "../files/volume-sources.js";
 import type { OnAttempt } from "../kernel/attempts.js";
-import type { ByteSink } from "../kernel/descriptor.js";
-import type { NetworkStack, Program } from "../kernel/program.js";
+import type { NetworkStack } from "../kernel/network/stack.js";
+import type { Program } from "../kernel/program.js";
 import type { Signal } from "../kernel/signals.js";
+import type { ByteSink } from "../kernel/streams/descriptor.js";
 import type { ContainerMemory } from "./carryover.js";
 import type { ObservedProcess, OnAssumption, OnSkipped } from "./evidence.js";
-import type { FolderSource, Mount } from "./volumes.js";
 
 /** What the container's security context allows. */
 interface ContainerPrivileges {
@@ -162,28 +164,11 @@ export type FileSystemConfig = Pick<
   "image" | "mounts" | "workingDir" | "terminationMessagePath" | "isForeign"
 >;
 
-export interface Limits {
-  /** The relative CPU weight: 1024 per requested CPU. */
-  readonly cpuShares?: number;
-  /** Microseconds of CPU time per period of 100 ms. */
-  readonly cpuQuota?: number;
-  /** The memory limit in bytes. */
-  readonly memoryBytes?: number;
-  /** Processes with a higher value are killed first when the node runs out of memory. */
-  readonly oomScoreAdj?: number;
-}
-
 /** A GPU that a container can use. */
 export interface ContainerGPU {
   readonly uuid: string;
   readonly model: string;
   readonly memoryMiB: number;
-}
-
-/** Kernel settings that outlast a container. Names that are not among them are ignored. */
-export interface SharedSysctls {
-  get(name: string): string | undefined;
-  set(name: string, value: string): void;
 }
 
 /** The sysctl that holds the lowest port that a process may bind without NET_BIND_SERVICE. */
@@ -221,3 +206,12 @@ export interface MappingSummary {
 
 /** The prefix of mockube's messages about a mapped image's process, in the container's status and log. */
 export const LAUNCHER_PREFIX = "mockube run: ";
+
+/** What a cluster runs for real, and what it simulates that a real app could not do without. */
+export interface ImageInventory {
+  /** The names in the `realImages` option. */
+  readonly real: readonly string[];
+  readonly placeholders: readonly string[];
+  /** The simulated databases and their tools, which do not speak the wire protocols of the real ones. */
+  readonly databases: readonly string[];
+}

@@ -1,12 +1,13 @@
 import type { ImageReference } from "../../api/machinery/image-reference.js";
-import type { UnsavedData } from "../kernel/checkpoint.js";
-import type { RelayedUdp, UdpRelay } from "../kernel/datagrams.js";
-import type { Connected, NetworkAddress } from "../kernel/network.js";
-import type { Datagrams, NetworkStack } from "../kernel/program.js";
+import type { FileSource, FolderSource, GroupChangePolicy, Mount, SetUpError } from "../files/volume-sources.js";
+import type { NetworkAddress } from "../kernel/attempts.js";
+import type { UnsavedData } from "../kernel/checkpoint/save-hooks.js";
+import type { RelayedUdp, UdpRelay } from "../kernel/network/datagrams.js";
+import type { Datagrams, NetworkStack } from "../kernel/network/stack.js";
+import type { Connected } from "../kernel/network/virtual-network.js";
 import type { CommandContext, ProgramActivity } from "./classification.js";
 import type { ContainerConfig, FileSystemConfig } from "./config.js";
 import type { RunningContainer } from "./running.js";
-import type { FileSource, FolderSource, GroupChangePolicy, Mount, SetUpError } from "./volumes.js";
 
 /** What is known of images and commands without running them. */
 interface ImageKnowledge {

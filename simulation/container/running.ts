@@ -3,8 +3,10 @@
 import type { Readable, Writable } from "node:stream";
 import type { OnAttempt } from "../kernel/attempts.js";
 import type { Signal } from "../kernel/signals.js";
+import type { WindowSize } from "../kernel/streams/terminal.js";
+import type { ServerUnknowns } from "../kernel/supervision/servers.js";
 import type { ContainerLoss, ContainerMemory } from "./carryover.js";
-import type { InitScripts, OnSkipped, RunEvidence, ServerUnknowns } from "./evidence.js";
+import type { InitScripts, OnSkipped, RunEvidence } from "./evidence.js";
 
 export interface RunningContainer {
   /** Resolves to the exit code of the container's main process. */
@@ -58,7 +60,7 @@ export interface SimulatedContainer {
   readonly initScripts: InitScripts | undefined;
   /** Whether the container has created or written files outside its volumes. */
   readonly hasWrittenToRootFs: boolean;
-  /** Whether a program will go on by itself, and has not used up its budget of steps (simulation/kernel/work.ts). */
+  /** Whether a program will go on by itself, and has not used up its budget of steps (simulation/kernel/scheduling/work.ts). */
   readonly isBusy: boolean;
   /**
    * Applies the changed files of `changesFolder` or `memory`. Call it when the command has started up, and again when it
@@ -111,11 +113,6 @@ export interface ContainerCommandStreams extends ProcessStreams {
   readonly onUnavailable?: ((message: string) => void) | undefined;
   /** Receives each command that a shell is about to run, with the name of its script. */
   readonly onShellCommand?: ((script: string, line: number, args: readonly string[]) => void) | undefined;
-}
-
-export interface WindowSize {
-  readonly columns: number;
-  readonly rows: number;
 }
 
 /** A client's session with a process, from `exec` or `attach`. */

@@ -1,6 +1,5 @@
 /** The capabilities of a container's processes, as `/proc/self/status` shows them. */
 
-import type { Process } from "../kernel/program.js";
 import type { ProcessFiles } from "./files.js";
 
 /** Capability names, ordered by bit number. Source: Linux, include/uapi/linux/capability.h. */
@@ -45,15 +44,3 @@ export const includesCapability = (mask: bigint, name: Capability): boolean => (
 
 /** Whether a process may give any file to any user and group. */
 export const mayChangeOwners = (files: ProcessFiles): boolean => files.user.uid === 0 && !files.lacksChownCapability;
-
-export function reportMissingCapability(process: Process, capability: Capability, action: string): void {
-  const lacks = { capability, user: process.files.user.uid };
-  process.reportAttempt({ kind: "capability", target: action, error: "denied", lacks });
-}
-
-/** Returns whether the process has a capability that `action` needs, and reports the refusal if not. */
-export function checkCapability(process: Process, name: Capability, action: string): boolean {
-  const isAllowed = process.files.user.uid === 0 && includesCapability(process.machine.capabilities, name);
-  if (!isAllowed) reportMissingCapability(process, name, action);
-  return isAllowed;
-}

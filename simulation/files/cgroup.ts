@@ -2,13 +2,13 @@
  * `/sys/fs/cgroup`: the resource limits of a container, as programs read them. Source of the formats: Linux,
  * Documentation/admin-guide/cgroup-v2.rst.
  */
-import type { Limits } from "../container/index.js";
-import type { ContainerMachine } from "../kernel/program.js";
+
 import { generatedFile, generatedFolder } from "./generated.js";
 import type { ContainerVolume } from "./node.js";
+import type { ShownMachine } from "./process-info.js";
 
 interface ControlGroup {
-  readonly machine: ContainerMachine;
+  readonly machine: ShownMachine;
   /** Returns the container's resource limits. Absent if there are none. */
   limits?(): Limits;
 }
@@ -62,4 +62,15 @@ export function cgroupVolume({ machine, limits = () => ({}) }: ControlGroup): Co
     ),
   );
   return { root, device: "cgroup", type: "cgroup2", space: () => ({ size: 0, used: 0 }) };
+}
+
+export interface Limits {
+  /** The relative CPU weight: 1024 per requested CPU. */
+  readonly cpuShares?: number;
+  /** Microseconds of CPU time per period of 100 ms. */
+  readonly cpuQuota?: number;
+  /** The memory limit in bytes. */
+  readonly memoryBytes?: number;
+  /** Processes with a higher value are killed first when the node runs out of memory. */
+  readonly oomScoreAdj?: number;
 }

@@ -20,12 +20,13 @@ import {
 } from "node:fs";
 import { sep } from "node:path";
 import { SystemError } from "../errors.js";
-import type { DiskRoot, RecordedOwner } from "./disk.js";
+import type { DiskBudget } from "./disk-budget.js";
 import type { DiskSpace } from "./disk-space.js";
-import type { Stat } from "./files.js";
 import { withExactInode } from "./host.js";
 import { callHost, lstatIfExists } from "./host-calls.js";
+import type { HostFileNames } from "./host-names.js";
 import { fitsHostNameLimit, type HostEntry } from "./host-names.js";
+import type { Stat } from "./node.js";
 import {
   type FileNode,
   type FileOwner,
@@ -35,7 +36,33 @@ import {
   type OpenNode,
   openPipeNode,
 } from "./node.js";
+import type { OpenFiles } from "./open-files.js";
+import type { Ownership, OwnershipJournal } from "./owners.js";
 import { isLinuxName } from "./stored-name.js";
+
+export type RecordedOwner = Omit<Ownership, "mode">;
+
+/** What the nodes of one disk share. `DiskRoot` in `disk.ts` documents it. */
+export interface NodeDisk {
+  readonly budget: DiskBudget | undefined;
+  readonly names: HostFileNames;
+  readonly openFiles: OpenFiles;
+  readonly owners: OwnershipJournal;
+  assertRoom(bytes: number): void;
+  changeOwner(entry: DiskPath, kind: Stat["kind"], owner: RecordedOwner, mode: number): void;
+  clusterTime(): number | undefined;
+  flush(entry: DiskPath, kind: Stat["kind"]): void;
+  getOwnership(path: string, stats: Stats): Ownership;
+  markMoved(from: string, to: string): void;
+  markRemoved(path: string, stats: Stats | undefined): void;
+  pipeOf(stats: Stats): object;
+  readStoredLink(path: string, stats: Stats): string | undefined;
+  recordOwner(entry: DiskPath, kind: Stat["kind"], owner: RecordedOwner, mode: number): void;
+  removeFolder(hostPath: string): void;
+  rename(source: string, target: HostEntry): void;
+  touch(entry: DiskPath, modified?: number): void;
+  unlink(hostPath: string): void;
+}
 
 /** O_NONBLOCK keeps `open` from blocking if someone has replaced the file with a named pipe. */
 const { O_RDONLY, O_RDWR, O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants;
@@ -68,7 +95,7 @@ abstract class DiskNode {
   readonly hostPath: string;
 
   constructor(
-    readonly disk: DiskRoot,
+    readonly disk: NodeDisk,
     entry: DiskPath,
     protected readonly diskSpace: DiskSpace,
     /** The lstat result from the lookup, reused for the first `stat`. */
@@ -195,7 +222,7 @@ class StoredLink extends DiskNode implements LinkNode {
   readonly kind = "link";
 
   constructor(
-    disk: DiskRoot,
+    disk: NodeDisk,
     entry: DiskPath,
     diskSpace: DiskSpace,
     readonly target: string,

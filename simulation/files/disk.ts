@@ -10,19 +10,24 @@ import { isWithin } from "../../api/machinery/paths.js";
 import { SystemError } from "../errors.js";
 import { type Anchor, Anchors } from "./anchors.js";
 import type { DiskBudget } from "./disk-budget.js";
-import { DiskFile, DiskFolder, type DiskPath } from "./disk-nodes.js";
+import { DiskFile, DiskFolder, type DiskPath, type NodeDisk, type RecordedOwner } from "./disk-nodes.js";
 import { DiskSpace, measureSize, type SizeLimit, startMeasurement, UNTRACKED_SPACE } from "./disk-space.js";
-import type { Stat } from "./files.js";
 import { removeHostFile, scratchPathIn } from "./host.js";
 import { callHost, lstatIfExists } from "./host-calls.js";
 import type { HostEntry, HostFileNames } from "./host-names.js";
 import { journalFile } from "./journal-file.js";
-import type { ContainerVolume, FileNode, FileOwner, FileTreeNode, FolderNode, VolumeDiskLocation } from "./node.js";
+import type {
+  ContainerVolume,
+  FileNode,
+  FileOwner,
+  FileTreeNode,
+  FolderNode,
+  Stat,
+  VolumeDiskLocation,
+} from "./node.js";
 import { OpenFiles } from "./open-files.js";
 import { type Ownership, OwnershipJournal } from "./owners.js";
 import type { VolumeOwners } from "./volume-owners.js";
-
-export type RecordedOwner = Omit<Ownership, "mode">;
 
 /** What a disk needs from its cluster. */
 interface DiskEnvironment {
@@ -41,7 +46,7 @@ interface DiskEnvironment {
  * A host folder that acts as one disk. The owners and modes that containers see are recorded in a journal file beside
  * the folder.
  */
-export class DiskRoot {
+export class DiskRoot implements NodeDisk {
   readonly owners: OwnershipJournal;
   /** The modes to report for volume root folders until a program changes them, by path. */
   private readonly initialModes = new Map<string, number>();

@@ -1,38 +1,6 @@
-import type { Program } from "../kernel/program.js";
-import type { ContainerVolume, FileOwner } from "./node.js";
+import type { ContainerVolume, FileOwner, MountInfo, ProcessUser, Stat } from "./node.js";
 import type { FileObserver } from "./observer.js";
 import type { ChangeSaving } from "./saved/client-changes.js";
-
-export interface ProcessUser {
-  readonly uid: number;
-  readonly gid: number;
-  /** Supplementary groups. */
-  readonly groups: readonly number[];
-}
-
-export interface Stat {
-  readonly kind: "file" | "directory" | "link";
-  /** Permission bits, with setuid, setgid and sticky. */
-  readonly mode: number;
-  readonly uid: number;
-  readonly gid: number;
-  readonly size: number;
-  /** The modification time, in milliseconds since the epoch. */
-  readonly modified: number;
-  /** The inode number, which identifies the file. */
-  readonly inode: number;
-  readonly links: number;
-  /** Set for devices such as `/dev/null`, which store nothing. */
-  readonly isDevice?: true;
-  /** Set for a Unix socket. */
-  readonly isSocket?: true;
-  /**
-   * Set for a named pipe. It is an opaque token: two paths are the same pipe if their tokens are equal by reference.
-   */
-  readonly pipe?: object;
-  /** Set if the file is an executable that mockube implements. */
-  readonly program?: Program;
-}
 
 /** The flags for opening a file. */
 export interface Opening {
@@ -67,17 +35,6 @@ export interface Handle {
   close(): void;
 }
 
-export interface MountInfo {
-  readonly path: string;
-  /** The device name, such as `overlay`, `tmpfs` or `/dev/sda1`. */
-  readonly device: string;
-  readonly type: string;
-  readonly readOnly: boolean;
-  /** The capacity in bytes. */
-  readonly size: number;
-  readonly used: number;
-}
-
 /**
  * A container's file system as one process sees it, with its user, working directory and umask. Paths and links cannot
  * escape the container. All calls are synchronous, and throw a `SystemError` on failure.
@@ -99,7 +56,7 @@ export interface ProcessFiles {
   /** @internal */
   saving?: ChangeSaving | undefined;
   /** @internal Is told of each change. */
-  history?: { onFileChange(isInVolume: boolean): void } | undefined;
+  checkpoint?: { onFileChange(isInVolume: boolean): void } | undefined;
   /** @internal */
   readonly isChrooted?: boolean;
   /** Changes the working directory. */

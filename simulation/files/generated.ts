@@ -1,8 +1,7 @@
 /** Files whose contents are generated when they are opened, as in `/proc`. */
 import { SystemError } from "../errors.js";
-import type { Stat } from "./files.js";
 import { newInode } from "./memory.js";
-import type { FileNode, FileTreeNode, FolderNode, LinkNode, OpenNode } from "./node.js";
+import type { FileNode, FileTreeNode, FolderNode, LinkNode, OpenNode, Stat } from "./node.js";
 
 export type FolderContents = Readonly<Record<string, FileTreeNode>>;
 

@@ -1,6 +1,6 @@
 import { CapacityError, ignoreSystemError, SystemError, type WriteError } from "../errors.js";
-import type { Handle, Opening, Stat } from "./files.js";
-import type { OpenNode } from "./node.js";
+import type { Handle, Opening } from "./files.js";
+import type { OpenNode, Stat } from "./node.js";
 
 const isOutOfSpace = (error: unknown): boolean => error instanceof SystemError && error.code === "ENOSPC";
 

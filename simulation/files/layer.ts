@@ -2,7 +2,8 @@
  * Describes the files of an image. All containers share these entries, and each creates its own node for a file on
  * first access.
  */
-import type { Program } from "../kernel/program.js";
+
+import type { BuiltInProgram } from "./node.js";
 
 export interface FileEntry {
   readonly kind: "file";
@@ -11,7 +12,7 @@ export interface FileEntry {
   readonly gid: number;
   readonly content: string | Uint8Array;
   /** The simulated program that runs when the file is executed. */
-  readonly program?: Program;
+  readonly program?: BuiltInProgram;
 }
 
 interface LinkEntry {
@@ -54,7 +55,7 @@ export const file = (
   content,
 });
 
-export const executable = (program: Program): FileEntry => ({
+export const executable = (program: BuiltInProgram): FileEntry => ({
   kind: "file",
   mode: 0o755,
   uid: 0,

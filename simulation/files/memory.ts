@@ -3,8 +3,9 @@
  * layer on first access, and a file's contents are copied ("copied up") on the first write. Only copied and new files
  * count against the quota. Forks and snapshots share a file's contents in the same way, until one of them writes.
  */
-import type { Stat } from "./files.js";
+
 import { type DeviceEntry, type FileEntry, type FolderEntry, folder, type LayerEntry } from "./layer.js";
+import type { Stat } from "./node.js";
 import {
   type ContainerVolume,
   type FileNode,

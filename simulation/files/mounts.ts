@@ -1,17 +1,17 @@
 /** Builds a container's mount table from its configuration. */
 import { posix } from "node:path";
-import type { FolderSource, GroupChangePolicy, InitialFile, Mount, VolumeSource } from "../container/index.js";
 import { SystemError, withSetUpError } from "../errors.js";
 import type { DiskFolder } from "./disk-nodes.js";
 import type { Disks } from "./disks.js";
-import type { ProcessUser } from "./files.js";
 import { applyFsGroup } from "./group.js";
 import { type FolderEntry, folder } from "./layer.js";
 import { memoryVolume } from "./memory.js";
+import type { ProcessUser } from "./node.js";
 import { type ContainerVolume, createSubVolume, DISK_DEVICE } from "./node.js";
 import { projectedVolume } from "./projected.js";
 import { sharedFileVolume } from "./shared-file.js";
 import { FileTree, type MountedNode, nodeMountsBelow, type TreeMount } from "./tree.js";
+import type { FolderSource, GroupChangePolicy, InitialFile, Mount, VolumeSource } from "./volume-sources.js";
 
 export const ROOT_USER: ProcessUser = { uid: 0, gid: 0, groups: [] };
 const SETGID = 0o2000;

@@ -1,5 +1,5 @@
 /** File system nodes. `tree.ts` handles mounts, symlinks and permission checks. */
-import type { ProcessUser, Stat } from "./files.js";
+
 import type { FileQuota } from "./quota.js";
 
 export type FileOwner = Pick<ProcessUser, "uid" | "gid">;
@@ -113,4 +113,52 @@ export function createSubVolume(volume: ContainerVolume, node: FileTreeNode): Co
       listProvisioned: volume.listProvisioned,
     });
   return { ...volume, root: node as ContainerVolume["root"], space: () => volume.space() };
+}
+
+export interface ProcessUser {
+  readonly uid: number;
+  readonly gid: number;
+  /** Supplementary groups. */
+  readonly groups: readonly number[];
+}
+
+/**
+ * The kernel's `Program`, which an executable file only holds. As a method's, its parameter is bivariant, so the two types
+ * are assignable to each other, and this folder need not know what a process is.
+ */
+export type BuiltInProgram = { run(process: { readonly pid: number }): number | Promise<number> }["run"];
+
+export interface Stat {
+  readonly kind: "file" | "directory" | "link";
+  /** Permission bits, with setuid, setgid and sticky. */
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+  readonly size: number;
+  /** The modification time, in milliseconds since the epoch. */
+  readonly modified: number;
+  /** The inode number, which identifies the file. */
+  readonly inode: number;
+  readonly links: number;
+  /** Set for devices such as `/dev/null`, which store nothing. */
+  readonly isDevice?: true;
+  /** Set for a Unix socket. */
+  readonly isSocket?: true;
+  /**
+   * Set for a named pipe. It is an opaque token: two paths are the same pipe if their tokens are equal by reference.
+   */
+  readonly pipe?: object;
+  /** Set if the file is an executable that mockube implements. */
+  readonly program?: BuiltInProgram;
+}
+
+export interface MountInfo {
+  readonly path: string;
+  /** The device name, such as `overlay`, `tmpfs` or `/dev/sda1`. */
+  readonly device: string;
+  readonly type: string;
+  readonly readOnly: boolean;
+  /** The capacity in bytes. */
+  readonly size: number;
+  readonly used: number;
 }

@@ -1,7 +1,5 @@
-import type { Mount } from "../container/index.js";
 import type { FullFile } from "../errors.js";
-import type { FilePermissions, MissingCapability } from "../kernel/attempts.js";
-import type { ProcessFiles } from "./files.js";
+import type { Mount } from "./volume-sources.js";
 
 export interface FileAccess {
   /** The absolute path. */
@@ -50,7 +48,7 @@ export interface FileObserver {
  * Runs `lookup` without reporting its file accesses to the observer. Used for accesses that mockube makes itself,
  * rather than the program.
  */
-export function runUnobserved<T>(files: ProcessFiles, lookup: () => T): T {
+export function runUnobserved<T>(files: { observer?: FileObserver | undefined }, lookup: () => T): T {
   const { observer } = files;
   files.observer = undefined;
   try {
@@ -58,4 +56,19 @@ export function runUnobserved<T>(files: ProcessFiles, lookup: () => T): T {
   } finally {
     files.observer = observer;
   }
+}
+
+/** The user who was denied, and the file or folder whose mode has denied it. */
+export interface FilePermissions {
+  readonly user: number;
+  readonly path: string;
+  readonly uid: number;
+  readonly gid: number;
+  readonly mode: number;
+}
+
+/** Only root has the container's capabilities. */
+export interface MissingCapability {
+  readonly capability: string;
+  readonly user: number;
 }

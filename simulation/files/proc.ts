@@ -1,11 +1,12 @@
 /**
  * The parts of `/proc` and `/sys` that scripts read. Source of the formats: Linux, Documentation/filesystems/proc.rst.
  */
-import type { Limits, SharedSysctls } from "../container/index.js";
-import type { ContainerMachine, ProcessInfo } from "../kernel/program.js";
-import type { MountInfo } from "./files.js";
+
+import type { Limits } from "./cgroup.js";
 import { type FolderContents, generatedFile, generatedFolder, generatedLink } from "./generated.js";
-import type { ContainerVolume, FolderNode } from "./node.js";
+import type { ContainerVolume, FolderNode, MountInfo } from "./node.js";
+import type { ProcessInfo, ShownMachine } from "./process-info.js";
+import type { SharedSysctls } from "./sysctl.js";
 import { KERNEL_RELEASE, sysctlFolder } from "./sysctl.js";
 
 const TICKS_PER_SECOND = 100;
@@ -16,7 +17,7 @@ const MAX_LISTED_DESCRIPTORS = 256;
 const SECCOMP_MODE = { disabled: 0, filter: 2 };
 
 export interface ProcContext {
-  readonly machine: ContainerMachine;
+  readonly machine: ShownMachine;
   mounts(): readonly MountInfo[];
   now(): number;
   /** The container's start time on the cluster's clock, in milliseconds. */

@@ -2,11 +2,12 @@
  * Volumes projected from API objects, in the layout of the kubelet's atomic writer: a timestamped folder, a `..data`
  * symlink to it, and a symlink into `..data` for each visible name. Source: pkg/volume/util/atomic_writer.go.
  */
-import type { FilesSource, VolumeFile } from "../container/index.js";
+
 import { fsGroupMode } from "./group.js";
 import { type FolderEntry, file, folder, type LayerEntry, link, mergeFolders, nested } from "./layer.js";
 import { memoryVolume } from "./memory.js";
 import { type ContainerVolume, DISK_DEVICE, MEMORY_DEVICE } from "./node.js";
+import type { FilesSource, VolumeFile } from "./volume-sources.js";
 
 const DEFAULT_TMPFS_MODE = 0o1777;
 const SETGID = 0o2000;

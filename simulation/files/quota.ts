@@ -69,3 +69,6 @@ export class FileQuota {
     this.parent = undefined;
   }
 }
+
+/** The limits for the files that one container hands over. docs/reference/pods.md states them. */
+export const CARRIED_FILE_LIMITS = { paths: 10_000, bytes: 64 * 1024 * 1024 } as const;

@@ -1,8 +1,7 @@
 import { posix } from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
-import type { Mount, MountPropagation } from "../container/index.js";
 import { type Errno, SystemError } from "../errors.js";
-import type { MountInfo, ProcessUser } from "./files.js";
+import type { MountInfo, ProcessUser } from "./node.js";
 import {
   type ContainerVolume,
   createSubVolume,
@@ -11,6 +10,7 @@ import {
   type LinkNode,
   type VolumeDiskLocation,
 } from "./node.js";
+import type { Mount, MountPropagation } from "./volume-sources.js";
 
 export interface TreeMount {
   /** The absolute path, without links. */

@@ -1,12 +1,12 @@
 import { posix } from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { SystemError, WriteError } from "../errors.js";
-import type { FilePermissions } from "../kernel/attempts.js";
 import { mayChangeOwners } from "./capabilities.js";
-import type { Handle, MountInfo, Opening, ProcessFiles, ProcessUser, Stat } from "./files.js";
+import type { Handle, Opening, ProcessFiles } from "./files.js";
 import { OpenFile } from "./handle.js";
+import type { MountInfo, ProcessUser, Stat } from "./node.js";
 import { type ContainerVolume, createSubVolume, type FileNode, type FileOwner, type OpenNode } from "./node.js";
-import type { FileAccess, FileObserver, RefusedChange } from "./observer.js";
+import type { FileAccess, FileObserver, FilePermissions, RefusedChange } from "./observer.js";
 import { type ChangeRecorder, type ChangeSaving, recorderFor } from "./saved/client-changes.js";
 import {
   type DirectoryEntry,
@@ -58,7 +58,7 @@ export class FileTreeView implements ProcessFiles {
   /** Is notified of the files that the process opens, removes or fails to find. */
   observer: FileObserver | undefined;
   saving: ChangeSaving | undefined;
-  history: ProcessFiles["history"];
+  checkpoint: ProcessFiles["checkpoint"];
   isChrooted = false;
   /** The cached result of `credentials`, which every path lookup needs. */
   private cachedCredentials: LookupCredentials | undefined;
@@ -328,7 +328,7 @@ export class FileTreeView implements ProcessFiles {
     child.lacksChownCapability = this.lacksChownCapability;
     child.observer = this.observer;
     child.saving = this.saving;
-    child.history = this.history;
+    child.checkpoint = this.checkpoint;
     child.isChrooted = this.isChrooted;
     if (user === this.user) child.newFileOwner = this.newFileOwner;
     return child;
@@ -364,7 +364,7 @@ export class FileTreeView implements ProcessFiles {
 
   /** Called for each change. Returns where to save it, if it must be saved. */
   private changesAt({ mount }: FileLocation): ChangeRecorder | undefined {
-    this.history?.onFileChange(mount.config !== undefined);
+    this.checkpoint?.onFileChange(mount.config !== undefined);
     return this.saving && recorderFor(this.saving, mount);
   }
 

@@ -1,8 +1,8 @@
 /** Where the owners and modes of a volume's files are kept. A cluster chooses once, when it is created. */
 import { chmodSync, chownSync, closeSync, constants, fstatSync, openSync, type Stats } from "node:fs";
 import { relative, sep } from "node:path";
-import type { Stat } from "./files.js";
 import { callHost, setHostMode } from "./host-calls.js";
+import type { Stat } from "./node.js";
 import type { Ownership } from "./owners.js";
 
 export interface VolumeOwners {

@@ -1,15 +1,7 @@
 /** Decides which images a user should make real, so that one command runs the whole app. Pure. */
 
 import { splitReference } from "../../api/machinery/image-reference.js";
-
-/** What a cluster runs for real, and what it simulates that a real app could not do without. */
-export interface ImageInventory {
-  /** The names in the `realImages` option. */
-  readonly real: readonly string[];
-  readonly placeholders: readonly string[];
-  /** The simulated databases and their tools, which do not speak the wire protocols of the real ones. */
-  readonly databases: readonly string[];
-}
+import type { ImageInventory } from "../container/config.js";
 
 export interface RealImageAdvice {
   /** The new value of `realImages`. */

@@ -1,7 +1,7 @@
 /** What the kubelet is told about a program's attempts, such as connections and logins, for `mockube why`. */
 import type { ResourceAccess } from "../../api/kinds/rbac/rules.js";
 import { type Errno, SystemError } from "../errors.js";
-import type { NetworkAddress } from "./network.js";
+import type { FilePermissions, MissingCapability } from "../files/observer.js";
 
 /** `policies` select the client (for `Egress`) or the endpoint (for `Ingress`), and none of them allows the traffic. */
 export interface PolicyRefusal {
@@ -79,21 +79,6 @@ export interface LoginVariables {
   readonly references: readonly string[];
 }
 
-/** The user who was denied, and the file or folder whose mode has denied it. */
-export interface FilePermissions {
-  readonly user: number;
-  readonly path: string;
-  readonly uid: number;
-  readonly gid: number;
-  readonly mode: number;
-}
-
-/** Only root has the container's capabilities. */
-export interface MissingCapability {
-  readonly capability: string;
-  readonly user: number;
-}
-
 /** An attempt that a server or a file system can refuse. */
 export type Operation = {
   /** Identifies the attempt among those of its kind, such as a URL or a path. */
@@ -159,4 +144,9 @@ export class ConnectError extends SystemError {
   ) {
     super(code);
   }
+}
+
+export interface NetworkAddress {
+  readonly address: string;
+  readonly port: number;
 }

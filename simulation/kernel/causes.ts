@@ -1,7 +1,6 @@
 /** Ties a refused attempt to the exit status that it causes, so that the diagnosis need not guess. */
 
 import type { Attempt } from "./attempts.js";
-import type { Child, Process } from "./program.js";
 
 export interface Cause {
   readonly attempt: Attempt;
@@ -17,13 +16,15 @@ export interface Cause {
 /** The refusals that a server survives: they fail one request, or are retried. */
 const isRoutineForServer = ({ kind }: Attempt): boolean => kind !== "file" && kind !== "lock" && kind !== "capability";
 
+type CausingProcess = { readonly causes: ProcessCauses };
+
 export class ProcessCauses {
   /** Why the process, or a shell's current command, is failing. After the exit, the cause of the exit status. */
   current: Cause | undefined;
   /** The running loops of a shell, innermost last, with the failure that keeps each from ending. */
   readonly loops: { readonly blocker: Cause | undefined }[] = [];
   /** The children that the process is waiting for. */
-  foreground: readonly Child[] = [];
+  foreground: readonly CausingProcess[] = [];
   private isServer = false;
   private hasExited = false;
 
@@ -59,16 +60,8 @@ export class ProcessCauses {
   }
 
   /** Takes over the cause of a child's exit status. */
-  inherit(child: Child, status: number): void {
+  inherit(child: CausingProcess, status: number): void {
     this.foreground = [];
     this.current = status === 0 ? undefined : child.causes.current;
   }
-}
-
-/** Waits for a child whose exit status the process passes on. */
-export async function waitForChild(process: Process, child: Child): Promise<number> {
-  process.causes.foreground = [child];
-  const status = await process.until(child.exited);
-  process.causes.inherit(child, status);
-  return status;
 }

@@ -2,8 +2,9 @@
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import { runUnobserved } from "../files/observer.js";
-import type { Program } from "./program.js";
-import { unknownCommandStub, unsimulatedStub } from "./unsimulated.js";
+import type { ProcessStart, Program } from "./program.js";
+import { unknownCommandStub, unsimulatedStub } from "./stubs.js";
+import { DEFAULT_PATH, mayExistInRealImage } from "./supervision/real-image.js";
 
 export interface Executable {
   readonly program: Program;
@@ -12,7 +13,6 @@ export interface Executable {
   readonly setuidOwner?: number;
 }
 
-export const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const SETUID = 0o4000;
 /** The maximum depth of nested `#!` interpreters. */
 const MAX_INTERPRETERS = 4;
@@ -50,32 +50,6 @@ export function resolveExecutablePath(files: ProcessFiles, name: string, path = 
   throw new SystemError(code);
 }
 
-/** Holds the commands of packages that are not installed yet. */
-export const PACKAGE_FOLDER = "/usr/lib/mockube";
-/** This file exists if the real image may have programs that mockube does not know about. */
-export const INCOMPLETE_MARKER = `${PACKAGE_FOLDER}/incomplete`;
-
-/**
- * Whether a path names a program that is in PATH, but through a bin folder that the simulated image lacks.
- */
-function isKnownProgramInMissingFolder(files: ProcessFiles, path: string): boolean {
-  const [, folder, baseName] = /^(\/.+\/s?bin)\/([^/]+)$/.exec(path) ?? [];
-  if (!folder || files.kind(folder)) return false;
-  return DEFAULT_PATH.split(":").some((directory) => files.kind(`${directory}/${baseName}`));
-}
-
-/** Whether a path is in a bin folder outside the usual PATH. An image that has such a folder lists all its programs. */
-export function isInServerFolder(files: ProcessFiles, path: string): boolean {
-  const [, folder] = /^(\/.+\/bin)\/[^/]+$/.exec(path) ?? [];
-  return folder !== undefined && !DEFAULT_PATH.split(":").includes(folder) && files.kind(folder) === "directory";
-}
-
-/** Whether the real image may have a program that the simulated container lacks. */
-export function mayExistInRealImage(files: ProcessFiles, name: string): boolean {
-  if (name === "" || files.kind(`${PACKAGE_FOLDER}/${name}`)) return false;
-  return isKnownProgramInMissingFolder(files, name) || Boolean(files.kind(INCOMPLETE_MARKER));
-}
-
 /**
  * Finds the program of a command line. Throws like `resolveExecutablePath`, and ENOEXEC for a file that is not a
  * program.
@@ -108,4 +82,16 @@ export function findExecutableOrStub(
       throw error;
     }
   });
+}
+
+/** Finds what a new process runs. A setuid program gets the files as its file's owner, unless no_new_privs is set. */
+export function findExecutableForStart(
+  start: ProcessStart,
+  files: ProcessFiles,
+  env: ReadonlyMap<string, string>,
+  { noNewPrivileges }: { readonly noNewPrivileges?: boolean | undefined },
+): Executable & { readonly files: ProcessFiles } {
+  if (start.program) return { program: start.program, args: start.args, files };
+  const { program, args, setuidOwner: uid } = findExecutableOrStub(files, env, start.args);
+  return { program, args, files: uid === undefined || noNewPrivileges ? files : files.fork({ ...files.user, uid }) };
 }

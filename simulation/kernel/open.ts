@@ -2,10 +2,10 @@
 import { posix } from "node:path";
 import { SystemError } from "../errors.js";
 import type { Handle, Opening } from "../files/files.js";
-import { type ByteSink, type ByteSource, DEV_NULL, type Descriptor, refCounted } from "./descriptor.js";
-import { isFifoIdle, openFifo } from "./fifo.js";
-import type { OpenedFile } from "./locks.js";
 import type { Process } from "./program.js";
+import { type ByteSink, type ByteSource, DEV_NULL, type Descriptor, refCounted } from "./streams/descriptor.js";
+import { isFifoIdle, openFifo } from "./streams/fifo.js";
+import type { OpenedFile } from "./streams/locks.js";
 
 export type Opener = Pick<Process, "files" | "random" | "descriptors" | "machine" | "trace">;
 

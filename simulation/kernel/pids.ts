@@ -1,26 +1,54 @@
 /** PID namespaces. Each container has its own, unless its pod shares one. */
 
-import type { Kernel } from "./kernel.js";
-import type { ProcessInfo } from "./program.js";
+import type { FolderNode } from "../files/node.js";
+import type { ProcessInfo } from "../files/process-info.js";
+import type { Signal } from "./signals.js";
+
+/** The processes of one container in a namespace. */
+export interface NamespaceMember {
+  readonly root: FolderNode | undefined;
+  list(): readonly { readonly pid: number; readonly group: number; signal(signal: Signal): void }[];
+  describe(): readonly ProcessInfo[];
+}
 
 export class PidAllocator {
-  lastPid = 0;
-  /** The kernels of the containers in this namespace. */
-  readonly kernels = new Set<Kernel>();
+  /** The containers that have a process. */
+  readonly members = new Set<NamespaceMember>();
+  private last: number;
 
   /** `pauseProcess` appears in process listings, but runs no program. */
   constructor(readonly pauseProcess?: ProcessInfo) {
-    if (pauseProcess) this.lastPid = pauseProcess.pid;
+    this.last = pauseProcess?.pid ?? 0;
+  }
+
+  get lastPid(): number {
+    return this.last;
   }
 
   next(): number {
-    return ++this.lastPid;
+    return ++this.last;
+  }
+
+  skipTo(lastPid: number): void {
+    this.last = Math.max(this.last, lastPid);
   }
 
   processes(): readonly ProcessInfo[] {
-    const processes = [...this.kernels].flatMap((kernel) => kernel.containerProcesses());
-    if (this.kernels.size > 1) processes.sort((a, b) => a.pid - b.pid);
+    const processes = [...this.members].flatMap((member) => member.describe());
+    if (this.members.size > 1) processes.sort((a, b) => a.pid - b.pid);
     return this.pauseProcess ? [this.pauseProcess, ...processes] : processes;
+  }
+
+  /** Signals a process, or the process group `-pid` if `pid` is negative. Returns whether any process matched. */
+  signal(pid: number, signal: Signal): boolean {
+    const all = [...this.members].flatMap((member) => member.list());
+    const targets = all.filter((task) => (pid < 0 ? task.group === -pid : task.pid === pid));
+    for (const task of targets) task.signal(signal);
+    return targets.length > 0;
+  }
+
+  rootOf(pid: number): FolderNode | undefined {
+    return [...this.members].find((member) => member.list().some((task) => task.pid === pid))?.root;
   }
 }
 
@@ -57,8 +85,8 @@ export class PidNamespaces {
   }
 
   private pruneUnused(): void {
-    for (const [name, { kernels }] of this.byName) {
-      if (kernels.size === 0) this.byName.delete(name);
+    for (const [name, { members }] of this.byName) {
+      if (members.size === 0) this.byName.delete(name);
     }
     this.pruneThreshold = Math.max(MIN_PRUNE_THRESHOLD, 2 * this.byName.size);
   }

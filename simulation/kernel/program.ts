@@ -4,21 +4,23 @@
  * process.
  */
 
-import type { Duplex } from "node:stream";
 import type { RandomStream } from "../../api/machinery/random-stream.js";
 import type { SystemError } from "../errors.js";
-import type { ProcessFiles, ProcessUser } from "../files/files.js";
+import type { ProcessFiles } from "../files/files.js";
 import type { FolderNode } from "../files/node.js";
-import type { Supervisor } from "../supervision/supervisor.js";
-import type { ProcessTrace } from "../supervision/trace.js";
-import type { Attempt, ContainerName, OnDenied } from "./attempts.js";
+import type { ProcessInfo } from "../files/process-info.js";
+import type { Attempt, ContainerName } from "./attempts.js";
 import type { ProcessCauses } from "./causes.js";
-import type { Descriptor } from "./descriptor.js";
-import type { ProcessHistory } from "./history.js";
+import type { ProcessCheckpoint } from "./checkpoint/process-checkpoint.js";
+import type { DescribeSetting } from "./checkpoint/server-settings.js";
+import type { Child } from "./child.js";
 import type { DeclaredUsage } from "./memory.js";
-import type { DescribeSetting } from "./server-settings.js";
+import type { NetworkStack } from "./network/stack.js";
+import type { SpinDetector } from "./scheduling/spinning.js";
 import type { Signal } from "./signals.js";
-import type { SpinDetector } from "./spinning.js";
+import type { Descriptor } from "./streams/descriptor.js";
+import type { Supervisor } from "./supervision/supervisor.js";
+import type { ProcessTrace } from "./supervision/trace.js";
 
 /**
  * A simulated program, which returns its exit code. If it throws a SystemError, the message is printed and the exit
@@ -128,7 +130,7 @@ export interface Process {
    * @internal Calls `save` before the cluster is stopped, forked or snapshotted. No signal announces these events, and
    * only files outlive them. `save` returns the error that kept it from saving.
    */
-  onCheckpoint(save: () => SystemError | undefined): void;
+  addSaveHook(save: () => SystemError | undefined): void;
   /**
    * @internal Runs a server's final save, which may use part of the host disk's headroom. The user is told of the error
    * that `save` returns, because the container's log may be dropped or deleted.
@@ -141,7 +143,7 @@ export interface Process {
   /** @internal Returns, once, the value that the setting had in the origin of a fork or a snapshot. */
   takeSetting(key: string): unknown;
   /** @internal Lets the program continue in a fork or a snapshot. Only the processes of a command or a hook have it. */
-  readonly history?: ProcessHistory | undefined;
+  readonly checkpoint?: ProcessCheckpoint | undefined;
   /** @internal The time that `date` and the shell's variables show. See `ContainerConfig.dateLagMs`. */
   dateNow(): number;
   /** @internal Absent unless the process belongs to a container's command, a probe or a hook. */
@@ -182,37 +184,6 @@ export interface ProcessStart {
   readonly isInternal?: true;
 }
 
-export interface Child {
-  readonly pid: number;
-  /** The exit code; 128 plus the signal's number when a signal ended the process. */
-  readonly exited: Promise<number>;
-  /** @internal Set once the process has exited. */
-  readonly exitCode: number | undefined;
-  /** The signal that ended the process. */
-  readonly endedBy: Signal | undefined;
-  /** @internal */
-  readonly causes: ProcessCauses;
-  signal(signal: Signal): void;
-}
-
-export interface ProcessInfo {
-  readonly pid: number;
-  /** The parent's process ID. */
-  readonly parent: number;
-  /** The process group ID. */
-  readonly group: number;
-  readonly args: readonly string[];
-  /** What `ps` and `/proc` show instead of the command line, if the program sets it. */
-  readonly title?: string;
-  readonly env: ReadonlyMap<string, string>;
-  readonly uid: number;
-  readonly user: ProcessUser;
-  /** The working directory. */
-  readonly folder: string;
-  /** The start time on the cluster's clock, in milliseconds since the epoch. */
-  readonly startedAt: number;
-}
-
 /** The parts of a container that all its processes share. */
 export interface ContainerMachine {
   /** @internal */
@@ -236,100 +207,4 @@ export interface ContainerMachine {
   rootOf(pid: number): FolderNode | undefined;
   /** Returns a process's open file descriptor. Used for `/proc/<pid>/fd/<number>`. */
   descriptor(pid: number, number: number): Descriptor | undefined;
-}
-
-/** A network interface that a program has added. */
-export interface NetworkLink {
-  readonly index: number;
-  /** The link type, such as `dummy`. */
-  readonly type: string;
-  readonly isUp: boolean;
-}
-
-/** A CoreDNS server in a pod. */
-export interface PodNames {
-  /** Resolves to the response to a DNS message, or to `undefined` if there is none. */
-  answer(
-    message: Uint8Array,
-    from: { readonly address: string; readonly port: number },
-  ): Promise<Uint8Array | undefined>;
-  /** Serves DNS over TCP. */
-  accept(connection: Duplex): void;
-  /** The HTTP endpoints for health and metrics. */
-  readonly pages: readonly { readonly port: number; readonly path: string; text(): string }[];
-}
-
-interface PodNamesOptions {
-  readonly corefile: string;
-  /** The container's `/etc/hosts`. */
-  readonly hosts: string;
-  readonly env: Readonly<Record<string, string>>;
-  /** Receives each line of the server's log. */
-  print(line: string): void;
-}
-
-/** The pod's network stack. */
-export interface NetworkStack {
-  readonly address: string;
-  /** Interfaces that programs of this container have added, by name. */
-  readonly links: Map<string, NetworkLink>;
-  /** Sends a DNS message to the pod's name server. Resolves to the response, or to `undefined` if there is none. */
-  ask(message: Uint8Array, onDenied?: OnDenied): Promise<Uint8Array | undefined>;
-  /** Whether another pod serves DNS at this address. `ask` handles queries to all other addresses. */
-  isPodServer(address: string): Promise<boolean>;
-  /**
-   * Creates a DNS server from a Corefile. Resolves to an error message if the Corefile is invalid, or to `undefined` if
-   * the cluster has no DNS.
-   */
-  serveNames?(options: PodNamesOptions): Promise<PodNames | string | undefined>;
-  /** The full name of the kube-dns Service, if mockube's options have left it or its DNS server out. */
-  readonly omittedDnsService?: string;
-  /**
-   * Accepts connections until the returned function is called. `"others"` listens on every port of the pod that has no
-   * other listener. `hosts` are the addresses to bind, by default all: a listener on `localhost`, `127.0.0.1` or `::1`
-   * refuses connections to the pod's IP, and the reverse. Any other host counts as all addresses, and an empty list as
-   * none. Throws EADDRINUSE if the port is taken.
-   */
-  listen(port: number | "others", accept: (connection: Duplex) => void, hosts?: readonly string[]): () => void;
-  /**
-   * Relays connections to a program outside this process, until the returned function is called. `find` is called for
-   * each connection to a port without a listener. It returns a connection handler, or `undefined` if the program does
-   * not listen on that port. `isLocal` is true for a client of the pod's loopback address. `from` is the client's address.
-   * The sockets that `listSockets` returns are in use for `listen`.
-   */
-  relay(
-    find: (port: number, isLocal: boolean, from: string) => Promise<((connection: Duplex) => void) | undefined>,
-    listSockets?: () => readonly { readonly address: string; readonly port: number }[],
-  ): () => void;
-  /**
-   * Opens a TCP connection. Rejects with ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT. A timeout is reported immediately;
-   * `dial` in `shell/system/connection.ts` waits as a real program would.
-   */
-  connect(address: string, port: number): Promise<Duplex>;
-  /** Returns a line for the user about a name that was not found, or an address and port that were not reached. */
-  explainFailure?(host: string, port?: number): string | undefined;
-  /** Lists the pod's open TCP ports with their bind addresses, and its open UDP ports. */
-  ports(): Promise<{
-    readonly tcp: readonly { readonly address: string; readonly port: number }[];
-    readonly udp: readonly number[];
-  }>;
-  /**
-   * Opens a UDP port; 0 picks a free port. `hear` receives each datagram and its sender. Throws EADDRINUSE if the port
-   * is taken.
-   */
-  bind(
-    port: number,
-    hear: (message: Uint8Array, from: { readonly address: string; readonly port: number }) => void,
-  ): Datagrams;
-}
-
-/** An open UDP port. */
-export interface Datagrams {
-  readonly port: number;
-  /**
-   * Sends a datagram. Resolves to false if the destination reports that the port is closed. Lost datagrams are not
-   * reported.
-   */
-  send(message: Uint8Array, address: string, port: number): Promise<boolean>;
-  close(): void;
 }

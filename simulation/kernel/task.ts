@@ -1,48 +1,56 @@
+import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { countWork } from "../../api/machinery/work.js";
 import { OutOfMemory, ProcessEnded, SystemError, WriteError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
-import type { Supervisor } from "../supervision/supervisor.js";
-import { ProcessTrace } from "../supervision/trace.js";
 import type { Attempt, CommandEvent, OnAttempt } from "./attempts.js";
-import { type Backlog, deliverThrough } from "./backlog.js";
+import { callCatching, markHandled } from "./catch-errors.js";
 import { ProcessCauses } from "./causes.js";
-import type { ByteSink, Descriptor } from "./descriptor.js";
+import type { ProcessCheckpoint } from "./checkpoint/process-checkpoint.js";
+import type { SaveHooks } from "./checkpoint/save-hooks.js";
+import { describeLaunch } from "./checkpoint/saved-process.js";
+import type { DescribeSetting } from "./checkpoint/server-settings.js";
+import type { Child } from "./child.js";
 import { findExecutableOrStub } from "./find.js";
-import { callGuarded, markHandled } from "./guard.js";
-import type { ProcessHistory } from "./history.js";
-import type { Kernel } from "./kernel.js";
 import type { DeclaredUsage } from "./memory.js";
-import type {
-  Child,
-  ContainerMachine,
-  Process,
-  ProcessStart,
-  Program,
-  ProgramInput,
-  ProgramOutput,
-} from "./program.js";
-import type { DescribeSetting } from "./server-settings.js";
+import type { MemoryAccount } from "./memory-account.js";
+import { type Backlog, deliverThrough } from "./network/backlog.js";
+import type { InheritedContext, KernelOptions, ProcessOwner } from "./options.js";
+import type { ContainerMachine, Process, ProcessStart, Program, ProgramInput, ProgramOutput } from "./program.js";
+import { SpinDetector } from "./scheduling/spinning.js";
 import { NON_FATAL_SIGNALS, SIGNALS, type Signal } from "./signals.js";
-import { SpinDetector } from "./spinning.js";
+import type { ByteSink, Descriptor } from "./streams/descriptor.js";
+import type { Supervisor } from "./supervision/supervisor.js";
+import { ProcessTrace } from "./supervision/trace.js";
+import type { ContainerTimers } from "./timers.js";
 import { isNotSimulatedError } from "./unsimulated.js";
 
+/** What a process needs of its container's kernel. */
+export interface TaskKernel extends ContainerMachine {
+  readonly options: KernelOptions;
+  readonly memory: MemoryAccount;
+  readonly timers: ContainerTimers;
+  readonly saveHooks: SaveHooks;
+  start(start: ProcessStart, parent: Task): Child;
+  onExit(task: Task): void;
+}
+
 interface TaskStart {
+  readonly pid: number;
+  readonly parent: Task | undefined;
+  readonly group: number;
   readonly program: Program;
   readonly args: readonly string[];
   readonly env: ReadonlyMap<string, string>;
   readonly files: ProcessFiles;
   readonly descriptors: ReadonlyMap<number, Descriptor>;
-  /** Signals that the parent ignores. The child ignores them too, until it sets a handler. */
-  readonly ignoredSignals?: Iterable<Signal>;
-  readonly skip: Process["skip"];
-  readonly onAttempt: OnAttempt | undefined;
-  readonly onUnavailable: Process["onUnavailable"];
-  readonly onShellCommand: Process["onShellCommand"];
+  readonly context: InheritedContext;
   readonly supervisor: Supervisor | undefined;
-  readonly history: ProcessHistory | undefined;
+  readonly checkpoint: ProcessCheckpoint | undefined;
 }
 
 const MAX_NESTED_EXECS = 100;
+
+const refuseToSkip = (): boolean => false;
 
 /** Converts a thrown value to text. A user's program may throw a value that has no `toString`. */
 function describeValue(value: unknown): string {
@@ -64,6 +72,10 @@ const startEventOf = (causes: ProcessCauses): CommandEvent => ({
  * its pending waits reject with ProcessEnded.
  */
 export class Task implements Process, Child {
+  readonly pid: number;
+  parent: number;
+  readonly group: number;
+  readonly owner: ProcessOwner;
   args: readonly string[];
   title?: string;
   readonly env: Map<string, string>;
@@ -79,7 +91,7 @@ export class Task implements Process, Child {
   readonly onShellCommand: Process["onShellCommand"];
   readonly causes = new ProcessCauses();
   readonly trace: ProcessTrace | undefined;
-  readonly history: ProcessHistory | undefined;
+  readonly checkpoint: ProcessCheckpoint | undefined;
   readonly spin: SpinDetector;
   readonly exited: Promise<number>;
   exitCode: number | undefined;
@@ -87,7 +99,7 @@ export class Task implements Process, Child {
   /** The bytes that the program has reported with `allocate`. */
   allocatedBytes = 0;
   /** Holds the wake-ups, timers and signals of the process while it is frozen. */
-  frozen: Backlog | undefined;
+  private frozen: Backlog | undefined;
   private resolveExited!: (code: number) => void;
   private hasExited = false;
   private isBusy = true;
@@ -96,63 +108,55 @@ export class Task implements Process, Child {
   private execCount = 0;
   /** Whether the process is a container's command, a probe or a hook. */
   readonly isCommand: boolean;
-  /** Run at exit, to cancel pending waits, timers and checkpoint handlers. */
+  /** Run at exit, to cancel pending waits, timers and save hooks. */
   private readonly exitCleanups = new Set<() => void>();
   private readonly signalActions = new Map<Signal, (() => void) | "ignore">();
 
   constructor(
-    private readonly kernel: Kernel,
-    readonly pid: number,
-    public parent: number,
-    readonly group: number,
-    {
-      program,
-      args,
-      env,
-      files,
-      descriptors,
-      ignoredSignals = [],
-      skip,
-      onAttempt,
-      onUnavailable,
-      onShellCommand,
-      supervisor,
-      history,
-    }: TaskStart,
+    private readonly kernel: TaskKernel,
+    { pid, parent, group, program, args, env, files, descriptors, context, supervisor, checkpoint }: TaskStart,
   ) {
-    for (const signal of ignoredSignals) this.signalActions.set(signal, "ignore");
+    this.pid = pid;
+    this.parent = parent?.pid ?? 0;
+    this.group = group;
+    this.frozen = parent?.frozen;
+    // The child ignores what its parent ignores, until it sets a handler.
+    for (const signal of parent?.ignoredSignals() ?? []) this.signalActions.set(signal, "ignore");
     this.args = args;
-    this.skip = skip;
-    this.onAttempt = onAttempt;
-    this.onUnavailable = onUnavailable;
-    this.onShellCommand = onShellCommand;
-    this.isCommand = parent === 0;
-    if (this.isCommand) onAttempt?.(startEventOf(this.causes));
+    this.owner = context.owner ?? "client";
+    this.skip = context.skip ?? refuseToSkip;
+    this.onAttempt = context.onAttempt;
+    this.onUnavailable = context.onUnavailable;
+    this.onShellCommand = context.onShellCommand;
+    this.isCommand = !parent;
+    if (this.isCommand) this.onAttempt?.(startEventOf(this.causes));
     this.env = new Map(env);
     this.files = files;
     this.trace = supervisor?.isActive ? new ProcessTrace(supervisor, this) : undefined;
+    if (parent?.trace) this.trace?.inheritFrom(parent.trace);
     files.observer = this.trace;
-    this.history = history;
-    files.history = history;
+    this.checkpoint = checkpoint;
+    files.checkpoint = checkpoint;
 
     this.descriptors = new Map(descriptors);
     for (const descriptor of descriptors.values()) descriptor.retain();
-    this.spin = new SpinDetector(kernel.work, this.descriptors);
+    this.spin = new SpinDetector(kernel.options.work, this.descriptors);
     this.spin.onProgramStart(args);
+    if (parent) this.spin.inheritFrom(parent.spin);
     this.stdin = {
       read: () => markHandled(this.read(0)),
       unread: (bytes) => {
         const source = this.descriptors.get(0)?.source;
         source?.unread(bytes);
-        history?.transfer?.onUnread(source, bytes.length);
+        checkpoint?.transfer?.onUnread(source, bytes.length);
       },
     };
     this.stdout = { write: (data) => markHandled(this.write(1, data)) };
     this.stderr = { write: (data) => markHandled(this.write(2, data)) };
 
-    this.startedAt = kernel.now();
+    this.startedAt = kernel.options.clock.now();
     this.exited = new Promise((resolve) => (this.resolveExited = resolve));
-    kernel.setBusy(true);
+    kernel.options.onBusyChange?.(true);
     void this.runProgram(program);
   }
 
@@ -165,17 +169,17 @@ export class Task implements Process, Child {
   }
 
   now(): number {
-    return this.kernel.now();
+    return this.kernel.options.clock.now();
   }
 
   sleep(ms: number): Promise<void> {
-    this.history?.onSleep();
+    this.checkpoint?.onSleep();
     return this.wait((done) => {
       const wake = (): void => {
-        this.kernel.sleepEndedAt = this.now();
+        this.kernel.timers.onSleepEnd();
         done();
       };
-      return this.kernel.schedule(wake, ms, this.history);
+      return this.kernel.timers.schedule(wake, ms, this.checkpoint?.keepsProgress);
     });
   }
 
@@ -188,7 +192,7 @@ export class Task implements Process, Child {
     const fire = (): void => {
       if (this.exitCleanups.delete(cancel)) this.runCallback(run);
     };
-    const cancelTimer = this.kernel.schedule(() => deliverThrough(this.frozen, fire), ms);
+    const cancelTimer = this.kernel.timers.schedule(() => deliverThrough(this.frozen, fire), ms);
     this.exitCleanups.add(cancel);
     return cancel;
   }
@@ -201,7 +205,7 @@ export class Task implements Process, Child {
   }
 
   private yieldIfDue(): Promise<void> | undefined {
-    const { work, timeSlicer } = this.kernel;
+    const { work, turns: timeSlicer } = this.kernel.options;
     const { isSpinning } = this.spin;
     work.spinningSince = isSpinning ? (work.spinningSince ?? work.totalSteps) : undefined;
     const resumed = timeSlicer.yieldIfDue(work);
@@ -220,13 +224,13 @@ export class Task implements Process, Child {
   allocate(bytes: number): void {
     if (!this.hasExited) {
       this.allocatedBytes += bytes;
-      this.kernel.allocate(bytes);
+      this.kernel.memory.allocate(bytes);
     }
     if (bytes > 0) this.assertRunning();
   }
 
   declareUsage(usage: DeclaredUsage): void {
-    if (!this.hasExited) this.kernel.declareUsage(this, usage);
+    if (!this.hasExited) this.kernel.memory.declareUsage(this, usage);
     this.assertRunning();
   }
 
@@ -237,7 +241,7 @@ export class Task implements Process, Child {
   }
 
   awaitHost<T>(operation: Promise<T>): Promise<T> {
-    return this.kernel.work.awaitHost(operation);
+    return this.kernel.options.work.awaitHost(operation);
   }
 
   background(work: Promise<unknown>): void {
@@ -255,24 +259,29 @@ export class Task implements Process, Child {
     return () => void this.exitCleanups.delete(cleanup);
   }
 
+  /** No copy of the container has a client's process, so none needs its settings. */
+  private get settings(): KernelOptions["settings"] {
+    return this.owner === "client" ? undefined : this.kernel.options.settings;
+  }
+
   keepSetting(key: string, describe: DescribeSetting): void {
     this.assertRunning();
-    this.history?.onServe();
-    const release = this.kernel.settingsFor(this)?.keep(key, describe);
+    this.checkpoint?.onServe();
+    const release = this.settings?.keep(key, describe);
     if (release) this.exitCleanups.add(release);
   }
 
   takeSetting(key: string): unknown {
-    return this.kernel.settingsFor(this)?.take(key);
+    return this.settings?.take(key);
   }
 
   dateNow(): number {
-    return this.now() - this.kernel.dateLagMs;
+    return this.now() - (this.kernel.options.dateLagMs?.() ?? 0);
   }
 
-  onCheckpoint(save: () => SystemError | undefined): void {
+  addSaveHook(save: () => SystemError | undefined): void {
     this.assertRunning();
-    const saveGuarded = (): SystemError | undefined => {
+    const saveCatching = (): SystemError | undefined => {
       try {
         return save();
       } catch (error) {
@@ -280,22 +289,22 @@ export class Task implements Process, Child {
         return new SystemError("EIO", "the program ended while it was saving");
       }
     };
-    this.exitCleanups.add(this.kernel.onCheckpoint(saveGuarded));
+    this.exitCleanups.add(this.kernel.saveHooks.add(saveCatching));
   }
 
   saveBeforeExit(save: () => SystemError | undefined): SystemError | undefined {
-    return this.kernel.saveBeforeExit(save);
+    return this.kernel.saveHooks.saveBeforeExit(save, this.kernel.isClusterStopping === true);
   }
 
   reportAttempt(attempt: Attempt): void {
     this.causes.onAttempt(attempt);
-    if (!attempt.kind && attempt.port !== undefined && !attempt.refusal) this.history?.onConnect();
+    if (!attempt.kind && attempt.port !== undefined && !attempt.refusal) this.checkpoint?.onConnect();
     this.onAttempt?.(attempt);
   }
 
   run(start: ProcessStart): Child {
     this.assertRunning();
-    const restored = this.history?.takeRestoredChild(start.args);
+    const restored = this.checkpoint?.children.takeRestored(start.args);
     if (restored) return restored;
     return this.withLookupReported(start.args, () => this.kernel.start(start, this));
   }
@@ -317,7 +326,8 @@ export class Task implements Process, Child {
     this.env.clear();
     for (const [name, value] of variables) this.env.set(name, value);
     this.args = executable.args;
-    if (this.history?.isScript) this.history.relaunch(this, false);
+    if (this.checkpoint?.kind === "script")
+      this.checkpoint.relaunch(describeLaunch(this.args, new Map(this.env), this.files), "command");
     this.spin.onProgramStart(this.args);
     this.title = undefined;
     this.causes.current = undefined;
@@ -365,6 +375,20 @@ export class Task implements Process, Child {
     }
   }
 
+  /** Unlike a signal, this also ends process 1. */
+  oomKill(): void {
+    this.endedBy = "KILL";
+    this.end(SIGKILL_EXIT_CODE);
+  }
+
+  freeze(backlog: Backlog): void {
+    this.frozen = backlog;
+  }
+
+  onAdopted(parent: number): void {
+    this.parent = parent;
+  }
+
   end(code: number, wasKilled = true): void {
     if (this.hasExited) return;
     this.hasExited = true;
@@ -375,8 +399,8 @@ export class Task implements Process, Child {
     this.exitCleanups.clear();
     this.files.close();
     for (const descriptor of this.descriptors.values()) descriptor.release();
-    if (this.isBusy) this.kernel.setBusy(false);
-    this.kernel.removeTask(this);
+    if (this.isBusy) this.kernel.options.onBusyChange?.(false);
+    this.kernel.onExit(this);
     this.resolveExited(code);
   }
 
@@ -407,15 +431,15 @@ export class Task implements Process, Child {
 
   /** Runs one of the program's callbacks, and fails the process if it throws. */
   private runCallback(run: () => unknown): void {
-    callGuarded(run, (error) => void this.fail(error));
+    callCatching(run, (error) => void this.fail(error));
   }
 
   /** Ends the process after an uncaught error. */
   async fail(error: unknown): Promise<void> {
     if (this.hasExited) return;
-    if (error instanceof OutOfMemory) return this.kernel.oomKill("value", this);
+    if (error instanceof OutOfMemory) return this.kernel.memory.oomKill("value", this);
     const text = error instanceof Error ? error.message : describeValue(error);
-    const report = this.kernel.printsStackTraces
+    const report = this.kernel.options.printsStackTraces
       ? `${(error as Error | undefined)?.stack ?? `Uncaught ${text}`}\n`
       : `${this.args[0]}: ${text}\n`;
     await this.stderr.write(report).catch(() => {});
@@ -432,7 +456,7 @@ export class Task implements Process, Child {
     if (!source) throw new SystemError("EBADF");
     const bytes = await this.wait<Uint8Array | undefined>((done) => source.read(done));
     countWork(bytes?.length ?? 0);
-    this.history?.onRead(this, source, bytes);
+    this.checkpoint?.onRead(this.descriptors, source, bytes);
     return bytes;
   }
 
@@ -447,7 +471,7 @@ export class Task implements Process, Child {
     if (typeof data === "string") this.trace?.onOutput(data, fd === 2);
     const all = typeof data === "string" ? Buffer.from(data) : data;
     countWork(all.length);
-    const bytes = this.history?.transfer?.onWrite(fd, all) ?? all;
+    const bytes = this.checkpoint?.transfer?.onWrite(fd, all) ?? all;
     if (bytes.length === 0 && all.length > 0) return;
     const isReaderOpen = await this.wait<boolean>((done) => this.writeTo(sink, bytes, done));
     if (isReaderOpen) return;
@@ -509,6 +533,6 @@ export class Task implements Process, Child {
   private setBusy(isBusy: boolean): void {
     if (this.hasExited || this.isBusy === isBusy) return;
     this.isBusy = isBusy;
-    this.kernel.setBusy(isBusy);
+    this.kernel.options.onBusyChange?.(isBusy);
   }
 }

@@ -4,7 +4,7 @@
  */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
-import { unixSocketPort } from "./network.js";
+import { unixSocketPort } from "./network/virtual-network.js";
 import type { Process } from "./program.js";
 
 /** The lower numbers stand for TCP ports. */

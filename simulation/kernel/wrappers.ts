@@ -4,9 +4,9 @@
  */
 import { posix } from "node:path";
 import { SystemError } from "../errors.js";
-import type { ProcessUser } from "../files/files.js";
+import type { ProcessUser } from "../files/node.js";
 import { findMemberGroups, readGroups, readUsers } from "../files/users.js";
-import { waitForChild } from "./causes.js";
+import { waitForChild } from "./child.js";
 import type { Process, ProcessStart } from "./program.js";
 
 const USER_AND_GROUP = /^(?<user>\w[\w.-]*)(?::(?<group>\S+))? /;

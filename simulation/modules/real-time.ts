@@ -2,7 +2,7 @@
  * The limit in real time for users' modules and for stand-ins. They can await anything, and do not count their steps.
  * Their container is therefore charged for the time in which a process is not waiting in a call of its `Process`.
  */
-import type { ContainerWork } from "../kernel/work.js";
+import type { ContainerWork } from "../kernel/scheduling/work.js";
 
 /** At this rate, a status waits for 200 ms, and the cluster for two seconds. */
 const STEPS_PER_MS = 200_000;

@@ -3,8 +3,8 @@
 import { SIGTERM_EXIT_CODE } from "../../api/machinery/exit-codes.js";
 import { ProcessEnded } from "../errors.js";
 import type { Program } from "../kernel/program.js";
+import { reportServer } from "../kernel/server-report.js";
 import { serveHttp, type WebRequest, type WebResponse } from "../lib/net/http-server.js";
-import { reportServer } from "../supervision/servers.js";
 import { createProgramContext } from "./pod.js";
 import type { PodProgram, WebProgram } from "./types.js";
 

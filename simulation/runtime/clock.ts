@@ -1,4 +1,4 @@
-import type { KernelClock } from "../kernel/kernel.js";
+import type { KernelClock } from "../kernel/options.js";
 
 interface ContainerTimer {
   due: number;

@@ -16,19 +16,22 @@ import { classifyCommand, isNoOp } from "../images/idle/classify.js";
 import { type Image, resolveCommand } from "../images/image.js";
 import { imageOf as ourImageOf } from "../images/index.js";
 import type { OnDenied } from "../kernel/attempts.js";
-import { type CheckpointHandler, FinalSaves, type UnsavedData } from "../kernel/checkpoint.js";
-import { type ClusterActivity, NO_ACTIVITY } from "../kernel/cluster-activity.js";
-import { Kernel, type KernelClock } from "../kernel/kernel.js";
+import { DataSaves, type UnsavedData } from "../kernel/checkpoint/save-hooks.js";
+import { Kernel } from "../kernel/kernel.js";
 import { MemoryPool } from "../kernel/memory.js";
-import { VirtualNetwork, type VirtualNetworkOptions } from "../kernel/network.js";
+import type { VirtualNetworkOptions } from "../kernel/network/routes.js";
+import type { NetworkStack } from "../kernel/network/stack.js";
+import { VirtualNetwork } from "../kernel/network/virtual-network.js";
+import type { KernelClock } from "../kernel/options.js";
 import { PidNamespaces } from "../kernel/pids.js";
-import type { NetworkStack, Program } from "../kernel/program.js";
-import { TimeSlicer } from "../kernel/turns.js";
-import { ContainerWork } from "../kernel/work.js";
+import type { Program } from "../kernel/program.js";
+import { type ClusterActivity, NO_ACTIVITY } from "../kernel/scheduling/cluster-activity.js";
+import { TimeSlicer } from "../kernel/scheduling/turns.js";
+import { ContainerWork } from "../kernel/scheduling/work.js";
+import { isInternetHost } from "../kernel/supervision/knowledge.js";
 import { createUserImageLookup } from "../modules/index.js";
 import { RealTimeMeter } from "../modules/real-time.js";
 import type { Programs } from "../modules/types.js";
-import { isInternetHost } from "../supervision/knowledge.js";
 import { createRootFileSystem, lookUpFolder } from "./root.js";
 import { startContainer } from "./start.js";
 import { WorkRegistry } from "./work-registry.js";
@@ -102,20 +105,19 @@ export function createContainers({
   ...network
 }: ContainersOptions): Containers {
   const podNetwork = new VirtualNetwork(network);
-  const finalSaves = new FinalSaves(onUnsavedData);
+  const dataSaves = new DataSaves(onUnsavedData);
   const kernelOptions = {
     clock,
     turns: new TimeSlicer(activity),
     memory: new MemoryPool(memoryLimitBytes),
-    checkpointHandlers: new Set<CheckpointHandler>(),
-    finalSaves,
+    dataSaves,
     killsSingleProcess: laptopCommands !== undefined,
   };
 
   const openDisks = (): Disks =>
     new Disks(stateFolder, () => clock.now(), undefined, {
       isFolderLost,
-      hasDiskRoom: (path, bytes) => hasDiskRoom?.(path, bytes, finalSaves.isActive) ?? true,
+      hasDiskRoom: (path, bytes) => hasDiskRoom?.(path, bytes, dataSaves.isFinal) ?? true,
       diskBudget,
       flushFile,
       volumeOwners,
@@ -203,10 +205,7 @@ export function createContainers({
     storeSharedFile: (source) => storeSharedFile(source, disks),
     hostPath: (folder, path) => disks.hostPath(folder, path),
     readStoredLink: (hostPath) => disks.readStoredLink(hostPath),
-    saveData(options) {
-      const saveAll = () => [...kernelOptions.checkpointHandlers].flatMap((save) => save() ?? []);
-      return options?.isFinal ? finalSaves.run(saveAll) : saveAll();
-    },
+    saveData: (options) => (options?.isFinal ? dataSaves.runAsFinal(() => dataSaves.saveAll()) : dataSaves.saveAll()),
     forgetDisks() {
       disks = openDisks();
       diskBudget?.forget();

@@ -1,6 +1,6 @@
 import type { Readable } from "node:stream";
-import type { Descriptor } from "../kernel/descriptor.js";
-import { pipe } from "../kernel/pipe.js";
+import type { Descriptor } from "../kernel/streams/descriptor.js";
+import { pipe } from "../kernel/streams/pipe.js";
 
 /** The open standard input of a container, for clients that attach. */
 export class ContainerInput {

@@ -9,17 +9,18 @@ import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import { answerOtherPorts, createPlaceholder, unsimulatedProgram } from "../images/base/stand-ins.js";
 import { type Image, resolveCommand } from "../images/image.js";
+import { isSameCommand } from "../kernel/checkpoint/saved-process.js";
 import { findExecutable } from "../kernel/find.js";
-import { isSameCommand } from "../kernel/history.js";
-import type { Kernel, RootProcessState } from "../kernel/kernel.js";
+import type { Kernel } from "../kernel/kernel.js";
+import type { RootProcessState } from "../kernel/options.js";
 import type { Program } from "../kernel/program.js";
 import type { Signal } from "../kernel/signals.js";
+import { ContainerKnowledge } from "../kernel/supervision/knowledge.js";
+import { type Gap, Supervisor } from "../kernel/supervision/supervisor.js";
 import type { Task } from "../kernel/task.js";
 import { runWrappedCommand } from "../kernel/wrappers.js";
 import { writeAndReturn } from "../lib/io/write.js";
-import { findAssumptions } from "../supervision/assumption.js";
-import { ContainerKnowledge } from "../supervision/knowledge.js";
-import { type Gap, Supervisor } from "../supervision/supervisor.js";
+import { findAssumptions } from "./assumption.js";
 import { ProcessRestorer } from "./continuation/restore.js";
 
 const MAX_SAVED_GAPS = 100;
@@ -109,9 +110,7 @@ export class MainProcess {
   private continue({ first, orphans, command, history, lastPid }: ContainerProcesses, root: ProcessFiles): Task {
     const { kernel, config, supervisor } = this;
     const { gaps, abandoned, wasSignalled } = command;
-    kernel.isContinued = true;
-    kernel.pids.lastPid = Math.max(kernel.pids.lastPid, lastPid);
-    Object.assign(kernel.history, history);
+    kernel.continueFrom(history, lastPid);
     supervisor.restore(command.supervisor);
     supervisor.options.knowledge.restore(command.knowledge);
     this.wasSignalled = wasSignalled;

@@ -1,9 +1,9 @@
 import type { Writable } from "node:stream";
 import { countWork } from "../../api/machinery/work.js";
-import type { ByteSink } from "../kernel/descriptor.js";
-import type { KernelClock } from "../kernel/kernel.js";
-import { toByteSink } from "../kernel/node-streams.js";
-import { STEP_COSTS } from "../kernel/work-budget.js";
+import type { KernelClock } from "../kernel/options.js";
+import { STEP_COSTS } from "../kernel/scheduling/work-budget.js";
+import type { ByteSink } from "../kernel/streams/descriptor.js";
+import { toByteSink } from "../kernel/streams/node-streams.js";
 
 /** An attached client that does not read its output for this long is disconnected. */
 const SLOW_READER_TIMEOUT_MS = 10_000;

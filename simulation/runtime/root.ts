@@ -74,8 +74,11 @@ export function createRootFileSystem(
   imageOf: (reference: ImageReference) => Image,
   kernel: Kernel,
   { disks, quota }: ContainerStorage,
-): Readonly<Record<"root" | "writableRoot" | "start", ProcessFiles>> & { readonly ownMounts: readonly TreeMount[] } {
-  const now = (): number => kernel.now();
+): Readonly<Record<"root" | "writableRoot" | "start", ProcessFiles>> & {
+  readonly ownMounts: readonly TreeMount[];
+  readonly rootQuota: FileQuota | undefined;
+} {
+  const now = (): number => kernel.options.clock.now();
   const image = imageOf(config.image);
   const layerOf = (name: string): FolderEntry => imageOf(toReference(name)).layer;
   const root: ContainerVolume & { readonly quota?: FileQuota } = config.rootFolder
@@ -88,8 +91,7 @@ export function createRootFileSystem(
         type: "overlay",
         now,
       });
-  kernel.root = root.root as FolderNode;
-  kernel.rootQuota = root.quota;
+  kernel.tasks.mountRoot(root.root as FolderNode);
 
   const { isPrivileged, hasSeccompFilter, noNewPrivileges, limits, startedAt = 0 } = config;
   const security = { isPrivileged, hasSeccompFilter, noNewPrivileges };
@@ -133,5 +135,5 @@ export function createRootFileSystem(
   withSetUpError("mkdir", workingDir, () => makeFolders(writableRoot, workingDir));
   const start = files.fork();
   withSetUpError("chdir", workingDir, () => start.enter(workingDir));
-  return { root: files, writableRoot, start, ownMounts: [dev, ...terminationLog] };
+  return { root: files, writableRoot, start, ownMounts: [dev, ...terminationLog], rootQuota: root.quota };
 }

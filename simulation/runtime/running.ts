@@ -22,12 +22,14 @@ import type {
 import { MAX_TERMINATION_MESSAGE_BYTES } from "../container/index.js";
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
+import type { FileQuota } from "../files/quota.js";
 import type { CarriedChanges } from "../files/saved/carried.js";
 import type { ClientChanges } from "../files/saved/client-changes.js";
-import type { Kernel, RootProcessState } from "../kernel/kernel.js";
-import type { ServerSettings } from "../kernel/server-settings.js";
+import type { ServerSettings } from "../kernel/checkpoint/server-settings.js";
+import type { Kernel } from "../kernel/kernel.js";
+import type { RootProcessState } from "../kernel/options.js";
+import type { OpenTerminal } from "../kernel/streams/terminal.js";
 import type { Task } from "../kernel/task.js";
-import type { OpenTerminal } from "../kernel/terminal.js";
 import type { ContainerClock } from "./clock.js";
 import type { Continuation } from "./continuation/index.js";
 import { ProcessRestorer } from "./continuation/restore.js";
@@ -42,6 +44,7 @@ const INIT_WAIT_STEPS = inSteps(BUDGETS.slice);
 
 interface ContainerParts {
   readonly kernel: Kernel;
+  readonly rootQuota: FileQuota | undefined;
   readonly clock: ContainerClock;
   readonly main: MainProcess;
   /** The environment, files and streams that the main process started with. */
@@ -90,10 +93,10 @@ export class KernelContainer implements RunningContainer, SimulatedContainer {
     return {
       variables,
       missingPaths,
-      memoryLimit: kernel.exceededLimit,
-      hasFilledRoot: kernel.rootQuota?.hasRefused,
+      memoryLimit: kernel.memory.exceededLimit,
+      hasFilledRoot: this.parts.rootQuota?.hasRefused,
       wasEndless: kernel.work.wasEndless,
-      declaredUsage: kernel.declaredUsage,
+      declaredUsage: kernel.memory.declaredUsage,
       isReplicaWithoutSource: servers.isReplicaWithoutSource,
     };
   }
@@ -110,7 +113,7 @@ export class KernelContainer implements RunningContainer, SimulatedContainer {
       areRunning: () => servers.isInFirstStart,
       countSteps: () => kernel.work.totalSteps,
       awaitWork: () => kernel.work.whenIdle(INIT_WAIT_STEPS),
-      mayWakeWithin: (ms) => clock.hasTimerBy(clock.now() + ms) || kernel.connections.list().length > 0,
+      mayWakeWithin: (ms) => clock.hasTimerBy(clock.now() + ms) || kernel.sockets.connections.list().length > 0,
     };
   }
 
@@ -145,7 +148,7 @@ export class KernelContainer implements RunningContainer, SimulatedContainer {
 
   async setFrozen(isFrozen: boolean): Promise<void> {
     if (isFrozen) this.parts.kernel.freeze();
-    else this.parts.kernel.thaw();
+    else this.parts.kernel.freezer.thaw();
   }
 
   private get changes(): ClientChanges | undefined {
@@ -172,9 +175,8 @@ export class KernelContainer implements RunningContainer, SimulatedContainer {
     const losses = [...(decision?.losses ?? [])];
     // What an attached client starts is a child of the container's own shell.
     const process =
-      kernel.findClientProcess() ??
-      (pidsBeforeAttach &&
-        kernel.containerProcesses().find(({ pid, parent }) => parent > 0 && !pidsBeforeAttach.has(pid)));
+      kernel.tasks.findClientProcess() ??
+      (pidsBeforeAttach && kernel.tasks.describe().find(({ pid, parent }) => parent > 0 && !pidsBeforeAttach.has(pid)));
     if (process) losses.push({ kind: "process", name: posix.basename(process.args[0] ?? "") });
     const omittedPath = decision?.processes ? undefined : carried?.capture(false).omittedPath;
     if (omittedPath) losses.push({ kind: "files", path: omittedPath });
@@ -239,7 +241,7 @@ export class KernelContainer implements RunningContainer, SimulatedContainer {
   attach({ stdin, stdout, stderr }: ProcessStreams): ProcessSession {
     const { kernel, main, input, isOnce, terminal } = this.parts;
     if (stdin) this.changes?.admitClient();
-    if (stdin && input) this.pidsBeforeAttach ??= new Set(kernel.containerProcesses().map(({ pid }) => pid));
+    if (stdin && input) this.pidsBeforeAttach ??= new Set(kernel.tasks.describe().map(({ pid }) => pid));
     if (stdin && input && this.parts.continuation) this.parts.continuation.wasAttached = true;
     let detach = (): void => {};
     const detached = new Promise<number>((resolve) => {
@@ -271,8 +273,8 @@ export class KernelContainer implements RunningContainer, SimulatedContainer {
   }
 
   get wakeUps(): SimulatedContainer["wakeUps"] {
-    const { work, sleepEndedAt, isMetered } = this.parts.kernel;
-    return isMetered || work.isEndless ? undefined : { count: work.wakeUpCount, sleepEndedAt };
+    const { work, timers, isMetered } = this.parts.kernel;
+    return isMetered || work.isEndless ? undefined : { count: work.wakeUpCount, sleepEndedAt: timers.sleepEndedAt };
   }
 
   wakesUpBy(time: number): boolean {
@@ -290,17 +292,17 @@ export class KernelContainer implements RunningContainer, SimulatedContainer {
   countPorts(): number {
     const { kernel, main } = this.parts;
     // A database's temporary server is not there at a later start.
-    return main.supervisor.options.knowledge.servers.isInFirstStart ? 0 : kernel.countOwnPorts();
+    return main.supervisor.options.knowledge.servers.isInFirstStart ? 0 : kernel.sockets.countOwnPorts();
   }
 
   holdTimers(): HeldTimers {
     const { kernel, clock } = this.parts;
-    kernel.isClusterStopping = true;
+    kernel.onClusterStop();
     clock.hold();
     return {
       nextDelayMs: () => clock.nextDelayMs(),
       skip: (ms) => clock.skip(ms),
-      hasNewConnections: () => kernel.connectionsSinceStop > 0,
+      hasNewConnections: () => kernel.sockets.hasConnectionsSinceStop,
     };
   }
 

@@ -11,12 +11,13 @@ import { OwnFiles } from "../files/saved/restore.js";
 import { ChangeStore } from "../files/saved/store.js";
 import type { TreeMount } from "../files/tree.js";
 import type { Image } from "../images/image.js";
-import { DEV_NULL, logDescriptor } from "../kernel/descriptor.js";
-import { DEFAULT_PATH } from "../kernel/find.js";
-import { Kernel, type KernelOptions } from "../kernel/kernel.js";
+import { ServerSettings } from "../kernel/checkpoint/server-settings.js";
+import { Kernel } from "../kernel/kernel.js";
+import type { KernelOptions } from "../kernel/options.js";
 import type { PidNamespaces } from "../kernel/pids.js";
-import { ServerSettings } from "../kernel/server-settings.js";
-import type { ThrottleTerms } from "../kernel/throttle.js";
+import type { ThrottleTerms } from "../kernel/scheduling/throttle.js";
+import { DEV_NULL, logDescriptor } from "../kernel/streams/descriptor.js";
+import { DEFAULT_PATH } from "../kernel/supervision/real-image.js";
 import { resolveAccount } from "./account.js";
 import { ContainerClock } from "./clock.js";
 import { Continuation } from "./continuation/index.js";
@@ -73,13 +74,13 @@ function createChanges(
   { disks }: ContainerStorage,
   ownMounts: readonly TreeMount[],
 ): ClientChanges | undefined {
-  if (!kernel.root) return undefined;
-  const hasListened = (): boolean => kernel.hasListened;
+  if (!kernel.tasks.root) return undefined;
+  const hasListened = (): boolean => kernel.sockets.hasListened;
   if (changesFolder)
-    return new SavedChanges(new OwnFiles(kernel.root), new ChangeStore(changesFolder, disks), hasListened);
+    return new SavedChanges(new OwnFiles(kernel.tasks.root), new ChangeStore(changesFolder, disks), hasListened);
   if (!memory) return undefined;
   const files = new OwnFiles(
-    kernel.root,
+    kernel.tasks.root,
     ownMounts.map(({ path, volume }) => [path, volume.root] as const),
   );
   return new CarriedChanges(files, memory.inherited?.files, hasListened);
@@ -98,7 +99,7 @@ function setLocalOwner({ mounts }: ContainerConfig, { disks }: ContainerStorage,
 const isServerAtWork = ({ entrypoint, command }: Image, kernel: Kernel): boolean =>
   entrypoint !== undefined &&
   command !== undefined &&
-  (kernel.isInSession || (!kernel.hasListened && kernel.isRunning(command[0])));
+  (kernel.sockets.isInSession || (!kernel.sockets.hasListened && kernel.tasks.isRunning(command[0])));
 
 const createThrottleTerms = (
   config: ContainerConfig,
@@ -111,7 +112,9 @@ const createThrottleTerms = (
     return cpuQuota > 0 ? cpuQuota / CPU_PERIOD_MICROSECONDS : undefined;
   },
   isExpectedToEnd: () =>
-    !config.isBackgroundWork || kernel.hasExtraCommand || main.supervisor.options.knowledge.servers.isInFirstStart,
+    !config.isBackgroundWork ||
+    kernel.tasks.hasExtraCommand ||
+    main.supervisor.options.knowledge.servers.isInFirstStart,
   isProcessingData: () => isServerAtWork(image, kernel),
 });
 
@@ -148,14 +151,17 @@ export function startContainer(
 
   // Attach this quota to the shared quota only after the program has started, so that a failed start leaks no space.
   const quota = new FileQuota({});
-  const { root, writableRoot, start, ownMounts } = createRootFileSystem(config, imageOf, kernel, { ...storage, quota });
+  const { root, writableRoot, start, ownMounts, rootQuota } = createRootFileSystem(config, imageOf, kernel, {
+    ...storage,
+    quota,
+  });
   const { user, home } = resolveAccount(config, image.uid ?? 0, root);
   if (config.standIn?.mapping) setLocalOwner(config, storage, user);
   image.prepareFiles?.(writableRoot);
   const files = start.fork(user);
   files.lacksChownCapability = !includesCapability(kernel.capabilities, "CHOWN");
   if (!mayBindLowPorts(config, image, user.uid, kernel.capabilities))
-    kernel.lowestPort = Number(config.sysctls?.get(LOWEST_PORT_SYSCTL) ?? 0);
+    kernel.sockets.denyPortsBelow(Number(config.sysctls?.get(LOWEST_PORT_SYSCTL) ?? 0));
 
   const env = buildEnvironment(config, image, home);
   const { stdio, ...streams } = createStreams(config, kernel, kernelOptions.clock);
@@ -169,7 +175,8 @@ export function startContainer(
   const carried = changes instanceof CarriedChanges ? changes : undefined;
   if (config.memory?.inherited?.processes) carried?.restoreAll();
   const role = carried && ("command" as const);
-  const initialState = { env, files, descriptors: stdio.descriptors, skip, onAttempt: config.onAttempt, role };
+  const context = { owner: "kubelet", skip, onAttempt: config.onAttempt } as const;
+  const initialState = { ...context, env, files, descriptors: stdio.descriptors, role };
   const hostPaths = config.standIn && config.mounts.map((mount) => resolveHostPath(mount, storage.disks));
   const main = new MainProcess(kernel, hostPaths ? { ...config, hostPaths } : config, image, initialState, {
     isStrict,
@@ -188,6 +195,7 @@ export function startContainer(
     main,
     initialState,
     root,
+    rootQuota,
     settings,
     carried,
     continuation:

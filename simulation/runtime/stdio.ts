@@ -1,5 +1,6 @@
 /** Connects a process's standard streams to a client or terminal. */
 import type { ProcessStreams, WindowSize } from "../container/index.js";
+import type { Kernel } from "../kernel/kernel.js";
 import {
   type ByteSink,
   type ByteSource,
@@ -7,10 +8,9 @@ import {
   type Descriptor,
   readableDescriptor,
   writableDescriptor,
-} from "../kernel/descriptor.js";
-import type { Kernel } from "../kernel/kernel.js";
-import { toByteSink, toByteSource } from "../kernel/node-streams.js";
-import { createTerminal, type OpenTerminal } from "../kernel/terminal.js";
+} from "../kernel/streams/descriptor.js";
+import { toByteSink, toByteSource } from "../kernel/streams/node-streams.js";
+import { createTerminal, type OpenTerminal } from "../kernel/streams/terminal.js";
 
 interface Stdio {
   readonly descriptors: ReadonlyMap<number, Descriptor>;

@@ -1,10 +1,11 @@
 import type { OnSkipped } from "../container/index.js";
 import { SystemError } from "../errors.js";
 import { findExecutable } from "../kernel/find.js";
-import type { Kernel, RootProcessState } from "../kernel/kernel.js";
+import type { Kernel } from "../kernel/kernel.js";
+import type { RootProcessState } from "../kernel/options.js";
+import { unknownCommandStub } from "../kernel/stubs.js";
+import { Supervisor } from "../kernel/supervision/supervisor.js";
 import type { Task } from "../kernel/task.js";
-import { unknownCommandStub } from "../kernel/unsimulated.js";
-import { Supervisor } from "../supervision/supervisor.js";
 import type { MainProcess } from "./main-process.js";
 
 /**
@@ -23,8 +24,9 @@ export function startSupervised(
     onSkipped(name);
     return !main.isStrict;
   };
+  const ownState: RootProcessState = { ...initialState, owner: "kubelet", skip };
   const start = continueHook ?? ((state: RootProcessState) => kernel.start({ args }, state));
-  if (main.isStrict) return start({ ...initialState, skip });
+  if (main.isStrict) return start(ownState);
 
   const { knowledge } = main.supervisor.options;
   const supervisor: Supervisor = new Supervisor({
@@ -38,7 +40,7 @@ export function startSupervised(
       kernel.endSupervised(supervisor);
     },
   });
-  const supervisedState = { ...initialState, skip, supervisor };
+  const supervisedState = { ...ownState, supervisor };
 
   if (continueHook) return continueHook(supervisedState);
   const { files, env } = initialState;

@@ -1,7 +1,7 @@
 import type { ContainerConfig, RunningContainer } from "../container/index.js";
-import type { ClusterActivity } from "../kernel/cluster-activity.js";
-import { ContainerWork } from "../kernel/work.js";
-import { RESUME_BUDGET, type WorkBudget } from "../kernel/work-budget.js";
+import type { ClusterActivity } from "../kernel/scheduling/cluster-activity.js";
+import { ContainerWork } from "../kernel/scheduling/work.js";
+import { RESUME_BUDGET, type WorkBudget } from "../kernel/scheduling/work-budget.js";
 
 /** The first budgets of the containers that were busy in a fork's origin, by `runId`. */
 export type InheritedBudgets = ReadonlyMap<string, WorkBudget>;

@@ -4,7 +4,8 @@
  */
 
 import type { ProcessFiles } from "../files/files.js";
-import type { ReferenceResolver, ReferenceSaver } from "../kernel/history.js";
+import type { ReferenceResolver, ReferenceSaver } from "../kernel/checkpoint/process-checkpoint.js";
+import { describeLaunch } from "../kernel/checkpoint/saved-process.js";
 import type { Shell } from "./shell.js";
 import type { Dialect } from "./syntax/dialect.js";
 import type { SubshellBody } from "./syntax/tree.js";
@@ -75,7 +76,7 @@ export function restoreScript(
 function keepProgress(shell: Shell, body: SubshellBody | undefined): void {
   const { dialect, process } = shell;
   const beginning = describeBeginning(shell);
-  process.history?.keepProgress((references): SavedShell | undefined =>
+  process.checkpoint?.keepProgress((references): SavedShell | undefined =>
     // The journal does not follow these traps.
     shell.isInDebugOrReturnTrap ? undefined : { dialect, body, beginning, state: describeState(shell, references) },
   );
@@ -84,8 +85,8 @@ function keepProgress(shell: Shell, body: SubshellBody | undefined): void {
 /** Call it just before a shell runs its script, or a subshell its body. */
 export function beginScript(shell: Shell, body?: SubshellBody): void {
   const { process } = shell;
-  if (!process.history) return;
-  process.history.relaunch(process, true);
+  if (!process.checkpoint) return;
+  process.checkpoint.relaunch(describeLaunch(process.args, new Map(process.env), process.files), "script");
   shell.journal.start();
   keepProgress(shell, body);
 }

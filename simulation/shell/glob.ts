@@ -1,6 +1,5 @@
 import { countWork, isYieldDue } from "../../api/machinery/work.js";
-import { OutOfMemory } from "../errors.js";
-import { tryCall } from "../lib/command-line/complain.js";
+import { OutOfMemory, tryCall } from "../errors.js";
 import { hasGlobCharacters, matchesGlob, unescapeGlob } from "../lib/glob/pattern.js";
 import { compileShellPattern, isExtglobPattern, withShellWorkLimit, yieldIfDue } from "./extglob.js";
 import type { Shell } from "./shell.js";

@@ -6,10 +6,11 @@
  * A step that ends replaces its own entries with its result, and a loop drops those of each round. So the journal is no
  * longer than the script, however long that has run.
  */
-import type { Descriptor } from "../kernel/descriptor.js";
-import type { ReferenceResolver, ReferenceSaver } from "../kernel/history.js";
-import type { Child } from "../kernel/program.js";
-import type { SavedChild, SavedDescriptor } from "../kernel/saved-process.js";
+
+import type { ReferenceResolver, ReferenceSaver } from "../kernel/checkpoint/process-checkpoint.js";
+import type { SavedChild, SavedDescriptor } from "../kernel/checkpoint/saved-process.js";
+import type { Child } from "../kernel/child.js";
+import type { Descriptor } from "../kernel/streams/descriptor.js";
 import type { Steps } from "./steps.js";
 import type { CommandList, ShellCommand, ShellFunction } from "./syntax/tree.js";
 

@@ -4,8 +4,8 @@
  */
 
 import { SystemError } from "../errors.js";
-import { DEV_NULL } from "../kernel/descriptor.js";
 import type { Program } from "../kernel/program.js";
+import { DEV_NULL } from "../kernel/streams/descriptor.js";
 import { decode } from "../lib/text/encoding.js";
 import { logicalWorkingDir } from "./builtins/folders.js";
 import { setOptions } from "./builtins/settings.js";
@@ -27,7 +27,7 @@ export const createShellProgram =
 
 /** Runs in a fork or a restored snapshot, in place of a shell or a subshell that was running a script. */
 export const continueScript: Program = (process) => {
-  const resumed = process.history?.takeProgress<SavedShell>();
+  const resumed = process.checkpoint?.takeProgress<SavedShell>();
   if (!resumed) throw new Error("the script has no saved state");
   const { dialect, body } = resumed.progress;
   const shell = new Shell(process, dialect);

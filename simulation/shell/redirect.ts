@@ -1,8 +1,8 @@
 import { SystemError } from "../errors.js";
 import type { Opening } from "../files/files.js";
-import { type Descriptor, refCounted } from "../kernel/descriptor.js";
 import { open } from "../kernel/open.js";
-import { pipe } from "../kernel/pipe.js";
+import { type Descriptor, refCounted } from "../kernel/streams/descriptor.js";
+import { pipe } from "../kernel/streams/pipe.js";
 import { Allocation } from "../lib/process/memory.js";
 import { encode } from "../lib/text/encoding.js";
 import { ShellError } from "./errors.js";

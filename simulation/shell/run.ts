@@ -5,11 +5,12 @@
  */
 
 import { isYieldDue } from "../../api/machinery/work.js";
-import { type Cause, waitForChild } from "../kernel/causes.js";
-import { DEV_NULL } from "../kernel/descriptor.js";
-import { pipe } from "../kernel/pipe.js";
-import type { Child } from "../kernel/program.js";
+import type { Cause } from "../kernel/causes.js";
+import type { Child } from "../kernel/child.js";
+import { waitForChild } from "../kernel/child.js";
 import { describeSignal, SIGNALS } from "../kernel/signals.js";
+import { DEV_NULL } from "../kernel/streams/descriptor.js";
+import { pipe } from "../kernel/streams/pipe.js";
 import { isEndlessLoop } from "./endless-loops.js";
 import { ShellError, ShellExit } from "./errors.js";
 import { expandToNumber, expandToPattern, expandToString, expandWords } from "./expansion.js";

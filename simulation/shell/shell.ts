@@ -1,7 +1,8 @@
 /** The state of a running shell, and how it reports errors. A subshell gets a copy of that state. */
 import { SystemError } from "../errors.js";
-import type { Descriptor } from "../kernel/descriptor.js";
-import type { Child, Process, ProcessStart } from "../kernel/program.js";
+import type { Child } from "../kernel/child.js";
+import type { Process, ProcessStart } from "../kernel/program.js";
+import type { Descriptor } from "../kernel/streams/descriptor.js";
 import { readNextChunk } from "../lib/io/streams.js";
 import { ShellCauses } from "./causes.js";
 import type { CommandHistory } from "./command-history.js";

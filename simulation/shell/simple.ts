@@ -1,8 +1,8 @@
 /** Runs a simple command: assignments, functions, built-in commands and programs. */
 
 import { OutOfMemory, SystemError, WriteError } from "../errors.js";
-import { waitForChild } from "../kernel/causes.js";
-import type { Child } from "../kernel/program.js";
+import type { Child } from "../kernel/child.js";
+import { waitForChild } from "../kernel/child.js";
 import { STRING_OVERHEAD } from "../lib/process/memory.js";
 import { findBuiltin } from "./builtins/index.js";
 import { ExecRequest, FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
@@ -337,8 +337,8 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
   const outerCommand = shell.currentBuiltin;
   shell.currentBuiltin = args[0];
   shell.causes.beginBuiltin(args);
-  const history = shell.journal.isStarted ? shell.process.history : undefined;
-  if (history && shell.journal.isFirstTime()) history.commit();
+  const checkpoint = shell.journal.isStarted ? shell.process.checkpoint : undefined;
+  if (checkpoint && shell.journal.isFirstTime()) checkpoint.commit();
   try {
     const status = builtin(shell, args);
     return typeof status === "number" ? status : yield status;
@@ -358,7 +358,7 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
     yield* wait(shell.printError(isWriteError ? `write error: ${error.message}` : error.message));
     return 1;
   } finally {
-    if (history) history.transfer = undefined;
+    checkpoint?.endBuiltin();
     shell.currentBuiltin = outerCommand;
   }
 }

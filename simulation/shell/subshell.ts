@@ -1,9 +1,9 @@
 /** Starts subshells: for `( … )`, the parts of a pipeline, background jobs and substitutions. Each is a process of its own. */
 import { OutOfMemory } from "../errors.js";
-import { waitForChild } from "../kernel/causes.js";
-import type { Descriptor } from "../kernel/descriptor.js";
-import { pipe } from "../kernel/pipe.js";
-import type { Child } from "../kernel/program.js";
+import type { Child } from "../kernel/child.js";
+import { waitForChild } from "../kernel/child.js";
+import type { Descriptor } from "../kernel/streams/descriptor.js";
+import { pipe } from "../kernel/streams/pipe.js";
 import { fromBytes, toBytes } from "../lib/io/bytes.js";
 import { ChunkBuffer } from "../lib/io/chunk-buffer.js";
 import { decode } from "../lib/text/encoding.js";

@@ -2,7 +2,7 @@
  * Reports a script's branches, loops and failures to its supervisor (supervision/supervisor.ts). A "gap" is a point
  * where the simulation cannot tell what a real container would do. To "abandon" a command is to stop simulating it.
  */
-import type { Supervisor } from "../supervision/supervisor.js";
+import type { Supervisor } from "../kernel/supervision/supervisor.js";
 import { ShellSyntaxError } from "./errors.js";
 import { isFixedTest } from "./fixed-test.js";
 import type { Shell } from "./shell.js";

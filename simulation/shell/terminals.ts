@@ -1,6 +1,7 @@
 /** Commands for the terminal. */
-import type { Terminal } from "../kernel/descriptor.js";
+
 import type { Process, Program } from "../kernel/program.js";
+import type { Terminal } from "../kernel/streams/descriptor.js";
 import { printingProgram } from "../lib/command-line/complain.js";
 
 const terminalOf = (process: Process): Terminal | undefined => process.descriptors.get(0)?.terminal;

@@ -1,7 +1,8 @@
 /** The operators that `test`, `[` and `[[ … ]]` share. */
-import type { Stat } from "../files/files.js";
+
+import { tryCall } from "../errors.js";
+import type { Stat } from "../files/node.js";
 import type { Process } from "../kernel/program.js";
-import { tryCall } from "../lib/command-line/complain.js";
 
 const statOf = ({ files }: Process, path: string): Stat | undefined =>
   files.kind(path) === undefined ? undefined : files.stat(path);

@@ -193,7 +193,7 @@ describe("the import check", () => {
       "simulation/files/open-files.ts",
       "simulation/files/saved/store.ts",
       "simulation/files/volume-owners.ts",
-      "simulation/kernel/secure.ts",
+      "simulation/kernel/network/secure.ts",
     ]);
     // Node's HTTP servers can answer on a simulated connection, but its clients open sockets of the machine
     const httpClient = /import (?!type)[^;]*\b(request|get|connect|Agent|globalAgent|http2?)\b[^;]*"node:http2?"/;

@@ -25,7 +25,7 @@ const RULES = {
         "kubelet/runtime-manager/starting.ts",
       ],
       "waits for users' modules": ["kubelet/containers/drivers/simulated.ts", "simulation/modules/real-time.ts"],
-      "only yields the thread": ["simulation/kernel/turns.ts", "simulation/kernel/throttle.ts"],
+      "only yields the thread": ["simulation/kernel/scheduling/turns.ts", "simulation/kernel/scheduling/throttle.ts"],
       "only names them, as globals that are not simulated": ["simulation/servers/mongo/shell/scope.ts"],
       "raises an error at a limit of CPU time": [
         "simulation/servers/sql/connection.ts",

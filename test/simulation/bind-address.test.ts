@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Containers } from "../../simulation/container/index.js";
-import { VirtualNetwork } from "../../simulation/kernel/network.js";
+import { VirtualNetwork } from "../../simulation/kernel/network/virtual-network.js";
 import { cluster, execute } from "./containers.js";
 import { databases } from "./servers/sql/servers.js";
 

@@ -1,18 +1,20 @@
 /** Test containers with in-memory files and a manual clock. */
 import { manualClock } from "../../client/clock/clock.js";
 import { COMMANDS } from "../../simulation/commands/index.js";
-import type { ProcessUser } from "../../simulation/files/files.js";
 import { executable, type FolderEntry, folder, mergeFolders } from "../../simulation/files/layer.js";
 import { memoryVolume } from "../../simulation/files/memory.js";
+import type { ProcessUser } from "../../simulation/files/node.js";
 import { FileTree, type TreeMount } from "../../simulation/files/tree.js";
 import { FileTreeView } from "../../simulation/files/view.js";
-import { NO_ACTIVITY } from "../../simulation/kernel/cluster-activity.js";
-import { type Descriptor, readableDescriptor, writableDescriptor } from "../../simulation/kernel/descriptor.js";
+import type { Child } from "../../simulation/kernel/child.js";
 import { Kernel } from "../../simulation/kernel/kernel.js";
-import { VirtualNetwork, type VirtualNetworkOptions } from "../../simulation/kernel/network.js";
-import type { Child, Program } from "../../simulation/kernel/program.js";
-import { TimeSlicer } from "../../simulation/kernel/turns.js";
-import { ContainerWork } from "../../simulation/kernel/work.js";
+import type { VirtualNetworkOptions } from "../../simulation/kernel/network/routes.js";
+import { VirtualNetwork } from "../../simulation/kernel/network/virtual-network.js";
+import type { Program } from "../../simulation/kernel/program.js";
+import { NO_ACTIVITY } from "../../simulation/kernel/scheduling/cluster-activity.js";
+import { TimeSlicer } from "../../simulation/kernel/scheduling/turns.js";
+import { ContainerWork } from "../../simulation/kernel/scheduling/work.js";
+import { type Descriptor, readableDescriptor, writableDescriptor } from "../../simulation/kernel/streams/descriptor.js";
 
 export const ROOT: ProcessUser = { uid: 0, gid: 0, groups: [] };
 

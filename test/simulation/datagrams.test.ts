@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { type NetworkAddress, VirtualNetwork, type VirtualNetworkOptions } from "../../simulation/kernel/network.js";
+import type { NetworkAddress } from "../../simulation/kernel/attempts.js";
+import type { VirtualNetworkOptions } from "../../simulation/kernel/network/routes.js";
+import { VirtualNetwork } from "../../simulation/kernel/network/virtual-network.js";
 import { cluster, execute } from "./containers.js";
 
 const AGNHOST = "registry.k8s.io/e2e-test-images/agnhost:2.57";

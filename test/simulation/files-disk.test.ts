@@ -3,7 +3,7 @@ import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, sym
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { Disks } from "../../simulation/files/disks.js";
-import type { ProcessUser } from "../../simulation/files/files.js";
+import type { ProcessUser } from "../../simulation/files/node.js";
 import { machine, TIME, text } from "./files-mounted.js";
 
 const WEB: ProcessUser = { uid: 1000, gid: 1000, groups: [2000] };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { executable, folder } from "../../simulation/files/layer.js";
-import { DEV_NULL } from "../../simulation/kernel/descriptor.js";
-import { Pipe, pipe } from "../../simulation/kernel/pipe.js";
 import type { Program } from "../../simulation/kernel/program.js";
+import { DEV_NULL } from "../../simulation/kernel/streams/descriptor.js";
+import { Pipe, pipe } from "../../simulation/kernel/streams/pipe.js";
 import { boot, collector } from "./boot.js";
 
 const sleeper: Program = async (process) => {

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { DEV_NULL } from "../../simulation/kernel/descriptor.js";
 import type { Process } from "../../simulation/kernel/program.js";
+import { DEV_NULL } from "../../simulation/kernel/streams/descriptor.js";
 import { boot, collector } from "./boot.js";
 
 const unhandled: unknown[] = [];

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { NO_ACTIVITY } from "../../simulation/kernel/cluster-activity.js";
-import { TimeSlicer } from "../../simulation/kernel/turns.js";
-import { ContainerWork } from "../../simulation/kernel/work.js";
+import { NO_ACTIVITY } from "../../simulation/kernel/scheduling/cluster-activity.js";
+import { TimeSlicer } from "../../simulation/kernel/scheduling/turns.js";
+import { ContainerWork } from "../../simulation/kernel/scheduling/work.js";
 
 it("resumes a server that yields in its client's turn before the next immediate", async () => {
   let now = 0;

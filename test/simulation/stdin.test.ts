@@ -2,10 +2,10 @@
 import { PassThrough } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { type ByteSource, DEV_NULL, readableDescriptor } from "../../simulation/kernel/descriptor.js";
-import { CommandTransfer } from "../../simulation/kernel/history.js";
-import { Pipe } from "../../simulation/kernel/pipe.js";
-import { createTerminal } from "../../simulation/kernel/terminal.js";
+import { CommandTransfer } from "../../simulation/kernel/checkpoint/transfer.js";
+import { type ByteSource, DEV_NULL, readableDescriptor } from "../../simulation/kernel/streams/descriptor.js";
+import { Pipe } from "../../simulation/kernel/streams/pipe.js";
+import { createTerminal } from "../../simulation/kernel/streams/terminal.js";
 import { ChunkBuffer } from "../../simulation/lib/io/chunk-buffer.js";
 import { toProgramInput } from "../../simulation/lib/io/streams.js";
 import { parseKey } from "../../simulation/lib/terminal/keys.js";

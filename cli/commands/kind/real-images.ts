@@ -9,11 +9,8 @@ import { matchesImage } from "../../../runtimes/common/image-names.js";
 import { searchTool } from "../../../runtimes/common/tool-search.js";
 import { chooseNewest, type ImageBuild, storeNames } from "../../../runtimes/oci/names.js";
 import { announceSlowPodman } from "../../../runtimes/oci/slow-podman.js";
-import {
-  adviseRealImages,
-  explainDatabases,
-  type ImageInventory,
-} from "../../../simulation/images/real-image-advice.js";
+import type { ImageInventory } from "../../../simulation/container/config.js";
+import { adviseRealImages, explainDatabases } from "../../../simulation/images/real-image-advice.js";
 import { type ArchiveContents, copyForImage } from "./archive.js";
 import { withTemporaryArchive } from "./temporary-archive.js";
 

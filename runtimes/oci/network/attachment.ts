@@ -17,7 +17,7 @@ import type { Frontend } from "../../../kubelet/kube-proxy/index.js";
 import { waitAtMost } from "../../../kubelet/pod/real-time.js";
 import type { OnAttempt, Place } from "../../../simulation/container/index.js";
 import { isLoopback } from "../../../simulation/kernel/loopback.js";
-import type { NetworkStack } from "../../../simulation/kernel/program.js";
+import type { NetworkStack } from "../../../simulation/kernel/network/stack.js";
 import { pipeBothWays } from "../../common/pipe.js";
 import { connectToLoopback, ForwardedPorts, GATEWAY_ADDRESS } from "../../common/pod-link.js";
 import { recordConnection } from "../../common/record-connection.js";

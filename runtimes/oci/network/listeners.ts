@@ -1,7 +1,7 @@
 /** Reads where a real pod listens, for `mockube why`. Source: proc(5). */
 import { readFileSync } from "node:fs";
 import type { Place } from "../../../simulation/container/index.js";
-import { ANY_ADDRESS } from "../../../simulation/kernel/network.js";
+import { ANY_ADDRESS } from "../../../simulation/kernel/network/virtual-network.js";
 import { parseTcpSockets } from "../../common/tcp-sockets.js";
 
 /** 127.0.0.0/8, also mapped to IPv6, and ::1, in little-endian words. */

@@ -5,7 +5,7 @@ import { PODS, type Pod } from "../../../client/api.js";
 import type { ShutdownStack } from "../../../client/helpers/shutdown-stack.js";
 import type { Frontend } from "../../../kubelet/kube-proxy/index.js";
 import type { Place } from "../../../simulation/container/index.js";
-import type { RelayedUdp } from "../../../simulation/kernel/datagrams.js";
+import type { RelayedUdp } from "../../../simulation/kernel/network/datagrams.js";
 import LINK_POD from "../../common/link-pod.sh" with { type: "text" };
 import type { NamespaceFiles } from "../../common/namespace-files.js";
 import { BROKER_IDLE_MS, DNS_PORT, GATEWAY_ADDRESS } from "../../common/pod-link.js";

@@ -3,7 +3,8 @@
 import { isWithin } from "../../../api/machinery/paths.js";
 import { SystemError, WriteError } from "../../errors.js";
 import { mayChangeOwners } from "../../files/capabilities.js";
-import type { Handle, ProcessFiles, Stat } from "../../files/files.js";
+import type { Handle, ProcessFiles } from "../../files/files.js";
+import type { Stat } from "../../files/node.js";
 import type { Process } from "../../kernel/program.js";
 import { printError, reportWriteError, tryOrReport } from "../../lib/command-line/complain.js";
 import { type FolderVisit, visitFolder } from "./loops.js";

@@ -1,5 +1,5 @@
 import { SystemError, WriteError } from "../../errors.js";
-import type { Stat } from "../../files/files.js";
+import type { Stat } from "../../files/node.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { forEachOperand, reportWriteError } from "../../lib/command-line/complain.js";
 import { parseCount } from "../../lib/command-line/numbers.js";

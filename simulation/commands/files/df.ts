@@ -1,4 +1,4 @@
-import type { MountInfo } from "../../files/files.js";
+import type { MountInfo } from "../../files/node.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { tryOrReport } from "../../lib/command-line/complain.js";

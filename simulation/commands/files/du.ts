@@ -1,4 +1,4 @@
-import type { Stat } from "../../files/files.js";
+import type { Stat } from "../../files/node.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { tryOrReport } from "../../lib/command-line/complain.js";

@@ -1,7 +1,7 @@
 /** `ls`, with the output format of GNU coreutils or of busybox, depending on the image. */
 
 import { compareValues } from "../../../api/machinery/compare.js";
-import type { Stat } from "../../files/files.js";
+import type { Stat } from "../../files/node.js";
 import { isGnu, lookUpName, readGroups, readUsers } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { forEachOperand, printError } from "../../lib/command-line/complain.js";

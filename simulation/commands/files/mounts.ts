@@ -1,8 +1,8 @@
 /** Commands that show and change mounts. */
 
 import { SystemError } from "../../errors.js";
-import { checkCapability } from "../../files/capabilities.js";
 import { memoryVolume } from "../../files/memory.js";
+import { checkCapability } from "../../kernel/capabilities.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
 import { printError } from "../../lib/command-line/complain.js";

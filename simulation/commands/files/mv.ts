@@ -1,5 +1,6 @@
 import { SystemError } from "../../errors.js";
-import type { ProcessFiles, Stat } from "../../files/files.js";
+import type { ProcessFiles } from "../../files/files.js";
+import type { Stat } from "../../files/node.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { forEachOperand, printError } from "../../lib/command-line/complain.js";

@@ -1,10 +1,10 @@
 /** Small commands for paths. */
-import { SystemError } from "../../errors.js";
+import { SystemError, tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { isGnu } from "../../files/users.js";
 import { resolveExecutablePath } from "../../kernel/find.js";
 import type { Program } from "../../kernel/program.js";
-import { forEachOperand, printError, printingProgram, tryCall } from "../../lib/command-line/complain.js";
+import { forEachOperand, printError, printingProgram } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
 import { baseName, join, lstatIfExists, parentOf } from "./copying.js";
 

@@ -1,6 +1,6 @@
 /** The `stat` and `file` commands. */
 import { isWithin } from "../../../api/machinery/paths.js";
-import type { MountInfo, Stat } from "../../files/files.js";
+import type { MountInfo, Stat } from "../../files/node.js";
 import { lookUpName, readGroups, readUsers } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";

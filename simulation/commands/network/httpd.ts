@@ -1,10 +1,9 @@
 /** Busybox's web server. It serves the files in a folder, and runs the CGI scripts in that folder's `cgi-bin`. */
 
-import { SystemError } from "../../errors.js";
-import { pipe } from "../../kernel/pipe.js";
+import { SystemError, tryCall } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
+import { pipe } from "../../kernel/streams/pipe.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
-import { tryCall } from "../../lib/command-line/complain.js";
 import { CommandError, readOptions } from "../../lib/command-line/options.js";
 import { readAll, toProgramInput, toProgramOutput } from "../../lib/io/streams.js";
 import { fileBody } from "../../lib/net/http-body.js";

@@ -1,9 +1,9 @@
 /** Busybox's `nc` and `telnet`. */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
-import { readableDescriptor, writableDescriptor } from "../../kernel/descriptor.js";
-import { toByteSink, toByteSource } from "../../kernel/node-streams.js";
 import type { Process, Program } from "../../kernel/program.js";
+import { readableDescriptor, writableDescriptor } from "../../kernel/streams/descriptor.js";
+import { toByteSink, toByteSource } from "../../kernel/streams/node-streams.js";
 import { printError } from "../../lib/command-line/complain.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
@@ -107,7 +107,7 @@ export async function listen(
   command: readonly string[] = [],
   listeningMessage = (host = "[::]"): string => `listening on ${host}:${port} ...`,
 ): Promise<number> {
-  process.history?.onPeer();
+  process.checkpoint?.transfer?.onPeer();
   if (options.has("u")) {
     const stream = await acceptUdp(process, port);
     try {

@@ -1,5 +1,7 @@
 /** `netstat`: lists the pod's listening ports. Source: busybox networking/netstat.c. */
-import { ANY_ADDRESS, type NetworkAddress } from "../../kernel/network.js";
+
+import type { NetworkAddress } from "../../kernel/attempts.js";
+import { ANY_ADDRESS } from "../../kernel/network/virtual-network.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
 import { printingProgram } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";

@@ -55,7 +55,7 @@ class PingSession {
     const { process, options } = this;
     const count = Number(options.value("c") ?? Number.POSITIVE_INFINITY);
     await process.stdout.write(`PING ${host} (${address}): ${this.dataBytes} data bytes\n`);
-    process.history?.onConnect();
+    process.checkpoint?.onConnect();
     while (this.sent < count && this.mayContinue()) {
       if (this.sent > 0) await this.sleep(this.intervalMs);
       if (this.mayContinue()) await this.sendPacket(address);

@@ -1,7 +1,7 @@
 import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
+import { TlsError, type TlsTrust } from "../../kernel/network/secure.js";
 import type { Process, Program } from "../../kernel/program.js";
-import { TlsError, type TlsTrust } from "../../kernel/secure.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
 import { printError } from "../../lib/command-line/complain.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";

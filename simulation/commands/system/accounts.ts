@@ -1,8 +1,8 @@
 /** Commands that change /etc/passwd and /etc/group. */
 
+import { tryCall } from "../../errors.js";
 import { lookUpId, readGroups, readUsers } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
-import { tryCall } from "../../lib/command-line/complain.js";
 import { CommandError, readOptions, UsageError } from "../../lib/command-line/options.js";
 
 const PASSWD = "/etc/passwd";

@@ -1,9 +1,9 @@
 import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
-import { waitForChild } from "../../kernel/causes.js";
-import { holderOf, type OpenedFile, tryLock, unlock, watchLock } from "../../kernel/locks.js";
+import { waitForChild } from "../../kernel/child.js";
 import { open } from "../../kernel/open.js";
 import type { Process, Program } from "../../kernel/program.js";
+import { holderOf, type OpenedFile, tryLock, unlock, watchLock } from "../../kernel/streams/locks.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";
 import { CommandError, type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
@@ -86,12 +86,12 @@ export const flock: Program = async (process) => {
   const args = parseCommand(process, commandWords);
 
   // In a copy, the process already has the descriptor and its lock.
-  const hasLock = process.history?.takeProgress() !== undefined;
+  const hasLock = process.checkpoint?.takeProgress() !== undefined;
   if (!hasLock && !(await applyLock(process, options, target, args.length > 0))) return Number(options.value("E") ?? 1);
 
   if (args.length === 0) return 0;
-  process.history?.keepProgress(() => true);
-  process.history?.keepEndedChildren();
+  process.checkpoint?.keepProgress(() => true);
+  process.checkpoint?.children.keepEnded();
   try {
     return await waitForChild(process, process.run({ args }));
   } catch (error) {

@@ -1,6 +1,7 @@
 /** `kill`, `killall` and `pidof`. */
 
-import type { Process, ProcessInfo, Program } from "../../kernel/program.js";
+import type { ProcessInfo } from "../../files/process-info.js";
+import type { Process, Program } from "../../kernel/program.js";
 import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
 import { printError } from "../../lib/command-line/complain.js";
 import { UsageError } from "../../lib/command-line/options.js";

@@ -2,8 +2,8 @@
  * `nsenter`: runs a command in the node's mount namespace. It requires a privileged container that mounts the node's
  * disk.
  */
-import { checkCapability } from "../../files/capabilities.js";
-import { waitForChild } from "../../kernel/causes.js";
+import { checkCapability } from "../../kernel/capabilities.js";
+import { waitForChild } from "../../kernel/child.js";
 import type { Program } from "../../kernel/program.js";
 import { printError } from "../../lib/command-line/complain.js";
 import { startOrReport } from "./wrappers.js";

@@ -1,5 +1,6 @@
+import type { ProcessInfo } from "../../files/process-info.js";
 import { isGnu, lookUpName, readGroups, readUsers } from "../../files/users.js";
-import type { Process, ProcessInfo } from "../../kernel/program.js";
+import type { Process } from "../../kernel/program.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import { printingProgram } from "../../lib/command-line/complain.js";
 import { CommandError, readOptions } from "../../lib/command-line/options.js";

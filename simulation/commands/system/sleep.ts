@@ -1,11 +1,18 @@
-import { keepDeadline } from "../../kernel/history.js";
-import type { Program } from "../../kernel/program.js";
+import type { Process, Program } from "../../kernel/program.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";
 import { UsageError } from "../../lib/command-line/options.js";
 
 /** Ten years. A longer sleep takes several timers, because a timer needs a finite date. */
 const MAX_TIMER_MS = 3.15e11;
+
+/** Returns how much is left of a wait of the whole program, which may have begun in the origin of a copy. */
+export function keepDeadline(process: Process, totalMs: number): number {
+  const ms = process.checkpoint?.takeProgress<number>()?.progress ?? totalMs;
+  const endsAt = process.now() + ms;
+  process.checkpoint?.keepProgress(() => Math.max(0, endsAt - process.now()));
+  return ms;
+}
 
 export const sleep: Program = async (process) => {
   const words = process.args.slice(1).filter((word) => word !== "--");

@@ -1,7 +1,8 @@
-import type { ProcessUser } from "../../files/files.js";
+import type { ProcessUser } from "../../files/node.js";
 import { findMemberGroups, isGnu, readUsers } from "../../files/users.js";
-import { waitForChild } from "../../kernel/causes.js";
-import type { Child, Process, Program } from "../../kernel/program.js";
+import type { Child } from "../../kernel/child.js";
+import { waitForChild } from "../../kernel/child.js";
+import type { Process, Program } from "../../kernel/program.js";
 import { CommandError, readOptions } from "../../lib/command-line/options.js";
 
 interface Account extends ProcessUser {

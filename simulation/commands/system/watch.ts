@@ -1,9 +1,10 @@
 /** `watch`: runs a command repeatedly, and shows its latest output. */
 import type { WindowSize } from "../../container/index.js";
 import { isGnu } from "../../files/users.js";
-import { type ByteSource, DEV_NULL } from "../../kernel/descriptor.js";
-import { pipe } from "../../kernel/pipe.js";
-import type { Child, Process, Program } from "../../kernel/program.js";
+import type { Child } from "../../kernel/child.js";
+import type { Process, Program } from "../../kernel/program.js";
+import { type ByteSource, DEV_NULL } from "../../kernel/streams/descriptor.js";
+import { pipe } from "../../kernel/streams/pipe.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";
 import { readOptions, UsageError } from "../../lib/command-line/options.js";
 import { readChunks, toProgramInput } from "../../lib/io/streams.js";

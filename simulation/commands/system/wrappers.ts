@@ -4,14 +4,14 @@ import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { isGnu } from "../../files/users.js";
-import { waitForChild } from "../../kernel/causes.js";
-import { keepDeadline } from "../../kernel/history.js";
-import type { Child, Process, Program } from "../../kernel/program.js";
+import { type Child, waitForChild } from "../../kernel/child.js";
+import type { Process, Program } from "../../kernel/program.js";
 import { parseSignal } from "../../kernel/signals.js";
 import { printError, tryOrReport } from "../../lib/command-line/complain.js";
 import { parseDuration } from "../../lib/command-line/numbers.js";
 import { readOptions, UsageError } from "../../lib/command-line/options.js";
 import { execProgram } from "./env.js";
+import { keepDeadline } from "./sleep.js";
 
 const TIMED_OUT_EXIT_CODE = 124;
 const NOT_EXECUTABLE_EXIT_CODE = 126;

@@ -1,9 +1,9 @@
-import { isOutputError, SystemError } from "../../errors.js";
+import { isOutputError, SystemError, tryCall } from "../../errors.js";
 import type { Handle } from "../../files/files.js";
 import { runUnobserved } from "../../files/observer.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program, ProgramInput } from "../../kernel/program.js";
-import { printError, tryCall } from "../../lib/command-line/complain.js";
+import { printError } from "../../lib/command-line/complain.js";
 import { expandNumericOption, parseCount } from "../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
 import { countLines } from "../../lib/io/bytes.js";
@@ -178,9 +178,9 @@ class TailPrinter {
     }
     this.lastPrintedFile = files.at(resumed?.lastPrinted ?? -1);
     let nextPollAt = process.now() + (resumed?.nextPollMs ?? intervalMs);
-    if (!resumed) process.history?.commit();
+    if (!resumed) process.checkpoint?.commit();
     this.printed = new Map(files.map((file) => [file, file.position]));
-    process.history?.keepProgress(() => this.describeProgress(Math.max(0, nextPollAt - process.now())));
+    process.checkpoint?.keepProgress(() => this.describeProgress(Math.max(0, nextPollAt - process.now())));
     // None of the inputs can grow, so wait until the process is killed.
     if (!followsByName && files.every((file) => !file.handle)) return process.until(new Promise<number>(() => {}));
 
@@ -220,7 +220,7 @@ class TailPrinter {
       await process.stdout.write(bytes);
       this.lastPrintedFile = file;
       this.printed.set(file, file.position);
-      process.history?.commit();
+      process.checkpoint?.commit();
     }
     return hasGrown;
   }
@@ -245,7 +245,7 @@ export const tail: Program = async (process) => {
 
   const printer = new TailPrinter(process, options);
   const intervalMs = Number(options.value("s") ?? 1) * 1000;
-  const resumed = process.history?.takeProgress<TailProgress>();
+  const resumed = process.checkpoint?.takeProgress<TailProgress>();
   if (resumed) return printer.follow(intervalMs, resumed.progress);
   for (const path of paths) await printer.printRange(path, range);
   if (printer.files.length === 0) {

@@ -7,8 +7,8 @@ import { openOutputFile } from "../../lib/io/streams.js";
 export const tee: Program = async (process) => {
   const options = readOptions(process.args, "a,append i,ignore-interrupts");
   if (options.has("i")) process.on("INT", "ignore");
-  const { history } = process;
-  const resumed = history?.takeProgress<number>();
+  const { checkpoint } = process;
+  const resumed = checkpoint?.takeProgress<number>();
   const appends = options.has("a") || resumed !== undefined;
   // How many outputs have the current chunk.
   let written = resumed?.progress ?? 0;
@@ -18,7 +18,7 @@ export const tee: Program = async (process) => {
     outputs.push(openOutputFile(process, path === "-" ? "./-" : path, appends)),
   );
   const working = new Set<ProgramOutput>([process.stdout, ...outputs]);
-  history?.keepProgress(() => written);
+  checkpoint?.keepProgress(() => written);
   while (working.size > 0) {
     const bytes = await process.stdin.read();
     if (!bytes) break;
@@ -34,7 +34,7 @@ export const tee: Program = async (process) => {
       if (working.has(output)) written++;
     }
     written = 0;
-    history?.commit();
+    checkpoint?.commit();
   }
   for (const output of outputs) output.close();
   return code;

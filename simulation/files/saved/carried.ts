@@ -3,8 +3,8 @@
  * at that moment, because the container's command may have overwritten or consumed a file since.
  */
 import { posix } from "node:path";
-import { CARRIED_FILE_LIMITS } from "../../container/carryover.js";
 import type { FileNode, FileTreeNode, OpenNode } from "../node.js";
+import { CARRIED_FILE_LIMITS } from "../quota.js";
 import type { TreeMount } from "../tree.js";
 import { type ChangeRecorder, ClientChanges, readWhole } from "./client-changes.js";
 import type { OwnFiles } from "./restore.js";

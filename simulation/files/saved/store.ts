@@ -6,10 +6,10 @@ import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSyn
 import { join } from "node:path";
 import { ignoreSystemError, SystemError } from "../../errors.js";
 import type { Disks } from "../disks.js";
-import type { Stat } from "../files.js";
 import { removeHostFile } from "../host.js";
 import { callHost } from "../host-calls.js";
 import { journalFile } from "../journal-file.js";
+import type { Stat } from "../node.js";
 import type { LineJournal } from "../owners.js";
 
 export type SavedNode = Pick<Stat, "mode" | "uid" | "gid" | "modified"> &

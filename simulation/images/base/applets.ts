@@ -1,6 +1,6 @@
 /** Stubs for the busybox commands (applets) that mockube does not simulate. */
 import { executable, type FolderEntry, folder } from "../../files/layer.js";
-import { unsimulatedStub } from "../../kernel/unsimulated.js";
+import { unsimulatedStub } from "../../kernel/stubs.js";
 
 const COMMON = `\
 acpid add-shell adjtimex arping beep blkdiscard blkid blockdev brctl bunzip2 bzcat bzip2 cal chattr chpasswd chrt chvt conspy cpio crc32 cryptpw dc \

@@ -8,9 +8,9 @@ import { bindNslookup } from "../../commands/network/dig.js";
 import { openBsdNetcat } from "../../commands/network/netcat.js";
 import { SystemError } from "../../errors.js";
 import { executable, type FolderEntry, folder } from "../../files/layer.js";
-import { INCOMPLETE_MARKER, PACKAGE_FOLDER } from "../../kernel/find.js";
 import type { Process, Program } from "../../kernel/program.js";
-import { unsimulatedStub } from "../../kernel/unsimulated.js";
+import { unsimulatedStub } from "../../kernel/stubs.js";
+import { INCOMPLETE_MARKER, PACKAGE_FOLDER } from "../../kernel/supervision/real-image.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { formatCommandLine, skipCommand } from "./stand-ins.js";
 

@@ -7,10 +7,12 @@ import { SIGINT_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import { taggedName } from "../../../api/machinery/image-reference.js";
 import type { ContainerConfig } from "../../container/index.js";
 import { SystemError } from "../../errors.js";
-import { DEV_NULL } from "../../kernel/descriptor.js";
-import { markPlaceholder, reportPlaceholderResponse } from "../../kernel/network.js";
-import type { NetworkStack, Process, Program } from "../../kernel/program.js";
-import { notSimulatedMessage, skipSupervised, UNSIMULATED_CODE } from "../../kernel/unsimulated.js";
+import type { NetworkStack } from "../../kernel/network/stack.js";
+import { markPlaceholder, reportPlaceholderResponse } from "../../kernel/network/virtual-network.js";
+import type { Process, Program } from "../../kernel/program.js";
+import { DEV_NULL } from "../../kernel/streams/descriptor.js";
+import { skipSupervised, UNSIMULATED_CODE } from "../../kernel/stubs.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { adviseRealImages, formatAdvice, formatAdviceForPage, type RealImageAdvice } from "../real-image-advice.js";
 

@@ -2,7 +2,7 @@
 
 import { executable, file, folder, nested } from "../../files/layer.js";
 import type { Program } from "../../kernel/program.js";
-import { unsimulatedStub } from "../../kernel/unsimulated.js";
+import { unsimulatedStub } from "../../kernel/stubs.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
 import { unsimulatedProgram } from "../base/stand-ins.js";
 import type { Image, ImageCatalogue } from "../image.js";

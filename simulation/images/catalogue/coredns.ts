@@ -1,10 +1,11 @@
 /** Runs CoreDNS in a pod with a custom Corefile. The cluster provides the DNS server; this file binds its ports. */
 
-import type { PodNames, Process, Program } from "../../kernel/program.js";
+import type { PodNames } from "../../kernel/network/stack.js";
+import type { Process, Program } from "../../kernel/program.js";
+import { reportServer } from "../../kernel/server-report.js";
 import { serveHttp } from "../../lib/net/http-server.js";
 import { acceptConnections } from "../../lib/net/listener.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
-import { reportServer } from "../../supervision/servers.js";
 import { unsimulatedProgram } from "../base/stand-ins.js";
 
 const PORT = 53;

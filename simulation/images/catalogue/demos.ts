@@ -3,6 +3,7 @@
 import { fromHeaderBytes } from "../../../api/http/headers.js";
 import { executable, folder } from "../../files/layer.js";
 import type { Process, Program } from "../../kernel/program.js";
+import { reportServer } from "../../kernel/server-report.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { serveUntilStopped, type WebHandler, type WebRequest } from "../../lib/net/http-server.js";
 import { bindHostOf } from "../../lib/net/listener.js";
@@ -10,7 +11,6 @@ import { parseGoFlags } from "../../servers/go/flags.js";
 import { createTextResponse } from "../../servers/go/web.js";
 import { logTime } from "../../servers/nginx/messages.js";
 import { resolveVersion } from "../../servers/versions.js";
-import { reportServer } from "../../supervision/servers.js";
 import { alpineSystem } from "../base/alpine.js";
 import { debianSystem } from "../base/debian.js";
 import { BUILD_TOOLS } from "../base/packages.js";

@@ -4,12 +4,12 @@ import { canonicalHeaderName, fromHeaderBytes } from "../../../api/http/headers.
 import { parseDuration } from "../../../api/kinds/time.js";
 import { executable, folder } from "../../files/layer.js";
 import type { Process, Program } from "../../kernel/program.js";
+import { reportServer } from "../../kernel/server-report.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { serveHttp, type WebHandler, type WebRequest, type WebUpgradeHandler } from "../../lib/net/http-server.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
 import { createTextResponse, httpError } from "../../servers/go/web.js";
 import { echoWebSocket } from "../../servers/web/websocket-echo.js";
-import { reportServer } from "../../supervision/servers.js";
 import { unsimulatedProgram } from "../base/stand-ins.js";
 import type { Image, ImageCatalogue } from "../image.js";
 

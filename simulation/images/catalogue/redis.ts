@@ -7,10 +7,11 @@ import type { Duplex } from "node:stream";
 import type { Pausable } from "../../../api/machinery/work.js";
 import { SystemError } from "../../errors.js";
 import { folder, link, nested } from "../../files/layer.js";
-import { DEV_NULL } from "../../kernel/descriptor.js";
-import { markPlaceholder } from "../../kernel/network.js";
+import { markPlaceholder } from "../../kernel/network/virtual-network.js";
 import type { Process, Program } from "../../kernel/program.js";
-import { runPausable } from "../../kernel/turns.js";
+import { runPausable } from "../../kernel/scheduling/turns.js";
+import { isConfigurationKnown, reportServer } from "../../kernel/server-report.js";
+import { DEV_NULL } from "../../kernel/streams/descriptor.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { acceptConnections, listenWhile } from "../../lib/net/listener.js";
 import { assignDataOwner } from "../../servers/database/data-owner.js";
@@ -29,7 +30,6 @@ import { RedisServer } from "../../servers/redis/server.js";
 import { shutDown } from "../../servers/redis/shutdown.js";
 import { loadConfig, RedisStartError } from "../../servers/redis/startup.js";
 import { resolveVersion } from "../../servers/versions.js";
-import { isConfigurationKnown, reportServer } from "../../supervision/servers.js";
 import { alpineSystem } from "../base/alpine.js";
 import { debianSystem } from "../base/debian.js";
 import { createProgramLayer, mergeLayers } from "../base/system.js";
@@ -94,7 +94,7 @@ function keepUnsavedKeys(server: RedisServer): void {
 /** Runs the cluster bus and the replication link until a shutdown is requested. Returns the exit code. */
 async function runUntilShutdown(server: RedisServer, stopped: Promise<number>): Promise<number> {
   const { process, log, isVersionAtLeast } = server;
-  process.onCheckpoint(() => server.persistence.checkpoint());
+  process.addSaveHook(() => server.persistence.checkpoint());
   // A replica gets its data from its master again.
   reportDataFolder(process, process.files.folder, () => server.dataSize > 0 && !server.master);
   keepUnsavedKeys(server);

@@ -75,16 +75,6 @@ export const withErrorExitCode =
     }
   };
 
-/** Returns the result of `action`, or undefined if a system call fails. */
-export function tryCall<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch (error) {
-    if (error instanceof SystemError) return undefined;
-    throw error;
-  }
-}
-
 /** Returns the result of `action`. On failure, prints the error prefixed with `errorPrefix`, and returns undefined. */
 export async function tryOrReport<T>(
   process: Process,

@@ -8,7 +8,7 @@ import type { ProcessFiles } from "../../files/files.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { NetworkRefusal } from "../../kernel/attempts.js";
 import type { Process } from "../../kernel/program.js";
-import { STEP_COSTS } from "../../kernel/work-budget.js";
+import { STEP_COSTS } from "../../kernel/scheduling/work-budget.js";
 import { NameResolutionError, resolverOf } from "./failures.js";
 import {
   type DnsRecord,

@@ -3,10 +3,10 @@
 import { countWork, isYieldDue } from "../../../api/machinery/work.js";
 import { type Errno, isOutputError, SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
-import type { ByteSink, ByteSource, Descriptor } from "../../kernel/descriptor.js";
 import { open } from "../../kernel/open.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../kernel/program.js";
-import { STEP_COSTS } from "../../kernel/work-budget.js";
+import { STEP_COSTS } from "../../kernel/scheduling/work-budget.js";
+import type { ByteSink, ByteSource, Descriptor } from "../../kernel/streams/descriptor.js";
 import { printError } from "../command-line/complain.js";
 import { ChunkBuffer } from "./chunk-buffer.js";
 
@@ -55,7 +55,7 @@ async function waitForChunk<T = never>(
     const result = await process.until(pendingRead);
     if (result instanceof Uint8Array) {
       countWork(result.length);
-      process.history?.onRead(process, source, result);
+      process.checkpoint?.onRead(process.descriptors, source, result);
     }
     return result;
   } catch (error) {
@@ -81,7 +81,7 @@ export const toProgramInput = (process: Process, source: ByteSource): ProgramInp
   read: () => readNextChunk(process, source),
   unread(bytes) {
     source.unread(bytes);
-    process.history?.transfer?.onUnread(source, bytes.length);
+    process.checkpoint?.transfer?.onUnread(source, bytes.length);
   },
 });
 

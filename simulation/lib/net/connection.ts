@@ -2,8 +2,8 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import { ConnectError, type NetworkAttempt } from "../../kernel/attempts.js";
-import { toByteSink, toByteSource } from "../../kernel/node-streams.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../kernel/program.js";
+import { toByteSink, toByteSource } from "../../kernel/streams/node-streams.js";
 import { requireAddresses, resolvedNameOf } from "../dns/resolver.js";
 import { toProgramInput, toProgramOutput } from "../io/streams.js";
 

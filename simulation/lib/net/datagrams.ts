@@ -1,7 +1,8 @@
 /** A connected UDP socket as a stream. */
 import { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
-import type { Datagrams, Process } from "../../kernel/program.js";
+import type { Datagrams } from "../../kernel/network/stack.js";
+import type { Process } from "../../kernel/program.js";
 
 const ANY_FREE_PORT = 0;
 

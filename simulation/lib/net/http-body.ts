@@ -3,8 +3,8 @@ import type { Writable } from "node:stream";
 import { countWork } from "../../../api/machinery/work.js";
 import { SystemError } from "../../errors.js";
 import type { Handle } from "../../files/files.js";
-import { toByteSink } from "../../kernel/node-streams.js";
 import type { Process } from "../../kernel/program.js";
+import { toByteSink } from "../../kernel/streams/node-streams.js";
 import { toProgramOutput } from "../io/streams.js";
 
 /** A body of at most this size is sent at once. */

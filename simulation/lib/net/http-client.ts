@@ -5,9 +5,9 @@
 
 import { UNSIMULATED_HEADER } from "../../../api/http/headers.js";
 import { SystemError } from "../../errors.js";
-import { serverOf } from "../../kernel/network.js";
+import { connectTls, type TlsTrust } from "../../kernel/network/secure.js";
+import { serverOf } from "../../kernel/network/virtual-network.js";
 import type { Process, ProgramInput } from "../../kernel/program.js";
-import { connectTls, type TlsTrust } from "../../kernel/secure.js";
 import { NEWLINE, readChunks, readLine, takeBytes } from "../io/streams.js";
 import { dialHost, wrapConnection } from "./connection.js";
 

@@ -1,8 +1,8 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
-import { reportMissingCapability } from "../../files/capabilities.js";
+import { reportMissingCapability } from "../../kernel/capabilities.js";
 import { isLoopback } from "../../kernel/loopback.js";
-import { ANY_ADDRESS } from "../../kernel/network.js";
+import { ANY_ADDRESS } from "../../kernel/network/virtual-network.js";
 import type { Process } from "../../kernel/program.js";
 import { dialHost, HostUnreachableError, NameResolutionError } from "./connection.js";
 
@@ -40,7 +40,7 @@ export function acceptConnections(
     throw error;
   }
   process.causes.onListen();
-  process.history?.onServe();
+  process.checkpoint?.onServe();
   return () => {
     close();
     for (const connection of open) connection.destroy();

@@ -1,7 +1,7 @@
 /** Runs a program that has the whole terminal to itself, such as an editor. */
 import type { WindowSize } from "../../container/index.js";
-import type { Descriptor, Terminal } from "../../kernel/descriptor.js";
 import type { Process } from "../../kernel/program.js";
+import type { Descriptor, Terminal } from "../../kernel/streams/descriptor.js";
 import { encode } from "../text/encoding.js";
 import { BRACKETED_PASTE } from "./keys.js";
 import { KeyReader } from "./reader.js";

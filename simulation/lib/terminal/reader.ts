@@ -1,6 +1,7 @@
 /** Reads keys from a raw terminal. */
-import type { ByteSource } from "../../kernel/descriptor.js";
+
 import type { Process } from "../../kernel/program.js";
+import type { ByteSource } from "../../kernel/streams/descriptor.js";
 import { readNextChunk } from "../io/streams.js";
 import { parseKey } from "./keys.js";
 

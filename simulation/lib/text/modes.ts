@@ -1,5 +1,5 @@
 /** Formats and parses file modes. */
-import type { Stat } from "../../files/files.js";
+import type { Stat } from "../../files/node.js";
 
 const KIND_LETTERS = { file: "-", directory: "d", link: "l" } as const;
 /**

@@ -1,12 +1,11 @@
 /** Saves the open descriptors of a container's processes, and opens them again in a copy. */
-import { SystemError } from "../../errors.js";
+import { SystemError, tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
-import { DEV_NULL, type Descriptor } from "../../kernel/descriptor.js";
-import { heldLock, tryLock } from "../../kernel/locks.js";
+import type { SavedDescriptor } from "../../kernel/checkpoint/saved-process.js";
 import { type Opener, open } from "../../kernel/open.js";
-import { type Pipe, pipe } from "../../kernel/pipe.js";
-import type { SavedDescriptor } from "../../kernel/saved-process.js";
-import { tryCall } from "../../lib/command-line/complain.js";
+import { DEV_NULL, type Descriptor } from "../../kernel/streams/descriptor.js";
+import { heldLock, tryLock } from "../../kernel/streams/locks.js";
+import { pipe } from "../../kernel/streams/pipe.js";
 
 type Streams = ReadonlyMap<number, Descriptor>;
 
@@ -17,7 +16,7 @@ export class DescriptorSaver {
   /** Set if a descriptor is a socket, or a file that is no longer at its path. */
   hasFailed = false;
   private readonly saved = new Map<Descriptor, SavedDescriptor>();
-  private readonly pipes = new Map<Pipe, readonly Uint8Array[]>();
+  private readonly pipes = new Map<object, readonly Uint8Array[]>();
 
   constructor(
     private readonly root: ProcessFiles,

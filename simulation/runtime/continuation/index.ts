@@ -2,16 +2,17 @@
 import type { ContainerConfig, ContainerLoss, ContainerProcesses, RerunReason } from "../../container/index.js";
 import type { ProcessFiles } from "../../files/files.js";
 import type { CarriedChanges } from "../../files/saved/carried.js";
-import { isSameCommand } from "../../kernel/history.js";
-import type { Kernel, RootProcessState } from "../../kernel/kernel.js";
-import type { MainProcess } from "../main-process.js";
+import { isSameCommand } from "../../kernel/checkpoint/saved-process.js";
+import type { Kernel } from "../../kernel/kernel.js";
+import type { RootProcessState } from "../../kernel/options.js";
+import type { Supervisor } from "../../kernel/supervision/supervisor.js";
 import { isTracked, ProcessCapture, type TrackedTask } from "./capture.js";
 import { DescriptorSaver } from "./descriptors.js";
 
 interface ContinuationParts {
   readonly config: NonNullable<ContainerConfig["memory"]>;
   readonly kernel: Kernel;
-  readonly main: MainProcess;
+  readonly main: { readonly pid: number; readonly supervisor: Supervisor; save(): ContainerProcesses["command"] };
   readonly streams: RootProcessState["descriptors"];
   /** The container's file system, as seen by root. */
   readonly root: ProcessFiles;
@@ -43,11 +44,11 @@ export class Continuation {
 
   decide(): Decision {
     const { kernel, carried } = this.parts;
-    const { hasEffects, hasChangedFiles } = kernel.history;
+    const { hasEffects, hasChangedFiles } = kernel.effects.save();
     if (kernel.isMetered) return { losses: hasEffects || hasChangedFiles ? [{ kind: "module" }] : [] };
     // A first start that is cut short has its own notice, and each database has its own way to recover from it.
     if (this.servers.isInFirstStart) return { losses: [] };
-    const tasks = kernel.listTasks().filter(isTracked);
+    const tasks = kernel.tasks.list().filter(isTracked);
     if (!this.hasProgress(tasks)) return { losses: [] };
 
     const { omittedPath } = carried.capture(true);
@@ -65,32 +66,34 @@ export class Continuation {
   /** A server, or a program that only waits, gets to the same point by starting again. It can then stay deferred. */
   private hasProgress(tasks: readonly TrackedTask[]): boolean {
     const { config, kernel } = this.parts;
-    if (kernel.isContinued || config.hasRunHook() || this.servers.hasDataOutsideVolumes?.()) return true;
+    if (kernel.timers.isContinued || config.hasRunHook() || this.servers.hasDataOutsideVolumes?.()) return true;
     // The containers of a pod must agree on their PIDs.
-    if (kernel.pids.pauseProcess) return true;
+    if (kernel.tasks.pids.pauseProcess) return true;
     if (config.isIdle) return false;
-    if (kernel.history.hasRunScript) return true;
-    return tasks.some(({ history }) => history.describeProgress || (history.hasEffects && !history.isServer));
+    if (kernel.effects.save().hasRunScript) return true;
+    return tasks.some(
+      ({ checkpoint }) => checkpoint.keepsProgress || (checkpoint.hasEffects && checkpoint.kind !== "server"),
+    );
   }
 
   private runAgain(reason: RerunReason): Decision {
     const hasData = this.servers.hasDataOutsideVolumes?.() === true;
-    return { losses: hasData || this.parts.kernel.history.hasEffects ? [{ kind: "rerun", reason }] : [] };
+    return { losses: hasData || this.parts.kernel.effects.save().hasEffects ? [{ kind: "rerun", reason }] : [] };
   }
 
   private save(tasks: readonly TrackedTask[]): Decision | undefined {
     const { kernel, main, root, streams } = this.parts;
     const capture = new ProcessCapture(tasks, new DescriptorSaver(root, streams));
     const first = tasks.find(({ pid }) => pid === main.pid);
-    const hook = tasks.find(({ isCommand, history }) => isCommand && history.hookStreams);
+    const hook = tasks.find(({ isCommand, checkpoint }) => isCommand && checkpoint.origin.hookStreams);
     if (!first) return undefined;
     const processes: ContainerProcesses = {
       first: capture.save(first),
       orphans: capture.saveOrphans(),
       hook: hook ? { process: capture.save(hook), supervisor: hook.trace?.supervisor.save() } : this.hook,
       command: main.save(),
-      history: { ...kernel.history },
-      lastPid: kernel.pids.lastPid,
+      history: kernel.effects.save(),
+      lastPid: kernel.tasks.pids.lastPid,
     };
     return capture.isComplete ? { processes, losses: capture.losses } : undefined;
   }

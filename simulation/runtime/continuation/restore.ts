@@ -1,10 +1,12 @@
 /** Brings back the processes of a container's command or hook in a copy, with their PIDs. */
 import type { ProcessFiles } from "../../files/files.js";
 import { ProcessCauses } from "../../kernel/causes.js";
-import { CommandTransfer, type ReferenceResolver } from "../../kernel/history.js";
-import type { Kernel, RootProcessState } from "../../kernel/kernel.js";
-import type { Child, Program } from "../../kernel/program.js";
-import type { SavedChild, SavedProcess } from "../../kernel/saved-process.js";
+import { type ReferenceResolver } from "../../kernel/checkpoint/process-checkpoint.js";
+import type { SavedChild, SavedProcess } from "../../kernel/checkpoint/saved-process.js";
+import type { Child } from "../../kernel/child.js";
+import type { Kernel } from "../../kernel/kernel.js";
+import type { RootProcessState } from "../../kernel/options.js";
+import type { Program } from "../../kernel/program.js";
 import type { Task } from "../../kernel/task.js";
 import { continueScript } from "../../shell/main.js";
 import { DescriptorRestorer } from "./descriptors.js";
@@ -61,7 +63,7 @@ export class ProcessRestorer {
     program = startAgain,
     isOrphan = false,
   ): Task {
-    const { pid, group, command, launch, kind, progress, transfer, supervision } = saved;
+    const { pid, group, command, launch, kind, transfer, supervision } = saved;
     const descriptors = new Map([...saved.descriptors].map(([fd, stream]) => [fd, this.descriptors.restore(stream)]));
     for (const { fd, bytes } of transfer?.input.toReversed() ?? []) descriptors.get(fd)?.source?.unread(bytes);
     const start = {
@@ -73,26 +75,19 @@ export class ProcessRestorer {
       supervisor: supervision ? this.state.supervisor : null,
     };
     const identity = { pid: kind === "daemon" ? undefined : pid, group, command, isOrphan };
-    const task = this.kernel.resume(start, from, identity);
+    const task = this.kernel.spawn(start, from, identity);
     this.tasks.set(pid, task);
     for (const signal of task.ignoredSignals()) task.on(signal, "default");
     for (const signal of saved.ignoredSignals) task.on(signal, "ignore");
     if (task.trace) task.trace.isBackground = supervision === "background";
 
     const children = saved.children.map((child) => ({ command: child.command, child: this.restoreTree(child, task) }));
-    const { history } = task;
-    if (!history) return task;
-    history.transfer = kind === "script" && !transfer ? undefined : new CommandTransfer(transfer);
-    history.isScript = kind === "script";
-    if (kind === "daemon") history.daemonPid = pid;
-    if (progress !== undefined) history.resumed = { progress, references: this.references };
-    history.endedChildren = saved.endedChildren && [...saved.endedChildren];
     const ended = saved.endedChildren?.map((entry) => ({ ...entry, child: exitedChild(entry.child) })) ?? [];
-    if (kind !== "script") history.restoredChildren = [...ended, ...children];
+    task.checkpoint?.restore(saved, this.references, [...ended, ...children]);
     return task;
   }
 
   private createFiles({ launch: { user, folder, umask, newFileOwner } }: SavedProcess): ProcessFiles {
-    return Object.assign(this.state.files.fork(user), { folder, umask, newFileOwner });
+    return Object.assign(this.state.files.fork(user), { folder, umask, newFileOwner } satisfies Partial<ProcessFiles>);
   }
 }

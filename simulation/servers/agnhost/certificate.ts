@@ -3,7 +3,7 @@
  * checked into this repository.
  */
 import { type FileEntry, file } from "../../files/layer.js";
-import type { TlsIdentity } from "../../kernel/secure.js";
+import type { TlsIdentity } from "../../kernel/network/secure.js";
 import { selfSignedIdentity } from "./self-signed.js";
 
 let identity: TlsIdentity | undefined;

@@ -1,11 +1,11 @@
 /** Answers gRPC's health checks. Source: test/images/agnhost/grpc-health-checking. */
 import type { ServerHttp2Stream } from "node:http2";
 import { formatDuration } from "../../../api/kinds/time.js";
-import { markLayered } from "../../kernel/network.js";
+import { markLayered } from "../../kernel/network/virtual-network.js";
 import type { Process } from "../../kernel/program.js";
+import { reportServer } from "../../kernel/server-report.js";
 import type { WebHandler } from "../../lib/net/http-server.js";
 import { acceptConnections } from "../../lib/net/listener.js";
-import { reportServer } from "../../supervision/servers.js";
 import { parseGoFlags } from "../go/flags.js";
 import { writeKlog } from "../go/log.js";
 import { createTextResponse, notFound } from "../go/web.js";

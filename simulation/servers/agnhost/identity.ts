@@ -1,7 +1,7 @@
 /** The TLS certificates of agnhost's servers. Source: Go's crypto/tls LoadX509KeyPair. */
 import { ProcessEnded, SystemError } from "../../errors.js";
+import { createTlsAcceptor, type TlsIdentity } from "../../kernel/network/secure.js";
 import type { Process } from "../../kernel/program.js";
-import { createTlsAcceptor, type TlsIdentity } from "../../kernel/secure.js";
 import { writeKlog } from "../go/log.js";
 
 export const TLS_FLAGS = { "tls-cert-file": "", "tls-private-key-file": "" };

@@ -5,8 +5,8 @@ import { type Certificate, tryParseCertificate } from "../../../api/kinds/certif
 import { verifyChain } from "../../../api/kinds/certificates/chain.js";
 import { parsePem } from "../../../api/kinds/certificates/pem.js";
 import { ProcessEnded } from "../../errors.js";
+import { createTlsContext } from "../../kernel/network/secure.js";
 import type { Process } from "../../kernel/program.js";
-import { createTlsContext } from "../../kernel/secure.js";
 import type { WebHandler, WebResponse } from "../../lib/net/http-server.js";
 import { FlagError, parseGoFlags } from "../go/flags.js";
 import { writeKlog } from "../go/log.js";

@@ -13,7 +13,7 @@ import {
   unsigned,
 } from "../../../api/kinds/certificates/write.js";
 import { tryParseAddress } from "../../../api/machinery/addresses.js";
-import type { TlsIdentity } from "../../kernel/secure.js";
+import type { TlsIdentity } from "../../kernel/network/secure.js";
 
 const ECDSA_WITH_SHA256 = sequence([oid("1.2.840.10045.4.3.2")]);
 const ORGANIZATION = "2.5.4.10";

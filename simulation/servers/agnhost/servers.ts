@@ -1,7 +1,7 @@
 /** agnhost's small servers. Source: test/images/agnhost/<command>. */
 import { formatDuration } from "../../../api/kinds/time.js";
+import type { TlsIdentity } from "../../kernel/network/secure.js";
 import type { Process } from "../../kernel/program.js";
-import type { TlsIdentity } from "../../kernel/secure.js";
 import { fileBody } from "../../lib/net/http-body.js";
 import type { WebHandler, WebResponse } from "../../lib/net/http-server.js";
 import { trapStopSignals } from "../../lib/process/signals.js";

@@ -1,7 +1,7 @@
 /** The server loop shared by agnhost's commands. */
 import { SystemError } from "../../errors.js";
+import type { TlsIdentity } from "../../kernel/network/secure.js";
 import type { Process } from "../../kernel/program.js";
-import type { TlsIdentity } from "../../kernel/secure.js";
 import { serveHttp, type WebHandler } from "../../lib/net/http-server.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
 import { writeKlog } from "../go/log.js";

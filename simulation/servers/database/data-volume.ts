@@ -1,11 +1,11 @@
 /** Whether the data of a database outlives its container, and whether it has room. */
 import { posix } from "node:path";
 import { isWithin } from "../../../api/machinery/paths.js";
-import { type SystemError, WriteError } from "../../errors.js";
-import type { MountInfo, ProcessFiles } from "../../files/files.js";
+import { type SystemError, tryCall, WriteError } from "../../errors.js";
+import type { ProcessFiles } from "../../files/files.js";
+import type { MountInfo } from "../../files/node.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../kernel/program.js";
-import { tryCall } from "../../lib/command-line/complain.js";
 
 export function isOnVolume({ files }: Process, folder: string): boolean {
   const real = runUnobserved(files, () => tryCall(() => files.real(folder))) ?? folder;

@@ -1,6 +1,6 @@
-import { holderOf, tryLock } from "../../kernel/locks.js";
 import { open } from "../../kernel/open.js";
 import type { Process } from "../../kernel/program.js";
+import { holderOf, tryLock } from "../../kernel/streams/locks.js";
 
 /** The descriptor that holds the lock. */
 const LOCK_FD = 19;

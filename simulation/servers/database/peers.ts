@@ -1,8 +1,8 @@
 /** The protocol between replicas of a server: one JSON value per line. */
 
 import type { Duplex } from "node:stream";
+import { closeWhenSilent } from "../../kernel/network/stalls.js";
 import type { Process } from "../../kernel/program.js";
-import { closeWhenSilent } from "../../kernel/stalls.js";
 import { dialHost, HostUnreachableError, NameResolutionError } from "../../lib/net/connection.js";
 
 /** The longest line that is accepted. */

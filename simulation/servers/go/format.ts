@@ -1,7 +1,7 @@
 /** Values as Go's standard library prints them. */
 import { parseDuration } from "../../../api/kinds/time.js";
 import { withSortedKeys } from "../../../api/machinery/sorted-keys.js";
-import type { Stat } from "../../files/files.js";
+import type { Stat } from "../../files/node.js";
 import { formatMode } from "../../lib/text/modes.js";
 
 /** Formats permissions like Go's `fs.FileMode.Perm().String()`. */

@@ -1,8 +1,8 @@
 /** Applies `Require`, with the passwords of `AuthUserFile`. */
 import { toHeaderBytes } from "../../../api/http/headers.js";
+import { tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { isLoopback } from "../../kernel/loopback.js";
-import { tryCall } from "../../lib/command-line/complain.js";
 import type { WebRequest } from "../../lib/net/http-server.js";
 import { basicCredentials, findPasswordHash, isInRange, matchesHash } from "../web/access.js";
 import { refuseRequest } from "../web/refusal.js";

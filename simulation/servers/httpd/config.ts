@@ -1,7 +1,7 @@
 /** Reads the parts of `httpd.conf` that mockube supports: ports and TLS. */
 import { posix } from "node:path";
 import type { ProcessFiles } from "../../files/files.js";
-import { createTlsContext, TlsError, type TlsIdentity } from "../../kernel/secure.js";
+import { createTlsContext, TlsError, type TlsIdentity } from "../../kernel/network/secure.js";
 import { bindHostOf } from "../../lib/net/listener.js";
 import { CONFIG_FILE, SERVER_ROOT } from "./defaults.js";
 import { HttpdConfigError, type HttpdDirective, parseDirectives, syntaxError } from "./parse.js";

@@ -1,9 +1,11 @@
 /** Loads httpd's configuration, and reports what is not simulated. */
 import { posix } from "node:path";
-import type { ProcessFiles, ProcessUser } from "../../files/files.js";
+import type { ProcessFiles } from "../../files/files.js";
+import type { ProcessUser } from "../../files/node.js";
 import { findMemberGroups, lookUpId, readGroups, readUsers } from "../../files/users.js";
 import type { Process } from "../../kernel/program.js";
-import { isConfigurationKnown, reportServer, type ServerReport } from "../../supervision/servers.js";
+import { isConfigurationKnown, reportServer } from "../../kernel/server-report.js";
+import type { ServerReport } from "../../kernel/supervision/servers.js";
 import { takeLoaded } from "../kept-settings.js";
 import { patchOf } from "../versions.js";
 import { withRefusalNote } from "../web/refusal.js";

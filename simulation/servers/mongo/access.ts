@@ -1,6 +1,6 @@
 /** Decides whether a client may run a command. Sources: "Built-In Roles" and "Localhost Exception" in MongoDB's manual. */
 import { isLoopback } from "../../kernel/loopback.js";
-import type { SocketPeer } from "../../kernel/network.js";
+import type { SocketPeer } from "../../kernel/network/routes.js";
 import { isAtLeast } from "../sql/tokens.js";
 import type { MongoCall } from "./call.js";
 import { MongoError, refuse } from "./errors.js";

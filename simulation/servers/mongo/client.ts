@@ -3,8 +3,8 @@
  * not supported.
  */
 
-import { traceCredentials } from "../../kernel/logins.js";
-import { isRelayed, reachesPlaceholder, serverOf } from "../../kernel/network.js";
+import { traceCredentials } from "../../kernel/network/logins.js";
+import { isRelayed, reachesPlaceholder, serverOf } from "../../kernel/network/virtual-network.js";
 import type { Process } from "../../kernel/program.js";
 import { PLACEHOLDER_SERVER_MESSAGE, REAL_PROTOCOL_MESSAGE } from "../../kernel/unsimulated.js";
 import { readLine } from "../../lib/io/streams.js";

@@ -2,15 +2,16 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import { runUnobserved } from "../../files/observer.js";
-import { DEV_NULL } from "../../kernel/descriptor.js";
-import { resolveBindAddresses } from "../../kernel/network.js";
+import { resolveBindAddresses } from "../../kernel/network/virtual-network.js";
 import type { Process, Program } from "../../kernel/program.js";
+import { isConfigurationKnown, reportServer } from "../../kernel/server-report.js";
+import { DEV_NULL } from "../../kernel/streams/descriptor.js";
+import type { ServerReport } from "../../kernel/supervision/servers.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { CommandError } from "../../lib/command-line/options.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { listenWhile } from "../../lib/net/listener.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
-import { isConfigurationKnown, reportServer, type ServerReport } from "../../supervision/servers.js";
 import { assignDataOwner } from "../database/data-owner.js";
 import { lacksRoomFor, reportDataFolder } from "../database/data-volume.js";
 import { createEntrypoint } from "../database/entrypoint.js";
@@ -32,7 +33,7 @@ import {
   requiresAuthentication,
   UNPARSED_CONFIG,
 } from "./options.js";
-import { type MongoServer, type MongoSettings } from "./server.js";
+import type { MongoServer, MongoSettings } from "./server.js";
 import { checkStart, MongodStartError, readKeyFile, storageError } from "./startup.js";
 import { MongoStore } from "./store.js";
 

@@ -1,5 +1,5 @@
 /** The users of a server, which are stored and replicated like any other documents. */
-import { markRefusedLogin, variablesWith } from "../../kernel/logins.js";
+import { markRefusedLogin, variablesWith } from "../../kernel/network/logins.js";
 import type { MongoCall, MongoHandler } from "./call.js";
 import { readDataRecord } from "./compatibility.js";
 import { MongoError, refuse } from "./errors.js";

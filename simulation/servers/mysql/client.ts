@@ -2,7 +2,7 @@
 
 import { runUnobserved } from "../../files/observer.js";
 import { readUsers } from "../../files/users.js";
-import { isRelayed } from "../../kernel/network.js";
+import { isRelayed } from "../../kernel/network/virtual-network.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { CommandOptions } from "../../lib/command-line/options.js";

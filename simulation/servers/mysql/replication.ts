@@ -4,11 +4,12 @@
  */
 
 import type { ContainerName, Operation } from "../../kernel/attempts.js";
-import { traceCredentials } from "../../kernel/logins.js";
-import { serverOf } from "../../kernel/network.js";
-import type { Child, Process } from "../../kernel/program.js";
-import { closeWhenSilent } from "../../kernel/stalls.js";
-import { runInTurn } from "../../kernel/turns.js";
+import type { Child } from "../../kernel/child.js";
+import { traceCredentials } from "../../kernel/network/logins.js";
+import { closeWhenSilent } from "../../kernel/network/stalls.js";
+import { serverOf } from "../../kernel/network/virtual-network.js";
+import type { Process } from "../../kernel/program.js";
+import { runInTurn } from "../../kernel/scheduling/turns.js";
 import { isNotSimulatedError } from "../../kernel/unsimulated.js";
 import { reportReplication } from "../kept-settings.js";
 import { createUser, SUPERUSER } from "../sql/accounts.js";

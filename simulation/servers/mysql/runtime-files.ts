@@ -3,7 +3,7 @@
 import { posix } from "node:path";
 import type { Errno, SystemError } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
-import { isConfigurationKnown } from "../../supervision/servers.js";
+import { isConfigurationKnown } from "../../kernel/server-report.js";
 import type { RuntimeFile, RuntimeFilePlan } from "../database/runtime-files.js";
 import { predatesStartupRules, type SqlStartup } from "../sql/startup-rules.js";
 import { isAtLeast } from "../sql/tokens.js";

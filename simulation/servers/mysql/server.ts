@@ -1,9 +1,9 @@
 /** Simulates mysqld: initializes its data directory and accounts, sets its variables, and serves clients. */
 
 import type { Process, Program } from "../../kernel/program.js";
+import { reportServer } from "../../kernel/server-report.js";
 import { initializeFolder, listFiles, makeFolders, replaceFile, writeAndReturn } from "../../lib/io/write.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
-import { reportServer } from "../../supervision/servers.js";
 import { tryLockFile } from "../database/lock.js";
 import { refusesRealData } from "../database/real-data.js";
 import { refusesIncompleteData, requireFiles } from "../database/required-files.js";

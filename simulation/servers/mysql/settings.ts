@@ -2,9 +2,9 @@
 
 import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../kernel/program.js";
+import type { ServerReport } from "../../kernel/supervision/servers.js";
 import { type CommandOptions, parseOptionSpec, readOptions } from "../../lib/command-line/options.js";
 import { listFiles } from "../../lib/io/write.js";
-import type { ServerReport } from "../../supervision/servers.js";
 import { listIgnoredVariables, readText } from "../sql/entrypoint.js";
 import { isAtLeast, type SqlDialect, seriesOf } from "../sql/tokens.js";
 

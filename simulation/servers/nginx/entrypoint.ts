@@ -1,6 +1,6 @@
 import type { Process, Program } from "../../kernel/program.js";
+import { reportServer } from "../../kernel/server-report.js";
 import { listFiles } from "../../lib/io/write.js";
-import { reportServer } from "../../supervision/servers.js";
 import { minorOf } from "./builds.js";
 import { DEFAULT_SITE_CONF } from "./messages.js";
 

@@ -1,9 +1,10 @@
 import { posix } from "node:path";
-import type { ProcessUser } from "../../files/files.js";
+import type { ProcessUser } from "../../files/node.js";
+import type { TlsIdentity } from "../../kernel/network/secure.js";
 import type { Process } from "../../kernel/program.js";
-import type { TlsIdentity } from "../../kernel/secure.js";
+import { isConfigurationKnown, reportServer } from "../../kernel/server-report.js";
+import type { ServerReport } from "../../kernel/supervision/servers.js";
 import { readOptions } from "../../lib/command-line/options.js";
-import { isConfigurationKnown, reportServer, type ServerReport } from "../../supervision/servers.js";
 import { withRefusalNote } from "../web/refusal.js";
 import type { NginxBuild } from "./builds.js";
 import { ConfigChecker } from "./check.js";

@@ -1,11 +1,12 @@
 /** nginx's startup: creates its folders, binds its ports and writes its PID file. */
 
 import { SystemError, WriteError } from "../../errors.js";
-import type { ProcessFiles, ProcessUser } from "../../files/files.js";
+import type { ProcessFiles } from "../../files/files.js";
+import type { ProcessUser } from "../../files/node.js";
 import { findMemberGroups, lookUpId, readGroups, readUsers } from "../../files/users.js";
 import type { Process } from "../../kernel/program.js";
+import { isConfigurationKnown } from "../../kernel/server-report.js";
 import { appendToLogFile } from "../../lib/io/write.js";
-import { isConfigurationKnown } from "../../supervision/servers.js";
 import { flattenDirectives, NginxConfigError, type NginxDirective, resolvePath } from "./config.js";
 import { logFileOf } from "./logs.js";
 import { formatErrno, logTime } from "./messages.js";

@@ -2,7 +2,8 @@
 import { toHeaderBytes } from "../../../api/http/headers.js";
 import { percentEncode } from "../../../api/machinery/url.js";
 import { SystemError } from "../../errors.js";
-import type { ProcessFiles, Stat } from "../../files/files.js";
+import type { ProcessFiles } from "../../files/files.js";
+import type { Stat } from "../../files/node.js";
 import { fileBody } from "../../lib/net/http-body.js";
 import { refuseRequest } from "../web/refusal.js";
 import { escapeHtml } from "../web/text.js";

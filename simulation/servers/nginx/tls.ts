@@ -4,7 +4,7 @@
  */
 import { posix } from "node:path";
 import { SystemError } from "../../errors.js";
-import { createTlsContext, TlsError, type TlsIdentity } from "../../kernel/secure.js";
+import { createTlsContext, TlsError, type TlsIdentity } from "../../kernel/network/secure.js";
 import { NginxConfigError } from "./config.js";
 import { effectiveDirectives, isEnabled } from "./locations.js";
 import { allListens, type NginxSite, selectSite } from "./sites.js";

@@ -11,7 +11,7 @@ import {
 } from "../../../api/http/headers.js";
 import { escapeNonAscii } from "../../../api/http/outgoing.js";
 import { ProcessEnded, SystemError } from "../../errors.js";
-import type { NetworkAddress } from "../../kernel/network.js";
+import type { NetworkAddress } from "../../kernel/attempts.js";
 import type { Process } from "../../kernel/program.js";
 import { getAddressInfo, isAddress, resolveAddresses, resolverConfig } from "../../lib/dns/resolver.js";
 import { type DnsFailure, searchCandidates } from "../../lib/dns/search.js";

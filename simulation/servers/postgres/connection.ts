@@ -2,7 +2,7 @@
 
 import { readUsers } from "../../files/users.js";
 import { isLoopback } from "../../kernel/loopback.js";
-import { isRelayed } from "../../kernel/network.js";
+import { isRelayed } from "../../kernel/network/virtual-network.js";
 import type { Process } from "../../kernel/program.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { CommandOptions } from "../../lib/command-line/options.js";

@@ -2,10 +2,10 @@
 
 import { posix } from "node:path";
 import type { Process } from "../../kernel/program.js";
+import { isConfigurationKnown, reportServer } from "../../kernel/server-report.js";
 import { isNotSimulatedError, notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { initializeFolder, writeAndReturn } from "../../lib/io/write.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
-import { isConfigurationKnown, reportServer } from "../../supervision/servers.js";
 import { tryLockFile } from "../database/lock.js";
 import { refusesRealData } from "../database/real-data.js";
 import { refusesIncompleteData, requireFiles } from "../database/required-files.js";

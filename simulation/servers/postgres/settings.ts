@@ -2,8 +2,8 @@
 import { posix } from "node:path";
 import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../kernel/program.js";
+import type { ServerReport } from "../../kernel/supervision/servers.js";
 import { listFiles } from "../../lib/io/write.js";
-import type { ServerReport } from "../../supervision/servers.js";
 import { listIgnoredVariables, readText } from "../sql/entrypoint.js";
 import { findSyntaxError } from "./config-syntax.js";
 import { findOptionValue } from "./option.js";

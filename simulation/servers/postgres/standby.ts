@@ -5,7 +5,8 @@
 import { posix } from "node:path";
 import { ignoreSystemError } from "../../errors.js";
 import type { Process, Program } from "../../kernel/program.js";
-import { notSimulatedMessage, REAL_SERVER_ADVICE, unsimulatedStub } from "../../kernel/unsimulated.js";
+import { unsimulatedStub } from "../../kernel/stubs.js";
+import { notSimulatedMessage, REAL_SERVER_ADVICE } from "../../kernel/unsimulated.js";
 import { makeFolders } from "../../lib/io/write.js";
 import { fail, SqlError } from "../sql/errors.js";
 import type { SqlFlavor } from "../sql/server.js";

@@ -1,7 +1,6 @@
 /** Mistakes that stop the real image. Sources: docker-entrypoint.sh of docker-library/postgres, and the server's messages. */
-import { SystemError } from "../../errors.js";
+import { SystemError, tryCall } from "../../errors.js";
 import { readUsers } from "../../files/users.js";
-import { tryCall } from "../../lib/command-line/complain.js";
 import { NO_SPACE, needsOneSource, needsRoom, type SqlStartup, type StartupRule } from "../sql/startup-rules.js";
 import { readSeed } from "../sql/store.js";
 import { isAtLeast } from "../sql/tokens.js";

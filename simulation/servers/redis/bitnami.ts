@@ -2,10 +2,11 @@
  * Bitnami's Redis image, which is configured through environment variables. Bitnami's Helm chart runs `redis-server`
  * directly instead.
  */
+
+import { tryCall } from "../../errors.js";
 import { folder } from "../../files/layer.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { notSimulatedMessage, REAL_SERVER_ADVICE } from "../../kernel/unsimulated.js";
-import { tryCall } from "../../lib/command-line/complain.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 
 const DATA = "/bitnami/redis/data";

@@ -1,6 +1,7 @@
 /** redis-cli: runs one command, the lines of a pipe, or a session. */
-import type { Descriptor, Terminal } from "../../kernel/descriptor.js";
+
 import type { Process, Program } from "../../kernel/program.js";
+import type { Descriptor, Terminal } from "../../kernel/streams/descriptor.js";
 import { readTextLines } from "../../lib/io/bytes.js";
 import { openInput, readAll } from "../../lib/io/streams.js";
 import { writeAndReturn } from "../../lib/io/write.js";

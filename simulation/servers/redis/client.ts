@@ -1,6 +1,6 @@
 import { SystemError } from "../../errors.js";
-import { traceCredentials } from "../../kernel/logins.js";
-import { reachesPlaceholder, serverOf } from "../../kernel/network.js";
+import { traceCredentials } from "../../kernel/network/logins.js";
+import { reachesPlaceholder, serverOf } from "../../kernel/network/virtual-network.js";
 import type { Process } from "../../kernel/program.js";
 import { connectToSocketFile } from "../../kernel/unix-sockets.js";
 import { PLACEHOLDER_SERVER_MESSAGE } from "../../kernel/unsimulated.js";

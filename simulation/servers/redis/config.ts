@@ -5,8 +5,8 @@
 
 import { posix } from "node:path";
 import type { ProcessFiles } from "../../files/files.js";
+import type { ServerReport } from "../../kernel/supervision/servers.js";
 import { compileWildcard } from "../../lib/glob/wildcard.js";
-import type { ServerReport } from "../../supervision/servers.js";
 import { isDirective } from "./directives.js";
 import { splitCommandLine } from "./protocol.js";
 

@@ -1,9 +1,9 @@
 /** The connection of a replica to its master. Source: replication.c, syncWithMaster. */
 
 import { SystemError } from "../../errors.js";
-import { traceCredentials } from "../../kernel/logins.js";
-import { serverOf } from "../../kernel/network.js";
-import { closeWhenSilent } from "../../kernel/stalls.js";
+import { traceCredentials } from "../../kernel/network/logins.js";
+import { closeWhenSilent } from "../../kernel/network/stalls.js";
+import { serverOf } from "../../kernel/network/virtual-network.js";
 import { type ClientConnection, connect, HostUnreachableError, NameResolutionError } from "../../lib/net/connection.js";
 import type { MasterAddress } from "./instance.js";
 import type { RedisPersistence } from "./persistence.js";

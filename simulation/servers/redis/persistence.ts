@@ -4,10 +4,9 @@
  */
 
 import type { Pausable } from "../../../api/machinery/work.js";
-import { SystemError, WriteError } from "../../errors.js";
+import { SystemError, tryCall, WriteError } from "../../errors.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../kernel/program.js";
-import { tryCall } from "../../lib/command-line/complain.js";
 import { replaceFile } from "../../lib/io/write.js";
 import { describeSave, isOnVolume } from "../database/data-volume.js";
 import { AppendOnlyFile } from "./aof.js";

@@ -1,6 +1,6 @@
 /** The replicas of this server. Source: replication.c, masterTryPartialResynchronization and syncCommand. */
 
-import { closeWhenSilent } from "../../kernel/stalls.js";
+import { closeWhenSilent } from "../../kernel/network/stalls.js";
 import type { BlockedClients } from "./blocked-clients.js";
 import type { RedisInstance } from "./instance.js";
 import type { RedisPersistence } from "./persistence.js";

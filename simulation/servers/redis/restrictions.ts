@@ -2,8 +2,8 @@
 
 import type { Duplex } from "node:stream";
 import { isLoopback } from "../../kernel/loopback.js";
-import type { SocketPeer } from "../../kernel/network.js";
-import { isStalled } from "../../kernel/stalls.js";
+import type { SocketPeer } from "../../kernel/network/routes.js";
+import { isStalled } from "../../kernel/network/stalls.js";
 import type { CommandHost, RedisCommand } from "./command.js";
 import { type RedisConfig, RedisConfigError } from "./config.js";
 import { RedisError } from "./protocol.js";

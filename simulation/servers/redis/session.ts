@@ -2,8 +2,8 @@
 
 import type { Duplex } from "node:stream";
 import { isYieldDue } from "../../../api/machinery/work.js";
-import { markRefusedLogin, referencesIn, variablesWith } from "../../kernel/logins.js";
-import type { SocketPeer } from "../../kernel/network.js";
+import { markRefusedLogin, referencesIn, variablesWith } from "../../kernel/network/logins.js";
+import type { SocketPeer } from "../../kernel/network/routes.js";
 import { DecisionTimer } from "../database/decision-timer.js";
 import type { RedisInstance } from "./instance.js";
 import type { RedisResult } from "./protocol.js";

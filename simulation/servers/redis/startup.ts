@@ -2,8 +2,8 @@
 import { posix } from "node:path";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
+import { isConfigurationKnown } from "../../kernel/server-report.js";
 import { isForeignAddress } from "../../lib/net/listener.js";
-import { isConfigurationKnown } from "../../supervision/servers.js";
 import { type RedisConfig, RedisConfigError, readConfig } from "./config.js";
 import { RedisError } from "./protocol.js";
 import { planAliases } from "./restrictions.js";

@@ -1,11 +1,11 @@
 /** Code shared by the entry points of the database images. Sources: github.com/docker-library/mysql, /postgres. */
 import { INCOMPLETE_DATA_PREFIX } from "../../container/index.js";
-import { waitForChild } from "../../kernel/causes.js";
+import { waitForChild } from "../../kernel/child.js";
 import type { Process, ProcessStart } from "../../kernel/program.js";
-import { UNSIMULATED_CODE } from "../../kernel/unsimulated.js";
+import { UNSIMULATED_CODE } from "../../kernel/stubs.js";
+import { Supervisor } from "../../kernel/supervision/supervisor.js";
 import { CommandError } from "../../lib/command-line/options.js";
 import { listFiles } from "../../lib/io/write.js";
-import { Supervisor } from "../../supervision/supervisor.js";
 import { descriptorsWithoutLock } from "../database/lock.js";
 import { SqlInitialization } from "./initialization.js";
 import { readSeed, type SqlSeed, writeSeed } from "./store.js";

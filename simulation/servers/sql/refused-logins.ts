@@ -1,8 +1,9 @@
 /** Compares a refused login with the server's catalog and variables, for the diagnosis. */
+
+import { tryCall } from "../../errors.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { LoginRefusal } from "../../kernel/attempts.js";
-import { referencesIn, variablesWith } from "../../kernel/logins.js";
-import { tryCall } from "../../lib/command-line/complain.js";
+import { referencesIn, variablesWith } from "../../kernel/network/logins.js";
 import { hashPassword, type SqlUser } from "./accounts.js";
 import type { SqlLogin } from "./channel.js";
 import { INIT_SCRIPT, listInitScripts, readText } from "./entrypoint.js";

@@ -2,10 +2,12 @@
 
 import type { Duplex } from "node:stream";
 import { ProcessEnded, type WriteError } from "../../errors.js";
-import { markRefusedLogin } from "../../kernel/logins.js";
+import type { Child } from "../../kernel/child.js";
 import { isLoopback } from "../../kernel/loopback.js";
-import { ANY_ADDRESS, isBoundTo, resolveBindAddresses, type SocketPeer, unixSocketPort } from "../../kernel/network.js";
-import type { Child, Process } from "../../kernel/program.js";
+import { markRefusedLogin } from "../../kernel/network/logins.js";
+import type { SocketPeer } from "../../kernel/network/routes.js";
+import { ANY_ADDRESS, isBoundTo, resolveBindAddresses, unixSocketPort } from "../../kernel/network/virtual-network.js";
+import type { Process } from "../../kernel/program.js";
 import { isAddress } from "../../lib/dns/resolver.js";
 import { listenOrReport } from "../../lib/net/listener.js";
 import { describeSave, reportDataFolder } from "../database/data-volume.js";

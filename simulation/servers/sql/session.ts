@@ -5,7 +5,7 @@
 
 import { countWork, STEPS_PER_ITEM } from "../../../api/machinery/work.js";
 import type { Process } from "../../kernel/program.js";
-import { runInTurn } from "../../kernel/turns.js";
+import { runInTurn } from "../../kernel/scheduling/turns.js";
 import { Allocation } from "../../lib/process/memory.js";
 import { isGranted, type SqlUser, translateDatabase, translateGrant, translateUser } from "./accounts.js";
 import type { SqlBinlog } from "./binlog.js";

@@ -1,5 +1,4 @@
-import { SystemError } from "../../errors.js";
-import { tryCall } from "../../lib/command-line/complain.js";
+import { SystemError, tryCall } from "../../errors.js";
 import { ShellError } from "../errors.js";
 import type { Shell, ShellBuiltin } from "../shell.js";
 

@@ -1,8 +1,8 @@
 /** Builtins that resolve or define command names, such as `type`, `command`, `hash` and `alias`. */
 
-import { waitForChild } from "../../kernel/causes.js";
+import { tryCall } from "../../errors.js";
+import { waitForChild } from "../../kernel/child.js";
 import { resolveExecutablePath } from "../../kernel/find.js";
-import { tryCall } from "../../lib/command-line/complain.js";
 import { ExecRequest, ShellError } from "../errors.js";
 import { findProgram } from "../programs.js";
 import type { Shell, ShellBuiltin } from "../shell.js";

@@ -1,6 +1,6 @@
 import { isYieldDue, type Pausable } from "../../../api/machinery/work.js";
 import type { Process } from "../../kernel/program.js";
-import { runPausable } from "../../kernel/turns.js";
+import { runPausable } from "../../kernel/scheduling/turns.js";
 import { TextBuilder } from "../../lib/io/builder.js";
 import { parseTimeZone, strftime } from "../../lib/text/dates.js";
 import { encode } from "../../lib/text/encoding.js";

@@ -1,7 +1,7 @@
 import { countWork } from "../../../api/machinery/work.js";
 import { OutOfMemory } from "../../errors.js";
-import type { ByteSource } from "../../kernel/descriptor.js";
-import type { Child } from "../../kernel/program.js";
+import type { Child } from "../../kernel/child.js";
+import type { ByteSource } from "../../kernel/streams/descriptor.js";
 import { type CommandOptions, readOptions, UsageError } from "../../lib/command-line/options.js";
 import { TextBuilder } from "../../lib/io/builder.js";
 import { ChunkBuffer } from "../../lib/io/chunk-buffer.js";
@@ -94,7 +94,7 @@ export async function readUpTo(
 
       const { taken, hasDelimiter } = takeFromChunk(source, next, delimiterByte, maxBytes - line.length);
       countWork(taken.length);
-      process.history?.onRead(process, source, next.subarray(0, taken.length + Number(hasDelimiter)));
+      process.checkpoint?.onRead(process.descriptors, source, next.subarray(0, taken.length + Number(hasDelimiter)));
       if (hasDelimiter) return { text: decode(line.take(taken)), status: 0 };
       line.add(taken);
       if (line.length > MAX_LINE_LENGTH) throw new OutOfMemory();

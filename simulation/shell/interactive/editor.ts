@@ -1,6 +1,7 @@
 /** Reads lines from a terminal, with history and completion, as readline does. */
-import type { ByteSink, Descriptor, Terminal } from "../../kernel/descriptor.js";
+
 import type { Process } from "../../kernel/program.js";
+import type { ByteSink, Descriptor, Terminal } from "../../kernel/streams/descriptor.js";
 import { BRACKETED_PASTE } from "../../lib/terminal/keys.js";
 import { LineEditor } from "../../lib/terminal/line.js";
 import { KeyReader } from "../../lib/terminal/reader.js";

@@ -1,8 +1,8 @@
 /** Programs in the foreground of a terminal: ^C ends them, and ^Z stops them. */
-import type { Descriptor } from "../../kernel/descriptor.js";
-import type { Child } from "../../kernel/program.js";
-import type { ShellJob } from "../jobs.js";
-import { describeJobState } from "../jobs.js";
+
+import type { Child } from "../../kernel/child.js";
+import type { Descriptor } from "../../kernel/streams/descriptor.js";
+import { describeJobState, type ShellJob } from "../jobs.js";
 import type { Shell } from "../shell.js";
 import { TerminalGate } from "./gate.js";
 

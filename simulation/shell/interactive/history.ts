@@ -1,6 +1,6 @@
 /** An interactive shell's command history, in memory and in the history file. */
 
-import { tryCall } from "../../lib/command-line/complain.js";
+import { tryCall } from "../../errors.js";
 import { decode, encode } from "../../lib/text/encoding.js";
 import { CommandHistory, DEFAULT_HISTSIZE } from "../command-history.js";
 import type { Shell } from "../shell.js";

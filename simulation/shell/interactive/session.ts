@@ -1,6 +1,6 @@
 /** An interactive shell. */
 import { countWork } from "../../../api/machinery/work.js";
-import { tryCall } from "../../lib/command-line/complain.js";
+import { tryCall } from "../../errors.js";
 import { Allocation } from "../../lib/process/memory.js";
 import { decode, encode } from "../../lib/text/encoding.js";
 import { CommandHistory } from "../command-history.js";

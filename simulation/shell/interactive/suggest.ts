@@ -1,9 +1,9 @@
 /** Completion candidates: commands, files, variables, or a program's own suggestions. */
 
-import { DEV_NULL, type Descriptor } from "../../kernel/descriptor.js";
+import { tryCall } from "../../errors.js";
 import { findExecutableOrStub } from "../../kernel/find.js";
-import { pipe } from "../../kernel/pipe.js";
-import { tryCall } from "../../lib/command-line/complain.js";
+import { DEV_NULL, type Descriptor } from "../../kernel/streams/descriptor.js";
+import { pipe } from "../../kernel/streams/pipe.js";
 import { decode } from "../../lib/text/encoding.js";
 import { builtinNames } from "../builtins/index.js";
 import type { Shell } from "../shell.js";

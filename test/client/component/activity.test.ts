@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { createActivity } from "../../../client/component/activity.js";
 import type { ActivityTracker } from "../../../client/component/types.js";
-import { ContainerWork } from "../../../simulation/kernel/work.js";
+import { ContainerWork } from "../../../simulation/kernel/scheduling/work.js";
 
 async function work(activity: ActivityTracker, turns: number): Promise<void> {
   let isStopped = false;

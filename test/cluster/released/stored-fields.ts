@@ -11,8 +11,9 @@ import type * as shell from "../../../cluster/copies/snapshots/containers-shell.
 import type { RunningJobs } from "../../../simulation/commands/system/cron/index.js";
 import type { TailProgress } from "../../../simulation/commands/text/tail.js";
 import type { ContainerProcesses } from "../../../simulation/container/index.js";
-import type { SavedChild, SavedDescriptor, SavedProcess } from "../../../simulation/kernel/saved-process.js";
+import type { SavedChild, SavedDescriptor, SavedProcess } from "../../../simulation/kernel/checkpoint/saved-process.js";
 import type { Signal } from "../../../simulation/kernel/signals.js";
+import type { Gap, SavedSupervisor } from "../../../simulation/kernel/supervision/supervisor.js";
 import type { HttpdDirective } from "../../../simulation/servers/httpd/parse.js";
 import type { HttpdSetup } from "../../../simulation/servers/httpd/setup.js";
 import type { MongodOptions } from "../../../simulation/servers/mongo/options.js";
@@ -33,7 +34,6 @@ import type {
   WordPart,
 } from "../../../simulation/shell/syntax/tree.js";
 import type { TrapEvent } from "../../../simulation/shell/traps.js";
-import type { Gap, SavedSupervisor } from "../../../simulation/supervision/supervisor.js";
 
 /** Each node has a field that no other object has. Four kinds of node are told by their `kind` instead. */
 export const NODE_FIELDS = {

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type Cluster, manualClock, startCluster } from "../../../cluster/index.js";
-import type { ContainerWork } from "../../../simulation/kernel/work.js";
-import { ENDLESS_STEPS } from "../../../simulation/kernel/work-budget.js";
+import type { ContainerWork } from "../../../simulation/kernel/scheduling/work.js";
+import { ENDLESS_STEPS } from "../../../simulation/kernel/scheduling/work-budget.js";
 import { WorkRegistry } from "../../../simulation/runtime/work-registry.js";
 
 const NOTE = "stopped waiting for container main";

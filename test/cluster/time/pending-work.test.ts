@@ -2,7 +2,7 @@ import { readdir } from "node:fs/promises";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { describeStatus } from "../../../cli/commands/lifecycle/status.js";
 import { type Cluster, type ClusterOptions, manualClock, startCluster } from "../../../cluster/index.js";
-import { Throttle } from "../../../simulation/kernel/throttle.js";
+import { Throttle } from "../../../simulation/kernel/scheduling/throttle.js";
 import { HttpClient } from "../../support/http.js";
 import { onSlowMachine } from "../../support/slow-machine.js";
 

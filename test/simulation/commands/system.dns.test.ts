@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { bindNslookup } from "../../../simulation/commands/network/dig.js";
 import { nslookup128 } from "../../../simulation/commands/network/nslookup.js";
 import { file, folder } from "../../../simulation/files/layer.js";
-import { DEV_NULL } from "../../../simulation/kernel/descriptor.js";
+import { DEV_NULL } from "../../../simulation/kernel/streams/descriptor.js";
 import { decodeAnswer, encodeQuestion, ipv6Text, reverseName } from "../../../simulation/lib/dns/message.js";
 import { boot, collector } from "../boot.js";
 import { RESOLV, server } from "./names.js";

@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import { describe, expect, it } from "vitest";
 import { file, folder } from "../../../simulation/files/layer.js";
-import { DEV_NULL } from "../../../simulation/kernel/descriptor.js";
+import { DEV_NULL } from "../../../simulation/kernel/streams/descriptor.js";
 import { boot } from "../boot.js";
 import { RESOLV, server } from "./names.js";
 import { type Step, steps } from "./steps.js";

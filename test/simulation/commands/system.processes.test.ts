@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { COMMANDS } from "../../../simulation/commands/index.js";
 import { executable, folder } from "../../../simulation/files/layer.js";
 import { memoryVolume } from "../../../simulation/files/memory.js";
-import { DEV_NULL } from "../../../simulation/kernel/descriptor.js";
+import { DEV_NULL } from "../../../simulation/kernel/streams/descriptor.js";
 import { boot } from "../boot.js";
 import { type Step, steps } from "./steps.js";
 

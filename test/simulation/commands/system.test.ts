@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { file, folder, mergeFolders } from "../../../simulation/files/layer.js";
-import { DEV_NULL } from "../../../simulation/kernel/descriptor.js";
+import { DEV_NULL } from "../../../simulation/kernel/streams/descriptor.js";
 import { boot } from "../boot.js";
 import { type Step, steps } from "./steps.js";
 

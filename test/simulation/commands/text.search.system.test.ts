@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { DEV_NULL } from "../../../simulation/kernel/descriptor.js";
-import { pipe } from "../../../simulation/kernel/pipe.js";
+import { DEV_NULL } from "../../../simulation/kernel/streams/descriptor.js";
+import { pipe } from "../../../simulation/kernel/streams/pipe.js";
 import { Regex } from "../../../simulation/lib/regex/index.js";
 import { boot, given } from "../boot.js";
 import { answers } from "./text.cases.js";

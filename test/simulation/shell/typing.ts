@@ -1,7 +1,7 @@
 /** A user who types on a terminal. */
 import type { WindowSize } from "../../../simulation/container/index.js";
 import type { Kernel } from "../../../simulation/kernel/kernel.js";
-import { createTerminal } from "../../../simulation/kernel/terminal.js";
+import { createTerminal } from "../../../simulation/kernel/streams/terminal.js";
 import { type BootOptions, boot } from "../boot.js";
 import { Screen } from "../screen.js";
 

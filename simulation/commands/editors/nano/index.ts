@@ -1,5 +1,5 @@
+import { tryCall } from "../../../errors.js";
 import type { Process, Program } from "../../../kernel/program.js";
-import { tryCall } from "../../../lib/command-line/complain.js";
 import { CommandError, readOptions } from "../../../lib/command-line/options.js";
 import { findTerminal, runFullScreen } from "../../../lib/terminal/full-screen.js";
 import { decode } from "../../../lib/text/encoding.js";

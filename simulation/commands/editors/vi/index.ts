@@ -1,5 +1,5 @@
+import { tryCall } from "../../../errors.js";
 import type { Program } from "../../../kernel/program.js";
-import { tryCall } from "../../../lib/command-line/complain.js";
 import { CommandError, readOptions } from "../../../lib/command-line/options.js";
 import { openInput, readAll } from "../../../lib/io/streams.js";
 import { findTerminal, runFullScreen } from "../../../lib/terminal/full-screen.js";

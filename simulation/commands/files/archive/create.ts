@@ -1,4 +1,5 @@
-import type { Handle, Stat } from "../../../files/files.js";
+import type { Handle } from "../../../files/files.js";
+import type { Stat } from "../../../files/node.js";
 import { lookUpName, readGroups, readUsers } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
 import { tryOrReport } from "../../../lib/command-line/complain.js";

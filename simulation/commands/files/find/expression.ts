@@ -35,7 +35,7 @@ const MAX_PATHS = 5000;
 
 /** Runs a command and returns its exit code. If it cannot be started, prints the error and returns 127. */
 async function runCommand(process: Process, args: readonly string[]): Promise<number> {
-  process.history?.keepEndedChildren();
+  process.checkpoint?.children.keepEnded();
   const exitCode = await tryOrReport(process, args[0], () => process.until(process.run({ args }).exited));
   return exitCode ?? 127;
 }

@@ -1,5 +1,5 @@
 /** The formats of GNU's `-printf` and `-ls`. */
-import type { Stat } from "../../../files/files.js";
+import type { Stat } from "../../../files/node.js";
 import { lookUpName, readGroups, readUsers } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
 import { checkedWidth } from "../../../lib/command-line/numbers.js";

@@ -1,5 +1,5 @@
 /** The tests of `find`, which have no side effects. */
-import type { Stat } from "../../../files/files.js";
+import type { Stat } from "../../../files/node.js";
 import { isGnu, lookUpId, lookUpName, readGroups, readUsers } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
 import { UsageError } from "../../../lib/command-line/options.js";

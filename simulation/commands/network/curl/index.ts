@@ -1,7 +1,7 @@
 /** The `curl` command. */
 import { SystemError } from "../../../errors.js";
+import { TlsError } from "../../../kernel/network/secure.js";
 import type { Process, Program, ProgramOutput } from "../../../kernel/program.js";
-import { TlsError } from "../../../kernel/secure.js";
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import { parseDuration } from "../../../lib/command-line/numbers.js";
 import type { CommandOptions } from "../../../lib/command-line/options.js";

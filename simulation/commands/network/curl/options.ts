@@ -1,7 +1,7 @@
 /** Parses curl's options, and builds the HTTP request that they describe. */
 import { SystemError } from "../../../errors.js";
+import type { TlsTrust } from "../../../kernel/network/secure.js";
 import type { Process } from "../../../kernel/program.js";
-import type { TlsTrust } from "../../../kernel/secure.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../../kernel/unsimulated.js";
 import { type CommandOptions, readOptions } from "../../../lib/command-line/options.js";
 import { openInput, readAll } from "../../../lib/io/streams.js";

@@ -2,8 +2,9 @@
 
 import { SystemError } from "../../../errors.js";
 import { readUsers } from "../../../files/users.js";
-import type { Child, Process, Program, ProgramOutput } from "../../../kernel/program.js";
-import type { SavedChild } from "../../../kernel/saved-process.js";
+import type { SavedChild } from "../../../kernel/checkpoint/saved-process.js";
+import type { Child } from "../../../kernel/child.js";
+import type { Process, Program, ProgramOutput } from "../../../kernel/program.js";
 import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import { CommandError, type CommandOptions, readOptions } from "../../../lib/command-line/options.js";
 import { openInput, openOutputFile, readAll } from "../../../lib/io/streams.js";
@@ -93,7 +94,7 @@ class Crond {
   async run(resumed: RunningJobs<Child> | undefined): Promise<never> {
     const { process, running } = this;
     for (const [key, child] of resumed ?? []) this.watch(key, child);
-    process.history?.keepProgress(
+    process.checkpoint?.keepProgress(
       (references): RunningJobs<SavedChild> => [...running].map(([key, child]) => [key, references.child(child)]),
     );
     // Jobs without a schedule are `@reboot` jobs.
@@ -138,7 +139,7 @@ export const crond: Program = async (process) => {
   const log = async (text: string): Promise<void> => {
     if (level <= DEFAULT_LOG_LEVEL) await output?.write(`crond: ${text}\n`);
   };
-  const saved = process.history?.takeProgress<RunningJobs<SavedChild>>();
+  const saved = process.checkpoint?.takeProgress<RunningJobs<SavedChild>>();
   const resumed = saved?.progress.map(([key, child]) => [key, saved.references.child(child)] as const);
   const serve: Program = async (daemon) => {
     if (!resumed) await log(`crond (busybox 1.37.0) started, log level ${level}`);

@@ -1,7 +1,7 @@
 import { countWork, isYieldDue, type Pausable } from "../../../../api/machinery/work.js";
 import { SystemError, WriteError } from "../../../errors.js";
 import type { Process } from "../../../kernel/program.js";
-import { runPausable } from "../../../kernel/turns.js";
+import { runPausable } from "../../../kernel/scheduling/turns.js";
 import { CommandError } from "../../../lib/command-line/options.js";
 import { fromBinaryString, toBinaryString } from "../../../lib/io/bytes.js";
 import { ENTRY_OVERHEAD, VariableMemory } from "../../../lib/process/memory.js";

@@ -1,7 +1,8 @@
-import type { ByteSource, Descriptor } from "../../../kernel/descriptor.js";
-import { pipe } from "../../../kernel/pipe.js";
-import type { Child, Process } from "../../../kernel/program.js";
-import { tryCall } from "../../../lib/command-line/complain.js";
+import { tryCall } from "../../../errors.js";
+import type { Child } from "../../../kernel/child.js";
+import type { Process } from "../../../kernel/program.js";
+import type { ByteSource, Descriptor } from "../../../kernel/streams/descriptor.js";
+import { pipe } from "../../../kernel/streams/pipe.js";
 import { BufferedOutput, fromBinaryString } from "../../../lib/io/bytes.js";
 import { openInput, openOutputFile, toProgramInput } from "../../../lib/io/streams.js";
 import { RecordReader } from "./reader.js";

@@ -1,6 +1,6 @@
 import type { Pausable } from "../../../../api/machinery/work.js";
 import type { Process, Program } from "../../../kernel/program.js";
-import { runPausable } from "../../../kernel/turns.js";
+import { runPausable } from "../../../kernel/scheduling/turns.js";
 import { withErrorExitCode } from "../../../lib/command-line/complain.js";
 import { CommandError, readOptions } from "../../../lib/command-line/options.js";
 import { requireInput, toBytes } from "../../../lib/io/bytes.js";

@@ -1,7 +1,7 @@
 import { isYieldDue, type Pausable, WorkLimitError, withWorkLimit } from "../../../../api/machinery/work.js";
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../kernel/program.js";
-import { runPausable } from "../../../kernel/turns.js";
+import { runPausable } from "../../../kernel/scheduling/turns.js";
 import { UsageError } from "../../../lib/command-line/options.js";
 import { openInput } from "../../../lib/io/streams.js";
 import { Halt } from "./builtins.js";

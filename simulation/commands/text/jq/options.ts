@@ -1,6 +1,6 @@
 import { type Pausable, runWithoutPauses } from "../../../../api/machinery/work.js";
 import type { Process } from "../../../kernel/program.js";
-import { runPausable } from "../../../kernel/turns.js";
+import { runPausable } from "../../../kernel/scheduling/turns.js";
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import { parseOptionSpec, UsageError } from "../../../lib/command-line/options.js";
 import { openInput, readAll } from "../../../lib/io/streams.js";

@@ -2,7 +2,7 @@ import { SystemError, WriteError } from "../../../errors.js";
 import { mayChangeOwners } from "../../../files/capabilities.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process, Program, ProgramOutput } from "../../../kernel/program.js";
-import { runPausable } from "../../../kernel/turns.js";
+import { runPausable } from "../../../kernel/scheduling/turns.js";
 import { warnOfIgnored } from "../../../kernel/unsimulated.js";
 import { printError, withErrorExitCode } from "../../../lib/command-line/complain.js";
 import { CommandError, readOptions } from "../../../lib/command-line/options.js";

@@ -1,7 +1,7 @@
 import { isYieldDue, STEPS_PER_ITEM } from "../../../../api/machinery/work.js";
 import { isOutputError, OutOfMemory, SystemError } from "../../../errors.js";
 import type { Process } from "../../../kernel/program.js";
-import { runPausable } from "../../../kernel/turns.js";
+import { runPausable } from "../../../kernel/scheduling/turns.js";
 import { CommandError } from "../../../lib/command-line/options.js";
 import { convertInChunks } from "../../../lib/io/builder.js";
 import { eachLine, MAX_VALUE_LENGTH, toBinaryString } from "../../../lib/io/bytes.js";

@@ -1,7 +1,7 @@
 import { isYieldDue } from "../../../../api/machinery/work.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process, Program } from "../../../kernel/program.js";
-import { runPausable } from "../../../kernel/turns.js";
+import { runPausable } from "../../../kernel/scheduling/turns.js";
 import { warnOfIgnored } from "../../../kernel/unsimulated.js";
 import { printError, withErrorExitCode } from "../../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../../../lib/command-line/options.js";

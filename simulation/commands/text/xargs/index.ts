@@ -1,6 +1,6 @@
 import { SystemError } from "../../../errors.js";
-import { DEV_NULL } from "../../../kernel/descriptor.js";
 import type { Process, Program } from "../../../kernel/program.js";
+import { DEV_NULL } from "../../../kernel/streams/descriptor.js";
 import { printError } from "../../../lib/command-line/complain.js";
 import { parseCount } from "../../../lib/command-line/numbers.js";
 import { type CommandOptions, readOptions, UsageError } from "../../../lib/command-line/options.js";
@@ -152,7 +152,7 @@ export const xargs: Program = async (process) => {
   const words = delimiter === undefined ? splitWords(process, input) : splitAtDelimiter(process, input, delimiter);
 
   const placeholder = options.value("I");
-  process.history?.keepEndedChildren();
+  process.checkpoint?.children.keepEnded();
   const runner = new Xargs(process, options);
   try {
     if (placeholder === undefined) await runBatches(runner, words, command, options);

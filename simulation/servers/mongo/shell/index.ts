@@ -1,8 +1,8 @@
 /** mongosh, the MongoDB shell. It runs scripts, piped input or an interactive session. */
 
 import { SystemError } from "../../../errors.js";
-import type { Descriptor, Terminal } from "../../../kernel/descriptor.js";
 import type { Process, Program } from "../../../kernel/program.js";
+import type { Descriptor, Terminal } from "../../../kernel/streams/descriptor.js";
 import { notSimulatedMessage, unsimulatedOrUnknown, warnOfIgnored } from "../../../kernel/unsimulated.js";
 import { queryRecords } from "../../../lib/dns/resolver.js";
 import { readTextLines } from "../../../lib/io/bytes.js";

@@ -1,0 +1,168 @@
+/** A container's use of its pod's network: which ports it may open, and what must be closed when it exits. */
+import type { Duplex } from "node:stream";
+import { countWork } from "../../api/machinery/work.js";
+import { SystemError } from "../errors.js";
+import type { ContainerName } from "./attempts.js";
+import { callCatching, catchListenerErrors } from "./catch-errors.js";
+import type { ContainerEffects } from "./checkpoint/container-effects.js";
+import { ContainerConnections } from "./connections.js";
+import type { Freezer } from "./freezer.js";
+import { isLoopback } from "./loopback.js";
+import type { Datagrams, NetworkStack } from "./network/stack.js";
+import { markServer, setOwner } from "./network/virtual-network.js";
+import type { KernelOptions } from "./options.js";
+import type { ProcessTable } from "./process-table.js";
+import { BRIEF_STEPS, STEP_COSTS } from "./scheduling/work-budget.js";
+
+interface SocketOwner {
+  readonly name: ContainerName | undefined;
+  readonly tasks: ProcessTable;
+  readonly freezer: Freezer;
+  readonly effects: ContainerEffects;
+  readonly isMetered: boolean;
+  readonly isClusterStopping: boolean;
+  onCallbackError(error: unknown): void;
+}
+
+/** A server's port may belong to a client's process if one was running when the port was opened. */
+type PortUse = "server" | "serverBesideClient" | "ephemeral";
+
+export class ContainerSockets {
+  /** What the container's programs use. */
+  readonly network: NetworkStack;
+  readonly connections = new ContainerConnections();
+  private readonly podNetwork: NetworkStack;
+  /** By the function that closes the port. */
+  private readonly ports = new Map<() => void, PortUse>();
+  private readonly stepsAtConnect = new WeakMap<Duplex, number>();
+  private lowestPort = 0;
+  private listenCount = 0;
+  /** The outgoing connections that are open or pending, and were requested while the cluster was stopping. */
+  private countSinceStop = 0;
+
+  constructor(
+    private readonly options: Pick<KernelOptions, "network" | "work" | "turns">,
+    private readonly owner: SocketOwner,
+  ) {
+    this.podNetwork = catchListenerErrors(options.network, (error) => owner.onCallbackError(error));
+    this.network = {
+      ...this.podNetwork,
+      listen: (...args) => this.listen(...args),
+      bind: (...args) => this.bind(...args),
+      connect: (address, port) => this.connect(address, port),
+      ask: (...query) => {
+        options.work.wakeUpCount++;
+        return this.podNetwork.ask(...query);
+      },
+    };
+  }
+
+  get hasListened(): boolean {
+    return this.listenCount > 0;
+  }
+
+  get hasConnectionsSinceStop(): boolean {
+    return this.countSinceStop > 0;
+  }
+
+  /** Whether the container has a client, or has done long work on its own connection. A loop of requests has neither. */
+  get isInSession(): boolean {
+    return this.connections.list().some((connection) => {
+      const openedAt = this.stepsAtConnect.get(connection);
+      return openedAt === undefined || this.options.work.totalSteps - openedAt > BRIEF_STEPS;
+    });
+  }
+
+  /** Counts the servers' ports, apart from those that a client's process may hold. No copy of the container has those. */
+  countOwnPorts(): number {
+    const isOwn = (use: PortUse): boolean =>
+      use === "server" || (use === "serverBesideClient" && !this.owner.tasks.findClientProcess());
+    return [...this.ports.values()].filter(isOwn).length;
+  }
+
+  denyPortsBelow(lowestPort: number): void {
+    this.lowestPort = lowestPort;
+  }
+
+  closeAll(): void {
+    for (const close of this.ports.keys()) close();
+    this.ports.clear();
+    // Requests that a frozen server has not read must not reach its listeners now.
+    if (this.owner.freezer.isFrozen) for (const connection of this.connections.list()) connection.destroy();
+    this.connections.closeAll();
+  }
+
+  private listen(...[port, accept, hosts]: Parameters<NetworkStack["listen"]>): () => void {
+    const { work } = this.options;
+    const { name, freezer, tasks } = this.owner;
+    if (port !== "others") this.assertMayBind(port);
+    const onConnection = (connection: Duplex): void => {
+      this.connections.track(setOwner(markServer(connection, name), work));
+      freezer.stallIfFrozen(connection);
+      return accept(connection);
+    };
+    const close = this.trackPort(this.podNetwork.listen(port, onConnection, hosts), this.serverUse);
+    this.listenCount++;
+    work.stepsUntilListening ??= work.totalSteps;
+    if (port !== "others") tasks.main?.trace?.supervisor.serverStarted();
+    return close;
+  }
+
+  private bind(...[port, onMessage]: Parameters<NetworkStack["bind"]>): Datagrams {
+    const { work } = this.options;
+    const { owner } = this;
+    this.assertMayBind(port);
+    work.wakeUpCount++;
+    const socket = this.podNetwork.bind(port, (message, from) => {
+      work.wakeUpCount++;
+      if (!owner.freezer.isFrozen) return onMessage(message, from);
+      const deliver = () => (owner.tasks.size > 0 ? onMessage(message, from) : undefined);
+      owner.freezer.holdDatagram(() => callCatching(deliver, (error) => owner.onCallbackError(error)));
+    });
+    return { ...socket, close: this.trackPort(socket.close, port > 0 ? this.serverUse : "ephemeral") };
+  }
+
+  private async connect(address: string, port: number): Promise<Duplex> {
+    const { work, turns } = this.options;
+    const { owner } = this;
+    const wasRunning = owner.tasks.size > 0;
+    countWork(STEP_COSTS.connection);
+    // A module can connect without reporting it.
+    if (owner.isMetered) owner.effects.recordConnection();
+    turns.chargeClient(work);
+    if (!isLoopback(address) && address !== this.podNetwork.address) work.wakeUpCount++;
+    const connecting = this.podNetwork.connect(address, port);
+    if (owner.isClusterStopping) this.countUntilClosed(connecting);
+    const connection = this.connections.track(setOwner(await connecting, work));
+    this.stepsAtConnect.set(connection, work.totalSteps);
+    // The container exited while the connection was being opened.
+    if (wasRunning && owner.tasks.size === 0) connection.destroy();
+    return connection;
+  }
+
+  private assertMayBind(port: number): void {
+    if (port > 0 && port < this.lowestPort) throw new SystemError("EACCES");
+  }
+
+  private get serverUse(): PortUse {
+    return this.owner.tasks.findClientProcess() ? "serverBesideClient" : "server";
+  }
+
+  /** Returns the function with which the program closes the port. */
+  private trackPort(close: () => void, use: PortUse): () => void {
+    this.ports.set(close, use);
+    return () => {
+      this.ports.delete(close);
+      close();
+    };
+  }
+
+  private countUntilClosed(connecting: Promise<Duplex>): void {
+    const onClosed = (): void => void this.countSinceStop--;
+    this.countSinceStop++;
+    void connecting.then(
+      (connection) => (connection.destroyed ? onClosed() : connection.once("close", onClosed)),
+      onClosed,
+    );
+  }
+}
