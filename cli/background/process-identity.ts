@@ -2,12 +2,14 @@
  * Lets `down` recognize the process of `mockube up`. A process ID alone may have been reused, may come from
  * another host or container, or may have been copied with the folder.
  */
+
 import { execFileSync } from "node:child_process";
 import { readFileSync, readlinkSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import path from "node:path";
 import { readProcessFile, writeProcessFile } from "../../cluster/state/process-file.js";
 import { isProcessRunning } from "../../host/local-machine.js";
+import { unlessThrows } from "../../host/unless-throws.js";
 
 /** The index of `starttime` among the fields that follow the command's name. Source: proc_pid_stat(5). */
 const START_TIME_FIELD = 19;
@@ -35,13 +37,7 @@ function readOrigin(pid: number): string[] | undefined {
 }
 
 /** Tells a running process from any other process that has or had its ID. Undefined if that is not possible. */
-export function describeProcess(pid: number): string | undefined {
-  try {
-    return readOrigin(pid)?.join(" ");
-  } catch {
-    return undefined;
-  }
-}
+export const describeProcess = (pid: number): string | undefined => unlessThrows(() => readOrigin(pid)?.join(" "));
 
 /** Whether the process with this description still runs. A process of another host or container cannot be seen. */
 export function isStillRunning(pid: number | undefined, description: string | undefined): boolean {

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { print } from "../output/print.js";
-import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../selection/target.js";
+import { addTargetCommands, resolveKubeconfig, type TargetFlags } from "../selection/target.js";
 
 interface ClockStatus {
   /** The cluster's current time, in RFC 3339 format. */
@@ -30,9 +30,7 @@ export function clockCommand(): Command {
     .action((flags: TargetFlags & { within: string }, self: Command) =>
       callClockRoute(self, flags, "POST", `clock/settle?within=${encodeURIComponent(flags.within)}`),
     );
-  for (const subcommand of [now, advance, settle])
-    command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
-  return command.addHelpText("after", EXAMPLES);
+  return addTargetCommands(command, [now, advance, settle], EXAMPLES);
 }
 
 const EXAMPLES = `

@@ -9,7 +9,6 @@ import { childProcessEnv } from "../../cluster/identity/environment.js";
 import { createControllerFilter } from "../../cluster/options/controller-names.js";
 import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js";
 import { type DefaultedFlags, FLAG_DEFAULTS } from "../../cluster/options/flags/definitions.js";
-import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { overrideFlags } from "../../cluster/options/flags/values.js";
 import { defaultNodeCount, shortestStopFor } from "../../cluster/options/index.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
@@ -22,7 +21,7 @@ import { guardForkingEnvironment, refuseOwnKubeconfig } from "../../testing/guar
 import { addClusterFlags, anonymousAccessWarning, commandLineFlags } from "../flags/cluster-flags.js";
 import { warn, warnInLines } from "../output/print.js";
 import { forwardSignals } from "../process/forward-signals.js";
-import { needsUserNamespace, rerunInUserNamespace, takePassedConfig } from "../process/real-images.js";
+import { needsUserNamespace, readExecConfig, rerunInUserNamespace } from "../process/real-images.js";
 import { exportOnExit } from "./data/export-on-exit.js";
 import { watchForMissingDefaultClass } from "./up/default-class-notice.js";
 
@@ -77,11 +76,6 @@ Examples:
     .action(exec);
 }
 
-async function readExecConfig(file: string): Promise<FlagValues> {
-  const { readConfigFileFor } = await import("../../cluster/options/config-file/read.js");
-  return readConfigFileFor("exec", file, warn);
-}
-
 /** The startup files of an interactive shell often set KUBECONFIG, or put kubectl's folder before the shims. */
 async function guardInteractiveShell(argv: readonly string[], env: NodeJS.ProcessEnv) {
   const [shell, ...options] = argv;
@@ -98,7 +92,7 @@ async function exec(
   command: Command,
 ): Promise<void> {
   refuseOwnKubeconfig(argv);
-  const fromFile = config === undefined ? undefined : (takePassedConfig() ?? (await readExecConfig(config)));
+  const fromFile = config === undefined ? undefined : await readExecConfig(config);
   const specified = overrideFlags(fromFile ?? {}, commandLineFlags(command));
   const flags = { ...EXEC_DEFAULTS, nodes: defaultNodeCount(specified.environment), ...specified };
   if (needsUserNamespace(flags)) return rerunInUserNamespace(flags, fromFile);

@@ -3,7 +3,6 @@ import { parseDuration } from "../../api/kinds/time.js";
 import { openAuditLog } from "../../cluster/audit/flags.js";
 import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js";
 import { type DefaultedFlags, FLAG_DEFAULTS } from "../../cluster/options/flags/definitions.js";
-import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { duration } from "../../cluster/options/flags/value-types.js";
 import { overrideFlags } from "../../cluster/options/flags/values.js";
 import { defaultNodeCount, shortestStopFor } from "../../cluster/options/index.js";
@@ -14,7 +13,7 @@ import { quoteForHostShell, setVariableCommands } from "../../testing/process/sh
 import { addClusterFlags, anonymousAccessWarning, commandLineFlags } from "../flags/cluster-flags.js";
 import { argumentParser, integerParser } from "../flags/common.js";
 import { print, printJson, printProgress, printStderr, warn } from "../output/print.js";
-import { needsUserNamespace, rerunInUserNamespace, takePassedConfig } from "../process/real-images.js";
+import { needsUserNamespace, readExecConfig, rerunInUserNamespace } from "../process/real-images.js";
 import { untilSignal } from "../process/signals.js";
 
 const DEFAULTS: DefaultedFlags = { ...FLAG_DEFAULTS, pace: "instant", port: 0, dnsPort: 0 };
@@ -103,14 +102,9 @@ function toJson(report: ExploreReport, operator: readonly string[]): string {
   );
 }
 
-async function readConfig(file: string): Promise<FlagValues> {
-  const { readConfigFileFor } = await import("../../cluster/options/config-file/read.js");
-  return takePassedConfig() ?? readConfigFileFor("exec", file, warn);
-}
-
 async function explore(steps: string, operator: string[], own: ExploreFlags, command: Command): Promise<void> {
   const { step, fault, keep, ignore, parallel, quietPeriod: quietMs, timeout: timeoutMs, json, config } = own;
-  const fromFile = config === undefined ? undefined : await readConfig(config);
+  const fromFile = config === undefined ? undefined : await readExecConfig(config);
   const specified = overrideFlags(fromFile ?? {}, commandLineFlags(command));
   const flags = { ...DEFAULTS, nodes: defaultNodeCount(specified.environment), ...specified };
   if (flags.exportOnExit)

@@ -1,14 +1,9 @@
 import { Command } from "commander";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
+import type { ListedFault } from "../../diagnosis/records/faults.js";
 import { FAULT_TYPES, OTHER_FAULT_TYPES, REQUEST_FAULT_TYPES } from "../../server/faults/options.js";
 import { print, printJson, printStderr } from "../output/print.js";
-import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "../selection/target.js";
-
-interface FaultRow {
-  readonly id: string;
-  readonly hits: number;
-  readonly options: Readonly<Record<string, unknown>>;
-}
+import { addTargetCommands, type ListFlags, resolveKubeconfig, type TargetFlags } from "../selection/target.js";
 
 const usageOf = (types: typeof REQUEST_FAULT_TYPES): string =>
   types.map((name) => `    ${FAULT_TYPES[name].usage}`).join("\n");
@@ -60,9 +55,7 @@ export function faultCommand(): Command {
     .description("remove faults")
     .argument("<id...>", "fault IDs from `mockube fault list`")
     .action(removeFaults);
-  for (const subcommand of [add, list, wait, remove])
-    command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
-  return command.addHelpText("after", EXAMPLES);
+  return addTargetCommands(command, [add, list, wait, remove], EXAMPLES);
 }
 
 async function addFault(options: string[], flags: TargetFlags, self: Command): Promise<void> {
@@ -81,7 +74,7 @@ const formatHits = (id: string, hits: number): string => `${id}  ${hits} hit${hi
 
 async function listFaults(flags: ListFlags, self: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(self, flags));
-  const { faults } = (await requireSuccess(api.request("GET", "/mockube/faults"))) as { faults: readonly FaultRow[] };
+  const { faults } = (await requireSuccess(api.request("GET", "/mockube/faults"))) as { faults: ListedFault[] };
   if (flags.json) return printJson(JSON.stringify(faults));
   if (faults.length === 0) printStderr("there are no faults");
   for (const { id, hits, options } of faults) {

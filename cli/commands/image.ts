@@ -11,7 +11,7 @@ import type { ImageInventory } from "../../simulation/container/config.js";
 import type { MappingSummary } from "../../simulation/container/index.js";
 import { findImageName } from "../../simulation/modules/names.js";
 import { print, printJson, printStderr, warn } from "../output/print.js";
-import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "../selection/target.js";
+import { addTargetCommands, type ListFlags, resolveKubeconfig, type TargetFlags } from "../selection/target.js";
 
 const NODES = "/api/v1/nodes";
 
@@ -42,8 +42,7 @@ export function imageCommand(): Command {
     .description("list the images on the nodes, whether loaded or pulled by pods, and what runs in their place")
     .option("--json", "print the list as JSON")
     .action(listImages);
-  for (const subcommand of [load, list]) command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
-  return command.addHelpText("after", EXAMPLES);
+  return addTargetCommands(command, [load, list], EXAMPLES);
 }
 
 const fetchItems = async <T>(api: ClusterApi, path: string): Promise<readonly T[]> =>

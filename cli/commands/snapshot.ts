@@ -1,14 +1,8 @@
 import { Command } from "commander";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
+import type { SnapshotSummary } from "../../cluster/copies/snapshots/types.js";
 import { print, printJson, printStderr, warn } from "../output/print.js";
-import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "../selection/target.js";
-
-interface SnapshotRow {
-  readonly name: string;
-  /** The creation time, in RFC 3339 format. */
-  readonly created: string;
-  readonly problem?: string;
-}
+import { addTargetCommands, type ListFlags, resolveKubeconfig, type TargetFlags } from "../selection/target.js";
 
 interface ChangeFlags extends TargetFlags {
   readonly withoutContainers?: boolean;
@@ -48,8 +42,7 @@ export function snapshotCommand(): Command {
         for (const name of names) await changeSnapshot(self, flags, REMOVE, name);
       }),
   ];
-  for (const subcommand of commands) command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
-  return command.addHelpText("after", EXAMPLES);
+  return addTargetCommands(command, commands, EXAMPLES);
 }
 
 /** An action on a snapshot, and the message when it is done. */
@@ -78,7 +71,7 @@ async function changeSnapshot(
 async function listSnapshots(flags: ListFlags, self: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(self, flags));
   const { snapshots } = (await requireSuccess(api.request("GET", "/mockube/snapshots"))) as {
-    snapshots: readonly SnapshotRow[];
+    snapshots: readonly SnapshotSummary[];
   };
   if (flags.json) return printJson(JSON.stringify(snapshots));
   if (snapshots.length === 0) printStderr("there are no snapshots");

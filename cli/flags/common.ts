@@ -4,8 +4,6 @@ import { parseHostName, parseInteger } from "../../cluster/options/flags/value-t
 import { clusterNameOf, mockubeHome } from "../../host/named-clusters.js";
 import { quoteForHostShell } from "../../testing/process/shell-quote.js";
 
-export { parseNameList } from "../../cluster/options/flags/value-types.js";
-
 /** The default state folder of a cluster. The Docker image sets MOCKUBE_STATE. */
 export const DEFAULT_STATE_FOLDER = process.env.MOCKUBE_STATE || mockubeHome();
 

@@ -26,6 +26,11 @@ export function takePassedConfig(): FlagValues | undefined {
   return config;
 }
 
+/** Reads the config file of `exec` or `explore`, unless the process that has started this one has read it already. */
+export const readExecConfig = async (file: string): Promise<FlagValues> =>
+  takePassedConfig() ??
+  (await import("../../cluster/options/config-file/read.js")).readConfigFileFor("exec", file, warn);
+
 /** Passes signals on, and takes over the exit code. */
 export async function rerunInUserNamespace(
   { endWithParent }: FlagValues,

@@ -14,7 +14,7 @@ import { formatStateFlag } from "../flags/common.js";
 import { findClusterAtServer, findInFolder } from "./find.js";
 import { findKnownClusters } from "./known-clusters.js";
 
-interface DownOptions {
+export interface DownOptions {
   readonly delete?: boolean;
   readonly force?: boolean;
   readonly yes?: boolean;

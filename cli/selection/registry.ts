@@ -3,21 +3,14 @@
  * Each cluster has its own file, so concurrent commands need no lock. Errors are ignored, because a cluster must work
  * without a home folder.
  */
+
 import { createHash } from "node:crypto";
-import {
-  lstatSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmdirSync,
-  statSync,
-  unlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { lstatSync, mkdirSync, readFileSync, rmdirSync, statSync, unlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { hasCluster } from "../../cluster/state/up-options.js";
 import { homeFolder, isProcessRunning, isSameFolder } from "../../host/local-machine.js";
 import { clusterNameOf, mockubeHome, namedClustersFolder } from "../../host/named-clusters.js";
+import { readableEntries, unlessThrows } from "../../host/unless-throws.js";
 
 /** A state folder, or the kubeconfig and process of an in-memory cluster. */
 interface ClusterLocation {
@@ -33,21 +26,11 @@ function entryFile(location: ClusterLocation): string {
   return path.join(registryFolder(), createHash("sha256").update(key).digest("hex").slice(0, 16));
 }
 
-function ignoringErrors<T>(action: () => T): T | undefined {
-  try {
-    return action();
-  } catch {
-    return undefined;
-  }
-}
-
 /** Returns the paths of a folder's entries, or none if it cannot be read. */
 export const listFolder = (folder: string): string[] =>
-  ignoringErrors(() =>
-    readdirSync(folder)
-      .sort()
-      .map((name) => path.join(folder, name)),
-  ) ?? [];
+  readableEntries(folder)
+    .sort()
+    .map((name) => path.join(folder, name));
 
 /** Whether this is the folder of named clusters, with nothing of the user's in it. */
 export const holdsOnlyRegistry = (folder: string): boolean =>
@@ -56,7 +39,7 @@ export const holdsOnlyRegistry = (folder: string): boolean =>
 
 export function registerCluster({ state, kubeconfig, pid }: ClusterLocation): void {
   if (state === mockubeHome() || clusterNameOf(state) !== undefined) return;
-  ignoringErrors(() => {
+  unlessThrows(() => {
     // Do nothing if the home folder belongs to another user, as under sudo. New folders would belong to root, and the
     // user could not create clusters in them.
     const { uid } = statSync(homeFolder());
@@ -64,7 +47,7 @@ export function registerCluster({ state, kubeconfig, pid }: ClusterLocation): vo
     if (isOtherUsersHome) return;
 
     for (const folder of [mockubeHome(), namedClustersFolder(), registryFolder()])
-      ignoringErrors(() => mkdirSync(folder));
+      unlessThrows(() => mkdirSync(folder));
     writeFileSync(entryFile({ state, pid }), JSON.stringify(state === undefined ? { kubeconfig, pid } : { state }));
   });
 }
@@ -79,11 +62,11 @@ function readOrRemoveEntry(file: string): ClusterLocation | undefined {
 
 /** Forgets the clusters that no longer exist, and returns the others. */
 export const pruneRegistry = (): ClusterLocation[] =>
-  listFolder(registryFolder()).flatMap((file) => ignoringErrors(() => readOrRemoveEntry(file)) ?? []);
+  listFolder(registryFolder()).flatMap((file) => unlessThrows(() => readOrRemoveEntry(file)) ?? []);
 
 /** Removes a cluster's registry entry, and then the registry's folders if they are empty. */
 export function unregisterCluster(location: ClusterLocation): void {
-  ignoringErrors(() => {
+  unlessThrows(() => {
     unlinkSync(entryFile(location));
     for (const folder of [registryFolder(), namedClustersFolder(), mockubeHome()]) {
       // Skip a symlink that the user has created, because on Windows `rmdir` would remove it.

@@ -32,6 +32,12 @@ export const addTargetFlags = (command: Command): Command =>
     ),
   ).hook("preAction", verifyStateFolder);
 
+/** Adds subcommands that act on a running cluster. The help of the parent and of each of them ends with `examples`. */
+export function addTargetCommands(parent: Command, subcommands: readonly Command[], examples: string): Command {
+  for (const subcommand of subcommands) parent.addCommand(addTargetFlags(subcommand).addHelpText("after", examples));
+  return parent.addHelpText("after", examples);
+}
+
 /** The refusals that `resolveKubeconfig` throws. The hook does not, because some flags make a command need no cluster. */
 const refusals = new WeakMap<Command, string>();
 

@@ -5,8 +5,7 @@
 
 import { JOBS, PODS, type Pod, SERVICES } from "../../client/api.js";
 import { type ControllerDecision, MAX_STATEMENTS } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { inEnglish, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
+import { inEnglish, type NamedObject, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { NAME_TAKEN } from "../../controllers/statefulset/explanations.js";
 import { containersOf, currentRunOf } from "../containers/inspected.js";

@@ -1,8 +1,7 @@
 /** The fix for a claim that has no volume, because its StorageClass is misspelt. */
 import { type PersistentVolumeClaim, STORAGE_CLASSES } from "../../client/api.js";
 import { refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, deleting, editingManifests, type Fix } from "../../client/explanations/phrase.js";
+import { advise, deleting, editingManifests, type Fix, type NamedObject } from "../../client/explanations/phrase.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import type { CheckContext } from "../context.js";

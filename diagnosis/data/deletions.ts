@@ -14,7 +14,7 @@ import {
 } from "../objects/helm-records.js";
 import { podsOf, templateOf } from "../objects/workloads.js";
 import type { ClaimDeletion, MountRecord, VolumeRecord } from "../records/volumes/records.js";
-import { findSuccessor, findWorkload, listControllers, wasScaledDown } from "./successors.js";
+import { findLiveWorkload, findSuccessor, listControllers, wasScaledDown } from "./successors.js";
 
 /** A tool that prunes does so right after it has applied the new objects. */
 const MAX_PRUNING_DELAY_MS = 10_000;
@@ -59,7 +59,7 @@ export function explainDeletion(
   if (byHelm) return byHelm;
   if (!owner || !isGone(context, namespace, owner)) return { by: "client" };
   // A StatefulSet that is created again with too few replicas deletes claims without having been scaled down.
-  const [set] = findWorkload(informers, user.ref.kind, namespace, user.ref.name);
+  const [set] = findLiveWorkload(informers, user.ref.kind, namespace, user.ref.name);
   const isScaleDown = owner.kind === "Pod" && set && wasScaledDown(user, set, volumes);
   return isScaleDown ? { by: "scale-down" } : { by: "owner", kind: owner.kind, name: owner.name };
 }

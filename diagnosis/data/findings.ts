@@ -1,8 +1,7 @@
 /** Words the findings about data that is no longer mounted. */
 import { groupBy } from "../../api/machinery/lists.js";
 import { isSameObject } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { type Phrase, say } from "../../client/explanations/phrase.js";
+import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
 import { describeMount, folderOf } from "../containers/claim-mounts.js";
 import { objectRef } from "../findings/advice.js";

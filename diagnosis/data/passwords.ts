@@ -1,8 +1,7 @@
 /** Finds the passwords that have changed since the data on a volume was initialized. */
 import { groupBy } from "../../api/machinery/lists.js";
 import { type ApiObject, PODS, type Pod } from "../../client/api.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { say } from "../../client/explanations/phrase.js";
+import { type NamedObject, say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { affectsCommand } from "../../kubelet/pod/skips.js";
 import {
@@ -26,7 +25,7 @@ import { type CheckSubject, podsOf, topWorkloadOf } from "../objects/workloads.j
 import type { HookRecord, VolumeRecord } from "../records/volumes/records.js";
 import { listStaleKeys } from "../rules/stale-secrets.js";
 import { type DataScope, listVolumeUsers } from "./scope.js";
-import { findWorkload } from "./successors.js";
+import { findLiveWorkload } from "./successors.js";
 
 interface UsedVolume {
   readonly volume: VolumeRecord;
@@ -82,7 +81,7 @@ function listChangedForClients(
   { volume, claim }: UsedVolume,
 ): ChangedCredential[] {
   return (volume.clientKeys ?? []).flatMap((first) =>
-    findWorkload(informers, first.client.kind, namespace, first.client.name).flatMap((workload) =>
+    findLiveWorkload(informers, first.client.kind, namespace, first.client.name).flatMap((workload) =>
       podsOf(informers, workload)
         .filter(({ metadata, status }) => status?.phase === "Running" && !metadata.deletionTimestamp)
         .flatMap((pod) =>

@@ -13,9 +13,8 @@ import {
   isSameInstallation,
   releaseNameOf,
 } from "../objects/helm-records.js";
-import { type CheckSubject, ownerOf, subjectOf, templateOf, WORKLOADS } from "../objects/workloads.js";
+import { type CheckSubject, findWorkload, ownerOf, subjectOf, templateOf, WORKLOADS } from "../objects/workloads.js";
 import { type MountRecord, type MountUser, programOf, type VolumeRecord } from "../records/volumes/records.js";
-import { findSubject } from "../storage/stakes.js";
 
 export interface Succession {
   /** Absent if an upgrade has removed the workload, and added nothing like it. */
@@ -32,8 +31,11 @@ const INSTANCE_LABELS = ["app.kubernetes.io/instance", "release"];
 const APP_LABELS = ["app.kubernetes.io/name", "app"];
 const COMPONENT_LABELS = ["app.kubernetes.io/component", "component"];
 
-export const findWorkload = (informers: Informers, kind: string, namespace: string, name: string): CheckSubject[] =>
-  findSubject(informers, { kind, namespace, name }).filter(({ object }) => !object.metadata.deletionTimestamp);
+/** Returns no workload that is being deleted. */
+export function findLiveWorkload(informers: Informers, kind: string, namespace: string, name: string): CheckSubject[] {
+  const workload = findWorkload(informers, { kind, namespace, name });
+  return workload && !workload.object.metadata.deletionTimestamp ? [workload] : [];
+}
 
 export const listControllers = (informers: Informers, namespace: string): CheckSubject[] =>
   [...WORKLOADS]
@@ -103,10 +105,10 @@ export function findSuccessor(
 ): Succession | undefined {
   const { ref, installation } = old.user;
   const { namespace = "", name } = ref;
-  const [same] = findWorkload(informers, ref.kind, namespace, name);
+  const [same] = findLiveWorkload(informers, ref.kind, namespace, name);
   if (same || ref.kind === "Pod") return same && { workload: same };
 
-  const [namesake] = CONTROLLER_KINDS.flatMap((kind) => findWorkload(informers, kind, namespace, name));
+  const [namesake] = CONTROLLER_KINDS.flatMap((kind) => findLiveWorkload(informers, kind, namespace, name));
   const selectSimilar = (workloads: readonly CheckSubject[]): CheckSubject[] => [
     ...workloads.filter((other) => hasMountPath(other, old)),
     ...workloads.filter((other) => hasContainer(other, old)),

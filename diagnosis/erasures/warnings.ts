@@ -4,8 +4,7 @@
  */
 import { NAMESPACES } from "../../client/api.js";
 import { isSameObject } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { type Phrase, say } from "../../client/explanations/phrase.js";
+import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import type { CheckContext } from "../context.js";
 import { explainDoomedData } from "../data/index.js";

@@ -1,6 +1,5 @@
 /** The fixes for a password that has changed since a program stored it. */
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, type Fix, rollingOut } from "../../client/explanations/phrase.js";
+import { advise, type Fix, type NamedObject, rollingOut } from "../../client/explanations/phrase.js";
 import { either, inSteps } from "../findings/fix-steps.js";
 import { startEmpty } from "../storage/recipes.js";
 

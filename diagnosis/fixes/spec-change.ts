@@ -5,12 +5,12 @@ import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import type { CronJob, Pod, StatefulSet } from "../../client/api.js";
 import { kubectl, kubectlDelete, kubectlPatch } from "../../client/explanations/commands.js";
 import { podRef } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
 import {
   advise,
   deleting,
   editingManifests,
   type Fix,
+  type NamedObject,
   type Phrase,
   rollingOut,
   say,

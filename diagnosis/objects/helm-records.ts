@@ -1,9 +1,11 @@
 /** Reads Helm's record of each revision of a release, a labelled Secret or ConfigMap. Source: Helm's pkg/storage/driver. */
+
 import { gunzipSync } from "node:zlib";
 import { parse } from "yaml";
 import { type ApiObject, CONFIG_MAPS, SECRETS } from "../../client/api.js";
 import type { NamedObject } from "../../client/explanations/phrase.js";
 import type { Informers } from "../../client/index.js";
+import { unlessThrows } from "../../host/unless-throws.js";
 import type { ConfigObject } from "../../kubelet/pod/start-inputs.js";
 import type { CheckSubject } from "./workloads.js";
 
@@ -66,13 +68,8 @@ export function latestRecords(records: readonly ConfigObject[]): ConfigObject[] 
   return [...new Map(oldestFirst.map((record) => [releaseKey(record), record])).values()];
 }
 
-function parseManifest(text: string): ReleaseManifest | undefined {
-  try {
-    return parse(text, { logLevel: "silent", uniqueKeys: false });
-  } catch {
-    return undefined;
-  }
-}
+const parseManifest = (text: string): ReleaseManifest | undefined =>
+  unlessThrows(() => parse(text, { logLevel: "silent", uniqueKeys: false }));
 
 const RESOURCE_POLICY = "helm.sh/resource-policy";
 

@@ -5,7 +5,7 @@
  * over to a new namespace of the same name.
  */
 
-import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { NAMESPACES, PODS, type Pod, SECRETS } from "../../client/api.js";
 import type { Logger } from "../../client/component/types.js";
@@ -18,6 +18,7 @@ import type { SecretCreators } from "../../controllers/placeholder-secrets/index
 import { lacksRealData } from "../../controllers/placeholder-secrets/plan.js";
 import { removeTreeSync } from "../../host/files/remove-tree.js";
 import { replaceFileSync } from "../../host/files/replace-file.js";
+import { readableEntries } from "../../host/unless-throws.js";
 import { isPodFolder } from "../../kubelet/folders/index.js";
 import { toRecordField } from "../../kubelet/logs/skipped.js";
 import { affectsCommand, type SkippedCommand } from "../../kubelet/pod/skips.js";
@@ -65,14 +66,6 @@ const HISTORY_FILE = /^(?:skipped\.json|[a-z-]+\.jsonl)(?:\.new)?$/;
 /** Limits for one namespace. */
 const MAX_SECRET_CREATORS = 20;
 const MAX_HOOK_CONTAINERS = 200;
-
-function listNames(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
 
 export class SkipHistory implements SecretCreators, Controller {
   readonly name = "skip-history";
@@ -227,11 +220,11 @@ export class SkipHistory implements SecretCreators, Controller {
   /** A crash can come between the deletion of a namespace and that of its history. */
   private removeOrphans(): void {
     const { folder, informers } = this.deps;
-    const orphans = new Set(listNames(folder).filter(isPodFolder));
+    const orphans = new Set(readableEntries(folder).filter(isPodFolder));
     if (orphans.size === 0) return;
     for (const { metadata } of informers.informer(NAMESPACES).list()) orphans.delete(metadata.uid ?? "");
     for (const uid of orphans) {
-      const names = listNames(path.join(folder, uid));
+      const names = readableEntries(path.join(folder, uid));
       if (names.length > 0 && names.every((name) => HISTORY_FILE.test(name))) this.remove(uid);
     }
   }

@@ -1,7 +1,6 @@
 /** Recognizes a missing object that the garbage collector has deleted for an invalid owner reference. */
 import type { Event } from "../../client/api.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { type Phrase, say } from "../../client/explanations/phrase.js";
+import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 
 /** A pass over many objects, which `nameSearches` identifies, searches the Events once. */

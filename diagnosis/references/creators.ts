@@ -1,8 +1,7 @@
 /** Finds what is meant to create a missing object. Creating such an object by hand would get in its way. */
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import { type ApiObject, STATEFUL_SETS } from "../../client/api.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { type Phrase, say } from "../../client/explanations/phrase.js";
+import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import { USAGE } from "../../client/explanations/usage.js";
 import { claimNames, parentAndOrdinal, podName } from "../../controllers/statefulset/identity.js";
 import type { CheckContext } from "../context.js";

@@ -11,8 +11,7 @@ import {
   type TargetRef,
 } from "../../api/kinds/gateway-api.js";
 import { NAMESPACES } from "../../client/api.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { say } from "../../client/explanations/phrase.js";
+import { type NamedObject, say } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import { formatList } from "../findings/finding.js";
 import { isTypo } from "../objects/similar-names.js";

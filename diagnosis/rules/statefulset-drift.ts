@@ -7,8 +7,15 @@ import { compareQuantity } from "../../api/machinery/quantity.js";
 import type { ApiObject, PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
 import { kubectl, kubectlDelete } from "../../client/explanations/commands.js";
 import { podRef, refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, deleting, deletingPods, type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
+import {
+  advise,
+  deleting,
+  deletingPods,
+  type Fix,
+  type NamedObject,
+  type Phrase,
+  say,
+} from "../../client/explanations/phrase.js";
 import { isPodActive, isPodReady } from "../../client/helpers/pod-util.js";
 import type { Informers } from "../../client/index.js";
 import { revisionOf } from "../../controllers/statefulset/identity.js";

@@ -3,8 +3,7 @@
 import { isTerminalPhase } from "../../api/kinds/core/pod/phase.js";
 import { keyOf, NODES, type PersistentVolume, type Pod } from "../../client/api.js";
 import { hasUserPath } from "../../client/disks/disk-identity.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { type Fix, type Phrase, say } from "../../client/explanations/phrase.js";
+import { type Fix, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import { claimIsForPod } from "../../controllers/volume/api.js";
 import type { CheckContext, CheckRule } from "../context.js";
 import { nameFrom } from "../findings/cause-id.js";

@@ -1,7 +1,6 @@
 /** Compares the data source of a pending claim with the claims and snapshots that exist. */
 import type { PersistentVolumeClaim } from "../../client/api.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { type Phrase, say } from "../../client/explanations/phrase.js";
+import { type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import { dataSourceOf, hasPopulator } from "../../controllers/volume/provisioner/source.js";
 import type { CheckContext } from "../context.js";
 import { formatList } from "../findings/finding.js";

@@ -4,11 +4,11 @@
  */
 import type { PersistentVolumeClaim, Pod } from "../../client/api.js";
 import { isSameObject, refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
 import {
   advise,
   type Fix,
   type FixEffect,
+  type NamedObject,
   type Phrase,
   type PhraseValue,
   say,
@@ -19,12 +19,12 @@ import { nameFrom } from "../findings/cause-id.js";
 import { formatList, keyOfObject, nameClaims } from "../findings/finding.js";
 import { inSteps } from "../findings/fix-steps.js";
 import { claimNamesOf, claimRefOf, listClaims } from "../objects/volumes.js";
-import { podsOf } from "../objects/workloads.js";
+import { findWorkload, podsOf } from "../objects/workloads.js";
 import { listDoomedVolumes } from "./fate.js";
 import { forecastReplacement, forecastTemporaryVolumes } from "./forecast.js";
 import { followRecipe, protectVolumes, rebindVolume, settleDeletedClaim } from "./recipes.js";
 import { storageAbout, storageOf } from "./record.js";
-import { findSubject, listClaimsAtStake, listClaimsEndingWith, listDoomedClaims } from "./stakes.js";
+import { listClaimsAtStake, listClaimsEndingWith, listDoomedClaims } from "./stakes.js";
 
 export interface GatedFix {
   readonly fix: Phrase;
@@ -43,7 +43,7 @@ const listEffects = (value: PhraseValue): FixEffect[] =>
 const listEndedPods = ({ informers }: CheckContext, { deletes = [], deletesPodsOf, rollsOut }: FixEffect): Pod[] =>
   [...deletes, deletesPodsOf ?? [], rollsOut ?? []]
     .flat()
-    .flatMap((ref) => findSubject(informers, ref))
+    .flatMap((ref) => findWorkload(informers, ref) ?? [])
     .flatMap((subject) => podsOf(informers, subject));
 
 /** A pod can outlive its claim if someone removes the claim's finalizer. It is then all that keeps the disk attached. */

@@ -1,8 +1,7 @@
 /** Explains a pod that fits no node because of where its volumes are. */
 
 import type { Pod } from "../../client/api.js";
-import type { Phrase } from "../../client/explanations/phrase.js";
-import { advise, joinPhrases, say } from "../../client/explanations/phrase.js";
+import { advise, joinPhrases, type Phrase, say } from "../../client/explanations/phrase.js";
 import type { Refusal, Shortfall } from "../../client/explanations/refusals.js";
 import type { StorageClass } from "../../controllers/volume/api.js";
 import { findProvisioningClass } from "../../controllers/volume/default-class.js";

@@ -3,8 +3,7 @@
  * rebind something with a volume at stake, because a generated command is right only for the state that mockube has seen.
  */
 import { command } from "../../client/explanations/commands.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, type Fix, type Phrase, say, withEffect } from "../../client/explanations/phrase.js";
+import { advise, type Fix, type NamedObject, type Phrase, say, withEffect } from "../../client/explanations/phrase.js";
 
 export type Recipe =
   | "protect-volumes"

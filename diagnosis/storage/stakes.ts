@@ -23,16 +23,9 @@ import {
   listClaimsByIndex,
   listTemplateClaims,
 } from "../objects/volumes.js";
-import { type CheckSubject, podsOf, subjectOf, templateOf, WORKLOADS } from "../objects/workloads.js";
+import { type CheckSubject, findWorkload, podsOf, subjectOf, templateOf, WORKLOADS } from "../objects/workloads.js";
 
 const MAX_OWNER_DEPTH = 8;
-
-/** Unlike `findWorkload`, this also finds a workload that is being deleted. */
-export function findSubject(informers: Informers, { kind, namespace = "", name }: NamedObject): CheckSubject[] {
-  const resource = WORKLOADS.get(kind);
-  const object = resource && informers.informer(resource).get(namespace, name);
-  return object ? [subjectOf(kind, object)] : [];
-}
 
 const listMounted = (informers: Informers, pod: Pick<Pod, "metadata" | "spec">): PersistentVolumeClaim[] =>
   [...claimNamesOf(pod).values()].flatMap((name) => findClaim(informers, pod.metadata.namespace, name) ?? []);
@@ -151,8 +144,9 @@ export function listClaimsEndingWith(context: CheckContext, pod: Pod): Persisten
 export function listClaimsAtStake(context: CheckContext, effect: FixEffect): PersistentVolumeClaim[] {
   const { informers } = context;
   const { deletes = [], deletesPodsOf } = effect;
-  const pods = (deletesPodsOf ? findSubject(informers, deletesPodsOf) : []).flatMap((each) => podsOf(informers, each));
-  const deleted = deletes.flatMap((ref) => findSubject(informers, ref));
+  const workload = deletesPodsOf && findWorkload(informers, deletesPodsOf);
+  const pods = workload ? podsOf(informers, workload) : [];
+  const deleted = deletes.flatMap((ref) => findWorkload(informers, ref) ?? []);
   return [...deleted, ...pods.map((pod) => subjectOf("Pod", pod))].flatMap(({ ref, object }) =>
     isKind(object, "Pod", ref.kind)
       ? listClaimsEndingWith(context, object)

@@ -2,8 +2,7 @@ import { escapeControlCharacters } from "../../api/kinds/text.js";
 import { NAMESPACES, type PersistentVolume, type PersistentVolumeClaim, type Pod } from "../../client/api.js";
 import { hasUserPath } from "../../client/disks/disk-identity.js";
 import { refOf } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { advise, joinPhrases, type Phrase, say } from "../../client/explanations/phrase.js";
+import { advise, joinPhrases, type NamedObject, type Phrase, say } from "../../client/explanations/phrase.js";
 import { containersWithFields } from "../../client/helpers/config-references.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { parentAndOrdinal } from "../../controllers/statefulset/identity.js";
@@ -16,14 +15,13 @@ import { formatList, formatObject, nameClaims } from "../findings/finding.js";
 import type { PhraseTranslator } from "../findings/sentence.js";
 import { isDeletedByUninstall, releaseNameOf } from "../objects/helm-records.js";
 import { claimNamesOf, findSetsByClaimPrefix, findVolume } from "../objects/volumes.js";
-import { helmHooksOf, subjectOf, topWorkloadOf, WORKLOADS } from "../objects/workloads.js";
+import { findWorkload, helmHooksOf, subjectOf, topWorkloadOf, WORKLOADS } from "../objects/workloads.js";
 import { erasesWhenReleased } from "./fate.js";
 import type { FormerVolume } from "./former.js";
 import { describeUsage } from "./full.js";
 import { describePlace, placeOf } from "./place.js";
 import { rebindVolume } from "./recipes.js";
 import { type ClaimStorage, isRetained, storageAbout, storageOf, usageOf } from "./record.js";
-import { findSubject } from "./stakes.js";
 import { adviseOnMissingClaim } from "./unbound.js";
 import { findLastMount, listClaimsUsedBy } from "./users.js";
 
@@ -58,7 +56,7 @@ function describeUsers(context: CheckContext, { ref, pods, volume }: ClaimStorag
   }
   const user = findLastMount(context, ref.namespace, volume?.metadata.name)?.user.ref;
   if (!user) return say`no running pod uses it`;
-  return findSubject(context.informers, user).length > 0
+  return findWorkload(context.informers, user)
     ? say`no running pod uses it; ${formatObject(user)} did`
     : say`no running pod uses it; ${formatObject(user)} did, and was deleted: to use the claim, create that workload again`;
 }

@@ -2,8 +2,7 @@
 
 import { type ApiObject, NODES, PODS, type Pod } from "../../client/api.js";
 import { isSameObject } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { say } from "../../client/explanations/phrase.js";
+import { type NamedObject, say } from "../../client/explanations/phrase.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 import type { Informers } from "../../client/index.js";
 import { isStopped } from "../../kubelet/node/status.js";

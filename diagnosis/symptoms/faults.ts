@@ -7,7 +7,7 @@ import type { CheckContext } from "../context.js";
 import type { FindingCode } from "../findings/codes.js";
 import { keyOfObject, type RawFinding } from "../findings/finding.js";
 import { listClaims } from "../objects/volumes.js";
-import { type CheckSubject, subjectOf, WORKLOADS } from "../objects/workloads.js";
+import { type CheckSubject, findWorkload, subjectOf } from "../objects/workloads.js";
 import { describeFault, type InjectedFault, type ListedFault } from "../records/faults.js";
 import { ConcernFinder } from "./concerned.js";
 
@@ -43,9 +43,7 @@ function listTargets({ informers }: CheckContext, { targets, from }: InjectedFau
       const pods = informers.informer(PODS).list();
       return pods.filter(({ spec }) => spec.nodeName === name).map((pod) => subjectOf("Pod", pod));
     }
-    const resource = WORKLOADS.get(kind);
-    const object = resource && informers.informer(resource).get(namespace, name);
-    return object ? subjectOf(kind, object) : [];
+    return findWorkload(informers, { kind, namespace, name }) ?? [];
   });
 }
 

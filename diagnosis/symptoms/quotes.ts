@@ -5,8 +5,7 @@
 import { shorten } from "../../api/machinery/shorten.js";
 import { type Pod, SECRETS } from "../../client/api.js";
 import { isSameObject } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { incidental, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
+import { incidental, type NamedObject, type Phrase, say, verbatim } from "../../client/explanations/phrase.js";
 import { withoutDumps } from "../../client/helpers/error-text.js";
 import { listAppSecrets, maskSecrets, maskValuesOf } from "../containers/secret-masking.js";
 import type { CheckContext } from "../context.js";

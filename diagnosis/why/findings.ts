@@ -1,7 +1,6 @@
 /** Collects what `mockube check` would report about one object, and decides where each finding stands in the answer. */
 import { isSameObject, podRef } from "../../client/explanations/journal.js";
-import type { NamedObject } from "../../client/explanations/phrase.js";
-import { inEnglish, type Phrase } from "../../client/explanations/phrase.js";
+import { inEnglish, type NamedObject, type Phrase } from "../../client/explanations/phrase.js";
 import type { CheckContext } from "../context.js";
 import { findDataProblems } from "../data/index.js";
 import { listWarningsFor } from "../erasures/warnings.js";

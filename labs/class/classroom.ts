@@ -4,8 +4,7 @@ import { UserError } from "../../host/user-error.js";
 import type { Withholding } from "../../ui/protocol/class.js";
 import type { Lab } from "../definition/format.js";
 import type { ClassRound, Enrollment } from "./enrollment.js";
-import type { ClassCourse, ClassRules } from "./pace.js";
-import { refusalToStart } from "./pace.js";
+import { type ClassCourse, type ClassRules, refusalToStart } from "./pace.js";
 
 export interface Classroom {
   /** The current lab and its round number. Each lab that the teacher starts begins a new round. */

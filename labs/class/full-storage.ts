@@ -1,14 +1,16 @@
 /** Tells a learner what fills their disk budget or their terminal's folders, which `df` in a pod does not show. */
+
 import path from "node:path";
 import { PERSISTENT_VOLUMES, type PersistentVolume, PODS } from "../../client/api.js";
 import { createDiskFolders } from "../../client/disks/disk-folders.js";
 import type { Cluster } from "../../cluster/index.js";
 import { VOLUME_FOLDERS } from "../../cluster/state/pod-data.js";
+import { readableEntries } from "../../host/unless-throws.js";
 import { ENTRY_COST } from "../../simulation/files/disk-budget.js";
 import type { FullStorage } from "../../ui/protocol/lab.js";
 import { type BoardTexts, textsFor } from "../../ui/texts/class.js";
 import type { LimitedFolder } from "../laptop/quota.js";
-import { type FolderUsage, listFolder, measureFolder } from "./storage-usage.js";
+import { type FolderUsage, measureFolder } from "./storage-usage.js";
 
 const MIB = 1024 ** 2;
 /** A program removes the file that it could not finish, so writes fail before the limit is reached. */
@@ -107,7 +109,7 @@ export function watchStorage(parts: StorageParts): StorageWatch {
       const start = performance.now();
       if (start < notBefore) return;
       disks = VOLUME_FOLDERS.flatMap((group) =>
-        listFolder(path.join(folder, group)).map((name) => ({
+        readableEntries(path.join(folder, group)).map((name) => ({
           group,
           name,
           ...measureFolder(path.join(folder, group, name), ENTRY_COST),

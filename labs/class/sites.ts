@@ -12,8 +12,7 @@ import type { Classroom } from "./classroom.js";
 import { createCodeLimiter } from "./code-limiter.js";
 import { normalizeCode } from "./codes.js";
 import type { Enrollment } from "./enrollment.js";
-import type { ClassCourse } from "./pace.js";
-import { standingInClass } from "./pace.js";
+import { type ClassCourse, standingInClass } from "./pace.js";
 
 interface ClassSites {
   /** The teacher's token, which opens the board that shows all learners' progress. */

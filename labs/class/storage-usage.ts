@@ -1,6 +1,8 @@
 /** Measures what fills a learner's folders. It is synchronous, so that no pod can replace a folder with a link meanwhile. */
-import { lstatSync, readdirSync, type Stats } from "node:fs";
+
+import { lstatSync } from "node:fs";
 import path from "node:path";
+import { readableEntries, unlessThrows } from "../../host/unless-throws.js";
 
 export interface FolderUsage {
   readonly bytes: number;
@@ -12,32 +14,16 @@ export interface FolderUsage {
 /** A measurement blocks the whole class, so it leaves out any further files. */
 const MAX_FILES = 50_000;
 
-export function listFolder(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
-
-function statIfReadable(file: string): Stats | undefined {
-  try {
-    return lstatSync(file);
-  } catch {
-    return undefined;
-  }
-}
-
 /** Each file or folder counts as `entryCost` plus its size. Hard links count once. */
 export function measureFolder(root: string, entryCost = 0): FolderUsage {
   const inodes = new Set<number>();
   function measure(file: string): FolderUsage {
-    const stats = statIfReadable(file);
+    const stats = unlessThrows(() => lstatSync(file));
     const isNew = stats !== undefined && !inodes.has(stats.ino);
     if (stats) inodes.add(stats.ino);
     if (!stats?.isDirectory()) return { bytes: entryCost + (isNew ? stats.size : 0), files: 1, largest: [] };
 
-    const names = listFolder(file).slice(0, Math.max(MAX_FILES - inodes.size, 0));
+    const names = readableEntries(file).slice(0, Math.max(MAX_FILES - inodes.size, 0));
     const children = names.map((name) => ({ name, ...measure(path.join(file, name)) }));
     const bytes = children.reduce((sum, child) => sum + child.bytes, entryCost);
     const files = children.reduce((sum, child) => sum + child.files, 0);

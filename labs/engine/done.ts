@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
+import { unlessThrows } from "../../host/unless-throws.js";
 import { completionOf } from "../../ui/protocol/completion.js";
 import type { LabStanding } from "../../ui/protocol/course.js";
 import type { Lab } from "../definition/format.js";
@@ -16,13 +17,8 @@ const FILE = "done";
 export const markDone = ({ desk }: Pick<Progress, "desk">): Promise<void> =>
   writeFile(path.join(path.dirname(desk), FILE), "");
 
-function readProgress(lab: Lab): StepProgress | undefined {
-  try {
-    return JSON.parse(readFileSync(path.join(stateFolder(lab), PROGRESS_FILE), "utf8")) as StepProgress;
-  } catch {
-    return undefined;
-  }
-}
+const readProgress = (lab: Lab): StepProgress | undefined =>
+  unlessThrows(() => JSON.parse(readFileSync(path.join(stateFolder(lab), PROGRESS_FILE), "utf8")) as StepProgress);
 
 /** The mark outlasts a restart of the lab. In a folder without it, the progress decides. */
 export function isLabDone(lab: Lab): boolean {

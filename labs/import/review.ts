@@ -1,5 +1,7 @@
 /** Finds what a scenario needs and the terminal lacks, by parsing its scripts and the code in its text. Pure. */
+
 import { posix } from "node:path";
+import { unlessThrows } from "../../host/unless-throws.js";
 import { ALL_PACKAGES } from "../../simulation/images/base/packages.js";
 import { isInternetHost } from "../../simulation/kernel/supervision/knowledge.js";
 import type { ShellCommand } from "../../simulation/shell/syntax/index.js";
@@ -21,13 +23,8 @@ const PROGRAM_NAME = /^(?:(?:\/usr(?:\/local)?)?\/s?bin\/)?[a-z][\w.+-]*$/;
 const WELL_KNOWN =
   /^(?:sudo|ssh|scp|systemctl|journalctl|docker|podman|crictl|kubeadm|etcdctl|git|python3?|yq|openssl)$/;
 
-function parse(code: string): ShellCommand[] | undefined {
-  try {
-    return [...commandsIn(new ShellParser(code, { dialect: "bash" }).parseAll())];
-  } catch {
-    return undefined;
-  }
-}
+const parse = (code: string): ShellCommand[] | undefined =>
+  unlessThrows(() => [...commandsIn(new ShellParser(code, { dialect: "bash" }).parseAll())]);
 
 /** A placeholder such as `<pod>` is a syntax error, which must not hide the other lines of a sample. */
 function parseSnippet<T extends Snippet>(snippet: T): (T & { commands: ShellCommand[] | undefined })[] {

@@ -16,8 +16,6 @@ import { createSandbox } from "./sandbox.js";
 import { seccompLauncher } from "./seccomp.js";
 import { type OpenSandbox, type SandboxPrograms, UNSHARED_FOLDERS } from "./types.js";
 
-export { SandboxBusy } from "./types.js";
-
 const PROBES = {
   kubectl: { args: ["version", "--client"], download: "https://kubernetes.io/docs/tasks/tools/" },
   helm: { args: ["version"], download: "https://helm.sh/docs/intro/install/" },

@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { constants, getPriority, setPriority } from "node:os";
 import { toShellExitCode } from "../../host/processes/exit-code.js";
+import { unlessThrows } from "../../host/unless-throws.js";
 import type { SandboxedProcess } from "./types.js";
 
 const { priority } = constants;
@@ -14,13 +15,10 @@ export interface SandboxStart {
   readonly env: Record<string, string>;
 }
 
-export function childrenOf(pid: number): readonly number[] {
-  try {
-    return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean).map(Number);
-  } catch {
-    return [];
-  }
-}
+export const childrenOf = (pid: number): readonly number[] =>
+  unlessThrows(() =>
+    readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean).map(Number),
+  ) ?? [];
 
 /** Signals each process. A negative PID stands for a process group. */
 export function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {

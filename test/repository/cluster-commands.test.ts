@@ -29,7 +29,7 @@ const IGNORED =
 const findCommands = (source: string): string[] => source.replace(IGNORED, "").match(COMMAND) ?? [];
 
 /** The terminals of a lab reach only its cluster. */
-const SKIPPED_FILES = /^(test|scripts|examples|\.ci|labs|ui\/class)\/|\/generated\//;
+const SKIPPED_FILES = /^(test|scripts|examples|\.ci|labs|ui\/class)\/|^ui\/texts\/class\.ts$|\/generated\//;
 
 /** For each reason, the texts that are left in each file. */
 const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, string>>>> = {

@@ -2,8 +2,7 @@ import { useMemo } from "preact/hooks";
 import { offeredLanguages } from "../browser/language.js";
 import { ThemeButton } from "../components/theme-button.js";
 import { AllLabs } from "../lab/recap.js";
-import type { Actions } from "../state/actions.js";
-import { type PageState, shownSnapshot } from "../state/page-state.js";
+import { type PageProps, type PageState, shownSnapshot } from "../state/page-state.js";
 import { ChangeCaption, formatClockTime, TimeLine } from "../views/timeline.js";
 
 /** Lists the namespaces to choose from: the selected one, and those that contain an object of their own. */
@@ -13,11 +12,6 @@ function namespacesIn(state: PageState): string[] {
   for (const { namespace: name, kind, name: objectName } of shownSnapshot(state).values())
     if (name !== "" && kind !== "Event" && objectName !== "kube-root-ca.crt") names.add(name);
   return [...names].sort();
-}
-
-interface HeaderProps {
-  readonly state: PageState;
-  readonly actions: Actions;
 }
 
 /** Returns the name of a language in that language. */
@@ -48,7 +42,7 @@ export function LanguageSelect({ codes, language, label, onChoose }: LanguageSel
   );
 }
 
-export function Header({ state, actions }: HeaderProps) {
+export function Header({ state, actions }: PageProps) {
   const { texts, namespace, isConnected, language, lab, lostMoment } = state;
   return (
     <header>

@@ -2,12 +2,21 @@
 import { render } from "preact";
 import { textsFor } from "../texts/index.js";
 
+/** Adds an empty dialog to the page, and removes it again when it has closed. */
+export function createDialog(className: string): HTMLDialogElement {
+  const dialog = document.body.appendChild(document.createElement("dialog"));
+  dialog.className = className;
+  // The page's shortcuts, such as Esc, must not act behind the dialog.
+  dialog.addEventListener("keydown", (event) => event.stopPropagation());
+  dialog.addEventListener("close", () => dialog.remove());
+  return dialog;
+}
+
 /** Resolves to the text of the field, or to undefined if the user cancels. Only one dialog is open at a time. */
 function ask(question: string, hasField: boolean): Promise<string | undefined> {
   if (document.querySelector("dialog.modal")) return Promise.resolve(undefined);
   const texts = textsFor(document.documentElement.lang);
-  const dialog = document.body.appendChild(document.createElement("dialog"));
-  dialog.className = "modal";
+  const dialog = createDialog("modal");
   dialog.setAttribute("aria-labelledby", "question");
   return new Promise((resolve) => {
     function close(answer?: string): void {
@@ -35,8 +44,6 @@ function ask(question: string, hasField: boolean): Promise<string | undefined> {
       </form>,
       dialog,
     );
-    // The page's shortcuts, such as Esc, must not act behind the dialog.
-    dialog.addEventListener("keydown", (event) => event.stopPropagation());
     dialog.addEventListener("close", () => close());
     dialog.showModal();
   });
@@ -48,8 +55,7 @@ export const promptInDialog = (question: string): Promise<string | undefined> =>
 
 /** Shows an image as large as the window allows. A click anywhere closes it. */
 export function showImageInDialog(url: string, description: string): void {
-  const dialog = document.body.appendChild(document.createElement("dialog"));
-  dialog.className = "modal enlarged";
+  const dialog = createDialog("modal enlarged");
   dialog.setAttribute("aria-label", description);
   render(
     <>
@@ -58,8 +64,6 @@ export function showImageInDialog(url: string, description: string): void {
     </>,
     dialog,
   );
-  dialog.addEventListener("keydown", (event) => event.stopPropagation());
   dialog.addEventListener("click", () => dialog.close());
-  dialog.addEventListener("close", () => dialog.remove());
   dialog.showModal();
 }

@@ -1,5 +1,6 @@
 import { render } from "preact";
 import { useContext, useState } from "preact/hooks";
+import { createDialog } from "../components/dialog.js";
 import { KubeconfigFlag } from "../components/kubeconfig-flag.js";
 import { type HelpTopic, topicTextFor } from "../help/topics.js";
 import {
@@ -65,8 +66,7 @@ function Recipe({ topic, choices, texts }: RecipeProps) {
 /** Shows what `mockube help TOPIC` prints. A topic that it names opens on top, so the reader keeps their place. */
 export function showHelpTopic(topic: HelpTopic, mention: RecipeMention | undefined, flag: string): void {
   const texts = textsFor(document.documentElement.lang);
-  const dialog = document.body.appendChild(document.createElement("dialog"));
-  dialog.className = "modal help-topic";
+  const dialog = createDialog("modal help-topic");
   dialog.setAttribute("aria-label", topic.name);
   // A recipe can send the reader to another with a different claim, so only the object carries over.
   render(
@@ -80,8 +80,5 @@ export function showHelpTopic(topic: HelpTopic, mention: RecipeMention | undefin
     </Mention.Provider>,
     dialog,
   );
-  // The page's shortcuts, such as Esc, must not act behind the dialog.
-  dialog.addEventListener("keydown", (event) => event.stopPropagation());
-  dialog.addEventListener("close", () => dialog.remove());
   dialog.showModal();
 }

@@ -1,8 +1,8 @@
 /** Loads the details of an object from the server. */
 
-import type { Details } from "../model/reasons.js";
 import {
   canHaveUrl,
+  type Details,
   isHealthy,
   listCausesWithSteps,
   type ObjectExplanation,

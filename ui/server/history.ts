@@ -1,4 +1,5 @@
 /** Records a cluster's changes, and streams them to browsers. */
+
 import { Readable } from "node:stream";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { CRDS } from "../../api/kinds/resources.js";
@@ -12,6 +13,7 @@ import {
 } from "../../client/client.js";
 import type { Cluster } from "../../cluster/index.js";
 import { heldPortsOf } from "../../cluster/network/held-ports.js";
+import { unlessThrows } from "../../host/unless-throws.js";
 import { ClusterHistory, type HistoryChange } from "../history/history.js";
 import { keyOf, type ObjectSummary, summaryKey } from "../history/summary.js";
 import { summarizeService, WATCHED_CUSTOM_RESOURCES, WATCHED_RESOURCES } from "./summary.js";
@@ -23,14 +25,6 @@ export interface HistoryStream {
   /** Streams JSON lines: a `HistoryStart`, then arrays of changes. */
   streamLines(): Readable;
   stop(): void;
-}
-
-function unlessThrows<T>(compute: () => T): T | undefined {
-  try {
-    return compute();
-  } catch {
-    return undefined;
-  }
 }
 
 /** Follows a custom resource as its CRD comes and goes. `onGone` is called when its informer has ended. */

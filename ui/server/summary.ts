@@ -29,7 +29,6 @@ import type {
   NetworkPolicySpec,
 } from "../../api/kinds/schema/api/networking.v1.js";
 import type { StorageClass } from "../../api/kinds/schema/api/storage.v1.js";
-import type { Event, Node, ResourceRef } from "../../client/api.js";
 import {
   CONFIG_MAPS,
   CRON_JOBS,
@@ -37,16 +36,19 @@ import {
   DEPLOYMENTS,
   ENDPOINT_SLICES,
   EVENTS,
+  type Event,
   INGRESSES,
   JOBS,
   NAMESPACES,
   NETWORK_POLICIES,
   NODES,
+  type Node,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   PODS,
   REPLICA_SETS,
   REPLICATION_CONTROLLERS,
+  type ResourceRef,
   SECRETS,
   SERVICES,
   STATEFUL_SETS,

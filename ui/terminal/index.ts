@@ -2,8 +2,7 @@
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
 import { MAX_INPUT_BYTES, type TerminalMessage } from "../protocol/terminal.js";
-import type { Texts } from "../texts/index.js";
-import { textsFor } from "../texts/index.js";
+import { type Texts, textsFor } from "../texts/index.js";
 import { PromptWatcher } from "./prompt.js";
 import { limitRepeats } from "./repeats.js";
 

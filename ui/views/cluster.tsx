@@ -14,7 +14,7 @@ import { type ListedProblem, withProblems } from "../model/problems.js";
 import { buildViewModel, type ViewModel } from "../model/view-model.js";
 import { reasonsAt, type ShownReason } from "../model/wait-reasons.js";
 import type { Actions } from "../state/actions.js";
-import { namespaceFilter, type PageState, shownSnapshot } from "../state/page-state.js";
+import { namespaceFilter, type PageProps, type PageState, shownSnapshot } from "../state/page-state.js";
 import { DnsQueryForm } from "./dns-query.js";
 import { Events, filterEvents, latestEvents } from "./events.js";
 import { FoundObjects } from "./found.js";
@@ -202,12 +202,7 @@ function Empty({ view, state: { texts, lab, moment }, filter, onClear }: EmptyPr
   );
 }
 
-interface ClusterProps {
-  readonly state: PageState;
-  readonly actions: Actions;
-}
-
-export function Cluster({ state, actions }: ClusterProps) {
+export function Cluster({ state, actions }: PageProps) {
   const [view, setView] = useView();
   const [filter, setFilter] = useState(state.savedFilter ?? NO_FILTER);
   const changeFilter = (next: ViewFilter): void => {

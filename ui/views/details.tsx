@@ -14,8 +14,7 @@ import { groupByRelation } from "../model/relations.js";
 import { statusOf } from "../model/volumes.js";
 import { reasonsAt } from "../model/wait-reasons.js";
 import { apiPathOf } from "../requests/paths.js";
-import type { Actions } from "../state/actions.js";
-import { type PageState, shownSnapshot } from "../state/page-state.js";
+import { type PageProps, type PageState, shownSnapshot } from "../state/page-state.js";
 import type { Texts } from "../texts/index.js";
 import { Commands } from "./commands.js";
 import { EventList, latestEvents } from "./events.js";
@@ -31,10 +30,8 @@ import { StorageFacts } from "./storage-facts.js";
 import { formatClockTime } from "./timeline.js";
 import { Yaml } from "./yaml.js";
 
-interface DetailsProps {
+interface DetailsProps extends PageProps {
   readonly of: ObjectDetails;
-  readonly state: PageState;
-  readonly actions: Actions;
 }
 
 /** The maximum number of objects listed for each relation. A large node has hundreds of related pods. */

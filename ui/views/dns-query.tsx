@@ -3,8 +3,7 @@ import type { TargetedSubmitEvent } from "preact";
 import { parseSummaryKey } from "../history/summary.js";
 import { hidesCauses } from "../model/causes.js";
 import { podAt } from "../model/services.js";
-import type { Actions } from "../state/actions.js";
-import type { DnsLookup, PageState } from "../state/page-state.js";
+import type { DnsLookup, PageProps, PageState } from "../state/page-state.js";
 import { ObjectButton } from "./object-button.js";
 import { Reason } from "./reason.js";
 
@@ -49,12 +48,7 @@ function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
   );
 }
 
-interface DnsQueryFormProps {
-  readonly state: PageState;
-  readonly actions: Actions;
-}
-
-export function DnsQueryForm({ state, actions }: DnsQueryFormProps) {
+export function DnsQueryForm({ state, actions }: PageProps) {
   const { texts, namespace, dnsLookup } = state;
   const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();

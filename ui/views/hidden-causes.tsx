@@ -1,9 +1,6 @@
-import type { Actions } from "../state/actions.js";
-import type { PageState } from "../state/page-state.js";
+import type { PageProps } from "../state/page-state.js";
 
-interface HiddenCausesProps {
-  readonly state: PageState;
-  readonly actions: Actions;
+interface HiddenCausesProps extends PageProps {
   /** The ID of the element that takes the focus from the button, which disappears. */
   readonly nextFocus: string;
 }

@@ -10,8 +10,7 @@ import { hidesCauses, summaryWithoutCauses } from "../model/causes.js";
 import { type ChangeDescription, summarizeChanges } from "../model/changes.js";
 import { SYMBOLS } from "../model/pods.js";
 import { buildMarks, findFailures } from "../model/timeline-marks.js";
-import type { Actions } from "../state/actions.js";
-import { namespaceFilter, type PageState } from "../state/page-state.js";
+import { namespaceFilter, type PageProps } from "../state/page-state.js";
 import { SPEEDS } from "../state/player.js";
 import type { Texts } from "../texts/index.js";
 import { ObjectButton } from "./object-button.js";
@@ -23,12 +22,7 @@ export const formatClockTime = (moment: number): string => TIME_FORMAT.format(mo
 const PAUSE_ICON_PATH = "M2 1h2v8H2zM6 1h2v8H6z";
 const PLAY_ICON_PATH = "M2 1l7 4-7 4z";
 
-interface TimeProps {
-  readonly state: PageState;
-  readonly actions: Actions;
-}
-
-function PlayButton({ state: { texts, isPlaying }, actions }: TimeProps) {
+function PlayButton({ state: { texts, isPlaying }, actions }: PageProps) {
   const label = isPlaying ? texts.pause : texts.play;
   return (
     <button
@@ -56,7 +50,7 @@ function sliderPosition(stops: readonly number[], moment: number | undefined): n
  * Renders a slider with a step for each change, so that the arrow keys move between changes. The last step is the live
  * view.
  */
-export function TimeLine({ state, actions }: TimeProps) {
+export function TimeLine({ state, actions }: PageProps) {
   const { texts, history, moment, isConnected } = state;
   const stops = timelineStops(history, namespaceFilter(state));
   const position = sliderPosition(stops, moment);
@@ -131,7 +125,7 @@ function useScrollIntoView(key: string | undefined, isPlaying: boolean): void {
 }
 
 /** Describes what changed at the selected point in the timeline. */
-export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly moment: number }) {
+export function ChangeCaption({ state, actions, moment }: PageProps & { readonly moment: number }) {
   const { texts, history, speed, isPlaying } = state;
   const isShown = namespaceFilter(state);
   const stops = timelineStops(history, isShown);

@@ -1,9 +1,10 @@
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { isQuantity, quantityValue } from "../../../api/machinery/quantity.js";
+import { parseNameList } from "../../../cluster/options/flags/value-types.js";
 import { PACES } from "../../../cluster/options/index.js";
 import { mockubeHome } from "../../../host/named-clusters.js";
-import { integerParser, parseHost, parseNameList } from "../../flags/common.js";
+import { integerParser, parseHost } from "../../flags/common.js";
 import { languageOption } from "../../flags/language.js";
 import { labsOption } from "../lab/labs-option.js";
 import type { ClassFlags } from "./start.js";

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { kubectlFiles } from "../../../client/kubeconfig/locations.js";
+import { parseNameList } from "../../../cluster/options/flags/value-types.js";
 import { prefixError } from "../../../host/user-error.js";
-import { parseNameList } from "../../flags/common.js";
 import { print } from "../../output/print.js";
 import { describeExport } from "./summary.js";
 

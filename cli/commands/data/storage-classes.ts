@@ -5,8 +5,13 @@ import type { StatefulSet } from "../../../api/kinds/schema/api/apps.v1.js";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/kinds/schema/api/core.v1.js";
 import type { StorageClass } from "../../../api/kinds/schema/api/storage.v1.js";
 import { isDefaultClass } from "../../../api/kinds/storage/storageclass/default-class.js";
-import type { TypedResource } from "../../../client/api.js";
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, STATEFUL_SETS, STORAGE_CLASSES } from "../../../client/api.js";
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  STATEFUL_SETS,
+  STORAGE_CLASSES,
+  type TypedResource,
+} from "../../../client/api.js";
 import type { Cluster } from "../../../cluster/index.js";
 
 const classOf = ({ spec }: PersistentVolumeClaim | PersistentVolume): string => spec?.storageClassName ?? "";

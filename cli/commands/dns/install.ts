@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, unlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, unlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { readableEntries } from "../../../host/unless-throws.js";
 import { UserError } from "../../../host/user-error.js";
 import type { MachineFiles } from "./detect.js";
 import { type CommandLines, isWrittenByMockube, type ResolverRemoval, type ResolverSetup } from "./plan.js";
@@ -25,13 +26,7 @@ export function createResolverMachine(root: string): ResolverMachine {
         throw error;
       }
     },
-    list: (folder) => {
-      try {
-        return readdirSync(underRoot(folder));
-      } catch {
-        return [];
-      }
-    },
+    list: (folder) => readableEntries(underRoot(folder)),
     write: (file, text) => {
       mkdirSync(path.dirname(underRoot(file)), { recursive: true });
       writeFileSync(underRoot(file), text, { mode: 0o644 });

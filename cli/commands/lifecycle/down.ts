@@ -10,6 +10,7 @@ import { LIFECYCLE_TIMEOUT_MS, waitUntil } from "../../background/wait.js";
 import { formatStateFlag } from "../../flags/common.js";
 import { confirm, isInteractive } from "../../output/confirm.js";
 import { print, printStderr, warn, warnInLines } from "../../output/print.js";
+import type { DownOptions } from "../../selection/ambiguity.js";
 import { controlRequest } from "../../selection/control-request.js";
 import {
   type FoundCluster,
@@ -22,11 +23,7 @@ import { addLifecycleFlags, hasSelection, type LifecycleFlags } from "../../sele
 import { describeKnownClusters } from "../../selection/known-clusters.js";
 import { holdsOnlyRegistry, unregisterCluster } from "../../selection/registry.js";
 
-interface DownFlags extends LifecycleFlags {
-  readonly delete?: boolean;
-  readonly yes?: boolean;
-  readonly force?: boolean;
-}
+type DownFlags = LifecycleFlags & DownOptions;
 
 export function downCommand(): Command {
   return addLifecycleFlags(new Command("down").description("stop a cluster, and optionally delete it"))

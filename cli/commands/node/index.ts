@@ -5,7 +5,7 @@ import { type ClusterApi, connect, requireSuccess } from "../../../client/remote
 import { UserError } from "../../../host/user-error.js";
 import { isStopped, POWERED_OFF_ANNOTATION, STOPPED_ANNOTATION } from "../../../kubelet/node/status.js";
 import { print, printStderr } from "../../output/print.js";
-import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../../selection/target.js";
+import { addTargetCommands, resolveKubeconfig, type TargetFlags } from "../../selection/target.js";
 import { nodeAddCommand } from "./add.js";
 
 const NODES = "/api/v1/nodes";
@@ -35,9 +35,7 @@ export function nodeCommand(): Command {
     )
     .argument("<name...>", "node names")
     .action(removeNodes);
-  for (const subcommand of [nodeAddCommand(), remove, stop, start])
-    command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
-  return command.addHelpText("after", EXAMPLES);
+  return addTargetCommands(command, [nodeAddCommand(), remove, stop, start], EXAMPLES);
 }
 
 const EXAMPLES = `
