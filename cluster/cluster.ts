@@ -31,8 +31,7 @@ import {
   type Stoppable,
 } from "./lifecycle/stopped.js";
 import { type App, createRequestHandler } from "./methods/clients/app.js";
-import type { PublicInformers } from "./methods/clients/public-client.js";
-import { type ClusterClient, createPublicClient } from "./methods/clients/public-client.js";
+import { type ClusterClient, createPublicClient, type PublicInformers } from "./methods/clients/public-client.js";
 import { type ClusterMethods, createClusterMethods } from "./methods/index.js";
 import { HELD_PORTS } from "./network/held-ports.js";
 import { type ForkOptions, readForkOptions } from "./options/fork.js";

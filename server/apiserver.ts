@@ -2,14 +2,13 @@ import type { Socket } from "node:net";
 import { KindCatalogue } from "../api/kinds/catalogue.js";
 import { METRICS_API_SERVICE_NAME } from "../api/kinds/metrics/index.js";
 import type { ApiObject } from "../api/kinds/object.js";
-import { getRelease, type KubernetesVersion } from "../api/kinds/releases/index.js";
-import type { GateOverrides } from "../api/kinds/releases/types.js";
+import { getRelease } from "../api/kinds/releases/index.js";
 import type { Store } from "../storage/store.js";
-import type { Identity } from "./aggregation/backends.js";
 import { Aggregator } from "./aggregation/index.js";
 import { serveMetrics } from "./aggregation/resource-metrics.js";
 import type { Authenticator } from "./auth/authenticator.js";
 import { ALWAYS_ALLOW, withNamedReasons, withPrivileged } from "./auth/authorizer.js";
+import type { KeyAndCert } from "./auth/certificate.js";
 import { rbacAuthorizer } from "./auth/rbac/index.js";
 import type { ServiceAccountTokens, TokenIssuer } from "./auth/serviceaccounts/index.js";
 import { ensureAPIServices, registerCustomKinds } from "./bootstrap/apiservices.js";
@@ -24,7 +23,7 @@ import { createAttachedServer } from "./http/tls-terminator.js";
 import type { AdmissionMetrics } from "./metrics/admission.js";
 import { ServerMetrics } from "./metrics/index.js";
 import { allOrderedPlugins, createAdmissionChain } from "./pipeline/admission/chain.js";
-import { type AdmissionSettings, pluginsForRelease, selectPlugins } from "./pipeline/admission/plugin-flags.js";
+import { pluginsForRelease, selectPlugins } from "./pipeline/admission/plugin-flags.js";
 import { mutatingPolicies } from "./pipeline/admission/policies/mutating.js";
 import { validatingPolicies } from "./pipeline/admission/policies/validating.js";
 import { mutatingWebhooks } from "./pipeline/admission/webhooks/mutating.js";
@@ -33,14 +32,14 @@ import type { Services } from "./pipeline/contracts/types.js";
 import { type ExpiryClock, startEventExpiry } from "./pipeline/expiry/events.js";
 import { resourceHooks } from "./pipeline/resources/index.js";
 import type { UsageSource } from "./pipeline/resources/metrics-usage.js";
-import type { ServiceRanges } from "./pipeline/resources/services.js";
 import { type PodLimit, podLimitCheck } from "./pipeline/write/pod-limit.js";
 import { ReplicaPool } from "./replica-pool/index.js";
+import type { ApiServerSettings } from "./replica-pool/messages.js";
 import { createWebhookClient, type WebhookClient } from "./webhooks/client.js";
 import { createWebhookConverter } from "./webhooks/conversion.js";
 import { createServiceResolver, type ServiceRouting } from "./webhooks/services.js";
 
-export interface ApiServerOptions {
+export interface ApiServerOptions extends ApiServerSettings {
   readonly store: Store;
   /** The cluster's clock. */
   readonly clock: ExpiryClock;
@@ -57,17 +56,8 @@ export interface ApiServerOptions {
   readonly authenticator: Authenticator;
   /** Issues service account tokens. Without it, token requests are rejected. */
   readonly tokens?: TokenIssuer & Partial<ServiceAccountTokens>;
-  /** The Kubernetes version to simulate. Default: the newest. */
-  readonly kubernetesVersion?: KubernetesVersion;
-  readonly featureGates?: GateOverrides;
-  readonly authorization?: "RBAC" | "AlwaysAllow";
-  /** The ranges from which Services get their cluster IPs and node ports. */
-  readonly ranges?: ServiceRanges;
-  readonly admission?: AdmissionSettings;
   /** Default: no limit. */
   readonly podLimit?: PodLimit;
-  /** Whether controllers run with this server; default: yes. */
-  readonly controllers?: boolean;
   /** Extra ClusterRoles to bootstrap, so that aggregated roles include their rules from the start. */
   readonly extraRoles?: readonly ApiObject[];
   /** The CPU and memory usage of pods and nodes. Without it, metrics.k8s.io is not served. */
@@ -90,7 +80,7 @@ export interface ApiServerOptions {
    * Returns the front-proxy client certificate, which lets this server send requests to aggregated servers on behalf of
    * users.
    */
-  frontProxyCertificate?(): Identity | undefined;
+  frontProxyCertificate?(): KeyAndCert | undefined;
   /** Called for errors in background work. */
   onError?(error: unknown, message: string): void;
 }
@@ -197,43 +187,17 @@ function createAppOptions(
   httpOptions: HttpOptions,
 ): AppOptions {
   const { services, aggregator, serverMetrics } = parts;
-  const {
-    clock,
-    streamingRuntime,
-    audit,
-    faults,
-    delayRequest,
-    tls,
-    isStopping,
-    maxManifestBytes,
-    onInternalError,
-    ...nonResourceOptions
-  } = httpOptions;
-  const flowControl = new FlowControl(store, clock);
-  const openIdDocuments = (socket?: Socket) => tokens?.openIdDocuments?.(nonResourceOptions.address(socket));
+  const flowControl = new FlowControl(store, httpOptions.clock);
+  const openIdDocuments = (socket?: Socket) => tokens?.openIdDocuments?.(httpOptions.address(socket));
   const nonResource = nonResourceHandler({
     services,
     aggregator,
     flowControl,
     openIdDocuments,
     serverMetrics,
-    ...nonResourceOptions,
+    ...httpOptions,
   });
-  return {
-    ...parts,
-    flowControl,
-    clock,
-    streamingRuntime,
-    audit,
-    faults,
-    delayRequest,
-    tls,
-    isStopping,
-    maxManifestBytes,
-    onInternalError,
-    onAuthorization,
-    nonResource,
-  };
+  return { ...parts, ...httpOptions, flowControl, onAuthorization, nonResource };
 }
 
 export function createApiServer(options: ApiServerOptions): ApiServer {

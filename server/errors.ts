@@ -3,8 +3,7 @@
  * codes are those of apimachinery's pkg/api/errors.
  */
 
-import type { FieldError } from "../api/machinery/field.js";
-import { quote } from "../api/machinery/field.js";
+import { type FieldError, quote } from "../api/machinery/field.js";
 
 export interface StatusCause {
   reason?: string;

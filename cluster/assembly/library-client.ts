@@ -1,5 +1,5 @@
 import type { Client } from "../../client/index.js";
-import type { AuditBroadcaster } from "../../server/audit/index.js";
+import type { AuditBroadcaster } from "../../server/audit/broadcaster.js";
 import { ADMIN } from "../../server/auth/user.js";
 import type { RequestFaults } from "../../server/faults/requests.js";
 import { createAuditedClient } from "../audit/audited-client.js";

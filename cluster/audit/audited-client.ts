@@ -9,7 +9,7 @@ import {
   type ClientScope,
   interceptClient,
 } from "../../client/interceptor.js";
-import type { AuditBroadcaster } from "../../server/audit/index.js";
+import type { AuditBroadcaster } from "../../server/audit/broadcaster.js";
 import { StorageError } from "../../storage/index.js";
 
 type Annotate = NonNullable<WriteOptions["annotate"]>;

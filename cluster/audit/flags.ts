@@ -1,7 +1,7 @@
 /** Turns kube-apiserver's `--audit-*` flags into a cluster's audit settings. */
 import { UserError } from "../../host/user-error.js";
-import type { AuditPolicy } from "../../server/audit/index.js";
 import { openLogFile } from "../../server/audit/log-file.js";
+import type { AuditPolicy } from "../../server/audit/policy.js";
 import type { AuditSettings } from "./log.js";
 
 export interface AuditFlags {
@@ -45,7 +45,7 @@ export async function openAuditLog(flags: AuditFlags, warn: (line: string) => vo
 async function readPolicyFile(file: string, warn: (line: string) => void): Promise<AuditPolicy> {
   const { readYamlText } = await import("../manifests/documents.js");
   const text = await readYamlText(file, warn);
-  const { readPolicy } = await import("../../server/audit/index.js");
+  const { readPolicy } = await import("../../server/audit/policy-file.js");
   return readPolicy(text, warn).catch((error: Error) => {
     throw new UserError(`loading audit policy file: ${error.message}: from file ${file}`);
   });

@@ -1,24 +1,16 @@
 import type { Logger } from "../../client/component/types.js";
-import { type AuditRecord, sortMapKeys } from "../../server/audit/event.js";
-import {
-  type AuditEvent,
-  type AuditPolicy,
-  type AuditSink,
-  checkPolicy,
-  createAuditSink,
-  DEFAULT_POLICY,
-  FORMATS,
-  type Format,
-  readPolicy,
-  toAuditEvent,
-} from "../../server/audit/index.js";
+import { type AuditFormat, type AuditRecord, FORMATS, sortMapKeys, toAuditEvent } from "../../server/audit/event.js";
+import { type AuditEvent, type AuditPolicy, DEFAULT_POLICY } from "../../server/audit/policy.js";
+import { checkPolicy, readPolicy } from "../../server/audit/policy-file.js";
+import type { AuditSink } from "../../server/audit/recorder.js";
+import { createAuditSink } from "../../server/audit/sink.js";
 
 /** Selects which API requests are audited, and where the events go. */
 export interface AuditSettings {
   /** Called with each audit event before the client gets its response. */
   onEvent?(event: AuditEvent): void;
   /** Receives the same events as lines in kube-apiserver's audit log format. */
-  readonly lines?: { readonly format?: Format; write(line: string): void };
+  readonly lines?: { readonly format?: AuditFormat; write(line: string): void };
   /** An audit policy, as YAML text or an object. Default: one event per request, at the Metadata level. */
   readonly policy?: string | AuditPolicy;
 }

@@ -1,13 +1,9 @@
 /** Records requests, so that tests can look at them later. */
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
-import type { AuditRecord } from "../../server/audit/event.js";
-import {
-  type AuditBroadcaster,
-  type AuditEvent,
-  type AuditPolicy,
-  createAuditSink,
-  toAuditEvent,
-} from "../../server/audit/index.js";
+import type { AuditBroadcaster } from "../../server/audit/broadcaster.js";
+import { type AuditRecord, toAuditEvent } from "../../server/audit/event.js";
+import type { AuditEvent, AuditPolicy } from "../../server/audit/policy.js";
+import { createAuditSink } from "../../server/audit/sink.js";
 import { badRequest } from "../../server/errors.js";
 import { checkOptionNames } from "../../server/faults/check.js";
 import {

@@ -1,7 +1,6 @@
 import { notFound } from "../../server/errors.js";
 import { FAULT_OPTION_TYPES } from "../../server/faults/options.js";
-import type { ControlEndpoints } from "../../server/http/control.js";
-import { requiredParameter } from "../../server/http/control.js";
+import { type ControlEndpoints, requiredParameter } from "../../server/http/control.js";
 import type { ClusterFaults, Fault, FaultOptions } from "../faults/index.js";
 import { readCallerSettings } from "./caller.js";
 import { integerParameter, withinParameter } from "./parameters.js";

@@ -1,6 +1,9 @@
 import { Readable } from "node:stream";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
-import { type AuditBroadcaster, type AuditPolicy, createAuditSink, FORMATS } from "../../server/audit/index.js";
+import type { AuditBroadcaster } from "../../server/audit/broadcaster.js";
+import { FORMATS } from "../../server/audit/event.js";
+import type { AuditPolicy } from "../../server/audit/policy.js";
+import { createAuditSink } from "../../server/audit/sink.js";
 import { type RequestSelection, SELECTION_OPTIONS } from "../../server/faults/selection.js";
 import type { ControlEndpoints } from "../../server/http/control.js";
 import { createRequestFilter, type RecordedRequests } from "../audit/request-recorder.js";

@@ -2,6 +2,7 @@
 
 import { notify } from "../options/notify.js";
 import type { PlaneWith } from "../plane/types.js";
+import { notifyOnce } from "../pod-files/index.js";
 import { describeInterruptedWork } from "../pod-files/interrupted-work.js";
 import { describeCutStarts, listFirstStarts } from "../waiting/first-starts.js";
 import { describeContainerLosses, describeLostFaults } from "./losses.js";
@@ -30,11 +31,8 @@ function listForkNotices(origin: CopiedPlane): string[] {
 }
 
 /** Returns all notices, including those that an earlier copy has given. */
-function notifyOnce({ config, components: { pods } }: PlaneWith<"config" | "components">, notices: string[]): string[] {
-  for (const notice of notices) {
-    if (!pods?.reportedCopyNotices.has(notice)) notify(config.options, notice);
-    pods?.reportedCopyNotices.add(notice);
-  }
+function notifyEach(plane: PlaneWith<"config" | "components">, notices: string[]): string[] {
+  for (const notice of notices) notifyOnce(plane, notice);
   return notices;
 }
 
@@ -44,7 +42,7 @@ export function reportSnapshotNotices(plane: CopiedPlane): string[] {
     ...describeInterruptedWork(plane, "when the snapshot is restored", true),
   ];
   for (const notice of notices) notify(plane.config.options, notice);
-  return [...notices, ...notifyOnce(plane, describeSnapshotLosses(plane))];
+  return [...notices, ...notifyEach(plane, describeSnapshotLosses(plane))];
 }
 
 /** Like `reportSnapshotNotices`, but leaves out a loss that an earlier saved snapshot has named to its caller. */
@@ -59,4 +57,4 @@ export function reportSavedSnapshotNotices(plane: CopiedPlane): string[] {
 }
 
 /** Says how the forks of a cluster differ from it, once for each difference. Returns all that apply now. */
-export const reportForkNotices = (origin: CopiedPlane): string[] => notifyOnce(origin, listForkNotices(origin));
+export const reportForkNotices = (origin: CopiedPlane): string[] => notifyEach(origin, listForkNotices(origin));

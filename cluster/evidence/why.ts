@@ -8,8 +8,6 @@ import { type OptionRule, text, validateCallOptions } from "../arguments/rules.j
 import { resolveTarget } from "../arguments/targets.js";
 import { findByName } from "./find-by-name.js";
 
-export type { Explanation, Reason } from "../../diagnosis/why/index.js";
-
 /** The options of `cluster.why`. */
 export interface WhyOptions {
   /** The namespace. Default: `"default"`. */

@@ -8,7 +8,7 @@ import { observeClients } from "../listeners/observe-clients.js";
 import { listenTcp } from "../network/tcp-listener.js";
 import type { ControlPlane, PlaneWith } from "../plane/types.js";
 
-interface ForkPort {
+export interface ForkPort {
   readonly port: number;
   server(): Promise<Server>;
 }

@@ -3,7 +3,6 @@
  * but do not repeat the origin's Events (see `isResumed` in the controller context).
  */
 
-import type { Server } from "node:http";
 import { systemClock } from "../../client/clock/clock.js";
 import type { Clock, Timer } from "../../client/component/types.js";
 import type { ShutdownStack } from "../../client/helpers/shutdown-stack.js";
@@ -23,7 +22,7 @@ import type { ForkLease } from "../lifecycle/fork-lease.js";
 import { listenControlGrpc } from "../listeners/grpc/listen.js";
 import type { ClusterListeners, ControlPlane, PlaneBasis } from "../plane/types.js";
 import { isManualClock } from "../time/skipping/clock.js";
-import { listenForFork, openDnsPort } from "./listener.js";
+import { type ForkPort, listenForFork, openDnsPort } from "./listener.js";
 
 /**
  * An untouched fork starts its components after this delay, so that timers and schedules still fire. Most test forks
@@ -53,10 +52,8 @@ type ForkState =
   /** It refuses calls, and no longer starts. `whenStarted` belongs to a start that had already begun. */
   | { readonly name: "stopping"; readonly whenStarted: Promise<void> | undefined; readonly whenStopped: Promise<void> };
 
-interface ForkPorts {
-  readonly port: number;
+interface ForkPorts extends ForkPort {
   readonly dnsPort: number | undefined;
-  server(): Promise<Server>;
 }
 
 export class RunningFork {

@@ -2,8 +2,7 @@ import { X509Certificate } from "node:crypto";
 import type { RequestAuthenticator } from "../../server/auth/authenticator.js";
 import type { KeyAndCert } from "../../server/auth/certificate.js";
 import { clientCertificateAuthenticator } from "../../server/auth/client-certificates.js";
-import type { ClientCaBundle } from "../../server/transport/tls.js";
-import { getPeerCertificates } from "../../server/transport/tls.js";
+import { type ClientCaBundle, getPeerCertificates } from "../../server/transport/tls.js";
 import { issueClientCertificate } from "./users.js";
 
 export const ADMIN_GROUP = "kubeadm:cluster-admins";

@@ -23,7 +23,7 @@ export interface DeferredStart {
   ensureStarted(): Promise<void>;
 }
 
-/** In a fork, they start when they are first needed. See `copies/fork/running-fork.ts`. */
+/** In a fork, they start when they are first needed. See `forks/running-fork.ts`. */
 interface ForkStart {
   readonly kind: "fork";
   /** Starts the components if necessary, and resolves when they run. */

@@ -4,7 +4,7 @@
  *
  * - A client's request waits until the components run and are idle, and the simulated servers of a fork or a restore are
  *   back (`kubelet/restore/simulated`). Then the gate is open.
- * - A connection or a command also waits for real processes. A request for objects does so only briefly (`pod-requests.ts`).
+ * - A connection or a command also waits for real processes. A request for objects does so only briefly (`waiting/pod-requests.ts`).
  * - A request for one pod also waits until the kubelet has synced that pod. In a large cluster, that is enough.
  * - The API server's call of a webhook or an aggregated API waits only until the ready pods run again, because a
  *   component may itself be waiting for the call. In a large cluster, it waits until the components accept work.

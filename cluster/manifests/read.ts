@@ -18,7 +18,7 @@ export interface ManifestObject {
   readonly origin?: { readonly file: string; readonly document: SourceDocument; readonly fieldPath: string };
   /** Set for an object in a file that an export has written. */
   readonly exported?: {
-    /** The pods that this workload had, if the export has recorded them (recorded-pods.ts). */
+    /** The pods that this workload had, if the export has recorded them (copies/import-export/recorded-pods.ts). */
     readonly recorded?: readonly ApiObject[] | undefined;
     /** Set for an export of 1.2 or earlier. `position` is the object's place in its order of creation, if it has one. */
     readonly legacy?: { readonly position: number | undefined } | undefined;

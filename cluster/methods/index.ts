@@ -223,16 +223,3 @@ export function createClusterMethods(plane: ControlPlane, hostAccess: HostAccess
     logs: createLogsCall(callContext),
   };
 }
-
-export type { KindsByName } from "../arguments/kinds-by-name.js";
-export type { AnyObject, NamespacedOptions, Stored } from "../arguments/object-types.js";
-export { WaitError } from "../time/wait-timeout.js";
-export type { CheckOptions } from "./check.js";
-export type { ExecOptions, ExecResult } from "./containers/exec.js";
-export type { FetchOptions } from "./containers/fetch.js";
-export type { LogOptions } from "./containers/logs.js";
-export type { DiagnoseOptions } from "./failure-report/index.js";
-export type { DeleteCallOptions } from "./objects/delete.js";
-export type { PatchCallOptions } from "./objects/patch.js";
-export type { ListOptions } from "./objects/read.js";
-export type { WaitOptions, WaitSelectorOptions } from "./wait/wait.js";

@@ -1,4 +1,4 @@
-/** Gives the options their defaults, once. Those that depend on the state folder are resolved in `resolved-config.ts`. */
+/** Gives the options their defaults, once. Those that depend on the state folder are resolved in `plane/config.ts`. */
 
 import { DEFAULT_PROGRAM_MEMORY } from "./heap-limits.js";
 import type { ClusterOptions } from "./index.js";

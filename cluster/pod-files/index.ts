@@ -35,7 +35,7 @@ const listVolumeFolders = (folder: string): string[] =>
 const toApiError = (error: Error): Promise<never> =>
   Promise.reject(error instanceof ApiError ? error : bareInternalError(error.message));
 
-function notifyOnce({ config, components: { pods } }: PlaneWith<"config" | "components">, notice: string): void {
+export function notifyOnce({ config, components: { pods } }: PlaneWith<"config" | "components">, notice: string): void {
   if (!pods?.reportedCopyNotices.has(notice)) notify(config.options, notice);
   pods?.reportedCopyNotices.add(notice);
 }

@@ -2,6 +2,7 @@
 
 import type { Clock, Logger, Timer } from "../../client/component/types.js";
 import { isRejectedByServer } from "../../client/remote/index.js";
+import { demoteWarnings } from "../assembly/quiet-log.js";
 
 /**
  * An outage ends this long after a successful request, if no request fails in the meantime. The delay gives heartbeats
@@ -47,16 +48,7 @@ export function monitorOutages(log: Logger, clock: Clock, onRecovery: () => void
   };
 
   return {
-    log: {
-      debug: (fields, message) => log.debug(fields, message),
-      info: (fields, message) => log.info(fields, message),
-      warn(fields, message) {
-        const isCausedByOutage = outageStartedAt !== undefined && "error" in fields;
-        if (isCausedByOutage) log.debug(fields, message);
-        else log.warn(fields, message);
-      },
-      error: (fields, message) => log.error(fields, message),
-    },
+    log: demoteWarnings(log, (fields) => outageStartedAt !== undefined && "error" in fields),
     observe(error) {
       if (!error) onSuccess();
       else if (!isRejectedByServer(error)) onUnavailable(error);

@@ -4,8 +4,7 @@
  */
 
 import type { TokenRequest } from "../../api/kinds/schema/api/authentication.v1.js";
-import type { Pod } from "../../client/api.js";
-import { SERVICE_ACCOUNTS } from "../../client/api.js";
+import { type Pod, SERVICE_ACCOUNTS } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import type { Clock, Logger, Timer } from "../../client/component/types.js";
 import { hasServerStatus, isRejectedByServer } from "../../client/remote/index.js";

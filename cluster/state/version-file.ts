@@ -2,9 +2,9 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import type { GateSettings } from "../../api/kinds/releases/gate-overrides.js";
 import {
   formatGateSettings,
+  type GateSettings,
   parseGateSettings,
   toGateOverrides,
   validateGate,

@@ -13,8 +13,7 @@ import {
 } from "../../api/kinds/gateway-api.js";
 import type { Kind, KindHook } from "../../api/kinds/kind.js";
 import { didYouMean } from "../../api/kinds/nearest.js";
-import type { ApiObject } from "../../api/kinds/object.js";
-import { emptyStruct } from "../../api/kinds/object.js";
+import { type ApiObject, emptyStruct } from "../../api/kinds/object.js";
 import type {
   DaemonSet,
   DaemonSetStatus,

@@ -1,7 +1,6 @@
 /** Runs clusters in the worker thread, and performs the operations that the main thread asks for. */
 
-import type { StopOptions } from "../cluster.js";
-import { type Cluster, clusterDialers } from "../cluster.js";
+import { type Cluster, clusterDialers, type StopOptions } from "../cluster.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
 import { assumptionReportOf } from "../evidence/assumption-report.js";
 import type { Fault } from "../faults/index.js";

@@ -3,8 +3,8 @@
 import { stripVTControlCharacters } from "node:util";
 import { GATEWAY_GROUP } from "../../api/kinds/gateway-api.js";
 import { shorten } from "../../api/machinery/shorten.js";
-import type { Explanation, Reason } from "../../cluster/evidence/why.js";
 import type { Finding } from "../../diagnosis/findings/finding.js";
+import type { Explanation, Reason } from "../../diagnosis/why/types.js";
 import type { CheckMessage } from "../../ui/protocol/lab.js";
 import { parseGetArgs } from "../commands/get.js";
 import { type Lab, textsAt } from "../definition/format.js";

@@ -7,14 +7,14 @@ import { canonicalHeaderName, toHeaderBytes } from "../../api/http/headers.js";
 import type { APIServiceSpec } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import { publicMessage } from "../../api/machinery/engine-errors.js";
 import type { StoreView } from "../../storage/store.js";
+import type { KeyAndCert } from "../auth/certificate.js";
 import type { UserInfo } from "../auth/user.js";
 import { ProxyDialError, type ProxyTransport } from "../proxy/exchange.js";
 import { escapeExtraKey, type ProxyHeaders } from "../proxy/headers.js";
 import { dial } from "../webhooks/connections.js";
 import { createServiceResolver, resolveService, type ServiceRouting } from "../webhooks/services.js";
-import { type ClientIdentity, TrustCache } from "../webhooks/trust.js";
+import { TrustCache } from "../webhooks/trust.js";
 
-export type { ClientIdentity as Identity } from "../webhooks/trust.js";
 export type BackendResolver = (spec: APIServiceSpec, user: UserInfo) => ProxyTransport;
 
 /**
@@ -36,7 +36,7 @@ function setAuthProxyHeaders(headers: ProxyHeaders, { name = "", uid, groups, ex
 export function createBackendResolver(
   store: StoreView,
   routing: ServiceRouting | undefined,
-  identity?: () => ClientIdentity | undefined,
+  identity?: () => KeyAndCert | undefined,
 ): BackendResolver {
   const find = createServiceResolver(store, routing);
   const trusts = new TrustCache(identity);

@@ -10,6 +10,7 @@ import type { APIServiceSpec, APIServiceStatus } from "../../api/kinds/schema/ap
 import { publicMessage } from "../../api/machinery/engine-errors.js";
 import { escapePath } from "../../api/machinery/url.js";
 import type { StoreView } from "../../storage/store.js";
+import type { KeyAndCert } from "../auth/certificate.js";
 import type { UserInfo } from "../auth/user.js";
 import { ApiError } from "../errors.js";
 import { decodeEntry } from "../objects/entries.js";
@@ -21,14 +22,11 @@ import { getUpgradeConnection } from "../transport/upgrade.js";
 import { WebhookConfigError } from "../webhooks/errors.js";
 import { findServiceProgram, resolveService, type ServiceRouting } from "../webhooks/services.js";
 import { responseErrorText } from "../webhooks/status.js";
-import { type BackendResolver, createBackendResolver, type Identity } from "./backends.js";
+import { type BackendResolver, createBackendResolver } from "./backends.js";
 import { type DiscoveredVersion, discover } from "./discovery.js";
 import { deleteNamespaceContent, type RemainingAggregatedContent } from "./namespace-deletion.js";
 import { type AggregatedOpenApi, downloadOpenApi } from "./openapi.js";
 import { type AggregatedResponse, get } from "./request.js";
-
-export type { DiscoveredVersion } from "./discovery.js";
-export type { AggregatedOpenApi } from "./openapi.js";
 
 /** The user as whom the API server sends its own requests to aggregated servers. */
 const AGGREGATOR_USER: UserInfo = { name: "system:kube-aggregator", groups: ["system:masters"] };
@@ -50,7 +48,7 @@ interface AggregatorOptions {
   /** How to reach the Services that APIServices name. */
   readonly routing?: ServiceRouting;
   /** Returns the front-proxy client certificate, which this server presents to aggregated servers. */
-  readonly frontProxyCertificate?: (() => Identity | undefined) | undefined;
+  readonly frontProxyCertificate?: (() => KeyAndCert | undefined) | undefined;
   /** The name of an APIService, such as the one for metrics.k8s.io, whose API this server implements itself. */
   readonly localApiServiceName?: string;
 }

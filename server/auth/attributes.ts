@@ -7,19 +7,12 @@ import Fastify, {
 import { FieldSelectorError, parseFieldSelector } from "../../api/kinds/fields.js";
 import { nameIsPathSegment } from "../../api/machinery/names.js";
 import { booleanParameter } from "../transport/query-parameters.js";
-import type { ApiRequest, ParsedPath } from "../transport/request-info.js";
+import { type ApiRequest, type ParsedPath, VERB_BY_METHOD } from "../transport/request-info.js";
 import type { MaybePromise } from "./authenticator.js";
 import type { AuthorizationAttributes } from "./authorizer.js";
 import type { UserInfo } from "./user.js";
 
-const VERBS: Readonly<Record<string, string>> = {
-  GET: "get",
-  HEAD: "get",
-  POST: "create",
-  PUT: "update",
-  PATCH: "patch",
-  DELETE: "delete",
-};
+const VERBS: Readonly<Record<string, string>> = { ...VERB_BY_METHOD, HEAD: "get" };
 
 /**
  * Computes the attributes that authorizers check. It uses the same parsed path as the dispatcher, so the action that is

@@ -7,8 +7,7 @@ import type { Socket } from "node:net";
 import { aggregateMessages } from "../../api/kinds/go-fmt.js";
 import { isWebSocketRequest } from "../transport/upgrade.js";
 import { protocolToken } from "./protocol-token.js";
-import type { UserInfo } from "./user.js";
-import { ANONYMOUS } from "./user.js";
+import { ANONYMOUS, type UserInfo } from "./user.js";
 
 /** The parts of a request that authentication needs; an IncomingMessage has them. */
 export interface AuthenticationRequest {

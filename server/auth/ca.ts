@@ -11,8 +11,7 @@ import { certificatePem } from "../../api/kinds/certificates/pem.js";
 import { subjectOf, writeSubject } from "../../api/kinds/certificates/subject.js";
 import { element, sequence, TRUE } from "../../api/kinds/certificates/write.js";
 import { parseIPSloppy } from "../../api/machinery/ip.js";
-import type { KeyAndCert } from "./certificate.js";
-import { encodeSignedCertificate, type Issuer, parseIssuer } from "./certificate.js";
+import { encodeSignedCertificate, type Issuer, type KeyAndCert, parseIssuer } from "./certificate.js";
 import { BASIC_CONSTRAINTS_OID, issueCertificate, usagesExtensions } from "./sign.js";
 
 /** A cluster's certificate authority, and the server certificate that it signed. */

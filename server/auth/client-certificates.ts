@@ -8,8 +8,7 @@ import { CLIENT_AUTH, verifyChain } from "../../api/kinds/certificates/chain.js"
 import { DerError } from "../../api/kinds/certificates/der.js";
 import { pemBlocks } from "../../api/kinds/certificates/pem.js";
 import { subjectOf } from "../../api/kinds/certificates/subject.js";
-import type { ClientCaBundle } from "../transport/tls.js";
-import { getPeerCertificates } from "../transport/tls.js";
+import { type ClientCaBundle, getPeerCertificates } from "../transport/tls.js";
 import { InvalidCredentialsError, type RequestAuthenticator } from "./authenticator.js";
 import type { UserInfo } from "./user.js";
 

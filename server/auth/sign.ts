@@ -8,8 +8,13 @@ import { certificatePem } from "../../api/kinds/certificates/pem.js";
 import { checkSignature, parseCertificateRequest } from "../../api/kinds/certificates/request.js";
 import { type CertificateSubject, writeSubject } from "../../api/kinds/certificates/subject.js";
 import { bitString, context, oid, sequence } from "../../api/kinds/certificates/write.js";
-import type { KeyAndCert } from "./certificate.js";
-import { type CertificateExtension, encodeSignedCertificate, type Issuer, parseIssuer } from "./certificate.js";
+import {
+  type CertificateExtension,
+  encodeSignedCertificate,
+  type Issuer,
+  type KeyAndCert,
+  parseIssuer,
+} from "./certificate.js";
 
 /** The contents of a new certificate. */
 interface CertificateTemplate {

@@ -1,8 +1,7 @@
 import { type Kind, storageKey } from "../../api/kinds/kind.js";
 import type { ManagedFieldsEntry } from "../../api/kinds/object.js";
 import { aggregatedRules } from "../../api/kinds/rbac/aggregate.js";
-import type { RbacObject } from "../../api/kinds/rbac/common.js";
-import { RBAC_GROUP } from "../../api/kinds/rbac/common.js";
+import { RBAC_GROUP, type RbacObject } from "../../api/kinds/rbac/common.js";
 import { bootstrapPolicy } from "../../api/kinds/rbac/policy/parse.js";
 import { reconcilePolicy } from "../../api/kinds/rbac/policy/reconcile.js";
 import { decodeEntry } from "../objects/entries.js";

@@ -18,8 +18,6 @@ import { decodeCustom, decodeCustomText } from "./custom.js";
 import { fastDecodeState, structDecoder } from "./plan.js";
 import { type Decoded, decodeFast, decodeWithErrors } from "./run.js";
 
-export type { Decoded } from "./run.js";
-
 const decoderFor = memoizePerSchema((schema: BuiltInSchema) => structDecoder(schema.name));
 
 /**

@@ -12,8 +12,9 @@ import { DecodeError } from "../../api/machinery/decode-error.js";
 import { NumberText, RawJson } from "../../api/machinery/exact.js";
 import type { ExactJson } from "../../api/machinery/json.js";
 import { decodeCustom } from "./custom.js";
-import { type Decoded, decodeLoosely, decodeValue } from "./decode.js";
+import { decodeLoosely, decodeValue } from "./decode.js";
 import { fastDecodeState } from "./plan.js";
+import type { Decoded } from "./run.js";
 import { canonicalBase64, getOwnValue, InvalidSpecialValue, SPECIAL_DECODERS } from "./specials.js";
 
 /** Like `decodeValue`, but reports errors as the unstructured converter does. `value` must be parsed JSON. */

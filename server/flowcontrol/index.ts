@@ -13,8 +13,6 @@ import { computeSeats, type FlowConfig, type FlowSchemaConfig, getFlowConfig, ty
 import { PriorityLevel } from "./level.js";
 import { type FlowRule, matchesSubject, ruleMatchesRequest } from "./rules.js";
 
-export type { FlowSchemaConfig as Schema } from "./config.js";
-
 const ADJUSTMENT_PERIOD_MS = 10_000;
 /** The number of users whose rules are cached. */
 const MAX_CACHED_USERS = 500;

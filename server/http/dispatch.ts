@@ -4,7 +4,7 @@ import { servesResource } from "../../api/kinds/releases/index.js";
 import { unknownResource } from "../errors.js";
 import { getSubresourceView } from "../pipeline/write/strategy.js";
 import type { ResourcePath } from "../transport/request-info.js";
-import { BUILT_IN_ROUTING } from "./handlers/builtin.js";
+import { BUILT_IN_ROUTING, unknownResourceError } from "./handlers/builtin.js";
 import { type DispatchServices, ResourceCall, type ResourceHandler, type ResourceRequest } from "./handlers/call.js";
 import { deleteCollection, listOrWatch } from "./handlers/collection.js";
 import { connectObject } from "./handlers/connect.js";
@@ -12,7 +12,6 @@ import { CUSTOM_ROUTING } from "./handlers/custom.js";
 import { createObject, deleteObject, getObject, updateObject } from "./handlers/objects.js";
 import { patchObject } from "./handlers/patch.js";
 import { SCALE_HANDLERS, SCALE_VERBS, type ScaleVerb } from "./handlers/scale.js";
-import { unknownResourceError } from "./handlers/unknown-resource.js";
 
 const OBJECT_VERBS: Readonly<Record<string, Verb>> = { GET: "get", PUT: "update", PATCH: "patch", DELETE: "delete" };
 

@@ -1,7 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { Kind } from "../../api/kinds/kind.js";
-import type { AggregatedOpenApi, Aggregator } from "../aggregation/index.js";
+import type { Aggregator } from "../aggregation/index.js";
+import type { AggregatedOpenApi } from "../aggregation/openapi.js";
 import { pageNotFound } from "../transport/plain-text.js";
 import type { NonResourceHandler } from "./non-resource-request.js";
 import type { createOpenApiDocuments, OpenApiDocuments } from "./openapi/documents.js";

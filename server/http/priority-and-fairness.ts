@@ -3,7 +3,8 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import { parseDuration } from "../../api/kinds/time.js";
 import { type AuthorizationAttributes, isNonResourceRequest } from "../auth/authorizer.js";
 import type { UserInfo } from "../auth/user.js";
-import type { FlowControl, Schema } from "../flowcontrol/index.js";
+import type { FlowSchemaConfig } from "../flowcontrol/config.js";
+import type { FlowControl } from "../flowcontrol/index.js";
 import type { FlowSeat, PriorityLevel, RequestFlow, TooManyRequests } from "../flowcontrol/level.js";
 import type { Services } from "../pipeline/contracts/types.js";
 import { sendPlainText } from "../transport/plain-text.js";
@@ -50,7 +51,7 @@ class PrioritizedRequest {
   waitedMs = 0;
 
   constructor(
-    private readonly schema: Schema,
+    private readonly schema: FlowSchemaConfig,
     private readonly level: PriorityLevel,
     private readonly user: UserInfo,
     private readonly getAttributes: () => AuthorizationAttributes,

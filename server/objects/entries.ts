@@ -24,8 +24,7 @@ import { encodeStored, hasInexactMarker, storedText } from "../codec/encode.js";
 import { IncrementalJsonParser } from "../codec/incremental-json.js";
 import { bareInternalError } from "../errors.js";
 import { canonicalize, sameContent } from "./normalize.js";
-import type { ExternalCaller } from "./pending.js";
-import { PendingDecision } from "./pending.js";
+import { type ExternalCaller, PendingDecision } from "./pending.js";
 import { shareEqualSubtrees } from "./structural-sharing.js";
 import { convertByWebhook, convertInDecision, forEachConcurrently } from "./webhook-conversion.js";
 

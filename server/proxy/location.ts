@@ -8,8 +8,7 @@ import { node as NODE } from "../../api/kinds/core/node/index.js";
 import { pod as POD } from "../../api/kinds/core/pod/index.js";
 import { service as SERVICE } from "../../api/kinds/core/service/index.js";
 import { endpointSlice } from "../../api/kinds/discovery/endpointslice/index.js";
-import type { Kind } from "../../api/kinds/kind.js";
-import { storageKey } from "../../api/kinds/kind.js";
+import { type Kind, storageKey } from "../../api/kinds/kind.js";
 import type {
   EndpointAddress,
   EndpointSubset,

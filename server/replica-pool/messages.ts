@@ -6,7 +6,7 @@ import type { GateOverrides } from "../../api/kinds/releases/types.js";
 import { ENGINE_ERRORS } from "../../api/machinery/engine-errors.js";
 import { StorageError } from "../../storage/errors.js";
 import { CompactedError, FutureRevisionError, type ListResult, type StoreListOptions } from "../../storage/store.js";
-import type { RequestAudit } from "../audit/index.js";
+import type { RequestAudit } from "../audit/broadcaster.js";
 import type { AuditLevel } from "../audit/policy.js";
 import { InvalidCredentialsError, type TokenAuthResult } from "../auth/authenticator.js";
 import type { TokenIssuer } from "../auth/serviceaccounts/index.js";
@@ -19,14 +19,20 @@ import type { ServiceRanges } from "../pipeline/resources/services.js";
 import type { WebhookClient } from "../webhooks/client.js";
 import { SimulatedServiceError, WebhookConfigError, WebhookError } from "../webhooks/errors.js";
 
-/** Settings that both servers need. */
-export interface ReplicaSettings {
+/** The options of an API server that its replicas need too. */
+export interface ApiServerSettings {
+  /** The Kubernetes version to simulate. Default: the newest. */
   readonly kubernetesVersion?: KubernetesVersion;
   readonly featureGates?: GateOverrides;
   readonly authorization?: "RBAC" | "AlwaysAllow";
+  /** The ranges from which Services get their cluster IPs and node ports. */
   readonly ranges?: ServiceRanges;
   readonly admission?: AdmissionSettings;
+  /** Whether controllers run with this server; default: yes. */
   readonly controllers?: boolean;
+}
+
+export interface ReplicaSettings extends ApiServerSettings {
   /** The settings for service account tokens. Absent if the cluster issues none. */
   readonly tokens?: Pick<TokenIssuer, "audiences">;
 }

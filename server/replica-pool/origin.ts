@@ -7,15 +7,15 @@ import { fromReplicaText } from "../objects/entries.js";
 import type { Services } from "../pipeline/contracts/types.js";
 import type { WebhookClient } from "../webhooks/client.js";
 import { listFingerprint } from "./fingerprint.js";
-import type {
-  ReplicaChange,
-  ReplicaOrigin,
-  ReplicaWrite,
-  SerializedEntry,
-  SerializedEvent,
-  WatchMessage,
+import {
+  type ReplicaChange,
+  type ReplicaOrigin,
+  type ReplicaWrite,
+  type SerializedEntry,
+  type SerializedEvent,
+  textAtRevision,
+  type WatchMessage,
 } from "./messages.js";
-import { textAtRevision } from "./messages.js";
 
 export interface OriginOptions {
   readonly services: Services;

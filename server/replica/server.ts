@@ -2,7 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import inject from "light-my-request";
 import { createApiServer } from "../apiserver.js";
-import type { RequestAudit } from "../audit/index.js";
+import type { RequestAudit } from "../audit/broadcaster.js";
 import { type AuditLevel, LEVELS } from "../audit/policy.js";
 import { createRoutes, createServerContext, HTTP_SERVER_OPTIONS, type ServerContext } from "../http/app.js";
 import type { AuditMessage, ReplicaRequest, ReplicaResponse, ReplicaSettings } from "../replica-pool/messages.js";

@@ -9,8 +9,15 @@ import { COPY_BUFFER_BYTES, splitChunks } from "./chunks.js";
 import type { MessageWriter } from "./message-writer.js";
 import type { NegotiatedWebSocket } from "./websocket.js";
 
+// The channel numbers of an exec or attach session.
+export const STDIN = 0;
+export const STDOUT = 1;
+export const STDERR = 2;
+export const ERROR = 3;
+export const RESIZE = 4;
+export const CHANNEL_COUNT = 5;
 /** In protocol v5, the client closes a channel by sending this byte followed by the channel's number. */
-const CLOSE = 255;
+export const CLOSE = 255;
 /** In the base64 protocols, the channel number is an ASCII digit. */
 const ASCII_ZERO = 48;
 /** The amount of buffered input at which the client's connection is paused. */

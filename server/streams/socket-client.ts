@@ -1,7 +1,7 @@
 import type { Writable } from "node:stream";
 import type { UpgradeConnection } from "../transport/upgrade.js";
 import type { StreamCall } from "./call.js";
-import { Channels } from "./channels.js";
+import { CHANNEL_COUNT, Channels, ERROR, RESIZE, STDERR, STDIN, STDOUT } from "./channels.js";
 import { formatOutcome, type StreamVersion } from "./outcome.js";
 import { createResizeDecoder } from "./resize-decoder.js";
 import type { StreamClient } from "./run.js";
@@ -15,12 +15,6 @@ export interface StreamOptions {
   readonly tty: boolean;
 }
 
-const STDIN = 0;
-const STDOUT = 1;
-const STDERR = 2;
-const ERROR = 3;
-const RESIZE = 4;
-const CHANNEL_COUNT = 5;
 const V5 = "v5.channel.k8s.io";
 /** The subprotocols before v5, which are the ones that container runtimes support. */
 const PRE_V5_PROTOCOLS = [

@@ -78,3 +78,12 @@ export interface ApiRequest {
   readonly parsed: ParsedPath;
   readonly query: URLSearchParams;
 }
+
+/** Maps HTTP methods to the verbs used in authorization and error messages. */
+export const VERB_BY_METHOD: Readonly<Record<string, string>> = {
+  GET: "get",
+  POST: "create",
+  PUT: "update",
+  PATCH: "patch",
+  DELETE: "delete",
+};

@@ -23,9 +23,6 @@ import { canRetryOverHttp2, exchangeOverHttp2 } from "./http2.js";
 import { responseErrorText } from "./status.js";
 import { TrustCache, type WebhookTrust } from "./trust.js";
 
-export type { WebhookAddress } from "./address.js";
-export { SimulatedServiceError, WebhookConfigError, WebhookError } from "./errors.js";
-
 /** The server to connect to instead of the host in the URL. */
 type ServiceAddress = Pick<ConnectionPeer, "host" | "port" | "connect">;
 

@@ -14,7 +14,8 @@ import { DecodeError } from "../../api/machinery/decode-error.js";
 import { withSortedKeys } from "../../api/machinery/sorted-keys.js";
 import { storedText } from "../codec/encode.js";
 import { bareInternalError } from "../errors.js";
-import { SimulatedServiceError, type WebhookClient, WebhookError } from "./client.js";
+import type { WebhookClient } from "./client.js";
+import { SimulatedServiceError, WebhookError } from "./errors.js";
 import { parseWebhookResponse } from "./response.js";
 
 const TIMEOUT_SECONDS = 30;

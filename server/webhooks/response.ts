@@ -3,7 +3,7 @@
 import { messageOrRethrow } from "../../api/machinery/engine-errors.js";
 import { parseJson } from "../../api/machinery/json.js";
 import { yamlToJson } from "../codec/yaml.js";
-import { WebhookError } from "./client.js";
+import { WebhookError } from "./errors.js";
 
 /**
  * Parses a webhook response as YAML, unless it starts like JSON, as upstream does. An empty body is an empty object.

@@ -19,11 +19,7 @@ export interface WebhookTrust {
   readonly skipVerify?: boolean;
 }
 
-/** The client certificate of mockube, in PEM. */
-export interface ClientIdentity {
-  readonly cert: string;
-  readonly key: string;
-}
+import type { KeyAndCert } from "../auth/certificate.js";
 
 /** Matches a PEM certificate. As in Go, the BEGIN and END markers must be on lines of their own. */
 const PEM = /^-----BEGIN CERTIFICATE-----\s+[\sA-Za-z0-9+/=]+^-----END CERTIFICATE-----\s*$/gm;
@@ -43,7 +39,7 @@ export class TrustCache {
   readonly #cache = new Map<string, WebhookTrust>();
   #nextId = 0;
 
-  constructor(private readonly identity?: () => ClientIdentity | undefined) {}
+  constructor(private readonly identity?: () => KeyAndCert | undefined) {}
 
   /**
    * Returns the trust settings for a base64-encoded CA bundle, or for the system's CAs if `caBundle` is empty. Throws

@@ -1,7 +1,6 @@
 import type { ConventionalObject } from "../../../api/kinds/conventions.js";
 import { isTerminalPhase } from "../../../api/kinds/core/pod/phase.js";
-import type { KindHook } from "../../../api/kinds/kind.js";
-import { groupOf } from "../../../api/kinds/kind.js";
+import { groupOf, type KindHook } from "../../../api/kinds/kind.js";
 import { METRICS_API_SERVICE_NAME, METRICS_READER_ROLE } from "../../../api/kinds/metrics/index.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { APIService } from "../../../api/kinds/schema/api/apiregistration.v1.js";

@@ -1,7 +1,6 @@
 import type { ConventionalObject } from "../../../api/kinds/conventions.js";
 import { REGION_LABEL, ZONE_LABEL } from "../../../api/kinds/core/node/labels.js";
-import type { KindHook } from "../../../api/kinds/kind.js";
-import { groupOf } from "../../../api/kinds/kind.js";
+import { groupOf, type KindHook } from "../../../api/kinds/kind.js";
 import type { ApiObject, OwnerReference, SpecAndStatus } from "../../../api/kinds/object.js";
 import type { StatefulSet } from "../../../api/kinds/schema/api/apps.v1.js";
 import type { Job } from "../../../api/kinds/schema/api/batch.v1.js";

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { IncomingHttpHeaders } from "node:http";
 import { Socket } from "node:net";
-import type { RequestAudit } from "../../../server/audit/index.js";
+import type { RequestAudit } from "../../../server/audit/broadcaster.js";
 import { forbiddenStatusError } from "../../../server/auth/forbidden.js";
 import type { UserInfo } from "../../../server/auth/user.js";
 import { ApiError, unauthorized } from "../../../server/errors.js";

@@ -2,7 +2,7 @@
 import type { Control } from "../../../api/grpc/generated/mockube/v1/control_pb.js";
 import type { GrpcJson } from "../../../api/grpc/json.js";
 import { stringifyLossless } from "../../../api/machinery/exact.js";
-import type { AuditEvent } from "../../../server/audit/index.js";
+import type { AuditEvent } from "../../../server/audit/policy.js";
 import { FAULT_OPTION_TYPES, parseDelay } from "../../../server/faults/options.js";
 
 export interface ControlMethod {

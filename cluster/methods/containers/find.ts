@@ -1,6 +1,5 @@
 import { isKind } from "../../../api/kinds/conventions.js";
-import type { Selector } from "../../../api/kinds/labels.js";
-import { labelSelectorAsSelector, selectorFromSet } from "../../../api/kinds/labels.js";
+import { labelSelectorAsSelector, type Selector, selectorFromSet } from "../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Pod as CorePod } from "../../../api/kinds/schema/api/core.v1.js";
 import type { LabelSelector } from "../../../api/kinds/schema/api/meta.v1.js";

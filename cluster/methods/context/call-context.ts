@@ -1,17 +1,15 @@
 import type { KindCatalogue } from "../../../api/kinds/catalogue.js";
-import type { OutsideClients } from "../../../client/component/outside-clients.js";
-import type { ActivityTracker, Clock } from "../../../client/component/types.js";
 import type { Caller } from "../../../client/explanations/phrase.js";
 import type { AdviceReader } from "../../../client/explanations/usage.js";
 import type { Client, Informers } from "../../../client/index.js";
 import type { CheckContext } from "../../../diagnosis/context.js";
 import type { ExplainOptions, Explanation } from "../../../diagnosis/why/index.js";
-import type { AuditEvent } from "../../../server/audit/index.js";
+import type { AuditEvent } from "../../../server/audit/policy.js";
 import type { StreamingRuntime } from "../../../server/transport/streaming-runtime.js";
 import type { ObjectTarget } from "../../arguments/targets.js";
-import type { CallOrder } from "../../lifecycle/call-order.js";
 import type { StartupGate } from "../../lifecycle/startup-gate.js";
-import type { Stoppable } from "../../lifecycle/stopped.js";
+import type { Callable } from "../../lifecycle/stopped.js";
+import type { ClusterTime } from "../../plane/types.js";
 import type { TimeControls } from "../../time/settle.js";
 import type { IdleResult } from "../../waiting/idle.js";
 
@@ -32,11 +30,13 @@ export const readerOf = ({ caller, kubeconfigFile }: CallerSettings, cluster: Ad
 });
 
 /** The dependencies of library methods such as `cluster.get`. */
-export interface CallContext extends Stoppable, CallerSettings {
+export interface CallContext
+  extends Callable,
+    CallerSettings,
+    Pick<ClusterTime, "clock" | "activity" | "outsideClients"> {
   readonly kinds: KindCatalogue;
   readonly client: Client;
   readonly informers: Informers;
-  readonly clock: Clock;
   /** Undefined unless the cluster's clock is advanced manually. */
   readonly manualTime: TimeControls | undefined;
   /** Explains what an object is waiting for, like `mockube why`. */
@@ -59,8 +59,5 @@ export interface CallContext extends Stoppable, CallerSettings {
   recordedRequests(): readonly AuditEvent[];
   /** Waits until no controller has work to do, but at most this long. */
   settle(withinMs: number): Promise<IdleResult>;
-  readonly activity: ActivityTracker;
-  readonly outsideClients: OutsideClients;
-  readonly callOrder: CallOrder;
   readonly startupGate: Pick<StartupGate, "wait" | "hidesPods">;
 }

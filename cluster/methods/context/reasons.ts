@@ -4,8 +4,8 @@ import { inEnglish } from "../../../client/explanations/phrase.js";
 import { addressedTo } from "../../../client/explanations/usage.js";
 import { ApiError, isNotFound } from "../../../client/index.js";
 import { explainAbsentAddon } from "../../../diagnosis/built-ins/absent-addons.js";
+import type { Explanation } from "../../../diagnosis/why/types.js";
 import type { ObjectTarget } from "../../arguments/targets.js";
-import type { Explanation } from "../../evidence/why.js";
 import type { CallContext } from "./call-context.js";
 import type { ObjectSelection } from "./selection.js";
 

@@ -1,5 +1,5 @@
 import { escapeControlCharacters } from "../../../api/kinds/text.js";
-import type { AuditEvent } from "../../../server/audit/index.js";
+import type { AuditEvent } from "../../../server/audit/policy.js";
 import { FAULT_ANNOTATION } from "../../../server/faults/requests.js";
 import type { CallContext } from "../context/call-context.js";
 

@@ -1,6 +1,6 @@
 import type { NamedObject } from "../../../client/explanations/phrase.js";
+import type { Reason } from "../../../diagnosis/why/types.js";
 import { resolveKind } from "../../arguments/targets.js";
-import type { Reason } from "../../evidence/why.js";
 import type { CallContext } from "../context/call-context.js";
 import { explainIfExists } from "../context/reasons.js";
 

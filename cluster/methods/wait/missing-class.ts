@@ -5,8 +5,8 @@ import { isDefaultClass } from "../../../api/kinds/storage/storageclass/default-
 import { inEnglish } from "../../../client/explanations/phrase.js";
 import { addressedTo, USAGE } from "../../../client/explanations/usage.js";
 import { needsDefaultClass } from "../../../controllers/volume/default-class.js";
+import type { Reason } from "../../../diagnosis/why/types.js";
 import type { ObjectTarget } from "../../arguments/targets.js";
-import type { Reason } from "../../evidence/why.js";
 import type { CallContext } from "../context/call-context.js";
 import { explainIfExists } from "../context/reasons.js";
 

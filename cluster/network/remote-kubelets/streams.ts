@@ -10,23 +10,23 @@ import { text as readText } from "node:stream/consumers";
 import { finished } from "node:stream/promises";
 import { WebSocket } from "ws";
 import { systemClock } from "../../../client/clock/clock.js";
-import { Channels } from "../../../server/streams/channels.js";
+import {
+  CHANNEL_COUNT,
+  Channels,
+  CLOSE,
+  ERROR,
+  RESIZE,
+  STDERR,
+  STDIN,
+  STDOUT,
+} from "../../../server/streams/channels.js";
 import { MessageWriter } from "../../../server/streams/message-writer.js";
 import type { NegotiatedWebSocket } from "../../../server/streams/websocket.js";
 import type { CommandStreams, ContainerSession, TerminalSize } from "../../../server/transport/streaming-runtime.js";
 
-// The channel numbers of an exec or attach session.
-const STDIN = 0;
-const STDOUT = 1;
-const STDERR = 2;
-const ERROR = 3;
-const RESIZE = 4;
-const CHANNEL_COUNT = 5;
 /** The WebSocket subprotocols, in order of preference. Only v5 can signal the end of stdin. */
 const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
 const [V5_PROTOCOL, V4_PROTOCOL] = PROTOCOLS;
-/** The v5 protocol's signal for closing a channel. */
-const CLOSE = 255;
 
 /** The final Status on the error channel. Source: client-go tools/remotecommand errorstream.go, v4.go. */
 interface EndStatus {

@@ -1,16 +1,12 @@
 /** Parses the claims in a token's payload, with Go's error messages. Sources: go-jose jwt/claims.go, encoding/json. */
 
 import { isRecord } from "../../../api/machinery/exact.js";
+import { jsonTypeName } from "../../codec/specials.js";
 import { InvalidCredentialsError } from "../authenticator.js";
 import type { TokenClaims } from "./claims.js";
 import type { SecretClaims } from "./secret-tokens.js";
 
 type TokenPayload = Readonly<Record<string, unknown>>;
-
-const jsonTypeName = (value: unknown): string => {
-  if (Array.isArray(value)) return "array";
-  return typeof value === "boolean" ? "bool" : typeof value;
-};
 
 const mismatch = (value: unknown, type: string): InvalidCredentialsError =>
   new InvalidCredentialsError(`json: cannot unmarshal ${jsonTypeName(value)} into Go value of type ${type}`);

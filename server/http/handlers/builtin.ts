@@ -5,19 +5,20 @@
 import { scale } from "../../../api/kinds/autoscaling/scale/index.js";
 import type { Verb } from "../../../api/kinds/kind.js";
 import { servesResource } from "../../../api/kinds/releases/index.js";
-import { badRequest, customError, methodNotSupported, unknownResource } from "../../errors.js";
-import type { PatchType } from "../../pipeline/verbs/patch.js";
+import { isUpstreamResource } from "../../../api/kinds/upstream.js";
+import {
+  type ApiError,
+  badRequest,
+  customError,
+  methodNotSupported,
+  resourceNotImplemented,
+  unknownResource,
+} from "../../errors.js";
+import { BUILT_IN_PATCH_TYPES } from "../../pipeline/verbs/patch.js";
+import type { ResourcePath } from "../../transport/request-info.js";
 import type { KindRouting } from "./call.js";
-import { unknownResourceError } from "./unknown-resource.js";
 
 const COLLECTION_VERBS: Readonly<Record<string, Verb>> = { GET: "list", POST: "create", DELETE: "deletecollection" };
-
-const PATCH_TYPES: readonly PatchType[] = [
-  "application/json-patch+json",
-  "application/merge-patch+json",
-  "application/strategic-merge-patch+json",
-  "application/apply-patch+yaml",
-];
 
 export const BUILT_IN_ROUTING: KindRouting = {
   hasRouter: true,
@@ -31,7 +32,8 @@ export const BUILT_IN_ROUTING: KindRouting = {
   },
   // Rejects an unknown patch type with the router's error. Source: go-restful RouterJSR311.detectRoute
   checkPatch(type) {
-    if (!PATCH_TYPES.includes(type)) throw customError(415, "UnsupportedMediaType", "415: Unsupported Media Type", {});
+    if (!BUILT_IN_PATCH_TYPES.includes(type))
+      throw customError(415, "UnsupportedMediaType", "415: Unsupported Media Type", {});
   },
   methodError({ reply }) {
     // Upstream's router rejects the method before any handler runs, so the response has no deprecation warning.
@@ -46,3 +48,13 @@ export const BUILT_IN_ROUTING: KindRouting = {
   },
   scaleError: (error) => error,
 };
+
+/**
+ * Builds the 404 for an unknown resource. If kube-apiserver has the resource, the message says that mockube does not
+ * implement it.
+ */
+export function unknownResourceError({ group, version }: ResourcePath, name: string): ApiError {
+  return isUpstreamResource(group, version, name)
+    ? resourceNotImplemented(group ? `${name}.${group}` : name)
+    : unknownResource();
+}

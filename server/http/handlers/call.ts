@@ -14,7 +14,7 @@ import {
 } from "../../pipeline/contracts/types.js";
 import { getRequestDeadline } from "../../pipeline/options/deadline.js";
 import type { PatchType } from "../../pipeline/verbs/patch.js";
-import type { ResourcePath } from "../../transport/request-info.js";
+import { type ResourcePath, VERB_BY_METHOD } from "../../transport/request-info.js";
 import type { StreamClock } from "../../transport/stream-clock.js";
 import type { StreamingRuntime } from "../../transport/streaming-runtime.js";
 import { negotiate } from "../negotiate.js";
@@ -47,15 +47,6 @@ export interface ResourceRequest {
   readonly request: FastifyRequest;
   readonly reply: FastifyReply;
 }
-
-/** Maps HTTP methods to the verbs used in authorization and error messages. */
-export const VERB_BY_METHOD: Readonly<Record<string, string>> = {
-  GET: "get",
-  POST: "create",
-  PUT: "update",
-  PATCH: "patch",
-  DELETE: "delete",
-};
 
 /**
  * Whether a resource cannot be returned as a Table, because upstream has no table converter for it. That applies to

@@ -7,14 +7,14 @@ import { admitConnection, subresourceBodyType } from "../../pipeline/verbs/conne
 import { get } from "../../pipeline/verbs/get.js";
 import { getProxyPath } from "../../proxy/names.js";
 import type { PodCall } from "../../streams/call.js";
-import { stripQuery } from "../../transport/request-info.js";
+import { stripQuery, VERB_BY_METHOD } from "../../transport/request-info.js";
 import type { StreamingRuntime } from "../../transport/streaming-runtime.js";
 import { auditObject } from "../audit.js";
 import { decodeBody } from "../body.js";
 import { parseConnectOptions } from "../connect-options.js";
 import { negotiate } from "../negotiate.js";
 import { parseWriteQuery } from "../query.js";
-import { type ResourceCall, VERB_BY_METHOD } from "./call.js";
+import type { ResourceCall } from "./call.js";
 
 const loadStreams = loadOnce(() => import("../../streams/index.js"));
 const loadProxy = loadOnce(() => import("../../proxy/index.js"));

@@ -9,8 +9,8 @@ import { AGE_COLUMN } from "../../../api/kinds/printing.js";
 import { actionNotSupported, badRequest, isBadRequest, notFound, unsupportedMediaType } from "../../errors.js";
 import { groupResourceOf } from "../../pipeline/contracts/responses.js";
 import { CUSTOM_PATCH_TYPES } from "../../pipeline/verbs/patch.js";
+import { VERB_BY_METHOD } from "../../transport/request-info.js";
 import type { KindRouting } from "./call.js";
-import { VERB_BY_METHOD } from "./call.js";
 
 const COLLECTION_VERBS: Readonly<Record<string, Verb>> = {
   GET: "list",

@@ -1,6 +1,8 @@
 /** Builds the OpenAPI operations and schema definitions of custom resources. */
+
 import { ALL_VERBS, type Kind } from "../../../api/kinds/kind.js";
 import type { CustomSchema } from "../../../api/kinds/schema/schema.js";
+import { CUSTOM_PATCH_TYPES } from "../../pipeline/verbs/patch.js";
 import { type OpenApiDocument, type OpenApiOperation, type Param, type Payload, STATUS_DESCRIPTIONS } from "./model.js";
 import { metaParams, type ParamDescriptionLookup, pathParam, prettyParam } from "./options.js";
 import type { OpenApiSchemaBuilder, SchemaDescriptions } from "./schemas.js";
@@ -9,12 +11,6 @@ const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 const STATUS_PAYLOAD: Payload = { ref: `${META}.Status` };
 const SCALE_PAYLOAD: Payload = { ref: "io.k8s.api.autoscaling.v1.Scale" };
 const MEDIA_TYPES: readonly string[] = ["application/json", "application/yaml"];
-const PATCH_TYPES: readonly string[] = [
-  "application/json-patch+json",
-  "application/merge-patch+json",
-  "application/apply-patch+yaml",
-];
-
 const CONVENTIONS = "https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md";
 
 const listKind = (kind: Kind): string => kind.listKind ?? `${kind.kind}List`;
@@ -51,7 +47,7 @@ export function customRoutes(kind: Kind, text: ParamDescriptionLookup): OpenApiO
   return operations.map(({ params, response, codes, ...operation }) => ({
     ...operation,
     params: [prettyParam(text), ...params],
-    consumes: operation.method === "patch" ? PATCH_TYPES : MEDIA_TYPES,
+    consumes: operation.method === "patch" ? CUSTOM_PATCH_TYPES : MEDIA_TYPES,
     produces: MEDIA_TYPES,
     responses: codes.map((code) => ({ code, description: STATUS_DESCRIPTIONS[code] ?? "", payload: response })),
     gvk,

@@ -1,8 +1,10 @@
 /**
  * Lists the OpenAPI operations of a built-in kind: those on its collection, on a single object and on its subresources.
  */
+
 import { ALL_VERBS, type Kind, type Verb } from "../../../api/kinds/kind.js";
 import { findDefinitionName } from "../../../api/kinds/schema/index.js";
+import { BUILT_IN_PATCH_TYPES } from "../../pipeline/verbs/patch.js";
 import { getSubresourceView } from "../../pipeline/write/strategy.js";
 import { type OpenApiMethod, type OpenApiOperation, type Param, type Payload, STATUS_DESCRIPTIONS } from "./model.js";
 import { metaParams, objectParams, type ParamDescriptionLookup, pathParam, prettyParam } from "./options.js";
@@ -20,12 +22,6 @@ const STREAM_TYPES: readonly string[] = [
   ...MEDIA_TYPES,
   "application/json;stream=watch",
   "application/vnd.kubernetes.protobuf;stream=watch",
-];
-const PATCH_TYPES: readonly string[] = [
-  "application/json-patch+json",
-  "application/merge-patch+json",
-  "application/strategic-merge-patch+json",
-  "application/apply-patch+yaml",
 ];
 
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
@@ -238,7 +234,7 @@ function addItemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly str
       description: `partially update ${subject} ${kind.kind}`,
       params: [pretty, ...metaParams("PatchOptions", text)],
       body: { payload: { ref: `${META}.Patch` }, required: true },
-      consumes: PATCH_TYPES,
+      consumes: BUILT_IN_PATCH_TYPES,
       produces: MEDIA_TYPES,
       responses: buildResponses(payload, 200, 201),
     });

@@ -99,7 +99,7 @@ export interface OffloadedWrite {
   readonly annotate?: RequestContext["annotate"];
 }
 
-/** API server replicas in worker threads, which handle expensive writes (server/replica). */
+/** API server replicas in worker threads, which handle expensive writes (server/replica-pool). */
 export interface PipelineReplicas {
   /** Whether an entry that is already in the store is large enough that a replica should handle changes to it. */
   isLargeEntry(entry: KeyValue): boolean;

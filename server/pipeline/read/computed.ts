@@ -4,8 +4,7 @@ import { encodeStored } from "../../codec/encode.js";
 import { notFound } from "../../errors.js";
 import { canonicalize } from "../../objects/normalize.js";
 import { type ComputedQuery, getResourceHook } from "../contracts/resource-hooks.js";
-import type { ListPage } from "../contracts/responses.js";
-import { entryResponse } from "../contracts/responses.js";
+import { entryResponse, type ListPage } from "../contracts/responses.js";
 import type { RequestTarget, Services, VerbResponse } from "../contracts/types.js";
 import { EVERYTHING, type Selection } from "../options/selection.js";
 

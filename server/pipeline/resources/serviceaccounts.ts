@@ -1,8 +1,7 @@
 /** Handles TokenRequests at serviceaccounts/NAME/token. Source: pkg/registry/core/serviceaccount/storage/token.go. */
 import { isWebhookReference, tokenRequest } from "../../../api/kinds/authentication/tokenrequest/index.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
-import type { TypedResource } from "../../../api/kinds/resources.js";
-import { NODES, PODS, SECRETS, SERVICE_ACCOUNTS } from "../../../api/kinds/resources.js";
+import { NODES, PODS, SECRETS, SERVICE_ACCOUNTS, type TypedResource } from "../../../api/kinds/resources.js";
 import type { BoundObjectReference, TokenRequest } from "../../../api/kinds/schema/api/authentication.v1.js";
 import type { ServiceAccount } from "../../../api/kinds/schema/api/core.v1.js";
 import { invalid as invalidField, quote } from "../../../api/machinery/field.js";

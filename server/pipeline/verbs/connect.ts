@@ -3,7 +3,7 @@ import { apiVersionOf, type Kind } from "../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { schemaOfKind } from "../../../api/kinds/schema/index.js";
 import { copyToEdit } from "../../objects/normalize.js";
-import type { AdmissionAttributes, ObjectType } from "../contracts/admission.js";
+import type { ObjectType } from "../contracts/admission.js";
 import type { DecisionServices, RequestContext, RequestTarget, Services } from "../contracts/types.js";
 import { decideWithoutWrite } from "../write/deciding.js";
 import { trackUpdate } from "../write/managed-fields.js";
@@ -32,7 +32,7 @@ export function admitBody<T extends ApiObject>(
   target: RequestTarget,
   input: T,
 ): AdmittedBody<T> {
-  const { kind, subresource, namespace, name } = target;
+  const { kind, subresource, namespace } = target;
   const objectType = subresourceBodyType(kind, subresource);
   const object = copyToEdit({ ...input, kind: objectType.kind, apiVersion: apiVersionOf(objectType) });
   ensureNamespace(object, kind, namespace);
@@ -40,16 +40,7 @@ export function admitBody<T extends ApiObject>(
   const body = services.admission.hasWebhooksOrPolicies()
     ? trackUpdate(services, ctx, { kind: { ...kind, ...objectType }, subresource }, undefined, object)
     : object;
-  const attributes: AdmissionAttributes = {
-    operation: "CREATE",
-    kind,
-    subresource,
-    objectType,
-    namespace,
-    name,
-    object: body,
-    oldObject: undefined,
-  };
+  const attributes = { ...target, operation: "CREATE", objectType, object: body, oldObject: undefined } as const;
   services.admission.admit(attributes, ctx, services);
   return { body, validate: () => services.admission.validate(attributes, ctx, services) };
 }
@@ -61,20 +52,10 @@ export async function admitConnection(
   target: RequestTarget,
   options: object,
 ): Promise<void> {
-  const { kind, subresource, namespace, name } = target;
-  const objectType = subresourceBodyType(kind, subresource);
+  const objectType = subresourceBodyType(target.kind, target.subresource);
   await decideWithoutWrite(services, (attempt) => {
     const object = { kind: objectType.kind, apiVersion: apiVersionOf(objectType), ...options } as ApiObject;
-    const attributes: AdmissionAttributes = {
-      operation: "CONNECT",
-      kind,
-      subresource,
-      objectType,
-      namespace,
-      name,
-      object,
-      oldObject: undefined,
-    };
+    const attributes = { ...target, operation: "CONNECT", objectType, object, oldObject: undefined } as const;
     attempt.admission.admit(attributes, ctx, attempt);
     attempt.admission.validate(attributes, ctx, attempt);
   });

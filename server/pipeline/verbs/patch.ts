@@ -12,10 +12,10 @@ import { invalid as invalidValue, quote } from "../../../api/machinery/field.js"
 import { parsePatch as parsePatchText } from "../../../api/machinery/json.js";
 import { withSortedKeys } from "../../../api/machinery/sorted-keys.js";
 import { checkPatchedGvk } from "../../codec/body.js";
-import { type Decoded, decodeValue } from "../../codec/decode.js";
+import { decodeValue } from "../../codec/decode.js";
 import { stringify } from "../../codec/encode.js";
 import { findDuplicateFields, parsePatchBody } from "../../codec/patch-body.js";
-import { decodeForRelease } from "../../codec/run.js";
+import { type Decoded, decodeForRelease } from "../../codec/run.js";
 import { fromUnstructured } from "../../codec/unstructured.js";
 import {
   type ApiError,
@@ -30,7 +30,7 @@ import { canonicalize } from "../../objects/normalize.js";
 import { formatTimestamp } from "../../objects/timestamp.js";
 import { groupResourceOf } from "../contracts/responses.js";
 import type { ReadServices, RequestContext, RequestTarget, Services, VerbResponse } from "../contracts/types.js";
-import { apply } from "../patch/apply/index.js";
+import { apply } from "../patch/apply/apply.js";
 import { applyJsonPatch, jsonPatchStrictErrors } from "../patch/json-patch.js";
 import { applyMergePatch } from "../patch/merge-patch.js";
 import { applyStrategicMergePatch } from "../patch/strategic.js";
@@ -64,6 +64,13 @@ export interface PatchBody {
 export const CUSTOM_PATCH_TYPES: readonly PatchType[] = [
   "application/json-patch+json",
   "application/merge-patch+json",
+  "application/apply-patch+yaml",
+];
+
+export const BUILT_IN_PATCH_TYPES: readonly PatchType[] = [
+  "application/json-patch+json",
+  "application/merge-patch+json",
+  "application/strategic-merge-patch+json",
   "application/apply-patch+yaml",
 ];
 

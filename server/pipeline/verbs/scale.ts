@@ -17,7 +17,8 @@ import type {
   Services,
   VerbResponse,
 } from "../contracts/types.js";
-import { fromScaleManagedFields, toScaleManagedFields, updateManagedFields } from "../patch/apply/index.js";
+import { updateManagedFields } from "../patch/apply/managers.js";
+import { fromScaleManagedFields, toScaleManagedFields } from "../patch/apply/scale.js";
 import { getFieldManager } from "../write/managed-fields.js";
 import { checkName, checkNameOnly, dedupOwnerReferences, ensureNamespace } from "../write/metadata.js";
 import { mutate } from "../write/mutate.js";

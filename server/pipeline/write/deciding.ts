@@ -4,8 +4,7 @@
  * Source: etcd3 store.GuaranteedUpdate, where admission runs within each attempt.
  */
 import type { Draft, KeyValue, WriteDecision, WriteOutcome } from "../../../storage/store.js";
-import type { ExternalCall } from "../../objects/pending.js";
-import { PendingDecision, retryWhilePending } from "../../objects/pending.js";
+import { type ExternalCall, PendingDecision, retryWhilePending } from "../../objects/pending.js";
 import type { DecisionServices, Services } from "../contracts/types.js";
 
 /** Evaluates and stores a write, retrying after external calls. */

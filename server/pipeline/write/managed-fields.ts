@@ -8,7 +8,9 @@ import { canonicalize } from "../../objects/normalize.js";
 import { formatTimestamp } from "../../objects/timestamp.js";
 import { convertInDecision } from "../../objects/webhook-conversion.js";
 import type { DecisionServices, ReadServices, RequestContext, RequestTarget } from "../contracts/types.js";
-import { defaultManager, getMergeType, updateManagedFields, type WriteContext } from "../patch/apply/index.js";
+import { getMergeType } from "../patch/apply/from-schema.js";
+import { updateManagedFields, type WriteContext } from "../patch/apply/managers.js";
+import { defaultManager } from "../patch/apply/names.js";
 import { getFieldRules } from "./strategy.js";
 
 /** Returns a request's field manager: the `fieldManager` parameter, or else the first part of the user agent. */

@@ -9,7 +9,7 @@ import { getResourceHook } from "../contracts/resource-hooks.js";
 import { entryResponse, groupKindForInvalid, groupResourceOf, objectResponse } from "../contracts/responses.js";
 import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "../contracts/types.js";
 import { validateResourceVersion } from "../options/resource-version.js";
-import { ignoreTimestamps } from "../patch/apply/index.js";
+import { ignoreTimestamps } from "../patch/apply/managers.js";
 import { type CommitDecision, type CommitResult, commit, commitInTransaction } from "./commit.js";
 import { createByUpdate } from "./create-by-update.js";
 import { noteIgnoredStatus } from "./dropped-fields.js";

@@ -6,7 +6,7 @@ import { formatRequest as coloured, matchesFilters } from "../../../cli/commands
 import { sanitizeLine } from "../../../cli/output/print.js";
 import { requestRoutes } from "../../../cluster/control/requests.js";
 import type { AuditEvent } from "../../../cluster/index.js";
-import { AuditBroadcaster } from "../../../server/audit/index.js";
+import { AuditBroadcaster } from "../../../server/audit/broadcaster.js";
 
 const shown = (event: AuditEvent): string =>
   stripVTControlCharacters(

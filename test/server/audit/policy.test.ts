@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { PolicyRule } from "../../../api/kinds/schema/api/audit.v1.js";
-import { type AuditPolicy, createAuditSink, readPolicy } from "../../../server/audit/index.js";
-import type { AuditAttributes } from "../../../server/audit/policy.js";
+import type { AuditAttributes, AuditPolicy } from "../../../server/audit/policy.js";
+import { readPolicy } from "../../../server/audit/policy-file.js";
+import { createAuditSink } from "../../../server/audit/sink.js";
 
 const HEAD = "apiVersion: audit.k8s.io/v1\nkind: Policy\n";
 

@@ -7,7 +7,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { SUBJECT_ALT_NAME_OID, writeAlternativeNames } from "../../../api/kinds/certificates/names.js";
 import { type Certificates, generateCertificates } from "../../../server/auth/ca.js";
 import type { KeyAndCert } from "../../../server/auth/certificate.js";
-import { createWebhookClient, WebhookConfigError } from "../../../server/webhooks/client.js";
+import { createWebhookClient } from "../../../server/webhooks/client.js";
+import { WebhookConfigError } from "../../../server/webhooks/errors.js";
 import { issueCa, issueCertificate } from "../../support/pki.js";
 
 const YEAR = 365 * 24 * 3600_000;

@@ -15,7 +15,7 @@ import { internalError } from "../../../errors.js";
 import { canonicalize } from "../../../objects/normalize.js";
 import type { ObjectType } from "../../contracts/admission.js";
 import type { DecisionServices } from "../../contracts/types.js";
-import { ApplyConfigurationError, mergeConfiguration } from "../../patch/apply/index.js";
+import { ApplyConfigurationError, mergeConfiguration } from "../../patch/apply/merge-configuration.js";
 import { applyOperations, JsonPatchError, JsonPatchTestError } from "../../patch/json-patch.js";
 import { checkGvkUnchanged } from "../webhooks/patching.js";
 

@@ -22,12 +22,8 @@ import { decodeLoosely } from "../../../codec/decode.js";
 import { storedText } from "../../../codec/encode.js";
 import { type ApiError, badRequest, internalError } from "../../../errors.js";
 import type { ExternalCall } from "../../../objects/pending.js";
-import {
-  SimulatedServiceError,
-  type WebhookClient,
-  WebhookConfigError,
-  WebhookError,
-} from "../../../webhooks/client.js";
+import type { WebhookClient } from "../../../webhooks/client.js";
+import { SimulatedServiceError, WebhookConfigError, WebhookError } from "../../../webhooks/errors.js";
 import { parseWebhookResponse } from "../../../webhooks/response.js";
 import type { ObjectType } from "../../contracts/admission.js";
 import type { RequestContext } from "../../contracts/types.js";

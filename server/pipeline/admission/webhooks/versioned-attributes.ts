@@ -2,14 +2,13 @@
  * Converts the objects of a request to the versions that webhooks want. Source: apiserver pkg/admission/conversion.go.
  */
 import { apiVersionOf, convertVersion, type Kind, usesConversionWebhook } from "../../../../api/kinds/kind.js";
-import type { ApiObject } from "../../../../api/kinds/object.js";
-import { overwriteObject } from "../../../../api/kinds/object.js";
+import { type ApiObject, overwriteObject } from "../../../../api/kinds/object.js";
 import { ApiError, internalError } from "../../../errors.js";
 import { canonicalize, copyToEdit } from "../../../objects/normalize.js";
 import { convertInDecision } from "../../../objects/webhook-conversion.js";
 import type { AdmissionAttributes, ObjectType } from "../../contracts/admission.js";
 import type { DecisionServices } from "../../contracts/types.js";
-import { validateManagedFields } from "../../patch/apply/index.js";
+import { validateManagedFields } from "../../patch/apply/managed.js";
 import { isSameType, type VersionedAttributes } from "./call.js";
 
 /** Converts an object to another version of its kind. A failure is an internal error. */

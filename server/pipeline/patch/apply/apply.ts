@@ -5,8 +5,7 @@
 
 import { isObject, sameJson } from "../../../../api/kinds/go-fmt.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
-import type { FieldPathSegments } from "../../../../api/kinds/releases/fields.js";
-import { findFields, valueAt } from "../../../../api/kinds/releases/fields.js";
+import { type FieldPathSegments, findFields, valueAt } from "../../../../api/kinds/releases/fields.js";
 import { DEFAULT_RELEASE, type Release } from "../../../../api/kinds/releases/index.js";
 import { unqualifiedTypeName } from "../../../../api/kinds/schema/index.js";
 import { messageOrRethrow } from "../../../../api/machinery/engine-errors.js";

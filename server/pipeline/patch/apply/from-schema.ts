@@ -1,6 +1,10 @@
 import type { Release } from "../../../../api/kinds/releases/types.js";
-import type { Structural } from "../../../../api/kinds/schema/schema.js";
-import { type CustomSchema, type KindSchema, memoizePerSchema } from "../../../../api/kinds/schema/schema.js";
+import {
+  type CustomSchema,
+  type KindSchema,
+  memoizePerSchema,
+  type Structural,
+} from "../../../../api/kinds/schema/schema.js";
 import {
   BOOLEAN,
   DEDUCED,

@@ -4,17 +4,11 @@ import type { KubeObject, ManagedFieldsEntry } from "../../../../api/kinds/objec
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 import { builtInSchema, type CustomSchema } from "../../../../api/kinds/schema/schema.js";
 import { ApiError } from "../../../../server/errors.js";
-import {
-  apply,
-  defaultManager,
-  fromScaleManagedFields,
-  getMergeType,
-  ignoreTimestamps,
-  type ServerSideApplyResult,
-  toScaleManagedFields,
-  updateManagedFields,
-  validateFieldManager,
-} from "../../../../server/pipeline/patch/apply/index.js";
+import { apply, type ServerSideApplyResult } from "../../../../server/pipeline/patch/apply/apply.js";
+import { getMergeType } from "../../../../server/pipeline/patch/apply/from-schema.js";
+import { ignoreTimestamps, updateManagedFields } from "../../../../server/pipeline/patch/apply/managers.js";
+import { defaultManager, validateFieldManager } from "../../../../server/pipeline/patch/apply/names.js";
+import { fromScaleManagedFields, toScaleManagedFields } from "../../../../server/pipeline/patch/apply/scale.js";
 import type { Fixture } from "../../../support/fixture.js";
 
 const CONFIG_MAP = builtInSchema("io.k8s.api.core.v1.ConfigMap");

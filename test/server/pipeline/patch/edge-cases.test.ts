@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { builtInSchema, type CustomSchema } from "../../../../api/kinds/schema/schema.js";
-import { apply, getMergeType, mergeConfiguration } from "../../../../server/pipeline/patch/apply/index.js";
+import { apply } from "../../../../server/pipeline/patch/apply/apply.js";
+import { getMergeType } from "../../../../server/pipeline/patch/apply/from-schema.js";
+import { mergeConfiguration } from "../../../../server/pipeline/patch/apply/merge-configuration.js";
 import { applyOperations } from "../../../../server/pipeline/patch/json-patch.js";
 import { applyStrategicMergePatch } from "../../../../server/pipeline/patch/strategic.js";
 

@@ -4,8 +4,8 @@ import { request as secureRequest } from "node:https";
 import { text } from "node:stream/consumers";
 import { connect } from "node:tls";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type Cluster, startCluster } from "../../cluster/index.js";
-import { issueCertificate } from "../support/pki.js";
+import { type Cluster, startCluster } from "../../../cluster/index.js";
+import { issueCertificate } from "../../support/pki.js";
 
 let cluster: Cluster;
 const certificate = issueCertificate("CN=secure.example", { purposes: ["server"] });

@@ -1,6 +1,6 @@
 import { type V1ConfigMap, V1ObjectMeta, type V1Pod } from "@kubernetes/client-node";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, expectTypeOf, it } from "vitest";
-import { type Cluster, startCluster, WaitError } from "../../../cluster/index.js";
+import { type Cluster, startCluster, WaitError } from "../../../../cluster/index.js";
 
 const PATIENT = { timeoutMs: 60_000 };
 const labels = { app: "web" };

@@ -7,7 +7,7 @@ import { Copier } from "../../../cluster/pod-files/copier.js";
 import { hasTools } from "../../../cluster/pod-files/tools.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../../host/temporary/index.js";
 import { reportFreeSpace } from "../../support/full-disk.js";
-import { canSetAttributes, DEFINE_SETATTR, describeTree, replaceCp } from "./attributes.js";
+import { canSetAttributes, DEFINE_SETATTR, describeTree, replaceCp } from "../copies/attributes.js";
 
 const log = { debug() {}, info() {}, warn() {}, error() {} };
 const { signal } = new AbortController();
