@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import path from "node:path";
+import type { DnsAnswer } from "../api/dns-wire/records.js";
 import type { GrpcTls } from "../api/grpc/server.js";
 import { decodeText } from "../api/kinds/text.js";
 import type { Informers } from "../client/client.js";
@@ -19,7 +20,6 @@ import { createExchange, type DnsExchange } from "./server/exchange.js";
 import { type NameFaults, withFaults } from "./server/faults.js";
 import { CorefileServer } from "./server/server.js";
 import { watchCluster, watchCorefile } from "./watch.js";
-import type { DnsAnswer } from "./wire/records.js";
 
 export interface DnsResponder {
   /** The port for UDP and TCP, or 0 if no sockets are open. */

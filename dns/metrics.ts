@@ -1,3 +1,4 @@
+import { typeNumber } from "../api/dns-wire/types.js";
 import {
   formatMetrics,
   Histogram,
@@ -7,7 +8,6 @@ import {
   type MetricSample,
 } from "../api/kinds/prometheus.js";
 import { byEntryKey } from "../api/machinery/compare.js";
-import { typeNumber } from "./wire/types.js";
 
 export interface SeriesLabels {
   readonly server: string;

@@ -1,8 +1,8 @@
 import { isIP } from "node:net";
+import { type DnsReply, readMessage } from "../../api/dns-wire/read.js";
+import { CLASS_IN, RCODE, splitLabels, TYPE } from "../../api/dns-wire/records.js";
+import { encodeMessage } from "../../api/dns-wire/write.js";
 import { expandSearchPath, podResolverConfig } from "../../dns/explain/search.js";
-import { type DnsReply, readMessage } from "../../dns/wire/read.js";
-import { CLASS_IN, RCODE, splitLabels, TYPE } from "../../dns/wire/records.js";
-import { encodeMessage } from "../../dns/wire/write.js";
 import type { PlaneWith } from "../plane/types.js";
 
 const RECURSION_DESIRED = 0x0100;

@@ -1,5 +1,5 @@
-import { type DnsAddress, parseAddress } from "../wire/address.js";
-import { withoutTrailingDot } from "../wire/records.js";
+import { type DnsAddress, parseAddress } from "../../api/dns-wire/address.js";
+import { withoutTrailingDot } from "../../api/dns-wire/records.js";
 
 /** A parsed zone argument. A CIDR can expand to several zones. */
 interface ZoneAddress {

@@ -1,6 +1,6 @@
+import { type DnsAnswer, RCODE, splitLabels, TYPE } from "../../api/dns-wire/records.js";
 import { endsWith } from "../plugins/kubernetes/answer.js";
 import type { ZoneView } from "../plugins/kubernetes/zone.js";
-import { type DnsAnswer, RCODE, splitLabels, TYPE } from "../wire/records.js";
 
 /** The service that a name belongs to. */
 export interface ServiceTarget {

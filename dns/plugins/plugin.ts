@@ -1,9 +1,16 @@
+import type { Edns, Transport } from "../../api/dns-wire/message.js";
+import {
+  CLASS_IN,
+  type DnsAnswer,
+  type DnsQuestion,
+  emptyAnswer,
+  RCODE,
+  splitLabels,
+} from "../../api/dns-wire/records.js";
 import { tryWithWorkLimit, WorkLimitError } from "../../api/machinery/work.js";
 import type { Clock, Logger } from "../../client/component/types.js";
 import type { CorefileDirective, ServerBlock } from "../corefile/directive.js";
 import type { Metrics } from "../metrics.js";
-import type { Edns, Transport } from "../wire/message.js";
-import { CLASS_IN, type DnsAnswer, type DnsQuestion, emptyAnswer, RCODE, splitLabels } from "../wire/records.js";
 import type { ClusterZone, PodsMode } from "./kubernetes/zone.js";
 
 /** A question that passes through the plugins. */

@@ -1,7 +1,7 @@
 /** The plugins for untrusted Corefiles. They read no files, open no ports and contact no other servers. */
 
+import { emptyAnswer, RCODE } from "../../api/dns-wire/records.js";
 import { isInZone, normalizeZone } from "../corefile/zones.js";
-import { emptyAnswer, RCODE } from "../wire/records.js";
 import { hosts } from "./hosts/serve.js";
 import { parseHostsOptions } from "./hosts/setup.js";
 import type { PluginSetup } from "./plugin.js";

@@ -1,7 +1,7 @@
+import { type DnsAnswer, emptyAnswer, RCODE, TYPE } from "../../api/dns-wire/records.js";
 import { isInZone } from "../corefile/zones.js";
 import { answerWithinLimit, type DnsHandler, type DnsPlugin, type DnsRequest, mapAnswer } from "../plugins/plugin.js";
 import { PLUGIN_ORDER } from "../plugins/registry.js";
-import { type DnsAnswer, emptyAnswer, RCODE, TYPE } from "../wire/records.js";
 
 /** A running server block: its zones, and its plugins in their order. */
 export interface RunningBlock {

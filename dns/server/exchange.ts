@@ -1,10 +1,10 @@
+import { encodeResponse, parseQuery, type QueryMessage, type Transport } from "../../api/dns-wire/message.js";
+import { type ReusableAnswer, reuseAnswer, toReusableAnswer } from "../../api/dns-wire/prepared.js";
+import { wantsSignatures } from "../../api/dns-wire/read.js";
+import { type Aging, type DnsAnswer, emptyAnswer, joinLabels, RCODE } from "../../api/dns-wire/records.js";
 import type { ExchangeSeries, Metrics } from "../metrics.js";
 import { shuffleSection } from "../plugins/loadbalance/serve.js";
 import { type DnsRequest, isBareError } from "../plugins/plugin.js";
-import { encodeResponse, parseQuery, type QueryMessage, type Transport } from "../wire/message.js";
-import { type ReusableAnswer, reuseAnswer, toReusableAnswer } from "../wire/prepared.js";
-import { wantsSignatures } from "../wire/read.js";
-import { type Aging, type DnsAnswer, emptyAnswer, joinLabels, RCODE } from "../wire/records.js";
 import type { DnsRoute, ServerBlockRouter } from "./blocks.js";
 
 export interface DnsPeer {

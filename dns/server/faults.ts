@@ -1,5 +1,5 @@
-import { encodeResponse, parseQuery } from "../wire/message.js";
-import { emptyAnswer, joinLabels, RCODE } from "../wire/records.js";
+import { encodeResponse, parseQuery } from "../../api/dns-wire/message.js";
+import { emptyAnswer, joinLabels, RCODE } from "../../api/dns-wire/records.js";
 import type { DnsExchange } from "./exchange.js";
 
 /** The responses that a fault can inject. "silent" drops the query. */

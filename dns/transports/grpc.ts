@@ -1,10 +1,10 @@
+import { parseQuery } from "../../api/dns-wire/message.js";
+import { RCODE } from "../../api/dns-wire/records.js";
+import { MAX_MESSAGE_BYTES } from "../../api/dns-wire/write.js";
 import { DnsService } from "../../api/grpc/generated/dns_pb.js";
 import { type GrpcTls, listenGrpc, status } from "../../api/grpc/server.js";
 import { type GrpcHandler, implementService } from "../../api/grpc/service.js";
 import type { DnsExchange, DnsPeer } from "../server/exchange.js";
-import { parseQuery } from "../wire/message.js";
-import { RCODE } from "../wire/records.js";
-import { MAX_MESSAGE_BYTES } from "../wire/write.js";
 import type { DnsListener } from "./responder.js";
 
 /** Parses a gRPC peer address, such as `ipv4:127.0.0.1:4711` or `[::1]:4711`. */

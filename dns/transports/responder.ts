@@ -3,6 +3,7 @@ import type { RemoteInfo } from "node:dgram";
 import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import dns2 from "dns2";
+import { addLengthPrefix, createFrameReader } from "../../api/dns-wire/frames.js";
 import {
   allowLargeDatagrams,
   assertNoListener,
@@ -11,7 +12,6 @@ import {
 } from "../../host/ports/host-ports.js";
 import { bindIpv6Loopback, holdIpv6Loopback } from "../../host/ports/ipv6-loopback.js";
 import type { DnsExchange } from "../server/exchange.js";
-import { addLengthPrefix, createFrameReader } from "../wire/frames.js";
 
 export interface DnsListener {
   readonly port: number;
@@ -31,7 +31,7 @@ const MAX_PORT_ATTEMPTS = 20;
 /** The dynamic ports of RFC 6335, with an exclusive end. */
 const DYNAMIC_PORTS = [49152, 65536] as const;
 
-// The servers come from dns2, but messages are parsed by mockube's own code (see dns/wire/read.ts).
+// The servers come from dns2, but messages are parsed by mockube's own code (see api/dns-wire/read.ts).
 class UdpServer extends dns2.UDPServer {
   #closed = false;
 

@@ -1,6 +1,7 @@
 /** Creates `/etc/hosts`. Source: kubelet_pods.go managedHostsFileContent, nodeHostsFileContent. */
 
 import type { HostAlias } from "../../api/kinds/schema/api/core.v1.js";
+import { joinLines } from "../../api/machinery/lines.js";
 import type { Pod } from "../../client/api.js";
 import type { PodHostname } from "./hostname.js";
 
@@ -14,8 +15,6 @@ function aliasLines(aliases: readonly HostAlias[] = []): string[] {
     ...aliases.map(({ ip, hostnames = [] }) => `${ip}\t${hostnames.join("\t")}`),
   ];
 }
-
-const joinLines = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
 
 /** Builds a simulated node's `/etc/hosts`, in the format that Docker writes for kind nodes. */
 export const nodeHosts = (name: string | undefined, address: string | undefined): string =>

@@ -1,6 +1,8 @@
 /** Parses a Killercoda scenario's index.json, with the older field names of Katacoda. Pure. */
+
 import { posix } from "node:path";
 import { isRecord } from "../../api/machinery/exact.js";
+import { globSource } from "../../api/machinery/glob.js";
 import { UserError } from "../../host/user-error.js";
 import { type ImportNote, type ScenarioFiles, textIn } from "./folder.js";
 import type { ImportPhrases } from "./phrases.js";
@@ -43,15 +45,9 @@ export interface Scenario {
 export const oneLine = (value: unknown): string =>
   typeof value === "string" || typeof value === "number" ? String(value).replace(/\s+/g, " ").trim() : "";
 
-const WILDCARDS: Readonly<Record<string, string>> = { "**/": "(?:.*/)?", "**": ".*", "*": "[^/]*", "?": "[^/]" };
-
 /** A pattern that matches a folder also matches its files. */
-function compileGlob(glob: string): RegExp {
-  const source = glob
-    .replace(/\/$/, "")
-    .replace(/\*\*\/?|[*?.+^${}()|[\]\\]/g, (part) => WILDCARDS[part] ?? `\\${part}`);
-  return new RegExp(`^${source}(?:/|$)`);
-}
+const compileGlob = (glob: string): RegExp =>
+  new RegExp(`^${globSource(glob.replace(/\/$/, ""), { hasGlobstar: true })}(?:/|$)`);
 
 function targetOf(name: string, target: string): string {
   const folder = posix.resolve("/root", target.replace(/^(?:~|\$HOME)(?=\/|$)/, "."));

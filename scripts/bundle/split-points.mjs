@@ -20,7 +20,7 @@ export const DEFERRED_MODULES = [
   "testing/envtest/assets.ts",
   // simulated programs
   "simulation/files/disk.ts",
-  "simulation/images/idle/classify.ts",
+  "simulation/runtime/idle/classify.ts",
   "simulation/images/index.ts",
   "simulation/images/catalogue/laptop.ts",
   "simulation/servers/mongo/mongod.ts",

@@ -6,8 +6,8 @@ import type { Limits } from "./cgroup.js";
 import { type FolderContents, generatedFile, generatedFolder, generatedLink } from "./generated.js";
 import type { ContainerVolume, FolderNode, MountInfo } from "./node.js";
 import type { ProcessInfo, ShownMachine } from "./process-info.js";
-import type { SharedSysctls } from "./sysctl.js";
-import { KERNEL_RELEASE, sysctlFolder } from "./sysctl.js";
+import { type SharedSysctls, KERNEL_RELEASE, sysctlFolder } from "./sysctl.js";
+import { joinLines } from "../../api/machinery/lines.js";
 
 const TICKS_PER_SECOND = 100;
 const KIB = 1024;
@@ -36,7 +36,6 @@ export interface ProcContext {
   readonly sharedSysctls?: SharedSysctls | undefined;
 }
 
-const joinLines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
 const formatFields = (all: Readonly<Record<string, string | number>>): string =>
   joinLines(Object.entries(all).map(([name, value]) => `${name}:\t${value}`));
 /** Returns the program's base name, cut to Linux's limit of 15 characters. */

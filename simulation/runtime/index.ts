@@ -12,7 +12,7 @@ import { clusterFileLimits, FileQuota } from "../files/quota.js";
 import { resetSharedFile, storeSharedFile } from "../files/shared-file.js";
 import type { VolumeOwners } from "../files/volume-owners.js";
 import { laptopImage } from "../images/catalogue/laptop.js";
-import { classifyCommand, isNoOp } from "../images/idle/classify.js";
+import { classifyCommand, isNoOp } from "./idle/classify.js";
 import { type Image, resolveCommand } from "../images/image.js";
 import { imageOf as ourImageOf } from "../images/index.js";
 import type { OnDenied } from "../kernel/attempts.js";

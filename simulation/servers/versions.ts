@@ -20,3 +20,11 @@ export function resolveVersion(tag: string, releases: readonly string[]): string
 }
 
 export const patchOf = (version: string): number => Number(version.split(".")[2]);
+
+/** Whether a release such as `8.0.44` is at least `8.0.22`. */
+export function isAtLeast(version: string, min: string): boolean {
+  const numbers = version.split(".");
+  for (const [i, wanted] of min.split(".").entries())
+    if (Number(numbers[i]) !== Number(wanted)) return Number(numbers[i]) > Number(wanted);
+  return true;
+}

@@ -1,10 +1,10 @@
 import { describe, expect, it, onTestFinished } from "vitest";
+import { rcodeName } from "../../api/dns-wire/rcodes.js";
+import { TYPE } from "../../api/dns-wire/records.js";
+import { formatRecord } from "../../api/dns-wire/text.js";
 import { defaultCorefile, isDefaultCorefile } from "../../dns/corefile/default.js";
 import { explainAnswer } from "../../dns/explain/rule.js";
 import { startDns } from "../../dns/index.js";
-import { rcodeName } from "../../dns/wire/rcodes.js";
-import { TYPE } from "../../dns/wire/records.js";
-import { formatRecord } from "../../dns/wire/text.js";
 import { request, setupContext } from "./corefile/support.js";
 import { FakeInformers } from "./support.js";
 

@@ -1,13 +1,13 @@
 import dns2 from "dns2";
 import { describe, expect, it } from "vitest";
+import type { Transport } from "../../api/dns-wire/message.js";
+import { readMessage } from "../../api/dns-wire/read.js";
 import { seededRandom } from "../../cluster/randomness/random.js";
 import { createMetrics } from "../../dns/metrics.js";
 import { DIRECTIVE_DEFAULTS } from "../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { loadbalance } from "../../dns/plugins/loadbalance/serve.js";
-import type { Transport } from "../../dns/wire/message.js";
-import { readMessage } from "../../dns/wire/read.js";
 import { longRunCount } from "../support/long.js";
 import { buildPlugins } from "./corefile/support.js";
 import { addToZone, namespace, PEER, rootZoneExchange, service, slice } from "./support.js";

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { expect, it } from "vitest";
+import { addLengthPrefix } from "../../api/dns-wire/frames.js";
 import { pagePlugin } from "../../dns/plugins/web.js";
 import { listen } from "../../dns/transports/responder.js";
-import { addLengthPrefix } from "../../dns/wire/frames.js";
 import { assertNoListener } from "../../host/ports/host-ports.js";
 import { freePort, hasIpv6 } from "../support/ports.js";
 

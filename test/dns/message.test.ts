@@ -1,7 +1,7 @@
 import dns2 from "dns2";
 import { describe, expect, it } from "vitest";
+import type { Transport } from "../../api/dns-wire/message.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
-import type { Transport } from "../../dns/wire/message.js";
 import { addToZone, namespace, PEER, rootZoneExchange, service, slice, zonePlugin } from "./support.js";
 
 const D = "default.svc.cluster.local";

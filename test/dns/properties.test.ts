@@ -1,11 +1,11 @@
 import * as other from "dns-packet";
 import { describe, expect, it } from "vitest";
+import { formatAddress } from "../../api/dns-wire/address.js";
+import type { Transport } from "../../api/dns-wire/message.js";
+import { type ResourceRecord, TYPE } from "../../api/dns-wire/records.js";
 import { seededRandom } from "../../cluster/randomness/random.js";
 import { answer, DEFAULT_OPTIONS } from "../../dns/plugins/kubernetes/answer.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
-import { formatAddress } from "../../dns/wire/address.js";
-import type { Transport } from "../../dns/wire/message.js";
-import { type ResourceRecord, TYPE } from "../../dns/wire/records.js";
 import { longRunCount } from "../support/long.js";
 import { addToZone, expectSame, namespace, PEER, rootZoneExchange, service, slice, zonePlugin } from "./support.js";
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { skipRecordData } from "../../dns/wire/layouts.js";
-import { isValidOption } from "../../dns/wire/options.js";
-import { DnsReader, HEADER_SIZE, MalformedMessage } from "../../dns/wire/reader.js";
-import { OPAQUE_TYPE, type RecordData, TYPE } from "../../dns/wire/records.js";
-import { formatRecord } from "../../dns/wire/text.js";
-import { typeNumber } from "../../dns/wire/types.js";
+import { skipRecordData } from "../../api/dns-wire/layouts.js";
+import { isValidOption } from "../../api/dns-wire/options.js";
+import { DnsReader, HEADER_SIZE, MalformedMessage } from "../../api/dns-wire/reader.js";
+import { OPAQUE_TYPE, type RecordData, TYPE } from "../../api/dns-wire/records.js";
+import { formatRecord } from "../../api/dns-wire/text.js";
+import { typeNumber } from "../../api/dns-wire/types.js";
 
 const bytes = (hex: string): Buffer => Buffer.from(hex.replaceAll(" ", ""), "hex");
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { readMessage } from "../../api/dns-wire/read.js";
+import { splitLabels, TYPE } from "../../api/dns-wire/records.js";
+import { encodeMessage } from "../../api/dns-wire/write.js";
 import { createMetrics } from "../../dns/metrics.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import type { DnsPlugin } from "../../dns/plugins/plugin.js";
-import { readMessage } from "../../dns/wire/read.js";
-import { splitLabels, TYPE } from "../../dns/wire/records.js";
-import { encodeMessage } from "../../dns/wire/write.js";
 import { buildPlugins } from "./corefile/support.js";
 import { addToZone, namespace, PEER, rootZoneExchange, service, slice } from "./support.js";
 

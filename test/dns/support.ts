@@ -1,14 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { expect } from "vitest";
-import type { KubeObject } from "../../api/kinds/object.js";
-import type { Informer, InformerHandler, Informers, ResourceRef } from "../../client/client.js";
-import { createMetrics } from "../../dns/metrics.js";
-import { type AnswerOptions, answer, DEFAULT_OPTIONS } from "../../dns/plugins/kubernetes/answer.js";
-import type { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
-import type { DnsPlugin } from "../../dns/plugins/plugin.js";
-import { ServerBlockRouter } from "../../dns/server/blocks.js";
-import { createExchange, type DnsExchange } from "../../dns/server/exchange.js";
-import { type DnsAddress, formatAddress } from "../../dns/wire/address.js";
+import { type DnsAddress, formatAddress } from "../../api/dns-wire/address.js";
 import {
   type DnsQuestion,
   OPAQUE_TYPE,
@@ -17,7 +9,15 @@ import {
   type ResourceRecord,
   TYPE,
   typeOf,
-} from "../../dns/wire/records.js";
+} from "../../api/dns-wire/records.js";
+import type { KubeObject } from "../../api/kinds/object.js";
+import type { Informer, InformerHandler, Informers, ResourceRef } from "../../client/client.js";
+import { createMetrics } from "../../dns/metrics.js";
+import { type AnswerOptions, answer, DEFAULT_OPTIONS } from "../../dns/plugins/kubernetes/answer.js";
+import type { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
+import type { DnsPlugin } from "../../dns/plugins/plugin.js";
+import { ServerBlockRouter } from "../../dns/server/blocks.js";
+import { createExchange, type DnsExchange } from "../../dns/server/exchange.js";
 import type { Fixture } from "../support/fixture.js";
 
 export const namespace = (name: string): KubeObject => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } });

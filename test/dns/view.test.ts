@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { formatAddress } from "../../api/dns-wire/address.js";
+import { type DnsAnswer, type ResourceRecord, TYPE } from "../../api/dns-wire/records.js";
 import type { KubeObject } from "../../api/kinds/object.js";
 import { DIRECTIVE_DEFAULTS, type KubernetesOptions } from "../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import type { DnsRequest } from "../../dns/plugins/plugin.js";
-import { formatAddress } from "../../dns/wire/address.js";
-import { type DnsAnswer, type ResourceRecord, TYPE } from "../../dns/wire/records.js";
 import { addToZone, namespace, PEER, question, service, slice } from "./support.js";
 
 const D = "default.svc.cluster.local";

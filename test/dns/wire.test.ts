@@ -1,8 +1,8 @@
 import * as other from "dns-packet";
 import { describe, expect, it } from "vitest";
+import { readMessage } from "../../api/dns-wire/read.js";
+import { encodeMessage } from "../../api/dns-wire/write.js";
 import { seededRandom } from "../../cluster/randomness/random.js";
-import { readMessage } from "../../dns/wire/read.js";
-import { encodeMessage } from "../../dns/wire/write.js";
 import { longRunCount } from "../support/long.js";
 import { expectSame } from "./support.js";
 

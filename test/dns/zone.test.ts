@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { formatAddress, parseAddress, parseReverseName } from "../../api/dns-wire/address.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
-import { formatAddress, parseAddress, parseReverseName } from "../../dns/wire/address.js";
 import { addToZone, namespace, queryZone, service, slice } from "./support.js";
 
 const D = "default.svc.cluster.local";

@@ -1,4 +1,5 @@
 import { shellQuote } from "../../../client/explanations/commands.js";
+import { joinLines } from "../../api/machinery/lines.js";
 
 /** Resolvers that can send the queries for one domain to another server. */
 export const RESOLVERS = ["systemd-resolved", "macos", "dnsmasq"] as const;
@@ -163,8 +164,6 @@ export function installLocations(domain: string, folder?: string): readonly Reso
     },
   );
 }
-
-const joinLines = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
 
 /** Returns the setup that sends only queries for the cluster's domain to the cluster. */
 export function planSetup({ method, folder }: ResolverChoice, responder: DnsServerTarget): ResolverSetup {

@@ -9,7 +9,7 @@ import {
   type ResourceRecord,
   TYPE,
   typeOf,
-} from "../../wire/records.js";
+} from "../../../api/dns-wire/records.js";
 
 /**
  * How a cache classifies an answer. `other` is never cached. Source: CoreDNS plugin/pkg/response/typify.go, and

@@ -2,9 +2,17 @@
  * The `cache` plugin. It keeps successful answers in a positive cache, and denials (NXDOMAIN, NODATA and failures) in a
  * negative one. It can refresh popular answers before they expire (prefetch), and serve expired ones (stale).
  */
+
+import { wantsSignatures } from "../../../api/dns-wire/read.js";
+import {
+  type Aging,
+  type DnsAnswer,
+  emptyAnswer,
+  FLAG,
+  RCODE,
+  type ResourceRecord,
+} from "../../../api/dns-wire/records.js";
 import { isInZone } from "../../corefile/zones.js";
-import { wantsSignatures } from "../../wire/read.js";
-import { type Aging, type DnsAnswer, emptyAnswer, FLAG, RCODE, type ResourceRecord } from "../../wire/records.js";
 import { type DnsHandler, type DnsPlugin, type DnsRequest, isBareError, mapAnswer, preventCaching } from "../plugin.js";
 import { classifyResponse, isCacheable, minimalTtl, type ResponseKind } from "./kind.js";
 import type { CacheLimits, CacheOptions } from "./options.js";

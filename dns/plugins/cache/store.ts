@@ -1,5 +1,5 @@
+import type { DnsAnswer } from "../../../api/dns-wire/records.js";
 import { BoundedMap } from "../../../api/machinery/bounded-map.js";
-import type { DnsAnswer } from "../../wire/records.js";
 
 export interface DnsCacheItem {
   readonly answer: DnsAnswer;

@@ -1,6 +1,6 @@
+import { typeName } from "../../../api/dns-wire/types.js";
 import { tryWithWorkLimit, WorkLimitError } from "../../../api/machinery/work.js";
 import type { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
-import { typeName } from "../../wire/types.js";
 import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../plugin.js";
 
 /** A `consolidate` rule. Errors that match its pattern are counted and logged as one line per period. */

@@ -1,6 +1,6 @@
 import { createSocket } from "node:dgram";
 import { connect, isIPv6 } from "node:net";
-import { addLengthPrefix, createFrameReader } from "../../wire/frames.js";
+import { addLengthPrefix, createFrameReader } from "../../../api/dns-wire/frames.js";
 
 /** A connection to an upstream server, for one query at a time. Timeouts use real time, not the cluster's clock. */
 export interface Channel {

@@ -1,5 +1,5 @@
-import { CLASS_IN, FLAG, TYPE } from "../../wire/records.js";
-import { encodeMessage } from "../../wire/write.js";
+import { CLASS_IN, FLAG, TYPE } from "../../../api/dns-wire/records.js";
+import { encodeMessage } from "../../../api/dns-wire/write.js";
 import type { ForwardOptions } from "./options.js";
 import type { Upstream } from "./upstream.js";
 

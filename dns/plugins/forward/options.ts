@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import path from "node:path";
+import { rcodeNumber } from "../../../api/dns-wire/rcodes.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import {
   argError,
@@ -14,7 +15,6 @@ import {
   withErrorLine,
 } from "../../corefile/read.js";
 import { normalizeZone, parseZones, splitHostPort, splitTransport } from "../../corefile/zones.js";
-import { rcodeNumber } from "../../wire/rcodes.js";
 import { formatHostPort, type UpstreamAddress } from "./channel.js";
 
 /**

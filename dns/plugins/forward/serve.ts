@@ -1,8 +1,9 @@
 /** The `forward` plugin, which passes queries to upstream servers. Source: CoreDNS plugin/forward. */
+
+import type { DnsReply } from "../../../api/dns-wire/read.js";
+import { type DnsAnswer, emptyAnswer, FLAG, joinLabels, RCODE } from "../../../api/dns-wire/records.js";
+import { encodeMessage } from "../../../api/dns-wire/write.js";
 import { isInZone } from "../../corefile/zones.js";
-import type { DnsReply } from "../../wire/read.js";
-import { type DnsAnswer, emptyAnswer, FLAG, joinLabels, RCODE } from "../../wire/records.js";
-import { encodeMessage } from "../../wire/write.js";
 import type { DnsHandler, DnsPlugin, DnsRequest } from "../plugin.js";
 import type { UpstreamHealth } from "./health.js";
 import type { ForwardOptions } from "./options.js";

@@ -1,4 +1,4 @@
-import { rcodeName } from "../../wire/rcodes.js";
+import { rcodeName } from "../../../api/dns-wire/rcodes.js";
 import type { PluginSetup, SetupContext } from "../plugin.js";
 import { formatHostPort } from "./channel.js";
 import { createHealth } from "./health.js";

@@ -1,4 +1,4 @@
-import { type DnsReply, readMessage } from "../../wire/read.js";
+import { type DnsReply, readMessage } from "../../../api/dns-wire/read.js";
 import { type Channel, formatHostPort, openTcp, openUdp, type UpstreamAddress } from "./channel.js";
 
 export type UpstreamProtocol = "udp" | "tcp";

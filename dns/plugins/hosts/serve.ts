@@ -1,6 +1,6 @@
+import { parseReverseName } from "../../../api/dns-wire/address.js";
+import { type DnsAnswer, RCODE, type RecordData, type ResourceRecord, TYPE } from "../../../api/dns-wire/records.js";
 import { isInZone } from "../../corefile/zones.js";
-import { parseReverseName } from "../../wire/address.js";
-import { type DnsAnswer, RCODE, type RecordData, type ResourceRecord, TYPE } from "../../wire/records.js";
 import type { DnsPlugin, DnsRequest } from "../plugin.js";
 import { EMPTY, findAddresses, type HostsTable, parseHosts } from "./table.js";
 

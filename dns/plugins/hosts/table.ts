@@ -1,5 +1,5 @@
+import { type DnsAddress, formatAddress, parseAddress } from "../../../api/dns-wire/address.js";
 import { isInZone, normalizeZone } from "../../corefile/zones.js";
-import { type DnsAddress, formatAddress, parseAddress } from "../../wire/address.js";
 
 /** The maximum length of a name in the file, in bytes. */
 const MAX_NAME_BYTES = 1024;

@@ -2,8 +2,7 @@
  * Answers DNS questions about Services and pods.
  */
 
-import { isInZone } from "../../corefile/zones.js";
-import { type DnsAddress, parseAddress, parseReverseName } from "../../wire/address.js";
+import { type DnsAddress, parseAddress, parseReverseName } from "../../../api/dns-wire/address.js";
 import {
   type DnsAnswer,
   type DnsQuestion,
@@ -14,7 +13,8 @@ import {
   type ResourceRecord,
   TYPE,
   withoutTrailingDot,
-} from "../../wire/records.js";
+} from "../../../api/dns-wire/records.js";
+import { isInZone } from "../../corefile/zones.js";
 import type { PodsMode, ZonePort, ZoneService, ZoneView } from "./zone.js";
 
 /**

@@ -1,5 +1,5 @@
+import { type DnsAnswer, RCODE, TYPE } from "../../../api/dns-wire/records.js";
 import { isInZone } from "../../corefile/zones.js";
-import { type DnsAnswer, RCODE, TYPE } from "../../wire/records.js";
 import { type DnsPlugin, type DnsRequest, nestedRequest, type SetupContext } from "../plugin.js";
 import { answerFromZone } from "./answer.js";
 import type { KubernetesOptions } from "./options.js";

@@ -1,7 +1,7 @@
+import { type DnsAddress, parseAddress } from "../../../api/dns-wire/address.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Pod, Service } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../../api/kinds/schema/api/discovery.v1.js";
-import { type DnsAddress, parseAddress } from "../../wire/address.js";
 
 /**
  * A port of a service or a slice. `name` and `protocol` are in lower case; `port` -1 means that none is declared, as in

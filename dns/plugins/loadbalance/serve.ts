@@ -1,6 +1,6 @@
 /** The `loadbalance` plugin, which varies the order of records. */
 
-import { RCODE, type ResourceRecord, TYPE } from "../../wire/records.js";
+import { RCODE, type ResourceRecord, TYPE } from "../../../api/dns-wire/records.js";
 import { type DnsPlugin, mapAnswer } from "../plugin.js";
 
 /** Returns the items in random order. `random` must return a number in [0, 1). */

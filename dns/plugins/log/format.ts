@@ -1,9 +1,9 @@
 import { isIPv6 } from "node:net";
-import { rcodeName } from "../../wire/rcodes.js";
-import { wantsSignatures } from "../../wire/read.js";
-import { type DnsAnswer, FLAG, opcodeOf } from "../../wire/records.js";
-import { className, typeName } from "../../wire/types.js";
-import { encodeMessage, MAX_MESSAGE_BYTES } from "../../wire/write.js";
+import { rcodeName } from "../../../api/dns-wire/rcodes.js";
+import { wantsSignatures } from "../../../api/dns-wire/read.js";
+import { type DnsAnswer, FLAG, opcodeOf } from "../../../api/dns-wire/records.js";
+import { className, typeName } from "../../../api/dns-wire/types.js";
+import { encodeMessage, MAX_MESSAGE_BYTES } from "../../../api/dns-wire/write.js";
 import { type DnsRequest, isBareError } from "../plugin.js";
 
 /** CoreDNS's predefined log formats, `{common}` and `{combined}`. Source: CoreDNS plugin/log/log.go. */

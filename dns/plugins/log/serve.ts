@@ -1,5 +1,5 @@
+import { type DnsAnswer, RCODE, TYPE, typeOf } from "../../../api/dns-wire/records.js";
 import { isInZone } from "../../corefile/zones.js";
-import { type DnsAnswer, RCODE, TYPE, typeOf } from "../../wire/records.js";
 import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../plugin.js";
 import { formatLogLine } from "./format.js";
 

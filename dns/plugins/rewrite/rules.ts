@@ -1,4 +1,10 @@
-import { type DnsAnswer, type RecordData, type ResourceRecord, TYPE, withoutTrailingDot } from "../../wire/records.js";
+import {
+  type DnsAnswer,
+  type RecordData,
+  type ResourceRecord,
+  TYPE,
+  withoutTrailingDot,
+} from "../../../api/dns-wire/records.js";
 import type { NameReplacer } from "./match.js";
 
 /** The question as rules see it: the name in lower case, with its trailing dot. */

@@ -1,5 +1,5 @@
+import { emptyAnswer, RCODE, splitLabels, withoutTrailingDot } from "../../../api/dns-wire/records.js";
 import { isDomainName } from "../../corefile/zones.js";
-import { emptyAnswer, RCODE, splitLabels, withoutTrailingDot } from "../../wire/records.js";
 import { answerWithinLimit, type DnsPlugin, type DnsRequest, mapAnswer } from "../plugin.js";
 import { type ResponseRule, type RewriteRule, rewriteAnswer } from "./rules.js";
 

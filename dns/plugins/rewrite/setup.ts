@@ -1,7 +1,7 @@
+import { rcodeNumber } from "../../../api/dns-wire/rcodes.js";
+import { typeNumber } from "../../../api/dns-wire/types.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties } from "../../corefile/read.js";
-import { rcodeNumber } from "../../wire/rcodes.js";
-import { typeNumber } from "../../wire/types.js";
 import type { PluginSetup } from "../plugin.js";
 import { createReplacer, isMatchType } from "./match.js";
 import { parseNameRule } from "./name.js";

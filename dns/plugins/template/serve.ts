@@ -1,5 +1,3 @@
-import type { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
-import { isInZone } from "../../corefile/zones.js";
 import {
   CLASS_ANY,
   type DnsAnswer,
@@ -8,9 +6,11 @@ import {
   RCODE,
   type ResourceRecord,
   TYPE,
-} from "../../wire/records.js";
-import { className, typeName } from "../../wire/types.js";
-import { parseRecord } from "../../wire/zone-file.js";
+} from "../../../api/dns-wire/records.js";
+import { className, typeName } from "../../../api/dns-wire/types.js";
+import { parseRecord } from "../../../api/dns-wire/zone-file.js";
+import type { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
+import { isInZone } from "../../corefile/zones.js";
 import { type DnsHandler, type DnsPlugin, type DnsRequest, nestedRequest } from "../plugin.js";
 import type { AnswerTemplate, TemplateContext } from "./text.js";
 

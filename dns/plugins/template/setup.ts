@@ -1,11 +1,11 @@
+import { rcodeNumber } from "../../../api/dns-wire/rcodes.js";
+import { RCODE } from "../../../api/dns-wire/records.js";
+import { classNumber, typeNumber } from "../../../api/dns-wire/types.js";
 import { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { argError, expectArgs, type PropertyReaders, parseProperties, requiredArgs } from "../../corefile/read.js";
 import { compileGoRegexp } from "../../corefile/regexp.js";
 import { fallthroughZones, resolvePluginZones } from "../../corefile/zones.js";
-import { rcodeNumber } from "../../wire/rcodes.js";
-import { RCODE } from "../../wire/records.js";
-import { classNumber, typeNumber } from "../../wire/types.js";
 import type { PluginSetup } from "../plugin.js";
 import { type Template, template } from "./serve.js";
 import { type AnswerTemplate, parseTemplate, type TemplateContext } from "./text.js";

@@ -4,9 +4,9 @@
  */
 
 import { lookup } from "node:dns/promises";
-import { parseAddress } from "../../../dns/wire/address.js";
-import { encodeResponse, parseQuery } from "../../../dns/wire/message.js";
-import { emptyAnswer, joinLabels, RCODE, TYPE } from "../../../dns/wire/records.js";
+import { parseAddress } from "../../../api/dns-wire/address.js";
+import { encodeResponse, parseQuery } from "../../../api/dns-wire/message.js";
+import { emptyAnswer, joinLabels, RCODE, TYPE } from "../../../api/dns-wire/records.js";
 import { GATEWAY_ADDRESS } from "../../common/pod-link.js";
 
 /** The DNS name of the host machine, like Docker's `host.docker.internal`. */

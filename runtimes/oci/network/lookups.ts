@@ -5,9 +5,9 @@
  * second step withdraws that record.
  */
 
+import { readMessage } from "../../../api/dns-wire/read.js";
+import { FLAG, TYPE } from "../../../api/dns-wire/records.js";
 import { BoundedMap } from "../../../api/machinery/bounded-map.js";
-import { readMessage } from "../../../dns/wire/read.js";
-import { FLAG, TYPE } from "../../../dns/wire/records.js";
 import type { NetworkAttempt, NetworkRefusal, OnDenied } from "../../../simulation/kernel/attempts.js";
 import { toLookupRefusal } from "../../../simulation/lib/dns/resolver.js";
 import { type DnsFailure, failureOf, isOutage } from "../../../simulation/lib/dns/search.js";

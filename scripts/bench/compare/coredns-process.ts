@@ -3,9 +3,9 @@ import { createSocket } from "node:dgram";
 import { constants } from "node:fs";
 import { access, writeFile } from "node:fs/promises";
 import path from "node:path";
-import { type DnsReply, readMessage } from "../../../dns/wire/read.js";
-import { splitLabels, TYPE } from "../../../dns/wire/records.js";
-import { encodeMessage } from "../../../dns/wire/write.js";
+import { type DnsReply, readMessage } from "../../../api/dns-wire/read.js";
+import { splitLabels, TYPE } from "../../../api/dns-wire/records.js";
+import { encodeMessage } from "../../../api/dns-wire/write.js";
 import { freePort, pause, terminate } from "../server.js";
 
 const TIMEOUT_MS = 30_000;

@@ -1,12 +1,12 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
+import type { DnsReply } from "../../../api/dns-wire/read.js";
+import { type ResourceRecord, TYPE } from "../../../api/dns-wire/records.js";
+import { formatRecord } from "../../../api/dns-wire/text.js";
+import { typeName } from "../../../api/dns-wire/types.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { seededRandom } from "../../../cluster/randomness/random.js";
-import type { DnsReply } from "../../../dns/wire/read.js";
-import { type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
-import { formatRecord } from "../../../dns/wire/text.js";
-import { typeName } from "../../../dns/wire/types.js";
 import { assertExecutable, queryDns, startCoreDns } from "./coredns-process.js";
 import { NAMESPACES, namesOf } from "./names.js";
 

@@ -1,5 +1,6 @@
 /** The common parts of all systems: folders, accounts, devices and commands. */
 
+import { joinLines } from "../../../api/machinery/lines.js";
 import { COMMANDS } from "../../commands/index.js";
 import {
   executable,
@@ -34,7 +35,6 @@ interface SystemOptions extends Accounts {
 
 /** The candidates for `sh`, in order of preference. */
 const SHELLS = ["dash", "ash", "bash"];
-const joinLines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
 const emptyFolders = (...names: readonly string[]): Record<string, LayerEntry> =>
   Object.fromEntries(names.map((name) => [name, folder({})]));
 

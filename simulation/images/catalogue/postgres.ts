@@ -41,8 +41,7 @@ import {
 } from "../../servers/sql/entrypoint.js";
 import { passesStartupRules } from "../../servers/sql/startup-rules.js";
 import { readSeed } from "../../servers/sql/store.js";
-import { isAtLeast } from "../../servers/sql/tokens.js";
-import { resolveVersion } from "../../servers/versions.js";
+import { isAtLeast, resolveVersion } from "../../servers/versions.js";
 import { alpineSystem } from "../base/alpine.js";
 import { debianSystem } from "../base/debian.js";
 import { createProgramLayer, mergeLayers } from "../base/system.js";

@@ -7,7 +7,7 @@ import { COMMANDS } from "../../commands/index.js";
 import { executable, type FolderEntry, file, folder, mergeFolders, nested } from "../../files/layer.js";
 import { unsimulatedStub } from "../../kernel/stubs.js";
 import { PACKAGE_FOLDER } from "../../kernel/supervision/real-image.js";
-import { listPrograms } from "../idle/classify.js";
+import { listPrograms } from "../programs.js";
 import type { Image } from "../image.js";
 
 /**

@@ -1,4 +1,16 @@
-/** DNS queries and answers as bytes (RFC 1035). */
+/** Queries and answers as the simulated tools see them: with the names of types, and record data as text. */
+import { formatAddress } from "../../../api/dns-wire/address.js";
+import { readMessage } from "../../../api/dns-wire/read.js";
+import {
+  CLASS_IN,
+  FLAG,
+  RECORD_FIELDS,
+  type RecordData,
+  type ResourceRecord,
+  splitLabels,
+  typeOf,
+} from "../../../api/dns-wire/records.js";
+import { encodeMessage } from "../../../api/dns-wire/write.js";
 
 export const RECORD_TYPES = {
   A: 1,
@@ -45,133 +57,63 @@ export class DnsError extends Error {}
 
 const MAX_LABEL_LENGTH = 63;
 const MAX_NAME_LENGTH = 253;
-const MAX_LABEL_COUNT = 128;
-const HEADER_BYTES = 12;
-const CLASS_IN = 1;
-const FLAGS = { qr: 0x8000, aa: 0x0400, tc: 0x0200, rd: 0x0100, ra: 0x0080, ad: 0x0020, cd: 0x0010 };
 const RCODE_MASK = 0x000f;
+const TYPE_NAMES = new Map<number, string>(Object.entries(RECORD_TYPES).map(([name, code]) => [code, name]));
 
-/** Encodes a name as labels with a length prefix, followed by a zero byte. */
-function encodeName(name: string): Buffer {
+// The wire format's strings have one character for each byte.
+const toWireText = (text: string): string => Buffer.from(text).toString("latin1");
+const fromWireText = (text: string): string => Buffer.from(text, "latin1").toString();
+const fromWireName = (name: string): string => fromWireText(splitLabels(name).join(".")) || ".";
+
+/** Throws DnsError for an invalid name. */
+export function encodeQuestion(id: number, name: string, type: RecordType): Uint8Array {
   const relativeName = name.replace(/\.$/, "");
   // The root name "." has no labels.
-  const labels = relativeName === "" ? [] : relativeName.split(".").map((label) => Buffer.from(label));
+  const labels = relativeName === "" ? [] : toWireText(relativeName).split(".");
   const hasInvalidLabel = labels.some((label) => label.length === 0 || label.length > MAX_LABEL_LENGTH);
   if (name.length > MAX_NAME_LENGTH || hasInvalidLabel) throw new DnsError("not a name");
-  return Buffer.concat([...labels.flatMap((label) => [Buffer.of(label.length), label]), Buffer.of(0)]);
+  return encodeMessage({ id, flags: FLAG.rd, question: { labels, type: RECORD_TYPES[type], class: CLASS_IN } });
 }
 
-export function encodeQuestion(id: number, name: string, type: RecordType): Uint8Array {
-  const encodedName = encodeName(name);
-  const header = Buffer.alloc(HEADER_BYTES);
-  header.writeUInt16BE(id, 0);
-  // Set the "recursion desired" flag, and a question count of 1.
-  header.writeUInt16BE(FLAGS.rd, 2);
-  header.writeUInt16BE(1, 4);
-  // The type and the class have 16 bits each.
-  return Buffer.concat([header, encodedName, Buffer.of(0, RECORD_TYPES[type], 0, CLASS_IN)]);
+/** Formats an IPv6 address according to RFC 5952. */
+export const ipv6Text = (bytes: Uint8Array): string => formatAddress({ family: 6, bytes, text: "" });
+
+/** Splits data into strings that each follow their length. */
+const splitStrings = (bytes: Buffer): string[] =>
+  bytes.length === 0 ? [] : [bytes.toString("utf8", 1, 1 + bytes[0]), ...splitStrings(bytes.subarray(1 + bytes[0]))];
+
+function fieldsOf(data: RecordData): string[] {
+  if ("address" in data)
+    return [data.address.family === 4 ? formatAddress(data.address) : ipv6Text(data.address.bytes)];
+  if ("texts" in data) return data.texts.map(fromWireText);
+  if ("bytes" in data) {
+    const bytes = Buffer.from(data.bytes);
+    return data.actualType === RECORD_TYPES.HINFO ? splitStrings(bytes) : [bytes.toString("hex")];
+  }
+  return RECORD_FIELDS[data.type].map(([field, kind]) => {
+    const value = String(data[field as keyof typeof data]);
+    return kind === "name" ? fromWireName(value) : value;
+  });
 }
 
-/** Formats an IPv6 address according to RFC 5952, which URL serialization also follows. */
-export function ipv6Text(bytes: Uint8Array): string {
-  const groups = Array.from({ length: 8 }, (_, i) => ((bytes[2 * i] << 8) | bytes[2 * i + 1]).toString(16));
-  return new URL(`http://[${groups.join(":")}]`).hostname.slice(1, -1);
-}
-
-class AnswerReader {
-  offset = 0;
-
-  constructor(private readonly bytes: Buffer) {}
-
-  readUint(length: 1 | 2 | 4): number {
-    return this.readBytes(length).readUIntBE(0, length);
-  }
-
-  readBytes(length: number): Buffer {
-    if (this.offset + length > this.bytes.length) throw new DnsError("too short");
-    const part = this.bytes.subarray(this.offset, this.offset + length);
-    this.offset += length;
-    return part;
-  }
-
-  /** Reads a name, following compression pointers. */
-  readName(): string {
-    const labels: string[] = [];
-    let resumeOffset: number | undefined;
-    for (let length = this.readUint(1); length > 0; length = this.readUint(1)) {
-      if (length < 0xc0) {
-        labels.push(this.readBytes(length).toString());
-        if (labels.length > MAX_LABEL_COUNT) throw new DnsError("a name without end");
-        continue;
-      }
-      // A byte with its top two bits set starts a 14-bit pointer. It must point backwards.
-      const pointerTarget = ((length & 0x3f) << 8) | this.readUint(1);
-      const pointerOffset = this.offset - 2;
-      if (pointerTarget >= pointerOffset) throw new DnsError("a name without end");
-      resumeOffset ??= this.offset;
-      this.offset = pointerTarget;
-    }
-    this.offset = resumeOffset ?? this.offset;
-    return labels.join(".") || ".";
-  }
-
-  private readStrings(end: number): string[] {
-    const texts: string[] = [];
-    while (this.offset < end) texts.push(this.readBytes(this.readUint(1)).toString());
-    return texts;
-  }
-
-  private readRecordData(type: string, length: number): readonly (string | number)[] {
-    const end = this.offset + length;
-    if (type === "A" && length === 4) return [[...this.readBytes(4)].join(".")];
-    if (type === "AAAA" && length === 16) return [ipv6Text(this.readBytes(16))];
-    if (type === "NS" || type === "CNAME" || type === "PTR") return [this.readName()];
-    if (type === "MX") return [this.readUint(2), this.readName()];
-    if (type === "SRV") return [this.readUint(2), this.readUint(2), this.readUint(2), this.readName()];
-    if (type === "TXT" || type === "HINFO") return this.readStrings(end);
-    if (type === "SOA") return [this.readName(), this.readName(), ...Array.from({ length: 5 }, () => this.readUint(4))];
-    return [this.readBytes(length).toString("hex")];
-  }
-
-  readRecord(): DnsRecord {
-    const name = this.readName();
-    const typeCode = this.readUint(2);
-    const type =
-      (Object.keys(RECORD_TYPES) as RecordType[]).find((typeName) => RECORD_TYPES[typeName] === typeCode) ??
-      `TYPE${typeCode}`;
-    // Skip the class.
-    this.offset += 2;
-    const ttl = this.readUint(4);
-    const length = this.readUint(2);
-    const end = this.offset + length;
-    const fields = this.readRecordData(type, length).map(String);
-    this.offset = end;
-    return { name, type, ttl, fields };
-  }
+function describeRecord({ name, ttl, data }: ResourceRecord): DnsRecord {
+  const code = typeOf(data);
+  return { name: fromWireName(name), type: TYPE_NAMES.get(code) ?? `TYPE${code}`, ttl, fields: fieldsOf(data) };
 }
 
 /** Decodes a DNS response. Throws DnsError if it is malformed. */
 export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
-  const reader = new AnswerReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
-  // The header has six 16-bit fields. The last three are the record counts of the sections.
-  const [id, flagBits, questionCount, ...recordCounts] = Array.from({ length: 6 }, () => reader.readUint(2));
-  for (let i = 0; i < questionCount; i++) {
-    // Skip the question: its name, type and class.
-    reader.readName();
-    reader.readBytes(4);
-  }
-  // Drop OPT records (type 41), which hold EDNS options rather than DNS data.
-  const [answers, authorities, additional] = recordCounts.map((count) =>
-    Array.from({ length: count }, () => reader.readRecord()).filter(({ type }) => type !== "TYPE41"),
-  );
+  const reply = readMessage(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+  if (!reply || reply.malformed) throw new DnsError(!reply || reply.endsEarly ? "too short" : "malformed");
+  const { id, flags } = reply.header;
   return {
     id,
-    rcode: flagBits & RCODE_MASK,
-    isAuthoritative: (flagBits & FLAGS.aa) !== 0,
-    flags: Object.entries(FLAGS).flatMap(([name, bit]) => (flagBits & bit ? [name] : [])),
-    answers,
-    authorities,
-    additional,
+    rcode: flags & RCODE_MASK,
+    isAuthoritative: (flags & FLAG.aa) !== 0,
+    flags: Object.entries(FLAG).flatMap(([name, bit]) => (name !== "opcode" && flags & bit ? [name] : [])),
+    answers: reply.answers.map(describeRecord),
+    authorities: reply.authorities.map(describeRecord),
+    additional: reply.additionals.map(describeRecord),
   };
 }
 

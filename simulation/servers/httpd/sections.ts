@@ -1,16 +1,13 @@
 /** Finds the directives that apply to a request. Source: httpd.apache.org/docs/2.4/sections.html. */
+
 import { posix } from "node:path";
+import { globSource } from "../../../api/machinery/glob.js";
 import type { LimitedRegExp } from "../../../api/regexp/backtracking/index.js";
 import { compilePattern } from "../nginx/patterns.js";
 import type { HttpdDirective } from "./parse.js";
 
 /** Returns the port of an address such as `8080` or `*:443`, or NaN. */
 export const portOf = (address = ""): number => Number(/(?:^|:)(\d+)$/.exec(address)?.[1]);
-
-const wildcardSource = (text: string): string =>
-  text.replace(/[^\w/]/g, (character) => ({ "*": "[^/]*", "?": "[^/]" })[character] ?? escapeCharacter(character));
-
-const escapeCharacter = (character: string): string => (/[ -~]/.test(character) ? `\\${character}` : character);
 
 /** Matches a path and whatever is below it, as `Location` and `Alias` do. */
 export const isBelow = (path: string, prefix: string): boolean =>
@@ -26,10 +23,10 @@ function patternSource(directive: HttpdDirective): string | undefined {
   if (hasRegex(directive)) return args.at(-1);
   const [text] = args;
   if (/[[\\]/.test(text) || text.startsWith("/") === (name === "<files")) return undefined;
-  if (name === "<directory") return `^${wildcardSource(posix.join(text, "/").slice(0, -1))}(?:/|$)`;
+  if (name === "<directory") return `^${globSource(posix.join(text, "/").slice(0, -1))}(?:/|$)`;
   const isPrefix = name === "<location" && !/[*?]/.test(text);
   const prefixEnd = text.endsWith("/") ? "" : "(?:/|$)";
-  return `^${wildcardSource(text)}${isPrefix ? prefixEnd : "$"}`;
+  return `^${globSource(text)}${isPrefix ? prefixEnd : "$"}`;
 }
 
 const patterns = new WeakMap<HttpdDirective, LimitedRegExp | undefined>();

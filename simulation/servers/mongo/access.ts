@@ -1,7 +1,7 @@
 /** Decides whether a client may run a command. Sources: "Built-In Roles" and "Localhost Exception" in MongoDB's manual. */
 import { isLoopback } from "../../kernel/loopback.js";
 import type { SocketPeer } from "../../kernel/network/routes.js";
-import { isAtLeast } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import type { MongoCall } from "./call.js";
 import { MongoError, refuse } from "./errors.js";
 import { findUser, hasUsers, type MongoUserRole, readRoles } from "./users.js";

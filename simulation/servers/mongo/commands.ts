@@ -3,7 +3,7 @@
  * number of documents inserted, matched or deleted.
  */
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
-import { isAtLeast } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import { mayListDatabase } from "./access.js";
 import type { MongoCall, MongoHandler } from "./call.js";
 import { acceptedVersions, dataRecordChange, findVersionError, readDataRecord, seriesOf } from "./compatibility.js";

@@ -2,7 +2,7 @@
  * The feature compatibility version (FCV) of the data, which decides the releases that can open it. It is replicated,
  * and only a command changes it. Source: "setFeatureCompatibilityVersion" in MongoDB's manual.
  */
-import { isAtLeast } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import type { MongoChange, MongoStore } from "./store.js";
 import type { MongoDocument } from "./values.js";
 

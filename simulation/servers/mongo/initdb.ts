@@ -6,7 +6,7 @@ import { CommandError } from "../../lib/command-line/options.js";
 import { listenWhile } from "../../lib/net/listener.js";
 import { listInitScripts, readEnvSetting, runFirstStart, runOrSkipScript } from "../sql/entrypoint.js";
 import { SqlInitialization } from "../sql/initialization.js";
-import { isAtLeast } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import { dataRecordChange, readDataRecord, seriesOf } from "./compatibility.js";
 import { DEFAULT_PORT } from "./config.js";
 import { MongoCommandServer } from "./dispatch.js";

@@ -4,7 +4,7 @@
  */
 import { parse } from "yaml";
 import type { Process } from "../../kernel/program.js";
-import { isAtLeast } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import { DEFAULT_PORT } from "./config.js";
 import { isDocument } from "./values.js";
 

@@ -1,7 +1,7 @@
 /** Commands on the server and its replica set. */
 import { isLoopback } from "../../kernel/loopback.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
-import { isAtLeast } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import type { MongoCall, MongoHandler } from "./call.js";
 import { readDataRecord } from "./compatibility.js";
 import { type MongoSetConfig, readConfig } from "./config.js";

@@ -4,7 +4,7 @@ import { SystemError } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
 import { isForeignAddress } from "../../lib/net/listener.js";
 import { isOnVolume } from "../database/data-volume.js";
-import { isAtLeast } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import { type MongodOptions, MongodUsageError, requiresAuthentication } from "./options.js";
 import { digestOf } from "./values.js";
 

@@ -3,7 +3,7 @@
 import type { Gtid } from "../sql/binlog.js";
 import type { SqlServer } from "../sql/server.js";
 import { type SqlSessionHost } from "../sql/session.js";
-import { isAtLeast } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 
 /** Formats `uuid:1-last` for each server at which transactions began. */
 function formatSet({ variables }: SqlServer, gtids: readonly Gtid[]): string {

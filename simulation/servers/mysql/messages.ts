@@ -2,7 +2,9 @@
  * The fixed log texts of MySQL, MariaDB and the entry points of their images. Source: logs of mysql:5.7 to 9 and
  * mariadb:10 to 12.
  */
-import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
+import { joinLines } from "../../../api/machinery/lines.js";
+import { type SqlDialect } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 
 /** The values that appear in a server's startup and shutdown logs. */
 export interface MysqlLogValues {
@@ -33,7 +35,6 @@ interface MysqlLogFormat {
 const SOCKET = "/run/mysqld/mysqld.sock";
 const EMPTY_PASSWORD =
   "root@localhost is created with an empty password ! Please consider switching off the --initialize-insecure option.";
-const joinLines = (texts: readonly string[]): string => texts.map((line) => `${line}\n`).join("");
 const formatTimestamp = (ms: number): string => new Date(ms).toISOString().replace("Z", "000Z");
 
 /** Returns the three messages that mysqld logs if its port is in use. Source: sql/conn_handler/socket_connection.cc. */

@@ -1,7 +1,8 @@
 /** The options that stop mysqld, and its authentication plugins. Recorded from MySQL 8.0, 8.4 and 9.6, and MariaDB 10.11. */
 import { NATIVE_PLUGIN } from "../sql/accounts.js";
 import type { SqlStartup } from "../sql/startup-rules.js";
-import { isAtLeast, isKnownToBeAtLeast, type SqlDialect } from "../sql/tokens.js";
+import { isKnownToBeAtLeast, type SqlDialect } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import { type MysqlSettings, readRequiredOptions, readServerSettings } from "./settings.js";
 import { findMember, toVariables } from "./variable-types.js";
 

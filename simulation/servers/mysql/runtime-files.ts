@@ -6,7 +6,7 @@ import type { Process } from "../../kernel/program.js";
 import { isConfigurationKnown } from "../../kernel/server-report.js";
 import type { RuntimeFile, RuntimeFilePlan } from "../database/runtime-files.js";
 import { predatesStartupRules, type SqlStartup } from "../sql/startup-rules.js";
-import { isAtLeast } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import { createReport, hasCustomMainConfig, MYSQL_SOCKET, type MysqlSettings } from "./settings.js";
 
 export const ERROR_NUMBERS: Partial<Record<Errno, number>> = {

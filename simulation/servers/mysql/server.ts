@@ -15,7 +15,8 @@ import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js
 import { type PasswordSource, watchPasswords } from "../sql/stale-passwords.js";
 import { passesStartupRules, predatesStartupRules, type SqlStartup } from "../sql/startup-rules.js";
 import { listLostFiles, readSeed, SEED_FILE, type SqlSeed, writeSeed } from "../sql/store.js";
-import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
+import { type SqlDialect } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import { authenticate, UNSIMULATED_SETTINGS } from "./access.js";
 import { addGtidVariables } from "./gtids.js";
 import { fullVersion, logFormatOf, versionLine } from "./messages.js";

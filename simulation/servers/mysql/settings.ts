@@ -6,7 +6,8 @@ import type { ServerReport } from "../../kernel/supervision/servers.js";
 import { type CommandOptions, parseOptionSpec, readOptions } from "../../lib/command-line/options.js";
 import { listFiles } from "../../lib/io/write.js";
 import { listIgnoredVariables, readText } from "../sql/entrypoint.js";
-import { isAtLeast, type SqlDialect, seriesOf } from "../sql/tokens.js";
+import { type SqlDialect, seriesOf } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 
 export type MysqlSettings = ReadonlyMap<string, string>;
 

@@ -1,7 +1,8 @@
 /** Decides whether a server opens the data directory of another release. Pure. The errors were recorded from the servers. */
 import { notSimulatedMessage, REAL_SERVER_ADVICE } from "../../kernel/unsimulated.js";
 import type { SqlSeed } from "../sql/store.js";
-import { isAtLeast, type SqlDialect, seriesOf } from "../sql/tokens.js";
+import { type SqlDialect, seriesOf } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 
 /** The series that an upgrade of MySQL cannot skip. */
 const LONG_TERM_SERIES = ["5.6", "5.7", "8.0", "8.4"];

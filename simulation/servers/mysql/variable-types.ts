@@ -2,8 +2,10 @@
  * Converts the text of a server's options to the values of its variables. Pure. The names and values were recorded from
  * MySQL 5.7 and 8.4, and from MariaDB 10.11.
  */
-import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
+
+import { type SqlDialect } from "../sql/tokens.js";
 import type { SqlScalar } from "../sql/types.js";
+import { isAtLeast } from "../versions.js";
 
 const BOOLEANS = new Set(
   `activate_all_roles_on_login allow_suspicious_udfs aria_encrypt_tables aria_page_checksum auto_generate_certs \

@@ -10,8 +10,9 @@ import { fail } from "../sql/errors.js";
 import { parseExpression } from "../sql/expressions.js";
 import type { SqlSession } from "../sql/session.js";
 import { type SqlSessionHost } from "../sql/session.js";
-import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
+import { type SqlDialect } from "../sql/tokens.js";
 import { isTemporal, LARGE_UNSIGNED, type SqlScalar } from "../sql/types.js";
+import { isAtLeast } from "../versions.js";
 import { isBoolean } from "./variable-types.js";
 
 const GLOBAL_VARIABLES = /^(?:read_only|super_read_only|server_id)$/;

@@ -1,4 +1,4 @@
-import { patchOf } from "../versions.js";
+import { isAtLeast } from "../versions.js";
 
 /**
  * The compilers that built nginx, newest first. `sinceMinor` is the minor version of the first nginx 1.x release that
@@ -33,9 +33,8 @@ export function versionRangeOf(tag: string, version: string): VersionRange {
   return { oldestVersion: minor || isMaintained ? version : "1.0.0", newestVersion: `1.${minor ?? "999"}.${patch}` };
 }
 
-export function isOlderThan(version: string, other: string): boolean {
-  return (minorOf(version) - minorOf(other) || patchOf(version) - patchOf(other)) < 0;
-}
+/** Ignores the major version, because all releases are 1.x. */
+export const isOlderThan = (version: string, other: string): boolean => !isAtLeast(version.replace(/^\d+/, "1"), other);
 
 export const minorOf = (version: string): number => Number(version.split(".")[1]);
 

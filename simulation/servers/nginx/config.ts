@@ -1,6 +1,7 @@
 /** Reads nginx's configuration as directives and blocks. */
 
 import { posix } from "node:path";
+import { globSource } from "../../../api/machinery/glob.js";
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { formatErrno } from "./messages.js";
@@ -134,13 +135,13 @@ class StatementScanner {
 /** Expands a glob. Returns undefined unless its only wildcard is one `*` in the last path component. */
 function expandGlob(files: ProcessFiles, pattern: string): readonly string[] | undefined {
   if (!/[*?[]/.test(pattern)) return [pattern];
-  const [, folder, before, after] = /^([^*?[]*\/)([^*?[/]*)\*([^*?[/]*)$/.exec(pattern) ?? [];
+  const [, folder, glob] = /^([^*?[]*\/)([^*?[/]*\*[^*?[/]*)$/.exec(pattern) ?? [];
   if (folder === undefined) return undefined;
   if (files.kind(folder) !== "directory" || !files.may(folder, "read")) return [];
+  const matcher = new RegExp(`^${globSource(glob)}$`);
   return files
     .names(folder)
-    .filter((name) => name.startsWith(before) && name.slice(before.length).endsWith(after))
-    .filter((name) => before !== "" || !name.startsWith("."))
+    .filter((name) => matcher.test(name) && !(glob.startsWith("*") && name.startsWith(".")))
     .map((name) => folder + name);
 }
 

@@ -4,8 +4,8 @@ import { hashPassword, isGranted, type SqlUser, userKey } from "../sql/accounts.
 import type { SqlLogin } from "../sql/channel.js";
 import { fail, SqlError } from "../sql/errors.js";
 import type { SqlServer } from "../sql/server.js";
-import { isAtLeast } from "../sql/tokens.js";
 import type { SettingTable } from "../sql/unsimulated-settings.js";
+import { isAtLeast } from "../versions.js";
 import { findRule, type HbaConnection, type HbaRule, PASSWORD_METHODS } from "./hba.js";
 
 /** The libraries of the image that can be preloaded, and leave logins and statements as they are. */

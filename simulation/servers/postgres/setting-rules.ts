@@ -2,7 +2,8 @@
 import { posix } from "node:path";
 import type { SqlStartup } from "../sql/startup-rules.js";
 import { readSeed } from "../sql/store.js";
-import { isAtLeast, isKnownToBeAtLeast } from "../sql/tokens.js";
+import { isKnownToBeAtLeast } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import { parseHba } from "./hba.js";
 import { hbaFileOf, readConfiguration, readOptionalFile } from "./settings.js";
 

@@ -3,7 +3,7 @@ import { SystemError, tryCall } from "../../errors.js";
 import { readUsers } from "../../files/users.js";
 import { NO_SPACE, needsOneSource, needsRoom, type SqlStartup, type StartupRule } from "../sql/startup-rules.js";
 import { readSeed } from "../sql/store.js";
-import { isAtLeast } from "../sql/tokens.js";
+import { isAtLeast } from "../versions.js";
 import { findSettingError } from "./setting-rules.js";
 import { findConfigError } from "./settings.js";
 

@@ -1,6 +1,7 @@
 /** The part of a server that all its components use: its settings, log, data and role. */
 
 import type { Process } from "../../kernel/program.js";
+import { isAtLeast } from "../versions.js";
 import type { RedisConfig } from "./config.js";
 import { type ExpiryPolicy, RedisKeyspace } from "./keyspace.js";
 import { createLogger, type RedisLog, type RedisLogLevel } from "./log.js";
@@ -78,10 +79,7 @@ export abstract class RedisInstance {
   }
 
   /** Whether the server's version is at least `major.minor`. */
-  isVersionAtLeast = (major: number, minor = 0): boolean => {
-    const [ownMajor, ownMinor] = this.version.split(".").map(Number);
-    return ownMajor > major || (ownMajor === major && ownMinor >= minor);
-  };
+  isVersionAtLeast = (major: number, minor = 0): boolean => isAtLeast(this.version, `${major}.${minor}`);
 
   /** The total number of changes to the data. */
   get changeCount(): number {

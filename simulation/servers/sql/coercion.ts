@@ -5,12 +5,13 @@
  * to fail with a "not simulated" error. A family is a group of related types, such as all numbers (see `familyOf`).
  */
 
+import { isAtLeast } from "../versions.js";
 import type { SqlContext, SqlSource, SqlValue } from "./context.js";
 import { formatDecimal, parseDecimal } from "./decimal.js";
 import { fail, SqlError } from "./errors.js";
 import { leadingNumber } from "./runtime.js";
 import type { SqlColumn } from "./tables.js";
-import { isAtLeast, quoteName, quoteText } from "./tokens.js";
+import { quoteName, quoteText } from "./tokens.js";
 import {
   BIGINT,
   BOOLEAN,

@@ -4,6 +4,7 @@
  * and sequences.
  */
 
+import { isAtLeast } from "../versions.js";
 import { asCondition, castForAssignment, collationClause, withColumnCheck } from "./coercion.js";
 import type { SqlContext, SqlValue } from "./context.js";
 import { roundDecimal } from "./decimal.js";
@@ -22,7 +23,7 @@ import {
   tableAsSource,
   tableKey,
 } from "./tables.js";
-import { isAtLeast, quoteName, quoteText } from "./tokens.js";
+import { quoteName, quoteText } from "./tokens.js";
 import { readType, serializeType } from "./types.js";
 
 /**

@@ -3,6 +3,8 @@
  * Aggregates and rounding need more, because MySQL keeps "hidden digits": decimals of a quotient beyond those that it
  * prints. Where a real server's result would depend on its query plan, `refuseIf` makes the statement fail at run time.
  */
+
+import { isAtLeast } from "../versions.js";
 import {
   asCondition,
   asText,
@@ -29,7 +31,7 @@ import { fail } from "./errors.js";
 import { parseExpression } from "./expressions.js";
 import { needsTemporaryTable, storageOrder } from "./grouping.js";
 import { compare, isPlainText, translateArithmetic, translateCase } from "./operators.js";
-import { isAtLeast, quoteName } from "./tokens.js";
+import { quoteName } from "./tokens.js";
 import {
   BIGINT,
   BOOLEAN,

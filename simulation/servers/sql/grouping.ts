@@ -1,8 +1,10 @@
 /** Rejects queries in which SQLite would take a value from an arbitrary row of a group. */
+
+import { isAtLeast } from "../versions.js";
 import { columnValue, isConstant } from "./coercion.js";
 import type { SqlContext, SqlScope, SqlSource, SqlValue } from "./context.js";
 import { fail, failAt } from "./errors.js";
-import { isAtLeast, quoteName } from "./tokens.js";
+import { quoteName } from "./tokens.js";
 
 /** Returns the translated SQL of a table's columns: those in `names`, or by default all of them. */
 const columnsOf = (source: SqlSource, names?: readonly string[]): string[] =>

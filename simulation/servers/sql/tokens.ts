@@ -1,4 +1,5 @@
 /** Splits SQL into tokens, and reads them. */
+import { isAtLeast } from "../versions.js";
 import { failAt } from "./errors.js";
 
 export type SqlProduct = "MySQL" | "MariaDB" | "PostgreSQL";
@@ -64,10 +65,6 @@ export function* tokenize(text: string, isPostgres: boolean): Generator<SqlToken
     if (kind === "open") return;
   }
 }
-
-/** Whether a release such as `8.0.44` is at least `8.0.22`. */
-export const isAtLeast = (version: string, min: string): boolean =>
-  version.localeCompare(min, "en", { numeric: true }) >= 0;
 
 export const isKnownToBeAtLeast = ({ version, isVersionUnknown }: SqlDialect, release: string): boolean =>
   !isVersionUnknown && isAtLeast(version, release);

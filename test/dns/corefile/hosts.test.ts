@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
+import type { DnsAnswer } from "../../../api/dns-wire/records.js";
 import { type HostsFile, hosts } from "../../../dns/plugins/hosts/serve.js";
 import { parseHostsOptions, setup } from "../../../dns/plugins/hosts/setup.js";
-import type { DnsAnswer } from "../../../dns/wire/records.js";
 import { firstDirective, formatAnswer, recordingLog, request, setupContext, setupError, stubNext } from "./support.js";
 
 const FILE = `

@@ -1,10 +1,10 @@
+import { type DnsAnswer, RCODE, type ResourceRecord, TYPE } from "../../../api/dns-wire/records.js";
 import type { CorefileDirective } from "../../../dns/corefile/directive.js";
 import { parseCorefile } from "../../../dns/corefile/parse.js";
 import { createMetrics } from "../../../dns/metrics.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
 import type { DnsHandler, DnsPlugin, DnsRequest, SetupContext } from "../../../dns/plugins/plugin.js";
 import { buildBlocks } from "../../../dns/server/build.js";
-import { type DnsAnswer, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 import { question, zoneFileLine } from "../support.js";
 
 /** The first directive of a Corefile. */

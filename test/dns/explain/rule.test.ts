@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { type DnsAnswer, RCODE } from "../../../api/dns-wire/records.js";
 import { explainAnswer } from "../../../dns/explain/rule.js";
 import { answer } from "../../../dns/plugins/kubernetes/answer.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
-import { type DnsAnswer, RCODE } from "../../../dns/wire/records.js";
 import { dnsAnswer } from "../corefile/support.js";
 import { addToZone, namespace, question, service, slice } from "../support.js";
 

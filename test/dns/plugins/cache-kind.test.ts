@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { CLASS_IN, emptyAnswer, RCODE, type ResourceRecord, TYPE } from "../../../api/dns-wire/records.js";
 import { isCacheable } from "../../../dns/plugins/cache/kind.js";
-import { CLASS_IN, emptyAnswer, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 import { addressRecord } from "../corefile/support.js";
 
 /** `a>b` is a CNAME record, and `a` an A record. */

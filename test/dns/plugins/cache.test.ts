@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { type DnsAnswer, OPAQUE_TYPE, RCODE, type ResourceRecord, TYPE } from "../../../api/dns-wire/records.js";
 import { createMetrics } from "../../../dns/metrics.js";
 import { classifyResponse } from "../../../dns/plugins/cache/kind.js";
 import type { DnsHandler, DnsRequest } from "../../../dns/plugins/plugin.js";
-import { type DnsAnswer, OPAQUE_TYPE, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 import { addressRecord, buildPlugin, dnsAnswer, formatAnswer, request, setupError } from "../corefile/support.js";
 import { question } from "../support.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { RCODE } from "../../../api/dns-wire/records.js";
 import { errors } from "../../../dns/plugins/errors/serve.js";
-import { RCODE } from "../../../dns/wire/records.js";
 import { buildPlugin, dnsAnswer, request, setupError } from "../corefile/support.js";
 
 const failed = (error: string) => dnsAnswer({ rcode: RCODE.SERVFAIL, error, isCacheable: true });

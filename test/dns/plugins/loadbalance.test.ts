@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { parseAddress } from "../../../api/dns-wire/address.js";
+import { type DnsAnswer, type ResourceRecord, TYPE } from "../../../api/dns-wire/records.js";
 import { loadbalance, shuffleSection } from "../../../dns/plugins/loadbalance/serve.js";
 import { setup } from "../../../dns/plugins/loadbalance/setup.js";
-import { parseAddress } from "../../../dns/wire/address.js";
-import { type DnsAnswer, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 
 const a = (text: string): ResourceRecord => ({
   name: "x",

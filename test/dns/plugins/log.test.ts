@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { type DnsAnswer, RCODE, TYPE } from "../../../api/dns-wire/records.js";
 import { COMMON_LOG_FORMAT, formatLogLine } from "../../../dns/plugins/log/format.js";
 import { classifyAnswer, log } from "../../../dns/plugins/log/serve.js";
 import { setup } from "../../../dns/plugins/log/setup.js";
-import { type DnsAnswer, RCODE, TYPE } from "../../../dns/wire/records.js";
 import {
   addressRecord,
   buildPlugin,

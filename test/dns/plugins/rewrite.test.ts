@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { type DnsAnswer, RCODE, type ResourceRecord, TYPE } from "../../../api/dns-wire/records.js";
 import type { DnsHandler } from "../../../dns/plugins/plugin.js";
-import { type DnsAnswer, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 import { addressRecord, buildPlugin, dnsAnswer, formatAnswer, request, setupError } from "../corefile/support.js";
 
 /**

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { RCODE, TYPE } from "../../../api/dns-wire/records.js";
+import { parseRecord } from "../../../api/dns-wire/zone-file.js";
 import { createMetrics } from "../../../dns/metrics.js";
 import type { SetupContext } from "../../../dns/plugins/plugin.js";
-import { RCODE, TYPE } from "../../../dns/wire/records.js";
-import { parseRecord } from "../../../dns/wire/zone-file.js";
 import {
   addressRecord,
   buildPlugin,

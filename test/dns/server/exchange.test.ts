@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { readBody, readHeader } from "../../../api/dns-wire/read.js";
 import { DIRECTIVE_DEFAULTS } from "../../../dns/plugins/kubernetes/options.js";
 import { kubernetes } from "../../../dns/plugins/kubernetes/serve.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
 import type { DnsPlugin } from "../../../dns/plugins/plugin.js";
-import { readBody, readHeader } from "../../../dns/wire/read.js";
 import { addToZone, namespace, PEER, rootZoneExchange, service, slice, zonePlugin } from "../support.js";
 
 const D = "default.svc.cluster.local";

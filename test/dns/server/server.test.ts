@@ -3,11 +3,11 @@ import { connect } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { setImmediate } from "node:timers/promises";
 import { expect, it } from "vitest";
+import { addLengthPrefix } from "../../../api/dns-wire/frames.js";
 import { parseCorefile } from "../../../dns/corefile/parse.js";
 import type { PluginSetup } from "../../../dns/plugins/plugin.js";
 import { CorefileServer } from "../../../dns/server/server.js";
 import { listen } from "../../../dns/transports/responder.js";
-import { addLengthPrefix } from "../../../dns/wire/frames.js";
 import { setupContext } from "../corefile/support.js";
 
 it("a Corefile whose plugin cannot start leaves the previous plugins running", async () => {

@@ -1,3 +1,4 @@
+import { globSource } from "../../../../api/machinery/glob.js";
 import { isGnu } from "../../../files/users.js";
 import type { Process } from "../../../kernel/program.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../../kernel/unsimulated.js";
@@ -25,14 +26,10 @@ export interface GrepSearch {
   entersFolder(name: string): boolean;
 }
 
-function translateGlob(glob: string): string {
-  const source = toBinaryString(glob).replace(/[.+^$(){}|]/g, "\\$&");
-  return source.replaceAll("*", ".*").replaceAll("?", ".").replaceAll("[!", "[^");
-}
-
 /** Compiles globs such as `*.yaml` into a test for whether any of them matches a file name. */
 async function compileGlobs(process: Process, globs: readonly string[]): Promise<(name: string) => boolean> {
-  const patterns = await compilePatterns(process, globs.map(translateGlob), { extended: true, matchWhole: "text" });
+  const sources = globs.map((glob) => globSource(toBinaryString(glob), { matchesSlash: true, hasBrackets: true }));
+  const patterns = await compilePatterns(process, sources, { extended: true, matchWhole: "text" });
   return (name) => withRegexLimit(() => patterns.some((pattern) => pattern.test(toBinaryString(name))));
 }
 

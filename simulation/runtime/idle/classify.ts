@@ -7,16 +7,14 @@
 import { posix } from "node:path";
 import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import type { CommandContext, IdleProgram, ProgramActivity } from "../../container/index.js";
-import type { FolderEntry, LayerEntry } from "../../files/layer.js";
-import { unsimulatedStub } from "../../kernel/stubs.js";
-import { PACKAGE_FOLDER } from "../../kernel/supervision/real-image.js";
 import { unwrapCommand } from "../../kernel/wrappers.js";
-import { imageFileKind, lookUpFolder } from "../../runtime/root.js";
-import { mayWrite } from "../../runtime/write-access.js";
+import { imageFileKind, lookUpFolder } from "../root.js";
+import { mayWrite } from "../write-access.js";
 import { isBuiltin } from "../../shell/builtins/index.js";
 import { type CommandList, inlineScriptOf, parseScript } from "../../shell/syntax/index.js";
-import { type IdleServer, type Image, resolveCommand } from "../image.js";
-import { analyzeIdleScript, baseName, mainCommandOf, type ScriptContext, waitSeconds } from "./idle-script.js";
+import { type IdleServer, type Image, resolveCommand } from "../../images/image.js";
+import { analyzeIdleScript, mainCommandOf, type ScriptContext, waitSeconds } from "./idle-script.js";
+import { baseName, listPrograms } from "../../images/programs.js";
 
 const SHELLS = new Set(["sh", "ash", "bash", "dash"]);
 /** A volume at one of these paths can hide or replace the programs that an idle command runs. */
@@ -24,59 +22,6 @@ const PROGRAM_PATHS = ["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/local/bin
 /** The variables that change which program runs, or what a shell does first. */
 const STARTUP_VARIABLES = /^(?:PATH|ENV|BASH_ENV|SHELLOPTS)$/;
 const NO_PORTS: readonly number[] = [];
-
-interface ProgramNames {
-  /** All known programs, including the commands of uninstalled packages. */
-  readonly known: ReadonlySet<string>;
-  /** The programs and stubs that are available without installing a package. */
-  readonly installed: ReadonlySet<string>;
-  /** Stubs that only report that the program is not simulated. */
-  readonly stubs: ReadonlySet<string>;
-}
-
-const programNamesCache = new WeakMap<FolderEntry, ProgramNames>();
-
-/** Calls `visit` for every entry below a folder, except directories. */
-function visitFiles(
-  folder: FolderEntry,
-  folderPath: string,
-  visit: (name: string, entry: LayerEntry, folderPath: string) => void,
-): void {
-  for (const [name, entry] of Object.entries(folder.entries)) {
-    if (entry.kind === "directory") visitFiles(entry, `${folderPath}/${name}`, visit);
-    else visit(name, entry, folderPath);
-  }
-}
-
-/** Collects the names of the programs that mockube provides in an image's files. The result is cached. */
-export function listPrograms(layer: FolderEntry): ProgramNames {
-  const cached = programNamesCache.get(layer);
-  if (cached) return cached;
-
-  const known = new Set<string>();
-  const stubs = new Set<string>();
-  const installed = new Set<string>();
-  const links: [name: string, target: string][] = [];
-  visitFiles(layer, "", (name, entry, folderPath) => {
-    if (entry.kind === "link") links.push([name, baseName(entry.target)]);
-    if (entry.kind !== "file" || !entry.program) return;
-    if (entry.program === unsimulatedStub) stubs.add(name);
-    else known.add(name);
-    if (folderPath !== PACKAGE_FOLDER) installed.add(name);
-  });
-
-  // A symbolic link to a simulated program is another name for that program.
-  for (const [name, target] of links) {
-    if (!known.has(target)) continue;
-    known.add(name);
-    installed.add(name);
-  }
-  for (const name of known) stubs.delete(name);
-
-  const names = { known, installed, stubs };
-  programNamesCache.set(layer, names);
-  return names;
-}
 
 /**
  * Whether the command's program is certainly not simulated. Returns false if a volume at one of `mountPaths` might

@@ -1,4 +1,4 @@
-import { ipText, parseIPSloppy } from "../../api/machinery/ip.js";
+import { ipText, parseIPSloppy } from "../machinery/ip.js";
 
 /** An IP address: its 4 or 16 bytes, and its text as written. */
 export interface DnsAddress {

@@ -1,7 +1,16 @@
-import { writeRecordData } from "./rdata.js";
 import type { Edns } from "./read.js";
 import { HEADER_SIZE } from "./reader.js";
-import { CLASS_IN, type DnsQuestion, FLAG, joinLabels, type ResourceRecord, TYPE, typeOf } from "./records.js";
+import {
+  CLASS_IN,
+  type DnsQuestion,
+  FLAG,
+  joinLabels,
+  RECORD_FIELDS,
+  type RecordData,
+  type ResourceRecord,
+  TYPE,
+  typeOf,
+} from "./records.js";
 
 /** The maximum size of a DNS message in bytes. Over TCP, the length must fit into a two-byte prefix. */
 export const MAX_MESSAGE_BYTES = 65_535;
@@ -227,4 +236,20 @@ export function encodeMessage(
 ): Buffer {
   const uncompressed = write(message, Math.min(limit, compressAbove), { compress: false });
   return uncompressed.isComplete ? uncompressed.bytes : write(message, limit, { compress: true }).bytes;
+}
+
+function writeRecordData(writer: DnsWriter, data: RecordData): void {
+  if ("address" in data) writer.octets(data.address.bytes);
+  else if ("bytes" in data) writer.octets(data.bytes);
+  else if ("texts" in data) {
+    for (const text of data.texts) writer.text(text);
+  } else {
+    // The target of an SRV record must not be compressed. Source: RFC 2782.
+    const compressesNames = data.type !== TYPE.SRV;
+    for (const [field, kind] of RECORD_FIELDS[data.type]) {
+      const value = data[field as keyof typeof data] as never;
+      if (kind === "name") writer.name(value, compressesNames);
+      else writer[kind](value);
+    }
+  }
 }

@@ -1,7 +1,6 @@
 import { type DnsReader, MalformedMessage } from "./reader.js";
 import { joinLabels, OPAQUE_TYPE, RECORD_FIELDS, type RecordData, TYPE } from "./records.js";
 import { layoutOf } from "./types.js";
-import type { DnsWriter } from "./write.js";
 
 /**
  * The record types whose data may contain compression pointers, and so cannot be copied verbatim into another message:
@@ -50,20 +49,4 @@ export function readRecordData(reader: DnsReader, type: number, end: number): Re
   for (const [field, kind] of RECORD_FIELDS[type])
     data[field] = kind === "name" ? joinLabels(reader.name()) : reader[kind]();
   return data as unknown as RecordData;
-}
-
-export function writeRecordData(writer: DnsWriter, data: RecordData): void {
-  if ("address" in data) writer.octets(data.address.bytes);
-  else if ("bytes" in data) writer.octets(data.bytes);
-  else if ("texts" in data) {
-    for (const text of data.texts) writer.text(text);
-  } else {
-    // The target of an SRV record must not be compressed. Source: RFC 2782.
-    const compressesNames = data.type !== TYPE.SRV;
-    for (const [field, kind] of RECORD_FIELDS[data.type]) {
-      const value = data[field as keyof typeof data] as never;
-      if (kind === "name") writer.name(value, compressesNames);
-      else writer[kind](value);
-    }
-  }
 }

@@ -1,5 +1,6 @@
 /** Recognizes commands that only wait, so that starting them can be deferred. Anything in doubt is not idle. */
 
+import { baseName } from "../../images/programs.js";
 import type { CommandList, Redirection, ShellCommand, ShellWord, WordPart } from "../../shell/syntax/tree.js";
 
 /** The words of a simple command. `$` stands for a word that is known only at run time. */
@@ -24,8 +25,6 @@ const FOREVER = Number.POSITIVE_INFINITY;
 /** Programs that only print, and cannot fail without arguments. */
 const PRINTING_PROGRAMS = new Set(["date", "hostname", "env", "printenv", "uname"]);
 const TRAPPED_SIGNAL = /^(?:TERM|INT|QUIT|HUP|EXIT)$/;
-
-export const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
 /** Whether expanding a word can neither fail nor depend on files. */
 const isSimplePart = (part: WordPart, context: ScriptContext): boolean => {
