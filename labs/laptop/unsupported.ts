@@ -8,7 +8,7 @@ import { systemClock } from "../../client/clock/clock.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../../cluster/options/heap-limits.js";
 import { createTemporaryFolder, removeTemporaryFolder } from "../../host/temporary/index.js";
 import { laptopImage } from "../../simulation/images/catalogue/laptop.js";
-import { listPrograms } from "../../simulation/images/idle/classify.js";
+import { listPrograms } from "../../simulation/images/programs.js";
 import type { Program } from "../../simulation/kernel/program.js";
 import { unsimulatedStub } from "../../simulation/kernel/stubs.js";
 import { isNotSimulatedError } from "../../simulation/kernel/unsimulated.js";

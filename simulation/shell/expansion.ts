@@ -3,10 +3,11 @@
 import { countWork, isYieldDue, STEPS_PER_ITEM } from "../../api/machinery/work.js";
 import { OutOfMemory } from "../errors.js";
 import { readUsers } from "../files/users.js";
+import { unescapeGlob } from "../lib/glob/pattern.js";
 import { type ArithmeticContext, evaluateArithmetic } from "./arithmetic.js";
 import { ShellError } from "./errors.js";
 import { yieldIfDue } from "./extglob.js";
-import { type FieldCollector, FieldJoiner, FieldSplitter, MAX_FIELDS, MAX_TEXT, unescapeGlob } from "./fields.js";
+import { type FieldCollector, FieldJoiner, FieldSplitter, MAX_FIELDS, MAX_TEXT } from "./fields.js";
 import { expandGlob, isGlob } from "./glob.js";
 import { once } from "./journal.js";
 import { isStar, parameterValue, resolveIndex, unsetVariableError } from "./parameters.js";

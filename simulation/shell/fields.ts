@@ -115,5 +115,3 @@ export class FieldJoiner implements FieldCollector {
     return this.text;
   }
 }
-
-export { unescapeGlob };

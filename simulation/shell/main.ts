@@ -1,6 +1,6 @@
 /**
  * The shell program: `sh`, `ash`, `dash` or `bash`. It runs the string after `-c`, a script file, or standard input,
- * which is interactive on a terminal.
+ * which is interactive on a terminal. ../README.md says why this is no library, such as just-bash.
  */
 
 import { SystemError } from "../errors.js";

@@ -1,5 +1,5 @@
+import { joinLines } from "../../../api/machinery/lines.js";
 import { shellQuote } from "../../../client/explanations/commands.js";
-import { joinLines } from "../../api/machinery/lines.js";
 
 /** Resolvers that can send the queries for one domain to another server. */
 export const RESOLVERS = ["systemd-resolved", "macos", "dnsmasq"] as const;

@@ -1,17 +1,17 @@
 /** `sysctl`: reads and writes kernel parameters. */
+
 import { SystemError } from "../../errors.js";
 import { isGnu } from "../../files/users.js";
 import type { Process, Program } from "../../kernel/program.js";
 import { printError } from "../../lib/command-line/complain.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
+import { readText } from "../../lib/io/streams.js";
 
 const PARAMETERS_FOLDER = "/proc/sys";
 const DEFAULT_SETTINGS_FILE = "/etc/sysctl.conf";
 
 /** Returns the file for a parameter, written as `net.ipv4.ip_forward` or `net/ipv4/ip_forward`. */
 const pathOf = (name: string): string => `${PARAMETERS_FOLDER}/${name.replaceAll(".", "/")}`;
-
-const readFileText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
 
 function listParameters(process: Process, path: string): string[] {
   const { files } = process;
@@ -32,7 +32,7 @@ function listRequests(process: Process, options: CommandOptions): readonly strin
   if (options.has("a")) return listParameters(process, PARAMETERS_FOLDER);
   if (!options.has("p")) return options.operands;
   const paths = options.operands.length > 0 ? options.operands : [DEFAULT_SETTINGS_FILE];
-  return paths.flatMap((path) => parseSettingsFile(readFileText(process, path)));
+  return paths.flatMap((path) => parseSettingsFile(readText(process, path)));
 }
 
 /** Sets a parameter if `value` is given, and prints the parameter. Throws SystemError. */
@@ -43,7 +43,7 @@ async function readOrWrite(process: Process, options: CommandOptions, name: stri
     process.files.write(path, `${value}\n`);
     if (options.has("q")) return;
   }
-  const text = value ?? readFileText(process, path).replace(/\n$/, "");
+  const text = value ?? readText(process, path).replace(/\n$/, "");
   await process.stdout.write(options.has("n") ? `${text}\n` : `${name} = ${text}\n`);
 }
 

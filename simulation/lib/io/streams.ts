@@ -234,3 +234,5 @@ export const printFiles = (process: Process, paths: readonly string[]): Promise<
   eachInput(process, paths, async (input) => {
     for await (const bytes of readChunks(input)) await process.stdout.write(bytes);
   });
+
+export const readText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();

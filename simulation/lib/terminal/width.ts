@@ -49,7 +49,7 @@ const DEFAULT_TAB_WIDTH = 8;
 export function renderChar(char: string, column: number, tabWidth = DEFAULT_TAB_WIDTH): string {
   if (char === "\t") return " ".repeat(tabWidth - (column % tabWidth));
   if (char === "\x7f") return "^?";
-  // Lone surrogates in this range stand for bytes that are not valid UTF-8 (see `decode` in language/bytes.ts).
+  // Lone surrogates in this range stand for bytes that are not valid UTF-8 (see `decode` in ../text/encoding.ts).
   if (char >= "\udc80" && char <= "\udcff") return "?";
   // Show a control character in caret notation. For example, code 1 becomes `^A`.
   return char < " " ? `^${String.fromCharCode(char.charCodeAt(0) + 64)}` : char;

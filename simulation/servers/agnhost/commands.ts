@@ -1,9 +1,12 @@
 /** agnhost's one-shot commands. Source: test/images/agnhost/<command>. */
+
 import type { RandomStream } from "../../../api/machinery/random-stream.js";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
+import { tryCall } from "../../lib/command-line/complain.js";
 import { NameResolutionError } from "../../lib/dns/failures.js";
 import { getAddressInfo } from "../../lib/dns/resolver.js";
+import { readText } from "../../lib/io/streams.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { dial, OperationTimeoutError, withTimeout } from "../../lib/net/connection.js";
 import { waitForSignals } from "../../lib/process/signals.js";
@@ -18,11 +21,7 @@ export const pause: AgnhostCommand = async (process) => {
   await process.stdout.write("Paused\nSignals registered\n");
   const isTerm = (await nextSignal()) === "TERM";
   const message = `exiting because of signal "${isTerm ? "terminated" : "interrupt"}"\n`;
-  try {
-    process.files.write(process.env.get("TERMINATION_MESSAGE_PATH") || "/dev/termination-log", message);
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-  }
+  tryCall(() => process.files.write(process.env.get("TERMINATION_MESSAGE_PATH") || "/dev/termination-log", message));
   await process.stdout.write(message);
   return isTerm ? 2 : 1;
 };
@@ -73,13 +72,11 @@ export const logsGenerator: AgnhostCommand = async (process, args) => {
   return 0;
 };
 
-const readTextFile = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
-
 /** Creates a command that prints the values of one resolv.conf directive, separated by commas. */
 const createResolvConfCommand =
   (key: string): AgnhostCommand =>
   async (process) => {
-    const line = readTextFile(process, "/etc/resolv.conf")
+    const line = readText(process, "/etc/resolv.conf")
       .split("\n")
       .find((candidate) => candidate.startsWith(key));
     if (line === undefined) return writeAndReturn(process.stderr, "panic: Could not find DNS search list!\n", 2);
@@ -90,7 +87,7 @@ export const dnsSuffix = createResolvConfCommand("search");
 export const dnsServerList = createResolvConfCommand("nameserver");
 
 export const etcHosts: AgnhostCommand = (process) =>
-  writeAndReturn(process.stdout, `${readTextFile(process, "/etc/hosts")}\n`);
+  writeAndReturn(process.stdout, `${readText(process, "/etc/hosts")}\n`);
 
 /** Returns the message for a failed connection. Rethrows unexpected errors. */
 function describeConnectError(error: unknown, target: string): string {

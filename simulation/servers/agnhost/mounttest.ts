@@ -2,9 +2,11 @@
  * Creates files and prints their type, mode, owner or content. Each string flag names a path to test. Source:
  * test/images/agnhost/mounttest.
  */
+
 import { quote } from "../../../api/machinery/field.js";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
+import { readText } from "../../lib/io/streams.js";
 import { parseGoFlags } from "../go/flags.js";
 import { formatGoMode, formatGoPerm } from "../go/format.js";
 
@@ -47,8 +49,6 @@ function fsType({ files }: Process, path: string): string {
   const { type = "" } = enclosingMounts.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
   return MAGIC[type] ?? MAGIC.ext4;
 }
-
-const readText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
 
 /** A property of a file that mounttest can print. */
 interface FileInspection {

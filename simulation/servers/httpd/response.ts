@@ -1,4 +1,5 @@
 /** httpd's files, folder listings and error pages. */
+
 import { posix } from "node:path";
 import { toHeaderBytes } from "../../../api/http/headers.js";
 import { escapePath } from "../../../api/machinery/url.js";
@@ -6,6 +7,7 @@ import { withWorkLimit } from "../../../api/machinery/work.js";
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import type { Process } from "../../kernel/program.js";
+import { tryCall } from "../../lib/command-line/complain.js";
 import { fileBody } from "../../lib/net/http-body.js";
 import type { WebRequest, WebResponse } from "../../lib/net/http-server.js";
 import { patchOf } from "../versions.js";
@@ -157,12 +159,7 @@ function servePath(exchange: HttpdExchange, route: HttpdRoute, query: string): H
 }
 
 function forbidOnError(serve: () => HttpdResponse): HttpdResponse {
-  try {
-    return serve();
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    return FORBIDDEN;
-  }
+  return tryCall(serve) ?? FORBIDDEN;
 }
 
 function findResponse(

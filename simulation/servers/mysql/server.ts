@@ -10,12 +10,13 @@ import { refusesIncompleteData, requireFiles } from "../database/required-files.
 import { keepChanges, loadOnce } from "../kept-settings.js";
 import { createUser, DEFAULT_PLUGIN, MISSING_PLUGIN, type SqlUser, SUPERUSER, userKey } from "../sql/accounts.js";
 import { GREETING } from "../sql/channel.js";
-import { readEnvSetting, readText, reportInitScripts } from "../sql/entrypoint.js";
+import { readEnvSetting, reportInitScripts } from "../sql/entrypoint.js";
+import { readText } from "../../lib/io/streams.js";
 import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
 import { type PasswordSource, watchPasswords } from "../sql/stale-passwords.js";
 import { passesStartupRules, predatesStartupRules, type SqlStartup } from "../sql/startup-rules.js";
 import { listLostFiles, readSeed, SEED_FILE, type SqlSeed, writeSeed } from "../sql/store.js";
-import { type SqlDialect } from "../sql/tokens.js";
+import type { SqlDialect } from "../sql/tokens.js";
 import { isAtLeast } from "../versions.js";
 import { authenticate, UNSIMULATED_SETTINGS } from "./access.js";
 import { addGtidVariables } from "./gtids.js";

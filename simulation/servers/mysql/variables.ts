@@ -1,11 +1,11 @@
 /** MySQL's SET statement. A variable takes effect, is ignored with a warning, or is refused. */
 
+import { readText } from "../../lib/io/streams.js";
 import { replaceFile } from "../../lib/io/write.js";
 import { isGranted } from "../sql/accounts.js";
 import type { SqlReply } from "../sql/channel.js";
 import { asText } from "../sql/coercion.js";
 import type { SqlContext } from "../sql/context.js";
-import { readText } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
 import { parseExpression } from "../sql/expressions.js";
 import type { SqlSession } from "../sql/session.js";

@@ -5,8 +5,8 @@
 
 import { posix } from "node:path";
 import type { Process } from "../../kernel/program.js";
+import { readText } from "../../lib/io/streams.js";
 import { makeFolders, replaceFile } from "../../lib/io/write.js";
-import { readText } from "../sql/entrypoint.js";
 import { readSeed } from "../sql/store.js";
 import { dataFormatVersionOf, type PostgresBuild } from "./messages.js";
 

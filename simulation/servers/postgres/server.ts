@@ -1,9 +1,10 @@
-/** The PostgreSQL server: its data directory, authentication, and psql's backslash commands. */
+/** The PostgreSQL server: its data directory, logins, and psql's backslash commands. ../README.md compares PGlite. */
 
 import { posix } from "node:path";
 import type { Process } from "../../kernel/program.js";
 import { isConfigurationKnown, reportServer } from "../../kernel/server-report.js";
 import { isNotSimulatedError, notSimulatedMessage } from "../../kernel/unsimulated.js";
+import { readText } from "../../lib/io/streams.js";
 import { initializeFolder, writeAndReturn } from "../../lib/io/write.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
 import { tryLockFile } from "../database/lock.js";
@@ -22,7 +23,7 @@ import {
 } from "../sql/accounts.js";
 import { GREETING, type SqlReply, tableReply } from "../sql/channel.js";
 import type { SqlContext } from "../sql/context.js";
-import { readEnvSetting, readText, reportInitScripts } from "../sql/entrypoint.js";
+import { readEnvSetting, reportInitScripts } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
 import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
 import { watchPasswords } from "../sql/stale-passwords.js";

@@ -2,7 +2,7 @@
 
 import type { Process, Program } from "../../kernel/program.js";
 import type { Descriptor, Terminal } from "../../kernel/streams/descriptor.js";
-import { readTextLines } from "../../lib/io/bytes.js";
+import { readTextLines, toBinaryString } from "../../lib/io/bytes.js";
 import { openInput, readAll } from "../../lib/io/streams.js";
 import { writeAndReturn } from "../../lib/io/write.js";
 import { Editor, INTERRUPTED } from "../../shell/interactive/editor.js";
@@ -12,9 +12,6 @@ import { runClusterSubcommand } from "./manager/index.js";
 import { type RedisOptions, readOptions } from "./options.js";
 import { RedisError, type RedisReply, splitCommandLine } from "./protocol.js";
 import { isUnsimulated } from "./unsimulated.js";
-
-/** Converts text to a binary string, with one character for each UTF-8 byte. */
-const toBinary = (text: string): string => Buffer.from(text).toString("latin1");
 
 /** Whether the reply is a multi-line report, which is printed unquoted. */
 const isReport = ([name = "", subcommand = ""]: readonly string[]): boolean =>
@@ -80,7 +77,7 @@ class RedisConsole {
 
   /** Runs an input line. Returns false if it ends the session. */
   async runLine(text: string): Promise<boolean> {
-    const args = splitCommandLine(toBinary(text));
+    const args = splitCommandLine(toBinaryString(text));
     if (!args) await this.process.stdout.write("Invalid argument(s)\n");
     else if (/^(?:quit|exit)$/i.test(args[0] ?? "")) return false;
     else if (/^clear$/i.test(args[0] ?? "")) await this.process.stdout.write("\x1b[H\x1b[2J");
@@ -143,7 +140,7 @@ async function runCommands(process: Process, options: RedisOptions, client: Redi
   const isRaw = options.isRaw ?? process.descriptors.get(1)?.terminal === undefined;
   const redisConsole = new RedisConsole(process, options, client, isRaw);
 
-  const args = options.command.map(toBinary);
+  const args = options.command.map(toBinaryString);
   // With `-x`, standard input is the last argument.
   if (options.isLastRead) args.push((await readAll(process, process.stdin)).toString("latin1"));
   if (args.length > 0) return await redisConsole.run(args);

@@ -1,16 +1,16 @@
 /** Code shared by the entry points of the database images. Sources: github.com/docker-library/mysql, /postgres. */
+
 import { INCOMPLETE_DATA_PREFIX } from "../../container/index.js";
 import { waitForChild } from "../../kernel/child.js";
 import type { Process, ProcessStart } from "../../kernel/program.js";
 import { UNSIMULATED_CODE } from "../../kernel/stubs.js";
 import { Supervisor } from "../../kernel/supervision/supervisor.js";
 import { CommandError } from "../../lib/command-line/options.js";
+import { readText } from "../../lib/io/streams.js";
 import { listFiles } from "../../lib/io/write.js";
 import { descriptorsWithoutLock } from "../database/lock.js";
 import { SqlInitialization } from "./initialization.js";
 import { readSeed, type SqlSeed, writeSeed } from "./store.js";
-
-export const readText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
 
 /**
  * Returns the value of the first of these environment variables that is set. For each `NAME`, the value may instead

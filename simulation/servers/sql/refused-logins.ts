@@ -6,7 +6,8 @@ import type { LoginRefusal } from "../../kernel/attempts.js";
 import { referencesIn, variablesWith } from "../../kernel/network/logins.js";
 import { hashPassword, type SqlUser } from "./accounts.js";
 import type { SqlLogin } from "./channel.js";
-import { INIT_SCRIPT, listInitScripts, readText } from "./entrypoint.js";
+import { INIT_SCRIPT, listInitScripts } from "./entrypoint.js";
+import { readText } from "../../lib/io/streams.js";
 import { SqlError } from "./errors.js";
 import type { SqlSessionHost } from "./session.js";
 

@@ -1,7 +1,7 @@
 /**
  * A tree-walking interpreter for jq. A filter can have any number of results, so each node is evaluated to a stream
  * (stream.ts), which combines the results of its operands. For `path(f)` and assignments, each value also carries its path
- * in the input.
+ * in the input. simulation/README.md says why this is no library, such as jq-wasm.
  */
 
 import { countWork, isYieldDue, type Pausable, STEPS_PER_ITEM } from "../../../../api/machinery/work.js";

@@ -23,7 +23,7 @@ export const objectOf = (values: Readonly<Record<string, JqJson>>): JsonObject =
 export class JsonError extends Error {}
 
 const MAX_DEPTH = 500;
-const ESCAPES: Readonly<Record<string, string>> = {
+export const ESCAPES: Readonly<Record<string, string>> = {
   n: "\n",
   t: "\t",
   r: "\r",

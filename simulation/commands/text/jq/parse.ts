@@ -1,5 +1,6 @@
 import { parseBinaryOperators } from "../../../lib/text/precedence.js";
 import { TokenScanner } from "../scanner.js";
+import { ESCAPES } from "./json.js";
 import type { JqDefinition, JqFilter, JqPattern } from "./tree.js";
 
 /** A syntax error in a filter. */
@@ -9,16 +10,6 @@ const SPACES = /(?:\s|#[^\n]*)*/y;
 /** Matches an operator, a punctuation mark, or an identifier with optional `::` qualifiers. */
 const TOKEN =
   /[|+\-*/%]=|\/\/=|==|!=|<=|>=|\/\/|\.\.|[-+*/%<>=|,()[\]{}:;?.$@]|[A-Za-z_][A-Za-z0-9_]*(?:::[A-Za-z_][A-Za-z0-9_]*)*/y;
-const ESCAPES: Readonly<Record<string, string>> = {
-  n: "\n",
-  t: "\t",
-  r: "\r",
-  b: "\b",
-  f: "\f",
-  "/": "/",
-  "\\": "\\",
-  '"': '"',
-};
 const COMPARISONS = ["==", "!=", "<", "<=", ">", ">="];
 /** Operators between two terms, from the lowest precedence to the highest. */
 const PRECEDENCE_LEVELS: readonly (readonly string[])[] = [["or"], ["and"], COMPARISONS, ["+", "-"], ["*", "/", "%"]];
