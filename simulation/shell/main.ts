@@ -9,13 +9,13 @@ import { DEV_NULL } from "../kernel/streams/descriptor.js";
 import { decode } from "../lib/text/encoding.js";
 import { logicalWorkingDir } from "./builtins/folders.js";
 import { setOptions } from "./builtins/settings.js";
-import { beginScript, restoreScript, type SavedShell } from "./continuation.js";
 import { ShellError, ShellExit } from "./errors.js";
 import { runInteractive } from "./interactive/session.js";
 import { runStartupFiles, type StartupOptions } from "./interactive/startup.js";
-import { Shell } from "./shell.js";
-import { importFunctions, runFromStdin, runMain, runScriptText } from "./source.js";
-import { runSubshellBody } from "./subshell.js";
+import { beginScript, restoreScript, type SavedShell } from "./interpreter/continuation.js";
+import { importFunctions, runFromStdin, runMain, runScriptText } from "./interpreter/source.js";
+import { runSubshellBody } from "./interpreter/subshell.js";
+import { Shell } from "./state/shell.js";
 import { type Dialect, forDialect } from "./syntax/dialect.js";
 
 export const createShellProgram =

@@ -5,7 +5,7 @@ import { CommandError } from "../../lib/command-line/options.js";
 import { fromBinaryString, toBinaryString } from "../../lib/io/bytes.js";
 import { Regex } from "../../lib/regex/index.js";
 import { parseBinaryOperators } from "../../lib/text/precedence.js";
-import { OPERATIONS } from "../../shell/arithmetic.js";
+import { OPERATIONS } from "../../shell/expansion/arithmetic.js";
 import { COMPARISON_OPERATORS } from "./order.js";
 
 /** Operators, from the lowest precedence to the highest. */

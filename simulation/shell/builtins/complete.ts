@@ -2,8 +2,8 @@
 
 import { singleQuote } from "../../../api/machinery/single-quote.js";
 import { type CommandOptions, readOptions } from "../../lib/command-line/options.js";
-import type { CompletionRule } from "../interactive/completion-rule.js";
-import type { Shell, ShellBuiltin } from "../shell.js";
+import type { CompletionRule } from "../state/completion-rule.js";
+import type { Shell, ShellBuiltin } from "../state/shell.js";
 
 const quoteIfNeeded = (word: string): string => (/^[\w./:=-]+$/.test(word) ? word : singleQuote(word));
 

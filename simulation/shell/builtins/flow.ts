@@ -9,10 +9,10 @@ import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
 import { openInput, readAll } from "../../lib/io/streams.js";
 import { decode } from "../../lib/text/encoding.js";
 import { ShellError, ShellExit, ShellSyntaxError } from "../errors.js";
-import type { Shell, ShellBuiltin } from "../shell.js";
-import { runScriptText } from "../source.js";
+import { runScriptText } from "../interpreter/source.js";
+import type { Shell, ShellBuiltin } from "../state/shell.js";
+import type { TrapEvent } from "../state/traps.js";
 import { runCoroutine, wait } from "../steps.js";
-import type { TrapEvent } from "../traps.js";
 
 function parseExitStatus(shell: Shell, word: string | undefined): number {
   if (word === undefined) return shell.status;

@@ -1,6 +1,6 @@
 import { SystemError, tryCall } from "../../errors.js";
 import { ShellError } from "../errors.js";
-import type { Shell, ShellBuiltin } from "../shell.js";
+import type { Shell, ShellBuiltin } from "../state/shell.js";
 
 /** Removes `.` and `..` without resolving symlinks. */
 function normalizePath(path: string): string {

@@ -1,7 +1,7 @@
 /** The `history` builtin, which lists or edits the command history. */
 import { encode } from "../../lib/text/encoding.js";
 import { ShellError } from "../errors.js";
-import type { ShellBuiltin } from "../shell.js";
+import type { ShellBuiltin } from "../state/shell.js";
 
 /** Deletes the entry with the number `position`. A negative position counts from the end. */
 function deleteEntry(lines: string[], firstNumber: number, position: string): void {

@@ -2,9 +2,9 @@
 import { formatColumns } from "../../lib/text/columns.js";
 import { decode } from "../../lib/text/encoding.js";
 import { unsimulatedError } from "../errors.js";
-import type { ShellBuiltin } from "../shell.js";
+import { variableHasValue } from "../interpreter/tests.js";
+import type { ShellBuiltin } from "../state/shell.js";
 import type { Dialect } from "../syntax/dialect.js";
-import { variableHasValue } from "../tests.js";
 import { complete } from "./complete.js";
 import { formatEcho } from "./echo.js";
 import { breakBuiltin, continueBuiltin, evalBuiltin, exit, returnBuiltin, source, times, trap } from "./flow.js";

@@ -7,8 +7,8 @@ import { describeSignal, parseSignal, SIGNALS, type Signal } from "../../kernel/
 import { sendSignal, splitSignal } from "../../lib/process/signals.js";
 import { ShellError } from "../errors.js";
 import { formatJobLine, waitInForeground } from "../interactive/foreground.js";
-import { describeJobState, type ShellJob } from "../jobs.js";
-import type { Shell, ShellBuiltin } from "../shell.js";
+import { describeJobState, type ShellJob } from "../state/jobs.js";
+import type { Shell, ShellBuiltin } from "../state/shell.js";
 import { forDialect } from "../syntax/dialect.js";
 
 const lastProcessOf = ({ children }: ShellJob): ShellJob["children"][number] => children[children.length - 1];

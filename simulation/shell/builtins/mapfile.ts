@@ -3,9 +3,9 @@ import { NEWLINE } from "../../lib/io/streams.js";
 import { Allocation, ENTRY_OVERHEAD } from "../../lib/process/memory.js";
 import { decode } from "../../lib/text/encoding.js";
 import { ShellError } from "../errors.js";
-import type { ShellBuiltin } from "../shell.js";
-import { runPreservingStatus } from "../source.js";
-import { quoteForTrace } from "../trace.js";
+import { runPreservingStatus } from "../interpreter/source.js";
+import { quoteForTrace } from "../interpreter/trace.js";
+import type { ShellBuiltin } from "../state/shell.js";
 import { parseBuiltinOptions, readUpTo } from "./read.js";
 
 /** The default number of lines between calls of the `-C` callback. */

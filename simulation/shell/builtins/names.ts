@@ -4,8 +4,8 @@ import { tryCall } from "../../errors.js";
 import { waitForChild } from "../../kernel/child.js";
 import { resolveExecutablePath } from "../../kernel/find.js";
 import { ExecRequest, ShellError } from "../errors.js";
-import { findProgram } from "../programs.js";
-import type { Shell, ShellBuiltin } from "../shell.js";
+import { findProgram } from "../interpreter/programs.js";
+import type { Shell, ShellBuiltin } from "../state/shell.js";
 import { findBuiltin } from "./index.js";
 
 const RESERVED = /^(?:if|then|else|elif|fi|do|done|case|esac|while|until|for|\{|\}|!|in|\[\[|function|time)$/;

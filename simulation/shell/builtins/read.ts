@@ -9,10 +9,10 @@ import { beforeRead, NEWLINE } from "../../lib/io/streams.js";
 import { Allocation } from "../../lib/process/memory.js";
 import { decode } from "../../lib/text/encoding.js";
 import { ShellError } from "../errors.js";
-import type { Shell, ShellBuiltin } from "../shell.js";
-import { forkSubshell } from "../subshell.js";
+import { forkSubshell } from "../interpreter/subshell.js";
+import type { Shell, ShellBuiltin } from "../state/shell.js";
+import { isVariableName } from "../state/variables.js";
 import { endsInEscape } from "../syntax/tokens.js";
-import { isVariableName } from "../variables.js";
 import { setElement } from "./variables.js";
 
 /** The longest line that is accepted. */

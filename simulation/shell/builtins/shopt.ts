@@ -1,5 +1,5 @@
 import { ShellError, unsimulatedError } from "../errors.js";
-import type { Shell, ShellBuiltin } from "../shell.js";
+import type { Shell, ShellBuiltin } from "../state/shell.js";
 import { setOptions } from "./settings.js";
 
 const wordSet = (words: string): ReadonlySet<string> => new Set(words.split(" "));

@@ -1,7 +1,7 @@
 /** Bash's directory stack. */
 import { isWithin } from "../../../api/machinery/paths.js";
 import { ShellError } from "../errors.js";
-import type { Shell, ShellBuiltin } from "../shell.js";
+import type { Shell, ShellBuiltin } from "../state/shell.js";
 import { cd, logicalWorkingDir } from "./folders.js";
 
 async function enter(shell: Shell, path: string): Promise<void> {

@@ -1,7 +1,7 @@
 import type { Process } from "../../kernel/program.js";
 import { parseBinaryOperators } from "../../lib/text/precedence.js";
+import { COMPARISONS, NUMBER_COMPARISONS, UNARY_TESTS } from "../interpreter/test-operators.js";
 import type { Dialect, PerDialect } from "../syntax/dialect.js";
-import { COMPARISONS, NUMBER_COMPARISONS, UNARY_TESTS } from "../test-operators.js";
 
 /** An invalid `test` expression. It has the messages of dash, ash and bash, in that order. */
 class TestSyntaxError extends Error {

@@ -5,11 +5,11 @@
  */
 
 import { singleQuote } from "../../../api/machinery/single-quote.js";
-import { evaluateArithmetic } from "../arithmetic.js";
 import { ShellError } from "../errors.js";
-import { arithmeticContext, resolveSubscript } from "../expansion.js";
-import type { Shell, ShellBuiltin } from "../shell.js";
-import { isVariableName, keysOf, type Variable } from "../variables.js";
+import { evaluateArithmetic } from "../expansion/arithmetic.js";
+import { arithmeticContext, resolveSubscript } from "../expansion/words.js";
+import type { Shell, ShellBuiltin } from "../state/shell.js";
+import { isVariableName, keysOf, type Variable } from "../state/variables.js";
 
 /** Matches an array element such as `a[1]`, and captures the name and the subscript. */
 const ARRAY_ELEMENT = /^(\w+)\[(.*)\]$/s;

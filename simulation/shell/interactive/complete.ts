@@ -3,7 +3,7 @@
 import type { LineEditor } from "../../lib/terminal/line.js";
 import { prefixWithin, textWidth } from "../../lib/terminal/width.js";
 import { formatColumns } from "../../lib/text/columns.js";
-import type { Shell } from "../shell.js";
+import type { Shell } from "../state/shell.js";
 import type { Suggestion } from "./cobra.js";
 import type { CompletionUi } from "./editor.js";
 import { suggest } from "./suggest.js";

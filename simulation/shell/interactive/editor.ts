@@ -7,7 +7,7 @@ import { LineEditor } from "../../lib/terminal/line.js";
 import { KeyReader } from "../../lib/terminal/reader.js";
 import { prefixWithin } from "../../lib/terminal/width.js";
 import { encode } from "../../lib/text/encoding.js";
-import { CommandHistory } from "../command-history.js";
+import { CommandHistory } from "../state/command-history.js";
 
 const BELL = "\x07";
 /** Each step holds a copy of the line. */

@@ -2,8 +2,8 @@
 
 import type { Child } from "../../kernel/child.js";
 import type { Descriptor } from "../../kernel/streams/descriptor.js";
-import { describeJobState, type ShellJob } from "../jobs.js";
-import type { Shell } from "../shell.js";
+import { describeJobState, type ShellJob } from "../state/jobs.js";
+import type { Shell } from "../state/shell.js";
 import { TerminalGate } from "./gate.js";
 
 /** 128 + SIGTSTP. */

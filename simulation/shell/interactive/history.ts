@@ -2,8 +2,8 @@
 
 import { tryCall } from "../../errors.js";
 import { decode, encode } from "../../lib/text/encoding.js";
-import { CommandHistory, DEFAULT_HISTSIZE } from "../command-history.js";
-import type { Shell } from "../shell.js";
+import { CommandHistory, DEFAULT_HISTSIZE } from "../state/command-history.js";
+import type { Shell } from "../state/shell.js";
 import { endsInEscape } from "../syntax/tokens.js";
 
 /** The history file is truncated on load only if it exceeds HISTFILESIZE by more than this many lines. */

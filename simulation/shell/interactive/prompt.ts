@@ -2,8 +2,8 @@
 import { isWithin } from "../../../api/machinery/paths.js";
 import { parseTimeZone, strftime } from "../../lib/text/dates.js";
 import { logicalWorkingDir } from "../builtins/folders.js";
-import { expandToString } from "../expansion.js";
-import type { Shell } from "../shell.js";
+import { expandToString } from "../expansion/words.js";
+import type { Shell } from "../state/shell.js";
 import { runCoroutine } from "../steps.js";
 import { forDialect } from "../syntax/dialect.js";
 import { ShellParser } from "../syntax/parser.js";

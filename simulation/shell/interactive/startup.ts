@@ -3,7 +3,7 @@
 import { runUnobserved } from "../../files/observer.js";
 import { source } from "../builtins/flow.js";
 import { Interrupted, ShellError, ShellSyntaxError } from "../errors.js";
-import type { Shell } from "../shell.js";
+import type { Shell } from "../state/shell.js";
 
 export interface StartupOptions {
   /** Whether the shell is a login shell (`bash --login`). */

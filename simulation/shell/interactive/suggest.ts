@@ -6,7 +6,7 @@ import { DEV_NULL, type Descriptor } from "../../kernel/streams/descriptor.js";
 import { pipe } from "../../kernel/streams/pipe.js";
 import { decode } from "../../lib/text/encoding.js";
 import { builtinNames } from "../builtins/index.js";
-import type { Shell } from "../shell.js";
+import type { Shell } from "../state/shell.js";
 import { completionArgs, parseCompletions, type Suggestion, type Suggestions } from "./cobra.js";
 import type { CompletionUi } from "./editor.js";
 import type { TypedWords } from "./words.js";

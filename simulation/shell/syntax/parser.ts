@@ -5,8 +5,8 @@
  */
 
 import { countWork, STEPS_PER_ITEM, withWorkLimit } from "../../../api/machinery/work.js";
-import { expandBraces } from "../braces.js";
 import { ShellError, ShellSyntaxError } from "../errors.js";
+import { expandBraces } from "../expansion/braces.js";
 import { createWord } from "./scanner.js";
 import { parseTestExpression, type TestWords } from "./test-words.js";
 import { ShellLexer, type ShellToken } from "./tokens.js";

@@ -1,9 +1,9 @@
 /** The parameters that the shell itself sets. */
 
-import type { Process } from "../kernel/program.js";
+import type { Process } from "../../kernel/program.js";
+import type { Dialect } from "../syntax/dialect.js";
 import type { ShellOption } from "./options.js";
 import { OPTIONS_BY_LETTER } from "./options.js";
-import type { Dialect } from "./syntax/dialect.js";
 
 /** The parts of a shell's state that these parameters show. */
 interface ShellFacts {

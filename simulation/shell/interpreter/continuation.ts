@@ -1,14 +1,14 @@
 /**
- * Saves a shell that runs a script, and continues it in a fork or a restored snapshot (see journal.ts). A saved snapshot
+ * Saves a shell that runs a script, and continues it in a fork or a restored snapshot (see ../state/journal.ts). A saved snapshot
  * stores these types and the syntax trees in them, as `cluster/copies/snapshots/containers-shell.ts` declares them.
  */
 
-import type { ProcessFiles } from "../files/files.js";
+import type { ProcessFiles } from "../../files/files.js";
 import type { ReferenceResolver, ReferenceSaver } from "../kernel/checkpoint/process-checkpoint.js";
 import { describeLaunch } from "../kernel/checkpoint/saved-process.js";
-import type { Shell } from "./shell.js";
-import type { Dialect } from "./syntax/dialect.js";
-import type { SubshellBody } from "./syntax/tree.js";
+import type { Shell } from "../state/shell.js";
+import type { Dialect } from "../syntax/dialect.js";
+import type { SubshellBody } from "../syntax/tree.js";
 
 /** What the way to the command in progress changes. A replay begins with the values from the script's start. */
 function describeBeginning(shell: Shell) {

@@ -3,19 +3,19 @@
  * `!(a)`.
  */
 
-import { isYieldDue, withWorkLimit } from "../../api/machinery/work.js";
-import { countMatchSteps } from "../../api/regexp/limit.js";
+import { isYieldDue, withWorkLimit } from "../../../api/machinery/work.js";
+import { countMatchSteps } from "../../../api/regexp/limit.js";
 import {
   compileGlob,
   type GlobPattern,
   matchesGlob,
   type PatternCharacter,
   parsePatternCharacter,
-} from "../lib/glob/pattern.js";
-import { memoizeRecent } from "../lib/text/memoize.js";
-import { ShellError } from "./errors.js";
-import type { Shell } from "./shell.js";
-import { type Steps, wait } from "./steps.js";
+} from "../../lib/glob/pattern.js";
+import { memoizeRecent } from "../../lib/text/memoize.js";
+import { ShellError } from "../errors.js";
+import type { Shell } from "../state/shell.js";
+import { type Steps, wait } from "../steps.js";
 
 type PatternNode =
   | { readonly kind: "character"; readonly unit: PatternCharacter }

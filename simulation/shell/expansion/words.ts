@@ -1,20 +1,20 @@
 /** Turns the words of a script into the arguments of a command. */
 
-import { countWork, isYieldDue, STEPS_PER_ITEM } from "../../api/machinery/work.js";
-import { OutOfMemory } from "../errors.js";
-import { readUsers } from "../files/users.js";
-import { unescapeGlob } from "../lib/glob/pattern.js";
+import { countWork, isYieldDue, STEPS_PER_ITEM } from "../../../api/machinery/work.js";
+import { OutOfMemory } from "../../errors.js";
+import { readUsers } from "../../files/users.js";
+import { unescapeGlob } from "../../lib/glob/pattern.js";
+import { ShellError } from "../errors.js";
+import { substituteCommand, substituteProcess } from "../interpreter/subshell.js";
+import { once } from "../state/journal.js";
+import type { Shell } from "../state/shell.js";
+import { type Steps, wait } from "../steps.js";
+import type { Parameter, ShellWord, WordPart } from "../syntax/tree.js";
 import { type ArithmeticContext, evaluateArithmetic } from "./arithmetic.js";
-import { ShellError } from "./errors.js";
 import { yieldIfDue } from "./extglob.js";
 import { type FieldCollector, FieldJoiner, FieldSplitter, MAX_FIELDS, MAX_TEXT } from "./fields.js";
 import { expandGlob, isGlob } from "./glob.js";
-import { once } from "./journal.js";
 import { isStar, parameterValue, resolveIndex, unsetVariableError } from "./parameters.js";
-import type { Shell } from "./shell.js";
-import { type Steps, wait } from "./steps.js";
-import { substituteCommand, substituteProcess } from "./subshell.js";
-import type { Parameter, ShellWord, WordPart } from "./syntax/tree.js";
 
 const DEFAULT_SEPARATORS = " \t\n";
 

@@ -2,10 +2,10 @@
  * Brace expansion, as in `{a,b}` and `{1..5}`. It turns one word into several, and runs before all other expansions.
  */
 
-import { countWork } from "../../api/machinery/work.js";
-import { ShellError } from "./errors.js";
-import { createWord, PartCollector } from "./syntax/scanner.js";
-import type { ShellWord, WordPart } from "./syntax/tree.js";
+import { countWork } from "../../../api/machinery/work.js";
+import { ShellError } from "../errors.js";
+import { createWord, PartCollector } from "../syntax/scanner.js";
+import type { ShellWord, WordPart } from "../syntax/tree.js";
 
 /** An unquoted character, or a word part that brace expansion leaves unchanged. */
 type Atom = string | WordPart;

@@ -3,9 +3,9 @@
  * variable's value can itself be an expression; `lookupDepth` counts how deeply such evaluations are nested.
  */
 
-import { countWork, STEPS_PER_ITEM } from "../../api/machinery/work.js";
-import { memoizeRecent } from "../lib/text/memoize.js";
-import { ShellError } from "./errors.js";
+import { countWork, STEPS_PER_ITEM } from "../../../api/machinery/work.js";
+import { memoizeRecent } from "../../lib/text/memoize.js";
+import { ShellError } from "../errors.js";
 import { withShellWorkLimit } from "./extglob.js";
 
 /** An array subscript. Associative arrays use its text, and indexed arrays its numeric value. */

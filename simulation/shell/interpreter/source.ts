@@ -1,15 +1,15 @@
 /** Runs the text of scripts, command by command. */
 
-import type { Cause } from "../kernel/causes.js";
-import { ExecRequest, FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
-import type { ParsedLine } from "./journal.js";
+import type { Cause } from "../../kernel/causes.js";
+import { ExecRequest, FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "../errors.js";
+import type { ParsedLine } from "../state/journal.js";
+import type { Shell } from "../state/shell.js";
+import { runCoroutine } from "../steps.js";
+import { ShellParser } from "../syntax/parser.js";
+import type { CommandList } from "../syntax/tree.js";
 import { runList } from "./run.js";
 import { ScriptInput } from "./script-input.js";
-import type { Shell } from "./shell.js";
-import { runCoroutine } from "./steps.js";
 import { beforeScript } from "./supervised.js";
-import { ShellParser } from "./syntax/parser.js";
-import type { CommandList } from "./syntax/tree.js";
 
 export const createParser = (shell: Shell, text: string, line = 1): ShellParser =>
   new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases, shoptOptions: shell.shoptOptions }, line);

@@ -1,7 +1,7 @@
 /** Prints commands for `set -x`. Each shell quotes the words differently. */
 
-import type { Shell } from "./shell.js";
-import type { Dialect } from "./syntax/dialect.js";
+import type { Shell } from "../state/shell.js";
+import type { Dialect } from "../syntax/dialect.js";
 
 /** Characters that busybox quotes: all but letters, digits and `+,-./:@]^_`. */
 const BUSYBOX_NEEDS_QUOTES = /[^\w+,\-./:@\]^]/;

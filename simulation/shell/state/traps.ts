@@ -1,8 +1,8 @@
 /** A script's traps. They run between commands, after the foreground command has finished. */
 
-import type { Process } from "../kernel/program.js";
-import { SIGNALS, type Signal } from "../kernel/signals.js";
-import { Interrupted } from "./errors.js";
+import type { Process } from "../../kernel/program.js";
+import { SIGNALS, type Signal } from "../../kernel/signals.js";
+import { Interrupted } from "../errors.js";
 
 export type TrapEvent = Signal | "EXIT" | "ERR" | "DEBUG" | "RETURN";
 

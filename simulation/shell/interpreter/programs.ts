@@ -1,6 +1,6 @@
-import { SystemError } from "../errors.js";
-import { type Executable, findExecutableOrStub, resolveExecutablePath } from "../kernel/find.js";
-import type { Shell } from "./shell.js";
+import { SystemError } from "../../errors.js";
+import { type Executable, findExecutableOrStub, resolveExecutablePath } from "../../kernel/find.js";
+import type { Shell } from "../state/shell.js";
 
 const NOT_EXECUTABLE_CODE = 126;
 const NOT_FOUND_CODE = 127;

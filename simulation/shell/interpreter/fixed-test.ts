@@ -1,5 +1,5 @@
 /** Recognizes a test whose result no program can change, because it compares only fixed values. Pure. */
-import type { ShellCommand, ShellWord, TestExpression, WordPart } from "./syntax/tree.js";
+import type { ShellCommand, ShellWord, TestExpression, WordPart } from "../syntax/tree.js";
 
 /** Returns a variable's value, unless a program may have had a part in it. */
 type LookUpFixedValue = (name: string) => string | undefined;

@@ -2,9 +2,9 @@
  * Recognizes loops that have no way out, such as `while true; do i=$((i+1)); done`. Such a loop cannot end, sleep or fill
  * the memory in a later round. A loop with anything that is not listed here may.
  */
-import type { Shell } from "./shell.js";
+import type { Shell } from "../state/shell.js";
+import type { Assignment, CommandList, Redirection, ShellCommand, ShellWord, WordPart } from "../syntax/tree.js";
 import type { Loop } from "./supervised.js";
-import type { Assignment, CommandList, Redirection, ShellCommand, ShellWord, WordPart } from "./syntax/tree.js";
 
 const ALWAYS_TRUE = /^(?:true|:|\[ \w+ \]|\(\( ?1 ?\)\))$/;
 const DEVICE = /^\/dev\/(?:null|zero|u?random)$/;

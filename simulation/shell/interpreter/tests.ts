@@ -1,14 +1,14 @@
 /** Evaluates `[[ … ]]`. */
-import { fromBytes, toBytes } from "../lib/io/bytes.js";
-import { Regex, RegexError } from "../lib/regex/index.js";
-import { decode, encode } from "../lib/text/encoding.js";
-import { memoizeRecent } from "../lib/text/memoize.js";
-import { ShellError } from "./errors.js";
-import { expandToNumber, expandToPattern, expandToString, resolveSubscript } from "./expansion.js";
-import { matchesPattern, withShellWorkLimit, yieldIfDue } from "./extglob.js";
-import type { Shell } from "./shell.js";
-import type { Steps } from "./steps.js";
-import type { ShellWord, TestExpression } from "./syntax/tree.js";
+import { fromBytes, toBytes } from "../../lib/io/bytes.js";
+import { Regex, RegexError } from "../../lib/regex/index.js";
+import { decode, encode } from "../../lib/text/encoding.js";
+import { memoizeRecent } from "../../lib/text/memoize.js";
+import { ShellError } from "../errors.js";
+import { matchesPattern, withShellWorkLimit, yieldIfDue } from "../expansion/extglob.js";
+import { expandToNumber, expandToPattern, expandToString, resolveSubscript } from "../expansion/words.js";
+import type { Shell } from "../state/shell.js";
+import type { Steps } from "../steps.js";
+import type { ShellWord, TestExpression } from "../syntax/tree.js";
 import { COMPARISONS, NUMBER_COMPARISONS, UNARY_TESTS } from "./test-operators.js";
 
 function lookUpOperator<T>(tests: Readonly<Record<string, T>>, operator: string): T {

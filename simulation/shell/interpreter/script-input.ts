@@ -1,12 +1,12 @@
 /** Reads a script from standard input, which can arrive in any pieces and need not end. */
-import { countWork } from "../../api/machinery/work.js";
-import { OutOfMemory, SystemError } from "../errors.js";
-import type { Process } from "../kernel/program.js";
-import { MAX_VALUE_LENGTH } from "../lib/io/bytes.js";
-import { ChunkBuffer } from "../lib/io/chunk-buffer.js";
-import { NEWLINE, readChunkWithin, TIMED_OUT } from "../lib/io/streams.js";
-import { Allocation } from "../lib/process/memory.js";
-import { decode, encode } from "../lib/text/encoding.js";
+import { countWork } from "../../../api/machinery/work.js";
+import { OutOfMemory, SystemError } from "../../errors.js";
+import type { Process } from "../../kernel/program.js";
+import { MAX_VALUE_LENGTH } from "../../lib/io/bytes.js";
+import { ChunkBuffer } from "../../lib/io/chunk-buffer.js";
+import { NEWLINE, readChunkWithin, TIMED_OUT } from "../../lib/io/streams.js";
+import { Allocation } from "../../lib/process/memory.js";
+import { decode, encode } from "../../lib/text/encoding.js";
 
 /**
  * An unfinished command is parsed again whenever a line arrives, until that has taken this many characters. From then

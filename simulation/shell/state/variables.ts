@@ -1,8 +1,8 @@
-import { OutOfMemory } from "../errors.js";
-import type { Cause } from "../kernel/causes.js";
-import { ENTRY_OVERHEAD, STRING_OVERHEAD, textSize, VariableMemory } from "../lib/process/memory.js";
-import { ShellError } from "./errors.js";
-import { MAX_TEXT } from "./fields.js";
+import { OutOfMemory } from "../../errors.js";
+import type { Cause } from "../../kernel/causes.js";
+import { ENTRY_OVERHEAD, STRING_OVERHEAD, textSize, VariableMemory } from "../../lib/process/memory.js";
+import { ShellError } from "../errors.js";
+import { MAX_TEXT } from "../expansion/fields.js";
 
 export interface Variable {
   value?: string;

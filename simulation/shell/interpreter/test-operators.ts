@@ -2,7 +2,7 @@
 
 import { tryCall } from "../errors.js";
 import type { Stat } from "../files/node.js";
-import type { Process } from "../kernel/program.js";
+import type { Process } from "../../kernel/program.js";
 
 const statOf = ({ files }: Process, path: string): Stat | undefined =>
   files.kind(path) === undefined ? undefined : files.stat(path);

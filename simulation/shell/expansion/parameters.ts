@@ -3,19 +3,19 @@
  * (invalid syntax). If an error lists three messages or exit codes, they are for dash, ash and bash, in that order.
  */
 
-import { codePointCount } from "../../api/cel/evaluate/values.js";
-import { singleQuote } from "../../api/machinery/single-quote.js";
-import { countWork, runWithoutPauses } from "../../api/machinery/work.js";
-import { type GlobPattern, matchesGlob, prefixEnd, suffixStart } from "../lib/glob/pattern.js";
-import { convertInChunks, TextBuilder } from "../lib/io/builder.js";
-import { FATAL_STATUS, ShellError, UnsetVariableError, unsimulatedError } from "./errors.js";
-import { expandToNumber, expandToPattern, expandToString } from "./expansion.js";
+import { codePointCount } from "../../../api/cel/evaluate/values.js";
+import { singleQuote } from "../../../api/machinery/single-quote.js";
+import { countWork, runWithoutPauses } from "../../../api/machinery/work.js";
+import { type GlobPattern, matchesGlob, prefixEnd, suffixStart } from "../../lib/glob/pattern.js";
+import { convertInChunks, TextBuilder } from "../../lib/io/builder.js";
+import { FATAL_STATUS, ShellError, UnsetVariableError, unsimulatedError } from "../errors.js";
+import type { Shell } from "../state/shell.js";
+import { keysOf } from "../state/variables.js";
+import type { Steps } from "../steps.js";
+import { forDialect } from "../syntax/dialect.js";
+import type { Parameter, ShellWord } from "../syntax/tree.js";
 import { compileShellPattern, withShellWorkLimit, yieldIfDue } from "./extglob.js";
-import type { Shell } from "./shell.js";
-import type { Steps } from "./steps.js";
-import { forDialect } from "./syntax/dialect.js";
-import type { Parameter, ShellWord } from "./syntax/tree.js";
-import { keysOf } from "./variables.js";
+import { expandToNumber, expandToPattern, expandToString } from "./words.js";
 
 /** A string, or a list for `$@` and arrays. Undefined means unset. */
 type ParameterValue = string | readonly string[] | undefined;

@@ -3,8 +3,8 @@
  * escaped.
  */
 
-import { OutOfMemory } from "../errors.js";
-import { escapeGlob, unescapeGlob } from "../lib/glob/pattern.js";
+import { OutOfMemory } from "../../errors.js";
+import { escapeGlob } from "../../lib/glob/pattern.js";
 
 export interface FieldCollector {
   /** Adds literal or quoted text, which is not split. */

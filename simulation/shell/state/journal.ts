@@ -11,8 +11,8 @@ import type { ReferenceResolver, ReferenceSaver } from "../kernel/checkpoint/pro
 import type { SavedChild, SavedDescriptor } from "../kernel/checkpoint/saved-process.js";
 import type { Child } from "../kernel/child.js";
 import type { Descriptor } from "../kernel/streams/descriptor.js";
-import type { Steps } from "./steps.js";
-import type { CommandList, ShellCommand, ShellFunction } from "./syntax/tree.js";
+import type { Steps } from "../steps.js";
+import type { CommandList, ShellCommand, ShellFunction } from "../syntax/tree.js";
 
 export interface ExpandedCommand {
   readonly args: readonly string[];
