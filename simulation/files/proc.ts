@@ -2,12 +2,12 @@
  * The parts of `/proc` and `/sys` that scripts read. Source of the formats: Linux, Documentation/filesystems/proc.rst.
  */
 
+import { joinLines } from "../../api/machinery/lines.js";
 import type { Limits } from "./cgroup.js";
 import { type FolderContents, generatedFile, generatedFolder, generatedLink } from "./generated.js";
 import type { ContainerVolume, FolderNode, MountInfo } from "./node.js";
 import type { ProcessInfo, ShownMachine } from "./process-info.js";
-import { type SharedSysctls, KERNEL_RELEASE, sysctlFolder } from "./sysctl.js";
-import { joinLines } from "../../api/machinery/lines.js";
+import { KERNEL_RELEASE, type SharedSysctls, sysctlFolder } from "./sysctl.js";
 
 const TICKS_PER_SECOND = 100;
 const KIB = 1024;

@@ -1,8 +1,8 @@
 /** Lists the programs in an image's files. */
 
 import type { FolderEntry, LayerEntry } from "../files/layer.js";
-import { PACKAGE_FOLDER } from "../kernel/find.js";
-import { unsimulatedStub } from "../kernel/unsimulated.js";
+import { unsimulatedStub } from "../kernel/stubs.js";
+import { PACKAGE_FOLDER } from "../kernel/supervision/real-image.js";
 
 interface ProgramNames {
   /** All known programs, including the commands of uninstalled packages. */

@@ -7,8 +7,8 @@ import { COMMANDS } from "../../commands/index.js";
 import { executable, type FolderEntry, file, folder, mergeFolders, nested } from "../../files/layer.js";
 import { unsimulatedStub } from "../../kernel/stubs.js";
 import { PACKAGE_FOLDER } from "../../kernel/supervision/real-image.js";
-import { listPrograms } from "../programs.js";
 import type { Image } from "../image.js";
+import { listPrograms } from "../programs.js";
 
 /**
  * The programs of the base systems, separated by spaces. Sources: the required packages of Debian 12, and Alpine's

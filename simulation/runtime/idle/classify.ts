@@ -7,14 +7,14 @@
 import { posix } from "node:path";
 import { SIGKILL_EXIT_CODE } from "../../../api/machinery/exit-codes.js";
 import type { CommandContext, IdleProgram, ProgramActivity } from "../../container/index.js";
+import { type IdleServer, type Image, resolveCommand } from "../../images/image.js";
+import { baseName, listPrograms } from "../../images/programs.js";
 import { unwrapCommand } from "../../kernel/wrappers.js";
-import { imageFileKind, lookUpFolder } from "../root.js";
-import { mayWrite } from "../write-access.js";
 import { isBuiltin } from "../../shell/builtins/index.js";
 import { type CommandList, inlineScriptOf, parseScript } from "../../shell/syntax/index.js";
-import { type IdleServer, type Image, resolveCommand } from "../../images/image.js";
+import { imageFileKind, lookUpFolder } from "../root.js";
+import { mayWrite } from "../write-access.js";
 import { analyzeIdleScript, mainCommandOf, type ScriptContext, waitSeconds } from "./idle-script.js";
-import { baseName, listPrograms } from "../../images/programs.js";
 
 const SHELLS = new Set(["sh", "ash", "bash", "dash"]);
 /** A volume at one of these paths can hide or replace the programs that an idle command runs. */

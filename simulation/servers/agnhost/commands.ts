@@ -1,9 +1,8 @@
 /** agnhost's one-shot commands. Source: test/images/agnhost/<command>. */
 
 import type { RandomStream } from "../../../api/machinery/random-stream.js";
-import { SystemError } from "../../errors.js";
+import { SystemError, tryCall } from "../../errors.js";
 import type { Process } from "../../kernel/program.js";
-import { tryCall } from "../../lib/command-line/complain.js";
 import { NameResolutionError } from "../../lib/dns/failures.js";
 import { getAddressInfo } from "../../lib/dns/resolver.js";
 import { readText } from "../../lib/io/streams.js";

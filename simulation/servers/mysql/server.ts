@@ -2,6 +2,7 @@
 
 import type { Process, Program } from "../../kernel/program.js";
 import { reportServer } from "../../kernel/server-report.js";
+import { readText } from "../../lib/io/streams.js";
 import { initializeFolder, listFiles, makeFolders, replaceFile, writeAndReturn } from "../../lib/io/write.js";
 import { trapStopSignals } from "../../lib/process/signals.js";
 import { tryLockFile } from "../database/lock.js";
@@ -11,7 +12,6 @@ import { keepChanges, loadOnce } from "../kept-settings.js";
 import { createUser, DEFAULT_PLUGIN, MISSING_PLUGIN, type SqlUser, SUPERUSER, userKey } from "../sql/accounts.js";
 import { GREETING } from "../sql/channel.js";
 import { readEnvSetting, reportInitScripts } from "../sql/entrypoint.js";
-import { readText } from "../../lib/io/streams.js";
 import { listSocketAddresses, type SqlFlavor, SqlServer } from "../sql/server.js";
 import { type PasswordSource, watchPasswords } from "../sql/stale-passwords.js";
 import { passesStartupRules, predatesStartupRules, type SqlStartup } from "../sql/startup-rules.js";

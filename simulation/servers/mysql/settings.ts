@@ -4,9 +4,9 @@ import { runUnobserved } from "../../files/observer.js";
 import type { Process } from "../../kernel/program.js";
 import type { ServerReport } from "../../kernel/supervision/servers.js";
 import { type CommandOptions, parseOptionSpec, readOptions } from "../../lib/command-line/options.js";
+import { readText } from "../../lib/io/streams.js";
 import { listFiles } from "../../lib/io/write.js";
 import { listIgnoredVariables } from "../sql/entrypoint.js";
-import { readText } from "../../lib/io/streams.js";
 import { type SqlDialect, seriesOf } from "../sql/tokens.js";
 import { isAtLeast } from "../versions.js";
 

@@ -4,10 +4,10 @@ import { tryCall } from "../../errors.js";
 import { runUnobserved } from "../../files/observer.js";
 import type { LoginRefusal } from "../../kernel/attempts.js";
 import { referencesIn, variablesWith } from "../../kernel/network/logins.js";
+import { readText } from "../../lib/io/streams.js";
 import { hashPassword, type SqlUser } from "./accounts.js";
 import type { SqlLogin } from "./channel.js";
 import { INIT_SCRIPT, listInitScripts } from "./entrypoint.js";
-import { readText } from "../../lib/io/streams.js";
 import { SqlError } from "./errors.js";
 import type { SqlSessionHost } from "./session.js";
 

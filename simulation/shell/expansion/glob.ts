@@ -1,10 +1,9 @@
 import { countWork, isYieldDue } from "../../../api/machinery/work.js";
-import { OutOfMemory } from "../../errors.js";
-import { tryCall } from "../errors.js";
+import { OutOfMemory, tryCall } from "../../errors.js";
 import { hasGlobCharacters, matchesGlob, unescapeGlob } from "../../lib/glob/pattern.js";
-import { compileShellPattern, isExtglobPattern, withShellWorkLimit, yieldIfDue } from "./extglob.js";
 import type { Shell } from "../state/shell.js";
 import type { Steps } from "../steps.js";
+import { compileShellPattern, isExtglobPattern, withShellWorkLimit, yieldIfDue } from "./extglob.js";
 
 const MAX_MATCHES = 1_000_000;
 const STEPS_PER_FILE_ACCESS = 1000;

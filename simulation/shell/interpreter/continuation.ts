@@ -4,8 +4,8 @@
  */
 
 import type { ProcessFiles } from "../../files/files.js";
-import type { ReferenceResolver, ReferenceSaver } from "../kernel/checkpoint/process-checkpoint.js";
-import { describeLaunch } from "../kernel/checkpoint/saved-process.js";
+import type { ReferenceResolver, ReferenceSaver } from "../../kernel/checkpoint/process-checkpoint.js";
+import { describeLaunch } from "../../kernel/checkpoint/saved-process.js";
 import type { Shell } from "../state/shell.js";
 import type { Dialect } from "../syntax/dialect.js";
 import type { SubshellBody } from "../syntax/tree.js";

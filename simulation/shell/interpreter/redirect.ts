@@ -1,17 +1,17 @@
 import { SystemError } from "../../errors.js";
 import type { Opening } from "../../files/files.js";
 import { open } from "../../kernel/open.js";
-import { type Descriptor, refCounted } from "../kernel/streams/descriptor.js";
-import { pipe } from "../kernel/streams/pipe.js";
+import { type Descriptor, refCounted } from "../../kernel/streams/descriptor.js";
+import { pipe } from "../../kernel/streams/pipe.js";
 import { Allocation } from "../../lib/process/memory.js";
 import { encode } from "../../lib/text/encoding.js";
 import { ShellError } from "../errors.js";
 import { expandToString } from "../expansion/words.js";
 import { once, Resources } from "../state/journal.js";
 import type { Shell } from "../state/shell.js";
-import { isSocket, openSocket } from "./sockets.js";
 import { type Steps, wait } from "../steps.js";
 import type { Redirection } from "../syntax/tree.js";
+import { isSocket, openSocket } from "./sockets.js";
 
 /** A file descriptor's number and its new stream. An undefined stream closes the descriptor. */
 type DescriptorChange = readonly [fd: number, stream: Descriptor | undefined];

@@ -6,24 +6,33 @@
 
 import { isYieldDue } from "../../../api/machinery/work.js";
 import type { Cause } from "../../kernel/causes.js";
-import { type Child, waitForChild } from "../kernel/child.js";
+import { type Child, waitForChild } from "../../kernel/child.js";
 import { describeSignal, SIGNALS } from "../../kernel/signals.js";
-import { DEV_NULL } from "../kernel/streams/descriptor.js";
-import { pipe } from "../kernel/streams/pipe.js";
-import { isEndlessLoop } from "./endless-loops.js";
+import { DEV_NULL } from "../../kernel/streams/descriptor.js";
+import { pipe } from "../../kernel/streams/pipe.js";
 import { ShellError, ShellExit } from "../errors.js";
-import { expandToNumber, expandToPattern, expandToString, expandWords } from "../expansion/words.js";
 import { matchesPattern } from "../expansion/extglob.js";
+import { expandToNumber, expandToPattern, expandToString, expandWords } from "../expansion/words.js";
 import { createTerminalGate } from "../interactive/foreground.js";
 import { once, Resources } from "../state/journal.js";
-import { redirect } from "./redirect.js";
 import type { Shell } from "../state/shell.js";
+import { type Steps, wait } from "../steps.js";
+import type { AndOrList, CommandList, Pipeline, ShellCommand, ShellWord } from "../syntax/tree.js";
+import { isEndlessLoop } from "./endless-loops.js";
+import { redirect } from "./redirect.js";
 import { runSimple } from "./simple.js";
 import { runPreservingStatus } from "./source.js";
-import { type Steps, wait } from "../steps.js";
 import { forkSubshell } from "./subshell.js";
-import { abandonSimulation, afterPipeline, countSkipped, ignoresFailure, type Loop, PollingLoopDetector, recordCondition, supervisorOf } from "./supervised.js";
-import type { AndOrList, CommandList, Pipeline, ShellCommand, ShellWord } from "../syntax/tree.js";
+import {
+  abandonSimulation,
+  afterPipeline,
+  countSkipped,
+  ignoresFailure,
+  type Loop,
+  PollingLoopDetector,
+  recordCondition,
+  supervisorOf,
+} from "./supervised.js";
 import { evaluateTest } from "./tests.js";
 import { printTrace } from "./trace.js";
 

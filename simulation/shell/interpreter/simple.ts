@@ -1,26 +1,26 @@
 /** Runs a simple command: assignments, functions, built-in commands and programs. */
 
 import { OutOfMemory, SystemError, WriteError } from "../../errors.js";
-import { type Child, waitForChild } from "../kernel/child.js";
+import { type Child, waitForChild } from "../../kernel/child.js";
 import { STRING_OVERHEAD } from "../../lib/process/memory.js";
 import { findBuiltin } from "../builtins/index.js";
 import { ExecRequest, FATAL_STATUS, ShellError, ShellExit, ShellSyntaxError } from "../errors.js";
-import { expandToNumber, expandToString, expandWords } from "../expansion/words.js";
 import { yieldIfDue } from "../expansion/extglob.js";
 import { MAX_FIELDS } from "../expansion/fields.js";
+import { expandSubscript } from "../expansion/parameters.js";
+import { expandToNumber, expandToString, expandWords } from "../expansion/words.js";
 import { createTerminalGate, waitInForeground } from "../interactive/foreground.js";
 import type { TerminalGate } from "../interactive/gate.js";
 import { type ExpandedCommand, once, Resources } from "../state/journal.js";
-import { expandSubscript } from "../expansion/parameters.js";
+import type { Shell, ShellBuiltin } from "../state/shell.js";
+import { type Steps, wait } from "../steps.js";
+import { forDialect } from "../syntax/dialect.js";
+import type { Assignment, ShellCommand, ShellWord } from "../syntax/tree.js";
 import { findProgram } from "./programs.js";
 import { redirect } from "./redirect.js";
 import { reportFatalSignal, runCommand } from "./run.js";
-import type { Shell, ShellBuiltin } from "../state/shell.js";
 import { runPreservingStatus } from "./source.js";
-import { type Steps, wait } from "../steps.js";
 import { beforeCommand } from "./supervised.js";
-import { forDialect } from "../syntax/dialect.js";
-import type { Assignment, ShellCommand, ShellWord } from "../syntax/tree.js";
 import { printTrace, quoteForTrace } from "./trace.js";
 
 type SimpleCommand = ShellCommand & { readonly kind: "simple" };

@@ -1,7 +1,7 @@
 /** `/dev/tcp/HOST/PORT` and `/dev/udp/HOST/PORT`, which bash opens as connections. */
 import { SystemError } from "../../errors.js";
-import { type Descriptor, refCounted } from "../kernel/streams/descriptor.js";
-import { toByteSink, toByteSource } from "../kernel/streams/node-streams.js";
+import { type Descriptor, refCounted } from "../../kernel/streams/descriptor.js";
+import { toByteSink, toByteSource } from "../../kernel/streams/node-streams.js";
 import { requireAddresses } from "../../lib/dns/resolver.js";
 import { dialHost, HostUnreachableError, NameResolutionError } from "../../lib/net/connection.js";
 import { connectUdp } from "../../lib/net/datagrams.js";

@@ -1,19 +1,19 @@
 /** Starts subshells: for `( … )`, the parts of a pipeline, background jobs and substitutions. Each is a process of its own. */
 import { OutOfMemory } from "../../errors.js";
-import { type Child, waitForChild } from "../kernel/child.js";
-import type { Descriptor } from "../kernel/streams/descriptor.js";
-import { pipe } from "../kernel/streams/pipe.js";
+import { type Child, waitForChild } from "../../kernel/child.js";
+import type { Descriptor } from "../../kernel/streams/descriptor.js";
+import { pipe } from "../../kernel/streams/pipe.js";
 import { fromBytes, toBytes } from "../../lib/io/bytes.js";
 import { ChunkBuffer } from "../../lib/io/chunk-buffer.js";
 import { decode } from "../../lib/text/encoding.js";
-import { beginScript } from "./continuation.js";
 import { ShellError, ShellExit } from "../errors.js";
 import { Resources } from "../state/journal.js";
-import { runChain, runCommand, runList } from "./run.js";
 import { Shell } from "../state/shell.js";
-import { runMain } from "./source.js";
 import { runCoroutine, type Steps } from "../steps.js";
 import type { CommandList, ShellCommand, SubshellBody, WordPart } from "../syntax/tree.js";
+import { beginScript } from "./continuation.js";
+import { runChain, runCommand, runList } from "./run.js";
+import { runMain } from "./source.js";
 
 interface SubshellOptions {
   readonly descriptors?: ReadonlyMap<number, Descriptor>;

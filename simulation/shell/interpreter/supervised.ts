@@ -2,12 +2,12 @@
  * Reports a script's branches, loops and failures to its supervisor (supervision/supervisor.ts). A "gap" is a point
  * where the simulation cannot tell what a real container would do. To "abandon" a command is to stop simulating it.
  */
-import type { Supervisor } from "../kernel/supervision/supervisor.js";
+import type { Supervisor } from "../../kernel/supervision/supervisor.js";
 import { ShellSyntaxError } from "../errors.js";
-import { isFixedTest } from "./fixed-test.js";
 import type { Shell } from "../state/shell.js";
 import { ShellParser } from "../syntax/parser.js";
 import type { CommandList, Pipeline, ShellCommand, ShellWord } from "../syntax/tree.js";
+import { isFixedTest } from "./fixed-test.js";
 
 /** The supervisor of a copy already knows what its shell replays. */
 export const supervisorOf = ({ process, journal }: Shell): Supervisor | undefined =>

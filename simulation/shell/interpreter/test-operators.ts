@@ -1,7 +1,7 @@
 /** The operators that `test`, `[` and `[[ … ]]` share. */
 
-import { tryCall } from "../errors.js";
-import type { Stat } from "../files/node.js";
+import { tryCall } from "../../errors.js";
+import type { Stat } from "../../files/node.js";
 import type { Process } from "../../kernel/program.js";
 
 const statOf = ({ files }: Process, path: string): Stat | undefined =>

@@ -1,6 +1,6 @@
 /** Passes the cause of an exit status through a script, along the same ways as the status (see kernel/causes.ts). */
 import type { Cause } from "../../kernel/causes.js";
-import type { Child } from "../kernel/child.js";
+import type { Child } from "../../kernel/child.js";
 import type { Process } from "../../kernel/program.js";
 import type { Steps } from "../steps.js";
 import type { CommandList, Pipeline, ShellCommand } from "../syntax/tree.js";

@@ -1,6 +1,6 @@
-import type { ReferenceResolver, ReferenceSaver } from "../kernel/checkpoint/process-checkpoint.js";
-import type { SavedChild } from "../kernel/checkpoint/saved-process.js";
-import type { Child } from "../kernel/child.js";
+import type { ReferenceResolver, ReferenceSaver } from "../../kernel/checkpoint/process-checkpoint.js";
+import type { SavedChild } from "../../kernel/checkpoint/saved-process.js";
+import type { Child } from "../../kernel/child.js";
 import { describeSignal } from "../../kernel/signals.js";
 import type { TerminalGate } from "../interactive/gate.js";
 

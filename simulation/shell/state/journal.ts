@@ -7,10 +7,10 @@
  * longer than the script, however long that has run.
  */
 
-import type { ReferenceResolver, ReferenceSaver } from "../kernel/checkpoint/process-checkpoint.js";
-import type { SavedChild, SavedDescriptor } from "../kernel/checkpoint/saved-process.js";
-import type { Child } from "../kernel/child.js";
-import type { Descriptor } from "../kernel/streams/descriptor.js";
+import type { ReferenceResolver, ReferenceSaver } from "../../kernel/checkpoint/process-checkpoint.js";
+import type { SavedChild, SavedDescriptor } from "../../kernel/checkpoint/saved-process.js";
+import type { Child } from "../../kernel/child.js";
+import type { Descriptor } from "../../kernel/streams/descriptor.js";
 import type { Steps } from "../steps.js";
 import type { CommandList, ShellCommand, ShellFunction } from "../syntax/tree.js";
 

@@ -1,20 +1,20 @@
 /** The state of a running shell, and how it reports errors. A subshell gets a copy of that state. */
 import { SystemError } from "../../errors.js";
-import type { Child } from "../kernel/child.js";
+import type { Child } from "../../kernel/child.js";
 import type { Process, ProcessStart } from "../../kernel/program.js";
-import type { Descriptor } from "../kernel/streams/descriptor.js";
+import type { Descriptor } from "../../kernel/streams/descriptor.js";
 import { readNextChunk } from "../../lib/io/streams.js";
+import { ShellError, ShellSyntaxError, UnsetVariableError } from "../errors.js";
+import { runCoroutine, type Steps } from "../steps.js";
+import { type Dialect, forDialect, type PerDialect } from "../syntax/dialect.js";
+import type { ShellFunction } from "../syntax/tree.js";
 import { ShellCauses } from "./causes.js";
 import type { CommandHistory } from "./command-history.js";
-import { ShellError, ShellSyntaxError, UnsetVariableError } from "../errors.js";
 import type { CompletionRule } from "./completion-rule.js";
 import { Jobs } from "./jobs.js";
 import { Journal, Resources } from "./journal.js";
 import type { ShellOption } from "./options.js";
 import { specialParameter } from "./special.js";
-import { runCoroutine, type Steps } from "../steps.js";
-import { type Dialect, forDialect, type PerDialect } from "../syntax/dialect.js";
-import type { ShellFunction } from "../syntax/tree.js";
 import { Traps } from "./traps.js";
 import { ShellVariables } from "./variables.js";
 

@@ -24,8 +24,16 @@ import type { KeptMaster } from "../../../simulation/servers/nginx/master.js";
 import type { LoadedRedisConfig } from "../../../simulation/servers/redis/config.js";
 import type { SavedShell } from "../../../simulation/shell/interpreter/continuation.js";
 import type { ShellOption } from "../../../simulation/shell/state/options.js";
-import type { AndOrList, Assignment, Redirection, ShellCommand, ShellWord, TestExpression, WordPart } from "../../../simulation/shell/syntax/tree.js";
 import type { TrapEvent } from "../../../simulation/shell/state/traps.js";
+import type {
+  AndOrList,
+  Assignment,
+  Redirection,
+  ShellCommand,
+  ShellWord,
+  TestExpression,
+  WordPart,
+} from "../../../simulation/shell/syntax/tree.js";
 
 /** Each node has a field that no other object has. Four kinds of node are told by their `kind` instead. */
 export const NODE_FIELDS = {
