@@ -24,9 +24,7 @@ import type { DiskBudget } from "./disk-budget.js";
 import type { DiskSpace } from "./disk-space.js";
 import { withExactInode } from "./host.js";
 import { callHost, lstatIfExists } from "./host-calls.js";
-import type { HostFileNames } from "./host-names.js";
-import { fitsHostNameLimit, type HostEntry } from "./host-names.js";
-import type { Stat } from "./node.js";
+import { fitsHostNameLimit, type HostEntry, type HostFileNames } from "./host-names.js";
 import {
   type FileNode,
   type FileOwner,
@@ -35,6 +33,7 @@ import {
   type LinkNode,
   type OpenNode,
   openPipeNode,
+  type Stat,
 } from "./node.js";
 import type { OpenFiles } from "./open-files.js";
 import type { Ownership, OwnershipJournal } from "./owners.js";

@@ -5,7 +5,6 @@
  */
 
 import { type DeviceEntry, type FileEntry, type FolderEntry, folder, type LayerEntry } from "./layer.js";
-import type { Stat } from "./node.js";
 import {
   type ContainerVolume,
   type FileNode,
@@ -14,6 +13,7 @@ import {
   type LinkNode,
   type OpenNode,
   openPipeNode,
+  type Stat,
 } from "./node.js";
 import { FileQuota } from "./quota.js";
 

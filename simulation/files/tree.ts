@@ -1,13 +1,14 @@
 import { posix } from "node:path";
 import { isWithin } from "../../api/machinery/paths.js";
 import { type Errno, SystemError } from "../errors.js";
-import type { MountInfo, ProcessUser } from "./node.js";
 import {
   type ContainerVolume,
   createSubVolume,
   type FileTreeNode,
   type FolderNode,
   type LinkNode,
+  type MountInfo,
+  type ProcessUser,
   type VolumeDiskLocation,
 } from "./node.js";
 import type { Mount, MountPropagation } from "./volume-sources.js";

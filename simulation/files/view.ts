@@ -4,8 +4,16 @@ import { SystemError, WriteError } from "../errors.js";
 import { mayChangeOwners } from "./capabilities.js";
 import type { Handle, Opening, ProcessFiles } from "./files.js";
 import { OpenFile } from "./handle.js";
-import type { MountInfo, ProcessUser, Stat } from "./node.js";
-import { type ContainerVolume, createSubVolume, type FileNode, type FileOwner, type OpenNode } from "./node.js";
+import {
+  type ContainerVolume,
+  createSubVolume,
+  type FileNode,
+  type FileOwner,
+  type MountInfo,
+  type OpenNode,
+  type ProcessUser,
+  type Stat,
+} from "./node.js";
 import type { FileAccess, FileObserver, FilePermissions, RefusedChange } from "./observer.js";
 import { type ChangeRecorder, type ChangeSaving, recorderFor } from "./saved/client-changes.js";
 import {

@@ -1,3 +1,4 @@
+/** The checks of a process's capabilities, whose refusals are reported as attempts. */
 import { type Capability, includesCapability } from "../files/capabilities.js";
 import type { Process } from "./program.js";
 

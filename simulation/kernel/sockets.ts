@@ -96,7 +96,8 @@ export class ContainerSockets {
     const { work } = this.options;
     const { name, freezer, tasks } = this.owner;
     if (port !== "others") this.assertMayBind(port);
-    const onConnection = (connection: Duplex): void => {
+    // An asynchronous `accept` returns a promise, whose rejection `catchListenerErrors` must get.
+    const onConnection = (connection: Duplex): unknown => {
       this.connections.track(setOwner(markServer(connection, name), work));
       freezer.stallIfFrozen(connection);
       return accept(connection);

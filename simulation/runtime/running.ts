@@ -1,25 +1,25 @@
 import { posix } from "node:path";
 import { BUDGETS, inSteps } from "../../api/machinery/budgets.js";
 import { SIGKILL_EXIT_CODE } from "../../api/machinery/exit-codes.js";
-import type {
-  ContainerCommand,
-  ContainerCommandStreams,
-  ContainerLoss,
-  ContainerMemory,
-  HeldTimers,
-  InitScripts,
-  OnAttempt,
-  OnSkipped,
-  ProcessSession,
-  ProcessStreams,
-  RunEvidence,
-  RunningContainer,
-  ServerUnknowns,
-  Signal,
-  SimulatedContainer,
-  WindowSize,
+import {
+  type ContainerCommand,
+  type ContainerCommandStreams,
+  type ContainerLoss,
+  type ContainerMemory,
+  type HeldTimers,
+  type InitScripts,
+  MAX_TERMINATION_MESSAGE_BYTES,
+  type OnAttempt,
+  type OnSkipped,
+  type ProcessSession,
+  type ProcessStreams,
+  type RunEvidence,
+  type RunningContainer,
+  type ServerUnknowns,
+  type Signal,
+  type SimulatedContainer,
+  type WindowSize,
 } from "../container/index.js";
-import { MAX_TERMINATION_MESSAGE_BYTES } from "../container/index.js";
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FileQuota } from "../files/quota.js";

@@ -1,5 +1,5 @@
 /** What the simulated network asks the cluster: where an address leads, and whether traffic may pass. */
-import { Duplex } from "node:stream";
+import type { Duplex } from "node:stream";
 import type { NetworkAddress, OnDenied } from "../attempts.js";
 import type { PathFaults } from "./paths.js";
 

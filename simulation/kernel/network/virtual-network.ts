@@ -2,8 +2,13 @@
 
 import { Duplex, type DuplexOptions } from "node:stream";
 import { SystemError } from "../../errors.js";
-import type { NetworkAddress } from "../attempts.js";
-import { ConnectError, type ContainerName, type NetworkRefusal, type OnDenied } from "../attempts.js";
+import {
+  ConnectError,
+  type ContainerName,
+  type NetworkAddress,
+  type NetworkRefusal,
+  type OnDenied,
+} from "../attempts.js";
 import { isLoopback } from "../loopback.js";
 import type { ContainerWork } from "../scheduling/work.js";
 import { STEP_COSTS } from "../scheduling/work-budget.js";

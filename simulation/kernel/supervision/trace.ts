@@ -7,8 +7,13 @@
 import { posix } from "node:path";
 import type { Duplex } from "node:stream";
 import type { FullFile } from "../../errors.js";
-import type { FilePermissions } from "../../files/observer.js";
-import { type FileAccess, type FileObserver, type RefusedChange, runUnobserved } from "../../files/observer.js";
+import {
+  type FileAccess,
+  type FileObserver,
+  type FilePermissions,
+  type RefusedChange,
+  runUnobserved,
+} from "../../files/observer.js";
 import { isLoopback } from "../loopback.js";
 import { type Connected, MAX_TCP_PORT } from "../network/virtual-network.js";
 import { DEV_NULL } from "../streams/descriptor.js";
@@ -16,8 +21,7 @@ import { isNotSimulatedError } from "../unsimulated.js";
 import { FileFailures } from "./file-failures.js";
 import { isInternetHost } from "./knowledge.js";
 import { judgeRefusal, spellsOutPath } from "./refusals.js";
-import type { Gap, Supervisor, TracedProcess } from "./supervisor.js";
-import { describeRequest } from "./supervisor.js";
+import { describeRequest, type Gap, type Supervisor, type TracedProcess } from "./supervisor.js";
 
 const MAX_MISSING_FILES = 16;
 /** By convention, images define only upper-case variables. */

@@ -2,8 +2,7 @@
 import { posix } from "node:path";
 import type { ContainerLoss } from "../../container/index.js";
 import type { ProcessCheckpoint, ReferenceSaver } from "../../kernel/checkpoint/process-checkpoint.js";
-import type { SavedProcess } from "../../kernel/checkpoint/saved-process.js";
-import { isSameCommand } from "../../kernel/checkpoint/saved-process.js";
+import { isSameCommand, type SavedProcess } from "../../kernel/checkpoint/saved-process.js";
 import type { Task } from "../../kernel/task.js";
 import type { DescriptorSaver } from "./descriptors.js";
 

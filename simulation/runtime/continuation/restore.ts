@@ -1,7 +1,7 @@
 /** Brings back the processes of a container's command or hook in a copy, with their PIDs. */
 import type { ProcessFiles } from "../../files/files.js";
 import { ProcessCauses } from "../../kernel/causes.js";
-import { type ReferenceResolver } from "../../kernel/checkpoint/process-checkpoint.js";
+import type { ReferenceResolver } from "../../kernel/checkpoint/process-checkpoint.js";
 import type { SavedChild, SavedProcess } from "../../kernel/checkpoint/saved-process.js";
 import type { Child } from "../../kernel/child.js";
 import type { Kernel } from "../../kernel/kernel.js";

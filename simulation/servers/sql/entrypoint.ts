@@ -81,7 +81,7 @@ export async function runFirstStart(process: Process, setUp: () => Promise<numbe
 }
 
 /**
- * Runs a script under its own supervisor (see simulation/supervision), so that an unsimulated command in it calls
+ * Runs a script under its own supervisor (see kernel/supervision), so that an unsimulated command in it calls
  * `onGap` instead of ending the server. Returns the exit code, or undefined if the supervisor abandoned the script.
  */
 async function runScript(process: Process, start: ProcessStart, onGap: () => void): Promise<number | undefined> {
