@@ -42,7 +42,7 @@ import { isLinuxName } from "./stored-name.js";
 export type RecordedOwner = Omit<Ownership, "mode">;
 
 /** What the nodes of one disk share. `DiskRoot` in `disk.ts` documents it. */
-export interface NodeDisk {
+export interface DiskOperations {
   readonly budget: DiskBudget | undefined;
   readonly names: HostFileNames;
   readonly openFiles: OpenFiles;
@@ -94,7 +94,7 @@ abstract class DiskNode {
   readonly hostPath: string;
 
   constructor(
-    readonly disk: NodeDisk,
+    readonly disk: DiskOperations,
     entry: DiskPath,
     protected readonly diskSpace: DiskSpace,
     /** The lstat result from the lookup, reused for the first `stat`. */
@@ -221,7 +221,7 @@ class StoredLink extends DiskNode implements LinkNode {
   readonly kind = "link";
 
   constructor(
-    disk: NodeDisk,
+    disk: DiskOperations,
     entry: DiskPath,
     diskSpace: DiskSpace,
     readonly target: string,

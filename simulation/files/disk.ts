@@ -10,7 +10,7 @@ import { isWithin } from "../../api/machinery/paths.js";
 import { SystemError } from "../errors.js";
 import { type Anchor, Anchors } from "./anchors.js";
 import type { DiskBudget } from "./disk-budget.js";
-import { DiskFile, DiskFolder, type DiskPath, type NodeDisk, type RecordedOwner } from "./disk-nodes.js";
+import { DiskFile, DiskFolder, type DiskOperations, type DiskPath, type RecordedOwner } from "./disk-nodes.js";
 import { DiskSpace, measureSize, type SizeLimit, startMeasurement, UNTRACKED_SPACE } from "./disk-space.js";
 import { removeHostFile, scratchPathIn } from "./host.js";
 import { callHost, lstatIfExists } from "./host-calls.js";
@@ -46,7 +46,7 @@ interface DiskEnvironment {
  * A host folder that acts as one disk. The owners and modes that containers see are recorded in a journal file beside
  * the folder.
  */
-export class DiskRoot implements NodeDisk {
+export class DiskRoot implements DiskOperations {
   readonly owners: OwnershipJournal;
   /** The modes to report for volume root folders until a program changes them, by path. */
   private readonly initialModes = new Map<string, number>();

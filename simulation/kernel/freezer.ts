@@ -7,7 +7,7 @@ import { peerOf } from "./network/virtual-network.js";
 /** Beyond this backlog, a frozen container loses datagrams, as with a full receive buffer. */
 const MAX_BACKLOG = 1000;
 
-export class Freezer {
+export class ContainerFreezer {
   /** Set while the container is frozen. */
   private backlog: Backlog | undefined;
 

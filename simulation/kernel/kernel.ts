@@ -16,7 +16,7 @@ import { ProcessCheckpoint } from "./checkpoint/process-checkpoint.js";
 import { SaveHooks } from "./checkpoint/save-hooks.js";
 import { describeLaunch, type ProgramLaunch } from "./checkpoint/saved-process.js";
 import { findExecutableForStart } from "./find.js";
-import { Freezer } from "./freezer.js";
+import { ContainerFreezer } from "./freezer.js";
 import { waitUntilIdle } from "./idle.js";
 import { MemoryAccount } from "./memory-account.js";
 import type { NetworkStack } from "./network/stack.js";
@@ -66,7 +66,7 @@ export class Kernel implements ContainerMachine, TaskKernel {
   readonly memory: MemoryAccount;
   readonly timers: ContainerTimers;
   readonly saveHooks: SaveHooks;
-  readonly freezer = new Freezer();
+  readonly freezer = new ContainerFreezer();
   readonly effects = new ContainerEffects();
 
   private clusterState: "running" | "stopping" = "running";

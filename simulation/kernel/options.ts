@@ -56,12 +56,12 @@ export interface KernelOptions {
 }
 
 /** The kubelet owns a container's command, probes and hooks. No copy of the container has the processes of a client. */
-export type ProcessOwner = "kubelet" | "client";
+export type TaskOwner = "kubelet" | "client";
 
 /** What all processes of one command have in common. Children inherit it. */
 export interface InheritedContext extends Pick<Process, "onUnavailable" | "onShellCommand"> {
   /** Default: a client. */
-  readonly owner?: ProcessOwner;
+  readonly owner?: TaskOwner;
   /** Reports a command as skipped because it is not simulated. Without it, such commands just fail. */
   readonly skip?: Process["skip"] | undefined;
   readonly onAttempt?: OnAttempt | undefined;

@@ -6,7 +6,7 @@ import type { ContainerName } from "./attempts.js";
 import { callCatching, catchListenerErrors } from "./catch-errors.js";
 import type { ContainerEffects } from "./checkpoint/container-effects.js";
 import { ContainerConnections } from "./connections.js";
-import type { Freezer } from "./freezer.js";
+import type { ContainerFreezer } from "./freezer.js";
 import { isLoopback } from "./loopback.js";
 import type { Datagrams, NetworkStack } from "./network/stack.js";
 import { markServer, setOwner } from "./network/virtual-network.js";
@@ -17,7 +17,7 @@ import { BRIEF_STEPS, STEP_COSTS } from "./scheduling/work-budget.js";
 interface SocketOwner {
   readonly name: ContainerName | undefined;
   readonly tasks: ProcessTable;
-  readonly freezer: Freezer;
+  readonly freezer: ContainerFreezer;
   readonly effects: ContainerEffects;
   readonly isMetered: boolean;
   readonly isClusterStopping: boolean;

@@ -14,7 +14,7 @@ import { findExecutableOrStub } from "./find.js";
 import type { DeclaredUsage } from "./memory.js";
 import type { MemoryAccount } from "./memory-account.js";
 import { type Backlog, deliverThrough } from "./network/backlog.js";
-import type { InheritedContext, KernelOptions, ProcessOwner } from "./options.js";
+import type { InheritedContext, KernelOptions, TaskOwner } from "./options.js";
 import type { ContainerMachine, Process, ProcessStart, Program, ProgramInput, ProgramOutput } from "./program.js";
 import { SpinDetector } from "./scheduling/spinning.js";
 import { NON_FATAL_SIGNALS, SIGNALS, type Signal } from "./signals.js";
@@ -75,7 +75,7 @@ export class Task implements Process, Child {
   readonly pid: number;
   parent: number;
   readonly group: number;
-  readonly owner: ProcessOwner;
+  readonly owner: TaskOwner;
   args: readonly string[];
   title?: string;
   readonly env: Map<string, string>;

@@ -60,7 +60,7 @@ export interface SavedKnowledge {
 }
 
 /** These two are the parts of `Image` and `ContainerConfig` that matter here. Those document the fields. */
-interface ImageFacts {
+interface SupervisedImage {
   readonly isUnknown?: boolean;
   readonly isComplete?: boolean;
   readonly hasUnsimulated?: (program: string) => boolean;
@@ -69,7 +69,7 @@ interface ImageFacts {
   readonly omittedEnv?: readonly string[];
 }
 
-interface ContainerFacts {
+interface SupervisedContainer {
   readonly uid?: number;
   readonly env: ReadonlyMap<string, string>;
   readonly standIn?: { readonly isMappedImage?: boolean; mayListen?(): boolean } | undefined;
@@ -95,8 +95,8 @@ export class ContainerKnowledge {
   private readonly changedPaths = new Set<string>();
 
   constructor(
-    private readonly image: ImageFacts,
-    private readonly config: ContainerFacts,
+    private readonly image: SupervisedImage,
+    private readonly config: SupervisedContainer,
   ) {
     this.servers = new ServerReports((path) => this.overlapsForeignVolume(path), config.onIgnored);
   }

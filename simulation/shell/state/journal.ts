@@ -24,9 +24,9 @@ export interface ExpandedCommand {
 export type ParsedLine = { readonly list: CommandList | undefined; readonly rest: string; readonly line: number };
 
 /** A saved snapshot stores these as they are. */
-type PlainResult = boolean | number | bigint | string | Words | ParsedLine | ExpandedCommand;
-type Words = readonly string[] | [name: string, value: string][];
-type StepResult = PlainResult | Resources;
+type PlainResult = boolean | number | bigint | string | ExpandedWords | ParsedLine | ExpandedCommand;
+type ExpandedWords = readonly string[] | [name: string, value: string][];
+type JournalResult = PlainResult | Resources;
 
 /** The result of a step that has started processes or retained descriptors. Any other result is plain, unchanging data. */
 export class Resources {
@@ -46,7 +46,7 @@ export type SavedEntry =
       readonly output: readonly Uint8Array[];
     };
 
-function saveEntry(value: StepResult | undefined, references: ReferenceSaver): SavedEntry {
+function saveEntry(value: JournalResult | undefined, references: ReferenceSaver): SavedEntry {
   if (!(value instanceof Resources)) return { value };
   return {
     children: value.children.map(references.child),
@@ -55,7 +55,7 @@ function saveEntry(value: StepResult | undefined, references: ReferenceSaver): S
   };
 }
 
-function restoreEntry(entry: SavedEntry, references: ReferenceResolver): StepResult | undefined {
+function restoreEntry(entry: SavedEntry, references: ReferenceResolver): JournalResult | undefined {
   if ("value" in entry) return entry.value;
   const streams = new Map([...entry.descriptors].map(([fd, saved]) => [fd, saved && references.descriptor(saved)]));
   for (const stream of streams.values()) stream?.retain();
@@ -66,7 +66,7 @@ export class Journal {
   /** Where the next entry belongs. Note it before a step, for `finish` or `rewind`. */
   position = 0;
   /** Unset in a shell that no copy continues. The entry of a step in progress is undefined. */
-  private entries: (StepResult | undefined)[] | undefined;
+  private entries: (JournalResult | undefined)[] | undefined;
 
   start(): void {
     this.entries = [];
@@ -89,7 +89,7 @@ export class Journal {
   }
 
   /** Returns `value`, or in a replay the value that it had at this point. */
-  remember<T extends StepResult | undefined>(value: T): T {
+  remember<T extends JournalResult | undefined>(value: T): T {
     const { entries } = this;
     if (!entries) return value;
     if (this.position === entries.length) entries.push(value);
@@ -104,11 +104,11 @@ export class Journal {
   }
 
   /** Returns the result of a step that ended in the origin. Otherwise the caller runs the step, and calls `finish`. */
-  begin<T extends StepResult>(): T | undefined {
+  begin<T extends JournalResult>(): T | undefined {
     return this.remember<T | undefined>(undefined);
   }
 
-  finish<T extends StepResult>(position: number, result: T): T {
+  finish<T extends JournalResult>(position: number, result: T): T {
     this.rewind(position);
     return this.remember(result);
   }
@@ -120,16 +120,16 @@ export class Journal {
   }
 
   /** Runs a step that never waits, unless the origin has run it. */
-  call<T extends StepResult>(run: () => T): T {
+  call<T extends JournalResult>(run: () => T): T {
     return this.isReplaying ? (this.begin<T>() as T) : this.remember(run());
   }
 }
 
 /** Runs a step, unless it has ended in the origin. */
-export const once = <T extends StepResult>(journal: Journal, steps: Steps<T>): Steps<T> =>
+export const once = <T extends JournalResult>(journal: Journal, steps: Steps<T>): Steps<T> =>
   journal.isStarted ? runStep(journal, steps) : steps;
 
-function* runStep<T extends StepResult>(journal: Journal, steps: Steps<T>): Steps<T> {
+function* runStep<T extends JournalResult>(journal: Journal, steps: Steps<T>): Steps<T> {
   const { position } = journal;
   return journal.begin<T>() ?? journal.finish(position, yield* steps);
 }
