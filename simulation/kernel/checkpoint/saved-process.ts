@@ -54,7 +54,7 @@ export interface SavedProcess {
   readonly launch: ProgramLaunch;
   /** `daemon` was started by a program with the same command line, which then exited. */
   readonly kind: "script" | "program" | "daemon";
-  /** Each program declares its own. A script's is in `simulation/shell/continuation.ts`. */
+  /** Each program declares its own. A script's is in `simulation/shell/interpreter/continuation.ts`. */
   readonly progress: unknown;
   readonly transfer: SavedTransfer | undefined;
   readonly descriptors: ReadonlyMap<number, SavedDescriptor>;
