@@ -2,7 +2,6 @@
 
 import type { RandomStream } from "../../../api/machinery/random-stream.js";
 import { SystemError, tryCall } from "../../errors.js";
-import type { Process } from "../../kernel/program.js";
 import { NameResolutionError } from "../../lib/dns/failures.js";
 import { getAddressInfo } from "../../lib/dns/resolver.js";
 import { readText } from "../../lib/io/streams.js";

@@ -4,7 +4,7 @@ import { posix } from "node:path";
 import { toHeaderBytes } from "../../../api/http/headers.js";
 import { escapePath } from "../../../api/machinery/url.js";
 import { withWorkLimit } from "../../../api/machinery/work.js";
-import { SystemError, tryCall } from "../../errors.js";
+import { tryCall } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import type { Process } from "../../kernel/program.js";
 import { fileBody } from "../../lib/net/http-body.js";

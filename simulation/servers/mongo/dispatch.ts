@@ -2,7 +2,7 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
-import { type SendValue } from "../database/peers.js";
+import type { SendValue } from "../database/peers.js";
 import { authorize } from "./access.js";
 import type { MongoCall, MongoSession } from "./call.js";
 import type { MongoRequest } from "./client.js";

@@ -10,7 +10,7 @@ import { isAtLeast } from "../versions.js";
 import { dataRecordChange, readDataRecord, seriesOf } from "./compatibility.js";
 import { DEFAULT_PORT } from "./config.js";
 import { MongoCommandServer } from "./dispatch.js";
-import { type MongoSettings } from "./server.js";
+import type { MongoSettings } from "./server.js";
 import type { MongoChange, MongoStore } from "./store.js";
 import { rootUserChange } from "./users.js";
 import { digestOf } from "./values.js";

@@ -7,7 +7,7 @@ import { refusesRealData } from "../database/real-data.js";
 import { describeNonEmptyFolder } from "../sql/attempts.js";
 import { listInitScripts, markPendingScripts, runFirstStart, runInitScriptFiles } from "../sql/entrypoint.js";
 import { passesStartupRules } from "../sql/startup-rules.js";
-import { type SqlDialect } from "../sql/tokens.js";
+import type { SqlDialect } from "../sql/tokens.js";
 import { isAtLeast } from "../versions.js";
 import { logFormatOf, type MysqlLogValues } from "./messages.js";
 import { pidFileOf, socketPathOf } from "./runtime-files.js";

@@ -2,7 +2,7 @@
 
 import type { Gtid } from "../sql/binlog.js";
 import type { SqlServer } from "../sql/server.js";
-import { type SqlSessionHost } from "../sql/session.js";
+import type { SqlSessionHost } from "../sql/session.js";
 import { isAtLeast } from "../versions.js";
 
 /** Formats `uuid:1-last` for each server at which transactions began. */

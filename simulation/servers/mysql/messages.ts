@@ -3,7 +3,7 @@
  * mariadb:10 to 12.
  */
 import { joinLines } from "../../../api/machinery/lines.js";
-import { type SqlDialect } from "../sql/tokens.js";
+import type { SqlDialect } from "../sql/tokens.js";
 import { isAtLeast } from "../versions.js";
 
 /** The values that appear in a server's startup and shutdown logs. */

@@ -5,7 +5,7 @@ import type { SqlCatalog, SqlContext } from "../sql/context.js";
 import { fail } from "../sql/errors.js";
 import type { SqlSession } from "../sql/session.js";
 import { findTable, readTableName, type SqlTable, SYSTEM_DATABASE } from "../sql/tables.js";
-import { type SqlTokens } from "../sql/tokens.js";
+import type { SqlTokens } from "../sql/tokens.js";
 import { formatType, isLike } from "../sql/types.js";
 import { isAtLeast } from "../versions.js";
 import { gtidSetField } from "./gtids.js";

@@ -3,7 +3,7 @@
  * MySQL 5.7 and 8.4, and from MariaDB 10.11.
  */
 
-import { type SqlDialect } from "../sql/tokens.js";
+import type { SqlDialect } from "../sql/tokens.js";
 import type { SqlScalar } from "../sql/types.js";
 import { isAtLeast } from "../versions.js";
 

@@ -30,7 +30,7 @@ import { watchPasswords } from "../sql/stale-passwords.js";
 import { formatToleratedError, passesStartupRules, predatesStartupRules } from "../sql/startup-rules.js";
 import { listLostFiles, readSeed, SEED_FILE, type SqlSeed, writeSeed } from "../sql/store.js";
 import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
-import { type SqlDialect } from "../sql/tokens.js";
+import type { SqlDialect } from "../sql/tokens.js";
 import { formatType } from "../sql/types.js";
 import { isAtLeast } from "../versions.js";
 import { authenticate, type HbaRules, isClientError, UNSIMULATED_SETTINGS } from "./access.js";

@@ -12,7 +12,7 @@ import {
   refuseIf,
   withScale,
 } from "./coercion.js";
-import { isSameName, type SqlContext, SqlScope, type SqlValue } from "./context.js";
+import { isSameName, type SqlContext, type SqlScope, type SqlValue } from "./context.js";
 import { fail, failAt } from "./errors.js";
 import { numericOperand, translateCall } from "./functions.js";
 import {

@@ -2,7 +2,7 @@
 
 import { tryCall } from "../../errors.js";
 import { decode, encode } from "../../lib/text/encoding.js";
-import { CommandHistory, DEFAULT_HISTSIZE } from "../state/command-history.js";
+import { type CommandHistory, DEFAULT_HISTSIZE } from "../state/command-history.js";
 import type { Shell } from "../state/shell.js";
 import { endsInEscape } from "../syntax/tokens.js";
 

@@ -1,7 +1,7 @@
 /** The syntax tree of a sed script. Its strings are binary strings (see simulation/lib/io/bytes.ts). */
 
 import type { Regex } from "../../../lib/regex/index.js";
-import { type Substitution } from "../../../lib/regex/replace.js";
+import type { Substitution } from "../../../lib/regex/replace.js";
 
 export type SedAddress =
   | { readonly kind: "line"; readonly line: number }
