@@ -30,8 +30,6 @@ import { bold, print, printJson, warn } from "../../output/print.js";
 import { resolveKubeconfig, type TargetFlags } from "../../selection/target.js";
 import { failureText, formatLabTable, lastTaskText, recapText, resultText, stepText } from "./text.js";
 
-export { startLab } from "./start.js";
-
 export async function listLabs(language: string, asJson = false): Promise<void> {
   const { labs, problems } = await readCatalog();
   warn(...problems.flat());

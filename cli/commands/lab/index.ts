@@ -50,7 +50,7 @@ const startCommand = (): Command =>
     )
     .addOption(languageOption())
     .action(async (name: string, argv: string[], flags: StartFlags, self: Command) =>
-      (await loadActions()).startLab(name, argv, {
+      (await import("./start.js")).startLab(name, argv, {
         ...flags,
         isLanguageChosen: self.getOptionValueSource("language") === "cli",
       }),
