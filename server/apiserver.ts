@@ -39,7 +39,9 @@ import { createWebhookClient, type WebhookClient } from "./webhooks/client.js";
 import { createWebhookConverter } from "./webhooks/conversion.js";
 import { createServiceResolver, type ServiceRouting } from "./webhooks/services.js";
 
-export interface ApiServerOptions extends ApiServerSettings {
+export interface ApiServerOptions
+  extends ApiServerSettings,
+    Pick<Services, "lazyObjects" | "onUpdate" | "warningsAfterWrite" | "onUpdateResult"> {
   readonly store: Store;
   /** The cluster's clock. */
   readonly clock: ExpiryClock;
@@ -62,11 +64,6 @@ export interface ApiServerOptions extends ApiServerSettings {
   readonly extraRoles?: readonly ApiObject[];
   /** The CPU and memory usage of pods and nodes. Without it, metrics.k8s.io is not served. */
   readonly usage?: UsageSource;
-  /** Objects that are refreshed only when a client reads or watches them. */
-  readonly lazyObjects?: Services["lazyObjects"];
-  readonly onUpdate?: Services["onUpdate"];
-  readonly warningsAfterWrite?: Services["warningsAfterWrite"];
-  readonly onUpdateResult?: Services["onUpdateResult"];
   readonly onAuthorization?: AppOptions["onAuthorization"];
   /** How to reach webhooks and aggregated APIs that are configured with a service. */
   readonly serviceRouting?: ServiceRouting;

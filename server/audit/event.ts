@@ -5,6 +5,7 @@ import { stringifyLossless } from "../../api/machinery/exact.js";
 import { quote } from "../../api/machinery/field.js";
 import { escapeGoJson, goJson } from "../../api/machinery/go-json.js";
 import { parseExactly } from "../../api/machinery/json.js";
+import { memoize } from "../../api/machinery/memoize.js";
 import type { UserInfo } from "../auth/user.js";
 import type { AuditStage } from "./policy.js";
 
@@ -73,22 +74,15 @@ export function microTime(ms: number): string {
   return cachedText;
 }
 
-const auditUserCache = new WeakMap<UserInfo, AuditUser>();
-
-export function toAuditUser(user: UserInfo): AuditUser {
-  let auditUser = auditUserCache.get(user);
-  if (!auditUser) {
-    const { name, uid, groups, extra } = user;
-    auditUser = {
-      username: name || undefined,
-      uid: uid || undefined,
-      groups: groups.length ? [...groups] : undefined,
-      extra: extra && Object.keys(extra).length ? sortMapKeys(extra as Record<string, string[]>) : undefined,
-    };
-    auditUserCache.set(user, auditUser);
-  }
-  return auditUser;
-}
+export const toAuditUser = memoize(
+  ({ name, uid, groups, extra }: UserInfo): AuditUser => ({
+    username: name || undefined,
+    uid: uid || undefined,
+    groups: groups.length ? [...groups] : undefined,
+    extra: extra && Object.keys(extra).length ? sortMapKeys(extra as Record<string, string[]>) : undefined,
+  }),
+  new WeakMap(),
+);
 
 /** Sorts a map's keys, as Go's JSON encoder does. */
 export const sortMapKeys = <T>(map: Readonly<Record<string, T>>): Record<string, T> =>

@@ -34,8 +34,8 @@ describe("object types", () => {
     const sources = projectFiles().filter((file) => /\.tsx?$/.test(file) && !/^(test|examples|scripts)\//.test(file));
     expect(sources.filter((file) => /\bKubeObject\b/.test(read(file))).sort()).toEqual([
       "api/kinds/object.ts",
-      "cluster/methods/clients/public-client.ts",
       "cluster/index.ts",
+      "cluster/methods/clients/public-client.ts",
       "server/faults/writes.ts",
     ]);
   });

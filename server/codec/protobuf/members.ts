@@ -2,6 +2,7 @@
  * Encodes objects with a cache per top-level field. Updates share unchanged fields with the old object, so a pod's spec
  * is not re-encoded when its status changes.
  */
+import { memoize } from "../../../api/machinery/memoize.js";
 import { type EncodedFields, type FieldWrite, fieldWriter } from "./encode.js";
 import { getMessageDescriptor, type MessageField } from "./messages.js";
 import { ProtobufSink } from "./sink.js";
@@ -21,20 +22,14 @@ interface WrittenMember {
 
 // All calls can share one output buffer, because encoding is synchronous.
 const sink = new ProtobufSink();
-const writers = new Map<string, readonly MemberWriter[]>();
 const encodedMemberCache = new WeakMap<object, WrittenMember>();
 const memberSizeCache = new WeakMap<object, { readonly field: MessageField; readonly bytes: number }>();
 
-function getMemberWriters(struct: string): readonly MemberWriter[] {
-  let members = writers.get(struct);
-  if (!members) {
-    const message = getMessageDescriptor(struct);
-    if (!message) throw new Error(`no protobuf message of ${struct}`);
-    members = message.fields.map((field) => ({ field, write: fieldWriter(field) }));
-    writers.set(struct, members);
-  }
-  return members;
-}
+const getMemberWriters = memoize((struct: string): readonly MemberWriter[] => {
+  const message = getMessageDescriptor(struct);
+  if (!message) throw new Error(`no protobuf message of ${struct}`);
+  return message.fields.map((field) => ({ field, write: fieldWriter(field) }));
+});
 
 /** Returns a field's value if it is worth caching. Metadata is not, because every write replaces it. */
 function cacheableMember(object: object, field: MessageField): object | undefined {

@@ -1,6 +1,8 @@
 /** Builds protobuf message descriptors from the generated schema. Embedded structs become nested messages. */
+
 import { requireStructFact, unqualifiedTypeName } from "../../../api/kinds/schema/index.js";
 import type { FieldFact, TypeRef } from "../../../api/kinds/schema/types.js";
+import { memoize } from "../../../api/machinery/memoize.js";
 
 /** A field that holds a value of the object. */
 interface ValueField {
@@ -30,22 +32,14 @@ export interface ProtobufMessage {
   readonly byNumber: readonly (MessageField | undefined)[];
 }
 
-const messages = new Map<string, ProtobufMessage>();
-
 /**
  * Returns a struct's message descriptor, or undefined for types without protobuf support, such as Table. Throws for an
  * unknown struct.
  */
-export function getMessageDescriptor(struct: string): ProtobufMessage | undefined {
-  let message = messages.get(struct);
-  if (!message) {
-    const fact = requireStructFact(struct);
-    if (!fact.proto) return undefined;
-    message = buildDescriptor(fact.go, fact.fields, 0);
-    messages.set(struct, message);
-  }
-  return message;
-}
+export const getMessageDescriptor = memoize((struct: string): ProtobufMessage | undefined => {
+  const fact = requireStructFact(struct);
+  return fact.proto ? buildDescriptor(fact.go, fact.fields, 0) : undefined;
+});
 
 /** Finds the Go name of the struct that is embedded at `depth`, given the fields that come from it. */
 function embeddedStructName(fields: readonly FieldFact[], depth: number): string {

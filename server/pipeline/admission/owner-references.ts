@@ -3,7 +3,7 @@ import type { Kind } from "../../../api/kinds/kind.js";
 import type { ApiObject, OwnerReference } from "../../../api/kinds/object.js";
 import { reflectEqual, semanticEqual } from "../../../api/kinds/validation/equality.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "../contracts/admission.js";
-import type { DecisionServices, RequestContext } from "../contracts/types.js";
+import { actionOn, type DecisionServices, type RequestContext } from "../contracts/types.js";
 import { admissionForbidden } from "./errors.js";
 
 /** Resolves an owner reference's kind, or returns the RESTMapper's error message. */
@@ -23,17 +23,8 @@ function assertCanDelete(
   { user }: RequestContext,
   { authorizer }: DecisionServices,
 ): void {
-  const { subresource, namespace, name } = attributes;
-  const { group, resource } = attributes.kind;
-  const { allowed, reason } = authorizer.authorize({
-    user,
-    verb: "delete",
-    group,
-    resource,
-    subresource,
-    namespace,
-    name,
-  });
+  const { subresource } = attributes;
+  const { allowed, reason } = authorizer.authorize({ ...actionOn(user, "delete", attributes), subresource });
   if (!allowed) throw cannotSetError(attributes, `an ownerRef on a resource you can't delete: ${reason}, <nil>`);
 }
 

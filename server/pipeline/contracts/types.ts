@@ -3,7 +3,7 @@ import type { Kind } from "../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Draft, KeyValue, Store, StoreView } from "../../../storage/store.js";
 import type { Authenticator } from "../../auth/authenticator.js";
-import type { Authorizer } from "../../auth/authorizer.js";
+import type { Authorizer, ResourceAttributes } from "../../auth/authorizer.js";
 import type { UserInfo } from "../../auth/user.js";
 import type { WriteInterceptor } from "../../faults/writes.js";
 import type { ExternalCaller } from "../../objects/pending.js";
@@ -185,3 +185,10 @@ export interface VerbResponse<T extends ApiObject = ApiObject> {
    */
   readonly entry?: KeyValue;
 }
+
+/** Describes for an authorizer that a user does `verb` to an object. The target's own subresource does not count. */
+export const actionOn = (
+  user: UserInfo,
+  verb: string,
+  { kind: { group, resource }, namespace, name }: RequestTarget,
+): ResourceAttributes => ({ user, verb, group, resource, subresource: "", namespace, name });

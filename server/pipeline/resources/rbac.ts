@@ -17,7 +17,7 @@ import { bareInternalError, forbidden, notFound, qualifiedResource } from "../..
 import { isOnlyMutatingGCFields } from "../admission/owner-references.js";
 import type { ResourceHook } from "../contracts/resource-hooks.js";
 import { groupResourceOf } from "../contracts/responses.js";
-import type { DecisionServices, RequestContext, RequestTarget } from "../contracts/types.js";
+import { actionOn, type DecisionServices, type RequestContext, type RequestTarget } from "../contracts/types.js";
 
 /** The permissions needed to write an aggregated role, which can acquire any rule. */
 const FULL_AUTHORITY: readonly PolicyRule[] = [
@@ -45,24 +45,14 @@ const createEscalationHook = <T extends ApiObject>(guard: EscalationCheck<T>): R
 });
 
 const guardRole: EscalationCheck<ClusterRole> = (object, old, target, ctx, services) => {
-  const { kind, namespace, name } = target;
-  const escalateAttributes = {
-    user: ctx.user,
-    verb: "escalate",
-    group: kind.group,
-    resource: kind.resource,
-    subresource: "",
-    namespace,
-    name,
-  };
-  if (services.authorizer.authorize(escalateAttributes).allowed) return;
+  if (services.authorizer.authorize(actionOn(ctx.user, "escalate", target)).allowed) return;
   confirmNoEscalation(object.rules ?? [], object, target, ctx, services);
 
   if (!isAggregated(object) && !isAggregated(old)) return;
   const clusterWideRules = getUserRules(ctx, services, /* namespace */ "").rules;
   if (findUncoveredRules(clusterWideRules, FULL_AUTHORITY).length > 0)
     throw forbidden(
-      groupResourceOf(kind),
+      groupResourceOf(target.kind),
       object.metadata.name ?? "",
       "must have cluster-admin privileges to use the aggregationRule",
     );

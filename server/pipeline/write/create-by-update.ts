@@ -1,7 +1,7 @@
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { forbiddenStatusError } from "../../auth/forbidden.js";
 import { bareInternalError } from "../../errors.js";
-import type { DecisionServices, RequestContext, RequestTarget } from "../contracts/types.js";
+import { actionOn, type DecisionServices, type RequestContext, type RequestTarget } from "../contracts/types.js";
 import { validateResourceVersion } from "../options/resource-version.js";
 import type { CommitDecision } from "./commit.js";
 import { SYSTEM_FIELDS, setTypeMeta } from "./metadata.js";
@@ -31,18 +31,10 @@ export function createByUpdate(
 function authorizeCreate(
   { authorizer }: DecisionServices,
   { user, trusted }: RequestContext,
-  { kind, namespace, name }: RequestTarget,
+  target: RequestTarget,
 ): void {
   if (trusted) return;
-  const attributes = {
-    user,
-    verb: "create",
-    group: kind.group,
-    resource: kind.resource,
-    subresource: "",
-    namespace,
-    name,
-  };
+  const attributes = actionOn(user, "create", target);
   const { allowed, reason } = authorizer.authorize(attributes);
   if (!allowed) throw forbiddenStatusError(attributes, reason);
 }

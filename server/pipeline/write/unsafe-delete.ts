@@ -2,11 +2,12 @@
  * Handles the delete option for corrupt objects. Stored objects can always be decoded here, so the option always fails.
  * Source: apiserver handlers/delete.go, registry/corrupt_obj_deleter.go.
  */
+
 import { storageKey } from "../../../api/kinds/kind.js";
 import { invalid as invalidField, quote } from "../../../api/machinery/field.js";
 import { conflict, forbidden, internalError, invalid, notFound } from "../../errors.js";
 import { groupResourceOf } from "../contracts/responses.js";
-import type { RequestContext, RequestTarget, Services } from "../contracts/types.js";
+import { actionOn, type RequestContext, type RequestTarget, type Services } from "../contracts/types.js";
 import type { DeleteParameters } from "../options/delete-options.js";
 
 export const UNSAFE_DELETE_OPTION = "ignoreStoreReadErrorWithClusterBreakingPotential";
@@ -37,14 +38,7 @@ export function rejectUnsafeDelete(
   // Upstream wraps the storage of RBAC resources and Namespaces, and the wrappers do not support unsafe deletion.
   if (kind.group === "rbac.authorization.k8s.io" || (kind.group === "" && kind.resource === "namespaces"))
     throw internalError(`no unsafe deleter provided, can not honor ${UNSAFE_DELETE_OPTION}`);
-  const { allowed, reason = "" } = services.authorizer.authorize({
-    user: ctx.user,
-    verb: VERB,
-    ...resource,
-    subresource: "",
-    namespace,
-    name,
-  });
+  const { allowed, reason = "" } = services.authorizer.authorize(actionOn(ctx.user, VERB, target));
   if (!allowed) throw forbidden(resource, name, `not permitted to do ${quote(VERB)}, reason: ${reason}`);
   const key = storageKey(kind, namespace, name);
   if (!services.store.get(key)) throw notFound(resource, name);
