@@ -1,9 +1,3 @@
-import Fastify, {
-  type FastifyInstance,
-  type FastifyReply,
-  type FastifyRequest,
-  type FastifyServerOptions,
-} from "fastify";
 import { FieldSelectorError, parseFieldSelector } from "../../api/kinds/fields.js";
 import { nameIsPathSegment } from "../../api/machinery/names.js";
 import { booleanParameter } from "../transport/query-parameters.js";

@@ -1,5 +1,5 @@
 /** Priority and fairness for HTTP requests. Source: apiserver pkg/server/filters/priority-and-fairness.go. */
-import type { FastifyReply, FastifyRequest } from "fastify";
+import type { FastifyReply } from "fastify";
 import { parseDuration } from "../../api/kinds/time.js";
 import { type AuthorizationAttributes, isNonResourceRequest } from "../auth/authorizer.js";
 import type { UserInfo } from "../auth/user.js";
